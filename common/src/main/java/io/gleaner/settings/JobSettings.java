@@ -68,6 +68,7 @@ public final class JobSettings {
   public static final Setting<Boolean> SHELL =
       declare(
           forWorkers("--shell", SettingType.SWITCH)
+              .method("shell")
               .resuming(NEW_COMMAND)
               .help(
                   "Run the command in your shell, so that it can use pipes and redirections. Placeholders are quoted for you. If no command is given, each item is run as a shell command."));
@@ -84,6 +85,7 @@ public final class JobSettings {
       declare(
           forWorkers("-I", SettingType.TEXT)
               .aliases("--replace")
+              .method("itemPlaceholder")
               .byDefault("{}")
               .resuming(NEW_COMMAND)
               .visibility(REFERENCE)
@@ -96,6 +98,7 @@ public final class JobSettings {
           forWorkers("--workdir", SettingType.TEXT)
               .aliases("--wd", "--work-dir")
               .label("FOLDER")
+              .method("workdir")
               .resuming(NEW_COMMAND)
               .visibility(REFERENCE)
               .require(
@@ -131,6 +134,7 @@ public final class JobSettings {
       declare(
           forWorkers("--columns", SettingType.SWITCH)
               .field("handler.columns")
+              .method("columns")
               .resuming(NEW_COMMAND)
               .help(
                   "Treat each item as a JSON array or object of columns: {1} is the first column, {name} the column with that name, and {} all columns. Use it with --jsonl, or for a separately started worker if the Job was filled with --csv, --colsep, -N or several ::: lists."));
@@ -185,7 +189,9 @@ public final class JobSettings {
   public static final Setting<Duration> LINGER =
       declare(
           forWorkers("--linger", SettingType.DURATION)
+              .method("linger")
               .byDefault(Duration.ofSeconds(10))
+              .require(atLeast(Duration.ZERO), NOT_NEGATIVE)
               .help(
                   "After a command exits, wait up to this duration for its background processes, and then kill them. Default: ${DEFAULT-VALUE}."));
 
@@ -193,8 +199,10 @@ public final class JobSettings {
       declare(
           forWorkers("--grace", SettingType.DURATION)
               .field("handler.grace")
+              .method("grace")
               .byDefault(Duration.ofSeconds(2))
               .alwaysPassed()
+              .require(atLeast(Duration.ZERO), NOT_NEGATIVE)
               .help(
                   "When a running command has to be stopped, wait this duration after SIGTERM before sending SIGKILL. Default: ${DEFAULT-VALUE}."));
 
@@ -202,8 +210,10 @@ public final class JobSettings {
       declare(
           forWorkers("--drain", SettingType.DURATION)
               .field("handler.drain")
+              .method("drain")
               .byDefault(Duration.ofSeconds(20))
               .alwaysPassed()
+              .require(atLeast(Duration.ZERO), NOT_NEGATIVE)
               .help(
                   "How long running items may take to finish when the run is interrupted or the worker is asked to stop. Default: "
                       + SettingType.DURATION.describe(ATTENDED_DRAIN)
@@ -244,6 +254,7 @@ public final class JobSettings {
       declare(
           forWorkers("--python", SettingType.TEXT)
               .label("MODULE:FUNCTION")
+              .method("python")
               .resuming(NEW_COMMAND)
               .check(PythonHandler::check)
               .help(
@@ -264,6 +275,7 @@ public final class JobSettings {
           forWorkers("--when-newer", SettingType.TEXT)
               .label("FILE")
               .field("handler.whenNewer")
+              .method("whenNewer")
               .help(
                   "Skip items that are up to date, as make does: run an item only if its --output file is missing or older than the input file FILE. FILE has placeholders, and is usually '{}'."));
 
@@ -463,6 +475,7 @@ public final class JobSettings {
       declare(
           forLedger("--max-retry-delay", SettingType.DURATION)
               .field("maxRetryDelay")
+              .method("maxRetryDelay")
               .byDefault(Duration.ofMillis(RetryPolicy.DEFAULT.maxDelayMillis()))
               .help(
                   "Maximum delay between retries. Default: ${DEFAULT-VALUE}, or --retry-delay if that is longer."));
@@ -471,6 +484,7 @@ public final class JobSettings {
       declare(
           forLedger("--on-exit", SettingType.FAILURE_RULES)
               .field("onExit")
+              .method("onExit")
               .help(
                   "Choose what happens when the command exits with one of these codes. ACTION is Count (retry; the default), FailIndex (fail the item without retrying), Ignore (retry without counting the attempt), Wait:D (like Ignore, and start no items for duration D) or FailJob (fail the whole Job). Examples: 75=Wait:30s, 2,64-78=FailIndex, or !1,2=FailJob for all codes except 1 and 2. May be repeated; the first matching rule applies."));
 
@@ -479,6 +493,7 @@ public final class JobSettings {
       declare(
           forLedger("--rate", SettingType.RATE)
               .field("rate")
+              .method("rate")
               .byDefault(0L)
               .help(
                   "Start at most N attempts per second (N/s), minute (N/m) or hour (N/h), evenly spaced across all workers. Default: no limit."));
@@ -514,6 +529,7 @@ public final class JobSettings {
       declare(
           forLedger("--max-waiting-results", SettingType.BYTES)
               .field("maxWaitingResultBytes")
+              .method("maxWaitingResultBytes")
               .byDefault(LedgerSpec.DEFAULT_MAX_WAITING_RESULT_BYTES)
               .require(atLeast(1L), "must be at least 1 byte.")
               .help(
@@ -523,6 +539,7 @@ public final class JobSettings {
       declare(
           forLedger("--speculate", SettingType.SWITCH)
               .field("speculate")
+              .method("speculate")
               .resuming(FIXED)
               .help(
                   "When workers are idle near the end of the Job, start a second attempt at the longest-running items. The first to finish counts, and the other is killed. Use this only if an item can safely run twice at once. Requires --max-attempts of 2 or more."));
@@ -530,6 +547,7 @@ public final class JobSettings {
   public static final Setting<Integer> CHUNK =
       declare(
           forLedger("--chunk", SettingType.INT)
+              .method("chunk")
               .resuming(FIXED)
               .require(
                   items -> items >= 0 && items <= Chunk.SIZE && items % Byte.SIZE == 0,

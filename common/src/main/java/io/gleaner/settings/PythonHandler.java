@@ -1,6 +1,7 @@
 package io.gleaner.settings;
 
 import java.io.File;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -13,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 public final class PythonHandler {
 
   /** The interpreter that is used if no command is given. */
-  static final String DEFAULT_INTERPRETER = "python3";
+  public static final String DEFAULT_INTERPRETER = "python3";
 
   /** Precedes MODULE:FUNCTION, the value of {@code --python}. */
   static final String NAMED = "python:";
@@ -55,6 +56,17 @@ public final class PythonHandler {
     return Stream.of(isPackage ? top : top + ".py")
         .filter(name -> new File(name).exists())
         .findFirst();
+  }
+
+  /** Returns the settings with the {@link #source} of their function among the files to send. */
+  public static Settings sendingSource(Settings settings) {
+    List<String> sent = settings.get(JobSettings.SEND);
+    return Optional.ofNullable(settings.getOrNull(JobSettings.PYTHON))
+        .flatMap(PythonHandler::source)
+        .filter(file -> !sent.contains(file))
+        .map(file -> Stream.concat(sent.stream(), Stream.of(file)).toList())
+        .map(files -> settings.with(JobSettings.SEND, files))
+        .orElse(settings);
   }
 
   /** Returns the {@link #source} of a handler, or empty if it is not a function given by name. */

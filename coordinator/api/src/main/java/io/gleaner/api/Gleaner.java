@@ -1,7 +1,6 @@
 package io.gleaner.api;
 
 import io.gleaner.config.JobName;
-import io.gleaner.failure.GleanerException;
 
 /**
  * The entry point of the Java API.
@@ -25,11 +24,7 @@ public final class Gleaner {
    * @throws IllegalArgumentException if the name is not valid
    */
   public static JobBuilder job(String name) {
-    try {
-      return new JobBuilder(new JobName(name));
-    } catch (GleanerException e) {
-      throw new IllegalArgumentException(e.getMessage(), e);
-    }
+    return new JobBuilder(Checked.argument(() -> new JobName(name)));
   }
 
   /**

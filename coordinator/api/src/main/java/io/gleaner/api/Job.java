@@ -125,8 +125,8 @@ public interface Job extends AutoCloseable {
 
   /**
    * Releases everything that this handle has started. Unless it is attached, this stops the
-   * workers; running items get five seconds to finish. A named Job keeps what is done. Closing
-   * twice does nothing.
+   * workers; running items get the time of {@link JobBuilder#drain} to finish. A named Job keeps
+   * what is done. Closing twice does nothing.
    */
   @Override
   void close();

@@ -2,6 +2,7 @@ package io.gleaner.api;
 
 import io.gleaner.config.Endpoints;
 import io.gleaner.config.JobName;
+import io.gleaner.config.Quantities;
 import io.gleaner.coordinator.backend.SlotPlan;
 import io.gleaner.coordinator.backend.WorkerBackend;
 import io.gleaner.coordinator.backend.local.LocalBackend;
@@ -12,10 +13,11 @@ import io.gleaner.coordinator.items.input.ItemFormat;
 import io.gleaner.coordinator.job.control.Caller;
 import io.gleaner.coordinator.job.control.JobLocator;
 import io.gleaner.coordinator.job.description.JobDescription;
-import io.gleaner.failure.GleanerException;
 import io.gleaner.item.Bytes;
+import io.gleaner.retry.FailureRule;
 import io.gleaner.settings.JobSettings;
 import io.gleaner.settings.Naming;
+import io.gleaner.settings.PythonHandler;
 import io.gleaner.settings.Setting;
 import io.gleaner.settings.Settings;
 import io.gleaner.settings.WarnSignal;
@@ -49,7 +51,7 @@ public final class JobBuilder {
   private @Nullable Items items;
   private List<String> command = List.of();
   private @Nullable Class<? extends WorkHandler> handler;
-  private Settings settings = Settings.NONE.with(JobSettings.DRAIN, JobSettings.ATTENDED_DRAIN);
+  private Settings settings = Settings.NONE;
   private int parallelism = Runtime.getRuntime().availableProcessors();
   private boolean parallelismGiven;
   private @Nullable Workers place;
@@ -113,6 +115,17 @@ public final class JobBuilder {
   }
 
   /**
+   * Treats each item as a JSON array or object of columns, so that <code>{1}</code> is the first
+   * column and <code>{name}</code> the column with that name. The rows of {@link #itemsFromCsv}
+   * always have columns.
+   *
+   * @return this builder
+   */
+  public JobBuilder columns() {
+    return set(JobSettings.COLUMNS, true);
+  }
+
+  /**
    * Starts the items in descending order of a weight, so that no long item runs alone at the end.
    * All items are read before the first one starts. Their indexes and {@link Job#resultsInOrder}
    * still follow the input.
@@ -136,9 +149,9 @@ public final class JobBuilder {
   }
 
   /**
-   * Runs a program for each item, without a shell, in this JVM's working directory. The
-   * placeholders are those of {@code gleaner run}, such as <code>{}</code> for the item. Without
-   * one, the item is the last argument.
+   * Runs a program for each item, by default without a shell and in this JVM's working directory.
+   * The placeholders are those of {@code gleaner run}, such as <code>{}</code> for the item.
+   * Without one, the item is the last argument.
    *
    * @param words the program and its arguments
    * @return this builder
@@ -146,6 +159,50 @@ public final class JobBuilder {
   public JobBuilder command(String... words) {
     command = List.of(words);
     return this;
+  }
+
+  /**
+   * Runs the {@link #command} in a shell, so that it can use pipes and redirections. Its words are
+   * joined by spaces, and the values of placeholders are quoted.
+   *
+   * @return this builder
+   */
+  public JobBuilder shell() {
+    return set(JobSettings.SHELL, true);
+  }
+
+  /**
+   * Chooses another placeholder for the item, for a command in which <code>{}</code> means
+   * something else.
+   *
+   * @param text a text that is not empty, such as {@code ITEM}
+   * @return this builder
+   */
+  public JobBuilder itemPlaceholder(String text) {
+    return set(JobSettings.REPLACE, text);
+  }
+
+  /**
+   * Runs the command in another folder, which is created if needed. It cannot be combined with
+   * {@link #output}.
+   *
+   * @param folder a path that may contain placeholders, such as <code>work/{#}</code>
+   * @return this builder
+   */
+  public JobBuilder workdir(String folder) {
+    return set(JobSettings.WORKDIR, folder);
+  }
+
+  /**
+   * Calls a Python function for each item, in one long-lived process per slot. What it returns is
+   * the item's output. The {@link #command} then names only the interpreter, and is {@code python3}
+   * by default.
+   *
+   * @param function {@code MODULE:FUNCTION} or {@code FILE.py:FUNCTION}
+   * @return this builder
+   */
+  public JobBuilder python(String function) {
+    return set(JobSettings.PYTHON, function);
   }
 
   /**
@@ -188,6 +245,17 @@ public final class JobBuilder {
    */
   public JobBuilder output(String path) {
     return set(JobSettings.OUTPUT, path);
+  }
+
+  /**
+   * Skips the items that are up to date: an item runs only if its {@link #output} is missing or
+   * older than its input file.
+   *
+   * @param path the input file's path with placeholders, usually <code>{}</code>
+   * @return this builder
+   */
+  public JobBuilder whenNewer(String path) {
+    return set(JobSettings.WHEN_NEWER, path);
   }
 
   /**
@@ -236,6 +304,41 @@ public final class JobBuilder {
    */
   public JobBuilder concurrency(int count) {
     return set(JobSettings.CONCURRENCY, count);
+  }
+
+  /**
+   * Limits how often attempts start, and spaces them evenly across all workers. By default there is
+   * no limit.
+   *
+   * @param rate a number per second, minute or hour, such as {@code 5/s}, {@code 100/m} or {@code
+   *     1000/h}
+   * @return this builder
+   * @throws IllegalArgumentException if the text is not a rate
+   */
+  public JobBuilder rate(String rate) {
+    return set(JobSettings.RATE, Checked.argument(() -> Quantities.stepMicros(rate)));
+  }
+
+  /**
+   * Lets workers that are idle near the end of the Job start a second attempt at the
+   * longest-running items. The first attempt to finish counts, and the other is killed. An item
+   * must be safe to run twice at once, and {@link #maxAttempts} must be at least 2.
+   *
+   * @return this builder
+   */
+  public JobBuilder speculate() {
+    return set(JobSettings.SPECULATE, true);
+  }
+
+  /**
+   * Limits how many short items share one message in the queue. The default is 32 if a command is
+   * started for each item, and 512 otherwise.
+   *
+   * @param count a multiple of 8 up to 512, or 0 to give each item its own message
+   * @return this builder
+   */
+  public JobBuilder chunk(int count) {
+    return set(JobSettings.CHUNK, count);
   }
 
   /**
@@ -377,14 +480,46 @@ public final class JobBuilder {
   }
 
   /**
-   * Sets the delay before the second attempt at an item. It doubles for each further one, up to a
-   * minute. The default is one second.
+   * Sets the delay before the second attempt at an item. It doubles for each further one, up to
+   * {@link #maxRetryDelay}. The default is one second.
    *
    * @param delay zero or more
    * @return this builder
    */
   public JobBuilder retryDelay(Duration delay) {
     return set(JobSettings.RETRY_DELAY, delay);
+  }
+
+  /**
+   * Limits the delay between two attempts at an item. The default is one minute, or the {@link
+   * #retryDelay} if that is longer.
+   *
+   * @param delay at least as long as the first delay
+   * @return this builder
+   */
+  public JobBuilder maxRetryDelay(Duration delay) {
+    return set(JobSettings.MAX_RETRY_DELAY, delay);
+  }
+
+  /**
+   * Adds a rule for what an exit code means. It can be called several times, and the first rule
+   * that matches applies. The actions are:
+   *
+   * <ul>
+   *   <li>{@code Count}: retry the item. This is the default.
+   *   <li>{@code FailIndex}: fail the item without retrying it.
+   *   <li>{@code Ignore}: retry the item without counting the attempt.
+   *   <li>{@code Wait:30s}: like {@code Ignore}, and start no items for that duration.
+   *   <li>{@code FailJob}: fail the whole Job.
+   * </ul>
+   *
+   * @param rule exit codes and an action, such as {@code 2,64-78=FailIndex}, or {@code
+   *     !1,2=FailJob} for all codes except 1 and 2
+   * @return this builder
+   * @throws IllegalArgumentException if the text is not a rule
+   */
+  public JobBuilder onExit(String rule) {
+    return add(JobSettings.ON_EXIT, Checked.argument(() -> FailureRule.parse(rule)));
   }
 
   /**
@@ -438,16 +573,45 @@ public final class JobBuilder {
    *
    * @param signal the name of a signal, such as {@code USR1}
    * @param lead how long before the limit the warning comes, and how long running items get when
-   *     the Job is stopped
+   *     the Job is stopped, unless {@link #drain} is set
    * @return this builder
    * @throws IllegalArgumentException if that signal cannot be a warning
    */
   public JobBuilder warnSignal(String signal, Duration lead) {
-    try {
-      return set(JobSettings.WARN_SIGNAL, WarnSignal.of(signal, lead)).set(JobSettings.DRAIN, lead);
-    } catch (GleanerException e) {
-      throw new IllegalArgumentException(e.getMessage(), e);
-    }
+    return set(JobSettings.WARN_SIGNAL, Checked.argument(() -> WarnSignal.of(signal, lead)));
+  }
+
+  /**
+   * Sets how long running items may take to finish when their worker is asked to stop, as by {@link
+   * Job#close}. The default is 5 seconds, or the lead of {@link #warnSignal}.
+   *
+   * @param duration zero or more
+   * @return this builder
+   */
+  public JobBuilder drain(Duration duration) {
+    return set(JobSettings.DRAIN, duration);
+  }
+
+  /**
+   * Sets how long a command that has to be stopped gets between SIGTERM and SIGKILL. The default is
+   * 2 seconds.
+   *
+   * @param duration zero or more
+   * @return this builder
+   */
+  public JobBuilder grace(Duration duration) {
+    return set(JobSettings.GRACE, duration);
+  }
+
+  /**
+   * Sets how long a command's background processes may run after it has exited, before they are
+   * killed. The default is 10 seconds.
+   *
+   * @param duration zero or more
+   * @return this builder
+   */
+  public JobBuilder linger(Duration duration) {
+    return set(JobSettings.LINGER, duration);
   }
 
   /**
@@ -516,6 +680,17 @@ public final class JobBuilder {
   }
 
   /**
+   * Makes workers stop taking items while this much output waits to be collected. The default is 64
+   * MiB.
+   *
+   * @param bytes at least 1
+   * @return this builder
+   */
+  public JobBuilder maxWaitingResultBytes(long bytes) {
+    return set(JobSettings.MAX_WAITING_RESULTS, bytes);
+  }
+
+  /**
    * Uses a RabbitMQ and a Redis. The default is those that {@code GLEANER_BROKER} and {@code
    * GLEANER_LEDGER} name. Without any, the Job starts a private {@code redis-server} or {@code
    * valkey-server}, which must be on the {@code PATH}.
@@ -526,11 +701,7 @@ public final class JobBuilder {
    * @throws IllegalArgumentException if a URI is not valid for its server
    */
   public JobBuilder servers(URI broker, URI ledger) {
-    try {
-      servers = Endpoints.of(broker.toString(), ledger.toString());
-    } catch (GleanerException e) {
-      throw new IllegalArgumentException(e.getMessage(), e);
-    }
+    servers = Checked.argument(() -> Endpoints.of(broker.toString(), ledger.toString()));
     return this;
   }
 
@@ -631,8 +802,8 @@ public final class JobBuilder {
     return this;
   }
 
-  private JobBuilder add(Setting<List<String>> setting, String entry) {
-    List<String> entries = new ArrayList<>(settings.get(setting));
+  private <T> JobBuilder add(Setting<List<T>> setting, T entry) {
+    List<T> entries = new ArrayList<>(settings.get(setting));
     entries.add(entry);
     return set(setting, List.copyOf(entries));
   }
@@ -665,24 +836,34 @@ public final class JobBuilder {
   }
 
   private JobDescription describe(ItemFormat format) {
+    List<String> words =
+        command.isEmpty() && settings.has(JobSettings.PYTHON)
+            ? List.of(PythonHandler.DEFAULT_INTERPRETER)
+            : command;
     require(
-        handler != null || !command.isEmpty(),
+        handler != null || !words.isEmpty(),
         "The Job has nothing to run: call command or handler.");
     require(
         parallelism >= 1 && parallelism <= SlotPlan.MAX_PARALLELISM,
         "parallelism must be between 1 and %s, not %s."
             .formatted(SlotPlan.MAX_PARALLELISM, parallelism));
-    Settings all = settings.with(JobSettings.COLUMNS, format == ItemFormat.CSV);
+    Settings all = place == null ? settings : PythonHandler.sendingSource(settings);
+    if (format == ItemFormat.CSV) {
+      all = all.with(JobSettings.COLUMNS, true);
+    }
     if (handler != null) {
       all =
           all.with(JobSettings.CLASSPATH, WorkerJvm.locationOf(handler).toString())
               .with(JobSettings.HANDLER, handler.getName());
     }
     JobDescription description =
-        JobDescription.of(format, command.stream().map(Bytes::utf8).toList(), all);
+        JobDescription.of(format, words.stream().map(Bytes::utf8).toList(), all);
     description.check(Naming.METHOD, (method, problem) -> require(false, method + " " + problem));
     if (handler != null) {
       WorkerJvm.requireInstantiable(handler);
+    }
+    if (!settings.has(JobSettings.DRAIN)) {
+      description = description.with(description.handler().withAttendedDrain());
     }
     return description.forRun();
   }

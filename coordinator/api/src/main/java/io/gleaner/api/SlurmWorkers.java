@@ -6,7 +6,6 @@ import io.gleaner.coordinator.backend.slurm.SlurmBackend;
 import io.gleaner.coordinator.backend.slurm.SlurmSettings;
 import io.gleaner.coordinator.backend.slurm.gateway.GatewayAddress;
 import io.gleaner.coordinator.controller.job.JobSpec;
-import io.gleaner.failure.GleanerException;
 import io.gleaner.worker.cli.WorkerMain;
 import java.io.File;
 import java.nio.file.Path;
@@ -14,7 +13,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 
 /**
  * Runs a Job's workers on a Slurm cluster, as {@code gleaner run --on slurm} does. The nodes must
@@ -41,15 +40,8 @@ public final class SlurmWorkers extends Workers {
    * @throws IllegalArgumentException if an option cannot be used, such as {@code --array}
    */
   public static SlurmWorkers of(String... sbatchOptions) {
-    return checked(
-        () ->
-            new SlurmSettings(
-                SbatchOptions.of(List.of(sbatchOptions)),
-                GatewayAddress.ANY,
-                /* folder= */ null,
-                SlurmSettings.IDLE_TIMEOUT,
-                SlurmSettings.MAX_PENDING,
-                /* requeue= */ false));
+    return new SlurmWorkers(SlurmSettings.builder().build())
+        .with(it -> it.options(SbatchOptions.of(List.of(sbatchOptions))));
   }
 
   /**
@@ -60,15 +52,7 @@ public final class SlurmWorkers extends Workers {
    * @throws IllegalArgumentException if the address has another form
    */
   public SlurmWorkers address(String address) {
-    return checked(
-        () ->
-            new SlurmSettings(
-                settings.options(),
-                GatewayAddress.parse(address),
-                settings.folder(),
-                settings.idleTimeout(),
-                settings.maxPending(),
-                settings.requeue()));
+    return with(it -> it.address(GatewayAddress.parse(address)));
   }
 
   /**
@@ -79,15 +63,7 @@ public final class SlurmWorkers extends Workers {
    * @return a copy with this folder
    */
   public SlurmWorkers sharedFolder(Path folder) {
-    return checked(
-        () ->
-            new SlurmSettings(
-                settings.options(),
-                settings.address(),
-                Objects.requireNonNull(folder),
-                settings.idleTimeout(),
-                settings.maxPending(),
-                settings.requeue()));
+    return with(it -> it.folder(Objects.requireNonNull(folder)));
   }
 
   /**
@@ -98,15 +74,7 @@ public final class SlurmWorkers extends Workers {
    * @throws IllegalArgumentException if the timeout is shorter
    */
   public SlurmWorkers idleTimeout(Duration timeout) {
-    return checked(
-        () ->
-            new SlurmSettings(
-                settings.options(),
-                settings.address(),
-                settings.folder(),
-                timeout,
-                settings.maxPending(),
-                settings.requeue()));
+    return with(it -> it.idleTimeout(timeout));
   }
 
   /**
@@ -117,15 +85,7 @@ public final class SlurmWorkers extends Workers {
    * @throws IllegalArgumentException if the count is less
    */
   public SlurmWorkers maxPending(int count) {
-    return checked(
-        () ->
-            new SlurmSettings(
-                settings.options(),
-                settings.address(),
-                settings.folder(),
-                settings.idleTimeout(),
-                count,
-                settings.requeue()));
+    return with(it -> it.maxPending(count));
   }
 
   /**
@@ -136,22 +96,11 @@ public final class SlurmWorkers extends Workers {
    * @return a copy that requeues
    */
   public SlurmWorkers requeue() {
-    return new SlurmWorkers(
-        new SlurmSettings(
-            settings.options(),
-            settings.address(),
-            settings.folder(),
-            settings.idleTimeout(),
-            settings.maxPending(),
-            /* requeue= */ true));
+    return with(it -> it.requeue(true));
   }
 
-  private static SlurmWorkers checked(Supplier<SlurmSettings> settings) {
-    try {
-      return new SlurmWorkers(settings.get());
-    } catch (GleanerException e) {
-      throw new IllegalArgumentException(e.getMessage(), e);
-    }
+  private SlurmWorkers with(UnaryOperator<SlurmSettings.Builder> change) {
+    return new SlurmWorkers(Checked.argument(() -> change.apply(settings.toBuilder()).build()));
   }
 
   @Override

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.tuple;
 import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.gleaner.item.Bytes;
 import io.gleaner.process.ThisHost;
@@ -89,6 +90,31 @@ public class JobIT {
     }
     try (Job job = builder.longestFirst("{}").start()) {
       assertThat(job.results().map(Result::index)).containsExactly(1L, 0L);
+    }
+  }
+
+  @Test
+  void aShellCommandReadsColumnsInItsOwnFolder() {
+    try (Job job =
+        named()
+            .items(List.of("{\"name\": \"a b\"}"))
+            .columns()
+            .command("echo {name} | tr a-z A-Z >upper")
+            .shell()
+            .workdir(home + "/work{#}")
+            .parallelism(1)
+            .start()) {
+      assertThat(job.results().map(Result::succeeded)).containsExactly(true);
+    }
+    assertThat(home.resolve("work1/upper")).hasContent("A B");
+  }
+
+  @Test
+  void aPythonFunctionNeedsNoCommand() {
+    assumeTrue(Files.isExecutable(Path.of("/usr/bin/python3")), "Python is not installed");
+
+    try (Job job = named().items(List.of("a b")).python("string:capwords").parallelism(1).start()) {
+      assertThat(job.results().map(result -> result.output().strip())).containsExactly("A B");
     }
   }
 

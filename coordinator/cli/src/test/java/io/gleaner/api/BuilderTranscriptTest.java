@@ -45,6 +45,16 @@ class BuilderTranscriptTest {
     cases.put("failures", it -> it.maxFailedItems(7).tolerateFailedItems(2));
     cases.put("times", it -> it.lease(ofSeconds(30)).deadline(ofSeconds(500)));
     cases.put("a handler", it -> it.command().handler(Echo.class));
+    cases.put("a shell", it -> it.shell().itemPlaceholder("@").workdir("work/{#}"));
+    cases.put("columns", it -> it.columns().output("{1}.out").whenNewer("{1}"));
+    cases.put("Python", it -> it.command().python("tasks:resize"));
+    cases.put("stopping", it -> it.drain(ofSeconds(20)).grace(ofSeconds(3)).linger(ZERO));
+    cases.put("a warning", it -> it.warnSignal("USR1", ofSeconds(60)));
+    cases.put("a warning and a drain", it -> it.drain(ZERO).warnSignal("USR1", ofSeconds(60)));
+    cases.put("exit codes", it -> it.onExit("75=Wait:30s").onExit("!1=FailJob"));
+    cases.put("pace", it -> it.rate("5/s").maxRetryDelay(ofSeconds(9)));
+    cases.put("messages", it -> it.chunk(8).maxWaitingResultBytes(1000));
+    cases.put("speculation", it -> it.speculate());
     verify("methods", cases);
   }
 

@@ -494,14 +494,7 @@ class SlurmPoolTest extends PoolFixture {
   @Test
   void otherOptionsForSbatchReplaceOnlyPendingAllocations() {
     Job running = runOneOfTwo();
-    settings =
-        new SlurmSettings(
-            SbatchOptions.of(List.of("--time=9")),
-            settings.address(),
-            null,
-            settings.idleTimeout(),
-            3,
-            false);
+    settings = settings.toBuilder().options(SbatchOptions.of(List.of("--time=9"))).build();
 
     open(8);
     pass(10);

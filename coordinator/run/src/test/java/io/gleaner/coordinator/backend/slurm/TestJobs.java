@@ -19,13 +19,7 @@ import java.util.Map;
 /** The descriptions that the tests of this package share. */
 final class TestJobs {
   static final SlurmSettings SETTINGS =
-      new SlurmSettings(
-          SbatchOptions.of(List.of()),
-          GatewayAddress.parse("127.0.0.1"),
-          null,
-          SlurmSettings.IDLE_TIMEOUT,
-          SlurmSettings.MAX_PENDING,
-          /* requeue= */ false);
+      SlurmSettings.builder().address(GatewayAddress.parse("127.0.0.1")).build();
 
   private TestJobs() {}
 

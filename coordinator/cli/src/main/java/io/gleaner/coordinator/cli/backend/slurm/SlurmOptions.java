@@ -114,14 +114,16 @@ public final class SlurmOptions implements BackendOptions {
   }
 
   private SlurmSettings settings() {
-    return new SlurmSettings(
-        SbatchOptions.of(
-            sbatch.stream().flatMap(line -> SbatchOptions.split(line).stream()).toList()),
-        address == null ? GatewayAddress.ANY : GatewayAddress.parse(address),
-        folder,
-        Objects.requireNonNullElse(idleTimeout, SlurmSettings.IDLE_TIMEOUT),
-        Objects.requireNonNullElse(maxPending, SlurmSettings.MAX_PENDING),
-        requeue);
+    return SlurmSettings.builder()
+        .options(
+            SbatchOptions.of(
+                sbatch.stream().flatMap(line -> SbatchOptions.split(line).stream()).toList()))
+        .address(address == null ? GatewayAddress.ANY : GatewayAddress.parse(address))
+        .folder(folder)
+        .idleTimeout(Objects.requireNonNullElse(idleTimeout, SlurmSettings.IDLE_TIMEOUT))
+        .maxPending(Objects.requireNonNullElse(maxPending, SlurmSettings.MAX_PENDING))
+        .requeue(requeue)
+        .build();
   }
 
   @Override
