@@ -1,6 +1,7 @@
 """What a release has stored must keep its meaning, or its Jobs could not be resumed."""
 
 import base64
+import re
 import shutil
 import sys
 from pathlib import Path
@@ -49,28 +50,50 @@ SCRIPT = """
     print(*[it.number if type(it) is Sample else "failed" for it in results])
 """
 
+each_release = pytest.mark.parametrize("release", ["018647d0", "feed6a64"])
 
-def store_with_018647d0(source: str, job: str) -> str:
-    shutil.unpack_archive(Path(__file__).parent / "releases/018647d0.zip", "release")
+
+def store_with(release: str, source: str, job: str) -> str:
+    shutil.unpack_archive(Path(__file__).parent / f"releases/{release}.zip", "release")
     write("model.py", "SCALE = 10")
     return output(sys.executable, write("script.py", source), job, "error", PYTHONPATH="release")
 
 
-def test_a_finished_job_of_format_1_resumes_until_it_is_edited(job: str) -> None:
-    assert store_with_018647d0(SCRIPT, job) == "10 20 2000030\n"
+@each_release
+def test_a_finished_job_resumes_until_it_is_edited(release: str, job: str) -> None:
+    assert store_with(release, SCRIPT, job) == "10 20 2000030\n"
     assert script(SCRIPT, job, "error") == "10 20 2000030\n"
-    assert "changed: the function." in script(SCRIPT.replace("+", "-"), job, "error", code=1)
+    refusal = script(SCRIPT.replace("+", "-"), job, "error", code=1)
+    assert re.search(r"changed: .*(the function|work)", refusal)
     assert notes("calls") == [1, 2, 3]
 
 
-def test_an_unfinished_job_of_format_1_keeps_its_results_on_request(job: str) -> None:
+@each_release
+def test_an_unfinished_job_keeps_its_results_on_request(release: str, job: str) -> None:
     source = SCRIPT.replace("key=None", "key=lambda it: Sample(it.number)")
     Path("broken").touch()
-    assert store_with_018647d0(source, job) == "10 failed failed\n"
+    assert store_with(release, source, job) == "10 failed failed\n"
     Path("broken").unlink()
     write("model.py", "SCALE = 100")
     assert "changed: model.py." in script(source, job, "error", code=1)
     assert script(source, job, "keep") == "10 200 2000300\n"
+    assert notes("calls") == [1, 2, 3]
+
+
+def test_a_named_executor_of_format_2_remembers_its_calls(job: str) -> None:
+    source = """
+        import sys, gleaner, model
+
+        def work(number):
+            with open("calls", "a") as file:
+                print(number, file=file)
+            return number * model.SCALE
+
+        with gleaner.Executor(1, job=sys.argv[1]) as pool:
+            print(*pool.map(work, [1, 2]))
+    """
+    assert store_with("feed6a64", source, job) == "10 20\n"
+    assert "20 30 10\n" in script(source.replace("[1, 2]", "[2, 3, 1]"), job)
     assert notes("calls") == [1, 2, 3]
 
 

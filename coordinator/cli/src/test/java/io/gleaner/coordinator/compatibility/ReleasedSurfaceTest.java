@@ -82,6 +82,8 @@ class ReleasedSurfaceTest {
             "long fencingToken()",
             "String worker()",
             "void more(Bytes)",
+            "Path checkpoint()",
+            "boolean warned()",
             "boolean cancelled()");
     assertThat(signatures(Bytes.class))
         .contains(
@@ -155,7 +157,7 @@ class ReleasedSurfaceTest {
 
     assertThat(
             words(
-                "GLEANER_BROKER GLEANER_LEDGER GLEANER_BROKER_FILE GLEANER_LEDGER_FILE GLEANER_CLUSTER_BROKER GLEANER_CLUSTER_LEDGER GLEANER_TERMINATION_LOG GLEANER_JAVA_OPTS GLEANER_OUTPUT XDG_STATE_HOME /metrics /api/look /api/act gleaner_job_items gleaner_job_items_open gleaner_job_oldest_item_age_seconds gleaner_job_items_running gleaner_worker_items_running gleaner_job_items_done_total gleaner_worker_items_done_total gleaner_job_items_failed gleaner_worker_items_failed_total gleaner_job_attempts_failed_total gleaner_job_workers gleaner_job_suspended gleaner_job_results_waiting_bytes gleaner_worker_slots"))
+                "GLEANER_BROKER GLEANER_LEDGER GLEANER_BROKER_FILE GLEANER_LEDGER_FILE GLEANER_CLUSTER_BROKER GLEANER_CLUSTER_LEDGER GLEANER_TERMINATION_LOG GLEANER_JAVA_OPTS GLEANER_OUTPUT GLEANER_CHECKPOINT XDG_STATE_HOME /metrics /api/look /api/act gleaner_job_items gleaner_job_items_open gleaner_job_oldest_item_age_seconds gleaner_job_items_running gleaner_worker_items_running gleaner_job_items_done_total gleaner_worker_items_done_total gleaner_job_items_failed gleaner_worker_items_failed_total gleaner_job_attempts_failed_total gleaner_job_workers gleaner_job_suspended gleaner_job_results_waiting_bytes gleaner_worker_slots"))
         .allMatch(name -> sources.indexOf('"' + name + '"') >= 0, "is a string in the program");
   }
 

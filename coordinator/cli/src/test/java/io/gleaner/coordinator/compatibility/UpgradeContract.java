@@ -159,6 +159,50 @@ abstract class UpgradeContract {
         .doesNotContain("missing", "changed");
   }
 
+  @ParameterizedTest(name = "stored by {0}")
+  @MethodSource("releasesWithTables")
+  void aSortedTableWithSizesResumes(String release) throws Exception {
+    Fixture stored = open(release, "sized");
+    stored.repair();
+
+    String run =
+        "run --job %sized -p 1 -c 1 --csv ./sized.csv --item-memory {memory} --longest-first {time}";
+    String printed = stored.gleaner(3, run + " --max-attempts 1 -k -- sh ./item {name}").out();
+
+    assertThat(printed.lines().toList()).isEqualTo(results("a slow d"));
+    assertThat(stored.started("sized")).containsExactly("d", "bad", "slow", "slow", "a");
+  }
+
+  @ParameterizedTest(name = "stored by {0}")
+  @MethodSource("releasesWithTables")
+  void aFailedItemContinuesFromItsCheckpoint(String release) throws Exception {
+    Fixture stored = open(release, "checkpoints");
+    stored.repair();
+    stored.gleaner(0, "retry %checkpoints");
+
+    String run = "run --job %checkpoints -p 1 -a ./failing.txt --max-attempts 1 -k --checkpoints";
+    String printed = stored.gleaner(0, run + " --checkpoint-dir ./ -- sh ./steps {}").out();
+
+    assertThat(printed).isEqualTo("result a\n1\nresult bad\n2\nresult c\n1\n");
+  }
+
+  @ParameterizedTest(name = "stored by {0}")
+  @MethodSource("releasesWithTables")
+  void aTableThatWasUpdatedByItsKeyRunsOnlyNewKeys(String release) throws Exception {
+    Fixture stored = open(release, "keyed");
+    Files.writeString(stored.file("keyed.csv"), "name,note\nd,x\nc,x\nb,x\na,x\n");
+
+    String run = "run --job %keyed --update --key name -p 1 --csv ./keyed.csv -- sh ./item {name}";
+
+    assertThat(stored.gleaner(0, run).out()).isEqualTo("result d\n");
+    assertThat(stored.gleaner(0, "results %keyed -k").out().lines().toList())
+        .isEqualTo(results("a b c d"));
+  }
+
+  static List<String> releasesWithTables() throws IOException {
+    return releasesWithLogs().stream().filter(release -> !release.equals("018647d0")).toList();
+  }
+
   static List<String> releasesWithLogs() throws IOException {
     return releasesWithUpdate().stream().filter(release -> !release.equals("b707c54b")).toList();
   }

@@ -54,6 +54,11 @@ class UpgradeServersIT extends UpgradeContract {
     fixture.env.put("GLEANER_BROKER", broker.toString());
     fixture.env.put("GLEANER_LEDGER", "redis://gleaner:secret@127.0.0.1:" + redis.port());
     for (String scenario : scenarios) {
+      if (scenario.equals("sized")) {
+        // Release feed6a64 documents these commands for Jobs whose items have their own sizes.
+        assertThat(redis.tell("ACL SETUSER gleaner +zcard +zlexcount +zrangebyscore"))
+            .isEqualTo("+OK");
+      }
       String job = fixture.job(scenario);
       Path messages = fixture.root.resolve("queues").resolve(job);
       opened.push(() -> StoredQueue.delete(broker, job));
