@@ -1,15 +1,15 @@
 package io.gleaner.api;
 
 import io.gleaner.config.SizeLimits;
-import io.gleaner.coordinator.items.input.Cleaning;
-import io.gleaner.coordinator.items.input.FileItemSource;
-import io.gleaner.coordinator.items.input.InputNotices;
-import io.gleaner.coordinator.items.input.InputRule;
-import io.gleaner.coordinator.items.input.ItemCursor;
-import io.gleaner.coordinator.items.input.ItemCut;
-import io.gleaner.coordinator.items.input.ItemFormat;
-import io.gleaner.coordinator.items.input.ItemSource;
-import io.gleaner.coordinator.items.input.Spool;
+import io.gleaner.coordinator.input.Cleaning;
+import io.gleaner.coordinator.input.FileItemSource;
+import io.gleaner.coordinator.input.InputNotices;
+import io.gleaner.coordinator.input.InputRule;
+import io.gleaner.coordinator.input.ItemCursor;
+import io.gleaner.coordinator.input.ItemCut;
+import io.gleaner.coordinator.input.ItemFormat;
+import io.gleaner.coordinator.input.ItemSource;
+import io.gleaner.coordinator.input.Spool;
 import io.gleaner.coordinator.job.session.JobFiles;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.item.Bytes;

@@ -1,6 +1,6 @@
 package io.gleaner.api;
 
-import io.gleaner.coordinator.results.store.ResultOutput;
+import io.gleaner.coordinator.store.ResultOutput;
 import io.gleaner.coordinator.terminal.Texts;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.item.Bytes;

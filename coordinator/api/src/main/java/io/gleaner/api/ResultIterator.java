@@ -2,8 +2,8 @@ package io.gleaner.api;
 
 import io.gleaner.coordinator.concurrent.Background;
 import io.gleaner.coordinator.job.session.JobSession;
-import io.gleaner.coordinator.results.store.ResultCursor;
-import io.gleaner.coordinator.results.store.ResultLog;
+import io.gleaner.coordinator.store.ResultCursor;
+import io.gleaner.coordinator.store.ResultLog;
 import io.gleaner.ledger.ItemResult;
 import java.time.Duration;
 import java.util.ArrayList;

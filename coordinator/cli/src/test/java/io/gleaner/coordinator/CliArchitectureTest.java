@@ -52,7 +52,7 @@ class CliArchitectureTest {
 
   @Test
   void aRunKnowsNoParticularBackend() {
-    for (String run : List.of("cli.run", "job.run", "job.control")) {
+    for (String run : List.of("cli.run", "lifecycle", "control")) {
       for (String backend :
           List.of("backend.kubernetes", "backend.local", "backend.slurm", "backend.ssh")) {
         ArchitectureRules.independent(

@@ -25,7 +25,7 @@ import io.gleaner.coordinator.cli.manage.SuspendCommand;
 import io.gleaner.coordinator.cli.manage.TopCommand;
 import io.gleaner.coordinator.cli.run.FillCommand;
 import io.gleaner.coordinator.cli.run.RunCommand;
-import io.gleaner.coordinator.items.input.KeyColumn;
+import io.gleaner.coordinator.input.KeyColumn;
 import io.gleaner.coordinator.service.manifest.Spelling;
 import io.gleaner.failure.ExitCode;
 import io.gleaner.process.CallerEnvironment;

@@ -3,8 +3,8 @@ package io.gleaner.coordinator.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gleaner.coordinator.cli.context.CliContext;
+import io.gleaner.coordinator.control.ControlPlane;
 import io.gleaner.coordinator.controller.job.CompletionSlot;
-import io.gleaner.coordinator.job.control.ControlPlane;
 import io.gleaner.coordinator.service.objects.Json;
 import io.gleaner.coordinator.service.objects.Kind;
 import io.gleaner.coordinator.service.objects.MemoryStore;

@@ -2,7 +2,7 @@ package io.gleaner.coordinator.compatibility;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.gleaner.coordinator.items.input.InputRule;
+import io.gleaner.coordinator.input.InputRule;
 import io.gleaner.coordinator.job.description.JobDescription;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -1,6 +1,6 @@
 package io.gleaner.coordinator.backend;
 
-import io.gleaner.coordinator.items.input.ItemDigest;
+import io.gleaner.coordinator.input.ItemDigest;
 import io.gleaner.coordinator.job.description.CommandSources;
 import io.gleaner.coordinator.job.description.JobDescription;
 import io.gleaner.item.Bytes;

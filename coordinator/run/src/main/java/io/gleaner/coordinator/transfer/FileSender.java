@@ -1,7 +1,7 @@
 package io.gleaner.coordinator.transfer;
 
 import io.gleaner.coordinator.concurrent.StopSignal;
-import io.gleaner.coordinator.items.input.ItemSource;
+import io.gleaner.coordinator.input.ItemSource;
 import io.gleaner.coordinator.job.session.LedgerCalls;
 import io.gleaner.disk.DiskSpace;
 import io.gleaner.disk.RawPath;

@@ -1,7 +1,7 @@
 package io.gleaner.coordinator.transfer;
 
-import io.gleaner.coordinator.items.input.ItemCursor;
-import io.gleaner.coordinator.items.input.ItemSource;
+import io.gleaner.coordinator.input.ItemCursor;
+import io.gleaner.coordinator.input.ItemSource;
 import io.gleaner.item.Bytes;
 import io.gleaner.item.PickledItem;
 import io.gleaner.item.WorkItem;

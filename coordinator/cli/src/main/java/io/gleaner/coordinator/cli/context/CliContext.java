@@ -1,8 +1,8 @@
 package io.gleaner.coordinator.cli.context;
 
 import io.gleaner.coordinator.concurrent.StoppedException;
-import io.gleaner.coordinator.job.control.Caller;
-import io.gleaner.coordinator.job.control.ControlPlane;
+import io.gleaner.coordinator.control.Caller;
+import io.gleaner.coordinator.control.ControlPlane;
 import io.gleaner.coordinator.terminal.Terminal;
 import io.gleaner.coordinator.watch.progress.Progress;
 import io.gleaner.disk.FileErrors;

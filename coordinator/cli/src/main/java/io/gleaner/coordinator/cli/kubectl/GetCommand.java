@@ -4,7 +4,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.gleaner.coordinator.backend.kubernetes.Cluster;
 import io.gleaner.coordinator.cli.backend.kubernetes.ClusterOptions;
 import io.gleaner.coordinator.cli.context.CommonOptions;
-import io.gleaner.coordinator.job.control.ControlPlane;
+import io.gleaner.coordinator.control.ControlPlane;
 import io.gleaner.coordinator.service.client.JsonPathTemplate;
 import io.gleaner.coordinator.service.client.NamespaceRules;
 import io.gleaner.coordinator.service.display.Table;

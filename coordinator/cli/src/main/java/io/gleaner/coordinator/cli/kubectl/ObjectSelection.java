@@ -1,7 +1,7 @@
 package io.gleaner.coordinator.cli.kubectl;
 
 import io.gleaner.coordinator.cli.context.CommonOptions;
-import io.gleaner.coordinator.job.control.ControlPlane;
+import io.gleaner.coordinator.control.ControlPlane;
 import io.gleaner.coordinator.service.client.LabelSelector;
 import io.gleaner.coordinator.service.client.ObjectNames;
 import io.gleaner.coordinator.service.objects.Kind;

@@ -2,7 +2,7 @@ package io.gleaner.coordinator.cli.kubectl;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
-import io.gleaner.coordinator.job.control.ControlPlane;
+import io.gleaner.coordinator.control.ControlPlane;
 import io.gleaner.coordinator.service.client.ObjectNames;
 import io.gleaner.coordinator.service.client.WaitCondition;
 import io.gleaner.coordinator.service.client.WaitCondition.Condition;

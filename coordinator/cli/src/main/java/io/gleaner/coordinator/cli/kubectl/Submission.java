@@ -3,7 +3,7 @@ package io.gleaner.coordinator.cli.kubectl;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.gleaner.coordinator.cli.context.CliContext;
 import io.gleaner.coordinator.cli.context.CommonOptions;
-import io.gleaner.coordinator.job.control.ControlPlane;
+import io.gleaner.coordinator.control.ControlPlane;
 import io.gleaner.coordinator.service.client.Applier;
 import io.gleaner.coordinator.service.client.Applier.Outcome;
 import io.gleaner.coordinator.service.client.KeptItems;

@@ -1,10 +1,10 @@
 package io.gleaner.coordinator.cli.manage;
 
-import io.gleaner.coordinator.job.control.JobServers;
+import io.gleaner.coordinator.control.JobServers;
 import io.gleaner.coordinator.job.session.JobFiles;
 import io.gleaner.coordinator.job.session.JobSession;
-import io.gleaner.coordinator.job.session.OverviewReader;
 import io.gleaner.coordinator.results.output.Results;
+import io.gleaner.coordinator.watch.page.OverviewReader;
 import io.gleaner.coordinator.watch.statistics.JobHistory;
 import io.gleaner.coordinator.watch.statistics.JobOverview;
 import io.gleaner.ledger.ResultPage;

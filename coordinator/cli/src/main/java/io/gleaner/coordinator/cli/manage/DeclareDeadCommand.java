@@ -2,8 +2,8 @@ package io.gleaner.coordinator.cli.manage;
 
 import io.gleaner.config.JobName;
 import io.gleaner.coordinator.cli.context.CommonOptions;
-import io.gleaner.coordinator.job.control.DeadHost;
-import io.gleaner.coordinator.job.control.JobAttachment;
+import io.gleaner.coordinator.control.DeadHost;
+import io.gleaner.coordinator.control.JobAttachment;
 import io.gleaner.coordinator.terminal.Texts;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;

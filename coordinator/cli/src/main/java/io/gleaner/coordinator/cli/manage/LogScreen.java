@@ -2,8 +2,8 @@ package io.gleaner.coordinator.cli.manage;
 
 import io.gleaner.coordinator.cli.context.FullScreen;
 import io.gleaner.coordinator.concurrent.StopSignal;
-import io.gleaner.coordinator.job.session.OverviewReader;
 import io.gleaner.coordinator.terminal.Terminal;
+import io.gleaner.coordinator.watch.page.OverviewReader;
 import io.gleaner.coordinator.watch.progress.JobScreen;
 import io.gleaner.coordinator.watch.statistics.FailedItems.FailedItem;
 import io.gleaner.coordinator.watch.statistics.JobOverview;

@@ -6,7 +6,7 @@ import io.gleaner.coordinator.cli.context.CommonOptions;
 import io.gleaner.coordinator.cli.context.Interruption;
 import io.gleaner.coordinator.cli.options.ResultOptions;
 import io.gleaner.coordinator.concurrent.StopSignal;
-import io.gleaner.coordinator.job.control.ResultReader;
+import io.gleaner.coordinator.control.ResultReader;
 import io.gleaner.failure.ExitCode;
 import java.time.Duration;
 import java.util.Optional;

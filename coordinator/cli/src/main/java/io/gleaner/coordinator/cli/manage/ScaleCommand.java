@@ -2,8 +2,8 @@ package io.gleaner.coordinator.cli.manage;
 
 import io.gleaner.config.JobName;
 import io.gleaner.coordinator.cli.context.CommonOptions;
-import io.gleaner.coordinator.job.control.ControlPlane;
-import io.gleaner.coordinator.job.control.JobAttachment;
+import io.gleaner.coordinator.control.ControlPlane;
+import io.gleaner.coordinator.control.JobAttachment;
 import io.gleaner.coordinator.service.objects.Kind;
 import io.gleaner.coordinator.service.objects.ObjectKey;
 import java.util.ArrayList;

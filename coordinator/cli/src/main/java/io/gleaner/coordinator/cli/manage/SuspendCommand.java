@@ -2,10 +2,10 @@ package io.gleaner.coordinator.cli.manage;
 
 import io.gleaner.coordinator.cli.backend.kubernetes.AppliedCluster;
 import io.gleaner.coordinator.concurrent.StopSignal;
-import io.gleaner.coordinator.job.control.ControlPlane;
-import io.gleaner.coordinator.job.control.JobAttachment;
-import io.gleaner.coordinator.job.control.JobServers;
-import io.gleaner.coordinator.job.control.Verdict;
+import io.gleaner.coordinator.control.ControlPlane;
+import io.gleaner.coordinator.control.JobAttachment;
+import io.gleaner.coordinator.control.JobServers;
+import io.gleaner.coordinator.control.Verdict;
 import io.gleaner.coordinator.job.session.JobSession;
 import io.gleaner.coordinator.service.objects.ObjectKey;
 import io.gleaner.coordinator.terminal.Texts;

@@ -3,7 +3,7 @@ package io.gleaner.coordinator.cli.manage;
 import io.gleaner.config.JobName;
 import io.gleaner.coordinator.cli.backend.kubernetes.ClusterOptions;
 import io.gleaner.coordinator.cli.context.CommonOptions;
-import io.gleaner.coordinator.job.control.Verdict;
+import io.gleaner.coordinator.control.Verdict;
 import io.gleaner.coordinator.service.objects.Kind;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.ledger.JobSummary;

@@ -2,7 +2,7 @@ package io.gleaner.coordinator.cli.options;
 
 import static io.gleaner.coordinator.cli.context.CommonOptions.require;
 
-import io.gleaner.coordinator.items.input.InputNotices;
+import io.gleaner.coordinator.input.InputNotices;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.item.Bytes;
 import java.util.Locale;

@@ -1,8 +1,8 @@
 package io.gleaner.coordinator.cli.options;
 
 import io.gleaner.coordinator.cli.context.CommonOptions;
-import io.gleaner.coordinator.items.order.StartOrder;
-import io.gleaner.coordinator.job.notify.EndNotice.EndListener;
+import io.gleaner.coordinator.job.description.StartOrder;
+import io.gleaner.coordinator.lifecycle.notify.EndNotice.EndListener;
 import io.gleaner.settings.MetricsOptions;
 import java.net.URI;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.gleaner.coordinator.cli.options;
 
 import io.gleaner.coordinator.job.description.JobPolicy;
-import io.gleaner.coordinator.job.run.Halt;
+import io.gleaner.coordinator.lifecycle.Halt;
 import io.gleaner.queue.amqp.QueueType;
 import io.gleaner.settings.Naming;
 import io.gleaner.settings.Setting.Applier;

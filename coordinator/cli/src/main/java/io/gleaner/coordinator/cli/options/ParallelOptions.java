@@ -7,7 +7,7 @@ import static io.gleaner.settings.JobSettings.RATE;
 import static io.gleaner.settings.JobSettings.RETRY_DELAY;
 
 import io.gleaner.config.Quantities;
-import io.gleaner.coordinator.job.run.Halt;
+import io.gleaner.coordinator.lifecycle.Halt;
 import io.gleaner.placeholder.CommandWords.ReplacementValues;
 import io.gleaner.placeholder.TextTemplate;
 import io.gleaner.settings.ParallelTimeout;

@@ -6,7 +6,7 @@ import io.gleaner.config.JobName;
 import io.gleaner.config.StateFolder;
 import io.gleaner.coordinator.cli.context.CliContext;
 import io.gleaner.coordinator.cli.context.ShellWords;
-import io.gleaner.coordinator.items.input.ItemSource;
+import io.gleaner.coordinator.input.ItemSource;
 import io.gleaner.coordinator.job.session.JobFiles;
 import io.gleaner.coordinator.results.joblog.SkippedItems;
 import io.gleaner.coordinator.results.output.Decoration;

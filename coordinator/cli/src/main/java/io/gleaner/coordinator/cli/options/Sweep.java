@@ -2,8 +2,8 @@ package io.gleaner.coordinator.cli.options;
 
 import static io.gleaner.coordinator.cli.context.CommonOptions.require;
 
-import io.gleaner.coordinator.items.input.FileItemSource;
-import io.gleaner.coordinator.items.input.ValueSource;
+import io.gleaner.coordinator.input.FileItemSource;
+import io.gleaner.coordinator.input.ValueSource;
 import io.gleaner.coordinator.terminal.Terminal;
 import io.gleaner.item.Bytes;
 import io.gleaner.process.RawArguments;

@@ -4,7 +4,7 @@ import static io.gleaner.coordinator.cli.context.CommonOptions.require;
 
 import io.gleaner.config.JobName;
 import io.gleaner.coordinator.cli.context.CommonOptions;
-import io.gleaner.coordinator.job.control.JobServers;
+import io.gleaner.coordinator.control.JobServers;
 import io.gleaner.failure.ExitCode;
 import java.util.function.Consumer;
 import picocli.CommandLine.Option;

@@ -5,7 +5,7 @@ import io.gleaner.config.StateFolder;
 import io.gleaner.coordinator.cli.context.CommonOptions;
 import io.gleaner.coordinator.cli.options.FillOptions;
 import io.gleaner.coordinator.cli.options.ItemOptions;
-import io.gleaner.coordinator.job.control.StoredRun;
+import io.gleaner.coordinator.control.StoredRun;
 import io.gleaner.coordinator.job.session.JobFiles;
 import io.gleaner.coordinator.terminal.Terminal;
 import io.gleaner.ledger.JobSummary;

@@ -1,7 +1,7 @@
 package io.gleaner.coordinator.cli.run;
 
-import io.gleaner.coordinator.job.run.JobRun;
-import io.gleaner.coordinator.results.store.ResultSink;
+import io.gleaner.coordinator.lifecycle.JobRun;
+import io.gleaner.coordinator.store.ResultSink;
 import io.gleaner.ledger.ItemResult;
 import java.io.PrintStream;
 import java.util.OptionalInt;

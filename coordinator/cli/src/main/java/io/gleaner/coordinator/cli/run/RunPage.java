@@ -1,11 +1,11 @@
 package io.gleaner.coordinator.cli.run;
 
 import io.gleaner.coordinator.concurrent.StopSignal;
-import io.gleaner.coordinator.items.input.ItemSource;
-import io.gleaner.coordinator.job.run.JobRun;
+import io.gleaner.coordinator.input.ItemSource;
 import io.gleaner.coordinator.job.session.JobSession;
-import io.gleaner.coordinator.job.session.OverviewReader;
+import io.gleaner.coordinator.lifecycle.JobRun;
 import io.gleaner.coordinator.results.output.Results;
+import io.gleaner.coordinator.watch.page.OverviewReader;
 import io.gleaner.coordinator.watch.page.PageServer;
 import io.gleaner.coordinator.watch.page.PageSource;
 import io.gleaner.coordinator.watch.page.PageSource.OfJob;

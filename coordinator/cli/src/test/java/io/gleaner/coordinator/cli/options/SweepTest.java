@@ -3,7 +3,7 @@ package io.gleaner.coordinator.cli.options;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gleaner.coordinator.cli.context.CliContext;
-import io.gleaner.coordinator.items.input.ItemCursor;
+import io.gleaner.coordinator.input.ItemCursor;
 import io.gleaner.item.WorkItem;
 import io.gleaner.placeholder.CommandWords;
 import io.gleaner.placeholder.CommandWords.ReplacementValues;

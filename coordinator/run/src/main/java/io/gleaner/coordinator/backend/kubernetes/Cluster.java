@@ -2,7 +2,7 @@ package io.gleaner.coordinator.backend.kubernetes;
 
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.gleaner.config.JobName;
-import io.gleaner.coordinator.items.input.ItemCursor;
+import io.gleaner.coordinator.input.ItemCursor;
 import io.gleaner.coordinator.job.session.JobFiles;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.settings.HandlerSettings;

@@ -1,7 +1,7 @@
 package io.gleaner.coordinator.backend.kubernetes;
 
 import io.gleaner.config.JobName;
-import io.gleaner.coordinator.items.input.ItemDigest;
+import io.gleaner.coordinator.input.ItemDigest;
 import io.gleaner.item.Bytes;
 import java.util.HexFormat;
 

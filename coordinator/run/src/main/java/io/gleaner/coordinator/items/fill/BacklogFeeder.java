@@ -1,8 +1,8 @@
 package io.gleaner.coordinator.items.fill;
 
 import io.gleaner.coordinator.concurrent.StopToken;
-import io.gleaner.coordinator.items.input.ItemCursor;
-import io.gleaner.coordinator.items.input.ItemSource;
+import io.gleaner.coordinator.input.ItemCursor;
+import io.gleaner.coordinator.input.ItemSource;
 import io.gleaner.coordinator.job.session.JobSession;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.item.Needs;

@@ -1,13 +1,13 @@
 package io.gleaner.coordinator.items.fill;
 
-import io.gleaner.coordinator.items.input.ItemCursor;
-import io.gleaner.coordinator.items.input.ItemDigest;
-import io.gleaner.coordinator.items.input.KeyColumn;
-import io.gleaner.coordinator.items.input.Spool;
+import io.gleaner.coordinator.input.ItemCursor;
+import io.gleaner.coordinator.input.ItemDigest;
+import io.gleaner.coordinator.input.KeyColumn;
+import io.gleaner.coordinator.input.Spool;
 import io.gleaner.coordinator.job.session.JobFiles;
 import io.gleaner.coordinator.results.output.Results;
-import io.gleaner.coordinator.results.store.EarlierResults;
-import io.gleaner.coordinator.results.store.ResultLog;
+import io.gleaner.coordinator.store.EarlierResults;
+import io.gleaner.coordinator.store.ResultLog;
 import io.gleaner.coordinator.terminal.Texts;
 import io.gleaner.disk.AppendChannel;
 import io.gleaner.disk.FileErrors;

@@ -1,8 +1,8 @@
 package io.gleaner.coordinator.items.fill;
 
-import io.gleaner.coordinator.items.input.ItemCursor;
+import io.gleaner.coordinator.input.ItemCursor;
 import io.gleaner.coordinator.job.description.JobDescription;
-import io.gleaner.coordinator.results.store.ResultLog;
+import io.gleaner.coordinator.store.ResultLog;
 import io.gleaner.disk.RawPath;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.item.Bytes;

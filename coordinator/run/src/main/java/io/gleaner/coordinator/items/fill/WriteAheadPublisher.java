@@ -1,6 +1,6 @@
 package io.gleaner.coordinator.items.fill;
 
-import io.gleaner.coordinator.items.input.ItemSource;
+import io.gleaner.coordinator.input.ItemSource;
 import io.gleaner.item.WorkItem;
 import io.gleaner.queue.ItemPublisher;
 import java.util.List;

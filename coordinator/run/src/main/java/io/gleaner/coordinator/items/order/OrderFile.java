@@ -1,9 +1,10 @@
 package io.gleaner.coordinator.items.order;
 
 import io.gleaner.coordinator.concurrent.StopToken;
-import io.gleaner.coordinator.items.input.ItemCursor;
-import io.gleaner.coordinator.items.input.ItemDigest;
-import io.gleaner.coordinator.items.input.ItemDigest.HighWaterMark;
+import io.gleaner.coordinator.input.ItemCursor;
+import io.gleaner.coordinator.input.ItemDigest;
+import io.gleaner.coordinator.input.ItemDigest.HighWaterMark;
+import io.gleaner.coordinator.job.description.StartOrder;
 import io.gleaner.disk.AppendChannel;
 import io.gleaner.disk.DraftFile;
 import io.gleaner.disk.FileErrors;

@@ -1,10 +1,11 @@
 package io.gleaner.coordinator.items.order;
 
 import io.gleaner.coordinator.concurrent.StopToken;
-import io.gleaner.coordinator.items.input.ItemCursor;
-import io.gleaner.coordinator.items.input.ItemDigest;
-import io.gleaner.coordinator.items.input.ItemDigest.HighWaterMark;
-import io.gleaner.coordinator.items.input.ItemSource;
+import io.gleaner.coordinator.input.ItemCursor;
+import io.gleaner.coordinator.input.ItemDigest;
+import io.gleaner.coordinator.input.ItemDigest.HighWaterMark;
+import io.gleaner.coordinator.input.ItemSource;
+import io.gleaner.coordinator.job.description.StartOrder;
 import io.gleaner.item.WorkItem;
 import java.nio.file.Files;
 import java.nio.file.Path;

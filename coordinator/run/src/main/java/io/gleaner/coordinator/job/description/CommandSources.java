@@ -2,7 +2,7 @@ package io.gleaner.coordinator.job.description;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.gleaner.coordinator.items.input.ItemDigest;
+import io.gleaner.coordinator.input.ItemDigest;
 import io.gleaner.item.Bytes;
 import io.gleaner.process.CallerEnvironment;
 import io.gleaner.process.Executables;

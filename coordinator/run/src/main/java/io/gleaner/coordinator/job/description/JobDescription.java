@@ -1,8 +1,7 @@
 package io.gleaner.coordinator.job.description;
 
-import io.gleaner.coordinator.items.input.InputRule;
-import io.gleaner.coordinator.items.input.ItemFormat;
-import io.gleaner.coordinator.items.order.StartOrder;
+import io.gleaner.coordinator.input.InputRule;
+import io.gleaner.coordinator.input.ItemFormat;
 import io.gleaner.item.Bytes;
 import io.gleaner.ledger.LedgerSpec;
 import io.gleaner.settings.HandlerSettings;

@@ -13,7 +13,6 @@ import static io.gleaner.settings.JobSettings.RETRY_DELAY;
 import static io.gleaner.settings.JobSettings.SPECULATE;
 import static io.gleaner.settings.JobSettings.TOLERATE_FAILED_ITEMS;
 
-import io.gleaner.coordinator.items.order.StartOrder;
 import io.gleaner.ledger.LedgerSpec;
 import io.gleaner.retry.FailurePolicy;
 import io.gleaner.retry.FailureRule;

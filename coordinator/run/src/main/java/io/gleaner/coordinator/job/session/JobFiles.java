@@ -1,12 +1,12 @@
 package io.gleaner.coordinator.job.session;
 
 import io.gleaner.config.StateFolder;
-import io.gleaner.coordinator.items.input.Spool;
+import io.gleaner.coordinator.input.Spool;
 import io.gleaner.coordinator.job.upgrade.FolderUpgrade;
 import io.gleaner.coordinator.results.output.Results;
-import io.gleaner.coordinator.results.store.EarlierResults;
-import io.gleaner.coordinator.results.store.OutputFolder;
-import io.gleaner.coordinator.results.store.ResultLog;
+import io.gleaner.coordinator.store.EarlierResults;
+import io.gleaner.coordinator.store.OutputFolder;
+import io.gleaner.coordinator.store.ResultLog;
 import io.gleaner.disk.AppendChannel;
 import io.gleaner.disk.AttemptFolder;
 import io.gleaner.disk.DiskSpace;

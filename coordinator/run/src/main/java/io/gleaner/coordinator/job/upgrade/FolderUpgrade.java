@@ -1,12 +1,12 @@
 package io.gleaner.coordinator.job.upgrade;
 
 import io.gleaner.config.StateFolder;
-import io.gleaner.coordinator.items.input.ItemCursor;
-import io.gleaner.coordinator.items.input.Spool;
+import io.gleaner.coordinator.input.ItemCursor;
+import io.gleaner.coordinator.input.Spool;
 import io.gleaner.coordinator.job.upgrade.FrameReader.Frame;
-import io.gleaner.coordinator.results.store.DeliveredResults;
-import io.gleaner.coordinator.results.store.EarlierResults;
-import io.gleaner.coordinator.results.store.ResultLog;
+import io.gleaner.coordinator.store.DeliveredResults;
+import io.gleaner.coordinator.store.EarlierResults;
+import io.gleaner.coordinator.store.ResultLog;
 import io.gleaner.disk.DraftFile;
 import io.gleaner.disk.FileErrors;
 import io.gleaner.item.Bytes;

@@ -5,7 +5,7 @@ import static java.nio.file.StandardOpenOption.DSYNC;
 import static java.nio.file.StandardOpenOption.TRUNCATE_EXISTING;
 
 import io.gleaner.coordinator.job.session.JobSession;
-import io.gleaner.coordinator.results.store.OutputFolder;
+import io.gleaner.coordinator.store.OutputFolder;
 import io.gleaner.coordinator.terminal.Texts;
 import io.gleaner.disk.AppendChannel;
 import io.gleaner.disk.DiskSpace;

@@ -1,7 +1,7 @@
 package io.gleaner.coordinator.results.joblog;
 
-import io.gleaner.coordinator.results.store.DeliveredResults;
-import io.gleaner.coordinator.results.store.ResultSink;
+import io.gleaner.coordinator.store.DeliveredResults;
+import io.gleaner.coordinator.store.ResultSink;
 import io.gleaner.disk.AppendChannel;
 import io.gleaner.disk.LineReader;
 import io.gleaner.failure.GleanerException;

@@ -1,7 +1,7 @@
 package io.gleaner.coordinator.results.joblog;
 
-import io.gleaner.coordinator.items.input.ItemCursor;
-import io.gleaner.coordinator.items.input.ItemSource;
+import io.gleaner.coordinator.input.ItemCursor;
+import io.gleaner.coordinator.input.ItemSource;
 import io.gleaner.disk.AppendChannel;
 import io.gleaner.disk.DraftFile;
 import io.gleaner.disk.FileErrors;

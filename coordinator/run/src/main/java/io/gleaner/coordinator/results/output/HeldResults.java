@@ -1,6 +1,6 @@
 package io.gleaner.coordinator.results.output;
 
-import io.gleaner.coordinator.results.store.ResultLog;
+import io.gleaner.coordinator.store.ResultLog;
 import io.gleaner.ledger.ItemResult;
 import org.jspecify.annotations.Nullable;
 

@@ -3,7 +3,7 @@ package io.gleaner.coordinator.results.output;
 import static java.nio.file.StandardOpenOption.APPEND;
 import static java.nio.file.StandardOpenOption.CREATE;
 
-import io.gleaner.coordinator.results.store.ResultLog;
+import io.gleaner.coordinator.store.ResultLog;
 import io.gleaner.coordinator.terminal.Texts;
 import io.gleaner.disk.DiskSpace;
 import io.gleaner.disk.FileErrors;

@@ -1,6 +1,6 @@
 package io.gleaner.coordinator.results.output;
 
-import io.gleaner.coordinator.results.store.ResultLog;
+import io.gleaner.coordinator.store.ResultLog;
 import io.gleaner.coordinator.terminal.Terminal;
 import io.gleaner.disk.DiskSpace;
 import io.gleaner.disk.FileErrors;

@@ -1,8 +1,8 @@
 package io.gleaner.coordinator.results.output;
 
 import io.gleaner.coordinator.results.output.OutputPlace.Shown;
-import io.gleaner.coordinator.results.store.ItemOffsets;
-import io.gleaner.coordinator.results.store.ResultLog;
+import io.gleaner.coordinator.store.ItemOffsets;
+import io.gleaner.coordinator.store.ResultLog;
 import io.gleaner.item.Bytes;
 import io.gleaner.ledger.ItemResult;
 import java.util.Arrays;

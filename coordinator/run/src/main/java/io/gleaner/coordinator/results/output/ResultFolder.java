@@ -1,8 +1,8 @@
 package io.gleaner.coordinator.results.output;
 
 import io.gleaner.config.JobName;
-import io.gleaner.coordinator.results.store.ResultOutput;
-import io.gleaner.coordinator.results.store.ResultSink;
+import io.gleaner.coordinator.store.ResultOutput;
+import io.gleaner.coordinator.store.ResultSink;
 import io.gleaner.disk.DiskSpace;
 import io.gleaner.disk.DraftFile;
 import io.gleaner.disk.FileErrors;

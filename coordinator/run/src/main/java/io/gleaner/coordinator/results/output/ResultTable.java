@@ -2,9 +2,9 @@ package io.gleaner.coordinator.results.output;
 
 import de.siegmar.fastcsv.writer.CsvWriter;
 import de.siegmar.fastcsv.writer.LineDelimiter;
-import io.gleaner.coordinator.results.store.ItemOffsets;
-import io.gleaner.coordinator.results.store.OutputFolder;
-import io.gleaner.coordinator.results.store.ResultLog;
+import io.gleaner.coordinator.store.ItemOffsets;
+import io.gleaner.coordinator.store.OutputFolder;
+import io.gleaner.coordinator.store.ResultLog;
 import io.gleaner.coordinator.terminal.Texts;
 import io.gleaner.disk.AppendChannel;
 import io.gleaner.disk.DraftFile;

@@ -6,7 +6,7 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.gleaner.config.PackagedFile;
-import io.gleaner.coordinator.items.input.ItemDigest;
+import io.gleaner.coordinator.input.ItemDigest;
 import io.gleaner.coordinator.watch.page.PageSource.OfJob;
 import io.gleaner.coordinator.watch.statistics.FailedItems;
 import io.gleaner.coordinator.watch.statistics.JobOverview;

@@ -1,6 +1,6 @@
 package io.gleaner.coordinator.watch.progress;
 
-import io.gleaner.coordinator.results.store.ResultLog;
+import io.gleaner.coordinator.store.ResultLog;
 import io.gleaner.coordinator.terminal.Texts;
 import io.gleaner.coordinator.watch.statistics.UsageHistory;
 import io.gleaner.coordinator.watch.statistics.UsageHistory.Item;

@@ -1,7 +1,7 @@
 package io.gleaner.coordinator.watch.progress;
 
 import io.gleaner.coordinator.items.fill.StaleOutputs;
-import io.gleaner.coordinator.results.store.ResultLog;
+import io.gleaner.coordinator.store.ResultLog;
 import io.gleaner.coordinator.terminal.Texts;
 import io.gleaner.disk.RawPath;
 import io.gleaner.ledger.ItemResult;

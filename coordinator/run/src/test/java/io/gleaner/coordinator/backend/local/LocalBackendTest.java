@@ -3,7 +3,7 @@ package io.gleaner.coordinator.backend.local;
 import io.gleaner.coordinator.backend.SlotPlan;
 import io.gleaner.coordinator.backend.WorkerBackend;
 import io.gleaner.coordinator.backend.WorkerBackendContract;
-import io.gleaner.coordinator.items.input.ItemFormat;
+import io.gleaner.coordinator.input.ItemFormat;
 import io.gleaner.coordinator.job.description.JobDescription;
 import io.gleaner.coordinator.job.description.JobPolicy;
 import io.gleaner.item.Bytes;

@@ -6,7 +6,7 @@ import io.gleaner.agent.HostAgent;
 import io.gleaner.coordinator.backend.WorkerBackend;
 import io.gleaner.coordinator.backend.WorkerBackendContract;
 import io.gleaner.coordinator.backend.local.WorkerProgram;
-import io.gleaner.coordinator.items.input.ItemFormat;
+import io.gleaner.coordinator.input.ItemFormat;
 import io.gleaner.coordinator.job.description.JobDescription;
 import io.gleaner.coordinator.job.description.JobPolicy;
 import io.gleaner.item.Bytes;

@@ -5,11 +5,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.gleaner.config.JobName;
 import io.gleaner.config.StateFolder;
+import io.gleaner.coordinator.input.ItemCursor;
+import io.gleaner.coordinator.input.ItemSource;
+import io.gleaner.coordinator.input.KeyColumn;
+import io.gleaner.coordinator.input.Spool;
 import io.gleaner.coordinator.items.fill.NextList.Difference;
-import io.gleaner.coordinator.items.input.ItemCursor;
-import io.gleaner.coordinator.items.input.ItemSource;
-import io.gleaner.coordinator.items.input.KeyColumn;
-import io.gleaner.coordinator.items.input.Spool;
 import io.gleaner.coordinator.job.session.JobFiles;
 import io.gleaner.coordinator.results.output.Results;
 import io.gleaner.item.Bytes;

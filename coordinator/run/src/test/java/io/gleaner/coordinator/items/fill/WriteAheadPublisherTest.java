@@ -2,9 +2,9 @@ package io.gleaner.coordinator.items.fill;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.gleaner.coordinator.items.input.ItemCursor;
-import io.gleaner.coordinator.items.input.ItemSource;
-import io.gleaner.coordinator.items.input.Spool;
+import io.gleaner.coordinator.input.ItemCursor;
+import io.gleaner.coordinator.input.ItemSource;
+import io.gleaner.coordinator.input.Spool;
 import io.gleaner.item.WorkItem;
 import io.gleaner.queue.ItemPublisher;
 import io.gleaner.queue.MemoryQueue;

@@ -13,7 +13,7 @@ import static io.gleaner.settings.JobSettings.WHEN_NEWER;
 import static io.gleaner.settings.JobSettings.WORKDIR;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.gleaner.coordinator.items.input.ItemFormat;
+import io.gleaner.coordinator.input.ItemFormat;
 import io.gleaner.item.Bytes;
 import io.gleaner.placeholder.CommandStyle.ItemUse;
 import io.gleaner.settings.HandlerSettings;

@@ -3,6 +3,7 @@ package io.gleaner.coordinator.job.session;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
+import io.gleaner.coordinator.watch.page.OverviewReader;
 import io.gleaner.coordinator.watch.statistics.FailedItems.FailedItem;
 import io.gleaner.coordinator.watch.statistics.JobHistory;
 import io.gleaner.coordinator.watch.statistics.JobOverview;

@@ -3,7 +3,7 @@ package io.gleaner.coordinator.job.session;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gleaner.config.JobName;
-import io.gleaner.coordinator.items.input.ItemFormat;
+import io.gleaner.coordinator.input.ItemFormat;
 import io.gleaner.coordinator.job.description.JobDescription;
 import io.gleaner.coordinator.job.description.JobParameters;
 import io.gleaner.failure.GleanerException;

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gleaner.config.JobName;
 import io.gleaner.config.StateFolder;
-import io.gleaner.coordinator.items.input.ItemCursor;
-import io.gleaner.coordinator.items.input.Spool;
+import io.gleaner.coordinator.input.ItemCursor;
+import io.gleaner.coordinator.input.Spool;
 import io.gleaner.item.WorkItem;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

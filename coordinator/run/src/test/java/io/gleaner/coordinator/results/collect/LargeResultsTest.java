@@ -16,7 +16,7 @@ import io.gleaner.coordinator.results.output.OutputPrinter;
 import io.gleaner.coordinator.results.output.OutputPrinter.Screen;
 import io.gleaner.coordinator.results.output.ResultTable;
 import io.gleaner.coordinator.results.output.Results;
-import io.gleaner.coordinator.results.store.ResultOutput;
+import io.gleaner.coordinator.store.ResultOutput;
 import io.gleaner.item.AttemptId;
 import io.gleaner.item.Bytes;
 import io.gleaner.item.LargeOutput;

@@ -3,9 +3,9 @@ package io.gleaner.coordinator.results.output;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.gleaner.coordinator.results.store.EarlierResults;
-import io.gleaner.coordinator.results.store.ItemResults;
-import io.gleaner.coordinator.results.store.ResultLog;
+import io.gleaner.coordinator.store.EarlierResults;
+import io.gleaner.coordinator.store.ItemResults;
+import io.gleaner.coordinator.store.ResultLog;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.item.Bytes;
 import io.gleaner.ledger.ItemResult;

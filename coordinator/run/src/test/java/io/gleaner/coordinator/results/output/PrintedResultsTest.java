@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.gleaner.coordinator.results.output.OutputPrinter.Screen;
-import io.gleaner.coordinator.results.store.EarlierResults;
-import io.gleaner.coordinator.results.store.ItemResults;
-import io.gleaner.coordinator.results.store.ResultLog;
+import io.gleaner.coordinator.store.EarlierResults;
+import io.gleaner.coordinator.store.ItemResults;
+import io.gleaner.coordinator.store.ResultLog;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.item.LargeOutput;
 import io.gleaner.ledger.ItemResult;

@@ -2,7 +2,7 @@ package io.gleaner.coordinator.watch.progress;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.gleaner.coordinator.results.store.ItemResults;
+import io.gleaner.coordinator.store.ItemResults;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;

@@ -2,12 +2,12 @@ package io.gleaner.coordinator.service.client;
 
 import io.gleaner.config.JobName;
 import io.gleaner.config.StateFolder;
-import io.gleaner.coordinator.items.input.FileItemSource;
-import io.gleaner.coordinator.items.input.ItemCursor;
-import io.gleaner.coordinator.items.input.ItemSource;
-import io.gleaner.coordinator.items.input.Spool;
+import io.gleaner.coordinator.input.FileItemSource;
+import io.gleaner.coordinator.input.ItemCursor;
+import io.gleaner.coordinator.input.ItemSource;
+import io.gleaner.coordinator.input.Spool;
 import io.gleaner.coordinator.items.order.SortedItems;
-import io.gleaner.coordinator.items.order.StartOrder;
+import io.gleaner.coordinator.job.description.StartOrder;
 import io.gleaner.coordinator.job.session.JobFiles;
 import io.gleaner.coordinator.service.manifest.WorkQueueSpec;
 import io.gleaner.disk.FileErrors;

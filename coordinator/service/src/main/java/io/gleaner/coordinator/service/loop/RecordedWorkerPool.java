@@ -12,7 +12,7 @@ import io.gleaner.coordinator.controller.job.JobDecision;
 import io.gleaner.coordinator.controller.job.JobSpec;
 import io.gleaner.coordinator.controller.job.JobStatus;
 import io.gleaner.coordinator.controller.job.spec.JobStatusJson;
-import io.gleaner.coordinator.job.run.ExcusedDeaths;
+import io.gleaner.coordinator.lifecycle.ExcusedDeaths;
 import io.gleaner.coordinator.service.objects.ObjectKey;
 import io.gleaner.coordinator.service.objects.RetryRequest;
 import io.gleaner.coordinator.service.objects.StoredObject;

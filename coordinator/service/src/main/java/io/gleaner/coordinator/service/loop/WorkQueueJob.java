@@ -3,7 +3,7 @@ package io.gleaner.coordinator.service.loop;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.gleaner.config.JobName;
-import io.gleaner.coordinator.job.notify.EndNotice.EndListener;
+import io.gleaner.coordinator.lifecycle.notify.EndNotice.EndListener;
 import io.gleaner.coordinator.service.manifest.WorkQueueSpec;
 import io.gleaner.coordinator.service.objects.ProgramRunner.Program;
 import io.gleaner.coordinator.service.objects.RetryRequest;

@@ -1,6 +1,6 @@
 package io.gleaner.coordinator.service.loop;
 
-import io.gleaner.coordinator.job.run.ExcusedDeaths;
+import io.gleaner.coordinator.lifecycle.ExcusedDeaths;
 import io.gleaner.ledger.JobSummary;
 import io.gleaner.ledger.JobView;
 import io.gleaner.ledger.LedgerReply;

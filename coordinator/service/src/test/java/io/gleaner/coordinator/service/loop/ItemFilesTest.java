@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.gleaner.config.JobName;
-import io.gleaner.coordinator.items.input.FileItemSource;
-import io.gleaner.coordinator.items.input.ItemCursor;
-import io.gleaner.coordinator.items.input.ItemSource;
+import io.gleaner.coordinator.input.FileItemSource;
+import io.gleaner.coordinator.input.ItemCursor;
+import io.gleaner.coordinator.input.ItemSource;
 import io.gleaner.coordinator.service.client.KeptItems;
 import io.gleaner.coordinator.service.manifest.WorkQueueSpec;
 import io.gleaner.coordinator.service.objects.Json;

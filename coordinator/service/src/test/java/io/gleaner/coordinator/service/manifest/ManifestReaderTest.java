@@ -3,7 +3,7 @@ package io.gleaner.coordinator.service.manifest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gleaner.coordinator.controller.job.JobSpec.RestartPolicy;
-import io.gleaner.coordinator.items.input.ItemFormat;
+import io.gleaner.coordinator.input.ItemFormat;
 import io.gleaner.coordinator.service.manifest.ManifestReader.ManifestFile;
 import io.gleaner.coordinator.service.objects.Json;
 import io.gleaner.coordinator.service.objects.Kind;

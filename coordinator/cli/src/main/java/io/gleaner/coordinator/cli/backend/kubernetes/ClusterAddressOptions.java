@@ -4,7 +4,7 @@ import io.gleaner.coordinator.backend.kubernetes.Cluster;
 import io.gleaner.coordinator.backend.kubernetes.ClusterConnector;
 import io.gleaner.coordinator.concurrent.RetryLoop;
 import io.gleaner.coordinator.concurrent.StopToken;
-import io.gleaner.coordinator.job.control.Caller;
+import io.gleaner.coordinator.control.Caller;
 import io.gleaner.failure.GleanerException;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;

@@ -12,7 +12,7 @@ import io.gleaner.coordinator.backend.kubernetes.Cluster.WorkerProblem;
 import io.gleaner.coordinator.backend.kubernetes.ClusterJob;
 import io.gleaner.coordinator.backend.kubernetes.ClusterRuns;
 import io.gleaner.coordinator.backend.kubernetes.TerminatedPod;
-import io.gleaner.coordinator.items.input.ItemCursor;
+import io.gleaner.coordinator.input.ItemCursor;
 import io.gleaner.failure.ErrorKind;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.settings.HandlerSettings;

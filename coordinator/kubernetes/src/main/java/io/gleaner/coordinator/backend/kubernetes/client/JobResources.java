@@ -32,7 +32,7 @@ import io.gleaner.coordinator.backend.kubernetes.ClusterJob;
 import io.gleaner.coordinator.backend.kubernetes.ClusterJob.WorkerPod;
 import io.gleaner.coordinator.backend.kubernetes.ClusterServer;
 import io.gleaner.coordinator.controller.job.spec.GoJson;
-import io.gleaner.coordinator.items.input.ItemDigest;
+import io.gleaner.coordinator.input.ItemDigest;
 import io.gleaner.item.Bytes;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;

@@ -19,7 +19,7 @@ import io.gleaner.coordinator.backend.kubernetes.Cluster.ClusterWorker;
 import io.gleaner.coordinator.backend.kubernetes.ClusterJob;
 import io.gleaner.coordinator.backend.kubernetes.ClusterRuns;
 import io.gleaner.coordinator.backend.kubernetes.TerminatedPod;
-import io.gleaner.coordinator.items.input.ItemCursor;
+import io.gleaner.coordinator.input.ItemCursor;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.settings.HandlerSettings;
 import java.time.Duration;

@@ -6,7 +6,7 @@ import io.gleaner.coordinator.backend.kubernetes.ClusterServer;
 import io.gleaner.coordinator.backend.kubernetes.ProgressDeadline;
 import io.gleaner.coordinator.concurrent.Background;
 import io.gleaner.coordinator.concurrent.StopSignal;
-import io.gleaner.coordinator.job.run.PollingLoop;
+import io.gleaner.coordinator.lifecycle.PollingLoop;
 import io.gleaner.failure.ErrorKind;
 import io.gleaner.failure.GleanerException;
 import java.io.IOException;

@@ -25,7 +25,7 @@ import io.gleaner.coordinator.concurrent.StopSignal;
 import io.gleaner.coordinator.controller.cronjob.CronJob.ObservedJob.State;
 import io.gleaner.coordinator.embedded.EmbeddedServers;
 import io.gleaner.coordinator.embedded.RedisAnswer;
-import io.gleaner.coordinator.items.input.ItemCursor;
+import io.gleaner.coordinator.input.ItemCursor;
 import io.gleaner.coordinator.job.session.JobFiles;
 import io.gleaner.process.DaemonThreads;
 import io.gleaner.settings.HandlerSettings;

@@ -1,0 +1,34 @@
+package io.gleaner.coordinator.control;
+
+import io.gleaner.process.ThisHost;
+import java.util.HexFormat;
+import java.util.Map;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** The program on whose behalf a Job is opened: the command line, or a user's Java program. */
+public interface Caller {
+  /** Returns the environment variables, which locate the state folder and the Redis program. */
+  Map<String, String> env();
+
+  /** Shows a sentence to the user. May be called from several threads. */
+  void say(String sentence);
+
+  /** Returns a new, unique name for this process, such as {@code pid 4711 on myhost (1f2e3d4c)}. */
+  default String holder() {
+    String unique = HexFormat.of().toHexDigits(ThreadLocalRandom.current().nextInt());
+    return "pid %s on %s (%s)".formatted(ProcessHandle.current().pid(), ThisHost.name(), unique);
+  }
+
+  /**
+   * Returns whether a name from {@link #holder} is that of a process of this machine that has
+   * exited.
+   */
+  static boolean hasExited(String holder) {
+    Matcher name = Pattern.compile("pid ([0-9]{1,18}) on (.*) \\(.*\\)").matcher(holder);
+    return name.matches()
+        && name.group(2).equals(ThisHost.name())
+        && ProcessHandle.of(Long.parseLong(name.group(1))).isEmpty();
+  }
+}

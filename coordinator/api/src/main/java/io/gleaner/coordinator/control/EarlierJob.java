@@ -1,0 +1,79 @@
+package io.gleaner.coordinator.control;
+
+import io.gleaner.coordinator.concurrent.StopToken;
+import io.gleaner.coordinator.input.InputRule;
+import io.gleaner.coordinator.job.description.JobParameters;
+import io.gleaner.coordinator.job.session.JobFiles;
+import io.gleaner.coordinator.job.session.JobSession;
+import io.gleaner.coordinator.job.session.QueueAccess;
+import io.gleaner.disk.FileErrors;
+import io.gleaner.ledger.JobSummary;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.util.Optional;
+
+/**
+ * What earlier runs have left under a Job's name.
+ *
+ * @param stored the Job that the ledger has under the name
+ * @param leftByUpdate the files of a Job that an update deleted just before it was killed
+ * @param queue the queue of the name
+ */
+public record EarlierJob(
+    Optional<JobSummary> stored, Optional<JobFiles> leftByUpdate, QueueAccess queue) {
+  /**
+   * Finds what earlier runs have left under the Job's name. A finished Job that never had any items
+   * is deleted, which frees the name.
+   */
+  static EarlierJob find(
+      JobServers servers,
+      Optional<JobSummary> stored,
+      QueueAccess queue,
+      String role,
+      StopToken stop) {
+    if (stored.isPresent() && !neverHadItems(servers, stored.get())) {
+      return new EarlierJob(stored, Optional.empty(), queue);
+    }
+    if (stored.isPresent()) {
+      try (JobSession session = servers.session(role, stop)) {
+        // Another run may have replaced the Job in the meantime.
+        if (session.uid().equals(stored.get().uid())) {
+          session.lead();
+          queue.admin().delete();
+          session.delete();
+        }
+      }
+    }
+    return new EarlierJob(Optional.empty(), JobFiles.left(servers.folder()), queue);
+  }
+
+  /**
+   * Returns the rule by which the input must be read: the earlier Job's, or else the wanted one.
+   */
+  public InputRule inputRule(InputRule wanted) {
+    return stored
+        .map(job -> JobParameters.inputRule(job.spec().parameters()))
+        .or(() -> leftByUpdate.map(EarlierJob::keptRule))
+        .orElse(wanted);
+  }
+
+  private static InputRule keptRule(JobFiles left) {
+    try {
+      return JobParameters.inputRule(Files.readString(left.parameters())).forUpdate();
+    } catch (NoSuchFileException e) {
+      return InputRule.RAW.forUpdate();
+    } catch (IOException e) {
+      throw FileErrors.reading(left.parameters(), e);
+    }
+  }
+
+  private static boolean neverHadItems(JobServers servers, JobSummary job) {
+    return job.total() == 0
+        && job.view().isOver()
+        && !JobParameters.inputRule(job.spec().parameters()).updated()
+        && !servers.files(job.uid()).haveEarlier()
+        && JobFiles.left(servers.folder()).isEmpty()
+        && (servers.own() || !servers.haveApplied());
+  }
+}

@@ -1,0 +1,91 @@
+package io.gleaner.coordinator.control;
+
+import io.gleaner.coordinator.items.fill.LostItemsCheck;
+import io.gleaner.coordinator.job.session.JobSession;
+import io.gleaner.failure.GleanerException;
+import io.gleaner.ledger.ItemState;
+import io.gleaner.ledger.JobSummary;
+import io.gleaner.ledger.LedgerReply;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.Collection;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * The result of cancelling some items of a Job.
+ *
+ * @param items the items' indexes, by the state in which they were found
+ * @param tooLate true if some of the items are unfinished, but the Job had ended
+ */
+public record ItemCancellation(Map<ItemState, BitSet> items, boolean tooLate) {
+  /** Limits the time for which one request keeps Redis from serving the workers. */
+  private static final int MAX_ITEMS_PER_REQUEST = 1_000;
+
+  /**
+   * Cancels the items with these indexes, none of which may be negative. Throws a configuration
+   * error, and cancels nothing, if the Job has no item with one of them.
+   */
+  public static ItemCancellation of(JobSession session, Collection<Long> indexes) {
+    // Unknown items have the highest indexes, so the first request finds them.
+    List<Long> descending =
+        indexes.stream().distinct().sorted((a, b) -> Long.compare(b, a)).toList();
+    Map<ItemState, BitSet> items = new EnumMap<>(ItemState.class);
+    boolean tooLate = false;
+    for (int from = 0; from < descending.size(); from += MAX_ITEMS_PER_REQUEST) {
+      List<Long> some =
+          descending.subList(from, Math.min(descending.size(), from + MAX_ITEMS_PER_REQUEST));
+      LedgerReply.Cancelling reply = session.cancel(some);
+      for (int i = 0; i < some.size(); i++) {
+        ItemState state = reply.items().get(i);
+        if (state == ItemState.UNKNOWN) {
+          throw unknown(session.summary(), some.get(i));
+        }
+        items.computeIfAbsent(state, unused -> new BitSet()).set(Math.toIntExact(some.get(i)));
+        tooLate |=
+            reply.view().phase().terminal()
+                && (state == ItemState.RUNNING || state == ItemState.WAITING);
+      }
+    }
+    return new ItemCancellation(items, tooLate);
+  }
+
+  private static GleanerException unknown(JobSummary job, long index) {
+    String known = job.total() < 0 ? "only %s have been read so far" : "it has %s";
+    return GleanerException.configuration(
+        "Job %s has no item %s: %s. Nothing was cancelled."
+            .formatted(job.job(), index + 1, known.formatted(job.filled())));
+  }
+
+  /** Returns true if an item could not be cancelled because it had already succeeded. */
+  public boolean missedAny() {
+    return items.containsKey(ItemState.DONE);
+  }
+
+  /** Returns one sentence for each state, which says what happens to its items. */
+  public List<String> sentences() {
+    List<String> sentences = new ArrayList<>();
+    items.forEach(
+        (state, indexes) -> {
+          boolean one = indexes.cardinality() == 1;
+          String outcome =
+              switch (state) {
+                case RUNNING ->
+                    one
+                        ? "is cancelled, and is being stopped"
+                        : "are cancelled, and are being stopped";
+                case WAITING ->
+                    one ? "is cancelled, and will not start" : "are cancelled, and will not start";
+                case DONE -> "could not be cancelled: already done";
+                case FAILED -> "had already failed";
+                case CANCELLED -> "had already been cancelled";
+                case UNKNOWN -> "could not be found";
+              };
+          sentences.add(
+              "%s %s %s."
+                  .formatted(one ? "item" : "items", LostItemsCheck.ranges(indexes), outcome));
+        });
+    return sentences;
+  }
+}

@@ -1,0 +1,162 @@
+package io.gleaner.coordinator.control;
+
+import io.gleaner.coordinator.backend.WorkerPool;
+import io.gleaner.coordinator.concurrent.StopSignal;
+import io.gleaner.coordinator.concurrent.StoppedException;
+import io.gleaner.coordinator.job.session.JobSession;
+import io.gleaner.coordinator.job.session.LastSeen;
+import io.gleaner.coordinator.lifecycle.PollingLoop;
+import io.gleaner.coordinator.lifecycle.ScaleClient;
+import io.gleaner.coordinator.lifecycle.leftovers.Leftovers;
+import io.gleaner.coordinator.service.objects.ObjectKey;
+import io.gleaner.failure.GleanerException;
+import io.gleaner.ledger.JobSummary;
+import io.gleaner.queue.amqp.QueueType;
+import java.util.List;
+import java.util.OptionalLong;
+import java.util.function.BiConsumer;
+
+/**
+ * An existing Job, seen and controlled from outside its run, for the command line and the Java API
+ * alike. An applied Job is suspended, resumed and scaled by editing its object, because its
+ * coordinator would undo a change made only in the ledger.
+ */
+public record JobAttachment(JobServers servers, JobSession session) implements AutoCloseable {
+  /**
+   * Waits until the Job is over or {@code stop} fires, and returns its state at that point, which
+   * is durable.
+   *
+   * @param workers watches the workers that some other process keeps running
+   * @param progress receives the Job's state several times a second, with the number of items once
+   *     it is known
+   */
+  public JobSummary watch(
+      WorkerPool workers, StopSignal stop, BiConsumer<JobSummary, OptionalLong> progress) {
+    return new PollingLoop(session, stop, progress, line -> {}).watch(workers);
+  }
+
+  /** Like {@link #watch}, but throws {@link StoppedException} if {@code stop} fires first. */
+  public JobSummary awaitEnd(
+      WorkerPool workers, StopSignal stop, BiConsumer<JobSummary, OptionalLong> progress) {
+    return new PollingLoop(session, stop, progress, line -> {}).awaitEnd(workers);
+  }
+
+  /** Suspends the Job at once, which interrupts its running items. */
+  public void suspend() {
+    if (servers.haveApplied()) {
+      servers.suspendApplied(true);
+    } else if (!session.summary().ended()) {
+      session.suspend(true);
+    }
+  }
+
+  /** Starts no more items, and suspends the Job once the running ones have ended. */
+  public void drain() {
+    if (servers.haveApplied()) {
+      servers.drainApplied();
+    } else {
+      session.drain();
+    }
+  }
+
+  /** Lets a suspended or draining Job continue. */
+  public void resume() {
+    if (servers.haveApplied()) {
+      servers.suspendApplied(false);
+    } else {
+      session.suspend(false);
+    }
+  }
+
+  /** Fails the Job as cancelled, unless it has ended. */
+  public void cancel() {
+    session.cancel();
+    stopLeftovers("the Job was cancelled");
+    if (servers.own()) {
+      LastSeen.write(servers.folder(), session);
+    }
+    try (ControlPlane control = servers.control()) {
+      // The coordinator does not read the ledger of a suspended object, and would miss the end.
+      ObjectKey key = ControlPlane.key(servers.job());
+      control.editor().resumeIfUnfinished(key);
+    }
+  }
+
+  /**
+   * Changes the parallelism of the Job's live run, or that of its object if it was applied. Returns
+   * a phrase such as "8 items at once".
+   */
+  public String scale(int parallelism) {
+    if (servers.haveApplied()) {
+      GleanerException.refuseIf(parallelism < 0, "The parallelism must not be negative.");
+      try (ControlPlane control = servers.control()) {
+        control.editor().scale(ControlPlane.key(servers.job()), parallelism);
+      }
+      return parallelism + (parallelism == 1 ? " worker" : " workers");
+    }
+    GleanerException.refuseIf(
+        parallelism == 0,
+        "A run needs a parallelism of at least 1. To pause it, use gleaner suspend %s."
+            .formatted(servers.job()));
+    JobSummary job = session.summary();
+    if (!job.ended() && !servers.hasRun(job)) {
+      throw GleanerException.permanent(
+          "Job %s has no run in progress, so there is nothing to scale.%s"
+              .formatted(servers.job(), servers.toGoOn(job.uid())));
+    }
+    return ScaleClient.of(session).scale(parallelism);
+  }
+
+  /**
+   * Has all failed items put back. If a run leads the Job, it does not wait for that run to publish
+   * them.
+   */
+  public void retry() {
+    JobSummary job = session.summary();
+    if (job.ended() || !session.isLedByAnother(job) || servers.haveApplied()) {
+      String unused = new JobRetry(servers, QueueType.QUORUM).retry(List.of());
+    } else {
+      session.retry();
+    }
+  }
+
+  /**
+   * Deletes the Job from the ledger, which stops its workers. Its queue and its state folder are
+   * left to the caller.
+   *
+   * @param force whether to delete a Job that has registered workers
+   */
+  public void delete(boolean force) {
+    Leftovers left = leftovers();
+    long workers =
+        session.summary().workers().stream().filter(it -> !left.include(it.info().id())).count();
+    GleanerException.refuseIf(
+        workers > 0 && !force && !servers.own(),
+        "Job %s has registered workers (%s): stop them first, or give --force."
+            .formatted(servers.job(), workers));
+    stopLeftovers("the Job was deleted");
+    session.delete();
+  }
+
+  /**
+   * Stops the workers that a killed run has left on other machines. Does nothing while the Job has
+   * a run.
+   *
+   * @param cause a clause that says why, such as "the Job was cancelled"
+   */
+  public void stopLeftovers(String cause) {
+    Leftovers unused = leftovers().stop(session, cause);
+  }
+
+  private Leftovers leftovers() {
+    return servers.hasRun(session.summary())
+        ? new Leftovers(List.of())
+        : Leftovers.in(servers.folder(), servers.caller().env());
+  }
+
+  /** Closes the session, but not the servers. */
+  @Override
+  public void close() {
+    session.close();
+  }
+}

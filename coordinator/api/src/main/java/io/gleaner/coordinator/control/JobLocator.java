@@ -1,0 +1,257 @@
+package io.gleaner.coordinator.control;
+
+import io.gleaner.config.EmbeddedRun;
+import io.gleaner.config.Endpoints;
+import io.gleaner.config.JobName;
+import io.gleaner.config.StateFolder;
+import io.gleaner.coordinator.backend.WorkerBackend;
+import io.gleaner.coordinator.backend.kubernetes.server.ClusterServers;
+import io.gleaner.coordinator.concurrent.StopSignal;
+import io.gleaner.coordinator.concurrent.StopToken;
+import io.gleaner.coordinator.embedded.EmbeddedServers;
+import io.gleaner.coordinator.embedded.PrivateServers;
+import io.gleaner.failure.ErrorKind;
+import io.gleaner.failure.GleanerException;
+import io.gleaner.ledger.redis.RedisLedgers;
+import io.gleaner.queue.amqp.AmqpConnections;
+import io.gleaner.reconnect.ServerWait;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/**
+ * Finds the servers of a Job, or starts them.
+ *
+ * @param configured the servers that the user named; empty for embedded ones
+ * @param awaitServers how long to wait for configured servers that do not answer yet
+ */
+public record JobLocator(Caller caller, Optional<Endpoints> configured, Duration awaitServers) {
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
+
+  /**
+   * How often a command tries to get at a Job's servers. A run that is starting or ending locks its
+   * folder for some seconds while its server does not answer.
+   */
+  private static final int COMMAND_LOCK_ATTEMPTS = 100;
+
+  /**
+   * How often a run tries to lock its state folder. That outlasts a command that inspects the Job
+   * for a second or two, but not another run.
+   */
+  private static final int RUN_LOCK_ATTEMPTS = 30;
+
+  /**
+   * Does some work with the servers of an existing Job. If they belong to a run that ends
+   * meanwhile, the work is repeated with servers that are started on the data it has left.
+   */
+  public void use(JobName job, Consumer<JobServers> work) {
+    while (true) {
+      try (JobServers servers = retryWhileLocked(COMMAND_LOCK_ATTEMPTS, () -> find(job))) {
+        try {
+          work.accept(servers);
+          return;
+        } catch (GleanerException e) {
+          if (e.kind() == ErrorKind.TRANSIENT) {
+            // Some calls are not retried, so they do not notice that the servers have ended.
+            servers.requireUp().run();
+          }
+          throw e;
+        }
+      } catch (ServersEndedException e) {
+        if (!hasEmbeddedData(folder(job))) {
+          throw e;
+        }
+      }
+    }
+  }
+
+  /** Attaches to an existing Job and does some work with it, which {@link #use} may repeat. */
+  public void attach(JobName job, String role, Consumer<JobAttachment> work) {
+    attach(job, role, new StopSignal(), work);
+  }
+
+  /** Like {@link #attach(JobName, String, Consumer)}, with a token that ends its waits. */
+  public void attach(JobName job, String role, StopToken stop, Consumer<JobAttachment> work) {
+    use(
+        job,
+        servers -> {
+          try (JobAttachment attached = servers.attach(role, stop)) {
+            work.accept(attached);
+          }
+        });
+  }
+
+  /**
+   * Returns the configured servers, or else starts private ones for a run of the Job. They are in
+   * the cluster if its workers are, and otherwise wherever the Job's data already is.
+   *
+   * @param backend a backend that has been prepared
+   */
+  JobServers forRun(JobName job, WorkerBackend backend, StopToken stop) {
+    if (configured.isPresent()) {
+      return shared(job);
+    }
+    return retryWhileLocked(
+        RUN_LOCK_ATTEMPTS,
+        () -> ClusterServers.areNeededBy(backend) ? deploy(job, backend, stop) : start(job, stop));
+  }
+
+  /**
+   * Removes a Job's state folder and its server in a cluster, unless a run is using them. If that
+   * server cannot be deleted, the folder is kept and the user is told.
+   */
+  void forget(JobName job) {
+    try {
+      ClusterServers.forget(folder(job), clusters());
+      EmbeddedServers.forget(folder(job));
+    } catch (GleanerException e) {
+      caller.say(
+          "%s Run gleaner delete %s later to remove what is left.".formatted(e.getMessage(), job));
+    }
+  }
+
+  /**
+   * Deletes a Job whose private server is in a cluster, without starting that server. Returns false
+   * for any other Job. The state folder is left to the caller.
+   *
+   * @param force whether to delete a Job that is still running
+   */
+  public boolean deleteFromCluster(JobName job, boolean force) {
+    boolean inCluster = ClusterServers.areNotedIn(folder(job));
+    if (inCluster) {
+      ClusterServers.delete(folder(job), clusters(), force);
+    }
+    return inCluster;
+  }
+
+  /** Returns the configured servers, or those of the Job's run on this machine. Starts none. */
+  public JobServers shared(JobName job) {
+    return configured
+        .or(() -> EmbeddedServers.find(folder(job)))
+        .map(endpoints -> remote(job, endpoints))
+        .orElseThrow(
+            () ->
+                GleanerException.configuration(
+                    "No servers are configured: give --broker and --ledger, or set GLEANER_BROKER and"
+                        + " GLEANER_LEDGER. (Only gleaner run starts servers of its own.)"));
+  }
+
+  /** Returns the Job's state folder, which need not exist. */
+  public StateFolder folder(JobName job) {
+    return StateFolder.of(job, caller.env());
+  }
+
+  /** Returns whether a run in this folder has had private servers, here or in a cluster. */
+  public static boolean hasEmbeddedData(StateFolder folder) {
+    return hasLocalData(folder) || ClusterServers.areNotedIn(folder);
+  }
+
+  private static boolean hasLocalData(StateFolder folder) {
+    return folder.file("redis").toFile().isDirectory();
+  }
+
+  private static JobServers retryWhileLocked(int maxTries, Supplier<JobServers> open) {
+    for (int tries = 1; ; tries++) {
+      try {
+        return open.get();
+      } catch (EmbeddedServers.FolderInUseException e) {
+        if (tries == maxTries) {
+          throw e;
+        }
+        new StopSignal().goOnOrThrow(POLL_INTERVAL);
+      }
+    }
+  }
+
+  /**
+   * Returns the first of: the configured servers, those of the Job's run on this machine, those of
+   * the local coordinator if the Job was applied to it, and new ones on an earlier run's data.
+   */
+  private JobServers find(JobName job) {
+    StateFolder folder = folder(job);
+    return configured
+        .map(endpoints -> remote(job, endpoints))
+        .or(() -> running(job, folder))
+        .or(
+            () ->
+                running(job, ControlPlane.folder(caller.env()))
+                    .filter(found -> !hasEmbeddedData(folder) || found.haveApplied()))
+        .or(
+            () ->
+                hasEmbeddedData(folder)
+                    ? Optional.of(start(job, new StopSignal()))
+                    : Optional.empty())
+        .orElseThrow(
+            () ->
+                GleanerException.configuration(
+                    ("Job %s is not known on this machine; gleaner status lists the known jobs. A"
+                            + " job run without --job is removed once it is complete. If the job is on other"
+                            + " servers, give --broker and --ledger, or set GLEANER_BROKER and"
+                            + " GLEANER_LEDGER. If it was applied, start gleaner coordinator.")
+                        .formatted(job)));
+  }
+
+  private JobServers remote(JobName job, Endpoints endpoints) {
+    if (!awaitServers.isZero()) {
+      ServerWait wait = new ServerWait(awaitServers, caller::say);
+      AmqpConnections.await(endpoints, wait);
+      var unused =
+          wait.connect(() -> RedisLedgers.peek(endpoints.ledger(), job.value(), "gleaner-wait"));
+    }
+    return new JobServers(job, endpoints, null, () -> {}, caller);
+  }
+
+  /** Returns another process's embedded servers. They are not waited for once it has ended. */
+  private Optional<JobServers> running(JobName job, StateFolder folder) {
+    return EmbeddedServers.find(folder)
+        .map(
+            endpoints -> {
+              Runnable requireUp =
+                  () -> {
+                    if (!EmbeddedRun.remains(folder, endpoints)) {
+                      throw new ServersEndedException(job);
+                    }
+                  };
+              return new JobServers(job, endpoints, null, requireUp, caller);
+            });
+  }
+
+  private JobServers start(JobName job, StopToken stop) {
+    StateFolder folder = folder(job);
+    return opened(
+        job,
+        ClusterServers.areNotedIn(folder)
+            ? ClusterServers.reopen(folder, clusters(), stop, caller::say)
+            : EmbeddedServers.start(folder, caller.env()));
+  }
+
+  private JobServers deploy(JobName job, WorkerBackend backend, StopToken stop) {
+    GleanerException.refuseIf(
+        hasLocalData(folder(job)),
+        "Job %s keeps its data on this machine, which pods cannot reach. Continue it without Kubernetes, or choose another name."
+            .formatted(job));
+    return opened(job, ClusterServers.deploy(folder(job), backend, clusters(), stop, caller::say));
+  }
+
+  private JobServers opened(JobName job, PrivateServers own) {
+    return new JobServers(job, own.endpoints(), own, own::requireUp, caller);
+  }
+
+  private ClusterServers.Connector clusters() {
+    return ClusterServers.connector(caller.env(), caller::say);
+  }
+
+  /** The servers of a Job belonged to another process, and have ended with it. */
+  public static final class ServersEndedException extends GleanerException {
+    private static final long serialVersionUID = 1L;
+
+    ServersEndedException(JobName job) {
+      // It is permanent because a retry with the same servers cannot succeed.
+      super(
+          ErrorKind.PERMANENT,
+          "Job %s is not running any more: the process that ran it has exited, and its embedded servers have stopped."
+              .formatted(job));
+    }
+  }
+}

@@ -1,0 +1,147 @@
+package io.gleaner.coordinator.control;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.gleaner.coordinator.concurrent.StopSignal;
+import io.gleaner.coordinator.items.fill.Republisher;
+import io.gleaner.coordinator.job.session.JobSession;
+import io.gleaner.coordinator.job.session.LastSeen;
+import io.gleaner.coordinator.job.session.QueueAccess;
+import io.gleaner.coordinator.service.objects.ObjectKey;
+import io.gleaner.coordinator.terminal.Texts;
+import io.gleaner.failure.GleanerException;
+import io.gleaner.ledger.JobSummary;
+import io.gleaner.ledger.LedgerReading.PendingStep;
+import io.gleaner.ledger.LedgerReply;
+import io.gleaner.ledger.Phase;
+import io.gleaner.queue.amqp.QueueType;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Puts the failed items of a Job back into its queue, from outside the Job's run.
+ *
+ * @param type the type of queue that the Job was filled with
+ */
+public record JobRetry(JobServers servers, QueueType type) {
+  private static final int PAGE = 1_000;
+  private static final Duration POLL_INTERVAL = Duration.ofSeconds(5);
+  private static final Duration LEADER_POLL_INTERVAL = Duration.ofMillis(100);
+  private static final Duration LEADER_TIMEOUT = Duration.ofSeconds(10);
+  private static final Duration WARN_AFTER = Duration.ofSeconds(10);
+
+  /**
+   * Retries the items with these indexes, or all failed items if there are none, and returns a
+   * sentence that says what happened.
+   */
+  public String retry(List<Long> indexes) {
+    if (!indexes.isEmpty()) {
+      requireFailed(indexes);
+    }
+    if (servers.haveApplied()) {
+      return askCoordinator(indexes);
+    }
+    try (JobSession session = servers.session("retry", new StopSignal());
+        QueueAccess queue = servers.queue(type, "retry")) {
+      JobSummary seen = session.summary();
+      if (seen.view().phase() == Phase.COMPLETE && seen.failed() == 0) {
+        return "job %s is complete, and no item has failed.".formatted(servers.job());
+      }
+      long withdrawn =
+          session.read(ledger -> ledger.indexesAwaiting(PendingStep.CANCEL)).stream()
+              .filter(index -> indexes.isEmpty() || indexes.contains(index))
+              .count();
+      String also =
+          withdrawn == 0
+              ? ""
+              : " %s will run after all.".formatted(Texts.count(withdrawn, "cancelled item"));
+      if (!seen.ended() && session.isLedByAnother(seen)) {
+        Optional<String> handedOver = askLeader(session, indexes);
+        if (handedOver.isPresent()) {
+          return handedOver.get() + also;
+        }
+      }
+      session.lead();
+      String outcome = new Republisher(session, queue, session.calls().retry()).retry(indexes);
+      if (servers.own()) {
+        LastSeen.write(servers.folder(), session);
+      }
+      return outcome + also;
+    }
+  }
+
+  /**
+   * Leaves it to the run that leads the Job to publish the items. Returns nothing if the leader has
+   * not done so in time, for example because it only collects results. The caller must then become
+   * the leader and publish them.
+   */
+  private static Optional<String> askLeader(JobSession session, List<Long> indexes) {
+    if (!(session.retry(indexes) instanceof LedgerReply.Retrying retrying) || retrying.reopened()) {
+      return Optional.empty();
+    }
+    StopSignal timeout = new StopSignal(LEADER_TIMEOUT);
+    while (!session.read(ledger -> ledger.indexesAwaiting(PendingStep.REPUBLISH)).isEmpty()) {
+      if (!timeout.pause(LEADER_POLL_INTERVAL)) {
+        return Optional.empty();
+      }
+    }
+    return Optional.of(Texts.count(retrying.indexes().size(), "item") + " put back.");
+  }
+
+  /**
+   * Asks the coordinator of an applied Job to retry the items, waits for it, and returns its
+   * answer.
+   */
+  private String askCoordinator(List<Long> indexes) {
+    ObjectKey key = ControlPlane.key(servers.job());
+    try (ControlPlane control = servers.control()) {
+      String id = control.editor().retry(key, indexes);
+      long version = 0;
+      long asked = System.nanoTime();
+      boolean warned = false;
+      while (true) {
+        JsonNode status = control.object(key).status();
+        JsonNode answer = status.path("retried");
+        if (answer.path("request").asText().equals(id)) {
+          return answer.path("message").asText();
+        }
+        if (!warned && System.nanoTime() - asked > WARN_AFTER.toNanos()) {
+          warned = true;
+          String trouble = status.path("trouble").asText("");
+          servers
+              .caller()
+              .say(
+                  "the coordinator has not answered the retry request yet"
+                      + (trouble.isEmpty()
+                          ? "; still waiting. Check that gleaner coordinator is running."
+                          : ": " + trouble));
+        }
+        version = control.objects().awaitChange(version, POLL_INTERVAL);
+      }
+    }
+  }
+
+  /**
+   * Throws a configuration error unless all these items have failed. Items that an interrupted
+   * retry has not yet put back count as failed, and so do cancelled items that are not dead letters
+   * yet.
+   */
+  private void requireFailed(List<Long> indexes) {
+    try (JobSession session = servers.session("retry", new StopSignal())) {
+      Set<Long> failed =
+          new HashSet<>(session.read(ledger -> ledger.indexesAwaiting(PendingStep.REPUBLISH)));
+      failed.addAll(session.read(ledger -> ledger.indexesAwaiting(PendingStep.CANCEL)));
+      for (long index : indexes.stream().sorted().toList()) {
+        if (!failed.contains(index)) {
+          session.read(it -> it.deadLetters(index, PAGE)).forEach(dead -> failed.add(dead.index()));
+        }
+        GleanerException.refuseIf(
+            !failed.contains(index),
+            "Item %s is not a failed item. To list the failed items, run: gleaner dead-letters %s"
+                .formatted(index + 1, servers.job()));
+      }
+    }
+  }
+}

@@ -1,0 +1,272 @@
+package io.gleaner.coordinator.control;
+
+import io.gleaner.config.Endpoints;
+import io.gleaner.config.JobName;
+import io.gleaner.config.StateFolder;
+import io.gleaner.coordinator.concurrent.StopSignal;
+import io.gleaner.coordinator.concurrent.StopToken;
+import io.gleaner.coordinator.embedded.PrivateServers;
+import io.gleaner.coordinator.job.session.JobFiles;
+import io.gleaner.coordinator.job.session.JobSession;
+import io.gleaner.coordinator.job.session.LastSeen;
+import io.gleaner.coordinator.job.session.LedgerCalls;
+import io.gleaner.coordinator.job.session.QueueAccess;
+import io.gleaner.coordinator.lifecycle.EarlierLocalWorkers;
+import io.gleaner.coordinator.service.objects.Kind;
+import io.gleaner.coordinator.service.objects.ObjectKey;
+import io.gleaner.failure.GleanerException;
+import io.gleaner.ledger.JobSummary;
+import io.gleaner.ledger.LedgerReading;
+import io.gleaner.ledger.LedgerRequest;
+import io.gleaner.ledger.redis.RedisLedger;
+import io.gleaner.ledger.redis.RedisLedgers;
+import io.gleaner.ledger.redis.StoredJob;
+import io.gleaner.ledger.redis.UpgradeListener;
+import io.gleaner.queue.amqp.QueueType;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The servers of one Job, with access to its ledger, its queue and its files.
+ *
+ * @param started the private servers that this process started, or null if it started none
+ * @param requireUp throws if the servers have ended permanently
+ * @param stored the Job as the latest ledger connection found it
+ */
+public record JobServers(
+    JobName job,
+    Endpoints endpoints,
+    @Nullable PrivateServers started,
+    Runnable requireUp,
+    Caller caller,
+    AtomicReference<@Nullable StoredJob> stored)
+    implements AutoCloseable {
+
+  public JobServers(
+      JobName job,
+      Endpoints endpoints,
+      @Nullable PrivateServers started,
+      Runnable requireUp,
+      Caller caller) {
+    this(job, endpoints, started, requireUp, caller, new AtomicReference<>());
+  }
+
+  /** Returns whether this process started the servers, so that no run is using them. */
+  public boolean own() {
+    return started != null && started.openedAlone();
+  }
+
+  /**
+   * Returns a sentence, with a leading space, on how to start the Job's run again. It is empty if
+   * the Job has ended, has a run, or may be served by workers that the user starts.
+   */
+  public String toGoOn() {
+    return summary("status", new StopSignal())
+        .filter(found -> !found.ended() && !hasRun(found))
+        .map(found -> toGoOn(found.uid()))
+        .orElse("");
+  }
+
+  /** Returns a sentence like {@link #toGoOn()}, for a Job that is known to have no run. */
+  public String toGoOn(String uid) {
+    if (StoredRun.read(folder(), uid).filter(run -> run.obstacle().isEmpty()).isPresent()) {
+      return " To continue, run: gleaner resume " + job + " --run";
+    }
+    return own() ? " To continue, repeat its gleaner run command with --job " + job + "." : "";
+  }
+
+  /**
+   * Throws if waiting for the Job would never end: it is unfinished, and no run can resume it while
+   * this process holds its servers.
+   */
+  public void requireRun(JobSummary summary) {
+    if (own() && !summary.ended()) {
+      throw GleanerException.permanent(
+          "Job " + job + " is not running now." + toGoOn(summary.uid()));
+    }
+  }
+
+  /**
+   * Returns whether another process is running or filling the Job. A killed one keeps the lead for
+   * some seconds, and is recognized only if it ran on this machine.
+   */
+  public boolean hasRun(JobSummary summary) {
+    return !own() && !summary.leader().isEmpty() && !Caller.hasExited(summary.leader());
+  }
+
+  /** Connects to the store of objects that were applied to these servers. */
+  public ControlPlane control() {
+    return ControlPlane.at(endpoints, "cli");
+  }
+
+  /**
+   * Returns whether the Job was created with {@code gleaner apply}, rather than by a foreground
+   * run.
+   */
+  public boolean haveApplied() {
+    try (ControlPlane control = control()) {
+      return control.objects().get(ControlPlane.key(job)).isPresent();
+    }
+  }
+
+  /**
+   * Throws a configuration error if the name belongs to an applied object. The message suggests the
+   * command that the user probably meant.
+   */
+  public void requireNotApplied(String command, Kind... kinds) {
+    try (ControlPlane control = control()) {
+      for (Kind kind : kinds) {
+        String object = kind.singular() + "/" + job;
+        GleanerException.refuseIf(
+            control.objects().get(new ObjectKey(kind, job.value())).isPresent(),
+            "%s was applied: use gleaner %s %s.".formatted(job, command, object));
+      }
+    }
+  }
+
+  /**
+   * Suspends or resumes an applied Job by editing its object. Its coordinator would undo a change
+   * made only in the ledger.
+   */
+  public void suspendApplied(boolean suspended) {
+    try (ControlPlane control = control()) {
+      control.editor().suspend(ControlPlane.key(job), suspended);
+    }
+  }
+
+  /** Suspends an applied Job once its running items have ended. */
+  public void drainApplied() {
+    try (ControlPlane control = control()) {
+      control.editor().drain(ControlPlane.key(job));
+    }
+  }
+
+  LedgerCalls ledger(String role, StopToken stopToken) {
+    // Stop retrying once the servers have ended permanently.
+    StopToken whileUp =
+        duration -> {
+          if (!duration.isZero()) {
+            requireUp.run();
+          }
+          return stopToken.pause(duration);
+        };
+    String name = "gleaner-" + role + "-" + job.value();
+    UpgradeListener listener =
+        new UpgradeListener() {
+          @Override
+          public void waiting(String sentence) {
+            caller.say(sentence);
+          }
+
+          @Override
+          public void found(StoredJob found, boolean upgraded) {
+            stored.set(found);
+            if (upgraded) {
+              afterUpgrade(found);
+            }
+          }
+        };
+    RedisLedger ledger =
+        RedisLedgers.connect(endpoints.ledger(), job.value(), name, own(), listener);
+    LedgerCalls calls = new LedgerCalls(ledger, own(), whileUp, caller::say);
+    return calls.aloneOnlyIf(found -> new EarlierLocalWorkers(folder()).areTheOnlyOnes(found));
+  }
+
+  private void afterUpgrade(StoredJob upgraded) {
+    caller.say(
+        "job %s was stored by an older version of Gleaner, and is now upgraded.".formatted(job));
+    if (own()) {
+      JobFiles files = files(upgraded.uid());
+      // The older embedded queue was kept in memory.
+      files.mayMissItems(true);
+      LastSeen.ofStopped(upgraded).write(files.folder());
+    }
+  }
+
+  /** Returns the Job's state and counters, or empty if the ledger has no Job of this name. */
+  public Optional<JobSummary> summary(String role, StopToken stopToken) {
+    try (LedgerCalls calls = ledger(role, stopToken)) {
+      return calls.read(LedgerReading::summary);
+    }
+  }
+
+  /** Attaches to the existing Job, or throws a configuration error if there is none. */
+  public JobAttachment attach(String role) {
+    return attach(role, new StopSignal());
+  }
+
+  public JobAttachment attach(String role, StopToken stopToken) {
+    return new JobAttachment(this, session(role, stopToken));
+  }
+
+  JobSession session(String role, StopToken stopToken) {
+    return ledger(role, stopToken)
+        .handOver(calls -> clearKilledRun(JobSession.attach(calls, job, caller.holder())));
+  }
+
+  /**
+   * Ends the lead and the local leases of a run that was killed here, so that nobody waits for
+   * them.
+   */
+  JobSession clearKilledRun(JobSession session) {
+    EarlierLocalWorkers earlier = new EarlierLocalWorkers(folder());
+    JobSummary found = session.summary();
+    if (!hasRun(found)) {
+      boolean killedHere = Caller.hasExited(found.leader()) && earlier.anyHasExited();
+      earlier.freeItems(session, found);
+      if (killedHere) {
+        session.calls().send(new LedgerRequest.StepDown(0));
+      }
+    }
+    return session;
+  }
+
+  /** Returns the Job's state folder, which need not exist. */
+  public StateFolder folder() {
+    return StateFolder.of(job, caller.env());
+  }
+
+  public QueueAccess queue(String role) {
+    return queue(QueueType.QUORUM, role);
+  }
+
+  /** Returns access to the Job's queue, which connects on first use. */
+  public QueueAccess queue(QueueType type, String role) {
+    return QueueAccess.to(endpoints, job, type, role, caller::say);
+  }
+
+  /**
+   * Returns the files into which the Job is collected. Those of an applied Job are in its
+   * coordinator's folder.
+   */
+  public JobFiles collectedFiles(String uid) {
+    try (ControlPlane control = control()) {
+      return control
+          .objects()
+          .get(ControlPlane.key(job))
+          .map(ControlPlane::files)
+          .filter(found -> found.uid().equals(uid))
+          .orElseGet(() -> files(uid));
+    }
+  }
+
+  /** Returns the Job's files on this machine. */
+  public JobFiles files(String uid) {
+    StoredJob found = stored.get();
+    return new JobFiles(
+        folder(),
+        uid,
+        found != null && found.uid().equals(uid)
+            ? found.deliveredBeforeUpgrade()
+            : OptionalLong.empty());
+  }
+
+  @Override
+  public void close() {
+    if (started != null) {
+      started.close();
+    }
+  }
+}

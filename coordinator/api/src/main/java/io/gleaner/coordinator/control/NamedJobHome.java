@@ -1,0 +1,99 @@
+package io.gleaner.coordinator.control;
+
+import io.gleaner.config.JobName;
+import io.gleaner.coordinator.backend.OpenJob;
+import io.gleaner.coordinator.backend.WorkerBackend;
+import io.gleaner.coordinator.concurrent.StopToken;
+import io.gleaner.coordinator.job.session.JobFiles;
+import io.gleaner.coordinator.job.session.JobSession;
+import io.gleaner.coordinator.job.session.LastSeen;
+import io.gleaner.coordinator.job.session.LedgerCalls;
+import io.gleaner.coordinator.job.session.QueueAccess;
+import io.gleaner.coordinator.lifecycle.JobHome;
+import io.gleaner.ledger.LedgerReading;
+import io.gleaner.ledger.LedgerSpec;
+import java.util.function.Function;
+
+/**
+ * The home of a Job that a command or a Java program runs under a name: the configured servers, or
+ * else private ones that start and end with the run.
+ *
+ * @param isNew whether the state folder is removed if opening the Job fails
+ * @param request says how to open the Job, once its servers answer
+ */
+public record NamedJobHome(
+    JobLocator locator, JobName job, boolean isNew, Function<JobServers, RunRequest> request)
+    implements JobHome {
+
+  /** Returns the home of a Job on servers that are running already, and whose folder is kept. */
+  public static JobHome on(JobServers servers, RunRequest request) {
+    return new JobHome() {
+      @Override
+      public JobName job() {
+        return servers.job();
+      }
+
+      @Override
+      public Servers connect(WorkerBackend backend, StopToken stop) {
+        return new Connected(servers, request, stop);
+      }
+    };
+  }
+
+  @Override
+  public Servers connect(WorkerBackend backend, StopToken stop) {
+    JobServers servers = locator.forRun(job, backend, stop);
+    try {
+      return new Connected(servers, request.apply(servers), stop);
+    } catch (RuntimeException e) {
+      try (servers) {
+        throw e;
+      }
+    }
+  }
+
+  @Override
+  public void forget() {
+    locator.forget(job);
+  }
+
+  private record Connected(JobServers servers, RunRequest request, StopToken stop)
+      implements Servers {
+    @Override
+    public QueueAccess queue() {
+      return servers.queue(request.type(), request.role());
+    }
+
+    @Override
+    public JobSession open(QueueAccess queue) {
+      return servers.ledger(request.role(), stop).handOver(calls -> open(queue, calls));
+    }
+
+    private JobSession open(QueueAccess queue, LedgerCalls calls) {
+      EarlierJob earlier =
+          EarlierJob.find(servers, calls.read(LedgerReading::summary), queue, request.role(), stop);
+      LedgerSpec spec = request.spec().apply(earlier);
+      queue.createFor(servers.job(), calls);
+      return servers.clearKilledRun(
+          JobSession.open(
+              calls, servers.job(), spec, request.newCommand(), servers.caller().holder()));
+    }
+
+    @Override
+    public OpenJob locate(JobSession session) {
+      JobFiles files = servers.files(session.uid()).prepare();
+      boolean afterCrash = !session.opened().created() && LastSeen.read(files.folder()).isEmpty();
+      return new OpenJob(servers.job(), session.uid(), servers.endpoints(), files, afterCrash);
+    }
+
+    @Override
+    public boolean endWithRun() {
+      return servers.own();
+    }
+
+    @Override
+    public void close() {
+      servers.close();
+    }
+  }
+}

@@ -1,5 +1,0 @@
-/** Finds, opens and controls Jobs for the command line and the Java API. It is not a public API. */
-@NullMarked
-package io.gleaner.coordinator.job.control;
-
-import org.jspecify.annotations.NullMarked;

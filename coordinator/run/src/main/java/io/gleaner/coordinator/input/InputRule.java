@@ -1,0 +1,19 @@
+package io.gleaner.coordinator.input;
+
+/**
+ * What a Job remembers about reading its input, so that every later run cuts the same items from
+ * it. The next Job of an {@code --update} inherits it.
+ *
+ * @param cleaned whether automatic {@link Cleaning} applies
+ * @param slots the parallelism over which the input was divided, or 0 if that plays no part
+ * @param updated whether the Job continues an earlier Job of the same name
+ */
+public record InputRule(boolean cleaned, int slots, boolean updated) {
+  /** The rule of a Job that has none stored: every byte is kept. */
+  public static final InputRule RAW = new InputRule(false, 0, false);
+
+  /** Returns the rule for the Job that replaces this one in an update. */
+  public InputRule forUpdate() {
+    return new InputRule(cleaned, slots, true);
+  }
+}

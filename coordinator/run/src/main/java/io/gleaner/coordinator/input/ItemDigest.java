@@ -1,0 +1,108 @@
+package io.gleaner.coordinator.input;
+
+import io.gleaner.failure.GleanerException;
+import io.gleaner.item.Bytes;
+import io.gleaner.item.WorkItem;
+import java.nio.ByteBuffer;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.HexFormat;
+import java.util.zip.CRC32;
+import java.util.zip.CRC32C;
+import java.util.zip.Checksum;
+
+/**
+ * A running 64-bit checksum over a sequence of items, including their lengths. It uses two CRCs
+ * because it only has to detect mistakes, and SHA-256 took half of the filler's time. Not
+ * thread-safe.
+ */
+public final class ItemDigest {
+  private final Checksum[] sums = {new CRC32(), new CRC32C()};
+  private final ByteBuffer length = ByteBuffer.allocate(Integer.BYTES);
+  private long count;
+
+  /** Returns the 32-byte SHA-256 digest of some bytes. */
+  public static byte[] sha256(Bytes bytes) {
+    return newSha256().digest(bytes.array());
+  }
+
+  private static MessageDigest newSha256() {
+    try {
+      return MessageDigest.getInstance("SHA-256");
+    } catch (NoSuchAlgorithmException e) {
+      throw new IllegalStateException("every Java platform has SHA-256", e);
+    }
+  }
+
+  /** Adds the next item to the checksum. */
+  public void add(Bytes item) {
+    length.putInt(0, item.size());
+    for (Checksum sum : sums) {
+      sum.update(length.array(), 0, Integer.BYTES);
+      sum.update(item.array(), 0, item.size());
+    }
+    count++;
+  }
+
+  /** Returns how many items have been added. */
+  public long count() {
+    return count;
+  }
+
+  /** Returns the checksum of the items so far, as 16 hexadecimal digits. */
+  String hex() {
+    return HexFormat.of().toHexDigits(sums[0].getValue() << Integer.SIZE | sums[1].getValue());
+  }
+
+  /** Returns the number and the checksum of the items so far. */
+  public HighWaterMark mark() {
+    return new HighWaterMark(count, hex());
+  }
+
+  /**
+   * How far a Job has been filled: the number of published items and their checksum. The ledger
+   * stores it, so that a later run can continue from there and can verify that its input is the
+   * same.
+   */
+  public record HighWaterMark(long items, String digest) {
+    /** Release c732534 stored a SHA-256 of the same bytes instead. The next mark replaces it. */
+    private static final int SHA_256_DIGITS = 64;
+
+    /**
+     * Reads the items up to the mark off a cursor that stands at the first one, and returns their
+     * digest, to be carried on with. A configuration error if they are not those of the first run.
+     */
+    public ItemDigest check(ItemCursor cursor) {
+      ItemDigest read = new ItemDigest();
+      MessageDigest sha256 = digest.length() == SHA_256_DIGITS ? newSha256() : null;
+      while (read.count < items) {
+        WorkItem item = cursor.next();
+        if (item == null) {
+          throw otherInput("it has " + read.count + " items, and " + items + " were taken.");
+        }
+        read.add(item.body());
+        if (sha256 != null) {
+          sha256.update(read.length.array());
+          sha256.update(item.body().array());
+        }
+      }
+      String found = sha256 == null ? read.hex() : HexFormat.of().formatHex(sha256.digest());
+      // A mark of zero items has no digest to compare.
+      if (items > 0 && !found.equals(digest)) {
+        throw otherInput("something differs among its first " + items + " items.");
+      }
+      return read;
+    }
+
+    /**
+     * Returns the error for an input that differs from the first run's. {@code why} is a clause
+     * that says how.
+     */
+    public static GleanerException otherInput(String why) {
+      return GleanerException.configuration(
+          ("This is not the input that this job was started with: " + why)
+              + " Give the same input to resume the job, --update to run what is new in this one, or"
+              + " another --job for a new job.");
+    }
+  }
+}

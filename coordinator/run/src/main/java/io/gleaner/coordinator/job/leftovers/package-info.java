@@ -1,5 +1,0 @@
-/** Stops the workers that have outlived their run, on whichever backend they are. */
-@NullMarked
-package io.gleaner.coordinator.job.leftovers;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** Notifies a command or a web server of the end of a Job. */
-@NullMarked
-package io.gleaner.coordinator.job.notify;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** The life of a Job: {@code JobRun} opens it, runs it to its end and cleans up. */
-@NullMarked
-package io.gleaner.coordinator.job.run;
-
-import org.jspecify.annotations.NullMarked;

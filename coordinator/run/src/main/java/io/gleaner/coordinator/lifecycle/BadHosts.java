@@ -1,0 +1,75 @@
+package io.gleaner.coordinator.lifecycle;
+
+import io.gleaner.coordinator.backend.WorkerPool;
+import io.gleaner.coordinator.job.session.JobSession;
+import io.gleaner.coordinator.terminal.Texts;
+import io.gleaner.ledger.FailingHost;
+import io.gleaner.ledger.JobSummary;
+import io.gleaner.ledger.LedgerRequest;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Consumer;
+
+/**
+ * The run's side of keeping items away from bad hosts. It tells the ledger whether more hosts are
+ * starting, and tells the user and the pool which hosts the ledger has paused or left out.
+ */
+final class BadHosts {
+  /** A shorter pause is not announced, because a list whose items fail everywhere causes some. */
+  private static final long ANNOUNCE_PAUSE_MILLIS = 4_000;
+
+  private final JobSession session;
+  private final Consumer<String> notices;
+  private final Map<String, Long> pausedSince = new HashMap<>();
+  private final Set<String> announced = new HashSet<>();
+  private final Set<String> leftOut = new HashSet<>();
+  private boolean expecting;
+
+  BadHosts(JobSession session, Consumer<String> notices) {
+    this.session = session;
+    this.notices = notices;
+  }
+
+  /** Gives every host another chance, because it may have been repaired since an earlier run. */
+  void begin() {
+    session.asLeader(LedgerRequest.ForgetHosts::new);
+  }
+
+  void reconcile(JobSummary job, WorkerPool pool) {
+    if (!job.ended() && pool.expectsHosts(job) != expecting) {
+      expecting = !expecting;
+      session.asLeader(token -> new LedgerRequest.ExpectHosts(token, expecting));
+    }
+    pausedSince.keySet().retainAll(job.failingHosts().stream().map(FailingHost::name).toList());
+    for (FailingHost host : job.failingHosts()) {
+      if (host.leftOut()) {
+        leaveOut(host, pool);
+      } else if (job.now()
+          >= pausedSince.computeIfAbsent(host.name(), name -> job.now()) + ANNOUNCE_PAUSE_MILLIS) {
+        announcePause(host);
+      }
+    }
+  }
+
+  private void leaveOut(FailingHost host, WorkerPool pool) {
+    if (leftOut.add(host.name())) {
+      String reason = "items fail there and succeed elsewhere. " + lastError(host);
+      notices.accept("%s is left out of this run: %s".formatted(host.name(), reason));
+      pool.leaveOut(host.name(), reason);
+    }
+  }
+
+  private void announcePause(FailingHost host) {
+    if (announced.add(host.name())) {
+      notices.accept(
+          "items keep failing on %s, so it is paused while other hosts take over. %s"
+              .formatted(host.name(), lastError(host)));
+    }
+  }
+
+  private static String lastError(FailingHost host) {
+    return "Its last error: " + Texts.reason(host.error(), host.errorTail());
+  }
+}

@@ -1,0 +1,482 @@
+package io.gleaner.coordinator.lifecycle;
+
+import io.gleaner.coordinator.backend.WorkerBackend;
+import io.gleaner.coordinator.concurrent.Background;
+import io.gleaner.coordinator.concurrent.CloseStack;
+import io.gleaner.coordinator.concurrent.StopSignal;
+import io.gleaner.coordinator.concurrent.StopToken;
+import io.gleaner.coordinator.input.ItemSource;
+import io.gleaner.coordinator.input.Spool;
+import io.gleaner.coordinator.items.fill.Filler;
+import io.gleaner.coordinator.job.description.CommandSources;
+import io.gleaner.coordinator.job.description.JobDescription;
+import io.gleaner.coordinator.job.session.CheckpointPlaces;
+import io.gleaner.coordinator.job.session.JobFiles;
+import io.gleaner.coordinator.job.session.JobSession;
+import io.gleaner.coordinator.job.session.LastSeen;
+import io.gleaner.coordinator.job.session.QueueAccess;
+import io.gleaner.coordinator.job.session.ResultSources;
+import io.gleaner.coordinator.lifecycle.leftovers.Leftovers;
+import io.gleaner.coordinator.lifecycle.notify.EndNotice;
+import io.gleaner.coordinator.lifecycle.notify.EndNotice.EndListener;
+import io.gleaner.coordinator.results.collect.Collector;
+import io.gleaner.coordinator.results.output.Results;
+import io.gleaner.coordinator.store.ResultSink;
+import io.gleaner.coordinator.watch.progress.MissingResults;
+import io.gleaner.failure.ErrorKind;
+import io.gleaner.failure.GleanerException;
+import io.gleaner.ledger.JobSummary;
+import io.gleaner.settings.HandlerSettings;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.OptionalLong;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The life of a Job in the process that runs it, for the command line, the Java API and the
+ * manifest service alike. A caller takes these steps, and supplies only a {@link JobHome} and a
+ * {@link RunOwner}:
+ *
+ * <ol>
+ *   <li>{@link #open} prepares the backend, gets the servers, and creates or finds the Job.
+ *   <li>{@link #adopt} checks that the run continues what earlier runs began. An applied Job skips
+ *       this step, because its object cannot change in that way.
+ *   <li>{@link #start} takes the lead, and opens the results and the input.
+ *   <li>{@link #runToEnd} fills the Job, runs its workers and collects its results.
+ *   <li>{@link #tellEnd} sends the end notification, if there is one.
+ *   <li>{@link #close} keeps or deletes the Job, and releases everything in reverse order.
+ * </ol>
+ *
+ * <p>A process that starts no workers uses {@link #openToFill}, {@link #startFilling} and {@link
+ * #follow} instead of the first four steps.
+ *
+ * <p>One thread at a time takes the steps. Any thread may use the session, ask for progress and
+ * kill the workers.
+ */
+public final class JobRun implements AutoCloseable {
+  private static final String NOT_STARTED = "the run has not started";
+  private static final WorkerBackend NO_WORKERS =
+      (job, listener) -> {
+        throw new IllegalStateException("Job " + job.name() + " was opened only to be filled.");
+      };
+
+  private final JobHome home;
+  private final WorkerBackend backend;
+  private final RunPipeline pipeline;
+  private final CloseStack resources;
+  private final CloseStack inputAndResults = new CloseStack();
+
+  /** Whether closing deletes the Job and its state folder. */
+  private final AtomicBoolean discard;
+
+  private @Nullable JobDescription adopted;
+  private Map<String, String> env = Map.of();
+  private @Nullable ItemSource input;
+  private volatile @Nullable Results results;
+
+  /** The Job's state when the run started or reopened it. */
+  private @Nullable JobSummary found;
+
+  private JobRun(
+      JobHome home,
+      WorkerBackend backend,
+      RunPipeline pipeline,
+      CloseStack resources,
+      AtomicBoolean discard) {
+    this.home = home;
+    this.backend = backend;
+    this.pipeline = pipeline;
+    this.resources = resources;
+    this.discard = discard;
+  }
+
+  /**
+   * Creates the Job, or finds it in the ledger. The run closes the backend, also if opening fails.
+   * A Job whose home is new is discarded on closing, until {@link #discardOnClose} says otherwise.
+   *
+   * @param stop ends the run before the Job has ended
+   */
+  public static JobRun open(JobHome home, WorkerBackend backend, StopSignal stop) {
+    AtomicBoolean discard = new AtomicBoolean(home.isNew());
+    CloseStack resources = new CloseStack();
+    resources.add(
+        () -> {
+          if (discard.get()) {
+            home.forget();
+          }
+        });
+    resources.add(backend::close);
+    try {
+      backend.prepare(home.job(), stop);
+      JobHome.Servers servers = home.connect(backend, stop);
+      resources.add(servers::close);
+      QueueAccess queue = servers.queue();
+      resources.add(queue::close);
+      JobSession session = servers.open(queue);
+      resources.add(session::close);
+      RunPipeline pipeline =
+          new RunPipeline(queue, session, servers.locate(session), servers.endWithRun(), stop);
+      return new JobRun(home, backend, pipeline, resources, discard);
+    } catch (RuntimeException e) {
+      try (resources) {
+        throw e;
+      }
+    }
+  }
+
+  /** Opens a Job like {@link #open}, for a process that leaves starting the workers to others. */
+  public static JobRun openToFill(JobHome home, StopSignal stop) {
+    return open(home, NO_WORKERS, stop);
+  }
+
+  /**
+   * Makes sure that the results of earlier runs are not taken for those of this one, and marks the
+   * state folder as being in use until the run is closed. Throws a configuration error if the
+   * results were made in another folder, and returns a notice if they were made with other scripts
+   * or variables.
+   *
+   * @param newCommand whether the user accepts such changes
+   */
+  public Optional<String> adopt(
+      RunOwner owner, JobDescription description, Map<String, String> env, boolean newCommand) {
+    resources.add(() -> leave(owner));
+    pipeline.send(description.handler().send());
+    sizeItemsBy(description.handler());
+    backend.workingFolder().ifPresent(here -> files().runIn(here.toString(), newCommand));
+    boolean checkpoints = CheckpointPlaces.record(files(), description.handler(), owner::notice);
+    Optional<String> notice =
+        ResultSources.compare(
+            files(),
+            session().summary(),
+            CommandSources.of(description, env),
+            newCommand,
+            checkpoints);
+    LastSeen.remove(files().folder());
+    adopted = description;
+    this.env = env;
+    return notice;
+  }
+
+  /**
+   * Waits until this process leads the Job, and opens the results and the input. Returns the state
+   * in which it found the Job.
+   */
+  public JobSummary start(RunOwner owner) {
+    lead();
+    Results opened = openResults(owner);
+    if (adopted != null) {
+      stopEarlierWorkers(owner);
+    }
+    if (owner.extendsInput() && !session().opened().created()) {
+      pipeline.unseal();
+    }
+    JobSummary job = session().summary();
+    found = job;
+    if (adopted != null) {
+      MissingResults.of(opened.log(), job, adopted.handler().output()).forEach(owner::notice);
+    }
+    owner.found(job);
+    if (input == null && (!job.ended() || owner.comparesInput())) {
+      openInput(owner);
+    }
+    return job;
+  }
+
+  /**
+   * Fills the Job, keeps its workers running and collects its results, until the Job has ended or
+   * the run is stopped. An error is thrown only after all workers have ended. If the Job had ended
+   * already, only its results are collected and shown.
+   */
+  public RunEnd runToEnd(RunOwner owner) {
+    JobSummary before = Objects.requireNonNull(found, NOT_STARTED);
+    if (!before.ended()) {
+      return work(owner, backend);
+    }
+    compareInput(owner);
+    if (home.isApplied()) {
+      JobSummary end = pipeline.awaitWorkers(backend, owner);
+      Collector.showNow(session(), results());
+      return new RunEnd(end, /* shown= */ true);
+    }
+    return new RunEnd(before, Collector.showAll(session(), results()));
+  }
+
+  /**
+   * Gives a sink the stored and the coming results, except failures that are being retried. Call it
+   * between {@link #start} and {@link #runToEnd}.
+   */
+  public void reportResultsTo(ResultSink sink) {
+    Collector.notePutBack(session(), results());
+    results().reportTo(sink);
+  }
+
+  /** Continues after {@link #runToEnd}, when another thread or process has reopened the Job. */
+  public RunEnd runAgain(RunOwner owner) {
+    pipeline.refresh();
+    return work(owner, backend);
+  }
+
+  /** Puts all failed items of a Job that has ended back, and prepares another {@link #runToEnd}. */
+  public void reopen() {
+    pipeline.putBackFailed();
+    pipeline.refresh();
+    found = session().summary();
+  }
+
+  /** Opens the input, waits until this process leads the Job, and returns the input's filler. */
+  public Filler startFilling(RunOwner owner) {
+    openInput(owner);
+    lead();
+    return pipeline.filler(input(), owner::notice);
+  }
+
+  /**
+   * Waits until this process leads the Job, and returns a filler, for a caller that only publishes
+   * items and has nothing to do with the results.
+   */
+  public Filler startFilling(ItemSource items, Consumer<String> notices) {
+    session().lead();
+    return pipeline.filler(items, notices);
+  }
+
+  /**
+   * Fills the Job and collects its results like {@link #runToEnd}, after {@link
+   * #startFilling(RunOwner)}. If the results cannot be opened, as when their file holds those of an
+   * earlier Job, a Job that was just created is deleted again.
+   *
+   * @param workers watches the workers that others keep running
+   */
+  public RunEnd follow(RunOwner owner, WorkerBackend workers) {
+    if (session().summary().ended()) {
+      compareInput(owner);
+    }
+    try {
+      Results unused = openResults(owner);
+    } catch (RuntimeException e) {
+      if (session().opened().created()) {
+        session().delete();
+      }
+      throw e;
+    }
+    return work(owner, workers);
+  }
+
+  /** Closes the input and the results, which completes the files that results are written to. */
+  public void finish() {
+    inputAndResults.close();
+  }
+
+  /**
+   * Completes the results of a Job that has ended, and then sends its end notification unless an
+   * earlier run has done so. Returns false if it could not be delivered.
+   */
+  public boolean tellEnd(EndListener listener, StopToken stop, Consumer<String> notices) {
+    finish();
+    return new EndNotice(listener, stop, notices).tell(session());
+  }
+
+  /** Sets whether {@link #close} deletes an adopted Job and its state folder, or keeps them. */
+  public void discardOnClose(boolean wanted) {
+    discard.set(wanted);
+  }
+
+  /**
+   * Discards a Job that this run has created if an error has refused its list during sorting.
+   * Nothing has run, and the Job would refuse a corrected option or list.
+   */
+  public void discardIfUnsortable(GleanerException error) {
+    if (error.kind() != ErrorKind.CONFIGURATION
+        || !session().spec().sortsItems()
+        || !session().opened().created()
+        || files().haveEarlier()
+        || session().summary().mark() > 0) {
+      return;
+    }
+    if (adopted != null) {
+      discard.set(true);
+    } else {
+      pipeline.deleteQueue();
+      session().delete();
+    }
+  }
+
+  /** Returns whether the Job is deleted on closing, or has been. */
+  public boolean isDiscarded() {
+    return discard.get();
+  }
+
+  @Override
+  public void close() {
+    try (resources) {
+      finish();
+    }
+  }
+
+  /** Returns the connection to the Job's ledger. */
+  public JobSession session() {
+    return pipeline.session();
+  }
+
+  /** Returns the Job's files on this machine. */
+  public JobFiles files() {
+    return pipeline.files();
+  }
+
+  /** Returns the results that the run has opened. */
+  public Results results() {
+    return Objects.requireNonNull(results, NOT_STARTED);
+  }
+
+  /** Returns the Job's state as of a moment ago, or an empty list before the workers start. */
+  public List<JobSummary> seen() {
+    return pipeline.seen();
+  }
+
+  /** Returns how many items were compared with an earlier run's input, while that is under way. */
+  public OptionalLong checked() {
+    return pipeline.checked();
+  }
+
+  /** Returns how many items may run at once, if known. Call it from {@link RunOwner#progress}. */
+  public OptionalInt capacity() {
+    return pipeline.capacity();
+  }
+
+  /** Kills the workers without waiting for them. */
+  public void killWorkers() {
+    pipeline.killWorkers();
+  }
+
+  /**
+   * Ends the filler's thread after {@link #runToEnd}. A program that is about to exit need not call
+   * this, and should not if its input is a terminal or a pipe, whose reads cannot be interrupted.
+   *
+   * @param timeout how long to wait for the thread, or zero for no limit
+   */
+  public void endFiller(Duration timeout) {
+    pipeline.endFiller(timeout);
+  }
+
+  private void lead() {
+    if (home.isApplied()) {
+      session().lead();
+    } else {
+      session().lead(files());
+    }
+  }
+
+  /** Stops the workers of earlier runs that the backend does not take over. */
+  private void stopEarlierWorkers(RunOwner owner) {
+    resources.add(this::stopRemainingWorkers);
+    Leftovers earlier = Leftovers.in(files().folder(), env);
+    if (earlier.isEmpty()) {
+      return;
+    }
+    boolean ended = session().summary().ended();
+    if (!ended) {
+      // A wrong input must not cost running work. A pipe may take longer to read than leases last.
+      openInput(owner);
+      if (!(input() instanceof Spool)) {
+        compareInput(owner);
+      }
+    }
+    String cause =
+        ended
+            ? "the Job has ended"
+            : "this run has another command, other settings or other machines";
+    Leftovers unreached =
+        earlier
+            .without(left -> !ended && backend.adopts(pipeline.job(), left))
+            .stop(session(), cause);
+    StopSignal closed = new StopSignal();
+    resources.add(closed::request);
+    // The run's main loop reports a failure of the ledger.
+    Thread unused =
+        Background.run(
+            "leftovers", () -> unreached.keepStopping(session(), cause, closed), error -> {});
+  }
+
+  /**
+   * Stops the workers with which the pool had no contact when the run ended. A run that ends with
+   * an error, as when it was given the wrong input, leaves them for the next one.
+   */
+  private void stopRemainingWorkers() {
+    if (backend.handsWorkersOn()) {
+      return;
+    }
+    Leftovers remaining = Leftovers.in(files().folder(), env);
+    if (!pipeline.isStopped() && seen().stream().noneMatch(JobSummary::ended)) {
+      return;
+    }
+    for (JobSummary last : seen()) {
+      // The user has been told about lost hosts, and does not wait for them again.
+      remaining =
+          remaining
+              .forgetExpired(last)
+              .without(left -> pipeline.cannotReach(left) && Leftovers.areOverdue(left, last));
+    }
+    try {
+      Leftovers unused = remaining.stop(session(), "the run has ended");
+    } catch (GleanerException e) {
+      // The ledger is gone or does not answer, so the leases of the stopped workers must expire.
+    }
+  }
+
+  private Results openResults(RunOwner owner) {
+    Results opened = owner.openResults(files());
+    inputAndResults.add(opened::close);
+    results = opened;
+    return opened;
+  }
+
+  private void openInput(RunOwner owner) {
+    ItemSource opened = owner.openInput(files());
+    inputAndResults.add(opened::close);
+    input = opened;
+  }
+
+  /** Says what the items need. {@link #adopt} does that too. */
+  public void sizeItemsBy(HandlerSettings handler) {
+    pipeline.sizeItemsBy(handler);
+  }
+
+  private ItemSource input() {
+    return Objects.requireNonNull(input, NOT_STARTED);
+  }
+
+  private void compareInput(RunOwner owner) {
+    if (owner.comparesInput()) {
+      pipeline.filler(input(), owner::notice).requireSameInput();
+    }
+  }
+
+  private RunEnd work(RunOwner owner, WorkerBackend workers) {
+    return owner.whileWorking(
+        input(), results(), () -> pipeline.execute(input(), results(), workers, owner));
+  }
+
+  /** Deletes a discarded Job from the servers, or else notes its state in its folder. */
+  private void leave(RunOwner owner) {
+    try {
+      if (discard.get()) {
+        pipeline.deleteQueue();
+        session().delete();
+        return;
+      }
+    } catch (GleanerException e) {
+      owner.notDeleted(e);
+      discard.set(false);
+    }
+    // A run that was refused leaves the folder as it was, which may show that another was killed.
+    if (adopted != null) {
+      LastSeen.write(files().folder(), session());
+      owner.kept();
+    }
+  }
+}

@@ -1,0 +1,63 @@
+package io.gleaner.coordinator.lifecycle;
+
+import io.gleaner.coordinator.input.ItemSource;
+import io.gleaner.coordinator.job.session.JobFiles;
+import io.gleaner.coordinator.results.output.Results;
+import io.gleaner.failure.GleanerException;
+import io.gleaner.ledger.JobSummary;
+import java.util.OptionalLong;
+import java.util.function.Supplier;
+
+/**
+ * What the command line, the Java API or the manifest service adds to a {@link JobRun}: where the
+ * items come from, where the results go, and who is told what happens. Progress and notices arrive
+ * on several threads.
+ */
+public interface RunOwner {
+  /** Opens the items. The run closes them. */
+  ItemSource openInput(JobFiles files);
+
+  /** Opens the results, once this process leads the Job. The run closes them. */
+  Results openResults(JobFiles files);
+
+  /**
+   * Returns whether the input of a Job that has already ended is compared with the Job's items, so
+   * that other items under the same name are not reported as done.
+   */
+  boolean comparesInput();
+
+  /** Returns whether the input may have further items after all those of the earlier runs. */
+  default boolean extendsInput() {
+    return false;
+  }
+
+  /** Reports the state in which {@link JobRun#start} found the Job, before the input is opened. */
+  default void found(JobSummary job) {}
+
+  /** Runs {@code work}, which lasts as long as the workers do, and may show something meanwhile. */
+  default RunEnd whileWorking(ItemSource input, Results results, Supplier<RunEnd> work) {
+    return work.get();
+  }
+
+  /** Reports the Job's state several times a second, with the number of items once it is known. */
+  default void progress(JobSummary job, OptionalLong total) {}
+
+  /** Reports a sentence about the queue, the input or the results. */
+  void notice(String sentence);
+
+  /** Reports a line that a worker printed, or a sentence about a worker. */
+  default void workerNotice(String sentence) {
+    notice(sentence);
+  }
+
+  /**
+   * Handles a failure to delete a discarded Job. If this method returns, the Job and its state
+   * folder are kept.
+   */
+  default void notDeleted(GleanerException error) {
+    throw error;
+  }
+
+  /** Reports that the run is closing, and leaves the Job for a later run. */
+  default void kept() {}
+}

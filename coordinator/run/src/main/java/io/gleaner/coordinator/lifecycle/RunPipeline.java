@@ -1,0 +1,266 @@
+package io.gleaner.coordinator.lifecycle;
+
+import io.gleaner.coordinator.backend.Leftover;
+import io.gleaner.coordinator.backend.OpenJob;
+import io.gleaner.coordinator.backend.WorkerBackend;
+import io.gleaner.coordinator.backend.WorkerPool;
+import io.gleaner.coordinator.concurrent.Background;
+import io.gleaner.coordinator.concurrent.StopSignal;
+import io.gleaner.coordinator.concurrent.StopToken;
+import io.gleaner.coordinator.concurrent.StoppedException;
+import io.gleaner.coordinator.input.ItemSource;
+import io.gleaner.coordinator.items.fill.BacklogFeeder;
+import io.gleaner.coordinator.items.fill.Filler;
+import io.gleaner.coordinator.items.fill.Republisher;
+import io.gleaner.coordinator.job.session.JobFiles;
+import io.gleaner.coordinator.job.session.JobSession;
+import io.gleaner.coordinator.job.session.QueueAccess;
+import io.gleaner.coordinator.results.collect.LogCollector;
+import io.gleaner.coordinator.results.output.Results;
+import io.gleaner.coordinator.transfer.FileSender;
+import io.gleaner.failure.GleanerException;
+import io.gleaner.ledger.JobSummary;
+import io.gleaner.ledger.LedgerReply;
+import io.gleaner.ledger.LedgerRequest;
+import io.gleaner.settings.HandlerSettings;
+import io.gleaner.settings.ItemNeeds;
+import io.gleaner.settings.SendSettings;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.OptionalLong;
+import java.util.function.BiConsumer;
+import java.util.function.BiFunction;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Wires the filler, the workers and the collector of a {@link JobRun} together.
+ *
+ * <p>One thread calls {@link #execute}. Any thread may use the session, ask for progress and kill
+ * the workers.
+ */
+final class RunPipeline {
+  private static final Duration JOINED_WORKERS_TIMEOUT = Duration.ofSeconds(3);
+  private static final Duration UNSEAL_INTERVAL = Duration.ofMillis(500);
+
+  private final QueueAccess queue;
+  private final OpenJob job;
+  private final boolean ownsServers;
+  private final StopSignal stop;
+  private final LiveScaling scaling = new LiveScaling();
+  private SendSettings send = SendSettings.NONE;
+  private Optional<ItemNeeds> needs = Optional.empty();
+  private volatile JobSession session;
+  private volatile @Nullable Filler filler;
+  private volatile @Nullable PollingLoop loop;
+  private volatile @Nullable WorkerPool pool;
+
+  /**
+   * Creates a pipeline that closes neither the queue nor the session.
+   *
+   * @param ownsServers whether the servers end with this process
+   * @param stop ends the run before the Job has ended
+   */
+  RunPipeline(
+      QueueAccess queue, JobSession session, OpenJob job, boolean ownsServers, StopSignal stop) {
+    this.queue = queue;
+    this.session = session;
+    this.job = job;
+    this.ownsServers = ownsServers;
+    this.stop = stop;
+    session.calls().subscribe(scaling);
+  }
+
+  JobSession session() {
+    return session;
+  }
+
+  OpenJob job() {
+    return job;
+  }
+
+  boolean isStopped() {
+    return stop.requested();
+  }
+
+  JobFiles files() {
+    return job.files();
+  }
+
+  /** Makes {@link #execute} send these files to the workers that ask for them. */
+  void send(SendSettings files) {
+    send = files;
+  }
+
+  /** Makes {@link #execute} keep a backlog, if workers with these settings use one. */
+  void sizeItemsBy(HandlerSettings handler) {
+    needs = Optional.of(handler).filter(HandlerSettings::usesBacklog).map(HandlerSettings::needs);
+  }
+
+  /** Returns a filler for a caller that only publishes the items, or only compares them. */
+  Filler filler(ItemSource input, Consumer<String> notices) {
+    return new Filler(session, queue, input, job.files(), stop, notices);
+  }
+
+  /**
+   * Fills the Job, keeps its workers running and collects its results, until the Job has ended or
+   * the run is stopped. An error is thrown only after all workers have ended.
+   */
+  RunEnd execute(ItemSource input, Results results, WorkerBackend backend, RunOwner owner) {
+    StopSignal over = new StopSignal();
+    StopToken whileRunning = time -> !over.requested() && stop.pause(time) && !over.requested();
+    FileSender sender =
+        send.isEmpty() ? null : new FileSender(send, Path.of(""), session.calls(), input);
+    ItemSource source = sender == null ? input : sender.input();
+    Optional<ItemNeeds> sized = backend.needs().or(() -> needs);
+
+    Filler items = new Filler(session, queue, source, job.files(), whileRunning, owner::notice);
+    filler = items;
+    try (sender;
+        TimeLeftReporter timeLeft = TimeLeftReporter.start(session, items.input(), results)) {
+      return withWorkers(
+          backend,
+          owner,
+          (running, workers) -> {
+            if (sender != null) {
+              Thread unused = Background.run("file-sender", sender::serve, running::failed);
+            }
+            sized.ifPresent(each -> running.feedWith(new BacklogFeeder(session, items, each::of)));
+            return running.run(items, results, workers);
+          });
+    } finally {
+      over.request();
+    }
+  }
+
+  /** Waits for the workers of a Job that has ended, without filling or collecting anything. */
+  JobSummary awaitWorkers(WorkerBackend backend, RunOwner owner) {
+    return withWorkers(backend, owner, PollingLoop::watch);
+  }
+
+  private <T> T withWorkers(
+      WorkerBackend backend, RunOwner owner, BiFunction<PollingLoop, WorkerPool, T> work) {
+    EarlierLocalWorkers earlier = new EarlierLocalWorkers(job.files().folder());
+    BiConsumer<JobSummary, OptionalLong> polled =
+        (state, total) -> {
+          earlier.freeItems(session, state);
+          owner.progress(state, total);
+        };
+    PollingLoop running =
+        new PollingLoop(session, stop, polled, owner::workerNotice).scaledBy(scaling);
+    loop = running;
+    try (LogCollector logs = LogCollector.start(session, job.files());
+        WorkerPool workers = backend.start(job, running)) {
+      pool = workers;
+      scaling.restore(workers);
+      try {
+        T end = work.apply(running, workers);
+        if (ownsServers) {
+          awaitJoinedWorkers();
+        }
+        return end;
+      } catch (StoppedException e) {
+        if (ownsServers) {
+          // The ledger is gone, so the workers could not commit what they are still running.
+          workers.killAll();
+        }
+        throw e;
+      }
+    }
+  }
+
+  /**
+   * Gives workers that joined the run by themselves a moment to learn that the Job has ended. They
+   * cannot once the servers have stopped, and would exit with an error.
+   */
+  private void awaitJoinedWorkers() {
+    long deadline = System.nanoTime() + JOINED_WORKERS_TIMEOUT.toNanos();
+    JobSummary seen = session.summary();
+    while (seen.ended()
+        && seen.workers().stream().anyMatch(Predicate.not(seen::isSilent))
+        && System.nanoTime() - deadline < 0
+        && stop.pause(Duration.ofMillis(20))) {
+      seen = session.summary();
+    }
+  }
+
+  void endFiller(Duration timeout) {
+    PollingLoop running = loop;
+    if (running != null) {
+      running.endFiller(timeout);
+    }
+  }
+
+  /** Prepares another call of {@link #execute}, after the Job was reopened. */
+  void refresh() {
+    PollingLoop running = loop;
+    if (running != null) {
+      // Two fillers must not read new items from one input.
+      running.awaitFiller();
+    }
+    session = session.refreshed();
+  }
+
+  /**
+   * Lets the Job take further items. A Job that has ended is reopened once its workers are gone.
+   */
+  void unseal() {
+    if (!tryToUnseal()) {
+      session.tell(
+          "waiting for the workers of the previous run to exit, or for their leases to end.");
+      do {
+        stop.goOnOrThrow(UNSEAL_INTERVAL);
+      } while (!tryToUnseal());
+    }
+    refresh();
+  }
+
+  private boolean tryToUnseal() {
+    LedgerReply reply = session.asLeaderDurably(LedgerRequest.Unseal::new);
+    GleanerException.refuseIf(
+        reply instanceof LedgerReply.SealRefused,
+        "Job %s cannot take a longer list, because its items have added others. Choose another job name."
+            .formatted(session.job()));
+    return !(reply instanceof LedgerReply.Busy);
+  }
+
+  /** Puts all failed items back into the queue. */
+  void putBackFailed() {
+    String unused = new Republisher(session, queue, session.calls().retry()).retry(List.of());
+  }
+
+  List<JobSummary> seen() {
+    PollingLoop running = loop;
+    return running == null ? List.of() : running.seen();
+  }
+
+  OptionalLong checked() {
+    Filler items = filler;
+    return items == null ? OptionalLong.empty() : items.checked();
+  }
+
+  OptionalInt capacity() {
+    WorkerPool workers = pool;
+    return workers == null ? OptionalInt.empty() : workers.capacity();
+  }
+
+  boolean cannotReach(Leftover left) {
+    WorkerPool workers = pool;
+    return workers != null && workers.cannotReach(left);
+  }
+
+  void killWorkers() {
+    WorkerPool workers = pool;
+    if (workers != null) {
+      workers.killAll();
+    }
+  }
+
+  void deleteQueue() {
+    queue.admin().delete();
+  }
+}

@@ -1,5 +1,0 @@
-/** The log on disk that holds a Job's collected results. */
-@NullMarked
-package io.gleaner.coordinator.results.store;
-
-import org.jspecify.annotations.NullMarked;

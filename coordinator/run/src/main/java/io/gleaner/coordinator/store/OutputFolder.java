@@ -1,0 +1,116 @@
+package io.gleaner.coordinator.store;
+
+import io.gleaner.disk.BulkFile;
+import io.gleaner.disk.DiskSpace;
+import io.gleaner.disk.DraftFile;
+import io.gleaner.disk.FileErrors;
+import io.gleaner.item.AttemptId;
+import io.gleaner.item.LargeOutput;
+import io.gleaner.ledger.ItemResult;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.Objects;
+
+/**
+ * The folder {@code FILE.files}, which holds the outputs that are too large for the lines or cells
+ * of a file of results. It is created only for the first such output.
+ */
+public record OutputFolder(Path path) {
+  /** What is appended to the name of a file of results to name its folder. */
+  public static final String SUFFIX = ".files";
+
+  private static final int COPY_BYTES = 1 << 20;
+
+  /** Returns the folder that belongs to a file of results. */
+  public static OutputFolder beside(Path file) {
+    return new OutputFolder(file.toAbsolutePath().resolveSibling(file.getFileName() + SUFFIX));
+  }
+
+  /** Returns the result with the path that its large output has, or would have, in this folder. */
+  public ItemResult locate(ItemResult result) {
+    LargeOutput large = result.large();
+    return large.isThere()
+        ? result.with(large.at(path.resolve(Path.of(large.name()).getFileName()).toString()))
+        : result;
+  }
+
+  /**
+   * Durably puts a result's large output into this folder, and returns the result with the new
+   * path. The original file stays. It is safe to repeat.
+   */
+  public ItemResult keep(ItemResult result) {
+    if (!result.large().isThere()) {
+      return result;
+    }
+    ItemResult kept = locate(result);
+    Path target = Path.of(kept.large().name());
+    try {
+      if (!Files.isDirectory(path)) {
+        Path unused = DiskSpace.insist(path, () -> Files.createDirectories(path));
+        BulkFile.syncFolder(Objects.requireNonNull(path.getParent()));
+      }
+      if (!Files.exists(target) || Files.size(target) != result.large().size()) {
+        linkOrCopy(Path.of(result.large().name()), target);
+      }
+      BulkFile.syncFolder(path);
+      return kept;
+    } catch (IOException e) {
+      throw FileErrors.writing(target, e);
+    }
+  }
+
+  /**
+   * Gives a synced file a second name, or makes a synced copy where a hard link is impossible. The
+   * target appears only when it is complete.
+   */
+  public static void linkOrCopy(Path source, Path target) throws IOException {
+    Files.deleteIfExists(target);
+    try {
+      Files.createLink(target, source);
+    } catch (IOException | UnsupportedOperationException e) {
+      copy(source, target);
+    }
+  }
+
+  private static void copy(Path source, Path target) throws IOException {
+    try (InputStream in = open(source);
+        DraftFile draft = DraftFile.beside(target, ".gleaner-copy");
+        BulkFile out = new BulkFile(draft.path(), /* stopped= */ null)) {
+      byte[] bytes = new byte[COPY_BYTES];
+      long at = 0;
+      for (int count = in.read(bytes); count >= 0; count = in.read(bytes)) {
+        out.write(at, bytes, 0, count);
+        at += count;
+      }
+      out.sync();
+      draft.commit();
+    }
+  }
+
+  private static InputStream open(Path source) {
+    try {
+      return Files.newInputStream(source);
+    } catch (IOException e) {
+      throw FileErrors.reading(source, e);
+    }
+  }
+
+  /** Deletes the outputs in this folder, and leaves any other file. */
+  void clear() {
+    try (DirectoryStream<Path> files = Files.newDirectoryStream(path)) {
+      for (Path file : files) {
+        if (AttemptId.of(String.valueOf(file.getFileName())).isPresent()) {
+          Files.deleteIfExists(file);
+        }
+      }
+    } catch (NoSuchFileException e) {
+      // No output has been large.
+    } catch (IOException e) {
+      throw FileErrors.writing(path, e);
+    }
+  }
+}
