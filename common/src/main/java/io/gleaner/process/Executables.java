@@ -11,6 +11,9 @@ import java.util.stream.Stream;
 
 /** Finds executable programs on this machine. */
 public final class Executables {
+  /** The environment variable that names Gleaner's installation folder. bin/gleaner sets it. */
+  public static final String HOME_VARIABLE = "GLEANER_HOME";
+
   private Executables() {}
 
   /**

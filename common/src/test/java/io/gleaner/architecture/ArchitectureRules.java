@@ -177,7 +177,8 @@ public final class ArchitectureRules {
         .because("a package is named by what it is about");
   }
 
-  static ArchRule noCycles(String slices) {
+  /** The slices that this ArchUnit pattern captures depend on each other in one direction only. */
+  public static ArchRule noCycles(String slices) {
     return slices()
         .matching(slices)
         .should()

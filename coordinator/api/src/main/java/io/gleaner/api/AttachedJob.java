@@ -8,6 +8,7 @@ import io.gleaner.coordinator.control.ItemCancellation;
 import io.gleaner.coordinator.control.JobAttachment;
 import io.gleaner.coordinator.control.JobLocator;
 import io.gleaner.coordinator.control.ResultReader;
+import io.gleaner.coordinator.results.output.Results;
 import io.gleaner.coordinator.store.ResultLog;
 import io.gleaner.failure.ExitCode;
 import java.time.Duration;
@@ -49,7 +50,7 @@ final class AttachedJob implements Job {
             locator,
             name,
             /* follow= */ true,
-            files -> files.followResults(files.results()),
+            files -> Results.follow(files, files.results()),
             (servers, session) -> workers());
   }
 

@@ -353,7 +353,7 @@ final class StartedJob implements Job, ResultIterator.Source {
 
     @Override
     public Results openResults(JobFiles files) {
-      return files.openResults(files.results());
+      return Results.open(files, files.results());
     }
 
     @Override

@@ -37,6 +37,11 @@ class CliArchitectureTest {
   }
 
   @Test
+  void theTopFoldersDependOneWay() {
+    ArchitectureRules.noCycles("io.gleaner.coordinator.(*)..").check(CLASSES);
+  }
+
+  @Test
   void thePureCoreStaysPure() {
     ArchitectureRules.pure(PURE).check(CLASSES);
   }

@@ -93,7 +93,7 @@ public final class ReplacedJob implements AutoCloseable {
 
   /** Collects the Job's results, and returns whether the output of any is out of date. */
   public boolean hasAny(StaleOutputs stale) {
-    try (Results results = files.openResults(files.results())) {
+    try (Results results = Results.open(files, files.results())) {
       Collector.showNow(session, results);
       return stale.anyIn(results.log());
     }
@@ -159,7 +159,7 @@ public final class ReplacedJob implements AutoCloseable {
   }
 
   private void collectAndCompare(ListComparison comparison) {
-    try (Results results = files.openResults(files.results())) {
+    try (Results results = Results.open(files, files.results())) {
       JobSummary seen = session.summary();
       long lacking = Math.max(seen.resultsFrom() - results.next(), results.log().missing());
       GleanerException.refuseIf(

@@ -1,7 +1,7 @@
 package io.gleaner.coordinator.doctor;
 
-import io.gleaner.coordinator.backend.local.WorkerProgram;
 import io.gleaner.failure.Finding;
+import io.gleaner.process.Executables;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -68,7 +68,7 @@ public final class Machine {
 
   /** Reports if this JVM starts without a class data sharing archive. */
   public static List<Finding> java(Map<String, String> env) {
-    Path home = Path.of(env.getOrDefault(WorkerProgram.HOME_VARIABLE, ""));
+    Path home = Path.of(env.getOrDefault(Executables.HOME_VARIABLE, ""));
     boolean made =
         home.toString().isEmpty()
             || Files.exists(home.resolve("lib/coordinator.jsa"))

@@ -1,7 +1,6 @@
 package io.gleaner.coordinator.embedded;
 
 import io.gleaner.config.StateFolder;
-import io.gleaner.coordinator.backend.local.WorkerProgram;
 import io.gleaner.failure.ExitCode;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.process.Executables;
@@ -56,7 +55,7 @@ final class RedisBinary {
         Stream.of(
                 lastUsed(folder),
                 PROGRAMS.stream().flatMap(name -> Executables.onPath(name, env).stream()),
-                Stream.ofNullable(env.get(WorkerProgram.HOME_VARIABLE))
+                Stream.ofNullable(env.get(Executables.HOME_VARIABLE))
                     .map(home -> Path.of(home, BUNDLED_SERVER)))
             .flatMap(programs -> programs)
             .filter(RedisBinary::isUsable)

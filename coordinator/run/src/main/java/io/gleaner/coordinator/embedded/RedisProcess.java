@@ -3,9 +3,9 @@ package io.gleaner.coordinator.embedded;
 import io.gleaner.config.EmbeddedRun;
 import io.gleaner.config.PackagedFile;
 import io.gleaner.config.StateFolder;
-import io.gleaner.coordinator.backend.local.WorkerProgram;
 import io.gleaner.coordinator.concurrent.StopSignal;
 import io.gleaner.failure.GleanerException;
+import io.gleaner.process.OwnSession;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -40,7 +40,7 @@ record RedisProcess(Process guard, long pid) {
    * @throws GleanerException a transient error if the process cannot be started
    */
   static RedisProcess start(StateFolder folder, Path program, Map<String, String> env) {
-    List<String> command = new ArrayList<>(WorkerProgram.ownSession(env));
+    List<String> command = new ArrayList<>(OwnSession.prefix(env));
     command.addAll(
         List.of(
             "/bin/sh",

@@ -205,7 +205,7 @@ class JobRunTest {
     @Override
     public Results openResults(JobFiles files) {
       happen("open results");
-      return files.openResults(files.results());
+      return Results.open(files, files.results());
     }
 
     @Override

@@ -30,7 +30,7 @@ public final class AttachedOverview implements AutoCloseable {
     try {
       JobFiles files = servers.collectedFiles(session.uid());
       reader = new OverviewReader(session, OptionalLong::empty, this::history, files.logs());
-      kept = files.followResults(files.results());
+      kept = Results.follow(files, files.results());
     } catch (RuntimeException e) {
       session.close();
       throw e;

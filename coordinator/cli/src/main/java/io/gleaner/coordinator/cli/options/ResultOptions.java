@@ -236,7 +236,7 @@ public final class ResultOptions {
     if (resume != null && jobLog != null && !Files.exists(log) && !Files.exists(skipNote(job))) {
       beginResumedJob(resume, jobLog, job);
     }
-    return shown(log, job.files().openResults(log), job, false);
+    return shown(log, Results.open(job.files(), log), job, false);
   }
 
   private static void beginResumedJob(Resume resume, Path jobLog, ShownJob job) {
@@ -269,7 +269,7 @@ public final class ResultOptions {
   /** Opens the destinations of results for {@code fill --follow}, whose workers run elsewhere. */
   public Results openForFill(ShownJob job) {
     Path log = log(job.files());
-    return shown(log, job.files().openResults(log), job, false);
+    return shown(log, Results.open(job.files(), log), job, false);
   }
 
   /**
@@ -278,7 +278,7 @@ public final class ResultOptions {
    */
   public Results openAgain(ShownJob job) {
     Path log = log(job.files());
-    return shown(log, job.files().followResults(log), job, true);
+    return shown(log, Results.follow(job.files(), log), job, true);
   }
 
   /**

@@ -1,13 +1,14 @@
 package io.gleaner.coordinator.cli.relaunch;
 
 import io.gleaner.config.Endpoints;
-import io.gleaner.coordinator.backend.local.WorkerProgram;
 import io.gleaner.coordinator.cli.context.CliContext;
 import io.gleaner.disk.DiskSpace;
 import io.gleaner.disk.FileErrors;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.item.Bytes;
 import io.gleaner.process.CallerEnvironment;
+import io.gleaner.process.Executables;
+import io.gleaner.process.OwnSession;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -44,7 +45,7 @@ record GleanerProcess(
   Process start(ProcessBuilder builder, Path scratch, boolean ownSession) {
     List<String> command = new ArrayList<>();
     if (ownSession) {
-      command.addAll(WorkerProgram.ownSession(context.env()));
+      command.addAll(OwnSession.prefix(context.env()));
     }
     command.addAll(List.of("/bin/sh", "-c", SHELL, CliContext.PROGRAM, write(scratch).toString()));
     Map<String, String> env = builder.environment();
@@ -64,11 +65,11 @@ record GleanerProcess(
   }
 
   private Path write(Path scratch) {
-    String home = context.env().getOrDefault(WorkerProgram.HOME_VARIABLE, "");
+    String home = context.env().getOrDefault(Executables.HOME_VARIABLE, "");
     GleanerException.refuseIf(
         home.isEmpty(),
         "Gleaner cannot find its own program, because %s is not set. Start Gleaner with bin/gleaner."
-            .formatted(WorkerProgram.HOME_VARIABLE));
+            .formatted(Executables.HOME_VARIABLE));
     StringBuilder script = new StringBuilder();
     CallerEnvironment.openFiles(context.env())
         .ifPresent(limit -> script.append("ulimit -Sn ").append(limit).append('\n'));

@@ -133,7 +133,7 @@ record ListUpdate(
    */
   private void again(JobFiles files, boolean newCommand) {
     workingFolder.ifPresent(here -> files.runIn(here.toString(), newCommand));
-    try (Results results = files.openResults(files.results())) {
+    try (Results results = Results.open(files, files.results())) {
       context.say(compare(files, results, /* listIsLogged= */ false).sentence(true));
     }
   }

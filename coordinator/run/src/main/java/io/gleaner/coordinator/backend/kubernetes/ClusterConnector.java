@@ -1,11 +1,11 @@
 package io.gleaner.coordinator.backend.kubernetes;
 
 import io.gleaner.coordinator.backend.kubernetes.Cluster.ClusterAddress;
-import io.gleaner.coordinator.backend.local.WorkerProgram;
 import io.gleaner.coordinator.concurrent.RetryLoop;
 import io.gleaner.coordinator.concurrent.StopSignal;
 import io.gleaner.coordinator.concurrent.StopToken;
 import io.gleaner.failure.GleanerException;
+import io.gleaner.process.Executables;
 import java.io.IOException;
 import java.net.URL;
 import java.net.URLClassLoader;
@@ -44,7 +44,7 @@ public interface ClusterConnector {
     if (loaded.isPresent()) {
       return loaded.get();
     }
-    String home = env.getOrDefault(WorkerProgram.HOME_VARIABLE, "");
+    String home = env.getOrDefault(Executables.HOME_VARIABLE, "");
     GleanerException.refuseIf(
         home.isEmpty(),
         "Kubernetes support is not on the class path: add the dependency io.gleaner:gleaner-kubernetes.");

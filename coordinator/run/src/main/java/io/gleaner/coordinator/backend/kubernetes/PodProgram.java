@@ -2,7 +2,7 @@ package io.gleaner.coordinator.backend.kubernetes;
 
 import io.gleaner.coordinator.backend.bundle.JavaRuntime;
 import io.gleaner.coordinator.backend.bundle.ProgramBundle;
-import io.gleaner.coordinator.backend.local.WorkerProgram;
+import io.gleaner.process.Executables;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -34,7 +34,7 @@ public record PodProgram(
 
   /** Returns the worker program of the installation that the environment names. */
   public static PodProgram ofInstallation(Map<String, String> env, boolean javaHandler) {
-    Path home = Path.of(env.getOrDefault(WorkerProgram.HOME_VARIABLE, ""));
+    Path home = Path.of(env.getOrDefault(Executables.HOME_VARIABLE, ""));
     return new PodProgram(
         () -> List.of(ProgramBundle.workerJar(home)),
         List.of(JAVA_OPTIONS.strip().split("\\s+")),

@@ -5,6 +5,7 @@ import io.gleaner.coordinator.backend.WorkerOrder;
 import io.gleaner.coordinator.backend.bundle.ProgramBundle;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.process.Executables;
+import io.gleaner.process.OwnSession;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -18,17 +19,6 @@ import java.util.Map;
  * worker's own arguments.
  */
 public record WorkerProgram(List<String> command) implements StartedWorker.Starter {
-  /** The environment variable that names Gleaner's installation folder. bin/gleaner sets it. */
-  public static final String HOME_VARIABLE = "GLEANER_HOME";
-
-  private static final String PERL =
-      "use POSIX (); POSIX::setsid(); exec { $ARGV[0] } @ARGV or exit 127";
-
-  /**
-   * The fallback without setsid or perl. It creates no session, but makes the program and its
-   * children ignore the terminal's signals.
-   */
-  private static final String SHELL = "trap '' INT QUIT; exec \"$@\"";
 
   /**
    * Returns the worker program of the current installation, run with the current Java. It bypasses
@@ -46,11 +36,11 @@ public record WorkerProgram(List<String> command) implements StartedWorker.Start
    * does.
    */
   public static Path jar(Map<String, String> env) {
-    String home = env.getOrDefault(HOME_VARIABLE, "");
+    String home = env.getOrDefault(Executables.HOME_VARIABLE, "");
     GleanerException.refuseIf(
         home.isEmpty(),
         "Gleaner cannot find its worker program, because %s is not set. Start Gleaner with bin/gleaner."
-            .formatted(HOME_VARIABLE));
+            .formatted(Executables.HOME_VARIABLE));
     return ProgramBundle.workerJar(Path.of(home));
   }
 
@@ -75,7 +65,8 @@ public record WorkerProgram(List<String> command) implements StartedWorker.Start
     // These are the flags that bin/gleaner uses. The user's options come later, so they take
     // precedence.
     command.addAll(words(env.getOrDefault("GLEANER_JAVA_FLAGS", "")));
-    Path archive = Path.of(env.getOrDefault(HOME_VARIABLE, ""), "lib", program + ".jsa");
+    Path archive =
+        Path.of(env.getOrDefault(Executables.HOME_VARIABLE, ""), "lib", program + ".jsa");
     if (Files.isRegularFile(archive)) {
       command.add("-XX:SharedArchiveFile=" + archive);
     }
@@ -84,28 +75,12 @@ public record WorkerProgram(List<String> command) implements StartedWorker.Start
   }
 
   /**
-   * Returns a command prefix that runs a program in its own session, so that Ctrl-C in the terminal
-   * reaches only the coordinator. It uses setsid, or else perl, or else a shell that ignores
-   * Ctrl-C. Each of them execs the program, so the pid and the exit code are the program's own.
-   */
-  public static List<String> ownSession(Map<String, String> env) {
-    // A child of the JVM is not a process group leader, so setsid does not fork.
-    return Executables.onPath("setsid", env)
-        .map(setsid -> List.of(setsid.toString()))
-        .or(
-            () ->
-                Executables.onPath("perl", env)
-                    .map(perl -> List.of(perl.toString(), "-e", PERL, "--")))
-        .orElse(List.of("/bin/sh", "-c", SHELL, "gleaner-worker"));
-  }
-
-  /**
    * Starts a worker in its own session. Its standard input is a pipe that is never written to. When
    * this process ends for any reason, the pipe closes and the worker stops.
    */
   @Override
   public StartedWorker start(String id, WorkerOrder order, Path log) throws IOException {
-    List<String> words = new ArrayList<>(ownSession(System.getenv()));
+    List<String> words = new ArrayList<>(OwnSession.prefix(System.getenv()));
     words.addAll(order.command(command, id, true));
     ProcessBuilder builder =
         new ProcessBuilder(words).redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()));

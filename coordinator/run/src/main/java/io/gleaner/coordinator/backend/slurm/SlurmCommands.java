@@ -1,11 +1,11 @@
 package io.gleaner.coordinator.backend.slurm;
 
 import io.gleaner.config.Endpoints;
-import io.gleaner.coordinator.backend.local.WorkerProgram;
 import io.gleaner.coordinator.concurrent.Background;
 import io.gleaner.coordinator.concurrent.StoppedException;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.process.Executables;
+import io.gleaner.process.OwnSession;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -59,7 +59,7 @@ record SlurmCommands(Map<String, String> env) {
 
   /** Prepares a program. It gets its own session, so that Ctrl-C reaches only the coordinator. */
   ProcessBuilder prepare(List<String> command) {
-    List<String> words = new ArrayList<>(WorkerProgram.ownSession(env));
+    List<String> words = new ArrayList<>(OwnSession.prefix(env));
     words.addAll(command);
     ProcessBuilder builder = new ProcessBuilder(words);
     Map<String, String> variables = builder.environment();

@@ -4,10 +4,10 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.gleaner.agent.HostAgent;
 import io.gleaner.config.Endpoints;
-import io.gleaner.coordinator.backend.local.WorkerProgram;
 import io.gleaner.coordinator.concurrent.Background;
 import io.gleaner.process.CallerEnvironment;
 import io.gleaner.process.DaemonThreads;
+import io.gleaner.process.OwnSession;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -68,7 +68,7 @@ final class SshProcess {
 
   /** Starts an ssh that asks no questions, in a session that Ctrl-C does not reach. */
   static SshProcess startDetached(List<String> command) throws HostFailure {
-    return start(WorkerProgram.ownSession(System.getenv()), command, line -> {});
+    return start(OwnSession.prefix(System.getenv()), command, line -> {});
   }
 
   /**

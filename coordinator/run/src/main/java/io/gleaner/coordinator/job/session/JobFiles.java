@@ -3,7 +3,6 @@ package io.gleaner.coordinator.job.session;
 import io.gleaner.config.StateFolder;
 import io.gleaner.coordinator.input.Spool;
 import io.gleaner.coordinator.job.upgrade.FolderUpgrade;
-import io.gleaner.coordinator.results.output.Results;
 import io.gleaner.coordinator.store.EarlierResults;
 import io.gleaner.coordinator.store.OutputFolder;
 import io.gleaner.coordinator.store.ResultLog;
@@ -102,8 +101,8 @@ public record JobFiles(StateFolder folder, String uid, OptionalLong deliveredBef
   /**
    * Opens a result log for appending. {@code file} is {@link #results} or a file that replaces it.
    */
-  public Results openResults(Path file) {
-    return resultsIn(ResultLog.open(file, folder.job().value(), earlier()));
+  public ResultLog openLog(Path file) {
+    return upgraded(ResultLog.open(file, folder.job().value(), earlier()));
   }
 
   /**
@@ -122,15 +121,20 @@ public record JobFiles(StateFolder folder, String uid, OptionalLong deliveredBef
   }
 
   /** Opens a result log for reading while another process may be appending to it. */
-  public Results followResults(Path file) {
-    return resultsIn(ResultLog.follow(file, folder.job().value(), earlier()));
+  public ResultLog followLog(Path file) {
+    return upgraded(ResultLog.follow(file, folder.job().value(), earlier()));
   }
 
-  private Results resultsIn(ResultLog log) {
+  private ResultLog upgraded(ResultLog log) {
     deliveredBeforeUpgrade.ifPresent(count -> log.continueAfter(upgrade().delivered(count)));
+    return log;
+  }
+
+  /** Returns the folder in which large outputs wait until they are added to this log. */
+  public AttemptFolder attemptsOf(ResultLog log) {
     // If the user's own file is the log, the state folder may be small or may not last.
     Path hidden = log.file().toAbsolutePath().resolveSibling(".gleaner-" + named("attempts"));
-    return new Results(log, log.file().equals(results()) ? attempts() : new AttemptFolder(hidden));
+    return log.file().equals(results()) ? attempts() : new AttemptFolder(hidden);
   }
 
   private FolderUpgrade upgrade() {

@@ -1,6 +1,7 @@
 package io.gleaner.coordinator.results.output;
 
 import io.gleaner.config.JobName;
+import io.gleaner.coordinator.job.session.JobFiles;
 import io.gleaner.coordinator.results.joblog.ContinuedJobLog;
 import io.gleaner.coordinator.results.joblog.JobLog;
 import io.gleaner.coordinator.results.joblog.SkippedItems;
@@ -59,6 +60,18 @@ public final class Results implements AutoCloseable {
     this.attempts = attempts;
     this.first = log.earlier().count();
     this.recalled = log.earlier().bytes();
+  }
+
+  /** Opens a Job's results for collecting. {@code file} is its log, or a file that replaces it. */
+  public static Results open(JobFiles files, Path file) {
+    ResultLog log = files.openLog(file);
+    return new Results(log, files.attemptsOf(log));
+  }
+
+  /** Opens a Job's results for reading, while another process may be collecting them. */
+  public static Results follow(JobFiles files, Path file) {
+    ResultLog log = files.followLog(file);
+    return new Results(log, files.attemptsOf(log));
   }
 
   /** Keeps another file of JSON Lines up to date with the log. */

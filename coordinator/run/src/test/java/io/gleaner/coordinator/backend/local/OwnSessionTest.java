@@ -3,6 +3,7 @@ package io.gleaner.coordinator.backend.local;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assumptions.assumeThat;
 
+import io.gleaner.process.OwnSession;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -57,8 +58,7 @@ class OwnSessionTest {
       assumeThat(real).as("installed here").exists();
       Files.createSymbolicLink(bin.resolve(program), real);
     }
-    List<String> command =
-        new ArrayList<>(WorkerProgram.ownSession(Map.of("PATH", bin.toString())));
+    List<String> command = new ArrayList<>(OwnSession.prefix(Map.of("PATH", bin.toString())));
     command.addAll(List.of("/bin/sh", "-c", SAY));
     return new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.INHERIT).start();
   }

@@ -40,7 +40,7 @@ class BlockedFillerTest {
     QueueAccess access = new QueueAccess(stage.queue.admin(), (uid, awaitsRoom) -> blocked);
     StopSignal stop = new StopSignal();
     try (JobSession session = stage.open("a");
-        Results results = stage.files.openResults(folder.resolve("results"))) {
+        Results results = Results.open(stage.files, folder.resolve("results"))) {
       Filler filler =
           new Filler(
               session, access, MemoryServers.input(5), stage.files, stop, stage.notices::add);

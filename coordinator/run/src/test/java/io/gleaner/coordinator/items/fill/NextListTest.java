@@ -149,7 +149,7 @@ class NextListTest {
 
   /** Collects outcomes as they come from the Job's own ledger. */
   private static void run(JobFiles job, List<String> items) {
-    try (Results results = job.openResults(job.results())) {
+    try (Results results = Results.open(job, job.results())) {
       assertThat(results.next()).isZero();
       for (String item : items) {
         results.add(outcome(results.next(), item));
@@ -178,7 +178,7 @@ class NextListTest {
   }
 
   private Difference next(JobFiles job, String... list) {
-    try (Results results = job.openResults(job.results())) {
+    try (Results results = Results.open(job, job.results())) {
       ItemCursor items = ItemSource.of(List.of(list)).items();
       return NextList.leave(job, results, items, key, item -> false);
     }
@@ -209,7 +209,7 @@ class NextListTest {
   /** What a file of {@code --results} has then. */
   private List<String> copied(JobFiles job, String name) {
     Path file = folder.resolve(name);
-    try (Results results = job.openResults(job.results())) {
+    try (Results results = Results.open(job, job.results())) {
       results.copyTo(file);
       results.sync();
       return Files.readAllLines(file).stream()

@@ -23,7 +23,7 @@ class LeadershipTest {
   void whoGetsTheLeadWhileAnotherHasTheResultsOpenWaitsForThatOne(@TempDir Path folder) {
     try (JobSession standby = stage.open("standby")) {
       JobFiles files = new JobFiles(new StateFolder(MemoryServers.JOB, folder), standby.uid());
-      Results open = files.openResults(files.results());
+      Results open = Results.open(files, files.results());
       JobSession first = stage.attach("first");
       Queue<Runnable> meanwhile =
           new ArrayDeque<>(
@@ -39,7 +39,7 @@ class LeadershipTest {
 
       assertThat(stage.notices).singleElement().asString().contains("in use by first");
       assertThat(standby.summary().leader()).isEqualTo("standby");
-      files.openResults(files.results()).close();
+      Results.open(files, files.results()).close();
     }
   }
 
@@ -47,9 +47,9 @@ class LeadershipTest {
   void oneThatHasThemOpenAndDoesNotComeBackIsNotWaitedFor(@TempDir Path folder) {
     try (JobSession standby = stage.open("standby")) {
       JobFiles files = new JobFiles(new StateFolder(MemoryServers.JOB, folder), standby.uid());
-      try (Results frozen = files.openResults(files.results())) {
+      try (Results frozen = Results.open(files, files.results())) {
         standby.lead(files);
-        assertThatThrownBy(() -> files.openResults(files.results()))
+        assertThatThrownBy(() -> Results.open(files, files.results()))
             .hasMessageContaining("in use by another run");
       }
     }

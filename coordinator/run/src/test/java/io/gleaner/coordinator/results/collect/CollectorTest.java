@@ -51,7 +51,7 @@ class CollectorTest {
     ByteArrayOutputStream out = new ByteArrayOutputStream();
     LedgerCalls calls = new LedgerCalls(stage.server.connect(), false, stop, stage.notices::add);
     try (JobSession session = JobSession.attach(calls, MemoryServers.JOB, "run");
-        Results results = stage.files.openResults(folder.resolve("results"))) {
+        Results results = Results.open(stage.files, folder.resolve("results"))) {
       results.printTo(
           new OutputPrinter(out, false, Screen.NONE, OutputPlace.UNKNOWN), false, false);
       Collector collector =
@@ -78,7 +78,7 @@ class CollectorTest {
         };
     try (JobSession session = stage.open("run");
         LedgerCalls worker = stage.connect();
-        Results results = stage.files.openResults(folder.resolve("results"))) {
+        Results results = Results.open(stage.files, folder.resolve("results"))) {
       worker.send(new LedgerRequest.Register(Samples.worker("w")));
       results.printTo(
           new OutputPrinter(out, false, Screen.NONE, OutputPlace.UNKNOWN), false, false);
@@ -112,7 +112,7 @@ class CollectorTest {
     Path copy = folder.resolve("copy");
     ByteArrayOutputStream out = new ByteArrayOutputStream();
     try (JobSession session = stage.attach("run")) {
-      try (Results results = stage.files.openResults(log)) {
+      try (Results results = Results.open(stage.files, log)) {
         results.copyTo(copy);
         results.tell(result -> checkThat(result.index() != diesAt));
         assertThatThrownBy(() -> Collector.showAll(session, results)).hasMessage("died");
@@ -120,7 +120,7 @@ class CollectorTest {
             .as("what the ledger has forgotten is on the disk")
             .isLessThanOrEqualTo(results.bytes() / outputs.get(0).size());
       }
-      try (Results results = stage.files.openResults(log)) {
+      try (Results results = Results.open(stage.files, log)) {
         results.copyTo(copy);
         results.printTo(
             new OutputPrinter(out, false, Screen.NONE, OutputPlace.UNKNOWN), false, false);

@@ -91,7 +91,7 @@ class LargeResultsTest {
     LargeOutput withoutLease = write(dropped, "its worker may regain the lease");
     worker.send(new LedgerRequest.Release("w", List.of(dropped), true));
 
-    try (Results results = files.openResults(files.results())) {
+    try (Results results = Results.open(files, files.results())) {
       assertThat(new Collector(session, results, error -> {}).finish(new StopSignal())).isTrue();
     }
 
@@ -104,7 +104,7 @@ class LargeResultsTest {
   void aCollectorThatDiesBeforeTheLogIsSyncedLosesNothing() throws IOException {
     commit(claim(0), "a\n");
     commit(claim(1), "b\n");
-    try (Results results = files.openResults(files.results())) {
+    try (Results results = Results.open(files, files.results())) {
       results.tell(
           result -> {
             throw new IllegalStateException("died");
@@ -132,7 +132,7 @@ class LargeResultsTest {
         small,
         Samples.commit(small).outcome().withOutput(Bytes.utf8("{\"a\":1}"), LargeOutput.NONE));
 
-    try (Results results = files.openResults(files.results())) {
+    try (Results results = Results.open(files, files.results())) {
       results.copyTo(folder.resolve("out.jsonl"));
       results.tabulateIn(
           new ResultTable(folder.resolve("out.csv"), false, files::shown, servers.notices::add));
@@ -157,14 +157,14 @@ class LargeResultsTest {
   @Test
   void theNextJobOfAnUpdatedListInheritsTheFiles() throws IOException {
     commit(claim(0), "kept\n");
-    try (Results results = files.openResults(files.results())) {
+    try (Results results = Results.open(files, files.results())) {
       Collector.showNow(session, results);
       files.leave(results.log().toNext(0, BitSet.valueOf(new long[] {1})));
     }
 
     JobFiles next = new JobFiles(files.folder(), "next").prepare();
 
-    try (Results results = next.openResults(next.results());
+    try (Results results = Results.open(next, next.results());
         InputStream output = ResultOutput.open(results.log().at(0))) {
       assertThat(output).hasContent("kept\n");
     }
@@ -189,7 +189,7 @@ class LargeResultsTest {
 
   private String printed(boolean tag) {
     ByteArrayOutputStream out = new ByteArrayOutputStream();
-    try (Results results = files.openResults(files.results())) {
+    try (Results results = Results.open(files, files.results())) {
       results.printTo(new OutputPrinter(out, tag, Screen.NONE, OutputPlace.UNKNOWN), true, true);
       assertThat(Collector.showAll(session, results)).isTrue();
     }

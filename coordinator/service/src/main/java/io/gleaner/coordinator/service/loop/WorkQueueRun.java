@@ -251,7 +251,7 @@ final class WorkQueueRun implements Runnable, RecordedWorkerPool.AppliedLedger {
       JobFiles prepared = files.prepare();
       var unusedFile =
           prepared.keepCommand(job.container().command().stream().map(Bytes::utf8).toList());
-      return prepared.openResults(prepared.results());
+      return Results.open(prepared, prepared.results());
     }
 
     @Override

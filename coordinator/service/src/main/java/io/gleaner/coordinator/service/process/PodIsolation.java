@@ -1,8 +1,8 @@
 package io.gleaner.coordinator.service.process;
 
-import io.gleaner.coordinator.backend.local.WorkerProgram;
 import io.gleaner.coordinator.service.objects.Mount;
 import io.gleaner.coordinator.service.objects.ProgramRunner.Program;
+import io.gleaner.process.Executables;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -60,7 +60,7 @@ final class PodIsolation {
     Stream.of(
             workingDir.toString(),
             System.getProperty("java.home"),
-            environment.get(WorkerProgram.HOME_VARIABLE))
+            environment.get(Executables.HOME_VARIABLE))
         .filter(Objects::nonNull)
         .forEach(path -> mounts.add(new Mount(path, Mount.Type.VISIBLE)));
     List<String> steps = MountPlan.steps(mounts, emptyDirs);

@@ -4,7 +4,6 @@ import io.gleaner.config.Endpoints;
 import io.gleaner.config.JobName;
 import io.gleaner.config.PackagedFile;
 import io.gleaner.config.StateFolder;
-import io.gleaner.coordinator.backend.local.WorkerProgram;
 import io.gleaner.coordinator.service.objects.ProgramRunner;
 import io.gleaner.coordinator.service.objects.ProgramRunner.Program;
 import io.gleaner.coordinator.service.objects.WorkerRecord;
@@ -12,7 +11,9 @@ import io.gleaner.coordinator.service.objects.WorkerRecord.ProgramRun;
 import io.gleaner.disk.DraftFile;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.process.CallerEnvironment;
+import io.gleaner.process.Executables;
 import io.gleaner.process.LeftoverProcesses;
+import io.gleaner.process.OwnSession;
 import io.gleaner.process.ProcessStat;
 import java.io.File;
 import java.io.IOException;
@@ -81,7 +82,7 @@ public final class ProcessRunner implements ProgramRunner {
     if (read(worker, "claim").isPresent()) {
       return Optional.empty();
     }
-    List<String> command = new ArrayList<>(WorkerProgram.ownSession(env));
+    List<String> command = new ArrayList<>(OwnSession.prefix(env));
     command.addAll(
         CallerEnvironment.withCallerLimits(env, List.of("/bin/sh", "-c", SCRIPT, "gleaner-watch")));
     command.addAll(List.of(folder(worker).toString(), String.valueOf(worker.restarts())));
@@ -117,7 +118,7 @@ public final class ProcessRunner implements ProgramRunner {
     CallerEnvironment.restore(child);
     // These variables contain the servers' passwords, which a container must not see.
     child.keySet().removeAll(Endpoints.VARIABLES);
-    String home = env.get(WorkerProgram.HOME_VARIABLE);
+    String home = env.get(Executables.HOME_VARIABLE);
     if (home != null) {
       // Put gleaner on the PATH, as it is in an image, even if the user started it by its full
       // path.

@@ -13,6 +13,7 @@ import io.gleaner.coordinator.cli.options.BackendOptions;
 import io.gleaner.coordinator.cli.options.ParallelismOptions;
 import io.gleaner.coordinator.cli.options.WorkOptions;
 import io.gleaner.coordinator.job.description.JobDescription;
+import io.gleaner.process.Executables;
 import java.util.Map;
 import java.util.function.Function;
 
@@ -60,7 +61,7 @@ public final class LocalOptions implements BackendOptions {
         plan,
         backoffLimit,
         open ->
-            open.afterCrash() && env.containsKey(WorkerProgram.HOME_VARIABLE)
+            open.afterCrash() && env.containsKey(Executables.HOME_VARIABLE)
                 ? WorkerProgram.ofDistribution(env)
                 : usual.apply(open));
   }
