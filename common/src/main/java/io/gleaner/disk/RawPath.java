@@ -23,9 +23,21 @@ public final class RawPath {
    */
   public static Path of(Bytes name) {
     String text = name.latin1();
+    if (isAscii(name)) {
+      return Path.of(text).toAbsolutePath();
+    }
     String whole = text.startsWith("/") ? text : name(Path.of("")).latin1() + "/" + text;
     Bytes rest = Bytes.latin1(whole.replaceAll("^/+|/+$|/+(?=/)", ""));
     return Path.of(URI.create("file:///" + ESCAPED.formatHex(rest.array())));
+  }
+
+  private static boolean isAscii(Bytes name) {
+    for (byte each : name.array()) {
+      if (each <= 0) {
+        return false;
+      }
+    }
+    return true;
   }
 
   /**
@@ -39,6 +51,11 @@ public final class RawPath {
 
   /** Returns a file's absolute path as bytes. The path of a folder has no trailing slash. */
   public static Bytes name(Path file) {
+    Bytes plain = Bytes.utf8(file.toAbsolutePath().toString());
+    // A question mark may stand for a byte that the locale cannot represent.
+    if (isAscii(plain) && plain.latin1().indexOf('?') < 0) {
+      return plain;
+    }
     String escaped = file.toUri().getRawPath().replace("+", "%2B");
     String name = URLDecoder.decode(escaped, StandardCharsets.ISO_8859_1);
     return Bytes.latin1(name.replaceFirst("(?<=.)/$", ""));

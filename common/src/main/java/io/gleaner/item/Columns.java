@@ -116,6 +116,10 @@ public record Columns(List<String> names, List<Bytes> values) {
   }
 
   private static Bytes bytes(String value) {
+    Bytes plain = Bytes.utf8(value);
+    if (plain.text().equals(value)) {
+      return plain;
+    }
     ByteArrayOutputStream bytes = new ByteArrayOutputStream(value.length());
     for (int c : value.codePoints().toArray()) {
       if (c >= ESCAPE_BASE && c <= ESCAPE_BASE + 0xFF) {

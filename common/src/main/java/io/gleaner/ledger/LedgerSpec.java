@@ -3,6 +3,8 @@ package io.gleaner.ledger;
 import io.gleaner.item.Chunk;
 import io.gleaner.retry.RetryPolicy;
 import java.time.Duration;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * The settings of a Job that the ledger needs to apply its rules. They are stored when the Job is
@@ -82,6 +84,15 @@ public record LedgerSpec(
    */
   public boolean sortsItems() {
     return parameters.contains("\"order\":{");
+  }
+
+  /**
+   * Returns the uid of the first version of the Job whose checkpoints this one may use, given this
+   * Job's own uid.
+   */
+  public String lineage(String uid) {
+    Matcher stored = Pattern.compile(",\"lineage\":\"([^\"]+)\"").matcher(parameters);
+    return stored.find() ? stored.group(1) : uid;
   }
 
   /** Returns a copy with other {@link #parameters}. */

@@ -278,6 +278,22 @@ public final class CommandWords {
     }
   }
 
+  /**
+   * Returns the positions of the columns that the command and these further texts read, in the
+   * order of their use. A column that the item lacks is -1, or causes a configuration error.
+   */
+  public List<Integer> columnsUsed(ReplacementValues item, List<Bytes> texts) {
+    List<Integer> positions = new ArrayList<>();
+    Expansion expansion = new Expansion(this, item, false);
+    expansion.reportColumnsTo(positions::add);
+    words.forEach(expansion::mark);
+    if (mayAppend() && !expansion.usedItem()) {
+      var unused = expansion.wholeItem();
+    }
+    texts.stream().map(Bytes::latin1).forEach(expansion::mark);
+    return positions;
+  }
+
   private List<String> arguments(Expansion expansion, boolean toShow) {
     List<MarkedText> marked = expansion.words();
     List<String> arguments = new ArrayList<>();

@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.IntConsumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -54,6 +55,7 @@ final class Expansion {
   private @Nullable ColumnIndex index;
   private @Nullable ColumnIndex keys;
   private boolean usedItem;
+  private IntConsumer columnListener = position -> {};
 
   /**
    * Prepares the expansion of one item. {@code first} is true when the command is checked against
@@ -106,6 +108,14 @@ final class Expansion {
     return item.names().isEmpty()
         ? "{1} to {" + item.values().size() + "}"
         : OneLine.of(String.join(", ", item.names()), MAX_COLUMN_LIST_LENGTH);
+  }
+
+  /**
+   * Reports the position of each column that a placeholder reads from now on, or -1 if it is
+   * missing.
+   */
+  void reportColumnsTo(IntConsumer listener) {
+    columnListener = listener;
   }
 
   /** Returns the values of the placeholder for the whole item. */
@@ -176,6 +186,7 @@ final class Expansion {
     ItemUse use = command.style().itemUse();
     List<String> texts = new ArrayList<>();
     for (Bytes value : use == ItemUse.OMITTED ? List.<Bytes>of() : item.values()) {
+      columnListener.accept(texts.size());
       texts.add(PathParts.part(modifier, value.latin1()));
     }
     return new Values(texts, modifier.isEmpty(), use == ItemUse.PER_COLUMN);
@@ -201,6 +212,7 @@ final class Expansion {
       at = position(part.group(1), anyCase);
       modifier = part.group(2);
     }
+    columnListener.accept(at >= 0 && at < item.values().size() ? at : NONE);
     String typed = "{" + between + "}";
     if (at == NONE) {
       if (NAME.matcher(between).matches() || NAME_WITH_SPACES.matcher(between).matches()) {

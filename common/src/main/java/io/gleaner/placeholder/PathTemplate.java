@@ -3,8 +3,10 @@ package io.gleaner.placeholder;
 import io.gleaner.item.Bytes;
 import io.gleaner.item.Columns;
 import io.gleaner.placeholder.CommandWords.ReplacementValues;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.regex.Pattern;
 
 /**
@@ -40,6 +42,21 @@ public record PathTemplate(String text, boolean columns) {
       BRACES.matcher(text).results().forEach(column -> words(column.group()).expand(values));
     }
     return words(text).expand(values);
+  }
+
+  /** Returns a function that does what {@link #expand} does, but is faster for many items. */
+  public Function<ReplacementValues, List<Bytes>> compile() {
+    CommandWords words = words(text);
+    String word = words.words().get(0);
+    return values -> {
+      MarkedText marked = new Expansion(words, values, false).mark(word);
+      if (marked.text().indexOf('{') >= 0) {
+        return expand(values);
+      }
+      List<Bytes> names = new ArrayList<>(1);
+      marked.arguments().forEach(name -> names.add(Bytes.latin1(name)));
+      return names;
+    };
   }
 
   /** Returns the names for display. Unlike {@link #expand}, it tolerates a missing column. */

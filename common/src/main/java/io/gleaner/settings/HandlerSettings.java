@@ -45,6 +45,7 @@ import io.gleaner.item.Chunk;
 import io.gleaner.item.Size;
 import io.gleaner.placeholder.CommandStyle;
 import io.gleaner.placeholder.CommandWords;
+import io.gleaner.placeholder.PathTemplate;
 import io.gleaner.resources.Capacity;
 import io.gleaner.resources.ItemResources;
 import io.gleaner.resources.ItemResources.Resource;
@@ -161,8 +162,19 @@ public record HandlerSettings(Settings values) {
   /** Returns the file that the command writes for each item, or null if there is none. */
   public @Nullable OutputSettings output() {
     return values.has(OUTPUT)
-        ? new OutputSettings(get(OUTPUT), values.getOrNull(WHEN_NEWER), columns(), get(SEND_OUTPUT))
+        ? new OutputSettings(
+            get(OUTPUT), get(WHEN_NEWER), columns(), get(SEND_OUTPUT), get(JobSettings.PLANNED))
         : null;
+  }
+
+  /** Returns the paths of an item's output and inputs, with their placeholders. */
+  public List<String> pathTemplates() {
+    return Stream.of(
+            Stream.ofNullable(values.getOrNull(OUTPUT)),
+            get(WHEN_NEWER).stream(),
+            get(SEND_INPUT).stream())
+        .flatMap(paths -> paths)
+        .toList();
   }
 
   /** Returns how the command's words are interpreted. */
@@ -301,11 +313,7 @@ public record HandlerSettings(Settings values) {
                   warnings.addAll(
                       CommandWords.of(List.of(value), true, true).withKeys(keys()).check(item)));
     }
-    OutputSettings output = output();
-    if (output != null) {
-      output.check(item, keys());
-    }
-    send().checkFirst(item, keys());
+    pathTemplates().forEach(path -> new PathTemplate(path, columns()).check(item, keys()));
     // Placeholders are not expanded in a stream handler's command, so the warnings do not apply.
     return isStream() ? List.of() : warnings;
   }
@@ -361,18 +369,10 @@ public record HandlerSettings(Settings values) {
    * could mean.
    */
   public Set<String> columnNames(List<Bytes> command) {
-    OutputSettings output = output();
-    Stream<@Nullable String> paths =
-        Stream.of(
-            style().workdir(),
-            output == null ? null : output.file(),
-            output == null ? null : output.whenNewer());
+    Stream<String> paths =
+        Stream.concat(Stream.ofNullable(style().workdir()), pathTemplates().stream());
     return CommandWords.namesIn(
-        Stream.of(
-                command.stream(),
-                paths.filter(Objects::nonNull).map(Bytes::utf8),
-                setup().values(),
-                send().inputs().stream().map(Bytes::utf8))
+        Stream.of(command.stream(), paths.map(Bytes::utf8), setup().values())
             .flatMap(some -> some)
             .toList());
   }

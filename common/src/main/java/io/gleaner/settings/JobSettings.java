@@ -270,14 +270,22 @@ public final class JobSettings {
               .help(
                   "Name of the file or folder that the command creates for each item, with placeholders. The command must write to {output}, a temporary path that is renamed to FILE when the item succeeds, so a failure never leaves a partial file. Example: --output '{.}.jpg' -- convert {} {output}"));
 
-  public static final Setting<String> WHEN_NEWER =
+  public static final Setting<List<String>> WHEN_NEWER =
       declare(
-          forWorkers("--when-newer", SettingType.TEXT)
+          forWorkers("--when-newer", SettingType.TEXTS)
               .label("FILE")
               .field("handler.whenNewer")
               .method("whenNewer")
               .help(
-                  "Skip items that are up to date, as make does: run an item only if its --output file is missing or older than the input file FILE. FILE has placeholders, and is usually '{}'."));
+                  "Declare an input file or folder of each item, with placeholders, usually '{}'. With --refresh, an item runs again when an input has changed. Otherwise an item is skipped, as by make, unless its --output is missing or older than an input. Can be repeated."));
+
+  /** Set for the workers of a Job that {@code --refresh} has planned. */
+  public static final Setting<Boolean> PLANNED =
+      declare(
+          forWorkers("--planned", SettingType.SWITCH)
+              .visibility(INTERNAL)
+              .help(
+                  "The run has chosen the items by their files, so skip none and accept no found items."));
 
   public static final Setting<Double> ITEM_CPUS =
       declare(

@@ -14,24 +14,23 @@ import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The settings for the file that a command writes for each item ({@code --output}).
  *
  * @param file the file's path, with placeholders
- * @param whenNewer the path of an input file, with placeholders; an item is skipped if its output
- *     is at least as new as that file. Null means that every item is run.
+ * @param whenNewer the paths of input files, with placeholders; an item is skipped if there are
+ *     any, and its output is at least as new as all of them
  * @param columns whether items are read as {@link io.gleaner.item.Columns}, which the paths can
  *     refer to
  * @param sent whether the file's content is sent with the result, because the collector cannot read
  *     the worker's files
+ * @param planned whether the run has judged the files already, so that no item is skipped
  */
 public record OutputSettings(
-    String file, @Nullable String whenNewer, boolean columns, boolean sent) {
+    String file, List<String> whenNewer, boolean columns, boolean sent, boolean planned) {
   /** The placeholder in a command for the temporary path to which it must write its output file. */
   public static final String PLACE = "{output}";
 
@@ -57,14 +56,6 @@ public record OutputSettings(
   }
 
   /**
-   * Checks the paths against the Job's first item. Throws a configuration error if they refer to a
-   * column that no item is known to have.
-   */
-  public void check(Bytes first, Set<String> keys) {
-    new PathTemplate(file + (whenNewer == null ? "" : whenNewer), columns).check(first, keys);
-  }
-
-  /**
    * Returns the path of an item's output file. Throws a configuration error if the item lacks a
    * column that the path refers to.
    */
@@ -80,13 +71,21 @@ public record OutputSettings(
     return joined(new PathTemplate(file, columns).readable(values));
   }
 
-  /** Returns the path of an item's {@code --when-newer} file, or null if that option is not set. */
-  public @Nullable Bytes source(ReplacementValues values) {
-    return whenNewer == null ? null : path(whenNewer, values);
+  /** Returns the paths of an item's {@code --when-newer} files. An empty cell names none. */
+  public List<Bytes> sources(ReplacementValues values) {
+    return whenNewer.stream()
+        .flatMap(name -> new PathTemplate(name, columns).expand(values).stream())
+        .filter(name -> name.size() > 0)
+        .toList();
+  }
+
+  /** Returns true if there are sources, and the target is not older than any of them. */
+  public static boolean isUpToDate(Path target, List<Bytes> sources) {
+    return !sources.isEmpty() && sources.stream().allMatch(source -> isUpToDate(target, source));
   }
 
   /** Returns true if both files exist and the target is not older than the source, as in make. */
-  public static boolean isUpToDate(Path target, Bytes source) {
+  private static boolean isUpToDate(Path target, Bytes source) {
     if (source.latin1().indexOf('\0') >= 0) {
       return false;
     }
@@ -119,7 +118,7 @@ public record OutputSettings(
     return joined(new PathTemplate(name, columns).expand(values));
   }
 
-  private static Bytes joined(List<Bytes> words) {
+  static Bytes joined(List<Bytes> words) {
     return Bytes.latin1(words.stream().map(Bytes::latin1).collect(Collectors.joining(" ")));
   }
 
@@ -129,10 +128,10 @@ public record OutputSettings(
    */
   void requireSendable() {
     refuseIf(
-        whenNewer != null,
+        !whenNewer.isEmpty() && !planned,
         "--when-newer cannot be used when output files are sent back with the results"
             + " (--send-output, or by workers that do not share this folder), because workers cannot see the files of"
-            + " earlier runs. Leave it out.");
+            + " earlier runs. Leave it out, or use gleaner run --refresh.");
     refuseIf(
         file.startsWith("/"),
         "--output must not begin with a slash when output files are sent back with the"

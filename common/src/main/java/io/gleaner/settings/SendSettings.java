@@ -5,7 +5,6 @@ import io.gleaner.item.WorkItem;
 import io.gleaner.placeholder.CommandWords.ReplacementValues;
 import io.gleaner.placeholder.PathTemplate;
 import java.util.List;
-import java.util.Set;
 
 /**
  * The files that are copied to workers which cannot see them.
@@ -30,11 +29,6 @@ public record SendSettings(
   /** Returns whether nothing is sent. */
   public boolean isEmpty() {
     return files.isEmpty() && inputs.isEmpty();
-  }
-
-  /** Throws a configuration error if a path refers to a column that no item is known to have. */
-  void checkFirst(Bytes item, Set<String> keys) {
-    inputs.forEach(input -> new PathTemplate(input, columns).check(item, keys));
   }
 
   /**

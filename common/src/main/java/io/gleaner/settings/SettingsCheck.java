@@ -157,7 +157,7 @@ public final class SettingsCheck {
   }
 
   private void checkWithoutOutput() {
-    if (settings.has(WHEN_NEWER)) {
+    if (settings.has(WHEN_NEWER) && !settings.get(JobSettings.PLANNED)) {
       refuse(
           WHEN_NEWER,
           "compares a file with what %1$s names, so it needs %1$s too, such as '{.}.jpg'."

@@ -255,7 +255,7 @@ public final class JobBuilder {
    * @return this builder
    */
   public JobBuilder whenNewer(String path) {
-    return set(JobSettings.WHEN_NEWER, path);
+    return add(JobSettings.WHEN_NEWER, path);
   }
 
   /**

@@ -85,8 +85,13 @@ final class CheckpointSetup implements JobListener {
       Bytes source =
           output == null
               ? null
-              : output.source(
-                  new ReplacementValues(assignment.item(), assignment.index(), assignment.slot()));
+              : output
+                  .sources(
+                      new ReplacementValues(
+                          assignment.item(), assignment.index(), assignment.slot()))
+                  .stream()
+                  .findFirst()
+                  .orElse(null);
       if (source == null) {
         return "";
       }

@@ -7,13 +7,19 @@ package io.gleaner.coordinator.input;
  * @param cleaned whether automatic {@link Cleaning} applies
  * @param slots the parallelism over which the input was divided, or 0 if that plays no part
  * @param updated whether the Job continues an earlier Job of the same name
+ * @param lineage the uid of the first Job whose checkpoints this one may use, or empty for its own
  */
-public record InputRule(boolean cleaned, int slots, boolean updated) {
+public record InputRule(boolean cleaned, int slots, boolean updated, String lineage) {
+  /** Creates the rule of a Job that begins a lineage. */
+  public InputRule(boolean cleaned, int slots, boolean updated) {
+    this(cleaned, slots, updated, "");
+  }
+
   /** The rule of a Job that has none stored: every byte is kept. */
   public static final InputRule RAW = new InputRule(false, 0, false);
 
   /** Returns the rule for the Job that replaces this one in an update. */
   public InputRule forUpdate() {
-    return new InputRule(cleaned, slots, true);
+    return new InputRule(cleaned, slots, true, lineage);
   }
 }

@@ -8,19 +8,44 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.BitSet;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Describes the part of a {@link ResultLog} that earlier Jobs of the same name wrote, before {@code
- * --update} replaced their list. Each ledger counts indexes and numbers from 0, while the log
- * continues after those of the earlier Jobs.
+ * Describes the part of a {@link ResultLog} that comes from earlier versions of a Job's list. The
+ * ledger sees each version as a new Job, and counts its indexes and numbers from 0.
  *
- * @param uid the uid of the Job that began the log, which every line carries
- * @param count the first index, and the first number, that belong to the current Job in the log
- * @param bytes the length of the log when the current Job began
+ * <p>After {@code --update}, the log is <em>continued</em>: the Job has only the items that must
+ * run, and their indexes in the log follow all earlier ones. After {@code --refresh}, the log is
+ * {@link Rewritten}: the Job has the whole list, and an index is a position in it.
+ *
+ * @param uid the uid that every line carries
+ * @param count what is added to an index of the ledger to get the index in the log
+ * @param bytes the offset at which the results of the current Job's items begin
  * @param shown the byte offset up to which runs that reached their end have printed the log
- * @param standing the indexes of the earlier items that are done and still in the current list
+ * @param standing the indexes of the items of the current list that were done when it began
+ * @param rewritten describes a rewritten log, and is null for any other
  */
-public record EarlierResults(String uid, long count, long bytes, long shown, BitSet standing) {
+public record EarlierResults(
+    String uid,
+    long count,
+    long bytes,
+    long shown,
+    BitSet standing,
+    @Nullable Rewritten rewritten) {
+  /**
+   * A log that begins with the results of items that have left the list, and goes on with those
+   * that the list has kept.
+   *
+   * @param listed the length of the list
+   * @param gone how many results belong to items that have left it; their indexes follow the list's
+   */
+  public record Rewritten(int listed, int gone) {}
+
+  /** Describes a log that is continued. */
+  public EarlierResults(String uid, long count, long bytes, long shown, BitSet standing) {
+    this(uid, count, bytes, shown, standing, null);
+  }
+
   /** Returns the value for a Job that has no predecessor. */
   public static EarlierResults none(String uid) {
     return new EarlierResults(uid, 0, 0, 0, new BitSet());
@@ -41,7 +66,10 @@ public record EarlierResults(String uid, long count, long bytes, long shown, Bit
           json.path("count").longValue(),
           json.path("bytes").longValue(),
           json.path("shown").longValue(),
-          BitSet.valueOf(json.path("standing").binaryValue()));
+          BitSet.valueOf(json.path("standing").binaryValue()),
+          json.has("listed")
+              ? new Rewritten(json.path("listed").intValue(), json.path("gone").intValue())
+              : null);
     } catch (IOException e) {
       throw FileErrors.reading(file, e);
     }
@@ -51,6 +79,9 @@ public record EarlierResults(String uid, long count, long bytes, long shown, Bit
   public String json() {
     ObjectNode json = new JsonMapper().createObjectNode().put("uid", uid).put("count", count);
     json.put("bytes", bytes).put("shown", shown).put("standing", standing.toByteArray());
+    if (rewritten != null) {
+      json.put("listed", rewritten.listed).put("gone", rewritten.gone);
+    }
     return json.toString();
   }
 
@@ -60,6 +91,24 @@ public record EarlierResults(String uid, long count, long bytes, long shown, Bit
 
   /** Returns whether the result with this index belongs to an item of the current list. */
   public boolean stands(long index) {
+    if (rewritten != null) {
+      return index < rewritten.listed || index >= endOfIndexes();
+    }
     return !has(index) || standing.get(Math.toIntExact(index));
+  }
+
+  /** Returns the number in the log of the first result that the current ledger hands out. */
+  public long firstNumber() {
+    return rewritten == null ? count : (long) rewritten.gone + standing.cardinality();
+  }
+
+  /** Returns an index above those of all earlier results. */
+  public long endOfIndexes() {
+    return rewritten == null ? count : (long) rewritten.listed + rewritten.gone;
+  }
+
+  /** Returns how many done items of the current list the ledger does not count. */
+  public int doneOutsideLedger() {
+    return rewritten == null ? standing.cardinality() : 0;
   }
 }

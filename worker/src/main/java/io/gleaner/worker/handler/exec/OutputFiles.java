@@ -20,6 +20,7 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
@@ -49,10 +50,10 @@ public record OutputFiles(OutputSettings settings, Outputs outputs) {
     ReplacementValues values =
         new ReplacementValues(assignment.item(), assignment.index(), assignment.slot());
     Bytes name;
-    Bytes source;
+    List<Bytes> sources;
     try {
       name = settings.file(values);
-      source = settings.source(values);
+      sources = settings.sources(values);
       String problem = findProblem(name);
       if (problem != null) {
         throw GleanerException.configuration(
@@ -62,7 +63,7 @@ public record OutputFiles(OutputSettings settings, Outputs outputs) {
       return watch.failed(Kind.FAILED_FOR_GOOD, 1, String.valueOf(e.getMessage()), "");
     }
     Path target = RawPath.of(name);
-    if (source != null && OutputSettings.isUpToDate(target, source)) {
+    if (!settings.planned() && OutputSettings.isUpToDate(target, sources)) {
       OutputFile existing = OutputFile.at(RawPath.name(target));
       return watch.outcome(Kind.DONE, 0, Bytes.EMPTY, "", "").with(existing);
     }
@@ -105,7 +106,9 @@ public record OutputFiles(OutputSettings settings, Outputs outputs) {
       return "is not a valid file name";
     }
     if (!settings.sent()) {
-      return settings.whenNewer() == null && isFolderWithContent(RawPath.of(name))
+      return settings.whenNewer().isEmpty()
+              && !settings.planned()
+              && isFolderWithContent(RawPath.of(name))
           ? "is a folder that already has content; move it away, or add --when-newer to replace it only if it is out of date"
           : null;
     }

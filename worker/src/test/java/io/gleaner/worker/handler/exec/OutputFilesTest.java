@@ -89,7 +89,7 @@ class OutputFilesTest {
 
   @Test
   void aFileThatIsSentGoesWithTheResultUpToItsLimit() throws Exception {
-    OutputSettings sent = new OutputSettings("out/{}", null, false, true);
+    OutputSettings sent = new OutputSettings("out/{}", List.of(), false, true, false);
     AttemptOutcome done = run(sent, "a.txt", "sh", "-c", "printf 12345 >\"$1\"", "", "{output}");
     assertThat(done.file()).isEqualTo(new OutputFile(Bytes.utf8("out/a.txt"), Bytes.utf8("12345")));
     AttemptOutcome large =
@@ -150,13 +150,13 @@ class OutputFilesTest {
   void aLinkThatLeadsNowhereFailsItsItem() throws Exception {
     String[] link = {"sh", "-c", "ln -s nothing \"$GLEANER_OUTPUT\""};
     assertThat(run("a.png", null, link).error()).contains("a symbolic link to nothing");
-    assertThat(run(new OutputSettings("out/{}", null, false, true), "a", link).error())
+    assertThat(run(new OutputSettings("out/{}", List.of(), false, true, false), "a", link).error())
         .contains("symbolic link a, which leads nowhere");
   }
 
   @Test
   void filesBesideAnOutputThatIsSentTravelInAnArchive() throws Exception {
-    OutputSettings sent = new OutputSettings("out/{}", null, false, true);
+    OutputSettings sent = new OutputSettings("out/{}", List.of(), false, true, false);
     String script = "o=$GLEANER_OUTPUT; echo 1 >\"$o\"; chmod 700 \"$o\"; ln -s a \"$o.bai\"";
     try (Commands commands =
         Commands.writing(new OutputFiles(sent, Outputs.inline(1_000)), "sh", "-c", script)) {
@@ -170,7 +170,10 @@ class OutputFilesTest {
 
   private AttemptOutcome run(String item, @Nullable String whenNewer, String... words)
       throws Exception {
-    return run(new OutputSettings("{.}.jpg", whenNewer, false, false), folder + "/" + item, words);
+    return run(
+        new OutputSettings("{.}.jpg", Stream.ofNullable(whenNewer).toList(), false, false, false),
+        folder + "/" + item,
+        words);
   }
 
   private static AttemptOutcome run(OutputSettings settings, String item, String... words)

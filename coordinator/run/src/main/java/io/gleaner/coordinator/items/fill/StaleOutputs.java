@@ -11,7 +11,6 @@ import io.gleaner.placeholder.CommandWords.ReplacementValues;
 import io.gleaner.settings.OutputSettings;
 import java.util.Iterator;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -29,7 +28,7 @@ public record StaleOutputs(OutputSettings output, boolean numbered) {
   /** Returns the rule of a Job, or empty if it does not have {@code --when-newer}. */
   public static Optional<StaleOutputs> of(JobDescription job) {
     return Optional.ofNullable(job.handler().output())
-        .filter(output -> output.whenNewer() != null)
+        .filter(output -> !output.whenNewer().isEmpty())
         .map(output -> new StaleOutputs(output, usesNumber(job.command(), output)));
   }
 
@@ -64,8 +63,7 @@ public record StaleOutputs(OutputSettings output, boolean numbered) {
     try {
       Bytes file = output.file(values);
       return file.latin1().indexOf('\0') >= 0
-          || !OutputSettings.isUpToDate(
-              RawPath.of(file), Objects.requireNonNull(output.source(values)));
+          || !OutputSettings.isUpToDate(RawPath.of(file), output.sources(values));
     } catch (GleanerException e) {
       // The item lacks a column, which its worker will report.
       return true;

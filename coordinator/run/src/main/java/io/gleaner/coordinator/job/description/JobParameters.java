@@ -89,7 +89,8 @@ public final class JobParameters {
     String members =
         "\"cleaned\":%s,\"slots\":%s,\"updated\":%s"
             .formatted(rule.cleaned(), rule.slots(), rule.updated());
-    return withObject(parameters, "input", members);
+    String lineage = rule.lineage().isEmpty() ? "" : "," + field("lineage", rule.lineage());
+    return withObject(parameters, "input", members + lineage);
   }
 
   /** Returns the input rule in a Job's parameters, which is the raw one if they have none. */
@@ -98,7 +99,8 @@ public final class JobParameters {
     return new InputRule(
         rule.path("cleaned").asBoolean(),
         rule.path("slots").asInt(),
-        rule.path("updated").asBoolean());
+        rule.path("updated").asBoolean(),
+        rule.path("lineage").asText());
   }
 
   /** Adds the rule by which a Job sorts its items to its parameters. */

@@ -38,7 +38,7 @@ import org.jspecify.annotations.Nullable;
 public record JobFiles(StateFolder folder, String uid, OptionalLong deliveredBeforeUpgrade) {
   private static final Pattern JOB_FILE_NAME =
       Pattern.compile(
-          "(items|shown|republish|results|command|cluster|earlier|ended|known|list|next|folder|attempts|sources|order|sorting)-.*");
+          "(items|shown|republish|results|command|cluster|earlier|ended|known|list|next|folder|attempts|sources|order|sorting|past)-.*");
 
   /**
    * The prefix of the file that tells the next Job of this name to inherit an earlier Job's files.
@@ -93,6 +93,14 @@ public record JobFiles(StateFolder folder, String uid, OptionalLong deliveredBef
     return new LogFolder(attempts());
   }
 
+  /**
+   * Returns the folder with the logs of items that earlier versions of the list have done, and that
+   * the ledger does not have. Their indexes are those in the log of results. It may not exist.
+   */
+  public LogFolder pastLogs() {
+    return new LogFolder(new AttemptFolder(file("past")));
+  }
+
   /** Returns the file that holds the log of collected results. */
   public Path results() {
     return file("results");
@@ -141,7 +149,8 @@ public record JobFiles(StateFolder folder, String uid, OptionalLong deliveredBef
     return new FolderUpgrade(folder, safeUid());
   }
 
-  private EarlierResults earlier() {
+  /** Describes what the Job's log has from earlier versions of its list. */
+  public EarlierResults earlier() {
     return EarlierResults.read(file("earlier"), uid);
   }
 
@@ -155,7 +164,7 @@ public record JobFiles(StateFolder folder, String uid, OptionalLong deliveredBef
 
   /** Returns how many items of the list were done by earlier Jobs with the same name. */
   public int doneBefore() {
-    return earlier().standing().cardinality();
+    return earlier().doneOutsideLedger();
   }
 
   /**

@@ -27,7 +27,7 @@ public final class MissingResults {
     missing.stored = notLogged(log, job);
     log.doneWithFiles(missing::check);
     List<String> notices = new ArrayList<>();
-    if (output != null && output.whenNewer() != null) {
+    if (output != null && !output.whenNewer().isEmpty()) {
       if (new StaleOutputs(output, /* numbered= */ false).anyIn(log)) {
         notices.add(
             "the --output of some finished items is missing or out of date. To make it again, repeat the command once the Job is complete, or add --update.");

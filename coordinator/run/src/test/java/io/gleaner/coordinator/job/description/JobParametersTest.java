@@ -36,7 +36,7 @@ class JobParametersTest {
     assertThat(text(DEFAULT.with(HANDLER, "stream")))
         .endsWith("],\"stdin\":false,\"handler\":\"stream\"}");
     assertThat(text(DEFAULT.with(COLUMNS, true))).endsWith("],\"stdin\":false,\"columns\":true}");
-    assertThat(text(DEFAULT.with(OUTPUT, "{.}.jpg").with(WHEN_NEWER, "{}")))
+    assertThat(text(DEFAULT.with(OUTPUT, "{.}.jpg").with(WHEN_NEWER, List.of("{}"))))
         .endsWith("],\"stdin\":false,\"output\":\"{.}.jpg\"}");
   }
 
