@@ -8,12 +8,12 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.regex.Pattern;
 
-/** The code blocks of a guide in the manual. */
+/** The code blocks of a page of the manual. */
 record Page(String name, List<String> blocks) {
   private static final Pattern BLOCK = Pattern.compile("(?ms)^```\\w+\n(.*?)^```$");
 
   static Page read(String name) throws IOException {
-    String text = Files.readString(Path.of("../../docs/guides", name));
+    String text = Files.readString(Path.of("../../docs", name));
     return new Page(name, BLOCK.matcher(text).results().map(found -> found.group(1)).toList());
   }
 

@@ -38,10 +38,11 @@ class PagesE2E {
         .orThrow();
     Files.write(folder.resolve("names.txt"), NAMES);
     try {
-      firstRun(Page.read("kubernetes.md"));
-      ownImage(Page.read("containers.md"));
-      ownOverlay(Page.read("kubernetes.md"));
-      fromThisMachine(Page.read("run-on-kubernetes.md"));
+      firstRun(Page.read("guides/kubernetes.md"));
+      ownImage(Page.read("guides/containers.md"));
+      ownOverlay(Page.read("guides/kubernetes.md"));
+      fromThisMachine(
+          Page.read("guides/run-on-kubernetes.md"), Page.read("reference/kubernetes.md"));
     } finally {
       cluster.tried("", "delete", "namespace", "gleaner", "--timeout=5m");
     }
@@ -79,10 +80,10 @@ class PagesE2E {
     assertGreetsEveryName("results.jsonl");
   }
 
-  private void fromThisMachine(Page page) throws IOException {
-    Files.writeString(folder.resolve("thumbs.yaml"), page.block("# thumbs.yaml"));
-    Files.writeString(folder.resolve("pod.yaml"), page.block("# pod.yaml"));
-    paste(page.block("create rolebinding"));
+  private void fromThisMachine(Page guide, Page reference) throws IOException {
+    Files.writeString(folder.resolve("thumbs.yaml"), reference.block("# thumbs.yaml"));
+    Files.writeString(folder.resolve("pod.yaml"), guide.block("# pod.yaml"));
+    paste(guide.block("create rolebinding"));
     String asAnna =
         """
         (umask 077; kubectl config view --minify --flatten >anna.kubeconfig)
@@ -90,7 +91,7 @@ class PagesE2E {
         kubectl config set "users.$(kubectl config view -o 'jsonpath={.users[0].name}').act-as" anna
         test "$(kubectl auth whoami -o 'jsonpath={.status.userInfo.username}')" = anna
         """;
-    String forwards = page.block("port-forward");
+    String forwards = reference.block("port-forward");
     for (String port : List.of("5672", "6379")) {
       int free = Probe.freePort();
       forwards =
@@ -101,15 +102,15 @@ class PagesE2E {
     String output =
         paste(
             asAnna
-                + page.block("greet.pl")
-                + page.block("--pod-template")
-                + page.block("--item-memory")
+                + guide.block("greet.pl")
+                + guide.block("--pod-template")
+                + guide.block("--item-memory")
                 + forwards
-                + page.block("export GLEANER_BROKER_FILE")
-                + page.block("--job names")
-                + page.block("--item-memory")
-                + page.block("gleaner wait thumbs"));
-    assertThat(output).contains("hello ada", "busy with grace");
+                + reference.block("export GLEANER_BROKER_FILE")
+                + reference.block("--job names")
+                + guide.block("--item-memory")
+                + reference.block("gleaner wait thumbs"));
+    assertThat(output).contains(guide.block("hello ada"), "busy with grace");
     assertThat(podsOf("2G", output))
         .as("on each queue")
         .hasSize(2)

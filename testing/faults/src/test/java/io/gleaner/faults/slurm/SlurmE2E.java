@@ -80,11 +80,18 @@ class SlurmE2E {
     examples.forEach(cluster::sh);
     cluster.until(() -> cluster.queue().isEmpty());
 
-    assertThat(cluster.lines("processed")).hasSize(6).containsOnly("1 long", "2 long", "3 long");
+    assertThat(cluster.lines("counts.csv"))
+        .hasSize(4)
+        .allSatisfy(row -> assertThat(withoutSeconds(page)).contains(withoutSeconds(row)));
+    assertThat(cluster.lines("processed")).containsExactlyInAnyOrder("1 long", "2 long", "3 long");
     assertThat(cluster.lines("trained")).hasSize(3).isSubsetOf("node3 0", "node3 1");
     assertThat(cluster.sh("cat slurm-*.out"))
         .contains("using the 2 nodes of Slurm job", "3 items done")
         .doesNotContain("allocation.sh");
+  }
+
+  private static String withoutSeconds(String table) {
+    return table.replaceAll(",\\d+\\.\\d+,", ",,");
   }
 
   @Test
