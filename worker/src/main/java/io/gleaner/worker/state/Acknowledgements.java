@@ -18,7 +18,7 @@ final class Acknowledgements {
     if (item.deliveredAgain) {
       draft.items.put(item.resetTo(Step.WAITING, 0));
     } else {
-      InFlightItem settled = item.resetTo(Step.SETTLED, draft.state.barriers + 1);
+      InFlightItem settled = item.resetTo(Step.SETTLED, draft.barriers.next());
       settled.toPublish = item.toPublish;
       draft.putOrDrop(settled);
     }
@@ -42,15 +42,9 @@ final class Acknowledgements {
    * barrier is in flight at a time, because one disk sync covers many items.
    */
   static void requestBarrier(WorkerDraft draft) {
-    boolean wanted =
-        Math.max(draft.state.endBarrier, draft.state.extensionBarrier) > draft.state.barriers
-            || draft.items.count(Step.SETTLED) > 0;
-    if (wanted
-        && draft.state.barrierSince == WorkerState.NEVER
-        && !draft.awaits(LedgerRequest.Recover.class)) {
-      draft.state.barriers++;
-      draft.state.barrierSince = draft.now;
-      draft.effect(new WorkerEffect.Barrier(draft.state.barriers));
+    boolean wanted = draft.barriers.isNextNeeded() || draft.items.count(Step.SETTLED) > 0;
+    if (wanted && !draft.barriers.isPending() && !draft.awaits(LedgerRequest.Recover.class)) {
+      draft.effect(new WorkerEffect.Barrier(draft.barriers.begin(draft.now)));
       detectSlowBarrier(draft);
     }
   }
@@ -60,22 +54,23 @@ final class Acknowledgements {
    * until the first slow barrier completes.
    */
   static void detectSlowBarrier(WorkerDraft draft) {
-    if (draft.state.barrierSince != WorkerState.NEVER
-        && !draft.state.prefetch.slowBarrier()
-        && draft.due(draft.state.barrierSince + Prefetch.SLOW_BARRIER_MILLIS)) {
-      draft.state.prefetch = draft.state.prefetch.slow();
+    if (draft.barriers.isPending()
+        && !draft.workload.prefetch().slowBarrier()
+        && draft.due(draft.barriers.pendingSince() + Prefetch.SLOW_BARRIER_MILLIS)) {
+      draft.workload.updatePrefetch(draft.workload.prefetch().slow());
     }
   }
 
   static void passed(WorkerDraft draft, long number) {
-    draft.state.prefetch = draft.state.prefetch.barrier(draft.now - draft.state.barrierSince);
-    draft.state.barrierSince = WorkerState.NEVER;
+    draft.workload.updatePrefetch(
+        draft.workload.prefetch().barrier(draft.now - draft.barriers.pendingSince()));
+    draft.barriers.passed();
     for (InFlightItem item : draft.items.inStep(Step.SETTLED)) {
       if (item.due <= number) {
         acknowledge(draft, item);
       }
     }
-    if (draft.state.endBarrier != 0 && draft.state.endBarrier <= number) {
+    if (draft.barriers.forEnd() != 0 && draft.barriers.forEnd() <= number) {
       Shutdown.leave(draft);
     }
   }
@@ -86,10 +81,9 @@ final class Acknowledgements {
    * also what it reported since, because those replies may have come over the broken connection.
    */
   static void broken(WorkerDraft draft) {
-    draft.state.barrierSince = WorkerState.NEVER;
-    draft.state.endBarrier = 0;
-    draft.state.view = null;
-    draft.state.renewDue = draft.now;
+    draft.barriers.broken();
+    draft.session.forgetView();
+    draft.heartbeats.scheduleAt(draft.now);
     for (InFlightItem item : draft.items.inStep(Step.SETTLED)) {
       draft.items.put(item.resetTo(Step.WAITING, 0));
     }

@@ -33,7 +33,7 @@ final class AllocationRules {
 
   /** Called in every step, before the worker winds down. */
   static void enforce(WorkerDraft draft) {
-    AllocationState allocation = draft.state.allocation;
+    AllocationState allocation = draft.lifetime.allocation();
     if (allocation == null) {
       return;
     }
@@ -44,10 +44,10 @@ final class AllocationRules {
     // waits for its run.
     boolean hasNothing = draft.usesBacklog() ? Reservations.isIdle(draft) : draft.items.isEmpty();
     long idleSince =
-        hasNothing && !draft.state.orphaned
+        hasNothing && !draft.admission.orphaned()
             ? Math.min(allocation.idleSince(), draft.now)
             : WorkerState.NEVER;
-    draft.state.allocation = allocation.idleSince(idleSince);
+    draft.lifetime.updateAllocation(allocation.idleSince(idleSince));
     long idleMillis = allocation.limits().idleMillis();
     if (allocation.stopAt() != WorkerState.NEVER
         && draft.due(
@@ -65,21 +65,22 @@ final class AllocationRules {
    * that have not started.
    */
   static void warn(WorkerDraft draft) {
-    AllocationState allocation = draft.state.allocation;
+    AllocationState allocation = draft.lifetime.allocation();
     if (allocation != null
         && allocation.limits().warnMillis() != AllocationLimits.NONE
         && !allocation.warned()
         && (allocation.departure() == Departure.SIGNAL || draft.due(allocation.endsAt()))) {
-      draft.state.allocation = allocation.afterWarning();
+      draft.lifetime.updateAllocation(allocation.afterWarning());
       draft.effect(new WorkerEffect.WarnHandlers());
     }
   }
 
   private static void leave(WorkerDraft draft, Departure why, long stopBy) {
     if (!draft.stopping()) {
-      draft.state.allocation = Objects.requireNonNull(draft.state.allocation).leaving(why);
+      draft.lifetime.updateAllocation(
+          Objects.requireNonNull(draft.lifetime.allocation()).leaving(why));
     }
-    draft.state.stopBy = Math.min(draft.state.stopBy, stopBy);
+    draft.lifetime.stopBy(stopBy);
   }
 
   private static void holdFailures(WorkerDraft draft, boolean signalled) {
@@ -106,8 +107,8 @@ final class AllocationRules {
 
   /** Notes that the worker has been asked to stop. */
   static void stopAsked(WorkerDraft draft) {
-    if (draft.state.allocation != null) {
-      draft.state.allocation = draft.state.allocation.leaving(Departure.SIGNAL);
+    if (draft.lifetime.allocation() != null) {
+      draft.lifetime.updateAllocation(draft.lifetime.allocation().leaving(Departure.SIGNAL));
     }
   }
 
@@ -116,10 +117,10 @@ final class AllocationRules {
    * no other would have more time. It is new at its first request, however long it took to connect.
    */
   static long millisLeft(WorkerDraft draft) {
-    AllocationState allocation = draft.state.allocation;
+    AllocationState allocation = draft.lifetime.allocation();
     return allocation == null
             || allocation.stopAt() == WorkerState.NEVER
-            || draft.state.backlogDue == 0
+            || draft.assignments.backlogDue() == 0
             || draft.now - allocation.startedAt() <= startupMillis(allocation) / 2
         ? Backlog.Room.ANY_TIME
         : Math.max(0, allocation.endsAt() - draft.now);
@@ -135,12 +136,12 @@ final class AllocationRules {
    * often quick.
    */
   static void handlerEnded(WorkerDraft draft, InFlightItem item, AttemptOutcome outcome) {
-    WorkerSize size = draft.state.size;
+    WorkerSize size = draft.assignments.size();
     if (size != null && size.needs().apply(item.work).millis() > 0) {
       return;
     }
-    if (draft.state.allocation != null && outcome.kind() == AttemptOutcome.Kind.DONE) {
-      draft.state.allocation = draft.state.allocation.after(outcome.durationMillis());
+    if (draft.lifetime.allocation() != null && outcome.kind() == AttemptOutcome.Kind.DONE) {
+      draft.lifetime.updateAllocation(draft.lifetime.allocation().after(outcome.durationMillis()));
     }
   }
 
@@ -157,7 +158,7 @@ final class AllocationRules {
     if (stopped.checkpoint() == Checkpoint.CHANGED) {
       return stopped.as(AttemptOutcome.Kind.CHECKPOINTED);
     }
-    AllocationState allocation = draft.state.allocation;
+    AllocationState allocation = draft.lifetime.allocation();
     if (allocation == null || item.terminatedAt < allocation.endsAt()) {
       return null;
     }
@@ -185,7 +186,7 @@ final class AllocationRules {
 
   /** Returns why the items that the worker releases now are not to blame, or an empty text. */
   static String excuse(WorkerDraft draft) {
-    AllocationState allocation = draft.state.allocation;
+    AllocationState allocation = draft.lifetime.allocation();
     return allocation != null && draft.now >= allocation.endsAt()
         ? "stopped at " + FailedAttempt.TIME_LIMIT
         : "";
@@ -193,9 +194,9 @@ final class AllocationRules {
 
   /** Returns the sentence with which the worker exits because of a limit, or else {@code other}. */
   static String exitSentence(WorkerDraft draft, String other) {
-    return switch (draft.state.allocation == null
+    return switch (draft.lifetime.allocation() == null
         ? Departure.NONE
-        : draft.state.allocation.departure()) {
+        : draft.lifetime.allocation().departure()) {
       case IDLE -> "Had no item to run for the time of --idle-timeout.";
       case TIME_LIMIT ->
           "No further item fits before %s. The rest are left for other workers."

@@ -16,8 +16,7 @@ final class Cancellation {
   static void stop(WorkerDraft draft, LedgerRequest.Renew heartbeat, long index) {
     if (Chunk.is(index)) {
       // Which item of the chunk is meant shows in the first heartbeat after the chunk was split.
-      draft.state.renewDue =
-          Math.min(draft.state.renewDue, draft.now + draft.settings.pollMillis());
+      draft.heartbeats.scheduleBy(draft.now + draft.settings.pollMillis());
     }
     InFlightItem item = draft.items.get(index);
     if (item == null

@@ -37,11 +37,11 @@ final class Exchanges {
     }
     List<Commit> commits = commits(draft);
     List<Claim> claims = new ArrayList<>();
-    if (draft.working() && draft.due(draft.state.claimsPausedUntil)) {
+    if (draft.working() && draft.due(draft.admission.claimsPausedUntil())) {
       List<InFlightItem> waiting = inClaimOrder(draft);
       // Do not prefetch while claiming a suspect item, which may crash this worker.
       boolean suspect = !waiting.isEmpty() && waiting.get(0).suspect;
-      boolean batch = !suspect && draft.state.prefetch.ahead() > 0;
+      boolean batch = !suspect && draft.workload.prefetch().ahead() > 0;
       int room = Math.min(suspect ? draft.freeSlots() : draft.room(), maxClaimsUnderRate(draft));
       if (!waiting.isEmpty() && waiting.get(0).isolated && Isolation.isClear(draft)) {
         room = 1;
@@ -105,7 +105,7 @@ final class Exchanges {
   private static List<InFlightItem> inClaimOrder(WorkerDraft draft) {
     List<InFlightItem> waiting = new ArrayList<>(draft.items.inStep(Step.WAITING));
     waiting.removeIf(
-        item -> item.outcome == null && (draft.draining() || !draft.due(draft.state.turnAt)));
+        item -> item.outcome == null && (draft.draining() || !draft.due(draft.admission.turnAt())));
     waiting.removeIf(item -> item.outcome == null && !Reservations.mayRun(draft, item));
     waiting.sort(
         Comparator.<InFlightItem>comparingInt(
@@ -153,7 +153,7 @@ final class Exchanges {
       }
     }
     if (draft.items.count(Step.RUNNING) == 0) {
-      draft.state.prefetch = draft.state.prefetch.moved(draft.now);
+      draft.workload.updatePrefetch(draft.workload.prefetch().moved(draft.now));
     }
     for (int i = 0; i < request.claims().size(); i++) {
       InFlightItem item = draft.items.get(request.claims().get(i).index());
@@ -175,7 +175,7 @@ final class Exchanges {
       // outcome is not lost.
       draft.items.put(item.moveTo(Step.PARKED, draft.now + draft.settings.pollMillis()));
     } else if (outcome instanceof CommitOutcome.RetryAfter retry) {
-      draft.state.lastRetryDue = Math.max(draft.state.lastRetryDue, draft.now + retry.waitMillis());
+      draft.assignments.expectRetry(draft.now + retry.waitMillis());
       draft.putOrDrop(item.resetTo(Step.PARKED, draft.now + retry.waitMillis()));
     } else {
       // The commit was refused. Claim the item again to learn who holds it now. If another worker
@@ -186,10 +186,9 @@ final class Exchanges {
 
   private static void terminal(WorkerDraft draft, InFlightItem item, AttemptOutcome.Kind kind) {
     boolean done = kind == AttemptOutcome.Kind.DONE;
-    draft.state.done += done ? 1 : 0;
-    draft.state.dead += done ? 0 : 1;
+    draft.workload.committed(done ? 1 : 0, done ? 0 : 1);
     if (draft.remainingItems() <= 0) {
-      draft.state.stopBy = Math.min(draft.state.stopBy, draft.now);
+      draft.lifetime.stopBy(draft.now);
     }
     Acknowledgements.settle(draft, item);
   }
@@ -217,7 +216,7 @@ final class Exchanges {
       draft.items.put(item.waiting(true, item.suspect).copyWith(each -> each.over = over));
     } else if (outcome instanceof ClaimOutcome.Suspect) {
       // More suspect items may follow, so stop prefetching until they have been processed.
-      draft.state.prefetch = draft.state.prefetch.stalled(draft.settings, draft.now);
+      draft.workload.updatePrefetch(draft.workload.prefetch().stalled(draft.settings, draft.now));
       draft.putOrDrop(item.waiting(item.bodyWanted, true));
     } else if (outcome instanceof ClaimOutcome.Isolate) {
       Isolation.begin(draft, item);
@@ -228,12 +227,11 @@ final class Exchanges {
     } else {
       if (outcome instanceof ClaimOutcome.TooSoon tooSoon) {
         // The rate limit applies to all items, so the whole worker waits for its turn.
-        draft.state.turnAt = draft.now + tooSoon.waitMillis();
+        draft.admission.awaitTurn(draft.now + tooSoon.waitMillis());
       } else if (outcome instanceof ClaimOutcome.HostPaused paused) {
         HostSteering.pause(draft, paused);
       } else if (outcome instanceof ClaimOutcome.ResultsFull full) {
-        draft.state.claimsPausedUntil =
-            Math.max(draft.state.claimsPausedUntil, draft.now + draft.settings.pollMillis());
+        draft.admission.extendClaimPause(draft.now + draft.settings.pollMillis());
         draft.effect(new WorkerEffect.ResultsWait(full.waitingBytes()));
       }
       // The item keeps waiting. If the Job is suspended or has ended, the Job view in the same
@@ -264,15 +262,17 @@ final class Exchanges {
     // Fencing tokens increase, and each allows one start. A token that is not newer than the last
     // one started was already used: its handler has ended or was withdrawn, and the outcome is no
     // longer known.
-    boolean fresh = grant.token() > draft.state.lastStartedToken;
+    boolean fresh = grant.token() > draft.admission.lastStartedToken();
     boolean brief = running.batch || Chunk.is(item.index());
-    boolean inTime = draft.now < startBy && (brief || Leases.admit(draft, sentAt));
+    boolean inTime =
+        draft.now < startBy
+            && (brief || draft.admission.admit(draft.now - sentAt, draft.shortLeaseMillis()));
     if (draft.working()
         && draft.slots() > 0
         && fresh
         && inTime
         && Reservations.mayRun(draft, item)) {
-      draft.state.lastStartedToken = grant.token();
+      draft.admission.started(grant.token());
       draft.items.put(running);
       LeaseExtension.started(draft, running);
       draft.effect(

@@ -16,22 +16,24 @@ final class HostSteering {
 
   /** Asks for offered items if some have been announced and this worker has room for them. */
   static void takeOffers(WorkerDraft draft) {
-    if (!draft.state.offersAnnounced
+    if (!draft.assignments.offersAnnounced()
         || !draft.working()
         || !draft.canSend(LedgerRequest.TakeOffers.class)
-        || !draft.due(draft.state.claimsPausedUntil)) {
+        || !draft.due(draft.admission.claimsPausedUntil())) {
       return;
     }
     long taken = draft.items.inStep(Step.WAITING).stream().filter(item -> item.offered).count();
     int room = draft.room() - (int) taken;
     if (room > 0) {
-      draft.state.offersAnnounced = false;
+      draft.assignments.asked();
       draft.send(new LedgerRequest.TakeOffers(draft.settings.id(), room));
     }
   }
 
   static void taken(WorkerDraft draft, LedgerReply.Offers offers) {
-    draft.state.offersAnnounced |= !offers.items().isEmpty();
+    if (!offers.items().isEmpty()) {
+      draft.assignments.announceOffers();
+    }
     for (WorkItem work : offers.items()) {
       if (draft.items.get(work.index()) == null) {
         draft.items.put(
@@ -46,10 +48,9 @@ final class HostSteering {
    * Leaves the worker without room for a while, so that it returns its deliveries and takes none.
    */
   static void pause(WorkerDraft draft, ClaimOutcome.HostPaused paused) {
-    draft.state.hostPausedUntil = draft.now + paused.waitMillis();
+    draft.admission.pauseHost(draft.now + paused.waitMillis());
     // A worker with a uid was started by a run, which tells the user itself.
-    if (paused.leftOut() && draft.settings.uid().isEmpty() && !draft.state.leftOutReported) {
-      draft.state.leftOutReported = true;
+    if (paused.leftOut() && draft.settings.uid().isEmpty() && draft.admission.reportLeftOut()) {
       draft.effect(new WorkerEffect.HostLeftOut());
     }
   }

@@ -16,7 +16,7 @@ final class Isolation {
    * reports that at once, so that the run can tell the user.
    */
   static void begin(WorkerDraft draft, InFlightItem item) {
-    draft.state.renewDue = Leases.AT_ONCE;
+    draft.heartbeats.scheduleAtOnce();
     draft.putOrDrop(item.waiting(item.bodyWanted, true).copyWith(each -> each.isolated = true));
   }
 

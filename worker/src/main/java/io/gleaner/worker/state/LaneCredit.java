@@ -1,5 +1,6 @@
 package io.gleaner.worker.state;
 
+import io.gleaner.queue.DeliveryId;
 import io.gleaner.worker.state.InFlightItem.Step;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -24,12 +25,13 @@ final class LaneCredit {
   private static final int MAX_PARKED_BYTES = 16 << 20;
 
   static void adjust(WorkerDraft draft) {
-    WorkerState state = draft.state;
     // The unused credit of each lane. For a cancelled lane, the value is minus the number of
     // deliveries that it still holds.
-    Map<Integer, Integer> unused = new HashMap<>(state.lanes);
+    Map<Integer, Integer> unused = new HashMap<>(draft.lanes.credits());
     unused.replaceAll((lane, credit) -> credit - draft.items.deliveries(lane));
-    state.aside.forEach(id -> unused.computeIfPresent(id.lane(), (lane, credit) -> credit - 1));
+    for (DeliveryId id : draft.lanes.aside()) {
+      unused.computeIfPresent(id.lane(), (lane, credit) -> credit - 1);
+    }
     int free = 0;
     for (int credit : unused.values()) {
       free += Math.max(0, credit);
@@ -41,25 +43,25 @@ final class LaneCredit {
       cancel(draft, unused, lane.getKey());
     }
     int missing = wanted - free;
-    if (state.queueUp && missing >= minLaneCredit(draft)) {
-      if (state.prefetch.slowBarrier() && !draft.usesBacklog()) {
+    if (draft.lanes.queueUp() && missing >= minLaneCredit(draft)) {
+      if (draft.workload.prefetch().slowBarrier() && !draft.usesBacklog()) {
         // With slow barriers, many deliveries are acknowledged at once, and their lanes would then
         // receive as many new ones. Prevent that by cancelling each lane whose credit is used up.
-        state.lanes.forEach(
+        Map<Integer, Integer> before = draft.lanes.credits();
+        before.forEach(
             (lane, credit) -> {
               if (credit > 0 && unused.getOrDefault(lane, 0) <= 0) {
                 cancel(draft, unused, lane);
               }
             });
       }
-      state.lanes = state.lanes.plus(state.nextLane, missing);
-      draft.effect(new WorkerEffect.OpenLane(state.nextLane, missing));
-      state.nextLane++;
+      draft.effect(new WorkerEffect.OpenLane(draft.lanes.open(missing), missing));
     }
-    state.lanes.forEach(
+    Map<Integer, Integer> after = draft.lanes.credits();
+    after.forEach(
         (lane, credit) -> {
           if (credit == 0 && unused.getOrDefault(lane, 0) == 0) {
-            state.lanes = state.lanes.minus(lane);
+            draft.lanes.close(lane);
             draft.effect(new WorkerEffect.CloseLane(lane));
           }
         });
@@ -71,8 +73,9 @@ final class LaneCredit {
    * --max-items limit.
    */
   private static int minLaneCredit(WorkerDraft draft) {
-    long ahead = Math.min(draft.state.prefetch.ahead(), draft.remainingItems() - draft.slots());
-    return draft.state.prefetch.slowBarrier() && ahead > 0 ? (int) (1 + ahead / 2) : 1;
+    long ahead =
+        Math.min(draft.workload.prefetch().ahead(), draft.remainingItems() - draft.slots());
+    return draft.workload.prefetch().slowBarrier() && ahead > 0 ? (int) (1 + ahead / 2) : 1;
   }
 
   /**
@@ -83,10 +86,12 @@ final class LaneCredit {
     InFlightItems items = draft.items;
     boolean taking =
         draft.working()
-            && draft.due(draft.state.claimsPausedUntil)
-            && items.count(Step.PARKED) + draft.state.aside.size() < draft.settings.maxParked();
+            && draft.due(draft.admission.claimsPausedUntil())
+            && items.count(Step.PARKED) + draft.lanes.aside().size() < draft.settings.maxParked();
     int mayAwaitBarrier =
-        draft.state.lanes.size() < MAX_LANES ? draft.state.prefetch.maxAwaitingBarrier() : 0;
+        draft.lanes.credits().size() < MAX_LANES
+            ? draft.workload.prefetch().maxAwaitingBarrier()
+            : 0;
     int coming =
         draft.room()
             - items.count(Step.WAITING)
@@ -103,7 +108,7 @@ final class LaneCredit {
    * never shrinks, because a cancelled lane would be replaced by one lane for each acknowledgement.
    */
   private static int wantedForBacklog(WorkerDraft draft, int free) {
-    int credit = draft.state.lanes.values().stream().mapToInt(Integer::intValue).sum();
+    int credit = draft.lanes.credits().values().stream().mapToInt(Integer::intValue).sum();
     int largest =
         draft.items.values().stream()
             .mapToInt(item -> item.work.body().size())
@@ -128,8 +133,8 @@ final class LaneCredit {
   }
 
   private static void cancel(WorkerDraft draft, Map<Integer, Integer> unused, int lane) {
-    unused.merge(lane, -draft.state.lanes.getOrDefault(lane, 0), Integer::sum);
-    draft.state.lanes = draft.state.lanes.plus(lane, 0);
+    unused.merge(lane, -draft.lanes.credits().getOrDefault(lane, 0), Integer::sum);
+    draft.lanes.cancel(lane);
     draft.effect(new WorkerEffect.CancelLane(lane));
   }
 }

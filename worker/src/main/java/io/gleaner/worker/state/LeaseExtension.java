@@ -12,9 +12,6 @@ final class LeaseExtension {
   /** The shortest loss of contact that an attempt survives once its lease has grown. */
   private static final long MIN_GROWN_MILLIS = 180_000;
 
-  /** Limits how often new grants bring the next heartbeat forward. */
-  private static final long MIN_HEARTBEAT_GAP_MILLIS = 100;
-
   private LeaseExtension() {}
 
   /** Returns the length of the extended lease to ask for now, or 0 for none. */
@@ -45,8 +42,7 @@ final class LeaseExtension {
   /** Asks for the extension at once if an item that has just started is entitled to one. */
   static void started(WorkerDraft draft, InFlightItem item) {
     if (!item.batch && wantedMillis(draft, item) > 0) {
-      draft.state.renewDue =
-          Math.min(draft.state.renewDue, draft.state.heartbeatSentAt + MIN_HEARTBEAT_GAP_MILLIS);
+      draft.heartbeats.scheduleSoon();
     }
   }
 
@@ -55,14 +51,14 @@ final class LeaseExtension {
    * waiting already is kept instead, or else slow barriers would never confirm any.
    */
   static InFlightItem offered(WorkerDraft draft, InFlightItem item, long until) {
-    draft.state.extensionBarrier = draft.state.barriers + 1;
+    draft.barriers.requireForExtension();
     return item.extension != null
         ? item
-        : item.withExtension(new Pending(until, draft.state.extensionBarrier));
+        : item.withExtension(new Pending(until, draft.barriers.forExtension()));
   }
 
   static void barrierPassed(WorkerDraft draft, long number) {
-    if (draft.state.extensionBarrier < number) {
+    if (draft.barriers.forExtension() < number) {
       return;
     }
     for (InFlightItem item : draft.items.values()) {
@@ -73,7 +69,6 @@ final class LeaseExtension {
   }
 
   static void barrierBroken(WorkerDraft draft) {
-    draft.state.extensionBarrier = 0;
     for (InFlightItem item : draft.items.values()) {
       if (item.extension != null) {
         draft.items.put(item.withExtension(null));

@@ -10,14 +10,6 @@ import java.util.Objects;
 
 /** Renews leases with heartbeats, and stops handlers whose lease is running out. */
 final class Leases {
-  /** A worker without a lease waits this many round trips between heartbeats, if that is longer. */
-  static final int IDLE_ROUND_TRIPS = 32;
-
-  private static final long MAX_IDLE_PAUSE_MILLIS = 60_000;
-
-  /** The due time of a heartbeat that no pause may delay. */
-  static final long AT_ONCE = Long.MIN_VALUE / 2;
-
   /**
    * Returns how long before its lease expires a handler is killed. The margin allows for clock
    * drift and for the time that killing takes.
@@ -43,7 +35,7 @@ final class Leases {
       long killAt = item.leaseUntil - marginMillis(draft.shortLeaseMillis());
       long stopAt = killAt - graceMillis(draft);
       if ((draft.due(killAt) || draft.due(stopAt)) && !Pauses.spare(draft, item, stopAt)) {
-        draft.state.lostLease = true;
+        draft.admission.leaseRanOut();
         stop(draft, item, Stop.LEASE, draft.now >= killAt);
       }
     }
@@ -69,32 +61,18 @@ final class Leases {
   }
 
   /**
-   * Decides whether to start a single item whose claim was sent at {@code sentAt}. A worker that
-   * has lost a lease before starts it only if the ledger answered quickly, because it would
-   * probably be stopped as well. Each refusal allows a slower answer, so a slow link cannot stall
-   * the Job.
-   */
-  static boolean admit(WorkerDraft draft, long sentAt) {
-    WorkerState state = draft.state;
-    long limit = draft.shortLeaseMillis() / 8 + draft.shortLeaseMillis() * state.slowGrants / 64;
-    boolean admitted = !state.lostLease || draft.now - sentAt <= limit;
-    state.slowGrants = admitted ? 0 : state.slowGrants + 1;
-    return admitted;
-  }
-
-  /**
    * Returns when the next heartbeat is due. A worker without a lease leaves an overloaded ledger to
    * those that have one.
    */
   private static long heartbeatDue(WorkerDraft draft) {
-    WorkerState state = draft.state;
     boolean mayPause =
-        draft.now < state.heartbeatsPausedUntil
-            && state.renewDue != AT_ONCE
+        draft.heartbeats.isPaused(draft.now)
             && draft.working()
-            && !state.regaining
+            && !draft.session.regaining()
             && draft.items.values().stream().noneMatch(InFlightItem::held);
-    return mayPause ? Math.max(state.renewDue, state.heartbeatsPausedUntil) : state.renewDue;
+    return mayPause
+        ? Math.max(draft.heartbeats.dueAt(), draft.heartbeats.pausedUntil())
+        : draft.heartbeats.dueAt();
   }
 
   /** Sends a heartbeat when one is due. */
@@ -102,8 +80,7 @@ final class Leases {
     if (draft.registered()
         && draft.canSend(LedgerRequest.Renew.class)
         && draft.due(heartbeatDue(draft))) {
-      draft.state.renewDue = draft.now + intervalMillis(draft);
-      draft.state.heartbeatSentAt = draft.now;
+      draft.heartbeats.sent(draft.now, intervalMillis(draft));
       draft.send(heartbeat(draft));
     }
   }
@@ -131,17 +108,13 @@ final class Leases {
     boolean complete =
         !draft.awaits(LedgerRequest.Exchange.class)
             && draft.items.count(Step.RELEASING) == 0
-            && draft.state.toResend.isEmpty();
-    return new LedgerRequest.Renew(draft.info(), held, complete, draft.state.epoch);
+            && draft.session.toResend().isEmpty();
+    return new LedgerRequest.Renew(draft.info(), held, complete, draft.session.epoch());
   }
 
   static void renewed(
       WorkerDraft draft, LedgerRequest.Renew request, LedgerReply.Renewed reply, long sentAt) {
-    // The shorter of two round trips is used, so that a single stall causes no pause.
-    long roundTrip = Math.min(draft.now - sentAt, draft.state.heartbeatMillis);
-    draft.state.heartbeatMillis = draft.now - sentAt;
-    draft.state.heartbeatsPausedUntil =
-        sentAt + Math.min(IDLE_ROUND_TRIPS * roundTrip, MAX_IDLE_PAUSE_MILLIS);
+    draft.heartbeats.answered(sentAt, draft.now);
     if (draft.ended() || reply.view().suspended()) {
       // Paused handlers must be killed before a renewed lease would let them continue.
       enforce(draft);
@@ -167,7 +140,7 @@ final class Leases {
       // The heartbeat listed a grant that the previous request had returned, so the ledger has
       // recorded it again. No worker can exit until another heartbeat corrects that, so send one
       // now.
-      draft.state.renewDue = draft.now;
+      draft.heartbeats.scheduleAt(draft.now);
     }
   }
 }

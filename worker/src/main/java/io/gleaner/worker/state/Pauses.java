@@ -21,7 +21,7 @@ final class Pauses {
    * Job do not wait for an expired lease, so nothing may go on after them.
    */
   static boolean mayResume(WorkerDraft draft, InFlightItem item) {
-    JobView view = draft.state.view;
+    JobView view = draft.session.view();
     return apply(draft) && !item.killed && !draft.ended() && (view == null || !view.suspended());
   }
 

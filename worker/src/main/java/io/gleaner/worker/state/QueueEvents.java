@@ -7,7 +7,6 @@ import io.gleaner.queue.QueueEvent;
 import io.gleaner.worker.state.InFlightItem.Step;
 import java.util.List;
 import java.util.function.Predicate;
-import org.pcollections.TreePMap;
 import org.pcollections.TreePSet;
 
 /**
@@ -19,32 +18,32 @@ final class QueueEvents {
     if (event instanceof QueueEvent.Delivered delivered) {
       delivered(draft, delivered.delivery());
     } else if (event instanceof QueueEvent.Up) {
-      draft.state.queueUp = true;
+      draft.lanes.connected();
     } else if (event instanceof QueueEvent.Down) {
       down(draft);
     } else if (event instanceof QueueEvent.Refused refused) {
-      draft.refuse(String.valueOf(refused.why().getMessage()));
+      draft.lifetime.refuse(String.valueOf(refused.why().getMessage()), draft.now);
     } else if (event instanceof QueueEvent.LaneLost lost) {
-      draft.state.lanes = draft.state.lanes.minus(lost.lane());
+      draft.lanes.lost(lost.lane());
       forget(draft, id -> id.lane() == lost.lane());
     } else if (event instanceof QueueEvent.SettingAside begun) {
-      draft.state.aside = draft.state.aside.plus(begun.delivery());
+      draft.lanes.setAside(begun.delivery());
     } else if (event instanceof QueueEvent.Settled done) {
-      draft.state.aside = draft.state.aside.minus(done.delivery());
+      draft.lanes.settled(done.delivery());
     }
   }
 
   private static void delivered(WorkerDraft draft, Delivery delivery) {
     long index = delivery.item().index();
     InFlightItem known = draft.items.get(index);
-    if (!draft.state.lanes.containsKey(delivery.id().lane())) {
+    if (!draft.lanes.credits().containsKey(delivery.id().lane())) {
       // The delivery was in transit when its lane was closed. The queue has requeued it and will
       // deliver it again.
       return;
     }
     if (!draft.working()) {
       draft.effect(new WorkerEffect.GiveBack(delivery.id()));
-    } else if (!delivery.uid().equals(draft.state.uid)) {
+    } else if (!delivery.uid().equals(draft.session.uid())) {
       draft.effect(new WorkerEffect.SetAside(delivery.id(), "it belongs to another Job"));
     } else if (known != null) {
       // This is a duplicate, or a redelivery after the channel was lost while the item runs here.
@@ -58,11 +57,10 @@ final class QueueEvents {
   }
 
   private static void down(WorkerDraft draft) {
-    draft.state.queueUp = false;
     // Close all lanes, so that a pending request to open one is not carried out on the next
     // connection.
-    draft.state.lanes.keySet().forEach(lane -> draft.effect(new WorkerEffect.CloseLane(lane)));
-    draft.state.lanes = TreePMap.empty();
+    draft.lanes.credits().keySet().forEach(lane -> draft.effect(new WorkerEffect.CloseLane(lane)));
+    draft.lanes.disconnected();
     forget(draft, id -> true);
   }
 
@@ -71,8 +69,6 @@ final class QueueEvents {
    * too, unless it is running, has an outcome to commit, or is waiting for a ledger reply.
    */
   private static void forget(WorkerDraft draft, Predicate<DeliveryId> lost) {
-    draft.state.aside =
-        draft.state.aside.minusAll(draft.state.aside.stream().filter(lost).toList());
     for (InFlightItem item : draft.items.values()) {
       List<DeliveryId> gone = item.deliveries.stream().filter(lost).toList();
       if (gone.isEmpty()) {

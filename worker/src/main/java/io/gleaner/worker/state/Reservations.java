@@ -25,12 +25,12 @@ final class Reservations {
 
   /** Returns true if an item may start here. */
   static boolean mayRun(WorkerDraft draft, InFlightItem item) {
-    return !draft.usesBacklog() || draft.state.reserved.containsKey(item.index());
+    return !draft.usesBacklog() || draft.assignments.reserved().containsKey(item.index());
   }
 
   /** Returns a reserved item's position in the order of starts, and 0 for any other item. */
   static long rank(WorkerDraft draft, InFlightItem item) {
-    Backlog.Reservation reservation = draft.state.reserved.get(item.index());
+    Backlog.Reservation reservation = draft.assignments.reserved().get(item.index());
     return reservation == null ? 0 : reservation.rank();
   }
 
@@ -43,9 +43,9 @@ final class Reservations {
 
   /** Returns true if the worker has nothing but deliveries, and expects no retry. */
   static boolean isIdle(WorkerDraft draft) {
-    return draft.state.reserved.isEmpty()
+    return draft.assignments.reserved().isEmpty()
         && draft.items.values().stream().noneMatch(InFlightItem::held)
-        && draft.due(draft.state.lastRetryDue);
+        && draft.due(draft.assignments.lastRetryDue());
   }
 
   /**
@@ -53,17 +53,15 @@ final class Reservations {
    * more.
    */
   static void release(WorkerDraft draft) {
-    WorkerState state = draft.state;
-    for (long index : state.reserved.keySet()) {
+    for (long index : draft.assignments.reserved().keySet()) {
       InFlightItem item = draft.items.get(index);
       if (item != null && keepsRoom(draft, item)) {
         continue;
       }
       if (item != null && item.step == Step.WAITING) {
-        draft.putOrDrop(item.resetTo(Step.PARKED, state.backlogDue));
+        draft.putOrDrop(item.resetTo(Step.PARKED, draft.assignments.backlogDue()));
       }
-      state.reserved = state.reserved.minus(index);
-      state.returned = state.returned.plus(index);
+      draft.assignments.release(index);
     }
   }
 
@@ -74,7 +72,7 @@ final class Reservations {
       case WAITING ->
           item.outcome != null
               || item.equals(Isolation.next(draft))
-              || (item.offered && draft.state.reserved.size() <= usableSlots(draft));
+              || (item.offered && draft.assignments.reserved().size() <= usableSlots(draft));
     };
   }
 
@@ -86,24 +84,23 @@ final class Reservations {
    * Asks for items when room is freed, items are announced or delivered, and otherwise regularly.
    */
   static void take(WorkerDraft draft) {
-    WorkerState state = draft.state;
     if (!draft.working()
         || !draft.canSend(LedgerRequest.TakeItems.class)
-        || !draft.due(state.claimsPausedUntil)) {
+        || !draft.due(draft.admission.claimsPausedUntil())) {
       return;
     }
     List<InFlightItem> delivered = draft.items.inStep(Step.WAITING);
     delivered.removeIf(item -> mayRun(draft, item) || item.over || item.outcome != null);
-    int freeSlots = (int) Math.max(0, usableSlots(draft) - state.reserved.size());
+    int freeSlots = (int) Math.max(0, usableSlots(draft) - draft.assignments.reserved().size());
     long millisLeft = AllocationRules.millisLeft(draft);
-    if (draft.due(state.backlogDue)) {
-      state.backlogDue = draft.now + intervalMillis(draft);
+    if (draft.due(draft.assignments.backlogDue())) {
+      draft.assignments.scheduleBacklog(draft.now + intervalMillis(draft));
     } else if (delivered.isEmpty()
-        && state.returned.isEmpty()
-        && !(state.offersAnnounced && freeSlots > 0)) {
+        && draft.assignments.returned().isEmpty()
+        && !(draft.assignments.offersAnnounced() && freeSlots > 0)) {
       return;
     }
-    WorkerSize size = Objects.requireNonNull(state.size);
+    WorkerSize size = Objects.requireNonNull(draft.assignments.size());
     List<Backlog.Entry> added = new ArrayList<>();
     long bytes = 0;
     for (InFlightItem item : delivered) {
@@ -111,7 +108,7 @@ final class Reservations {
         added.add(new Backlog.Entry(item.work, size.needs().apply(item.work), Backlog.Entry.LAST));
         bytes += item.work.body().size();
       }
-      draft.putOrDrop(item.resetTo(Step.PARKED, state.backlogDue));
+      draft.putOrDrop(item.resetTo(Step.PARKED, draft.assignments.backlogDue()));
     }
     Backlog.Room room =
         new Backlog.Room(
@@ -119,21 +116,20 @@ final class Reservations {
             size.least(),
             freeSlots,
             millisLeft,
-            List.copyOf(state.reserved.values()));
+            List.copyOf(draft.assignments.reserved().values()));
     draft.send(
         new LedgerRequest.TakeItems(
             draft.settings.id(),
             room,
-            List.copyOf(state.returned),
+            List.copyOf(draft.assignments.returned()),
             added,
             delivered.stream().map(InFlightItem::index).toList()));
-    state.returned = TreePSet.empty();
-    state.offersAnnounced = false;
+    draft.assignments.asked();
   }
 
   /** Returns the time between polls, which grows when the ledger is slow. */
   private static long intervalMillis(WorkerDraft draft) {
-    long underLoad = Leases.IDLE_ROUND_TRIPS * draft.state.heartbeatMillis;
+    long underLoad = draft.heartbeats.idleGapMillis();
     return Math.min(
         Math.max(2 * draft.settings.pollMillis(), underLoad), draft.shortLeaseMillis() / 3);
   }
@@ -147,7 +143,7 @@ final class Reservations {
         draft.items.put(new InFlightItem(next.work(), TreePSet.empty()));
       }
       if (wake(draft, index, item -> item.offered = true)) {
-        draft.state.reserved = draft.state.reserved.plus(index, next.reservation());
+        draft.assignments.reserve(index, next.reservation());
       }
     }
   }

@@ -15,15 +15,14 @@ final class Resizing {
     if (slots == before) {
       return;
     }
-    draft.state.occupiedSlots = Math.max(before, draft.state.occupiedSlots);
-    draft.state.slots = slots;
+    draft.workload.resize(before, slots);
     draft.effect(new WorkerEffect.Resize(slots));
     if (slots < before) {
       // The prefetched items were meant for more slots, and another worker may have a free one.
       draft.effect(new WorkerEffect.WithdrawHandlers());
     }
     // The heartbeat tells the run that the change has arrived.
-    draft.state.renewDue = Math.min(draft.state.renewDue, draft.now);
+    draft.heartbeats.scheduleBy(draft.now);
   }
 
   /**
@@ -31,12 +30,11 @@ final class Resizing {
    * owes the ledger nothing. Called in every step.
    */
   static void settle(WorkerDraft draft) {
-    int running = draft.items.count(Step.RUNNING);
-    draft.state.occupiedSlots = Math.min(draft.state.occupiedSlots, running);
+    draft.workload.vacateSlots(draft.items.count(Step.RUNNING));
     if (draft.slots() == 0
         && draft.working()
         && draft.items.values().stream().noneMatch(Resizing::isInProgress)) {
-      draft.state.stopBy = draft.now;
+      draft.lifetime.stopBy(draft.now);
     }
   }
 

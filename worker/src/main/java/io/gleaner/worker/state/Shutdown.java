@@ -39,8 +39,8 @@ final class Shutdown {
           if (Chunk.is(item.index())) {
             Unpacking.split(draft, item);
           }
-          boolean failed = draft.state.failure != null;
-          if (failed || draft.ended() || draft.due(draft.state.stopBy)) {
+          boolean failed = draft.lifetime.failure() != null;
+          if (failed || draft.ended() || draft.due(draft.lifetime.stopAt())) {
             Leases.stop(draft, item, Stop.LEAVING, failed || draft.due(killAt(draft, item)));
           }
         }
@@ -60,7 +60,7 @@ final class Shutdown {
    */
   private static long killAt(WorkerDraft draft, InFlightItem item) {
     long terminatedAt = item.stop == Stop.NO ? draft.now : item.terminatedAt;
-    return Math.min(draft.state.stopBy, terminatedAt) + draft.settings.graceMillis();
+    return Math.min(draft.lifetime.stopAt(), terminatedAt) + draft.settings.graceMillis();
   }
 
   private static void returnIdleItem(WorkerDraft draft, InFlightItem item) {
@@ -68,8 +68,9 @@ final class Shutdown {
       release(draft, item, true);
       return;
     }
-    boolean complete = draft.state.view != null && draft.state.view.phase() == Phase.COMPLETE;
-    if (complete && draft.state.failure == null) {
+    boolean complete =
+        draft.session.view() != null && draft.session.view().phase() == Phase.COMPLETE;
+    if (complete && draft.lifetime.failure() == null) {
       // Every item of a complete Job is finished, so acknowledge it. The barrier before the
       // acknowledgement confirms that the Job's end is durable.
       Acknowledgements.settle(draft, item);
@@ -156,12 +157,12 @@ final class Shutdown {
    * the end of every step.
    */
   static void exitWhenDone(WorkerDraft draft) {
-    if (draft.state.exited) {
+    if (draft.lifetime.exited()) {
       return;
     }
-    if (draft.state.failure != null) {
+    if (draft.lifetime.failure() != null) {
       if (draft.items.count(Step.RUNNING) == 0) {
-        exit(draft, draft.state.failure.code(), draft.state.failure.sentence());
+        exit(draft, draft.lifetime.failure().code(), draft.lifetime.failure().sentence());
       }
       return;
     }
@@ -173,21 +174,21 @@ final class Shutdown {
     } else if (draft.ended()) {
       // One barrier covers both the last items and the Job's end.
       boolean settled = draft.items.count(Step.SETTLED) == draft.items.size();
-      boolean over = draft.state.view != null && draft.state.view.isOver();
-      if (settled && !awaitsReply && over && draft.state.endBarrier == 0) {
-        draft.state.endBarrier = draft.state.barriers + 1;
+      boolean over = draft.session.view() != null && draft.session.view().isOver();
+      if (settled && !awaitsReply && over && draft.barriers.forEnd() == 0) {
+        draft.barriers.requireForEnd();
       } else if (!over
           && !awaitsReply
           && draft.items.isEmpty()
           && draft.stopping()
-          && Objects.requireNonNull(draft.state.view).reason().equals(JobView.CANCELLED)) {
+          && Objects.requireNonNull(draft.session.view()).reason().equals(JobView.CANCELLED)) {
         stopped(draft, "Stopped without waiting for the other workers of the cancelled Job.");
       }
     } else if (draft.stopping()) {
       if (draft.items.isEmpty() && !awaitsReply) {
         leave(draft);
       } else if (draft.due(
-          draft.state.stopBy + draft.settings.graceMillis() + draft.shortLeaseMillis())) {
+          draft.lifetime.stopAt() + draft.settings.graceMillis() + draft.shortLeaseMillis())) {
         exit(
             draft,
             ExitCode.TERMINATED,
@@ -205,7 +206,7 @@ final class Shutdown {
    * determines the exit code.
    */
   static void left(WorkerDraft draft, JobView view) {
-    boolean endIsDurable = draft.state.endBarrier != 0;
+    boolean endIsDurable = draft.barriers.forEnd() != 0;
     if (view.phase() == Phase.COMPLETE && endIsDurable) {
       exit(draft, ExitCode.COMPLETE, "The Job is complete.");
     } else if (view.phase() == Phase.FAILED && endIsDurable) {
@@ -223,12 +224,12 @@ final class Shutdown {
     } else {
       // The Job's end was rolled back. Keep working; the next heartbeat registers this worker
       // again.
-      draft.state.endBarrier = 0;
+      draft.barriers.forgetEnd();
     }
   }
 
   private static void stopped(WorkerDraft draft, String sentence) {
-    String refusal = draft.state.refusal;
+    String refusal = draft.lifetime.refusal();
     if (refusal == null) {
       exit(draft, ExitCode.STOPPED, AllocationRules.exitSentence(draft, sentence));
     } else {
@@ -237,7 +238,7 @@ final class Shutdown {
   }
 
   private static void exit(WorkerDraft draft, ExitCode code, String sentence) {
-    draft.state.exited = true;
+    draft.lifetime.exit();
     draft.effect(new WorkerEffect.Exit(code, sentence));
   }
 }

@@ -20,7 +20,7 @@ final class Stragglers {
   private static final double THRESHOLD_MILLIS_PER_NANO = 1.5e-6;
 
   static boolean wanted(WorkerDraft draft) {
-    return draft.state.spec != null && draft.state.spec.speculate();
+    return draft.session.spec() != null && draft.session.spec().speculate();
   }
 
   /**
@@ -32,12 +32,13 @@ final class Stragglers {
       return;
     }
     if (!idle(draft)) {
-      draft.state.seekDue = WorkerState.NEVER;
-    } else if (draft.state.seekDue == WorkerState.NEVER) {
-      draft.state.seekDue = draft.now + minWaitMillis(draft);
+      draft.assignments.scheduleSeek(WorkerState.NEVER);
+    } else if (draft.assignments.seekDue() == WorkerState.NEVER) {
+      draft.assignments.scheduleSeek(draft.now + minWaitMillis(draft));
     }
-    if (draft.canSend(LedgerRequest.SeekStraggler.class) && draft.due(draft.state.seekDue)) {
-      long threshold = (long) (THRESHOLD_MILLIS_PER_NANO * draft.state.prefetch.meanNanos());
+    if (draft.canSend(LedgerRequest.SeekStraggler.class)
+        && draft.due(draft.assignments.seekDue())) {
+      long threshold = (long) (THRESHOLD_MILLIS_PER_NANO * draft.workload.prefetch().meanNanos());
       long minAgeMillis = Math.max(retryMillis(draft), threshold);
       draft.send(new LedgerRequest.SeekStraggler(draft.settings.id(), minAgeMillis));
     }
@@ -49,12 +50,12 @@ final class Stragglers {
    */
   private static boolean idle(WorkerDraft draft) {
     return draft.working()
-        && draft.state.queueUp
-        && draft.now >= draft.state.claimsPausedUntil
+        && draft.lanes.queueUp()
+        && draft.now >= draft.admission.claimsPausedUntil()
         && draft.freeSlots() > 0
         && draft.items.count(Step.WAITING) == 0
         && draft.items.count(Step.CLAIMING) == 0
-        && draft.state.prefetch.meanNanos() >= 0;
+        && draft.workload.prefetch().meanNanos() >= 0;
   }
 
   private static long retryMillis(WorkerDraft draft) {
@@ -77,7 +78,8 @@ final class Stragglers {
     long maxWait = draft.shortLeaseMillis() / 3;
     long wait =
         reply.found() ? retryMillis(draft) : reply.waitMillis() == 0 ? maxWait : reply.waitMillis();
-    draft.state.seekDue = draft.now + Math.min(maxWait, Math.max(minWaitMillis(draft), wait));
+    draft.assignments.scheduleSeek(
+        draft.now + Math.min(maxWait, Math.max(minWaitMillis(draft), wait)));
   }
 
   /**

@@ -100,7 +100,7 @@ final class Unpacking {
   static void committed(
       WorkerDraft draft, LedgerRequest.CommitChunk request, LedgerReply.Exchanged reply) {
     boolean taken = reply.commits().get(0) instanceof CommitOutcome.Committed;
-    draft.state.done += taken ? request.done().size() : 0;
+    draft.workload.committed(taken ? request.done().size() : 0, 0);
     InFlightItem chunk = draft.items.get(request.chunk(), Step.COMMITTING);
     if (chunk != null) {
       if (taken) {
@@ -116,7 +116,7 @@ final class Unpacking {
    * only after that.
    */
   static void unpack(WorkerDraft draft, DeliveryId delivery, List<WorkItem> left) {
-    draft.state.aside = draft.state.aside.plus(delivery);
+    draft.lanes.setAside(delivery);
     draft.effect(new WorkerEffect.Unpack(delivery, left));
   }
 }

@@ -51,7 +51,7 @@ final class WaitingItems {
     } else if (item != null && item.step == Step.RUNNING && Stragglers.wanted(draft)) {
       // Either a backup attempt has finished the item, or this attempt's lease was revoked. Send a
       // heartbeat now to find out.
-      draft.state.renewDue = Math.min(draft.state.renewDue, draft.now);
+      draft.heartbeats.scheduleBy(draft.now);
     }
   }
 
@@ -79,11 +79,11 @@ final class WaitingItems {
    * another worker may have a free slot.
    */
   static void withdrawStalled(WorkerDraft draft) {
-    Prefetch prefetch = draft.state.prefetch;
+    Prefetch prefetch = draft.workload.prefetch();
     if (draft.working()
         && draft.items.count(Step.RUNNING) > draft.slots()
         && draft.due(prefetch.stallDeadline(draft.items.hasChunk(), draft.settings))) {
-      draft.state.prefetch = prefetch.stalled(draft.settings, draft.now);
+      draft.workload.updatePrefetch(prefetch.stalled(draft.settings, draft.now));
       draft.effect(new WorkerEffect.WithdrawHandlers());
     }
   }

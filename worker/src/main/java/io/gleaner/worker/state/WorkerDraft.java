@@ -30,7 +30,17 @@ final class WorkerDraft {
   long wakeAt = WorkerState.NEVER;
 
   final WorkerState state;
+
+  // The parts of that state.
   final InFlightItems items;
+  final LedgerSession session;
+  final Lanes lanes;
+  final Barriers barriers;
+  final Heartbeats heartbeats;
+  final Admission admission;
+  final Workload workload;
+  final Assignments assignments;
+  final Lifetime lifetime;
 
   /** The grants of started items that are released to the ledger at the end of this step. */
   final List<Grant> unfinished = new ArrayList<>();
@@ -45,6 +55,14 @@ final class WorkerDraft {
     this.now = now;
     this.state = before.copy();
     this.items = state.items;
+    this.session = state.session;
+    this.lanes = state.lanes;
+    this.barriers = state.barriers;
+    this.heartbeats = state.heartbeats;
+    this.admission = state.admission;
+    this.workload = state.workload;
+    this.assignments = state.assignments;
+    this.lifetime = state.lifetime;
   }
 
   /**
@@ -62,18 +80,18 @@ final class WorkerDraft {
 
   /** Sends a request, or holds it back if it needs leases that the worker has yet to regain. */
   void send(LedgerRequest request) {
-    state.awaited = state.awaited.plus(request.getClass());
+    session.expectReply(request.getClass());
     if (!(request instanceof LedgerRequest.OfHolder ofHolder)) {
       effects.add(new WorkerEffect.Send(request));
-    } else if (state.regaining) {
-      state.toResend = state.toResend.plus(ofHolder);
+    } else if (session.regaining()) {
+      session.holdBack(ofHolder);
     } else {
-      effects.add(new WorkerEffect.Send(ofHolder.inEpoch(state.epoch)));
+      effects.add(new WorkerEffect.Send(ofHolder.inEpoch(session.epoch())));
     }
   }
 
   boolean awaits(Class<? extends LedgerRequest> kind) {
-    return state.awaited.contains(kind);
+    return session.awaited().contains(kind);
   }
 
   /**
@@ -83,19 +101,6 @@ final class WorkerDraft {
     return !awaits(kind)
         && !awaits(LedgerRequest.Recover.class)
         && !awaits(LedgerRequest.Leave.class);
-  }
-
-  void answered(Class<? extends LedgerRequest> kind) {
-    state.awaited = state.awaited.minus(kind);
-  }
-
-  /**
-   * Stops the worker because of a problem that the user must fix. The worker exits with a usage
-   * error and this message.
-   */
-  void refuse(String why) {
-    state.refusal = why;
-    state.stopBy = Math.min(state.stopBy, now);
   }
 
   void drop(InFlightItem item) {
@@ -122,7 +127,7 @@ final class WorkerDraft {
    * finished.
    */
   void ran(int count, long micros, long bytes) {
-    state.prefetch = state.prefetch.ended(count, micros, bytes, now);
+    workload.updatePrefetch(workload.prefetch().ended(count, micros, bytes, now));
     fitPrefetch(items.hasChunk());
   }
 
@@ -132,13 +137,15 @@ final class WorkerDraft {
    * of a sorted Job.
    */
   void fitPrefetch(boolean chunks) {
-    boolean early = state.done + state.dead < Prefetch.SORTED_ITEMS_PER_SLOT * slots();
+    boolean early = workload.finished() < Prefetch.SORTED_ITEMS_PER_SLOT * slots();
     boolean oneByOne =
-        state.spec != null && (state.spec.paced() || (early && state.spec.sortsItems()));
+        session.spec() != null
+            && (session.spec().paced() || (early && session.spec().sortsItems()));
     if (!usesBacklog() && !oneByOne) {
-      state.prefetch =
-          state.prefetch.fitted(
-              chunks ? spec().chunk() : 1, items.size(), settings.withSlots(slots()));
+      workload.updatePrefetch(
+          workload
+              .prefetch()
+              .fitted(chunks ? spec().chunk() : 1, items.size(), settings.withSlots(slots())));
     }
   }
 
@@ -152,7 +159,7 @@ final class WorkerDraft {
 
   /** Returns how many more items may be claimed now, counting both free slots and the prefetch. */
   int room() {
-    return room(slots() + state.prefetch.ahead());
+    return room(slots() + workload.prefetch().ahead());
   }
 
   private int room(int capacity) {
@@ -166,7 +173,7 @@ final class WorkerDraft {
 
   /** Returns how many more items the worker may finish before it reaches --max-items. */
   long remainingItems() {
-    return settings.maxItems() - state.done - state.dead;
+    return settings.maxItems() - workload.finished();
   }
 
   /** Returns how many items the worker may run at once, which changes when the run is scaled. */
@@ -176,37 +183,37 @@ final class WorkerDraft {
 
   /** Returns true if the worker must claim no further item, even if it has a free slot. */
   boolean takesNothing() {
-    return items.hasExclusive() || slots() == 0 || state.orphaned || hostPaused();
+    return items.hasExclusive() || slots() == 0 || admission.orphaned() || hostPaused();
   }
 
   boolean usesBacklog() {
-    return state.size != null;
+    return assignments.size() != null;
   }
 
   boolean registered() {
-    return state.spec != null;
+    return session.spec() != null;
   }
 
   /** Returns the Job's spec. The worker must be registered. */
   LedgerSpec spec() {
-    return Objects.requireNonNull(state.spec);
+    return Objects.requireNonNull(session.spec());
   }
 
   boolean ended() {
-    return state.view != null && state.view.phase().terminal();
+    return session.view() != null && session.view().phase().terminal();
   }
 
   /** Returns true if the Job starts no more items, and lets the running ones finish. */
   boolean draining() {
-    return state.view != null && state.view.draining();
+    return session.view() != null && session.view().draining();
   }
 
   boolean hostPaused() {
-    return !due(state.hostPausedUntil);
+    return !due(admission.hostPausedUntil());
   }
 
   boolean stopping() {
-    return state.stopBy != WorkerState.NEVER;
+    return lifetime.stopping();
   }
 
   /**
@@ -214,11 +221,13 @@ final class WorkerDraft {
    * worker is neither stopping nor failing.
    */
   boolean working() {
-    return registered() && state.failure == null && !ended() && !stopping();
+    return registered() && lifetime.failure() == null && !ended() && !stopping();
   }
 
   long shortLeaseMillis() {
-    return state.spec == null ? LedgerSpec.DEFAULT_LEASE_MILLIS : state.spec.shortLeaseMillis();
+    return session.spec() == null
+        ? LedgerSpec.DEFAULT_LEASE_MILLIS
+        : session.spec().shortLeaseMillis();
   }
 
   private String status() {
@@ -229,7 +238,7 @@ final class WorkerDraft {
     } else if (items.hasExclusive()) {
       return WorkerInfo.ISOLATING;
     }
-    return items.isEmpty() && state.aside.isEmpty() ? WorkerInfo.IDLE : "working";
+    return items.isEmpty() && lanes.aside().isEmpty() ? WorkerInfo.IDLE : "working";
   }
 
   WorkerInfo info() {
@@ -241,13 +250,13 @@ final class WorkerDraft {
     }
     // The ledger must know of every item that runs, because a crash may be the fault of any of
     // them.
-    int slots = Math.max(slots(), state.occupiedSlots);
+    int slots = Math.max(slots(), workload.occupiedSlots());
     return new WorkerInfo(
         settings.id(),
         settings.host(),
         settings.pid(),
         status(),
-        state.done,
+        workload.done(),
         Math.min(items.count(Step.RUNNING), slots),
         slots,
         previews);

@@ -9,7 +9,6 @@ import io.gleaner.ledger.WorkerInfo;
 import io.gleaner.worker.state.InFlightItem.Step;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
-import org.pcollections.TreePVector;
 
 /**
  * The state machine that decides what a worker does: consume, claim, run, renew, commit,
@@ -24,20 +23,20 @@ public record WorkerMachine(WorkerSettings settings) {
    */
   public Next next(WorkerState state, List<WorkerEvent> events, long now) {
     WorkerDraft draft = new WorkerDraft(state, settings, now);
-    if (!draft.state.exited) {
+    if (!draft.lifetime.exited()) {
       Leases.enforce(draft);
       for (WorkerEvent event : events) {
         // Ignore events after the exit, because a heartbeat would register the worker again.
-        if (!draft.state.exited) {
+        if (!draft.lifetime.exited()) {
           handle(draft, event);
         }
       }
       draft.wakeAt = WorkerState.NEVER;
-      if (!draft.state.exited) {
+      if (!draft.lifetime.exited()) {
         settle(draft);
       }
     }
-    long wakeAt = draft.state.exited ? WorkerState.NEVER : draft.wakeAt;
+    long wakeAt = draft.lifetime.exited() ? WorkerState.NEVER : draft.wakeAt;
     return new Next(draft.state, draft.effects, wakeAt);
   }
 
@@ -81,9 +80,9 @@ public record WorkerMachine(WorkerSettings settings) {
     if (!draft.registered()
         && draft.canSend(LedgerRequest.Register.class)
         && !draft.stopping()
-        && draft.state.failure == null
-        && draft.due(draft.state.renewDue)) {
-      draft.state.renewDue = draft.now + draft.settings.pollMillis();
+        && draft.lifetime.failure() == null
+        && draft.due(draft.heartbeats.dueAt())) {
+      draft.heartbeats.scheduleAt(draft.now + draft.settings.pollMillis());
       draft.send(new LedgerRequest.Register(draft.info()));
     }
   }
@@ -114,7 +113,7 @@ public record WorkerMachine(WorkerSettings settings) {
         Shutdown.release(draft, item, false);
       }
     } else if (event instanceof WorkerEvent.HandlerUnusable unusable) {
-      draft.refuse(unusable.why());
+      draft.lifetime.refuse(unusable.why(), draft.now);
     } else if (event instanceof WorkerEvent.BarrierPassed passed) {
       LeaseExtension.barrierPassed(draft, passed.number());
       Acknowledgements.passed(draft, passed.number());
@@ -122,34 +121,33 @@ public record WorkerMachine(WorkerSettings settings) {
       LeaseExtension.barrierBroken(draft);
       Acknowledgements.broken(draft);
     } else if (event instanceof WorkerEvent.JobChanged) {
-      draft.state.turnAt = 0;
-      draft.state.hostPausedUntil = 0;
-      draft.state.renewDue = Leases.AT_ONCE;
+      draft.admission.jobChanged();
+      draft.heartbeats.scheduleAtOnce();
       WaitingItems.wakeFinders(draft);
     } else if (event instanceof WorkerEvent.Freed freed) {
       WaitingItems.freed(draft, freed.index());
     } else if (event instanceof WorkerEvent.Offered) {
-      draft.state.offersAnnounced = true;
+      draft.assignments.announceOffers();
     } else if (event instanceof WorkerEvent.Straggler straggler) {
       Stragglers.offerForBackup(draft, straggler.index());
     } else if (event instanceof WorkerEvent.Unanswered) {
-      draft.answered(LedgerRequest.Renew.class);
-      draft.state.renewDue = draft.now;
+      draft.session.answered(LedgerRequest.Renew.class);
+      draft.heartbeats.scheduleAt(draft.now);
     } else if (event instanceof WorkerEvent.ClaimsPaused paused) {
-      draft.state.claimsPausedUntil = paused.until();
+      draft.admission.pauseClaims(paused.until());
 
     } else if (event instanceof WorkerEvent.Orphaned run) {
-      draft.state.orphaned = run.orphaned();
+      draft.admission.setOrphaned(run.orphaned());
     } else if (event instanceof WorkerEvent.Resized resized) {
       Resizing.resize(draft, resized.slots());
     } else if (event instanceof WorkerEvent.Sized sized) {
-      draft.state.size = sized.size();
+      draft.assignments.useBacklog(sized.size());
     } else if (event instanceof WorkerEvent.Limited limited) {
-      draft.state.allocation =
-          AllocationState.begin(limited.limits(), draft.settings.graceMillis(), draft.now);
+      draft.lifetime.updateAllocation(
+          AllocationState.begin(limited.limits(), draft.settings.graceMillis(), draft.now));
     } else if (event instanceof WorkerEvent.StopAsked stop) {
       AllocationRules.stopAsked(draft);
-      draft.state.stopBy = Math.min(draft.state.stopBy, draft.now + stop.drainMillis());
+      draft.lifetime.stopBy(draft.now + stop.drainMillis());
     }
   }
 
@@ -163,13 +161,10 @@ public record WorkerMachine(WorkerSettings settings) {
       absent(draft, absent.verdict());
       return;
     }
-    draft.answered(request.getClass());
+    draft.session.answered(request.getClass());
     if (reply instanceof LedgerReply.Registered registered) {
-      draft.state.uid = registered.uid();
-      draft.state.spec = registered.spec();
-      draft.state.epoch = registered.view().epoch();
-      draft.state.regaining = false;
-      draft.state.renewDue = draft.now + registered.spec().shortLeaseMillis() / 3;
+      draft.session.registered(registered.uid(), registered.spec(), registered.view().epoch());
+      draft.heartbeats.scheduleAt(draft.now + registered.spec().shortLeaseMillis() / 3);
       updateView(draft, registered.view());
     } else if (reply instanceof LedgerReply.Exchanged exchanged
         && request instanceof LedgerRequest.Exchange exchange) {
@@ -183,10 +178,8 @@ public record WorkerMachine(WorkerSettings settings) {
         && request instanceof LedgerRequest.Renew renew) {
       updateView(draft, renewed.view());
       Leases.renewed(draft, renew, renewed, sentAt);
-      if (renew.epoch() == draft.state.epoch) {
-        draft.state.regaining = false;
-        draft.state.toResend.forEach(draft::send);
-        draft.state.toResend = TreePVector.empty();
+      if (renew.epoch() == draft.session.epoch()) {
+        draft.session.regained().forEach(draft::send);
       }
     } else if (reply instanceof LedgerReply.Released released
         && request instanceof LedgerRequest.Release release) {
@@ -204,33 +197,29 @@ public record WorkerMachine(WorkerSettings settings) {
       Shutdown.left(draft, left.view());
     } else if (reply instanceof LedgerReply.NotQuiescent not) {
       updateView(draft, not.view());
-      draft.state.endBarrier = 0;
+      draft.barriers.forgetEnd();
     } else if (reply instanceof LedgerReply.Recovered recovered) {
-      draft.state.epoch = recovered.epoch();
-      draft.state.renewDue = draft.now;
+      draft.session.recovered(recovered.epoch());
+      draft.heartbeats.scheduleAt(draft.now);
     } else {
       throw new IllegalStateException("unexpected reply to " + request + ": " + reply);
     }
   }
 
   private static void updateView(WorkerDraft draft, JobView view) {
-    draft.state.view = view;
-    if (view.epoch() != draft.state.epoch) {
+    if (draft.session.updateView(view)) {
       // Redis restarted or the Job was reopened, so an earlier barrier does not make the Job's
       // current end durable.
-      draft.state.endBarrier = 0;
-      draft.state.regaining = true;
-      draft.state.renewDue = draft.now;
+      draft.barriers.forgetEnd();
+      draft.heartbeats.scheduleAt(draft.now);
     }
-    draft.state.epoch = view.epoch();
     if (view.suspended() && !view.phase().terminal()) {
-      draft.state.stopBy = Math.min(draft.state.stopBy, draft.now);
+      draft.lifetime.stopBy(draft.now);
     }
     if (!view.phase().terminal()) {
-      draft.state.endBarrier = 0;
+      draft.barriers.forgetEnd();
     } else if (!view.quiescent()) {
-      draft.state.renewDue =
-          Math.min(draft.state.renewDue, draft.now + draft.settings.pollMillis());
+      draft.heartbeats.scheduleBy(draft.now + draft.settings.pollMillis());
     }
   }
 
@@ -239,12 +228,12 @@ public record WorkerMachine(WorkerSettings settings) {
    * commits and releases are sent again once a heartbeat has regained the worker's leases.
    */
   private static void restarted(WorkerDraft draft, LedgerRequest request) {
-    draft.state.regaining = true;
+    draft.session.restarted();
     if (request instanceof LedgerRequest.OfHolder ofHolder) {
-      draft.state.toResend = draft.state.toResend.plus(ofHolder);
+      draft.session.holdBack(ofHolder);
     } else {
-      draft.answered(request.getClass());
-      draft.state.endBarrier = 0;
+      draft.session.answered(request.getClass());
+      draft.barriers.forgetEnd();
     }
     if (!draft.awaits(LedgerRequest.Recover.class)) {
       draft.send(new LedgerRequest.Recover(false));
@@ -252,11 +241,11 @@ public record WorkerMachine(WorkerSettings settings) {
   }
 
   private static void absent(WorkerDraft draft, @Nullable JobView verdict) {
-    draft.answered(LedgerRequest.Register.class);
-    draft.answered(LedgerRequest.Recover.class);
+    draft.session.answered(LedgerRequest.Register.class);
+    draft.session.answered(LedgerRequest.Recover.class);
     boolean jobExisted = draft.registered() || !draft.settings.uid().isEmpty();
-    if (jobExisted && draft.state.failure == null) {
-      draft.state.failure = afterDeletion(verdict);
+    if (jobExisted) {
+      draft.lifetime.fail(afterDeletion(verdict));
     }
   }
 

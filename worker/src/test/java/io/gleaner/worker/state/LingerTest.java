@@ -30,8 +30,8 @@ class LingerTest {
 
   private static long linger(long... granted) {
     WorkerState state = WorkerState.START.copy();
-    state.spec = Specs.chunksOf(Specs.of("{}"), CHUNK);
-    state.prefetch = Prefetch.UNKNOWN.ended(1, 1_000, 64, 0);
+    state.session.registered("uid", Specs.chunksOf(Specs.of("{}"), CHUNK), 1);
+    state.workload.updatePrefetch(Prefetch.UNKNOWN.ended(1, 1_000, 64, 0));
     for (long index : granted) {
       InFlightItem item = new InFlightItem(new WorkItem(index, Bytes.EMPTY), TreePSet.empty());
       state.items.put(item.granted(new Grant(index, 1), 1, 0, WorkerState.NEVER));

@@ -207,7 +207,7 @@ final class Model {
       event = barrier(world, worker, op.barrier());
       worker = worker.fresh(false);
     } else {
-      LedgerReply reply = ask(world, worker.state().uid, op.request());
+      LedgerReply reply = ask(world, worker.state().session.uid(), op.request());
       if (reply instanceof LedgerReply.Left) {
         worker = worker.verdict(ProtocolInvariants.verdict(this, world));
       } else if (reply instanceof LedgerReply.Absent) {
@@ -242,7 +242,7 @@ final class Model {
     ModelWorker worker = world.workers[w];
     ModelWorker.Op op = worker.wire().get(0);
     if (op.request() != null) {
-      ask(world, worker.state().uid, op.request());
+      ask(world, worker.state().session.uid(), op.request());
     }
     world.workers[w] = worker.fresh(true);
     if (op.request() instanceof LedgerRequest.Renew renew) {
@@ -346,7 +346,7 @@ final class Model {
 
   /** Returns how many handlers a worker may run now. */
   int slots(ModelWorker worker) {
-    return worker.state().slots < 0 ? setup.slots() : worker.state().slots;
+    return worker.state().workload.slots(setup.slots());
   }
 
   /** What waits for a slot gets one, by the process itself: its machine is not asked. */

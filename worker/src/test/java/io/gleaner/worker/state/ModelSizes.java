@@ -81,7 +81,7 @@ record ModelSizes(List<Size> workers, List<Size> items, int maxParked) {
     for (int w = 0; w < world.workers.length; w++) {
       ModelWorker worker = world.workers[w];
       Size reserved =
-          worker.state().reserved.values().stream()
+          worker.state().assignments.reserved().values().stream()
               .map(Backlog.Reservation::size)
               .reduce(Size.NONE, Size::plus);
       if (!inUse(worker).fitsIn(reserved) || !reserved.fitsIn(workers.get(w))) {

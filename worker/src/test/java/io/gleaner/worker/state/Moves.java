@@ -390,7 +390,7 @@ final class Moves {
           () -> worker.id() + " is resized to " + wanted,
           world -> model.happen(world, w, new WorkerEvent.Resized(wanted)));
     }
-    if (worker.state().stopBy == WorkerState.NEVER) {
+    if (worker.state().lifetime.stopAt() == WorkerState.NEVER) {
       fault(
           ModelFault.STOP,
           () -> worker.id() + " is asked to stop",

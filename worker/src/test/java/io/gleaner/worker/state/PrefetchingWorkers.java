@@ -12,7 +12,7 @@ final class PrefetchingWorkers {
   /** The same, where barriers are so slow that no quick one changes that. */
   static WorkerState of(int ahead, boolean slowDisk) {
     WorkerState state = WorkerState.START.copy();
-    state.prefetch = new Prefetch(0, 0, ahead, 0, slowDisk ? Long.MAX_VALUE / 2 : 0);
+    state.workload.updatePrefetch(new Prefetch(0, 0, ahead, 0, slowDisk ? Long.MAX_VALUE / 2 : 0));
     return state;
   }
 }

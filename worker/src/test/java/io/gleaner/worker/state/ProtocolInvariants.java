@@ -277,13 +277,13 @@ final class ProtocolInvariants {
         worker.running()
             && worker.wire().isEmpty()
             && worker.handlers().isEmpty()
-            && state.queueUp
-            && (state.size == null || worker.unacked().isEmpty())
-            && state.spec != null
-            && state.view != null
-            && !state.view.phase().terminal()
-            && world.now >= state.hostPausedUntil
-            && state.stopBy == WorkerState.NEVER
+            && state.lanes.queueUp()
+            && (state.assignments.size() == null || worker.unacked().isEmpty())
+            && state.session.spec() != null
+            && state.session.view() != null
+            && !state.session.view().phase().terminal()
+            && world.now >= state.admission.hostPausedUntil()
+            && state.lifetime.stopAt() == WorkerState.NEVER
             && state.items.count(Step.WAITING) == 0;
     if (idle && !world.ready.isEmpty() && worker.laneWithCredit() == 0) {
       world.violated(LIVE_END + ": a free worker has no credit for a ready item");

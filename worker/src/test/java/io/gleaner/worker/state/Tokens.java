@@ -32,9 +32,9 @@ final class Tokens {
       worker.handlers().keySet().forEach(this::grant);
       worker.queued().forEach(each -> add(each.grant().token()));
       worker.wire().forEach(op -> request(op.request()));
-      worker.state().toResend.forEach(this::request);
+      worker.state().session.toResend().forEach(this::request);
       worker.inbox().forEach(this::event);
-      add(worker.state().lastStartedToken);
+      add(worker.state().admission.lastStartedToken());
       for (InFlightItem item : worker.state().items.values()) {
         if (item.grant != null) {
           grant(item.grant);

@@ -49,7 +49,7 @@ final class WorkerPrint extends Print {
     add(worker.wire().size());
     for (ModelWorker.Op op : worker.wire()) {
       if (op.request() == null) {
-        add(op.barrier() - state.barriers);
+        add(op.barrier() - state.barriers.latest());
       } else {
         request(op.request());
         time(op.sentAt() + (names.growing() ? Model.MAX_LEASE : 0));
@@ -71,13 +71,13 @@ final class WorkerPrint extends Print {
   }
 
   private void machine() {
-    lanes(state.lanes);
-    view(state.view);
-    epoch(state.epoch);
-    add(state.regaining);
+    lanes(state.lanes.credits());
+    view(state.session.view());
+    epoch(state.session.epoch());
+    add(state.session.regaining());
     // A lost lease matters only for a late reply, which takes a freeze.
     boolean late = worker.wire().stream().anyMatch(op -> op.sentAt() < world.now);
-    add(state.lostLease && (late || world.faults[ModelFault.FREEZE.ordinal()] > 0));
+    add(state.admission.lostLease() && (late || world.faults[ModelFault.FREEZE.ordinal()] > 0));
     add(state.items.size());
     for (int index : names.items()) {
       InFlightItem item = state.items.get((long) index);
@@ -85,45 +85,45 @@ final class WorkerPrint extends Print {
         item(item);
       }
     }
-    add(state.aside.size());
-    state.aside.stream().sorted().forEach(this::delivery);
-    add(state.queueUp);
-    add(state.spec == null);
-    add(state.awaited.contains(LedgerRequest.Register.class));
-    add(state.awaited.contains(LedgerRequest.Exchange.class));
-    add(state.awaited.contains(LedgerRequest.Renew.class));
-    time(state.renewDue);
-    time(state.seekDue);
-    time(state.turnAt);
-    time(state.hostPausedUntil);
-    add(state.offersAnnounced);
-    add(state.awaited.contains(LedgerRequest.TakeOffers.class));
-    add(state.awaited.contains(LedgerRequest.SeekStraggler.class));
-    add(state.awaited.contains(LedgerRequest.Recover.class));
-    add(state.toResend.size());
-    state.toResend.forEach(this::request);
-    add(state.barrierSince == WorkerState.NEVER);
-    add(state.prefetch.slowBarrier());
-    add(state.endBarrier == 0 ? 99 : state.endBarrier - state.barriers);
-    add(state.awaited.contains(LedgerRequest.Leave.class));
-    time(state.stopBy);
+    add(state.lanes.aside().size());
+    state.lanes.aside().stream().sorted().forEach(this::delivery);
+    add(state.lanes.queueUp());
+    add(state.session.spec() == null);
+    add(state.session.awaited().contains(LedgerRequest.Register.class));
+    add(state.session.awaited().contains(LedgerRequest.Exchange.class));
+    add(state.session.awaited().contains(LedgerRequest.Renew.class));
+    time(state.heartbeats.dueAt());
+    time(state.assignments.seekDue());
+    time(state.admission.turnAt());
+    time(state.admission.hostPausedUntil());
+    add(state.assignments.offersAnnounced());
+    add(state.session.awaited().contains(LedgerRequest.TakeOffers.class));
+    add(state.session.awaited().contains(LedgerRequest.SeekStraggler.class));
+    add(state.session.awaited().contains(LedgerRequest.Recover.class));
+    add(state.session.toResend().size());
+    state.session.toResend().forEach(this::request);
+    add(state.barriers.isPending());
+    add(state.workload.prefetch().slowBarrier());
+    add(state.barriers.forEnd() == 0 ? 99 : state.barriers.forEnd() - state.barriers.latest());
+    add(state.session.awaited().contains(LedgerRequest.Leave.class));
+    time(state.lifetime.stopAt());
 
-    add(state.extensionBarrier > state.barriers);
-    add(state.slots);
-    add(state.occupiedSlots);
-    add(names.sharing() ? state.done + state.dead : 0);
-    token(state.lastStartedToken);
-    add(state.failure == null);
-    add(state.prefetch.ahead());
-    add(state.prefetch.meanNanos());
+    add(state.barriers.forExtension() > state.barriers.latest());
+    add(state.workload.slots(-1));
+    add(state.workload.occupiedSlots());
+    add(names.sharing() ? state.workload.finished() : 0);
+    token(state.admission.lastStartedToken());
+    add(state.lifetime.failure() == null);
+    add(state.workload.prefetch().ahead());
+    add(state.workload.prefetch().meanNanos());
     boolean behind = state.items.count(InFlightItem.Step.RUNNING) > 1;
-    time(behind ? state.prefetch.lastProgressAt() : 0);
-    if (state.size != null) {
-      add(state.size.capacity().hashCode());
-      add(state.awaited.contains(LedgerRequest.TakeItems.class));
-      time(state.backlogDue);
-      state.reserved.values().forEach(this::reservation);
-      items(List.copyOf(state.returned));
+    time(behind ? state.workload.prefetch().lastProgressAt() : 0);
+    if (state.assignments.size() != null) {
+      add(state.assignments.size().capacity().hashCode());
+      add(state.session.awaited().contains(LedgerRequest.TakeItems.class));
+      time(state.assignments.backlogDue());
+      state.assignments.reserved().values().forEach(this::reservation);
+      items(List.copyOf(state.assignments.returned()));
     }
   }
 
@@ -145,7 +145,7 @@ final class WorkerPrint extends Print {
 
   private static List<Integer> lanes(ModelWorker worker) {
     TreeSet<Integer> lanes = new TreeSet<>(worker.lanes().keySet());
-    lanes.addAll(worker.state().lanes.keySet());
+    lanes.addAll(worker.state().lanes.credits().keySet());
     worker.unacked().keySet().forEach(id -> lanes.add(id.lane()));
     for (WorkerEvent event : worker.inbox()) {
       if (event instanceof WorkerEvent.OfQueue said
@@ -186,7 +186,7 @@ final class WorkerPrint extends Print {
   }
 
   void barrier(long number) {
-    add(number - state.barriers);
+    add(number - state.barriers.latest());
   }
 
   private void item(InFlightItem item) {

@@ -52,7 +52,7 @@ final class WorkerWithout {
   }
 
   private boolean needsNone(WorkerState state) {
-    if (state.extensionBarrier == state.barriers) {
+    if (state.barriers.forExtension() == state.barriers.latest()) {
       return removed == WorkerRule.EXTEND_BEHIND_A_BARRIER;
     }
     // The last items' barrier is the end's too.
@@ -73,7 +73,9 @@ final class WorkerWithout {
         if (event instanceof WorkerEvent.OfQueue said
             && said.event() instanceof QueueEvent.Delivered delivered) {
           InFlightItem known = items.get(delivered.delivery().item().index());
-          if (known != null && state.stopBy == WorkerState.NEVER && state.view != null) {
+          if (known != null
+              && state.lifetime.stopAt() == WorkerState.NEVER
+              && state.session.view() != null) {
             items.put(known.withDeliveries(known.deliveries.plus(delivered.delivery().id())));
             return new WorkerEvent.Tick();
           }
@@ -86,7 +88,7 @@ final class WorkerWithout {
         }
       }
       case A_TOKEN_IS_FOR_ONE_START -> {
-        state.lastStartedToken = 0;
+        state.admission.started(0);
         for (InFlightItem item : items.inStep(Step.CLAIMING)) {
           InFlightItem forgotten = item.resetTo(Step.CLAIMING, 0);
           forgotten.batch = item.batch;
@@ -95,7 +97,7 @@ final class WorkerWithout {
       }
       case AN_END_IS_OF_ITS_EPOCH -> {
         if (event instanceof WorkerEvent.Answered answered) {
-          views(answered.reply()).forEach(view -> state.epoch = view.epoch());
+          views(answered.reply()).forEach(view -> state.session.recovered(view.epoch()));
         }
       }
       case PARK_WHAT_ANOTHER_HOLDS -> {
