@@ -1,6 +1,5 @@
 package io.gleaner.worker.state;
 
-
 /** The reasons why a worker may not claim or start an item although it has a free slot. */
 final class Admission {
   /** True while the worker's run is out of sight, so that it takes no new items. */

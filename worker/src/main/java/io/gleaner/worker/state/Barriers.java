@@ -1,6 +1,5 @@
 package io.gleaner.worker.state;
 
-
 /** A worker's durability barriers, which are numbered from 1. Only one is in flight at a time. */
 final class Barriers {
   /** The number of the barrier that was requested last, or 0. */

@@ -1,6 +1,5 @@
 package io.gleaner.worker.state;
 
-
 /**
  * The timing of a worker's heartbeats. Until the worker is registered, its attempts to register
  * take their place.

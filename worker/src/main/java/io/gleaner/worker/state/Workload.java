@@ -1,6 +1,5 @@
 package io.gleaner.worker.state;
 
-
 /** How many items a worker may run and prefetch, and how many it has finished. */
 final class Workload {
   /** The number of slots since the run was scaled, or -1 if it is still that of the settings. */

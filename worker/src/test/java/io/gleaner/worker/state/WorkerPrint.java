@@ -70,14 +70,8 @@ final class WorkerPrint extends Print {
     machine();
   }
 
+  /** Adds the state machine's state. {@link WorkerStateTest} lists the fields that are left out. */
   private void machine() {
-    lanes(state.lanes.credits());
-    view(state.session.view());
-    epoch(state.session.epoch());
-    add(state.session.regaining());
-    // A lost lease matters only for a late reply, which takes a freeze.
-    boolean late = worker.wire().stream().anyMatch(op -> op.sentAt() < world.now);
-    add(state.admission.lostLease() && (late || world.faults[ModelFault.FREEZE.ordinal()] > 0));
     add(state.items.size());
     for (int index : names.items()) {
       InFlightItem item = state.items.get((long) index);
@@ -85,46 +79,105 @@ final class WorkerPrint extends Print {
         item(item);
       }
     }
-    add(state.lanes.aside().size());
-    state.lanes.aside().stream().sorted().forEach(this::delivery);
-    add(state.lanes.queueUp());
-    add(state.session.spec() == null);
-    add(state.session.awaited().contains(LedgerRequest.Register.class));
-    add(state.session.awaited().contains(LedgerRequest.Exchange.class));
-    add(state.session.awaited().contains(LedgerRequest.Renew.class));
+    session(state.session);
+    queue(state.lanes);
+    barriers(state.barriers);
     time(state.heartbeats.dueAt());
-    time(state.assignments.seekDue());
-    time(state.admission.turnAt());
-    time(state.admission.hostPausedUntil());
-    add(state.assignments.offersAnnounced());
-    add(state.session.awaited().contains(LedgerRequest.TakeOffers.class));
-    add(state.session.awaited().contains(LedgerRequest.SeekStraggler.class));
-    add(state.session.awaited().contains(LedgerRequest.Recover.class));
-    add(state.session.toResend().size());
-    state.session.toResend().forEach(this::request);
-    add(state.barriers.isPending());
-    add(state.workload.prefetch().slowBarrier());
-    add(state.barriers.forEnd() == 0 ? 99 : state.barriers.forEnd() - state.barriers.latest());
-    add(state.session.awaited().contains(LedgerRequest.Leave.class));
-    time(state.lifetime.stopAt());
+    pause(state.heartbeats.pausedUntil());
+    admission(state.admission);
+    slowReplies();
+    workload(state.workload);
+    assignments(state.assignments);
+    lifetime(state.lifetime);
+  }
 
-    add(state.barriers.forExtension() > state.barriers.latest());
-    add(state.workload.slots(-1));
-    add(state.workload.occupiedSlots());
-    add(names.sharing() ? state.workload.finished() : 0);
-    token(state.admission.lastStartedToken());
-    add(state.lifetime.failure() == null);
-    add(state.workload.prefetch().ahead());
-    add(state.workload.prefetch().meanNanos());
-    boolean behind = state.items.count(InFlightItem.Step.RUNNING) > 1;
-    time(behind ? state.workload.prefetch().lastProgressAt() : 0);
-    if (state.assignments.size() != null) {
-      add(state.assignments.size().capacity().hashCode());
-      add(state.session.awaited().contains(LedgerRequest.TakeItems.class));
-      time(state.assignments.backlogDue());
-      state.assignments.reserved().values().forEach(this::reservation);
-      items(List.copyOf(state.assignments.returned()));
+  private void session(LedgerSession session) {
+    add(session.uid().hashCode());
+    add(session.spec() == null);
+    view(session.view());
+    epoch(session.epoch());
+    add(session.regaining());
+    long awaited = 0;
+    for (Class<?> kind : session.awaited()) {
+      // Any number of these may be in flight, so no rule asks whether one is.
+      if (kind != LedgerRequest.Release.class && kind != LedgerRequest.CommitChunk.class) {
+        awaited += kind.getName().hashCode();
+      }
     }
+    add(awaited);
+    add(session.toResend().size());
+    session.toResend().forEach(this::request);
+  }
+
+  private void queue(Lanes own) {
+    add(own.queueUp());
+    lanes(own.credits());
+    add(own.aside().size());
+    own.aside().stream().sorted().forEach(this::delivery);
+  }
+
+  private void barriers(Barriers barriers) {
+    add(barriers.isPending());
+    add(barriers.forEnd() == 0 ? 99 : barriers.forEnd() - barriers.latest());
+    add(barriers.forExtension() > barriers.latest());
+  }
+
+  private void admission(Admission admission) {
+    add(admission.orphaned());
+    pause(admission.claimsPausedUntil());
+    pause(admission.turnAt());
+    pause(admission.hostPausedUntil());
+    token(admission.lastStartedToken());
+  }
+
+  /** Adds the fields that decide how the worker treats a late reply, if one can still arrive. */
+  private void slowReplies() {
+    boolean possible =
+        worker.life() == ModelWorker.Life.FROZEN
+            || world.partitioned >= 0
+            || world.faults[ModelFault.FREEZE.ordinal()] > 0
+            || world.faults[ModelFault.PARTITION.ordinal()] > 0
+            || world.faults[ModelFault.PAUSE.ordinal()] > 0
+            || worker.wire().stream().anyMatch(op -> op.sentAt() < world.now);
+    add(possible && state.admission.lostLease());
+    add(possible ? state.admission.slowGrants() : 0);
+    add(possible ? state.heartbeats.idleGapMillis() : 0);
+  }
+
+  private void workload(Workload workload) {
+    add(workload.slots(-1));
+    add(workload.occupiedSlots());
+    add(names.sharing() ? workload.finished() : 0);
+    Prefetch prefetch = workload.prefetch();
+    add(prefetch.slowBarrier());
+    add(prefetch.ahead());
+    add(prefetch.meanNanos());
+    boolean mayStall = state.items.count(InFlightItem.Step.RUNNING) > 1;
+    time(mayStall ? prefetch.lastProgressAt() : 0);
+  }
+
+  private void assignments(Assignments assignments) {
+    add(assignments.offersAnnounced());
+    time(assignments.seekDue());
+    WorkerSize size = assignments.size();
+    if (size != null) {
+      add(size.capacity().hashCode());
+      time(assignments.backlogDue());
+      assignments.reserved().values().forEach(this::reservation);
+      items(List.copyOf(assignments.returned()));
+    }
+  }
+
+  private void lifetime(Lifetime lifetime) {
+    time(lifetime.stopAt());
+    add(lifetime.refusal() == null);
+    add(lifetime.failure() == null ? -1 : lifetime.failure().code().code());
+    add(lifetime.exited());
+  }
+
+  /** Adds how much is left of a pause. A pause that ends now is the same as none. */
+  private void pause(long until) {
+    add(Math.max(0, until - world.now));
   }
 
   void reservation(Backlog.Reservation reservation) {
@@ -202,6 +255,7 @@ final class WorkerPrint extends Print {
     grant(item.grant);
     add(item.attempt);
     time(item.leaseUntil);
+    pause(item.reprievedUntil);
     if (names.growing() && item.held()) {
       time(item.grantedAt + LeaseExtension.growthAgeMillis(Model.LEASE));
     }
