@@ -57,7 +57,7 @@ class BackupServersIT extends OnRealServers {
     assertThat(straggler().worker()).isEqualTo("a");
   }
 
-  /** The straggler hangs at worker a, and worker b has done all others and started its backup. */
+  /** Starts two workers, and waits until b runs a backup of the item that hangs on a. */
   private List<Future<ExitCode>> withTwoAttempts() {
     slow = FakeHandler.patient();
     quick = FakeHandler.patientWith(STRAGGLER);
@@ -65,7 +65,7 @@ class BackupServersIT extends OnRealServers {
     job().fill(1);
     Future<ExitCode> a = job().work("a", 1, slow);
     until(() -> slow.attempts().size() == 1);
-    // On a busy machine the backup may come before the last of the others, and keeps its slot.
+    // The backup may start before the other items are done, so they need a second slot.
     Future<ExitCode> b = job().work("b", 2, quick);
     job().fill(OTHERS);
     job().seal();
@@ -79,7 +79,10 @@ class BackupServersIT extends OnRealServers {
     return List.of(workers.get(0).get(), workers.get(1).get());
   }
 
-  /** Its one result; the Job has one for each item, and nothing is left in the queue. */
+  /**
+   * Checks that each item has one result and the queue is empty, and returns the straggler's
+   * result.
+   */
   private ItemResult straggler() {
     assertThat(job().results()).hasSize(OTHERS + 1);
     until(() -> job().admin().depth().equals(new QueueAdmin.Depth(0, 0, 0)));

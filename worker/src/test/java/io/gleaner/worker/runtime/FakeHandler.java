@@ -14,7 +14,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 
-/** A handler that does nothing, at once or until it is told to end. */
+/** A handler that does no work. Its attempts end either at once or when the test ends them. */
 final class FakeHandler implements Handler {
   private final Predicate<Assignment> atOnce;
   private final Bytes output;
@@ -34,22 +34,22 @@ final class FakeHandler implements Handler {
     this.finds = finds;
   }
 
-  /** Every attempt is done when it has hardly begun. */
+  /** Returns a handler whose attempts succeed at once. */
   static FakeHandler quick() {
     return new FakeHandler(any -> true);
   }
 
-  /** The same, with this output for each item. */
+  /** Returns a handler whose attempts succeed at once with this output. */
   static FakeHandler answering(Bytes output) {
     return new FakeHandler(any -> true, output, item -> List.of());
   }
 
-  /** The same, and each item finds others. */
+  /** Returns a handler whose attempts succeed at once and find new items. */
   static FakeHandler finding(Function<Bytes, List<Bytes>> others) {
     return new FakeHandler(any -> true, Bytes.EMPTY, others);
   }
 
-  /** An attempt goes on until the test, or the worker, ends it. */
+  /** Returns a handler whose attempts run until the test or the worker ends them. */
   static FakeHandler patient() {
     return new FakeHandler(any -> false);
   }
@@ -61,7 +61,7 @@ final class FakeHandler implements Handler {
     return handler;
   }
 
-  /** Patient with one item, quick with all others. */
+  /** Returns a handler that keeps running this item, and finishes all others at once. */
   static FakeHandler patientWith(long index) {
     return new FakeHandler(assignment -> assignment.index() != index);
   }
@@ -83,17 +83,17 @@ final class FakeHandler implements Handler {
     attempts.forEach(Attempt::kill);
   }
 
-  /** All that were started, in that order. */
+  /** Returns all attempts in the order of their starts. */
   List<Attempt> attempts() {
     return attempts;
   }
 
-  /** The attempts of one item, in that order. */
+  /** Returns the attempts of one item in the order of their starts. */
   List<Attempt> attemptsOf(long index) {
     return attempts.stream().filter(each -> each.assignment.index() == index).toList();
   }
 
-  /** One attempt; it ends once. */
+  /** An attempt, which can end only once. */
   static final class Attempt implements RunningAttempt {
     private final Assignment assignment;
     private final Bytes output;
@@ -112,7 +112,7 @@ final class FakeHandler implements Handler {
       return assignment;
     }
 
-    /** Whether the worker stopped it. */
+    /** Returns true if the worker has stopped this attempt. */
     boolean stopped() {
       return stopped.get();
     }

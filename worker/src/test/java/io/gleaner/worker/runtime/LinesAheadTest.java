@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A real program gets a chunk of 16: its items 0, 1 to 3, 4 to 9 and 10 to 15 come together. */
+/** Sends a chunk of 16 items to a real program, in the groups 0, 1 to 3, 4 to 9 and 10 to 15. */
 @Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class LinesAheadTest {
   private static final Grant CHUNK = new Grant(-1, 7);

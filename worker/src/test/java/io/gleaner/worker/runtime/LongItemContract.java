@@ -9,17 +9,17 @@ import java.util.concurrent.Future;
 import org.junit.jupiter.api.Test;
 
 /**
- * An item that lasts for many times the broker's consumer timeout, on a server whose timeout is as
- * short as it takes: run once, committed once, and nobody else waits for it.
+ * Tests an item that runs many times longer than the broker's consumer timeout. It must run once,
+ * be committed once, and delay no other item.
  */
 abstract class LongItemContract extends OnRealServers {
   private static final int LONG = 0;
   private static final int BATCH = 20;
 
-  /** How the server tells that a message was held for too long. */
+  /** Returns the text with which the broker reports a consumer timeout. */
   protected abstract String reason();
 
-  /** How often in a row it is sure to tell that of the same message. */
+  /** Returns how many timeouts in a row the broker reliably reports for one message. */
   protected int timeouts() {
     return 5;
   }
@@ -45,7 +45,7 @@ abstract class LongItemContract extends OnRealServers {
     until(() -> losses.size() >= timeouts());
     until(() -> job().seen().deliveriesOf(LONG) > 1);
     assertThat(losses).anySatisfy(why -> assertThat(why).contains(reason()));
-    // Copies are parked by now: they must not keep free slots from others.
+    // The redeliveries are parked by now, and must not keep other items from the free slots.
     job().fill(BATCH);
     until(() -> handler.attempts().size() == 2 * BATCH);
     if (timeouts() > 1) {
@@ -60,7 +60,7 @@ abstract class LongItemContract extends OnRealServers {
     }
     assertThat(handler.attempts()).hasSize(2 * BATCH);
     assertThat(handler.attempts()).allMatch(each -> each.assignment().attempt() == 1);
-    // Each timeout brings the item back once: it does not go round.
+    // Each timeout causes at most one redelivery, so the item does not circulate.
     assertThat(job().seen().deliveriesOf(LONG)).isBetween(2L, losses.size() + 1L);
     until(() -> job().admin().depth().equals(new QueueAdmin.Depth(0, 0, 0)));
   }

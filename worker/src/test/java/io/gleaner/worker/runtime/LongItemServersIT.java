@@ -5,15 +5,14 @@ import io.gleaner.servers.RabbitContainer;
 import io.gleaner.servers.RabbitServer;
 import org.junit.jupiter.api.Nested;
 
-/** Long items on each line of RabbitMQ that treats them differently. */
+/** Tests long items on the RabbitMQ versions that differ in their consumer timeouts. */
 class LongItemServersIT {
   private static final String CHANNEL_CLOSED = "timed out";
   private static final String CONSUMER_CANCELLED = "cancelled the consumer";
 
   private static RabbitServer container(RabbitContainer.Image image) {
     RabbitContainer server = RabbitContainer.start(image, OnRealServers.CONSUMER_TIMEOUT);
-    // Our queues ask for ten years, which the server's own setting does not overrule. A policy
-    // does.
+    // Gleaner's queues ask for a timeout of ten years, which only a policy can override.
     server.ctl(
         "set_policy",
         "--apply-to",
@@ -24,7 +23,7 @@ class LongItemServersIT {
     return server;
   }
 
-  /** 3.10 on Debian 12: the server's setting rules, and the queue's argument is ignored. */
+  /** RabbitMQ 3.10, as in Debian 12, uses the server's timeout and ignores the queue's. */
   @Nested
   class OnTheInstalledServer extends LongItemContract {
     @Override
@@ -39,7 +38,7 @@ class LongItemServersIT {
     }
   }
 
-  /** The channel is closed, whatever else it holds. */
+  /** This version closes the whole channel on a timeout. */
   @Nested
   class OnRabbitMq4 extends TakeoverContract {
     @Override
@@ -53,7 +52,7 @@ class LongItemServersIT {
     }
   }
 
-  /** The consumer is cancelled, and its channel stays open. */
+  /** This version cancels the consumer on a timeout, and leaves its channel open. */
   @Nested
   class OnRabbitMq43 extends TakeoverContract {
     @Override
@@ -61,15 +60,14 @@ class LongItemServersIT {
       return container(RabbitContainer.Image.V4_3);
     }
 
-    /** A lane that the worker has cancelled itself loses its channel here too. */
+    /** Even this version closes the channel of a lane that the worker has already cancelled. */
     @Override
     protected String reason() {
       return CONSUMER_CANCELLED;
     }
 
     /**
-     * A message that came back to a consumer with much credit may be held for a minute and more
-     * then.
+     * After a redelivery to a consumer with much credit, the next timeout may take over a minute.
      */
     @Override
     protected int timeouts() {

@@ -62,7 +62,7 @@ class MailboxTest {
 
   private void runNext() throws InterruptedException {
     Runnable task = null;
-    // Timers may fire early: then it returns without a task, as it may.
+    // A timer may fire early, in which case the mailbox returns no task.
     while (task == null) {
       task = mailbox.next(Mailbox.now() + FAR);
     }

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A stream handler that dies by itself is told from one that an item kills. */
+/** Tests that a broken stream handler is distinguished from one that an item crashes. */
 class MistypedProgramTest extends WorkerCase {
   private static final int ITEMS = 6;
   private static final LedgerSpec ONE_ATTEMPT =
@@ -47,7 +47,7 @@ class MistypedProgramTest extends WorkerCase {
 
   @Test
   void itsWorkerSaysWhyAndNoItemPaysHoweverOftenItIsTried() throws Exception {
-    // More often than what was started may be given back for nothing.
+    // Repeat this more often than a started item may be released without losing an attempt.
     for (int again = 0; again < 4; again++) {
       assertThat(refusal("/bin/sh", "-c", MISTYPED))
           .contains("/bin/sh -c " + MISTYPED)

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
 
-/** A broker and a Redis for all tests of a class, and a Job of its own for each. */
+/** Gives all tests of a class one broker and one Redis, and each test its own Job. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
 abstract class OnRealServers {
@@ -25,8 +25,7 @@ abstract class OnRealServers {
   private @Nullable RealJob opened;
 
   /**
-   * A server that takes a message from who holds it for longer than {@link #CONSUMER_TIMEOUT}, in
-   * Jobs whose name begins with "long".
+   * Returns a broker that applies {@link #CONSUMER_TIMEOUT} to Jobs whose name begins with "long".
    */
   protected abstract RabbitServer startBroker();
 

@@ -84,7 +84,7 @@ public final class RealJob implements AutoCloseable {
     lead = ((LedgerReply.Leading) send(new LedgerRequest.Lead("test", LEAD_MILLIS))).token();
   }
 
-  /** Publishes so many more items. */
+  /** Publishes this many more items. */
   public void fill(int items) {
     publish(filled, filled + items);
     filled += items;
@@ -96,17 +96,17 @@ public final class RealJob implements AutoCloseable {
     publish("other-" + body, new WorkItem(0, Bytes.utf8(body)));
   }
 
-  /** The results that nobody has collected. */
+  /** Returns the results that have not been collected. */
   public List<ItemResult> results() {
     return coordinator.results(0, 1 << 20).stream().toList();
   }
 
-  /** The Job in figures. */
+  /** Returns the ledger's summary of the Job. */
   public Optional<JobSummary> summary() {
     return coordinator.summary();
   }
 
-  /** Publishes all of them again. */
+  /** Publishes a duplicate of every item. */
   void fillAgain() {
     publish(0, filled);
   }

@@ -24,7 +24,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class SlotsTest {
-  /** Who closes them kills what runs next: a handler that starts after that would run on. */
+  /** The caller of close kills the running handlers next, so a later start would survive. */
   @Test
   void onceTheyAreClosedNoHandlerIsAboutToStart() throws InterruptedException {
     ClosedMeanwhile handler = new ClosedMeanwhile();
@@ -97,7 +97,7 @@ class SlotsTest {
     public void close() {}
   }
 
-  /** While it starts, another thread closes the slots. */
+  /** A handler during whose start another thread closes the slots. */
   private static final class ClosedMeanwhile implements Handler {
     private final List<Boolean> startedBeforeTheEnd = new ArrayList<>();
     private Thread closer = new Thread();

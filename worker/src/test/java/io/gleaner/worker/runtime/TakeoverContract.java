@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.concurrent.Future;
 import org.junit.jupiter.api.Test;
 
-/** What else a broker must do for items that come back, where its consumer timeout is as we ask. */
+/** Tests redeliveries on a broker that uses the consumer timeout that Gleaner asks for. */
 abstract class TakeoverContract extends LongItemContract {
   private static final int WAITING = 50;
 
@@ -22,7 +22,7 @@ abstract class TakeoverContract extends LongItemContract {
   void theItemOfADeadWorkerComesBeforeWhatWaitsAndDoesNotGoRound() {
     open("dead");
     job().fill(WAITING);
-    // A worker that takes the first item, and is gone.
+    // Simulate a worker that claims the first item and then dies.
     RecordingListener heard = new RecordingListener();
     ItemConsumer dead = job().consumer("dead");
     dead.start(heard);
@@ -36,7 +36,7 @@ abstract class TakeoverContract extends LongItemContract {
     job()
         .send(new LedgerRequest.Exchange("dead", List.of(), List.of(new Claim(0, 0, null, false))));
     dead.close();
-    // It is parked at one of the others until the lease ends, when neither has a slot for it.
+    // Another worker parks the item until its lease ends. By then no worker has a free slot.
     FakeHandler handler = FakeHandler.patient();
     List<Future<ExitCode>> others =
         List.of(job().work("a", 1, handler), job().work("b", 1, handler));

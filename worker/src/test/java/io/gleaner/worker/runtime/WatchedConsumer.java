@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 
-/** Passes everything on, and remembers what came: for what cannot be seen from outside. */
+/** Wraps a queue consumer, and records its events so that a test can inspect them. */
 final class WatchedConsumer extends TestConsumer {
   private final Seen seen;
 
@@ -20,7 +20,7 @@ final class WatchedConsumer extends TestConsumer {
 
   @Override
   public void start(Consumer<QueueEvent> listener) {
-    // What is remembered here is remembered first.
+    // Record each event before the worker can react to it.
     super.start(seen.heard.andThen(listener));
   }
 
@@ -30,22 +30,22 @@ final class WatchedConsumer extends TestConsumer {
     super.giveBack(delivery);
   }
 
-  /** What the workers of a test saw. */
+  /** The queue events of all workers of a test. */
   static final class Seen {
     private final RecordingListener heard = new RecordingListener();
     private final List<DeliveryId> givenBack = new CopyOnWriteArrayList<>();
 
-    /** How often an item was delivered. */
+    /** Returns how often an item was delivered. */
     long deliveriesOf(long index) {
       return heard.deliveries().stream().filter(each -> each.item().index() == index).count();
     }
 
-    /** Why lanes were lost. */
+    /** Returns the reason for each lost lane. */
     List<String> losses() {
       return heard.losses();
     }
 
-    /** How many deliveries were given back. */
+    /** Returns how many deliveries were requeued. */
     int givenBack() {
       return givenBack.size();
     }

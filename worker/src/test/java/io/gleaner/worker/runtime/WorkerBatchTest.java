@@ -9,7 +9,7 @@ import io.gleaner.worker.state.WorkerSettings;
 import java.util.concurrent.Future;
 import org.junit.jupiter.api.Test;
 
-/** Workers that take short items ahead. */
+/** Tests workers that prefetch short items. */
 class WorkerBatchTest extends WorkerCase {
   @Test
   void shortItemsAreTakenInBatchesAndNoMoreOfThemRunAtOnce() throws Exception {

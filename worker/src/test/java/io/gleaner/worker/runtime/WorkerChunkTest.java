@@ -105,7 +105,7 @@ class WorkerChunkTest extends WorkerCase {
     assertThat(next.attempts()).hasSize(2 * SIZE - 4);
   }
 
-  /** The results of a chunk are one value, which whoever collects them must be able to read. */
+  /** A chunk's results are stored as one value, which must be small enough for the collector. */
   @Test
   void aChunkEndsWithTheItemThatMakesItsOutputLarge() throws Exception {
     openInChunks(1);

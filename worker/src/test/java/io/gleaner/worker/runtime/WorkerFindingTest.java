@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 
 /** Items that find more items. */
 class WorkerFindingTest extends WorkerCase {
-  /** An item is how many it finds, each of which finds one less. */
+  /** Returns the items that the item n finds: n items, each with the value n - 1. */
   private static List<Bytes> fewer(Bytes item) {
     int count = Integer.parseInt(item.text());
     return Collections.nCopies(count, Bytes.utf8(Integer.toString(Math.max(0, count - 1))));

@@ -11,8 +11,8 @@ import io.gleaner.ledger.LedgerReply;
 import io.gleaner.ledger.LedgerRequest;
 
 /**
- * What batches may do to attempts. Nothing is said of a ledger that was rolled back: it has lost
- * what is counted here.
+ * Checks that losing a batch costs its items no attempts, and that they are not granted in a batch
+ * again. These checks end when Redis restarts, because the ledger may have lost its counts.
  */
 final class Attempts {
   private Attempts() {}
@@ -46,7 +46,7 @@ final class Attempts {
     }
   }
 
-  /** What is done or kept of a chunk was started, and the rest was not. */
+  /** Counts an attempt for each item that a chunk's commit lists as done or kept. */
   static void exchanged(
       Model model, World world, LedgerRequest.CommitChunk commit, LedgerReply.Exchanged exchanged) {
     if (!(exchanged.commits().get(0) instanceof CommitOutcome.Refused)) {
@@ -102,7 +102,10 @@ final class Attempts {
     }
   }
 
-  /** Granted to be started at once, or with an outcome. Counting twice only makes it milder. */
+  /**
+   * Counts an attempt that was granted outside a batch or has an outcome. An attempt may be counted
+   * twice, which can hide a violation but never reports a false one.
+   */
   private static void count(World world, long index) {
     world.counted = world.counted.plus(index, world.counted.getOrDefault(index, 0L) + 1);
   }

@@ -23,7 +23,7 @@ import java.util.List;
 import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 
-/** A worker that looks for stragglers, one that is a straggler, and one that comes second. */
+/** Tests how a worker seeks a straggler, offers its own item for a backup, and loses the race. */
 class BackupTest {
   private static final LedgerSpec SPEC = Specs.speculating(Specs.of("{}"), true);
   private static final long LEASE = SPEC.leaseMillis();
@@ -172,7 +172,7 @@ class BackupTest {
     effects.clear();
   }
 
-  /** How long its items take is known then. */
+  /** Runs one item, so that the worker knows how long items take. */
   private void runOne() {
     deliver(1, 1);
     answer(exchange(), granted(5, 1));

@@ -10,14 +10,14 @@ import io.gleaner.ledger.LedgerRequest;
 import io.gleaner.ledger.LedgerState;
 import java.util.Map;
 
-/** What two attempts at once may do. */
+/** Checks the rules for two concurrent attempts of one item, and tracks superseded tokens. */
 final class Backups {
-  /** From this age on an item is worth a backup: a fifteenth of the lease. */
+  /** The age from which a running item may get a backup attempt. */
   static final long LONG = Model.LEASE / 15;
 
   private Backups() {}
 
-  /** Whether a worker has a lease of the item, be it the backup's. */
+  /** Returns true if the worker holds the item's lease or the lease of its backup attempt. */
   static boolean holds(LedgerState state, long index, String worker) {
     Lease lease = state.leases.get(index);
     boolean first = lease != null && lease.worker().equals(worker);
@@ -26,7 +26,7 @@ final class Backups {
             && running.lease().worker().equals(worker));
   }
 
-  /** The failure of one of two attempts takes nothing from the other. */
+  /** Checks that when one of two attempts fails, the other keeps its lease. */
   static void exchanged(
       World world,
       LedgerState before,
@@ -46,7 +46,7 @@ final class Backups {
     }
   }
 
-  /** Whoever had an item's lease under an older token has it no more. */
+  /** Records the newest token of each leased item, which supersedes all older tokens. */
   static void supersede(Model model, World world) {
     for (Map.Entry<Long, Lease> entry : world.ledger.leases.entrySet()) {
       for (long index : model.items(entry.getKey())) {

@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** A token is for one start, also of items that are granted many at a time. */
+/** Tests that a token starts an item only once, even if the item was granted in a batch. */
 class BatchStartsTest extends MachineCase {
   private static final int AHEAD = 2;
 
@@ -56,7 +56,7 @@ class BatchStartsTest extends MachineCase {
     answer(exchange(), granted(7, 8));
     step(ended(0, 7), ended(1, 8));
     answer(exchange(), refused(2));
-    // Now what came of them is forgotten, as it is when their deliveries are lost.
+    // This makes the worker forget the outcomes, as it does when their deliveries are lost.
     answer(exchange(), notYet(2));
     answer(exchange(), granted(7, 9));
     assertThat(starts()).containsExactly(new Grant(1, 9));

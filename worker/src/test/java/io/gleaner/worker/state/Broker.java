@@ -12,7 +12,10 @@ import org.pcollections.PVector;
 import org.pcollections.TreePMap;
 import org.pcollections.TreePVector;
 
-/** The queue of the model: first in, first out. What comes back goes to either end. */
+/**
+ * The model's first-in, first-out queue. {@link World#returnsFirst} decides whether requeued
+ * messages go to its front or its back.
+ */
 final class Broker {
   private Broker() {}
 
@@ -24,7 +27,7 @@ final class Broker {
     DeliveryId id = new DeliveryId(lane, worker.nextTag());
     world.workers[w] =
         worker.queue(worker.unacked().plus(id, index), worker.lanes()).tag(worker.nextTag() + 1);
-    // Of a chunk's items each has a length of 0.
+    // A chunk's body holds the length of each item, and the model's items are empty.
     Bytes body = Bytes.wrap(new byte[Chunk.is(index) ? Integer.BYTES * chunk : 0]);
     return new Delivery(id, "u", new WorkItem(index, body));
   }
@@ -75,7 +78,7 @@ final class Broker {
     }
   }
 
-  /** Publishes the next item of a chunk; whether that was the last one. */
+  /** Publishes the next item of a chunk, and returns true if it was the last one. */
   static boolean publishNext(Model model, World world, World.Unpacked next) {
     requeue(world, next.items().get(0));
     world.unpacking = world.unpacking.minus(next);
@@ -89,7 +92,7 @@ final class Broker {
     return true;
   }
 
-  /** What a lane held goes back to the queue. */
+  /** Closes a lane, and requeues its unacknowledged deliveries. */
   static void loseLane(World world, int w, int lane) {
     for (World.Unpacked each : world.unpacking) {
       if (each.worker() == w && each.delivery().lane() == lane) {
@@ -107,7 +110,7 @@ final class Broker {
     world.workers[w] = worker.queue(unacked, worker.lanes().minus(lane));
   }
 
-  /** The connection is gone, with every lane. */
+  /** Closes a worker's connection, and with it all of the worker's lanes. */
   static void loseQueue(World world, int w) {
     for (int lane : world.workers[w].lanes().keySet()) {
       loseLane(world, w, lane);

@@ -6,7 +6,7 @@ import io.gleaner.ledger.LedgerRequest;
 import io.gleaner.ledger.LedgerState;
 import io.gleaner.ledger.Phase;
 
-/** What coordinators do in the model: fill, retry dead letters, start workers anew. */
+/** The model's coordinators, which fill the Job, retry dead letters and replace workers. */
 final class Coordinators {
   private final Model model;
 
@@ -14,7 +14,7 @@ final class Coordinators {
     this.model = model;
   }
 
-  /** A filler's next step. */
+  /** Lets a filler take its next step. */
   void fill(World world, int f) {
     ModelFiller filler = world.fillers[f];
     long items = model.setup.items();
@@ -45,7 +45,7 @@ final class Coordinators {
     world.fillers[f] = filler;
   }
 
-  /** The input is slow: of a chunk one item is published alone. */
+  /** Publishes one item instead of a chunk, as a filler does when its input is slow. */
   void fillSlowly(World world, int f) {
     world.fillers[f] = publish(world, world.fillers[f], 0);
   }
@@ -57,7 +57,7 @@ final class Coordinators {
     return filler.at(ModelFiller.Step.MARK, next);
   }
 
-  /** The next step of one that puts dead letters back. */
+  /** Lets the coordinator that retries dead letters take its next step. */
   void retry(World world) {
     ModelRetrier retrier = world.retrier;
     switch (retrier.step()) {
@@ -77,7 +77,7 @@ final class Coordinators {
         world.ready = world.ready.plusAll(retrier.list());
         retrier = retrier.to(ModelRetrier.Step.REPUBLISHED);
       }
-      // Somebody died over the list: whoever coordinates next goes on with it.
+      // A coordinator died while it was republishing, so the next one continues with its list.
       case IDLE ->
           retrier = ModelRetrier.started("r" + ++world.started, ModelRetrier.Step.OPEN_BARRIER);
     }
@@ -88,12 +88,12 @@ final class Coordinators {
     world.retrier = retrier;
   }
 
-  /** Whether the retrying coordinator has something to do. */
+  /** Returns true if a retry is in progress or items are waiting to be republished. */
   boolean retries(World world) {
     return world.retrier.step() != ModelRetrier.Step.IDLE || !world.ledger.republish.isEmpty();
   }
 
-  /** Somebody deletes a Job of whose end a barrier had made sure. */
+  /** Deletes a Job whose end is durable. */
   void delete(World world) {
     world.deleted = ProtocolInvariants.verdict(model, world);
     model.ask(world, "u", new LedgerRequest.Delete(0));
@@ -107,7 +107,7 @@ final class Coordinators {
     return reply;
   }
 
-  /** Whether another worker is started in place of this one. */
+  /** Returns true if this worker has exited and is to be replaced. */
   boolean relaunches(World world, int w) {
     return model.setup.relaunch()
         && world.workers[w].life() == ModelWorker.Life.LEFT
@@ -121,7 +121,7 @@ final class Coordinators {
     model.launch(world, w);
   }
 
-  /** All processes of a run die, and new ones start on a Redis that has this. */
+  /** Kills all processes of a run, and starts new ones on a Redis that has the given ledger. */
   void resume(World world, LedgerState with) {
     for (int w = 0; w < world.workers.length; w++) {
       model.crash(world, w);
@@ -146,7 +146,7 @@ final class Coordinators {
     model.ask(world, "u", new LedgerRequest.Recover(true));
   }
 
-  /** Whether no coordinator can do anything before time passes. */
+  /** Returns true if no coordinator can act until time passes. */
   boolean idle(World world) {
     for (ModelFiller filler : world.fillers) {
       boolean waits = filler.wantsLead() && ledByOther(world, filler.name());

@@ -7,8 +7,8 @@ import io.gleaner.ledger.LedgerState;
 import java.util.Objects;
 
 /**
- * A lease that the ledger takes for expired before its holder does: Redis' clock was stepped, or a
- * worker wrongly declared dead.
+ * Makes a lease expire in the ledger while its holder still relies on it. That happens when the
+ * clock of Redis jumps forward, or when a worker is wrongly declared dead.
  */
 final class EarlyExpiry {
   private EarlyExpiry() {}
@@ -20,7 +20,7 @@ final class EarlyExpiry {
     world.ledger.leases = world.ledger.leases.plus(index, lease.until(world.now));
   }
 
-  /** The leader's lead ends before its time. */
+  /** Makes the current coordinator's lead expire early. */
   static void ofTheLead(World world) {
     LedgerState.Leader leader = world.ledger.leader;
     world.ledger = world.ledger.copy();
@@ -28,9 +28,9 @@ final class EarlyExpiry {
   }
 
   /**
-   * What nobody can know after a rollback: the ledger has lost a grant that superseded another, and
-   * the holder of that had its lease ended early, so its own clock does not tell it either. Whoever
-   * of the two commits first has it then.
+   * Exempts the protocol's one unavoidable gap from the checks. If a lease has expired early and a
+   * rollback loses the grant that superseded it, neither the ledger nor the first holder can know
+   * of that grant. The first commit then wins, so the model forgets the lost token as well.
    */
   static void forget(World world) {
     if (world.expiredEarly) {

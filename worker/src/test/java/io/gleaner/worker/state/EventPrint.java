@@ -4,8 +4,8 @@ import io.gleaner.ledger.ClaimOutcome;
 import io.gleaner.ledger.LedgerReply;
 import io.gleaner.queue.QueueEvent;
 
-/** The part of a worker's fingerprint that waits for it while it is frozen. */
-// An ordinal is as good a number as any while the process lives.
+/** Adds the events that are waiting for a frozen worker to that worker's fingerprint. */
+// Fingerprints are never stored, so ordinals are safe.
 @SuppressWarnings("EnumOrdinal")
 final class EventPrint {
   private final WorkerPrint print;
@@ -52,7 +52,7 @@ final class EventPrint {
   private void reply(LedgerReply reply) {
     print.add(reply.getClass().getSimpleName().hashCode());
     if (reply instanceof LedgerReply.Exchanged exchanged) {
-      // Waits are spans, so outcomes but for a grant can stand for themselves.
+      // Waits are durations, so only an outcome that contains a token needs to be normalized.
       exchanged.commits().forEach(outcome -> print.add(outcome.toString().hashCode()));
       exchanged.claims().forEach(this::claimed);
       print.view(exchanged.view());

@@ -8,22 +8,21 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Explores every state of a model, breadth first, so that the first trace found is a shortest one.
- * A trace is kept as the numbers of its moves, and its names are made when it is to be shown.
+ * Explores every state of a model breadth first, so that the first violation has a shortest trace.
+ * A trace is stored as move numbers, and is replayed to describe it.
  */
 final class Explorer {
-  /** So many states are taken on at a time, by all processors. */
+  /** The number of states that are expanded in parallel. */
   private static final int CHUNK = 2_048;
 
   /**
-   * What an exploration saw.
+   * The result of an exploration.
    *
-   * @param states how many different states
-   * @param transitions how many moves led from one to another
-   * @param depth how many moves the farthest state is away
-   * @param millis how long it took
-   * @param violation the first broken invariant, null when all hold
-   * @param trace the moves that lead there
+   * @param states the number of distinct states
+   * @param transitions the number of moves that were tried
+   * @param depth the number of moves to the farthest state
+   * @param violation the first broken invariant, or null if all hold
+   * @param trace the moves that lead to the violation
    */
   record Report(
       int states,
@@ -88,7 +87,7 @@ final class Explorer {
       List<List<Next>> expanded = chunk.parallelStream().map(this::expand).toList();
       for (int i = 0; i < chunk.size(); i++) {
         if (chunk.get(i).oldCopy) {
-          // Whoever puts back a backup has to see to it that the Job is filled again.
+          // After a backup is restored, the user must fill the Job again, so it need not end here.
           good.set(from);
         }
         Report broken = take(from++, expanded.get(i), worlds);
@@ -160,8 +159,8 @@ final class Explorer {
   }
 
   /**
-   * From every state, an end must be within reach without another fault. An end is a state in which
-   * no worker is left. Where the depth is bounded, the last states are taken for ends.
+   * Checks that from every state, an end can be reached without another fault. An end is a state in
+   * which no worker is left. If the depth is limited, the deepest states also count as ends.
    */
   private Report liveness() {
     boolean grown = true;

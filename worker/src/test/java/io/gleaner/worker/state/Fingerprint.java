@@ -5,20 +5,21 @@ import java.util.HashSet;
 import java.util.Set;
 
 /**
- * A number for what matters in a state: two states with the same number have the same future. Times
- * count from now, tokens and lanes by their order. Workers are interchangeable, and so are fillers:
- * nothing belongs to two of them, so each with all that is its own makes a number, and these are
- * added up.
+ * Hashes a state of the model. The explorer visits only one state for each hash, so the hash must
+ * cover what influences later moves. docs/internals/protocol.md lists where it is coarser.
+ *
+ * <p>Times are relative to the present, and tokens and lanes are replaced by their ranks. Workers
+ * are interchangeable, as are fillers, so each is hashed with what it owns and the hashes are
+ * summed.
  */
-// An ordinal is as good a number as any while the process lives; an unchanged ledger is the same
-// object.
+// Fingerprints are never stored, so ordinals are safe. An unchanged ledger is the same object.
 @SuppressWarnings({"EnumOrdinal", "ReferenceEquality"})
 final class Fingerprint {
   private final Model model;
   private final World world;
   private final FingerprintNames names;
 
-  /** Whether what is on disk can come back. */
+  /** True if a remaining fault can restore the ledger from disk. */
   private final boolean rollback;
 
   private final boolean oldCopy;
@@ -61,7 +62,7 @@ final class Fingerprint {
       print.token(world.newestToken.getOrDefault((long) index, 0L));
       print.add(world.retried.contains((long) index));
       if (model.setup.ahead() > 0 || model.setup.chunk() > 0) {
-        // Beyond the most attempts the count says nothing more.
+        // All counts from the attempt limit upwards have the same effect.
         print.token(world.batched.getOrDefault((long) index, 0L));
         long counted = world.counted.getOrDefault((long) index, 0L);
         print.add(Math.min(counted, model.setup.maxAttempts()));

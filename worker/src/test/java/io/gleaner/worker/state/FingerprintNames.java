@@ -5,13 +5,13 @@ import java.util.Comparator;
 import java.util.stream.IntStream;
 
 /**
- * How a fingerprint names what a state speaks of: tokens by their order, items by their index, or,
- * where they are interchangeable, by what has happened to them.
+ * Numbers the tokens and items of a state for its fingerprint. A token gets its rank. An item keeps
+ * its index, unless items are interchangeable, in which case they are sorted by their progress.
  */
-// An ordinal is as good a number as any while the process lives.
+// Fingerprints are never stored, so ordinals are safe.
 @SuppressWarnings("EnumOrdinal")
 final class FingerprintNames {
-  /** Who the state does not know. */
+  /** The rank of a token that does not occur in the state. */
   static final int NONE = -2;
 
   private final long[] tokens;
@@ -40,7 +40,7 @@ final class FingerprintNames {
     }
   }
 
-  /** Whether it matters how many items a worker has run. */
+  /** Returns true if workers exit after a number of items, so that their counts matter. */
   boolean sharing() {
     return sharing;
   }
@@ -50,7 +50,7 @@ final class FingerprintNames {
     return growing;
   }
 
-  /** The same for every state that differs only in which item is which. */
+  /** Returns a sort key that depends on an item's progress, but not on its index. */
   private long key(World world, long index) {
     int fate = world.ledger.done.contains(index) ? 2 : world.ledger.terminal(index) ? 1 : 0;
     int token = token(world.newestToken.getOrDefault(index, 0L));
@@ -72,7 +72,9 @@ final class FingerprintNames {
     return index >= 0 && index < numbers.length ? numbers[(int) index] : (int) index;
   }
 
-  /** The items' indexes, in the order of their names, and those of chunks. */
+  /**
+   * Returns the indexes of the items in the order of their numbers, and then those of the chunks.
+   */
   int[] items() {
     return order;
   }

@@ -14,7 +14,7 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.pcollections.TreePSet;
 
-/** What a worker has in hand, against a map. */
+/** Compares {@link InFlightItems} with a plain map. */
 class InFlightItemsTest {
   private static final int INDEXES = 40;
   private static final int LANES = 3;
@@ -88,7 +88,7 @@ class InFlightItemsTest {
             .count();
   }
 
-  /** With one delivery to three. */
+  /** Returns an item with one to three deliveries. */
   private static InFlightItem item(long index, Step step, Random random) {
     InFlightItem item = item(index, step);
     for (int more = random.nextInt(3); more > 0; more--) {

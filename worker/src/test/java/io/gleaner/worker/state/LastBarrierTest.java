@@ -11,7 +11,7 @@ import io.gleaner.queue.DeliveryId;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** With a Redis that syncs once a second, each barrier at the end would cost some more. */
+/** Tests that the Job's end needs no extra barrier, because each can take a second or more. */
 class LastBarrierTest extends MachineCase {
   private static final JobView COMPLETE = new JobView(Phase.COMPLETE, "", true, false, 1);
 

@@ -12,8 +12,9 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /**
- * The commit that completes the Job is told to everybody, the one who sent it too. If that hears of
- * it before the answer, its heartbeat lists the grant behind the commit that gave it back.
+ * The ledger announces the Job's end to all workers, including the one that sent the last commit.
+ * If the announcement arrives before the reply, that worker's heartbeat lists a grant that the
+ * commit has already returned.
  */
 class LastCommitTest extends MachineCase {
   private static final JobView QUIET = new JobView(Phase.COMPLETE, "", true, false, 1);

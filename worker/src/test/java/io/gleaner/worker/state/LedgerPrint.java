@@ -9,15 +9,15 @@ import io.gleaner.ledger.LedgerState;
 import java.util.Map;
 import java.util.Set;
 
-/** A ledger's part of a fingerprint: what is nobody's, and what is a worker's. */
-// An ordinal is as good a number as any while the process lives.
+/** Hashes a ledger for a {@link Fingerprint}. */
+// Fingerprints are never stored, so ordinals are safe.
 @SuppressWarnings("EnumOrdinal")
 final class LedgerPrint extends Print {
   LedgerPrint(World world, FingerprintNames names) {
     super(world, names);
   }
 
-  /** What of the ledger is no worker's. */
+  /** Adds the parts of the ledger that belong to no particular worker. */
   LedgerPrint facts(LedgerState state) {
     end(state);
     add(state.present());
@@ -65,7 +65,10 @@ final class LedgerPrint extends Print {
     return (micros + 999) / 1_000;
   }
 
-  /** What of a ledger on disk counts even where it cannot come back. */
+  /**
+   * Adds the outcomes and the phase. The invariants read these from the durable ledger even if no
+   * rollback can happen.
+   */
   LedgerPrint end(LedgerState state) {
     add(state.total);
     add(state.phase.ordinal());
@@ -76,7 +79,7 @@ final class LedgerPrint extends Print {
     return this;
   }
 
-  /** What of the ledger is this worker's. */
+  /** Adds a worker's registration, leases and grants. */
   void owned(LedgerState state, String owner) {
     RegisteredWorker worker = state.workers.get(owner);
     add(worker == null);
@@ -88,7 +91,7 @@ final class LedgerPrint extends Print {
       if (lease != null && lease.worker().equals(owner)) {
         lease(index, lease);
         if (state.spec.speculate()) {
-          // Its age counts until it is worth a backup.
+          // The age of a lease matters only until the item may get a backup attempt.
           time(lease.token() / 1_000 + Backups.LONG);
         }
       }
@@ -119,7 +122,7 @@ final class LedgerPrint extends Print {
     time(lease.expiresAt());
   }
 
-  /** Adds whoever the ledger speaks of. */
+  /** Adds the id of every worker that the ledger mentions to {@code all}. */
   static void owners(LedgerState state, Set<String> all) {
     all.addAll(state.workers.keySet());
     all.addAll(state.grants.values());

@@ -10,9 +10,7 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.pcollections.TreePSet;
 
-/**
- * For how long a worker with one slot collects events, by the items of 1 ms that it was granted.
- */
+/** Tests how long a worker with one slot collects events while it holds items of 1 ms each. */
 class LingerTest {
   private static final int CHUNK = 32;
 

@@ -14,7 +14,7 @@ import io.gleaner.queue.QueueEvent;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** A message whose lane has ended is in the queue again, and may come a second time. */
+/** Tests the deliveries of a lost lane, which the broker requeues and may deliver again. */
 class LostDeliveryTest extends MachineCase {
   private static final int CLOSED_LANE = 7;
 

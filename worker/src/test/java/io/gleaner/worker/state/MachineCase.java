@@ -19,7 +19,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** A machine that a test takes from step to step, at one moment. */
+/** The base of tests that step through one {@link WorkerMachine} and control its clock. */
 abstract class MachineCase {
   static final JobView ACTIVE = new JobView(Phase.ACTIVE, "", false, false, 1);
   static final AttemptOutcome DONE =
@@ -51,7 +51,7 @@ abstract class MachineCase {
     state = start;
   }
 
-  /** Of a worker with as many slots, and the usual limits. */
+  /** Returns default settings with the given number of slots. */
   static WorkerSettings settings(int slots) {
     return new WorkerSettings(
         "a",
@@ -69,7 +69,7 @@ abstract class MachineCase {
         /* keepsItems= */ false);
   }
 
-  /** It knows the Job, and the queue is up. */
+  /** Registers the worker, and connects it to the queue. */
   final void register() {
     register(Specs.of("{}"));
   }
@@ -113,17 +113,17 @@ abstract class MachineCase {
     return new LedgerReply.Exchanged(List.of(), all, ACTIVE);
   }
 
-  /** When the next step is due, if nothing happens before. */
+  /** Returns the time at which the next step is due if no event arrives. */
   final long wakeAt() {
     return wakeAt;
   }
 
-  /** What the last step has led to. */
+  /** Returns the effects of the last step. */
   final List<WorkerEffect> effects() {
     return effects;
   }
 
-  /** What the last step has sent. */
+  /** Returns the requests of this kind that the last step has sent. */
   final <T extends LedgerRequest> Stream<T> sent(Class<T> kind) {
     return effects.stream()
         .filter(WorkerEffect.Send.class::isInstance)
@@ -140,7 +140,7 @@ abstract class MachineCase {
     return only(LedgerRequest.Exchange.class);
   }
 
-  /** What the last step has started. */
+  /** Returns the grants whose handlers the last step has started. */
   final List<Grant> starts() {
     return effects.stream()
         .filter(WorkerEffect.StartHandler.class::isInstance)

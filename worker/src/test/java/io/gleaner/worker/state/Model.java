@@ -27,8 +27,8 @@ import org.pcollections.TreePMap;
 import org.pcollections.TreePVector;
 
 /**
- * How the model's parts act on each other: the real ledger rules, the real worker machines, a queue
- * and coordinators.
+ * Connects the real worker state machines to the models of the ledger, the queue and the
+ * coordinators. It delivers the workers' events and carries out their effects.
  */
 final class Model {
   static final long LEASE = 15;
@@ -44,7 +44,7 @@ final class Model {
   private final @Nullable WorkerRule removed;
   private final boolean handlersDieWithWorker;
 
-  /** After how many items a worker leaves. */
+  /** The number of items after which a worker exits. */
   final long maxItems;
 
   Model(
@@ -63,7 +63,7 @@ final class Model {
       long maxItems) {
     this.maxItems = maxItems;
     this.setup = setup;
-    // Any number of dead letters is tolerated, so that exit 0 is never out of the question.
+    // The Job tolerates any number of dead letters, so that it can always complete.
     this.spec =
         new LedgerSpec(
             "",
@@ -81,18 +81,18 @@ final class Model {
     this.handlersDieWithWorker = handlersDieWithWorker;
   }
 
-  /** With every rule. */
+  /** Returns a model that follows every rule. */
   static Model whole(Setup setup) {
     return new Model(setup, LedgerRules.whole(), null, true);
   }
 
-  /** With every rule; a worker leaves after so many items. */
+  /** Returns a model that follows every rule, and whose workers exit after this many items. */
   static Model sharing(Setup setup, long maxItems) {
     return new Model(setup, LedgerRules.whole(), null, true, maxItems);
   }
 
   /** The state that the exploration starts from. */
-  // The budget of faults is an array with a place for each kind.
+  // The ordinals only index the array of remaining faults.
   @SuppressWarnings("EnumOrdinal")
   World start() {
     ModelWorker[] workers = new ModelWorker[setup.workers()];
@@ -129,7 +129,7 @@ final class Model {
   }
 
   private WorkerMachine.Next next(int w, ModelWorker worker, List<WorkerEvent> events, long now) {
-    // With one item parked, a worker that may have no more than that takes no other.
+    // With a limit of 1, a single parked delivery keeps the worker from taking another.
     int parked = removed == WorkerRule.PARKING_TAKES_NO_SLOT ? 1 : 10;
     ModelSizes sizes = setup.sizes();
     WorkerSettings settings =
@@ -189,7 +189,7 @@ final class Model {
     return applied.reply();
   }
 
-  /** What Redis has is on its disk. */
+  /** Makes the current ledger durable. */
   void sync(World world) {
     if (setup.times(ModelFault.OLD_COPY) > 0 && !world.ledger.equals(world.durable)) {
       world.older = world.durable;
@@ -197,7 +197,7 @@ final class Model {
     world.durable = world.ledger;
   }
 
-  /** The ledger carries out the first operation on a worker's wire. */
+  /** Lets the ledger answer a worker's oldest pending request or barrier. */
   void answer(World world, int w) {
     ModelWorker worker = world.workers[w];
     ModelWorker.Op op = worker.wire().get(0);
@@ -236,7 +236,8 @@ final class Model {
   }
 
   /**
-   * The ledger carries it out, but the answer is lost with the connection; it will be sent again.
+   * Applies a worker's oldest pending request, but breaks the connection before the reply arrives.
+   * The worker will send the request again, unless it is a heartbeat.
    */
   void loseAnswer(World world, int w) {
     ModelWorker worker = world.workers[w];
@@ -266,7 +267,7 @@ final class Model {
     WorkerMachine.Next next = next(w, worker, events, world.now);
     world.workers[w] = worker.step(next.state(), next.wakeAt());
     next.effects().stream().filter(e -> !stops(e)).forEach(e -> carryOut(world, w, e));
-    // A handler's end is an event of its own: it comes behind all that this step has sent.
+    // Stopping a handler causes another step, so all other effects must be carried out first.
     next.effects().stream().filter(Model::stops).forEach(e -> carryOut(world, w, e));
   }
 
@@ -327,7 +328,7 @@ final class Model {
     endHandler(world, w, grant, AttemptOutcome.Kind.FAILED);
   }
 
-  /** Its first item runs on, the others are not started. */
+  /** Splits a chunk: its first item keeps running, and the others are never started. */
   private void splitChunk(World world, int w, Grant chunk) {
     ModelWorker worker = world.workers[w];
     Long generation = worker.handlers().get(chunk);
@@ -349,7 +350,9 @@ final class Model {
     return worker.state().workload.slots(setup.slots());
   }
 
-  /** What waits for a slot gets one, by the process itself: its machine is not asked. */
+  /**
+   * Starts waiting handlers in free slots. As in the runtime, this takes no step of the machine.
+   */
   private void startNext(World world, int w) {
     while (!world.workers[w].queued().isEmpty()
         && world.workers[w].handlers().size() < slots(world.workers[w])) {
@@ -392,7 +395,7 @@ final class Model {
     }
   }
 
-  /** Of a chunk all are done, or the first one has failed, and the others are done. */
+  /** Returns the outcomes of a chunk. In the model, only its first item can fail. */
   private List<AttemptOutcome> outcomes(Grant chunk, AttemptOutcome first) {
     List<AttemptOutcome> outcomes = new ArrayList<>(List.of(first));
     while (outcomes.size() < setup.chunk()) {
@@ -427,7 +430,7 @@ final class Model {
     }
   }
 
-  /** The items that a grant is for: one, or a chunk's. */
+  /** Returns the indexes of a chunk's items, or the given index if it is that of a single item. */
   List<Long> items(long index) {
     if (!Chunk.is(index)) {
       return List.of(index);
@@ -453,10 +456,10 @@ final class Model {
   void thaw(World world, int w) {
     boolean dropped =
         world.workers[w].inbox().contains(new WorkerEvent.OfQueue(new QueueEvent.Down("")));
-    // The thread of a handler that has ended meanwhile may be faster than the machine.
+    // A slot that has become free may start its next handler before the machine takes a step.
     startNext(world, w);
     if (setup.ahead() > 0) {
-      // A worker takes one step for all that has come in meanwhile.
+      // The worker handles all events that arrived during the freeze in one step.
       List<WorkerEvent> events = List.copyOf(world.workers[w].inbox());
       world.workers[w] = world.workers[w].inbox(TreePVector.empty()).life(ModelWorker.Life.ALIVE);
       step(world, w, events);
@@ -475,7 +478,7 @@ final class Model {
         world, w, dropped ? new WorkerEvent.OfQueue(new QueueEvent.Up()) : new WorkerEvent.Tick());
   }
 
-  /** Redis comes back with this. */
+  /** Restarts Redis with the given ledger, which breaks every connection. */
   void restart(World world, LedgerState with) {
     world.ledger = with;
     world.run++;
@@ -499,7 +502,10 @@ final class Model {
     }
   }
 
-  /** Nothing can happen at once: only then does time pass for those that are not frozen. */
+  /**
+   * Returns true if time may pass: no coordinator can act, and no running, connected worker awaits
+   * a reply, a delivery or a publish.
+   */
   boolean idle(World world) {
     if (world.unpacking.stream().anyMatch(each -> world.workers[each.worker()].running())) {
       return false;
@@ -514,7 +520,7 @@ final class Model {
     return coordinators.idle(world);
   }
 
-  /** Whether every item is terminal and the Job complete. */
+  /** Returns true if every item is terminal and the Job is complete. */
   boolean complete(LedgerState ledger) {
     // An item that has failed for good finds nothing.
     long total = ledger.done.contains(0L) ? setup.all() : setup.items();

@@ -1,42 +1,40 @@
 package io.gleaner.worker.state;
 
 /**
- * What can go wrong in the model, or be asked of it from outside, each a limited number of times.
+ * The failures and outside requests of the model. A {@link Setup} limits how often each happens.
  */
 enum ModelFault {
-  /** A worker dies, perhaps after the ledger carried out what it asked and before it learnt so. */
+  /** A worker dies, possibly after the ledger has applied its request but before the reply. */
   CRASH,
-  /**
-   * A worker stands still for as long as it likes; the broker may drop its connection meanwhile.
-   */
+  /** A worker freezes for any length of time, and the broker may drop its connection meanwhile. */
   FREEZE,
-  /** A worker and its handlers go on, but reach neither server for as long as it takes. */
+  /** A worker and its handlers keep running, but reach neither server for any length of time. */
   PARTITION,
-  /** All workers stand still together for longer than any lease, and the broker drops them. */
+  /** All workers freeze together for longer than any lease, and the broker disconnects them. */
   PAUSE,
   /** A lane is lost: its deliveries go back to the queue. */
   REDELIVERY,
-  /** A worker's answer from the ledger is lost with its connection. */
+  /** A worker's connection to the ledger breaks, and a reply is lost. */
   CUT,
-  /** Redis restarts, with all it had or with what was on disk at the last barrier. */
+  /** Redis restarts, either with all its data or with only the data that was durable. */
   ROLLBACK,
   /** Redis restarts with all it had, and either a coordinator or a worker notices first. */
   RESTART,
-  /** Redis comes back with what was on disk before the last barrier: an old copy. */
+  /** Redis is restored from a backup that is older than the last barrier. */
   OLD_COPY,
-  /** A run dies whole, its own Redis too, and is started again: nobody else can hold a lease. */
+  /** A run is killed together with its workers and its embedded Redis, and is then resumed. */
   RUN_KILLED,
-  /** Redis restarts under living workers, and somebody recovers it as if he were alone. */
+  /** Redis restarts, and a client skips the settling period although workers are still running. */
   WRONGLY_ALONE,
-  /** What Redis has reaches the disk without a barrier. */
+  /** Redis syncs its data to disk without a barrier. */
   SYNC,
   /** A filler, or a coordinator that retries, dies and another starts. */
   FILLER_CRASH,
-  /** A lease ends before its time. */
+  /** A lease expires in the ledger while its holder still relies on it. */
   EARLY_EXPIRY,
-  /** A coordinator's lead ends before its time: it stood still, or was cut off. */
+  /** A coordinator loses the lead without noticing, because it was frozen or cut off. */
   LEAD_LOST,
-  /** An item of a chunk is published alone: the input did not bring the others in time. */
+  /** The input is too slow to fill a chunk, so the filler publishes a single item. */
   SLOW_INPUT,
   /** Somebody seals the Job before it is filled. */
   HASTY_SEAL,
@@ -56,7 +54,7 @@ enum ModelFault {
   RETRY,
   /** A coordinator fails the Job. */
   FAIL,
-  /** A launcher has seen a worker's process end, and revokes what it had. */
+  /** A launcher has seen a worker's process exit, and revokes the worker's leases. */
   REVOKE,
   /** The Job's end is durable, and somebody deletes the Job. */
   DELETE,
@@ -84,6 +82,6 @@ enum ModelFault {
    * never starts.
    */
   GROW,
-  /** Somebody resumes it. */
+  /** Somebody resumes a suspended or draining Job. */
   RESUME
 }

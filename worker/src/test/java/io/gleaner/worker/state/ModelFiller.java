@@ -5,14 +5,14 @@ import io.gleaner.ledger.LedgerRequest;
 import io.gleaner.ledger.LedgerSpec;
 
 /**
- * A filler of the model: open, barrier, publish, mark, seal, barrier, step down. It takes the lead
- * when it needs it, and goes on from where it is when it was lost.
+ * A filler of the model. It opens the Job, publishes the items, advances the mark and seals the
+ * Job. It takes the lead when it needs it, and continues at the same step if it has lost the lead.
  *
- * @param name its name as a leader, new at every start
- * @param step what comes next
- * @param at the next item to be published; past the last when it found the Job sealed
- * @param leader its leader token, 0 while it does not lead
- * @param fresh the ledger connection was lost since the last barrier
+ * @param name its name as a leader, which is unique to each process
+ * @param step its next step
+ * @param at the next item to publish; more than the total if the Job was already sealed
+ * @param leader its leader token, or 0 while it does not lead
+ * @param fresh true if it has reconnected since the last barrier, so that the next one fails
  */
 record ModelFiller(String name, Step step, long at, long leader, boolean fresh) {
   enum Step {
@@ -45,12 +45,12 @@ record ModelFiller(String name, Step step, long at, long leader, boolean fresh) 
     return new ModelFiller(name, step, at, leader, next);
   }
 
-  /** Whether it can do nothing before it leads. */
+  /** Returns true if the filler must take the lead before its next step. */
   boolean wantsLead() {
     return leader == 0 && (step == Step.MARK || step == Step.SEAL);
   }
 
-  /** What it sends next, where it neither publishes nor passes a barrier. */
+  /** Returns the filler's next request. Its step must be OPEN, MARK or SEAL. */
   LedgerRequest request(LedgerSpec spec, long total) {
     if (wantsLead()) {
       return new LedgerRequest.Lead(name, Model.LEASE);
@@ -81,7 +81,7 @@ record ModelFiller(String name, Step step, long at, long leader, boolean fresh) 
     return this;
   }
 
-  /** A barrier has passed. */
+  /** Returns the filler after its barrier has passed. */
   ModelFiller passed(long total) {
     if (step == Step.SEAL_BARRIER || at > total) {
       return to(Step.FINISHED);
@@ -89,7 +89,7 @@ record ModelFiller(String name, Step step, long at, long leader, boolean fresh) 
     return to(at == total ? Step.SEAL : Step.PUBLISH);
   }
 
-  /** A barrier is void: what stood before it is asked again. */
+  /** Returns the filler after its barrier has failed. It repeats the preceding request. */
   ModelFiller broken() {
     return fresh(false).to(step == Step.SEAL_BARRIER ? Step.SEAL : Step.OPEN);
   }

@@ -10,7 +10,7 @@ import java.util.Set;
  * The hosts of the model. In a case with a fault about hosts, each worker has a host of its own,
  * and one failure pauses a host.
  */
-// The budget of faults is an array with a place for each kind.
+// The ordinals only index the array of remaining faults.
 @SuppressWarnings("EnumOrdinal")
 final class ModelHosts {
   static final String HARMLESS = "A bad host ruins nothing";

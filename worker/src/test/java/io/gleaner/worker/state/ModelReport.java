@@ -7,7 +7,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/** What the explorations of one test run saw, as a page: target/protocol-model.md. */
+/** Writes the results of a test run's explorations to target/protocol-model.md. */
 final class ModelReport {
   private static final Path PAGE = Path.of("target", "protocol-model.md");
   private static final List<String> WHOLE = new ArrayList<>();

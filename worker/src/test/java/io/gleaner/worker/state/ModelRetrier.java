@@ -7,14 +7,15 @@ import org.pcollections.PVector;
 import org.pcollections.TreePVector;
 
 /**
- * A coordinator of the model that puts dead letters back: retry, barrier, read the list, publish,
- * cross off. One that finds a list of somebody who died passes a barrier and begins with reading.
+ * A coordinator of the model that retries dead letters. It sends Retry, passes a barrier, reads the
+ * list of items to republish, publishes them and removes them from the list. The successor of a
+ * coordinator that has died starts at the barrier.
  *
- * @param name its name as a leader, new at every start
- * @param step what comes next
- * @param list what it has read
- * @param leader its leader token, 0 while it does not lead
- * @param fresh the ledger connection was lost since the last barrier
+ * @param name its name as a leader, which is unique to each process
+ * @param step its next step
+ * @param list the items that it is republishing
+ * @param leader its leader token, or 0 while it does not lead
+ * @param fresh true if it has reconnected since the last barrier, so that the next one fails
  */
 record ModelRetrier(String name, Step step, PVector<Long> list, long leader, boolean fresh) {
   enum Step {
@@ -53,12 +54,12 @@ record ModelRetrier(String name, Step step, PVector<Long> list, long leader, boo
     return all.isEmpty() ? IDLE : new ModelRetrier(name, Step.PUBLISH, all, leader, fresh);
   }
 
-  /** Whether it can do nothing before it leads. */
+  /** Returns true if the coordinator must take the lead before its next step. */
   boolean wantsLead() {
     return leader == 0 && (step == Step.RETRY || step == Step.REPUBLISHED);
   }
 
-  /** What it sends next, at the steps where it asks the ledger. */
+  /** Returns the coordinator's next request. Its step must be RETRY or REPUBLISHED. */
   LedgerRequest request() {
     if (wantsLead()) {
       return new LedgerRequest.Lead(name, Model.LEASE);
@@ -78,7 +79,7 @@ record ModelRetrier(String name, Step step, PVector<Long> list, long leader, boo
     } else if (reply instanceof LedgerReply.Restarted) {
       return this;
     }
-    // Crossed off, or the Job cannot be reopened yet, or is gone.
+    // Either the items are republished, the Job cannot be reopened yet, or the Job is gone.
     return IDLE;
   }
 }

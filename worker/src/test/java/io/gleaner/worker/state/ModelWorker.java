@@ -10,16 +10,16 @@ import org.pcollections.TreePMap;
 import org.pcollections.TreePVector;
 
 /**
- * One worker process of the model: the real machine's state, and what surrounds it.
+ * One worker process of the model: the real machine's state, its connections and its handlers.
  *
- * @param wire requests and barriers that the ledger has not answered, in order
- * @param inbox what has come in while the process was frozen
- * @param handlers handlers that run, with the generation in which each was started
- * @param queued handlers that wait for a slot, in order, with the time by which they must start
- * @param unacked what the broker has delivered to it
- * @param lanes the credit of its consumers, as the broker sees them; 0 once one is cancelled
- * @param fresh the ledger connection was lost since the last barrier, so the next one is void
- * @param verdict what was true when the ledger let it go
+ * @param wire the requests and barriers that the ledger has not answered, in order
+ * @param inbox the events that have arrived while the process was frozen
+ * @param handlers the running handlers, each with the Job's generation at its start
+ * @param queued the handlers that wait for a slot, in order
+ * @param unacked the unacknowledged deliveries, as the broker sees them
+ * @param lanes the credit of each lane, as the broker sees it; 0 for a cancelled lane
+ * @param fresh true if it has reconnected since the last barrier, so that the next one fails
+ * @param verdict the Job's true state when the ledger deregistered the worker
  */
 record ModelWorker(
     String id,
@@ -43,18 +43,18 @@ record ModelWorker(
     LEFT
   }
 
-  /** A request to the ledger, or a barrier where it is null. */
+  /** A request to the ledger, or a barrier if {@code request} is null. */
   record Op(@Nullable LedgerRequest request, long barrier, long sentAt) {}
 
   /** A handler that waits for a slot. */
   record Queued(Grant grant, long startBy) {}
 
   /**
-   * The Job as it was when the ledger crossed the worker off.
+   * The Job's true state when a worker was deregistered, against which its exit code is checked.
    *
-   * @param generation its generation, 0 when it was not complete
-   * @param durable whether its end was durable
-   * @param failed whether it had failed, durably
+   * @param generation the Job's generation, or 0 if the Job was not complete
+   * @param durable true if the Job's completion was durable
+   * @param failed true if the Job had failed and that was durable
    */
   record Verdict(long generation, boolean durable, boolean failed) {
     static final Verdict NONE = new Verdict(0, false, false);
@@ -157,7 +157,7 @@ record ModelWorker(
         next);
   }
 
-  /** A lane with credit left, or 0. */
+  /** Returns a lane that has unused credit, or 0 if there is none. */
   int laneWithCredit() {
     for (var lane : lanes.entrySet()) {
       long used =

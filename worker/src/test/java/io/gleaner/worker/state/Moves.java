@@ -17,15 +17,15 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /** Every move that a state of the model allows. */
-// The budget of faults is an array with a place for each kind.
+// The ordinals only index the array of remaining faults.
 @SuppressWarnings("EnumOrdinal")
 final class Moves {
   /**
-   * One move.
+   * A transition from one state to the next.
    *
-   * @param name for the trace
-   * @param fault whether it is a fault: no end may depend on one
-   * @param world the state that it leads to
+   * @param name describes the move in a trace
+   * @param fault true for a fault; the Job must be able to end without such moves
+   * @param world the resulting state
    */
   record Move(Supplier<String> name, boolean fault, World world) {}
 

@@ -19,7 +19,7 @@ import io.gleaner.retry.RetryPolicy;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** A worker of a Job whose ledger does not let everything start at once. */
+/** Tests a worker whose Job limits when items may start. */
 class PaceTest extends MachineCase {
   private static final LedgerSpec FIVE_A_SECOND = Specs.paced(Specs.of("{}"), 200_000);
 

@@ -6,7 +6,7 @@ import java.util.Random;
 import java.util.function.LongUnaryOperator;
 import org.junit.jupiter.api.Test;
 
-/** How many items are taken ahead, from how long handlers take. */
+/** Tests how the prefetch follows the duration and size of items. */
 class PrefetchTest {
   private static final long BATCH_MILLIS = 100;
   private static final int MOST = 64;
@@ -34,7 +34,7 @@ class PrefetchTest {
     assertThat(changes).isPositive();
   }
 
-  /** As each of a thousand workers does with the first items of a Job: then come the chunks. */
+  /** In a large Job, each worker gets only a few single items before the chunks begin. */
   @Test
   void singleItemsThatTrickleInAskForNoMoreCreditThanChunksDo() {
     for (int i = 0; i < 100; i++) {
@@ -101,7 +101,7 @@ class PrefetchTest {
     }
   }
 
-  /** A megabyte each, as large as an item may be by default, and as much output. */
+  /** Each item has the default maximum size of one megabyte, and as much output. */
   @Test
   void whatIsTakenAheadFitsTheHeap() {
     for (long each : new long[] {100, 10_000, 100_000, 2 << 20, 100 << 20}) {
@@ -121,7 +121,7 @@ class PrefetchTest {
     assertThat(prefetch.ahead()).isZero();
   }
 
-  /** A change costs a consumer: on a busy machine that would be the most of the work. */
+  /** Each change opens a queue consumer, which on a busy machine would cost more than the items. */
   @Test
   void handlersThatWaitForAProcessorNowAndThenChangeNothing() {
     run(10_000, i -> 20);
@@ -149,7 +149,7 @@ class PrefetchTest {
     assertThat(prefetch.ahead()).isEqualTo(MOST);
   }
 
-  /** A chunk that waits for long goes back, and is unpacked. */
+  /** A prefetched chunk that waits too long is released and unpacked. */
   @Test
   void ofChunksThatComeAfterSingleItemsNoMoreIsTakenThanFits() {
     run(2_000, i -> 50);
@@ -181,7 +181,7 @@ class PrefetchTest {
     assertThat(slow.lingerMillis(64, SETTINGS.withSlots(64))).isEqualTo(50);
   }
 
-  /** As it is when the queue has brought all that there was credit for, often enough. */
+  /** Returns the prefetch after the queue has repeatedly used up all of the worker's credit. */
   private static Prefetch grown(Prefetch from, WorkerSettings settings) {
     Prefetch next = from.fitted(1, from.ahead() + 1, settings);
     return next.equals(from) ? from : grown(next, settings);

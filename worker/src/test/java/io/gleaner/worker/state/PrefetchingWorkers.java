@@ -1,15 +1,15 @@
 package io.gleaner.worker.state;
 
-/** Workers that know already how many items to take ahead. */
+/** Creates the states of new workers that prefetch without having measured any item. */
 final class PrefetchingWorkers {
   private PrefetchingWorkers() {}
 
-  /** A worker that has just started, and takes so many items ahead. */
+  /** Returns a new worker that prefetches this many items. */
   static WorkerState ahead(int items) {
     return of(items, false);
   }
 
-  /** The same, where barriers are so slow that no quick one changes that. */
+  /** Returns a new prefetching worker. With {@code slowDisk}, it always treats barriers as slow. */
   static WorkerState of(int ahead, boolean slowDisk) {
     WorkerState state = WorkerState.START.copy();
     state.workload.updatePrefetch(new Prefetch(0, 0, ahead, 0, slowDisk ? Long.MAX_VALUE / 2 : 0));

@@ -4,8 +4,11 @@ import io.gleaner.ledger.Grant;
 import io.gleaner.ledger.JobView;
 import org.jspecify.annotations.Nullable;
 
-/** A hash of one part of a state: times count from now, tokens and items go by their names. */
-// An ordinal is as good a number as any while the process lives.
+/**
+ * Hashes one part of a state. Times are relative to the present, and all past times are equal.
+ * Tokens and items are numbered by {@link FingerprintNames}.
+ */
+// Fingerprints are never stored, so ordinals are safe.
 @SuppressWarnings("EnumOrdinal")
 class Print {
   private static final long PAST = -1;

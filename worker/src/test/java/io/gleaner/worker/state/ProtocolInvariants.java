@@ -16,8 +16,8 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * The invariants of the design, by their names there. The fifth, that the Job ends, is checked on
- * the whole graph.
+ * Checks the seven promises of docs/reference/guarantees.md and four further invariants. {@link
+ * Explorer} checks that the Job can end, because that needs the whole graph of states.
  */
 final class ProtocolInvariants {
   static final String NO_LOSS = "1 No loss";
@@ -28,13 +28,13 @@ final class ProtocolInvariants {
   static final String DOUBT_IS_NEVER_SUCCESS = "6 Doubt is never success";
   static final String ORDER = "7 Order";
 
-  /** Not one of the seven, but what a lease is for: whatever else happens, work is not doubled. */
+  /** Only one handler runs an item at a time, or two if it has a backup attempt. */
   static final String LEASE = "Lease";
 
-  /** Not one of the seven either: a Job whose time is over goes no further. */
+  /** Nothing is granted or committed after the Job's deadline. */
   static final String DEADLINE = "Deadline";
 
-  /** Nor is this: a poison item does not eat its neighbours' attempts, and has its own counted. */
+  /** An item that crashes workers uses up its own attempts, but not those of its batch. */
   static final String ATTEMPTS = "Attempts";
 
   /** A cancelled item does not start, and draining starts nothing and interrupts nothing. */
@@ -100,7 +100,7 @@ final class ProtocolInvariants {
     }
   }
 
-  /** The same of a chunk: its items end by it, each once, and only by who holds it. */
+  /** Checks that only a chunk's current holder commits it, and that no item ends twice. */
   static void commits(
       Model model,
       World world,
@@ -141,7 +141,7 @@ final class ProtocolInvariants {
     }
   }
 
-  /** A token is for one start: who sees it twice could not tell which attempt it is. */
+  /** Checks that no token starts an item twice, because a token must identify one attempt. */
   static void started(World world, Grant grant) {
     Long before = world.startedToken.get(grant.index());
     if (before != null && before == grant.token() && !world.oldCopy) {
@@ -152,9 +152,9 @@ final class ProtocolInvariants {
 
   static void acknowledged(Model model, World world, int w, DeliveryId delivery, long message) {
     for (long index : model.items(message)) {
-      // An item that was put back has a copy of its own: the one before may go.
+      // A retried dead letter gets a new message, so its old message may be acknowledged.
       boolean durable = world.durable.terminal(index) || world.retried.contains(index);
-      // So has an item of a chunk that was unpacked.
+      // An unpacked item has its own message, so its chunk may be acknowledged.
       boolean copied = Chunk.is(message) && inTheQueue(world, index, w, delivery);
       if (!durable && !copied && !world.oldCopy) {
         world.violated(ORDER + ": item " + index + " was acknowledged before it was durable");
@@ -162,7 +162,7 @@ final class ProtocolInvariants {
     }
   }
 
-  /** Whether a message of its own has the item, beside one delivery. */
+  /** Returns true if the item has a message of its own, apart from the delivery {@code beside}. */
   private static boolean inTheQueue(World world, long index, int w, DeliveryId beside) {
     boolean found = world.ready.contains(index);
     for (int i = 0; i < world.workers.length; i++) {
@@ -173,7 +173,7 @@ final class ProtocolInvariants {
     return found;
   }
 
-  /** What a worker may take away when the ledger crosses it off. */
+  /** Returns the Job's true state, which decides what exit code a leaving worker may have. */
   static ModelWorker.Verdict verdict(Model model, World world) {
     if (world.ledger.phase == Phase.FAILED) {
       return new ModelWorker.Verdict(0, false, world.durable.phase == Phase.FAILED);
@@ -202,7 +202,7 @@ final class ProtocolInvariants {
     }
   }
 
-  /** What must hold in every state. */
+  /** Checks the invariants that must hold in every state. */
   static void check(Model model, World world) {
     noLoss(model, world);
     exclusive(model, world);
@@ -223,8 +223,8 @@ final class ProtocolInvariants {
   }
 
   /**
-   * No two handlers run one item, and no three where a backup was sought, unless a lease ended
-   * early or a worker stands still.
+   * Checks that at most one handler runs an item, or two if a backup attempt was sought. Frozen and
+   * paused workers are exempt, as are all workers after an early expiry or a restored backup.
    */
   private static void exclusive(Model model, World world) {
     if (world.expiredEarly || world.oldCopy) {
@@ -248,11 +248,11 @@ final class ProtocolInvariants {
   private static void noLoss(Model model, World world) {
     long known = Math.max(world.ledger.total, world.published);
     for (long index = 0; index < known && world.ledger.present() && !world.oldCopy; index++) {
-      // A dead letter on its way back is kept in the ledger until it is published.
+      // The ledger keeps a retried dead letter until it has been republished.
       boolean kept = world.ledger.terminal(index) || world.ledger.republish.containsKey(index);
       boolean somewhere = kept || isInAMessage(model, world, index);
       FoundItem found = world.ledger.found.get(index);
-      // Its finder's delivery will bring it.
+      // A found item is published when its finder is delivered again.
       somewhere |= found != null && isInAMessage(model, world, found.finder());
       if (!somewhere) {
         world.violated(NO_LOSS + ": item " + index + " is neither terminal nor in the queue");
@@ -260,7 +260,7 @@ final class ProtocolInvariants {
     }
   }
 
-  /** Whether the queue has the item, alone or in its chunk, with a worker or without. */
+  /** Returns true if the item or its chunk is in the queue or unacknowledged at a worker. */
   private static boolean isInAMessage(Model model, World world, long index) {
     long chunk = model.setup.chunk() == 0 ? index : Chunk.of(index, model.setup.chunk());
     boolean found = world.ready.contains(index) || world.ready.contains(chunk);
@@ -270,7 +270,7 @@ final class ProtocolInvariants {
     return found;
   }
 
-  /** The Job must not only end but go on: an idle worker beside a ready item can get it. */
+  /** Checks that an idle worker has the credit to receive an item that is waiting in the queue. */
   private static void starving(World world, ModelWorker worker) {
     WorkerState state = worker.state();
     boolean idle =

@@ -35,7 +35,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Explores what {@link ProtocolModelTest} leaves out, because it takes longer. */
 class ProtocolModelFaultIT {
-  /** What takes seconds each. */
+  /** Returns the cases that take seconds each. */
   static Stream<Setup> cases() {
     return Stream.of(
         // Filling and draining overlap.
@@ -43,7 +43,7 @@ class ProtocolModelFaultIT {
         // Two fillers: both may publish at once, one leads at a time.
         Setup.of(1, LEAD_LOST, FILLER_CRASH).fillers(2).overlapping(),
         Setup.of(1, ROLLBACK).workers(1).fillers(2).overlapping(),
-        // One item, and what can happen to it.
+        // Several faults hit the same item.
         Setup.of(1, ROLLBACK, FREEZE),
         Setup.of(1, ROLLBACK, EARLY_EXPIRY, REDELIVERY),
         Setup.of(1, FAIL, ROLLBACK, REDELIVERY),
@@ -60,7 +60,7 @@ class ProtocolModelFaultIT {
         Setup.of(1, SUSPEND, RESUME, ROLLBACK).relaunching(),
         Setup.of(1, SUSPEND, RESUME, FREEZE).relaunching(),
         Setup.of(1, FREEZE).speculating(),
-        // Batches: a frozen worker's, and an answer that is lost with Redis.
+        // A worker with a batch freezes, or Redis loses the grant of a batch.
         Setup.of(2, FREEZE).ahead(1),
         Setup.of(3, ROLLBACK, REDELIVERY).workers(1).ahead(2).itemsAlike(),
         Setup.of(2, ROLLBACK, REDELIVERY, CUT).workers(1).ahead(1),
@@ -138,14 +138,14 @@ class ProtocolModelFaultIT {
     assertThat(report.violation()).as("one item a worker, %s: %s", setup, report).isNull();
   }
 
-  /** What takes minutes each. */
+  /** Returns the cases that take minutes each. */
   static Stream<Setup> deepCases() {
     return Stream.of(
         // A failed Job reopens, an ended one is deleted.
         Setup.of(1, FAIL, RETRY, FREEZE).relaunching(),
         Setup.of(1, DELETE, FREEZE, CUT),
         Setup.of(1, DELETE, ROLLBACK),
-        // A launcher revokes what a dead worker had.
+        // A launcher revokes the leases of a dead worker.
         Setup.of(2, CRASH, REVOKE, REDELIVERY),
         Setup.of(1, CRASH, REVOKE, ROLLBACK),
         Setup.of(1, ROLLBACK, FREEZE, SYNC),

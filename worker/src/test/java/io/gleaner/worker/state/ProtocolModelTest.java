@@ -50,7 +50,7 @@ class ProtocolModelTest {
         // Filling and draining overlap.
         Setup.of(2).overlapping(),
         Setup.of(1, HASTY_SEAL).overlapping(),
-        // One item, and what can happen to it.
+        // Several faults hit the same item.
         Setup.of(1, EARLY_EXPIRY, REDELIVERY, CUT),
         Setup.of(1, STOP, FAILURE, CRASH),
         Setup.of(1, ROLLBACK, REDELIVERY, FAILURE),
@@ -64,7 +64,7 @@ class ProtocolModelTest {
         Setup.of(1, CHECKPOINT, CHECKPOINT, STOP).attempts(1),
         Setup.of(1, CHECKPOINT, ROLLBACK, CUT).workers(1).attempts(1),
         Setup.of(2, CHECKPOINT).workers(1).inChunksOf(2).attempts(1),
-        // Dead letters are put back, and the ended Job reopens.
+        // Dead letters are retried, which reopens the Job.
         Setup.of(1, FAILURE, RETRY, EARLY_EXPIRY, REDELIVERY).attempts(1).relaunching(),
         Setup.of(1, FAILURE, RETRY, FILLER_CRASH, LEAD_LOST).attempts(1).relaunching(),
         Setup.of(2, FAILURE, RETRY, REDELIVERY).workers(1).slots(3).attempts(1).relaunching(),
@@ -89,7 +89,7 @@ class ProtocolModelTest {
         Setup.of(2, RUN_KILLED).workers(1).inChunksOf(2).attempts(1),
         Setup.of(2, RUN_KILLED).workers(1).ahead(1),
         Setup.of(1, RUN_KILLED, FAILURE).attempts(2),
-        // The Job's time is over, also while it is suspended.
+        // The Job's deadline passes, possibly while the Job is suspended.
         Setup.of(1, FREEZE, FAILURE).deadline(12),
         Setup.of(1, ROLLBACK, CRASH).deadline(12),
         Setup.of(1, SUSPEND, RESUME, CRASH).deadline(12).relaunching(),
@@ -106,11 +106,11 @@ class ProtocolModelTest {
         Setup.of(2, DRAIN, RESUME).workers(1).inChunksOf(2).relaunching(),
         Setup.of(1, DRAIN, RESUME, CRASH).relaunching(),
         Setup.of(1, DRAIN, RESUME, ROLLBACK).workers(1).relaunching(),
-        // Batches: a crash in the middle of one, what was not started.
+        // A worker crashes or stops before it has started all items of a batch.
         Setup.of(2, CRASH).ahead(1).attempts(1),
         Setup.of(2, STOP, REDELIVERY).workers(1).ahead(1),
         Setup.of(2, CRASH, FAILURE).ahead(1).attempts(2),
-        // Items that were lost beside each other run in isolation.
+        // Items that were lost together run in isolation.
         Setup.of(2, RUN_KILLED, REDELIVERY).workers(1).slots(2).attempts(1),
         Setup.of(2, CRASH, REVOKE).workers(1).slots(2).attempts(1).relaunching(),
         Setup.of(1, CRASH, STOP).slots(2).attempts(1).relaunching(),
@@ -121,13 +121,13 @@ class ProtocolModelTest {
         Setup.of(1, SCALE).workers(1).overlapping().finding(1).relaunching(),
         // Redis restarts in the middle of a batch.
         Setup.of(2, ROLLBACK).workers(1).ahead(1),
-        // Two items in one message: run, split, unpacked, and cut off on the way.
+        // A chunk is run, split and unpacked, and faults interrupt each of these steps.
         Setup.of(2, CRASH, FAILURE).inChunksOf(2),
         Setup.of(2, STOP, FAILURE).inChunksOf(2).relaunching(),
         Setup.of(2, REDELIVERY).inChunksOf(2),
         Setup.of(2, EARLY_EXPIRY, CUT).inChunksOf(2),
         Setup.of(2, CRASH).inChunksOf(2).ahead(1).attempts(1),
-        // Not everything may start at once, and whose turn it is dies or is late.
+        // The Job has a rate limit, and a worker dies or Redis restarts between two starts.
         Setup.of(2, CRASH).oneIn(4),
         Setup.of(2, ROLLBACK).workers(1).slots(2).oneIn(20),
         // An item finds another, alone, in a chunk, and before the Job is sealed.
@@ -150,7 +150,7 @@ class ProtocolModelTest {
         Setup.of(1, BAD_HOST, FAILURE).attempts(3),
         Setup.of(1, BAD_HOST, CRASH).attempts(2).finding(1),
         Setup.of(2, BAD_HOST).attempts(2).inChunksOf(2),
-        // An idle worker starts what runs long a second time.
+        // An idle worker starts a backup attempt of a slow item.
         Setup.of(1, REDELIVERY, CUT).speculating(),
         Setup.of(1, CRASH, FAILURE).attempts(2).speculating().relaunching(),
         Setup.of(1, STOP, FAILURE).speculating(),

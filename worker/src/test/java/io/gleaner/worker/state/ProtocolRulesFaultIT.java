@@ -33,9 +33,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Takes one rule of the protocol away at a time and sees an invariant break. */
+/** Shows that each rule of the protocol is needed, by removing it and finding a violation. */
 class ProtocolRulesFaultIT {
-  /** Each rule of the ledger, what shows why it is there, and the invariant that breaks. */
+  /** Returns each ledger rule, a case that needs it, and the invariant that breaks without it. */
   static Stream<Arguments> ledgerRules() {
     return Stream.of(
         Arguments.of(
@@ -92,7 +92,7 @@ class ProtocolRulesFaultIT {
             LedgerRule.SUSPECTS_ARE_GRANTED_ALONE,
             Setup.of(2, CRASH).ahead(1),
             ProtocolInvariants.ATTEMPTS),
-        // A poison item is not to take another worker along with its whole chunk.
+        // An item that crashes workers must not cause the loss of its whole chunk twice.
         Arguments.of(
             LedgerRule.LOST_CHUNKS_ARE_NOT_GRANTED_AGAIN,
             Setup.of(2, CRASH).inChunksOf(2),
@@ -113,12 +113,12 @@ class ProtocolRulesFaultIT {
             LedgerRule.TAKING_UP_AN_ITEM_LOOSENS_ITS_CHUNK,
             Setup.of(2, ROLLBACK).inChunksOf(2),
             ProtocolInvariants.LEASE),
-        // Its finder's worker dies before it is published.
+        // The finder's worker dies before it has published the found item.
         Arguments.of(
             LedgerRule.FINDERS_ARE_REMEMBERED,
             Setup.of(1, CRASH).finding(1),
             ProtocolInvariants.NO_LOSS),
-        // A copy of a running item comes to a worker that nobody has asked for a backup.
+        // A running item is redelivered although no worker has sought a backup attempt.
         Arguments.of(
             LedgerRule.BACKUPS_ARE_SOUGHT,
             Setup.of(1, REDELIVERY).speculating(),
@@ -131,7 +131,7 @@ class ProtocolRulesFaultIT {
             LedgerRule.THE_OTHER_DECIDES,
             Setup.of(1, FAILURE).speculating(),
             ProtocolInvariants.LEASE),
-        // A worker that stood still gets its grant long after its last heartbeat.
+        // A worker that was frozen gets its grant long after its last heartbeat.
         Arguments.of(
             LedgerRule.HOLDERS_ARE_HEARD_OF,
             Setup.of(1, FREEZE).speculating(),
@@ -187,7 +187,7 @@ class ProtocolRulesFaultIT {
     withoutARuleOfTheLedgerAnInvariantBreaks(rule, setup, invariant);
   }
 
-  /** Each rule of the worker, what shows why it is there, and the invariant that breaks. */
+  /** Returns each worker rule, a case that needs it, and the invariant that breaks without it. */
   static Stream<Arguments> workerRules() {
     return Stream.of(
         Arguments.of(
@@ -212,7 +212,7 @@ class ProtocolRulesFaultIT {
             WorkerRule.COPIES_BEFORE_THE_CHUNK_GOES,
             Setup.of(2, FAILURE).inChunksOf(2),
             ProtocolInvariants.ORDER),
-        // A parked copy starves another item only when that comes to the queue later.
+        // A parked delivery can block only an item that is published later.
         Arguments.of(
             WorkerRule.PARKING_TAKES_NO_SLOT,
             Setup.of(2, REDELIVERY).overlapping(),
@@ -253,7 +253,7 @@ class ProtocolRulesFaultIT {
     Explorer.Report report = Explorer.explore(model);
     ModelReport.without(rule, model.setup, report);
     assertThat(report.violation()).as("without %s: %s", rule, report).startsWith(invariant);
-    // An end can be out of reach from the start.
+    // The trace is empty if no end can be reached even from the first state.
     if (!invariant.equals(ProtocolInvariants.LIVE_END)) {
       assertThat(report.trace()).isNotEmpty();
     }

@@ -12,8 +12,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /**
- * A ledger that has just restarted has dropped the lease and takes no outcome under it, until the
- * heartbeat that was sent behind the outcome has taken the lease up again.
+ * A ledger that has just restarted has dropped the worker's lease. It refuses the commit until a
+ * heartbeat has regained that lease.
  */
 class RefusedCommitTest extends MachineCase {
   @BeforeEach

@@ -12,7 +12,7 @@ final class Seen {
     return size;
   }
 
-  /** The number of a fingerprint; it is new if that is {@link #size} as it was before. */
+  /** Returns the number of a fingerprint. A new fingerprint is added, and gets the next number. */
   int number(long print) {
     int at = place(print);
     if (numbers[at] == 0) {

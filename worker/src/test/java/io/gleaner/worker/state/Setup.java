@@ -7,31 +7,28 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What an exploration starts from.
+ * One case for the model checker: a Job, its workers and the faults that may happen.
  *
- * @param items how many items the Job has
- * @param workers how many workers there are at once
+ * @param items the number of items in the input
+ * @param workers the number of concurrent workers
  * @param slots how many items a worker runs at once
- * @param fillers how many fillers fill the Job, all with the same input
- * @param filled whether everything is filled and sealed before the first worker registers: far
- *     fewer states than when filling and draining overlap
- * @param relaunch whether another worker is started for one that has left while the Job is open
- * @param maxAttempts of an item
- * @param deadline the Job's active deadline, 0 for none; a lease is 15
- * @param alike whether items are taken for interchangeable: states that differ only in which item
- *     is which are one. A worker claims the lower index first where it can choose, so this leaves
- *     out the other choice
- * @param depth how many moves deep, 0 for all
- * @param ahead how many items a worker takes beyond those that run
- * @param slowDisk whether slots do not wait for barriers, as where Redis syncs once a second
- * @param speculate whether idle workers start stragglers a second time
- * @param chunk how many items a chunk has, 0 for none
- * @param step how long it is from one start to the next, 0 for a Job without a rate
- * @param finds how many more items the first one finds
+ * @param fillers the number of fillers, which all have the same input
+ * @param filled true if the Job is sealed before any worker registers, which saves many states
+ * @param relaunch true if a worker that exits is replaced while the Job is active
+ * @param maxAttempts the limit on each item's attempts
+ * @param deadline the Job's active deadline, or 0 for none; a lease lasts {@link Model#LEASE}
+ * @param alike true to merge states that differ only in the numbering of items. This skips some
+ *     orders of claims, because a worker prefers the lower index
+ * @param depth the maximum number of moves in a trace, or 0 for no limit
+ * @param ahead how many items a worker prefetches
+ * @param slowDisk true if barriers are so slow that slots do not wait for them
+ * @param speculate true if idle workers start backup attempts
+ * @param chunk the number of items in a chunk, or 0 for no chunks
+ * @param step the minimum time between two starts, or 0 for no rate limit
+ * @param finds how many new items the first item finds
  * @param sizes the sizes of workers and items, or null if the Job has no backlog
- * @param embedded whether the queue delivers requeued and unpacked items first, as the embedded one
- *     does
- * @param faults how often each may happen
+ * @param embedded true if requeued and unpacked items are delivered first, as by the embedded queue
+ * @param faults how often each fault may happen
  */
 record Setup(
     long items,
@@ -54,7 +51,7 @@ record Setup(
     @Nullable ModelSizes sizes,
     boolean embedded,
     Map<ModelFault, Integer> faults) {
-  /** Two workers of one slot, one filler, filled before. */
+  /** Returns a case with a sealed Job and two workers that have one slot each. */
   static Setup of(long items, ModelFault... kinds) {
     Map<ModelFault, Integer> faults = new EnumMap<>(ModelFault.class);
     for (ModelFault kind : kinds) {
@@ -143,7 +140,7 @@ record Setup(
     return with(it -> it.finds = number);
   }
 
-  /** Lets leases grow beyond what settling waits out. */
+  /** Lets leases grow longer than the settling period that follows a restart of Redis. */
   Setup growing() {
     return with(it -> it.leases = new LeaseTerms(Model.MAX_LEASE, leases.expiry()));
   }
@@ -172,7 +169,7 @@ record Setup(
     return items == 1 ? Stream.of(this) : Stream.of(this, with(it -> it.embedded = true));
   }
 
-  /** How many items the Job has in the end. */
+  /** Returns the number of items, including those that will be found. */
   long all() {
     return items + finds;
   }
@@ -183,7 +180,7 @@ record Setup(
     return draft.setup(items, faults);
   }
 
-  /** What of it can be changed. */
+  /** A mutable copy of a case. */
   private static final class Draft {
     private int workers;
     private int slots;

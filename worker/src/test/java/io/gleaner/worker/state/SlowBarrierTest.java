@@ -12,7 +12,7 @@ import io.gleaner.queue.QueueEvent;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Only acknowledgements and the end wait for the disk; slots do not, where it takes long. */
+/** Tests that slow barriers delay acknowledgements and the exit, but do not keep slots idle. */
 class SlowBarrierTest {
   @Test
   void theNextItemIsAskedForWhileTheLastOneWaitsForASlowDisk() {
@@ -93,7 +93,7 @@ class SlowBarrierTest {
     assertThat(lanes).isBetween(200, 300);
     worker.step(new WorkerEvent.BarrierPassed(1));
     worker.step(new WorkerEvent.BarrierPassed(2));
-    // The last one has its credit again.
+    // The last lane has regained its credit.
     assertThat(worker.effects())
         .contains(new WorkerEffect.CloseLane(lanes - 1))
         .doesNotContain(new WorkerEffect.CancelLane(lanes), new WorkerEffect.CloseLane(lanes));
@@ -120,7 +120,10 @@ class SlowBarrierTest {
       runs(1);
     }
 
-    /** Runs what comes on a lane; whether another lane is opened while it waits for the disk. */
+    /**
+     * Runs an item from this lane, and returns true if another lane opens before the barrier
+     * passes.
+     */
     boolean runs(int lane) {
       WorkItem item = new WorkItem(lane, Bytes.utf8("item"));
       step(

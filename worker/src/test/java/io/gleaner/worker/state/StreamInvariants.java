@@ -8,8 +8,8 @@ import io.gleaner.ledger.LedgerReply;
 import io.gleaner.ledger.LedgerRequest;
 
 /**
- * What the streams of large outputs rely on. In the model every attempt has such a stream, which is
- * stored when its handler ends.
+ * Checks that a committed output is never lost or mixed up with that of another attempt. In the
+ * model, every attempt has an output stream, which is stored when its handler ends.
  */
 final class StreamInvariants {
   static final String STREAMS = "Streams";

@@ -9,7 +9,7 @@ import io.gleaner.ledger.LedgerState;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/** Every token that a state mentions, in order: what counts is only which one is newer. */
+/** Collects and sorts the tokens of a state, because only their order influences behaviour. */
 // An unchanged ledger is the same object.
 @SuppressWarnings("ReferenceEquality")
 final class Tokens {

@@ -10,7 +10,7 @@ import java.util.Collections;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Items that are out of attempts go to the ledger whole, each in memory several times by that. */
+/** Tests the limit on item bodies in one request, each of which is in memory several times. */
 class WantedBodiesTest extends MachineCase {
   private static final int ITEMS = 6;
   private static final Bytes MEBIBYTE = Bytes.wrap(new byte[1 << 20]);

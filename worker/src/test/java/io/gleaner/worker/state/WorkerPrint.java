@@ -9,8 +9,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeSet;
 
-/** A worker's part of a fingerprint. Lanes go by their order. */
-// An ordinal is as good a number as any while the process lives.
+/** Hashes a worker for a {@link Fingerprint}. Lane numbers are replaced by their ranks. */
+// Fingerprints are never stored, so ordinals are safe.
 @SuppressWarnings("EnumOrdinal")
 final class WorkerPrint extends Print {
   private final ModelWorker worker;
@@ -190,7 +190,7 @@ final class WorkerPrint extends Print {
     indexes.forEach(this::item);
   }
 
-  /** What it is about to publish of a chunk. */
+  /** Adds the items of a chunk that the worker has yet to publish. */
   void unpacking(World.Unpacked each) {
     lane(each.delivery());
     each.items().forEach(this::item);
@@ -232,7 +232,7 @@ final class WorkerPrint extends Print {
     lane(id.lane());
   }
 
-  /** A delivery, and whether the broker still knows it. */
+  /** Adds a delivery's lane, and whether the broker still counts it as unacknowledged. */
   void delivery(DeliveryId id) {
     lane(id);
     add(worker.unacked().containsKey(id));

@@ -12,8 +12,8 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * A worker's machine without one of its rules: what it hears, what it remembers and what it wants
- * done are changed as if it had never had that rule.
+ * Makes the real {@link WorkerMachine} behave as if it lacked one {@link WorkerRule}, by altering
+ * its events, state and effects.
  */
 final class WorkerWithout {
   private static final long LONG = 1_000_000;
@@ -26,7 +26,7 @@ final class WorkerWithout {
     this.machine = new WorkerMachine(settings);
   }
 
-  /** As {@link WorkerMachine#next}. */
+  /** Takes a step like {@link WorkerMachine#next}, but without the removed rule. */
   WorkerMachine.Next next(WorkerState before, List<WorkerEvent> events, long now) {
     Deque<WorkerEvent> left = new ArrayDeque<>(events);
     List<WorkerEffect> effects = new ArrayList<>();
@@ -55,7 +55,7 @@ final class WorkerWithout {
     if (state.barriers.forExtension() == state.barriers.latest()) {
       return removed == WorkerRule.EXTEND_BEHIND_A_BARRIER;
     }
-    // The last items' barrier is the end's too.
+    // One barrier covers both the last items and the Job's end.
     return state.items.count(Step.SETTLED) > 0
         ? removed == WorkerRule.ACKNOWLEDGE_BEHIND_A_BARRIER
         : removed == WorkerRule.EXIT_BEHIND_A_BARRIER;

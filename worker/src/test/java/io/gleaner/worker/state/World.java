@@ -12,23 +12,23 @@ import org.pcollections.PVector;
 import org.pcollections.TreePVector;
 
 /**
- * One state of the model: Redis and what of it is on disk, the broker's queue, the workers, the
- * fillers, a coordinator that retries, and the faults left.
+ * One state of the model: the ledger in memory and on disk, the queue, the workers, the
+ * coordinators, the remaining faults, and the history that the invariants need.
  */
 final class World {
   LedgerState ledger = LedgerState.NOTHING;
   LedgerState durable = LedgerState.NOTHING;
 
-  /** What was on disk before the last sync; only kept where it can come back. */
+  /** The durable ledger before the last sync. It is kept only in cases with OLD_COPY. */
   LedgerState older = LedgerState.NOTHING;
 
-  /** The place of the worker that is cut off from the servers, or -1. */
+  /** The index of the worker that is cut off from the servers, or -1. */
   int partitioned = -1;
 
   int run = 1;
   long now;
 
-  /** Requests since time last passed: Redis' clock in microseconds never stands still. */
+  /** The number of requests since time last passed. Each advances Redis by a microsecond. */
   int asked;
 
   /** Chunks that are being unpacked. */
@@ -49,26 +49,25 @@ final class World {
 
   long published;
 
-  /** The newest token that each item's lease had; a backup's counts once it is the item's lease. */
+  /** The newest token of each item's lease. A backup attempt counts once it has that lease. */
   PMap<Long, Long> newestToken = HashTreePMap.empty();
 
   /**
-   * The token under which each item's handler was started last. It is not in a state's fingerprint,
-   * for it would tell states apart that go on alike; so a second start may be missed there, but is
-   * never made up.
+   * The token under which each item was last started. The fingerprint omits it to save states, so
+   * the explorer may miss a repeated start, but never reports a false one.
    */
   PMap<Long, Long> startedToken = HashTreePMap.empty();
 
-  /** Items for which a backup attempt was sought: they may have two at once. */
+  /** The items for which a backup attempt was sought, so that two handlers may run them. */
   PSet<Long> sought = HashTreePSet.empty();
 
-  /** Items that were dead letters and were put back. */
+  /** The dead letters that have been retried. */
   PSet<Long> retried = HashTreePSet.empty();
 
   /** The token under which an item was granted in a batch and not given back. */
   PMap<Long, Long> batched = HashTreePMap.empty();
 
-  /** How often an item was granted to be started at once, or had an outcome. */
+  /** How often each item was granted outside a batch or had an outcome. */
   PMap<Long, Long> counted = HashTreePMap.empty();
 
   /** The latest generation in which a worker exited 0; 0 for none. */
@@ -77,10 +76,10 @@ final class World {
   /** How the Job had ended when it was deleted. */
   ModelWorker.Verdict deleted = ModelWorker.Verdict.NONE;
 
-  /** A lease ended before its time. */
+  /** True once a lease has expired early. */
   boolean expiredEarly;
 
-  /** Redis came back with an old copy. */
+  /** True once Redis has been restored from an old backup. */
   boolean oldCopy;
 
   /**
@@ -130,11 +129,11 @@ final class World {
   }
 
   /**
-   * A chunk that a worker unpacks.
+   * A chunk that a worker is unpacking.
    *
-   * @param worker its place
-   * @param delivery what brought the chunk
-   * @param items those that are yet to be published
+   * @param worker the worker's index
+   * @param delivery the chunk's delivery
+   * @param items the items that are yet to be published
    */
   record Unpacked(int worker, DeliveryId delivery, PVector<Long> items) {}
 
