@@ -26,7 +26,8 @@ final class FingerprintNames {
     growing = model.setup.leases().maxMillis() > 0;
     int items = (int) model.setup.all();
     int chunks = model.setup.chunk() == 0 ? 0 : items / model.setup.chunk();
-    order = IntStream.concat(IntStream.range(0, items), IntStream.range(-chunks, 0)).toArray();
+    order = new int[items + chunks];
+    Arrays.setAll(order, i -> i < items ? i : i - items - chunks);
     numbers = Arrays.copyOf(order, items);
     if (model.setup.alike()) {
       Integer[] sorted = IntStream.range(0, items).boxed().toArray(Integer[]::new);

@@ -38,7 +38,7 @@ class InFlightItemsTest {
           next.put(item);
           map.put(index, item);
         }
-        assertThat(next.values()).containsExactlyElementsOf(map.values());
+        assertThat(next.values()).isEqualTo(List.copyOf(map.values()));
       }
       assertSameAs(map, next);
       assertThat(inFlight.values()).as("what it was made from").isEqualTo(before);
@@ -62,7 +62,7 @@ class InFlightItemsTest {
   }
 
   @Test
-  void whoGoesThroughWhatWasThereDoesNotSeeWhatIsPutMeanwhile() {
+  void aSnapshotDoesNotShowLaterChanges() {
     InFlightItems items = new InFlightItems();
     items.put(item(1, Step.WAITING));
     items.put(item(2, Step.WAITING));

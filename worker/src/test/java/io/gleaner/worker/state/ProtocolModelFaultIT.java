@@ -1,10 +1,12 @@
 package io.gleaner.worker.state;
 
+import static io.gleaner.worker.state.ModelFault.BAD_HOST;
 import static io.gleaner.worker.state.ModelFault.CRASH;
 import static io.gleaner.worker.state.ModelFault.CUT;
 import static io.gleaner.worker.state.ModelFault.DELETE;
 import static io.gleaner.worker.state.ModelFault.DRAIN;
 import static io.gleaner.worker.state.ModelFault.EARLY_EXPIRY;
+import static io.gleaner.worker.state.ModelFault.EXCUSE;
 import static io.gleaner.worker.state.ModelFault.FAIL;
 import static io.gleaner.worker.state.ModelFault.FAILURE;
 import static io.gleaner.worker.state.ModelFault.FEED;
@@ -13,13 +15,17 @@ import static io.gleaner.worker.state.ModelFault.FREEZE;
 import static io.gleaner.worker.state.ModelFault.GROW;
 import static io.gleaner.worker.state.ModelFault.LEAD_LOST;
 import static io.gleaner.worker.state.ModelFault.MISJUDGE;
+import static io.gleaner.worker.state.ModelFault.OLD_COPY;
 import static io.gleaner.worker.state.ModelFault.PARTITION;
+import static io.gleaner.worker.state.ModelFault.PAUSE;
 import static io.gleaner.worker.state.ModelFault.REDELIVERY;
+import static io.gleaner.worker.state.ModelFault.RESTART;
 import static io.gleaner.worker.state.ModelFault.RESUME;
 import static io.gleaner.worker.state.ModelFault.RETRY;
 import static io.gleaner.worker.state.ModelFault.REVOKE;
 import static io.gleaner.worker.state.ModelFault.ROLLBACK;
 import static io.gleaner.worker.state.ModelFault.RUN_KILLED;
+import static io.gleaner.worker.state.ModelFault.SCALE;
 import static io.gleaner.worker.state.ModelFault.SLOW_INPUT;
 import static io.gleaner.worker.state.ModelFault.STOP;
 import static io.gleaner.worker.state.ModelFault.SUSPEND;
@@ -35,6 +41,62 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Explores what {@link ProtocolModelTest} leaves out, because it takes longer. */
 class ProtocolModelFaultIT {
+  /** Returns the larger versions of the cases in {@link ProtocolModelTest}. */
+  static Stream<Setup> mediumCases() {
+    return Stream.of(
+        // Several faults hit the same item.
+        Setup.of(1, EARLY_EXPIRY, REDELIVERY, CUT),
+        Setup.of(1, ROLLBACK, REDELIVERY, FAILURE),
+        Setup.of(1, CRASH, REDELIVERY, CUT).attempts(1),
+        // Attempts are refunded.
+        Setup.of(1, EXCUSE, CRASH, STOP).attempts(1).relaunching(),
+        // Dead letters are retried, which reopens the Job.
+        Setup.of(1, FAILURE, RETRY, EARLY_EXPIRY, REDELIVERY).attempts(1).relaunching(),
+        Setup.of(1, FAILURE, RETRY, FILLER_CRASH, LEAD_LOST).attempts(1).relaunching(),
+        Setup.of(2, FAILURE, RETRY, REDELIVERY).workers(1).slots(3).attempts(1).relaunching(),
+        // Redis restarts with all its data, which must cost no work.
+        Setup.of(1, RESTART).workers(1).overlapping().finding(1).attempts(1),
+        // Leases grow, and local handlers are paused instead of stopped.
+        Setup.of(1, PARTITION).growing(),
+        Setup.of(2, PAUSE).pausing().inChunksOf(2).attempts(1),
+        // Redis comes back with a copy from before its last sync.
+        Setup.of(1, OLD_COPY, CRASH, REDELIVERY),
+        // A whole run dies with its Redis.
+        Setup.of(2, RUN_KILLED).workers(1).ahead(1),
+        // The Job's deadline passes, possibly while the Job is suspended.
+        Setup.of(1, FREEZE, FAILURE).deadline(12),
+        Setup.of(1, ROLLBACK, CRASH).deadline(12),
+        Setup.of(1, SUSPEND, RESUME, CRASH).deadline(12).relaunching(),
+        // A worker crashes or stops before it has started all items of a batch.
+        Setup.of(2, CRASH, FAILURE).ahead(1).attempts(2),
+        // Items that were lost together run in isolation.
+        Setup.of(2, RUN_KILLED, REDELIVERY).workers(1).slots(2).attempts(1),
+        // The run is scaled: workers grow, shrink, or finish their items and leave.
+        Setup.of(2, SCALE, SCALE).workers(1).slots(2).attempts(1).relaunching(),
+        Setup.of(2, SCALE, FAILURE).workers(1).inChunksOf(2).relaunching(),
+        // A chunk is run, split and unpacked, and faults interrupt each of these steps.
+        Setup.of(2, CRASH, FAILURE).inChunksOf(2),
+        Setup.of(2, STOP, FAILURE).inChunksOf(2).relaunching(),
+        Setup.of(2, REDELIVERY).inChunksOf(2),
+        Setup.of(2, EARLY_EXPIRY, CUT).inChunksOf(2),
+        Setup.of(2, CRASH).inChunksOf(2).ahead(1).attempts(1),
+        // The Job has a rate limit, and Redis restarts between two starts.
+        Setup.of(2, ROLLBACK).workers(1).slots(2).oneIn(20),
+        // An item finds another, alone, in a chunk, and before the Job is sealed.
+        Setup.of(1, CUT, STOP).finding(1).relaunching(),
+        // Items go to another host, with or without their deliveries.
+        Setup.of(2, BAD_HOST).attempts(2),
+        Setup.of(1, BAD_HOST, REDELIVERY, CUT).attempts(2),
+        Setup.of(1, BAD_HOST, ROLLBACK).attempts(2),
+        Setup.of(1, BAD_HOST, CRASH).attempts(2).finding(1),
+        Setup.of(2, BAD_HOST).attempts(2).inChunksOf(2),
+        // An idle worker starts a backup attempt of a slow item.
+        Setup.of(1, REDELIVERY, CUT).speculating(),
+        Setup.of(1, STOP, FAILURE).speculating(),
+        Setup.of(1, ROLLBACK).speculating(),
+        Setup.of(1, SUSPEND, RESUME).speculating().relaunching());
+  }
+
   /** Returns the cases that take seconds each. */
   static Stream<Setup> cases() {
     return Stream.of(
@@ -93,7 +155,7 @@ class ProtocolModelFaultIT {
   }
 
   @ParameterizedTest
-  @MethodSource("cases")
+  @MethodSource({"mediumCases", "cases"})
   void everyInvariantHolds(Setup setup) {
     ProtocolModelTest.explore(setup);
   }
@@ -107,6 +169,8 @@ class ProtocolModelFaultIT {
   static Stream<Setup> backlogCases() {
     return Stream.of(
             Setup.of(2, REDELIVERY).needing(2, 1),
+            Setup.of(1, REDELIVERY, CUT).needing(2),
+            Setup.of(2, SCALE).workers(1).slots(2).relaunching().needing(1, 1),
             Setup.of(1, FEED, ROLLBACK).needing(2),
             Setup.of(1, MISJUDGE, EARLY_EXPIRY).needing(1),
             Setup.of(1, CRASH, GROW).needing(1),

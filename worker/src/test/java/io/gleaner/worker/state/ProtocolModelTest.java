@@ -44,30 +44,28 @@ import org.junit.jupiter.params.provider.MethodSource;
  * every invariant of the design in every state.
  */
 class ProtocolModelTest {
-  /** What takes less than a second each; {@link ProtocolModelFaultIT} has the others. */
+  /**
+   * Returns the cases with up to about 2,500 states. {@link ProtocolModelFaultIT} has the others.
+   */
   static Stream<Setup> cases() {
     return Stream.of(
         // Filling and draining overlap.
         Setup.of(2).overlapping(),
         Setup.of(1, HASTY_SEAL).overlapping(),
         // Several faults hit the same item.
-        Setup.of(1, EARLY_EXPIRY, REDELIVERY, CUT),
+        Setup.of(1, EARLY_EXPIRY, REDELIVERY),
         Setup.of(1, STOP, FAILURE, CRASH),
-        Setup.of(1, ROLLBACK, REDELIVERY, FAILURE),
-        Setup.of(1, CRASH, REDELIVERY, CUT).attempts(1),
+        Setup.of(1, FREEZE).workers(1),
         // Attempts are refunded, also more often than the limit allows.
         Setup.of(1, REFUND, REFUND, REFUND, REFUND, REFUND, REFUND).workers(1).attempts(1),
         Setup.of(2, REFUND).workers(1).inChunksOf(2).attempts(1),
-        Setup.of(1, EXCUSE, CRASH, STOP).attempts(1).relaunching(),
         Setup.of(1, EXCUSE, RUN_KILLED).workers(1).attempts(1),
         // An item continues from checkpoints without using an attempt.
         Setup.of(1, CHECKPOINT, CHECKPOINT, STOP).attempts(1),
         Setup.of(1, CHECKPOINT, ROLLBACK, CUT).workers(1).attempts(1),
         Setup.of(2, CHECKPOINT).workers(1).inChunksOf(2).attempts(1),
         // Dead letters are retried, which reopens the Job.
-        Setup.of(1, FAILURE, RETRY, EARLY_EXPIRY, REDELIVERY).attempts(1).relaunching(),
-        Setup.of(1, FAILURE, RETRY, FILLER_CRASH, LEAD_LOST).attempts(1).relaunching(),
-        Setup.of(2, FAILURE, RETRY, REDELIVERY).workers(1).slots(3).attempts(1).relaunching(),
+        Setup.of(1, FAILURE, RETRY, FILLER_CRASH, LEAD_LOST).workers(1).attempts(1).relaunching(),
         // Redis restarts with all its data, which must cost no work.
         Setup.of(1, RESTART).attempts(1),
         Setup.of(1, RESTART, CUT).workers(1).attempts(1),
@@ -76,23 +74,17 @@ class ProtocolModelTest {
         Setup.of(2, RESTART).workers(1).ahead(1).attempts(1),
         Setup.of(2, RESTART).workers(1).inChunksOf(2).attempts(1),
         Setup.of(2, RESTART).workers(1).inChunksOf(2).finding(1).attempts(1),
-        Setup.of(1, RESTART).workers(1).overlapping().finding(1).attempts(1),
         // Leases grow, and local handlers are paused instead of stopped.
-        Setup.of(1, PARTITION).growing(),
         Setup.of(1, RESTART).growing().workers(1).attempts(1),
         Setup.of(1, PARTITION).pausing(),
         Setup.of(1, PAUSE).pausing().growing().attempts(1),
-        Setup.of(2, PAUSE).pausing().inChunksOf(2).attempts(1),
         // Redis comes back with a copy from before its last sync.
-        Setup.of(1, OLD_COPY, CRASH, REDELIVERY),
+        Setup.of(1, OLD_COPY).workers(1),
         // A whole run dies with its Redis.
         Setup.of(2, RUN_KILLED).workers(1).inChunksOf(2).attempts(1),
-        Setup.of(2, RUN_KILLED).workers(1).ahead(1),
         Setup.of(1, RUN_KILLED, FAILURE).attempts(2),
         // The Job's deadline passes, possibly while the Job is suspended.
-        Setup.of(1, FREEZE, FAILURE).deadline(12),
-        Setup.of(1, ROLLBACK, CRASH).deadline(12),
-        Setup.of(1, SUSPEND, RESUME, CRASH).deadline(12).relaunching(),
+        Setup.of(1, SUSPEND, RESUME).workers(1).deadline(12).relaunching(),
         // An item is cancelled while it waits, runs, is retried, is in a batch or chunk, or was
         // found.
         Setup.of(1, CANCEL, FAILURE, CRASH).attempts(2),
@@ -109,30 +101,20 @@ class ProtocolModelTest {
         // A worker crashes or stops before it has started all items of a batch.
         Setup.of(2, CRASH).ahead(1).attempts(1),
         Setup.of(2, STOP, REDELIVERY).workers(1).ahead(1),
-        Setup.of(2, CRASH, FAILURE).ahead(1).attempts(2),
         // Items that were lost together run in isolation.
-        Setup.of(2, RUN_KILLED, REDELIVERY).workers(1).slots(2).attempts(1),
         Setup.of(2, CRASH, REVOKE).workers(1).slots(2).attempts(1).relaunching(),
         Setup.of(1, CRASH, STOP).slots(2).attempts(1).relaunching(),
         // The run is scaled: workers grow, shrink, or finish their items and leave.
-        Setup.of(2, SCALE, SCALE).workers(1).slots(2).attempts(1).relaunching(),
         Setup.of(2, SCALE, CRASH).workers(1).ahead(1).attempts(1).relaunching(),
-        Setup.of(2, SCALE, FAILURE).workers(1).inChunksOf(2).relaunching(),
         Setup.of(1, SCALE).workers(1).overlapping().finding(1).relaunching(),
         // Redis restarts in the middle of a batch.
         Setup.of(2, ROLLBACK).workers(1).ahead(1),
         // A chunk is run, split and unpacked, and faults interrupt each of these steps.
-        Setup.of(2, CRASH, FAILURE).inChunksOf(2),
-        Setup.of(2, STOP, FAILURE).inChunksOf(2).relaunching(),
-        Setup.of(2, REDELIVERY).inChunksOf(2),
-        Setup.of(2, EARLY_EXPIRY, CUT).inChunksOf(2),
-        Setup.of(2, CRASH).inChunksOf(2).ahead(1).attempts(1),
-        // The Job has a rate limit, and a worker dies or Redis restarts between two starts.
+        Setup.of(2, FAILURE, REDELIVERY).workers(1).inChunksOf(2),
+        // The Job has a rate limit, and a worker dies between two starts.
         Setup.of(2, CRASH).oneIn(4),
-        Setup.of(2, ROLLBACK).workers(1).slots(2).oneIn(20),
         // An item finds another, alone, in a chunk, and before the Job is sealed.
         Setup.of(1, CRASH, REDELIVERY).finding(1),
-        Setup.of(1, CUT, STOP).finding(1).relaunching(),
         Setup.of(1, ROLLBACK).workers(1).finding(1),
         Setup.of(1, EARLY_EXPIRY).finding(2),
         Setup.of(1, CRASH).overlapping().finding(1),
@@ -144,19 +126,10 @@ class ProtocolModelTest {
         Setup.of(1, BAD_HOST).attempts(2),
         Setup.of(2, BAD_HOST).attempts(1),
         Setup.of(1, HOST_FAILURE, CRASH).attempts(1),
-        Setup.of(2, BAD_HOST).attempts(2),
-        Setup.of(1, BAD_HOST, REDELIVERY, CUT).attempts(2),
-        Setup.of(1, BAD_HOST, ROLLBACK).attempts(2),
         Setup.of(1, BAD_HOST, FAILURE).attempts(3),
-        Setup.of(1, BAD_HOST, CRASH).attempts(2).finding(1),
-        Setup.of(2, BAD_HOST).attempts(2).inChunksOf(2),
         // An idle worker starts a backup attempt of a slow item.
-        Setup.of(1, REDELIVERY, CUT).speculating(),
         Setup.of(1, CRASH, FAILURE).attempts(2).speculating().relaunching(),
-        Setup.of(1, STOP, FAILURE).speculating(),
-        Setup.of(1, ROLLBACK).speculating(),
-        Setup.of(1, EARLY_EXPIRY).speculating(),
-        Setup.of(1, SUSPEND, RESUME).speculating().relaunching());
+        Setup.of(1, EARLY_EXPIRY).speculating());
   }
 
   @ParameterizedTest
@@ -169,7 +142,6 @@ class ProtocolModelTest {
     return Stream.of(
             // There is no coordinator, so the backlog has only delivered items.
             Setup.of(1, CRASH).needing(1),
-            Setup.of(1, REDELIVERY, CUT).needing(2),
             Setup.of(1, HOST_FAILURE).attempts(2).needing(2),
             Setup.of(1, BAD_HOST).attempts(2).needing(1),
             Setup.of(1).finding(1).needing(2, 1),
@@ -177,7 +149,6 @@ class ProtocolModelTest {
             Setup.of(1, ROLLBACK, FAILURE).workers(1).needing(1),
             Setup.of(1, CANCEL, DRAIN, RESUME).workers(1).relaunching().needing(1),
             Setup.of(2, REDELIVERY).workers(1).inChunksOf(2).needing(2, 1),
-            Setup.of(2, SCALE).workers(1).slots(2).relaunching().needing(1, 1),
             Setup.of(2).workers(1).slots(2).oneIn(8).needing(1, 1),
             // A coordinator feeds the backlog, and buries what fits nowhere.
             Setup.of(1, FEED, CRASH).needing(2),
@@ -196,7 +167,7 @@ class ProtocolModelTest {
   }
 
   @Test
-  void onlyOneWhoIsAloneMaySkipSettling() {
+  void skippingTheSettlingPeriodWhileWorkersLiveRunsAnItemTwice() {
     Explorer.Report report = Explorer.explore(Model.whole(Setup.of(1, WRONGLY_ALONE, REDELIVERY)));
     assertThat(report.violation()).as("%s", report).startsWith(ProtocolInvariants.LEASE);
   }

@@ -15,6 +15,7 @@ import java.util.Random;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -22,14 +23,16 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Runs random Jobs on unequal workers, with the real state machines and the model of the ledger.
  * Each Job has some mixed items and then a long stream of small ones.
  */
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class ReservationsProperties {
   private static final int MIXED = 12;
   private static final int ITEMS = 150;
   private static final int SLOTS = 6;
   private static final long LONGEST = 4 * Model.GRID;
 
-  static LongStream seeds() {
-    return LongStream.range(0, 6);
+  /** Returns the seeds of the Jobs. {@link ReservationsFaultIT} runs more of them. */
+  LongStream seeds() {
+    return LongStream.of(0);
   }
 
   @ParameterizedTest

@@ -113,7 +113,9 @@ final class WorkerPrint extends Print {
     add(own.queueUp());
     lanes(own.credits());
     add(own.aside().size());
-    own.aside().stream().sorted().forEach(this::delivery);
+    if (!own.aside().isEmpty()) {
+      new TreeSet<>(own.aside()).forEach(this::delivery);
+    }
   }
 
   private void barriers(Barriers barriers) {
