@@ -20,19 +20,27 @@ import org.jspecify.annotations.Nullable;
 // The ordinals only index a private array.
 @SuppressWarnings("EnumOrdinal")
 final class InFlightItems {
-  private List<InFlightItem> byIndex = new ArrayList<>();
-  private int[] counts = new int[Step.values().length];
-  private Map<Integer, Integer> byLane = new HashMap<>();
+  private final List<InFlightItem> byIndex;
+  private final int[] counts;
+  private final Map<Integer, Integer> byLane;
   private int exclusive;
+
+  InFlightItems() {
+    byIndex = new ArrayList<>();
+    counts = new int[Step.values().length];
+    byLane = new HashMap<>();
+  }
+
+  private InFlightItems(InFlightItems original) {
+    byIndex = new ArrayList<>(original.byIndex);
+    counts = original.counts.clone();
+    byLane = new HashMap<>(original.byLane);
+    exclusive = original.exclusive;
+  }
 
   /** Returns a copy that can be modified without affecting this collection. */
   InFlightItems copy() {
-    InFlightItems copy = new InFlightItems();
-    copy.byIndex = new ArrayList<>(byIndex);
-    copy.counts = counts.clone();
-    copy.byLane = new HashMap<>(byLane);
-    copy.exclusive = exclusive;
-    return copy;
+    return new InFlightItems(this);
   }
 
   boolean isEmpty() {
