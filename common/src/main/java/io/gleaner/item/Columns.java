@@ -2,6 +2,7 @@ package io.gleaner.item;
 
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.core.JsonParseException;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.json.JsonReadFeature;
@@ -40,31 +41,56 @@ public record Columns(List<String> names, List<Bytes> values) {
    * which is the whole item.
    */
   public static Columns of(Bytes item) {
-    // Check the first byte to avoid parsing most items that are not JSON.
-    boolean json = item.size() > 1 && (item.array()[0] == '[' || item.array()[0] == '{');
-    Columns columns = json ? ofJson(item) : null;
+    Columns columns = ofJson(item, /* mayBeCut= */ false);
     return columns == null ? new Columns(List.of(), List.of(item)) : columns;
   }
 
-  private static @Nullable Columns ofJson(Bytes item) {
+  /**
+   * Returns the columns of a JSON array or object whose end may have been cut off, or null for any
+   * other item.
+   */
+  static @Nullable Columns ofBeginning(Bytes item) {
+    return ofJson(item, /* mayBeCut= */ true);
+  }
+
+  private static @Nullable Columns ofJson(Bytes item, boolean mayBeCut) {
+    // Check the first byte to avoid parsing most items that are not JSON.
+    if (item.size() < 2 || (item.array()[0] != '[' && item.array()[0] != '{')) {
+      return null;
+    }
+    List<String> names = new ArrayList<>();
+    List<Bytes> values = new ArrayList<>();
     try (JsonParser json = JSON.createParser(item.array())) {
-      json.nextToken();
-      List<String> names = new ArrayList<>();
-      List<Bytes> values = new ArrayList<>();
-      for (JsonToken next = json.nextToken(); !next.isStructEnd(); next = json.nextToken()) {
-        if (next == JsonToken.FIELD_NAME) {
-          names.add(json.currentName());
-          next = json.nextToken();
-        }
-        values.add(
-            next == JsonToken.VALUE_NULL
-                ? Bytes.EMPTY
-                : next.isStructStart() ? Bytes.utf8(text(json)) : bytes(json.getText()));
+      try {
+        read(json, names, values);
+      } catch (JsonParseException e) {
+        // An item such as "[1, b]" is malformed at its end, but nothing is missing from it.
+        boolean cut =
+            json.currentLocation().getByteOffset() >= item.size()
+                && (!names.isEmpty() || item.array()[item.size() - 1] != ']');
+        return mayBeCut && cut
+            ? new Columns(names.subList(0, Math.min(names.size(), values.size())), values)
+            : null;
       }
       // Text after the closing bracket, as in "[1] one.txt", means that the item is not JSON.
       return json.nextToken() == null ? new Columns(names, values) : null;
     } catch (IOException e) {
       return null;
+    }
+  }
+
+  private static void read(JsonParser json, List<String> names, List<Bytes> values)
+      throws IOException {
+    json.nextToken();
+    for (JsonToken next = json.nextToken(); !next.isStructEnd(); next = json.nextToken()) {
+      if (next == JsonToken.FIELD_NAME) {
+        names.add(json.currentName());
+        next = json.nextToken();
+      }
+      values.add(
+          next == JsonToken.VALUE_NULL
+              ? Bytes.EMPTY
+              : next.isStructStart() ? Bytes.utf8(text(json)) : bytes(json.getText()));
     }
   }
 
@@ -74,6 +100,17 @@ public record Columns(List<String> names, List<Bytes> values) {
       out.copyCurrentStructure(json);
     }
     return text.toString();
+  }
+
+  /**
+   * Returns the position of the column with this name or this number from 1, or -1 if there is
+   * none. The case of a name is ignored if that is unambiguous.
+   */
+  public int indexOf(String column) {
+    List<String> alike = names.stream().filter(column::equalsIgnoreCase).toList();
+    int named = names.indexOf(alike.size() == 1 ? alike.get(0) : column);
+    int at = named < 0 && column.matches("[0-9]{1,9}") ? Integer.parseInt(column) - 1 : named;
+    return at < values.size() ? at : -1;
   }
 
   /** Encodes these columns as an item in JSON. */

@@ -17,11 +17,6 @@ public final class OneLine {
     return line.length() < text.length() ? line + "…" : line.toString();
   }
 
-  /** Returns an item as {@link #of} does a text. A pickled item is shown by its label. */
-  public static String ofItem(Bytes item, int maxLength) {
-    return of(PickledItem.label(item), maxLength);
-  }
-
   /**
    * Returns the last non-blank line of a text, shortened and sanitized as by {@link #of}. The
    * result is empty if the text is blank.

@@ -8,8 +8,6 @@ import java.util.stream.IntStream;
  * index means that the body is a {@link Chunk} of several items.
  */
 public record WorkItem(long index, Bytes body) {
-  private static final int MAX_SHOWN_LENGTH = 40;
-
   /** Returns items with the given bodies and consecutive indexes starting at {@code first}. */
   public static List<WorkItem> from(long first, List<Bytes> bodies) {
     return IntStream.range(0, bodies.size())
@@ -22,9 +20,9 @@ public record WorkItem(long index, Bytes body) {
     return index + 1;
   }
 
-  /** Returns the item as all messages name it, such as {@code item 2 "b.png"}. */
+  /** Returns the item as {@link ItemNames#describe} does where the Job's key is not known. */
   @Override
   public String toString() {
-    return "item " + number() + " \"" + OneLine.ofItem(body, MAX_SHOWN_LENGTH) + '"';
+    return ItemNames.WITHOUT_KEY.describe(index, body);
   }
 }

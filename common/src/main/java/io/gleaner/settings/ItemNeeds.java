@@ -3,6 +3,7 @@ package io.gleaner.settings;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.item.Bytes;
 import io.gleaner.item.Columns;
+import io.gleaner.item.ItemNames;
 import io.gleaner.item.Needs;
 import io.gleaner.item.OneLine;
 import io.gleaner.item.Size;
@@ -163,7 +164,7 @@ public final class ItemNeeds {
                 source.target().setting().flag(),
                 source.value(),
                 item.number(),
-                OneLine.ofItem(item.body(), MAX_QUOTE_LENGTH),
+                ItemNames.WITHOUT_KEY.name(item.body(), MAX_QUOTE_LENGTH),
                 problem));
   }
 }

@@ -121,6 +121,12 @@ public final class JobSettings {
               .visibility(INTERNAL)
               .help("A column name that some items have. Items without it fail."));
 
+  public static final Setting<List<String>> KEY_COLUMNS =
+      declare(
+          forWorkers("--key-column", SettingType.TEXTS)
+              .visibility(INTERNAL)
+              .help("A column by which messages name a row."));
+
   public static final Setting<Boolean> STDIN =
       declare(
           forWorkers("--stdin", SettingType.SWITCH)

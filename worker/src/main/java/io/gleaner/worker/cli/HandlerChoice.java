@@ -108,7 +108,8 @@ public interface HandlerChoice {
   }
 
   private static ItemStderr.Sink printing(PrintStream err) {
-    return (item, line) -> err.println("[" + item + "] " + TerminalText.clean(line));
+    return (attempt, line) ->
+        err.println("[" + attempt.describe() + "] " + TerminalText.clean(line));
   }
 
   /**

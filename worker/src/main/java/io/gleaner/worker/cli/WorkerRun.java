@@ -7,6 +7,7 @@ import io.gleaner.disk.AttemptFolder;
 import io.gleaner.failure.ExitCode;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.item.Bytes;
+import io.gleaner.item.ItemNames;
 import io.gleaner.item.Needs;
 import io.gleaner.item.Size;
 import io.gleaner.item.WorkItem;
@@ -244,7 +245,12 @@ public record WorkerRun(
         WorkerSettings.DEFAULT_MAX_AHEAD,
         batchMillis,
         leaseTerms(),
-        handling.values().get(JobSettings.LOCAL_CHECKPOINTS));
+        handling.values().get(JobSettings.LOCAL_CHECKPOINTS),
+        itemNames());
+  }
+
+  private ItemNames itemNames() {
+    return new ItemNames(handling.values().get(JobSettings.KEY_COLUMNS));
   }
 
   private LeaseTerms leaseTerms() {
@@ -275,15 +281,14 @@ public record WorkerRun(
         AmqpConnections.to(endpoints.broker(), heartbeat).of(endpoints.queueOf(job), id));
   }
 
-  private static Function<WorkItem, Needs> warningOnce(
-      ItemNeeds needs, Size capacity, PrintStream err) {
+  private Function<WorkItem, Needs> warningOnce(ItemNeeds needs, Size capacity, PrintStream err) {
     AtomicBoolean warned = new AtomicBoolean();
     return item -> {
       Needs own = needs.of(item);
       if (!own.size().fitsIn(capacity) && !warned.getAndSet(true)) {
         err.printf(
             "gleaner: %s needs %s, which is more than this worker has. Such items wait for a larger worker.%n",
-            item, ItemResources.describe(own.size()));
+            itemNames().describe(item.index(), item.body()), ItemResources.describe(own.size()));
       }
       return own;
     };

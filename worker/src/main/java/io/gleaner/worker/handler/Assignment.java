@@ -1,6 +1,7 @@
 package io.gleaner.worker.handler;
 
 import io.gleaner.item.Bytes;
+import io.gleaner.item.ItemNames;
 import io.gleaner.item.WorkItem;
 import io.gleaner.settings.ItemNeeds.Limits;
 import java.nio.file.Path;
@@ -29,7 +30,8 @@ public record Assignment(
     Supplier<List<Assignment>> ahead,
     int outOfMemory,
     @Nullable Path checkpoint,
-    @Nullable Limits limits) {
+    @Nullable Limits limits,
+    ItemNames names) {
   /** Rejects a negative index, and an attempt or slot number below 1. */
   public Assignment {
     if (index < 0 || attempt < 1 || slot < 1) {
@@ -48,7 +50,18 @@ public record Assignment(
       Bytes item,
       Supplier<List<Assignment>> ahead,
       int outOfMemory) {
-    this(job, index, attempt, token, slot, item, ahead, outOfMemory, null, null);
+    this(
+        job,
+        index,
+        attempt,
+        token,
+        slot,
+        item,
+        ahead,
+        outOfMemory,
+        null,
+        null,
+        ItemNames.WITHOUT_KEY);
   }
 
   /** Creates the assignment of an item that has never run out of memory. */
@@ -63,6 +76,11 @@ public record Assignment(
     this(job, index, attempt, token, slot, item, ahead, 0);
   }
 
+  /** Returns the item's number and name for a message. */
+  public String describe() {
+    return names.describe(index, item);
+  }
+
   /** Returns the item together with its index. */
   public WorkItem workItem() {
     return new WorkItem(index, item);
@@ -73,7 +91,17 @@ public record Assignment(
    */
   public Assignment alone(Bytes otherItem) {
     return new Assignment(
-        job, index, attempt, token, slot, otherItem, List::of, outOfMemory, checkpoint, limits);
+        job,
+        index,
+        attempt,
+        token,
+        slot,
+        otherItem,
+        List::of,
+        outOfMemory,
+        checkpoint,
+        limits,
+        names);
   }
 
   /** Returns this attempt with only those items for pipelining that precede the first match. */
@@ -81,7 +109,7 @@ public record Assignment(
     Supplier<List<Assignment>> fewer =
         () -> ahead.get().stream().takeWhile(next -> !match.test(next.item)).toList();
     return new Assignment(
-        job, index, attempt, token, slot, item, fewer, outOfMemory, checkpoint, limits);
+        job, index, attempt, token, slot, item, fewer, outOfMemory, checkpoint, limits, names);
   }
 
   /**
@@ -90,7 +118,7 @@ public record Assignment(
    */
   Assignment withCheckpoint(Path folder) {
     return new Assignment(
-        job, index, attempt, token, slot, item, List::of, outOfMemory, folder, limits);
+        job, index, attempt, token, slot, item, List::of, outOfMemory, folder, limits, names);
   }
 
   /**
@@ -99,6 +127,6 @@ public record Assignment(
    */
   Assignment withLimits(Limits own) {
     return new Assignment(
-        job, index, attempt, token, slot, item, List::of, outOfMemory, checkpoint, own);
+        job, index, attempt, token, slot, item, List::of, outOfMemory, checkpoint, own, names);
   }
 }

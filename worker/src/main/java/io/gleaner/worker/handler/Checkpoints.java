@@ -43,7 +43,7 @@ public record Checkpoints(
       if (!Files.isDirectory(own) && !versions(ofItem).isEmpty()) {
         notices.accept(
             "[%s] starts from the beginning, because its checkpoint was saved by another command or for an older input"
-                .formatted(assignment.workItem()));
+                .formatted(assignment.describe()));
       }
       Files.createDirectories(own);
       Set<String> before = versions(own);

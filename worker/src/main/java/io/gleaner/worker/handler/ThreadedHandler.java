@@ -232,7 +232,7 @@ public abstract class ThreadedHandler<R extends RunningAttempt> implements Handl
       error = String.format(Locale.ROOT, error, MAX_FOUND_ITEMS, MAX_FOUND_BYTES);
       return watch.rejected(outcome, Kind.FAILED_FOR_GOOD, error);
     } catch (RuntimeException | Error e) {
-      LOG.error("{} could not be run", assignment.workItem(), e);
+      LOG.error("{} could not be run", assignment.describe(), e);
       return watch.failed("could not be run: " + e.getMessage());
     }
   }

@@ -1,6 +1,7 @@
 package io.gleaner.worker.runtime;
 
 import io.gleaner.item.Chunk;
+import io.gleaner.item.ItemNames;
 import io.gleaner.item.WorkItem;
 import io.gleaner.ledger.AttemptOutcome;
 import io.gleaner.ledger.Grant;
@@ -48,6 +49,7 @@ final class Slots {
   private final long longestChunkMicros;
 
   private final String job;
+  private final ItemNames names;
   private final Handler handler;
   private final Mailbox mailbox;
   private final LongSupplier nanoTime;
@@ -68,16 +70,18 @@ final class Slots {
 
   Slots(
       String job,
+      ItemNames names,
       int firstSlot,
       int size,
       long longestChunkMillis,
       Handler handler,
       Mailbox mailbox) {
-    this(job, firstSlot, size, longestChunkMillis, handler, mailbox, System::nanoTime);
+    this(job, names, firstSlot, size, longestChunkMillis, handler, mailbox, System::nanoTime);
   }
 
   Slots(
       String job,
+      ItemNames names,
       int firstSlot,
       int size,
       long longestChunkMillis,
@@ -88,6 +92,7 @@ final class Slots {
     this.lastBusyAt = nanoTime.getAsLong();
     this.longestChunkMicros = TimeUnit.MILLISECONDS.toMicros(longestChunkMillis);
     this.job = job;
+    this.names = names;
     this.size = size;
     this.handler = handler;
     this.mailbox = mailbox;
@@ -241,7 +246,17 @@ final class Slots {
     private Assignment assignment(WorkItem item) {
       long token = request.grant.token();
       return new Assignment(
-          job, item.index(), request.attempt, token, slot, item.body(), ahead, request.outOfMemory);
+          job,
+          item.index(),
+          request.attempt,
+          token,
+          slot,
+          item.body(),
+          ahead,
+          request.outOfMemory,
+          /* checkpoint= */ null,
+          /* limits= */ null,
+          names);
     }
 
     /**

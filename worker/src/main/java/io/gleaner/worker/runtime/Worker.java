@@ -94,7 +94,13 @@ public final class Worker {
     this.sender = new LedgerSender(ledger, mailbox);
     this.slots =
         new Slots(
-            job, firstSlot, settings.slots(), settings.longestChunkMillis(), handler, mailbox);
+            job,
+            settings.names(),
+            firstSlot,
+            settings.slots(),
+            settings.longestChunkMillis(),
+            handler,
+            mailbox);
     this.logs = handler.logs();
     this.guard = guard;
     this.warningDelayMillis = POLLS_BEFORE_WARNING * settings.pollMillis();

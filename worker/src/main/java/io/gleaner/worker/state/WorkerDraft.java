@@ -1,7 +1,6 @@
 package io.gleaner.worker.state;
 
 import io.gleaner.item.Chunk;
-import io.gleaner.item.OneLine;
 import io.gleaner.ledger.Grant;
 import io.gleaner.ledger.LedgerRequest;
 import io.gleaner.ledger.LedgerSpec;
@@ -245,7 +244,7 @@ final class WorkerDraft {
     SortedMap<Long, String> previews = new TreeMap<>();
     for (InFlightItem item : items.inStep(Step.RUNNING)) {
       if (!item.batch && !Chunk.is(item.index())) {
-        previews.put(item.index(), OneLine.ofItem(item.work.body(), ITEM_PREVIEW_LENGTH));
+        previews.put(item.index(), settings.names().name(item.work.body(), ITEM_PREVIEW_LENGTH));
       }
     }
     // The ledger must know of every item that runs, because a crash may be the fault of any of

@@ -1,5 +1,7 @@
 package io.gleaner.worker.state;
 
+import io.gleaner.item.ItemNames;
+
 /**
  * The settings of a worker, which are fixed when it starts.
  *
@@ -28,7 +30,8 @@ public record WorkerSettings(
     int maxAhead,
     long batchMillis,
     LeaseTerms leases,
-    boolean keepsItems) {
+    boolean keepsItems,
+    ItemNames names) {
   /** The {@link #maxItems} of a worker that stays until the Job's end. */
   public static final long UNLIMITED = Long.MAX_VALUE;
 
@@ -37,6 +40,38 @@ public record WorkerSettings(
   public static final int DEFAULT_MAX_AHEAD = 256;
   public static final long DEFAULT_BATCH_MILLIS = 250;
   public static final long DEFAULT_POLL_MILLIS = 500;
+
+  /** Creates the settings for a Job that has no key. */
+  public WorkerSettings(
+      String id,
+      String host,
+      long pid,
+      String uid,
+      int slots,
+      long graceMillis,
+      int maxParked,
+      long maxItems,
+      long pollMillis,
+      int maxAhead,
+      long batchMillis,
+      LeaseTerms leases,
+      boolean keepsItems) {
+    this(
+        id,
+        host,
+        pid,
+        uid,
+        slots,
+        graceMillis,
+        maxParked,
+        maxItems,
+        pollMillis,
+        maxAhead,
+        batchMillis,
+        leases,
+        keepsItems,
+        ItemNames.WITHOUT_KEY);
+  }
 
   /** Returns how long a chunk may run before its remaining items are handed to other workers. */
   public long longestChunkMillis() {
@@ -62,6 +97,7 @@ public record WorkerSettings(
             maxAhead,
             batchMillis,
             leases,
-            keepsItems);
+            keepsItems,
+            names);
   }
 }

@@ -233,7 +233,7 @@ public final class InputFiles {
       } catch (IOException e) {
         LOG.debug(
             "The input files of {} stay until the worker's folder is removed",
-            assignment.workItem(),
+            assignment.describe(),
             e);
       }
     }

@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gleaner.item.Bytes;
+import io.gleaner.item.ItemNames;
 import io.gleaner.item.Size;
 import io.gleaner.resources.Capacity;
 import io.gleaner.resources.ControlGroups;
@@ -178,7 +179,8 @@ class AllocatorTest {
 
   private Assignment item(int outOfMemory, @Nullable Size size) {
     Limits limits = size == null ? null : new Limits(size, null);
-    return new Assignment(job, 0, 1, 1, 1, Bytes.EMPTY, List::of, outOfMemory, null, limits);
+    return new Assignment(
+        job, 0, 1, 1, 1, Bytes.EMPTY, List::of, outOfMemory, null, limits, ItemNames.WITHOUT_KEY);
   }
 
   private Allocator worker(ItemResources needs) {

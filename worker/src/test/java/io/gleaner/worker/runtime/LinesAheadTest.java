@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.gleaner.item.Bytes;
 import io.gleaner.item.Chunk;
+import io.gleaner.item.ItemNames;
 import io.gleaner.item.WorkItem;
 import io.gleaner.ledger.AttemptOutcome;
 import io.gleaner.ledger.AttemptOutcome.Kind;
@@ -135,7 +136,15 @@ class LinesAheadTest {
     handlers.add(
         new StreamHandler(
             words.get(0), words, settings, Provisions.none(), new NoGuard(), (i, line) -> {}));
-    Slots slots = new Slots("job", 1, 1, Duration.ofHours(1).toMillis(), handlers.get(0), mailbox);
+    Slots slots =
+        new Slots(
+            "job",
+            ItemNames.WITHOUT_KEY,
+            1,
+            1,
+            Duration.ofHours(1).toMillis(),
+            handlers.get(0),
+            mailbox);
     List<Bytes> bodies = Collections.nCopies(16, Bytes.utf8("x".repeat(itemBytes)));
     slots.start(Chunk.pack(WorkItem.from(0, bodies)), CHUNK, 1, Long.MAX_VALUE, 0);
     return slots;

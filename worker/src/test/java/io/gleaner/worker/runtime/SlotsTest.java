@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gleaner.item.Bytes;
 import io.gleaner.item.Chunk;
+import io.gleaner.item.ItemNames;
 import io.gleaner.item.WorkItem;
 import io.gleaner.ledger.AttemptOutcome;
 import io.gleaner.ledger.Grant;
@@ -28,7 +29,8 @@ class SlotsTest {
   @Test
   void onceTheyAreClosedNoHandlerIsAboutToStart() throws InterruptedException {
     ClosedMeanwhile handler = new ClosedMeanwhile();
-    Slots slots = new Slots("job", 1, 2, 1_000, handler, new Mailbox(event -> {}));
+    Slots slots =
+        new Slots("job", ItemNames.WITHOUT_KEY, 1, 2, 1_000, handler, new Mailbox(event -> {}));
     handler.closer = new Thread(slots::close);
     slots.start(new WorkItem(0, Bytes.EMPTY), new Grant(0, 1), 1, Long.MAX_VALUE, 0);
     handler.closer.join();
@@ -40,7 +42,14 @@ class SlotsTest {
   void aChunkAfterAQuickOneIsFullyPipelinedOnceItsFirstItemHasEnded() {
     Manual handler = new Manual();
     Slots slots =
-        new Slots("job", 1, 1, Duration.ofDays(1).toMillis(), handler, new Mailbox(event -> {}));
+        new Slots(
+            "job",
+            ItemNames.WITHOUT_KEY,
+            1,
+            1,
+            Duration.ofDays(1).toMillis(),
+            handler,
+            new Mailbox(event -> {}));
     startChunk(slots, 0);
     startChunk(slots, Chunk.SIZE);
 
@@ -63,7 +72,16 @@ class SlotsTest {
   void aSlowChunkEndsEarlyOnlyIfOtherSlotsAreIdle(int size, int itemsStarted) {
     Manual handler = new Manual();
     AtomicLong nanos = new AtomicLong();
-    Slots slots = new Slots("job", 1, size, 1_000, handler, new Mailbox(event -> {}), nanos::get);
+    Slots slots =
+        new Slots(
+            "job",
+            ItemNames.WITHOUT_KEY,
+            1,
+            size,
+            1_000,
+            handler,
+            new Mailbox(event -> {}),
+            nanos::get);
     startChunk(slots, 0);
 
     nanos.set(Duration.ofMillis(100).toNanos());

@@ -26,6 +26,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 @Timeout(180)
 class LogsIT {
@@ -68,6 +70,29 @@ class LogsIT {
 
     succeed("delete " + job);
     assertThat(journals()).isEmpty();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"--update, sample=S3 lane=L1", "--update --key id, id=7"})
+  void aRowHasTheSameNameInEveryCommand(String options, String name) throws IOException {
+    Path table =
+        Files.writeString(
+            home.resolve("t.csv"), "sample,lane,fastq,id\nS3,L1,fq/S3_R1.fastq.gz,7\n");
+    Path report = home.resolve("report.html");
+    String item = "item 1 \"" + name + '"';
+
+    Command run =
+        start(
+            "run --max-attempts 1 --csv %s %s --job %s".formatted(table, options, job),
+            "echo bad {id} >&2; false");
+
+    assertThat(run.exit.join()).isEqualTo(3);
+    assertThat(run.err()).contains("[" + item + "] bad 7", item + " has failed");
+    assertThat(succeed("logs " + job).out()).contains("[" + item + "] bad 7");
+    assertThat(succeed("dead-letters " + job).out()).startsWith("1\t" + name + "\t");
+    assertThat(succeed("dead-letters -o json " + job).out()).contains("fq/S3_R1.fastq.gz");
+    succeed("report -o " + report + " " + job);
+    assertThat(report).content().contains('"' + name + '"').doesNotContain("fq/S3_R1");
   }
 
   @Test

@@ -18,14 +18,15 @@ public final class WorkDigest {
 
   /**
    * Returns a digest of the command, its folder, scripts, variables and sent files, and the
-   * workers' settings. The number of slots and the longest lease are left out, because no result
-   * depends on them.
+   * workers' settings. The number of slots, the longest lease and the key columns are left out,
+   * because no result depends on them.
    *
    * @param backendTerms what else must be the same, such as the version of the program
    */
   public static String of(JobDescription job, Map<String, String> env, List<String> backendTerms) {
     List<String> terms = new ArrayList<>(job.handler().withConcurrency(1).workerOptions());
-    terms.removeIf(option -> option.startsWith("--max-lease="));
+    terms.removeIf(
+        option -> option.startsWith("--max-lease=") || option.startsWith("--key-column="));
     terms.add(Path.of("").toAbsolutePath().toString());
     terms.add(CommandSources.withSentFiles(job, env).toString());
     terms.add(CommandSources.exported(job, env).toString());

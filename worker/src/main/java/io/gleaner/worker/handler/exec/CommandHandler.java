@@ -143,7 +143,7 @@ public final class CommandHandler extends ThreadedHandler<ProcessAttempt> {
       String hint = "; to run it as a shell command, add --shell";
       String sentence = e.getMessage() + (words.get(0).text().strip().contains(" ") ? hint : "");
       if (!reportedMissingProgram.getAndSet(true)) {
-        stderr.line(assignment.workItem(), sentence);
+        stderr.line(assignment, sentence);
       }
       return watch.failed(Kind.FAILED, SpawnException.NOT_FOUND, "command not found", sentence);
     }
@@ -156,7 +156,7 @@ public final class CommandHandler extends ThreadedHandler<ProcessAttempt> {
     try (PipedProgram program =
             shortage.retry(
                 attempt,
-                text -> stderr.line(assignment.workItem(), text),
+                text -> stderr.line(assignment, text),
                 () ->
                     PipedProgram.start(
                         spawner, guard, pipes.get(), file, words, variables, stdin));

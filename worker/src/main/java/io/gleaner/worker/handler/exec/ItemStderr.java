@@ -1,6 +1,5 @@
 package io.gleaner.worker.handler.exec;
 
-import io.gleaner.item.WorkItem;
 import io.gleaner.itemlog.LogStream;
 import io.gleaner.worker.handler.Assignment;
 import io.gleaner.worker.handler.AttemptLogs;
@@ -28,7 +27,6 @@ public final class ItemStderr {
   private final Sink sink;
   private final Assignment assignment;
   private final AttemptLogs logs;
-  private final WorkItem item;
   private byte[] line = EMPTY;
   private int length;
   private byte[] tail = EMPTY;
@@ -45,7 +43,6 @@ public final class ItemStderr {
     this.sink = sink;
     this.assignment = assignment;
     this.logs = logs;
-    this.item = assignment.workItem();
   }
 
   /** Processes the first {@code count} bytes of the array. */
@@ -73,7 +70,7 @@ public final class ItemStderr {
     if (hasReturn && now - redrawnAt >= PROGRESS_INTERVAL_NANOS) {
       redrawnAt = now;
       dropOverwrittenText();
-      sink.line(item, new String(line, 0, length, StandardCharsets.UTF_8));
+      sink.line(assignment, new String(line, 0, length, StandardCharsets.UTF_8));
     }
   }
 
@@ -82,7 +79,7 @@ public final class ItemStderr {
    * {@link #tail}.
    */
   void warn(String sentence) {
-    sink.line(item, sentence);
+    sink.line(assignment, sentence);
   }
 
   /** Sends the last line to the sink if it had no line terminator. */
@@ -142,7 +139,7 @@ public final class ItemStderr {
   }
 
   private void emitLine(int end) {
-    sink.line(item, new String(line, 0, end, StandardCharsets.UTF_8));
+    sink.line(assignment, new String(line, 0, end, StandardCharsets.UTF_8));
     System.arraycopy(line, end, line, 0, length - end);
     length -= end;
   }
@@ -173,6 +170,6 @@ public final class ItemStderr {
     /**
      * Receives one line without its terminator. A line longer than 8 KiB arrives in several pieces.
      */
-    void line(WorkItem item, String line);
+    void line(Assignment attempt, String line);
   }
 }

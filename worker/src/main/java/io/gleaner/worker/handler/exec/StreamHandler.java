@@ -297,7 +297,7 @@ public final class StreamHandler extends ThreadedHandler<ProcessAttempt> {
       PipedProgram program =
           shortage.retry(
               run,
-              text -> stderr.line(assignment.workItem(), text),
+              text -> stderr.line(assignment, text),
               () ->
                   PipedProgram.start(
                       spawner, guard, pipes, command.file(), command.words(), variables, true));

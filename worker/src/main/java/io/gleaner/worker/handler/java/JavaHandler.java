@@ -212,7 +212,7 @@ public final class JavaHandler extends ThreadedHandler<JavaAttempt> {
       return;
     }
     String sentence =
-        run.assignment.workItem() + " " + reason + ", but its handler ignores being interrupted";
+        run.assignment.describe() + " " + reason + ", but its handler ignores being interrupted";
     try {
       unstoppable.accept(sentence);
     } catch (RuntimeException e) {

@@ -242,7 +242,7 @@ public final class Outputs {
               Locale.ROOT,
               "%s waits for a collector: its %,d bytes of output are too many to keep in Redis."
                   + " If no run is collecting, start 'gleaner results %s --follow'.",
-              attempt.workItem(),
+              attempt.describe(),
               size,
               attempt.job()));
     }

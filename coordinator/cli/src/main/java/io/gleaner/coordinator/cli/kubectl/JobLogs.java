@@ -90,7 +90,7 @@ final class JobLogs {
 
   private LogView view(JobFiles files) {
     if (view == null) {
-      view = new LogView(files.logs(), query, out);
+      view = new LogView(files.logs(), files.itemNames(), query, out);
       uid = files.uid();
     }
     GleanerException.refuseIf(

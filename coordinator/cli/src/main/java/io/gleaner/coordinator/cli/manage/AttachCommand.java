@@ -38,7 +38,8 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "attach",
     description = {
-      "Show the progress and the results of a Job until it ends, and exit as its run does.",
+      "Show a Job's progress and results until it ends.",
+      "The exit code is that of the Job's run.",
       "Ctrl-C ends only this command: the run continues."
     },
     footer = {"  gleaner attach train", "  gleaner attach train --keep-order > scores.txt"})
@@ -97,7 +98,8 @@ public final class AttachCommand extends CommonOptions implements Callable<Integ
     Follower(Progress progress, StopSignal stop) {
       this.progress = progress;
       this.stop = stop;
-      this.failures = new FailureTally(progress::tell, this::errorTail);
+      this.failures =
+          new FailureTally(JobFiles.itemNames(folder(job)), progress::tell, this::errorTail);
     }
 
     ExitCode follow() {

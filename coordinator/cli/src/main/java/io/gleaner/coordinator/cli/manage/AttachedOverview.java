@@ -7,6 +7,7 @@ import io.gleaner.coordinator.results.output.Results;
 import io.gleaner.coordinator.watch.page.OverviewReader;
 import io.gleaner.coordinator.watch.statistics.JobHistory;
 import io.gleaner.coordinator.watch.statistics.JobOverview;
+import io.gleaner.item.ItemNames;
 import io.gleaner.ledger.ResultPage;
 import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
@@ -20,7 +21,7 @@ public final class AttachedOverview implements AutoCloseable {
   private static final long LEFT_NANOS = TimeUnit.SECONDS.toNanos(30);
 
   final JobSession session;
-  private final JobHistory history = new JobHistory();
+  private final JobHistory history;
   private final OverviewReader reader;
   private final Results kept;
   private volatile long usedAt = System.nanoTime();
@@ -29,7 +30,9 @@ public final class AttachedOverview implements AutoCloseable {
     session = servers.attach(role).session();
     try {
       JobFiles files = servers.collectedFiles(session.uid());
-      reader = new OverviewReader(session, OptionalLong::empty, this::history, files.logs());
+      ItemNames names = files.itemNames();
+      history = new JobHistory(names);
+      reader = new OverviewReader(session, OptionalLong::empty, this::history, files.logs(), names);
       kept = Results.follow(files, files.results());
     } catch (RuntimeException e) {
       session.close();

@@ -5,9 +5,10 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.gleaner.config.JobName;
 import io.gleaner.coordinator.cli.context.CommonOptions;
+import io.gleaner.coordinator.job.session.JobFiles;
 import io.gleaner.coordinator.job.session.JobSession;
 import io.gleaner.coordinator.terminal.Texts;
-import io.gleaner.item.OneLine;
+import io.gleaner.item.ItemNames;
 import io.gleaner.ledger.DeadLetter;
 import io.gleaner.ledger.FailedAttempt;
 import io.gleaner.ledger.LedgerReading.NumberedDeadLetter;
@@ -20,7 +21,7 @@ import picocli.CommandLine.Parameters;
 
 @Command(
     name = "dead-letters",
-    description = "List the items that failed permanently, each with its last error.",
+    description = "List the items that failed permanently, with their last errors.",
     footer = {"  gleaner dead-letters thumbs", "  gleaner dead-letters thumbs -o json"})
 public final class DeadLettersCommand extends CommonOptions implements Runnable {
   @Parameters(index = "0", paramLabel = "NAME", description = "The job's name.")
@@ -37,26 +38,30 @@ public final class DeadLettersCommand extends CommonOptions implements Runnable 
 
   @Override
   public void run() {
-    locator().attach(job, "dead-letters", attached -> list(attached.session()));
+    locator()
+        .attach(
+            job,
+            "dead-letters",
+            attached -> list(attached.session(), JobFiles.itemNames(attached.servers().folder())));
   }
 
-  private void list(JobSession session) {
+  private void list(JobSession session, ItemNames names) {
     List<NumberedDeadLetter> page;
     do {
       page = session.read(ledger -> ledger.deadLetters(from, 1_000));
       for (NumberedDeadLetter letter : page) {
-        context.println(format == Format.JSON ? json(letter) : row(letter));
+        context.println(format == Format.JSON ? json(letter) : row(letter, names));
         from = letter.index() + 1;
       }
     } while (!page.isEmpty());
   }
 
-  private static String row(NumberedDeadLetter numbered) {
+  private static String row(NumberedDeadLetter numbered, ItemNames names) {
     DeadLetter letter = numbered.letter();
     return "%s\t%s\t%s, exit %s%s\t%s"
         .formatted(
             numbered.index() + 1,
-            OneLine.ofItem(letter.body(), 80),
+            names.name(letter.body(), 80),
             Texts.count(letter.attempts(), "attempt"),
             letter.exitCode(),
             Texts.onHosts(letter.hosts()),

@@ -79,7 +79,7 @@ public final class ItemOptions {
       names = "--key",
       paramLabel = "COLUMN",
       description =
-          "With --update, identify each item by this column (a name or a number) instead of by its whole content.")
+          "With --update, identify each item by this column (a name or a number) instead of by its whole content. Messages then name a row by this column.")
   public @Nullable KeyColumn key;
 
   /** Set for a run that is started again, whose pipe an earlier run has stored to its end. */
@@ -156,6 +156,11 @@ public final class ItemOptions {
       combinesPipes = sweep.hasPipe();
       ItemSource unused = source();
     }
+  }
+
+  /** Returns the columns that {@code --key} names, if any. */
+  public List<String> keyColumns() {
+    return key == null ? List.of() : List.of(key.name());
   }
 
   /** Returns whether the input is cut into columns. */

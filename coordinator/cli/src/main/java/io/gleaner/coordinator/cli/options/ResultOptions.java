@@ -379,7 +379,8 @@ public final class ResultOptions {
                   : null,
               job.context().isOwnOutput() && Terminal.isStandardOutput(),
               job.context()::sayVerbatim,
-              worker -> !again && new File(relayed.toFile(), worker + ".log").exists()));
+              worker -> !again && new File(relayed.toFile(), worker + ".log").exists(),
+              kept.itemNames()));
     }
   }
 

@@ -3,6 +3,7 @@ package io.gleaner.coordinator.cli.options;
 import static io.gleaner.settings.JobSettings.COLUMNS;
 import static io.gleaner.settings.JobSettings.DRAIN;
 import static io.gleaner.settings.JobSettings.ITEM_USE;
+import static io.gleaner.settings.JobSettings.KEY_COLUMNS;
 import static io.gleaner.settings.JobSettings.KNOWN_KEYS;
 import static io.gleaner.settings.JobSettings.PYTHON;
 import static io.gleaner.settings.JobSettings.SEND;
@@ -243,6 +244,14 @@ public final class WorkOptions extends HandlerOptions {
       JobFiles.keptInputs(folder).forEach(file -> Spool.peek(file, keys::add));
       addAll(KNOWN_KEYS, keys.found());
     }
+  }
+
+  /**
+   * Makes the workers name rows by the given key, or else by the one that an earlier run has kept.
+   */
+  public void nameRows(ItemOptions items, StateFolder folder) {
+    List<String> given = items.keyColumns();
+    set(KEY_COLUMNS, given.isEmpty() ? JobFiles.itemNames(folder).keyColumns() : given);
   }
 
   /** Only JSON lines can differ in their keys. */

@@ -39,7 +39,8 @@ abstract class Foreground implements RunOwner {
     this.run = run;
     this.interruption = interruption;
     this.progress = options.progress.of(context, options.results);
-    this.failures = new FailureTally(progress::tell, run.session()::errorTail);
+    this.failures =
+        new FailureTally(run.files().itemNames(), progress::tell, run.session()::errorTail);
   }
 
   /** Opens the places to which the options send the results. */

@@ -76,7 +76,8 @@ final class ForegroundRun extends Foreground {
     }
     RunEnd end = run.runToEnd(this);
     if (!before.ended() && end.job().ended()) {
-      MemoryAdvice.of(run.results().log(), handler.resources()).ifPresent(this::say);
+      MemoryAdvice.of(run.results().log(), handler.resources(), run.results().itemNames())
+          .ifPresent(this::say);
     }
     // No order applies to items that others have added, and a run that stopped early has no last
     // items.

@@ -82,6 +82,9 @@ record ListUpdate(
               rule = rule.forUpdate();
             }
             list.ifPresent(checksum -> servers.folder().create().write(CHECKSUM, checksum));
+            if (!options.items.keyColumns().isEmpty()) {
+              JobFiles.keepKey(servers.folder(), options.items.keyColumns());
+            }
           }
           return asked.withParameters(JobParameters.withInputRule(asked.parameters(), rule));
         });

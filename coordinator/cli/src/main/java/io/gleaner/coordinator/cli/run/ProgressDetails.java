@@ -32,11 +32,15 @@ record ProgressDetails(StopSignal over, Thread drawing) implements AutoCloseable
     if (!progress.isOnTerminal() || Terminal.isStandardOutputPiped()) {
       return null;
     }
-    JobHistory history = new JobHistory();
+    JobHistory history = new JobHistory(results.itemNames());
     results.tell(history);
     OverviewReader reader =
         new OverviewReader(
-            session, OptionalLong::empty, () -> history, new LogFolder(results.attempts()));
+            session,
+            OptionalLong::empty,
+            () -> history,
+            new LogFolder(results.attempts()),
+            results.itemNames());
     StopSignal over = new StopSignal();
     Runnable hide = () -> progress.details(List.of());
     Runnable draw =

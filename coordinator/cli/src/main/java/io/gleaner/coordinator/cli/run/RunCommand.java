@@ -52,7 +52,10 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "run",
     sortOptions = false,
-    description = "Run a command for each item in a list, in parallel, and retry items that fail.",
+    description = {
+      "Run a command for each item, in parallel, and retry failures.",
+      "For a summary of the most common options, run gleaner run -h."
+    },
     footer = {
       "  ls *.png | gleaner run -p 4 -- convert {} {.}.jpg",
       "  find . -name '*.log' -print0 | gleaner run -0 -p 8 --tag -- wc -l",
@@ -150,6 +153,7 @@ public final class RunCommand extends CommonOptions implements Callable<Integer>
     // The printed command for resuming repeats a generated name.
     StateFolder folder = folder(job != null ? job : relaunch.defaultName());
     work.learnKeptKeys(items, folder);
+    work.nameRows(items, folder);
     JobDescription description = describe();
     return run(folder, description, place.create(description, plan, backoffLimit, this));
   }

@@ -13,6 +13,7 @@ import io.gleaner.disk.FileErrors;
 import io.gleaner.failure.ErrorKind;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.item.Bytes;
+import io.gleaner.item.ItemNames;
 import io.gleaner.itemlog.LogFolder;
 import io.gleaner.process.RawArguments;
 import java.io.IOException;
@@ -47,6 +48,9 @@ public record JobFiles(StateFolder folder, String uid, OptionalLong deliveredBef
 
   /** The files that the next Job of this name takes over. */
   private static final Set<String> INHERITED = Set.of("results", "known", "folder", "sources");
+
+  /** The file that lists the key columns, one on each line. It outlasts updates of the Job. */
+  private static final String KEY_COLUMNS = "key-columns";
 
   private static final Pattern UNSAFE = Pattern.compile("[^A-Za-z0-9-]");
 
@@ -91,6 +95,23 @@ public record JobFiles(StateFolder folder, String uid, OptionalLong deliveredBef
   /** Returns the folder that holds the logs of the Job's attempts. It may not exist. */
   public LogFolder logs() {
     return new LogFolder(attempts());
+  }
+
+  /** Returns how the Job's items are named for people. */
+  public ItemNames itemNames() {
+    return itemNames(folder);
+  }
+
+  /**
+   * Returns how the items of a folder's Job are named: by the key that it was last given, if any.
+   */
+  public static ItemNames itemNames(StateFolder folder) {
+    return new ItemNames(folder.note(KEY_COLUMNS).stream().flatMap(String::lines).toList());
+  }
+
+  /** Stores a Job's key, so that later runs and other commands name its rows by it. */
+  public static void keepKey(StateFolder folder, List<String> columns) {
+    folder.create().write(KEY_COLUMNS, String.join("\n", columns));
   }
 
   /** Returns the file that holds the log of collected results. */

@@ -5,9 +5,9 @@ import io.gleaner.disk.AttemptFolder;
 import io.gleaner.disk.FileErrors;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.item.AttemptId;
+import io.gleaner.item.ItemNames;
 import io.gleaner.item.LargeOutput;
 import io.gleaner.item.OutputFile;
-import io.gleaner.item.WorkItem;
 import io.gleaner.ledger.ByteStreams.State;
 import io.gleaner.ledger.ItemResult;
 import io.gleaner.ledger.LedgerReading;
@@ -37,11 +37,14 @@ final class AttemptOutputs {
   private final JobSession session;
   private final AttemptFolder folder;
   private final StreamReceiver receiver;
+  private final ItemNames itemNames;
 
-  AttemptOutputs(JobSession session, AttemptFolder folder, StreamReceiver receiver) {
+  AttemptOutputs(
+      JobSession session, AttemptFolder folder, StreamReceiver receiver, ItemNames itemNames) {
     this.session = session;
     this.folder = folder;
     this.receiver = receiver;
+    this.itemNames = itemNames;
   }
 
   /** Returns whether a result refers to a file of its attempt. */
@@ -69,7 +72,7 @@ final class AttemptOutputs {
       throw GleanerException.permanent(
           ("The output of %s is missing from %s. Another collector may have received it: collect"
                   + " the results on that machine, and with the same --results file.")
-              .formatted(new WorkItem(result.index(), result.item()), file));
+              .formatted(itemNames.describe(result.index(), result.item()), file));
     }
     return output.at(file.toString());
   }

@@ -71,9 +71,9 @@ public final class Collector {
     this.results = results;
     results.readLogsFrom(session.logFeed());
     this.failed = failed;
-    this.files = new OutputFileMover(session);
+    this.files = new OutputFileMover(session, results.itemNames());
     this.receiver = new StreamReceiver(session.calls(), results.attempts());
-    this.outputs = new AttemptOutputs(session, results.attempts(), receiver);
+    this.outputs = new AttemptOutputs(session, results.attempts(), receiver, results.itemNames());
   }
 
   /**

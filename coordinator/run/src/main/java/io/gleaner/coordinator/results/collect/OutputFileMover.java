@@ -13,8 +13,8 @@ import io.gleaner.disk.FileErrors;
 import io.gleaner.disk.PrivateFile;
 import io.gleaner.disk.RawPath;
 import io.gleaner.failure.GleanerException;
+import io.gleaner.item.ItemNames;
 import io.gleaner.item.OutputFile;
-import io.gleaner.item.WorkItem;
 import io.gleaner.ledger.ItemResult;
 import io.gleaner.transfer.FileArchive;
 import java.io.ByteArrayInputStream;
@@ -41,14 +41,16 @@ final class OutputFileMover {
 
   private final JobSession session;
   private final String job;
+  private final ItemNames names;
   private final Set<Path> folders = new HashSet<>();
   private long openedAt = -1;
   private long upToDate;
   private long replaced;
   private long setAside;
 
-  OutputFileMover(JobSession session) {
+  OutputFileMover(JobSession session, ItemNames names) {
     this.session = session;
+    this.names = names;
     this.job = session.job().value();
   }
 
@@ -95,7 +97,7 @@ final class OutputFileMover {
       }
       OutputPlacement placement =
           new OutputPlacement(temporary, result.file().isSent(), this::openedAt);
-      report(new WorkItem(result.index(), result.item()), DiskSpace.insist(target, placement::run));
+      report(result, DiskSpace.insist(target, placement::run));
       if (result.file().isSent()) {
         temporary.remove();
       }
@@ -104,21 +106,24 @@ final class OutputFileMover {
       throw GleanerException.permanent(
           ("Cannot find the file %s that worker %s wrote for %s. Collect the results on"
                   + " a machine that can see its folder, or start the workers with --send-output.")
-              .formatted(
-                  temporary.path(), result.worker(), new WorkItem(result.index(), result.item())),
+              .formatted(temporary.path(), result.worker(), describe(result)),
           e);
     } catch (IOException e) {
       throw FileErrors.writing(target, e);
     }
   }
 
+  private String describe(ItemResult result) {
+    return names.describe(result.index(), result.item());
+  }
+
   /** Reports the first case of each kind, and counts them all. */
-  private void report(WorkItem item, OutputPlacement placement) {
+  private void report(ItemResult result, OutputPlacement placement) {
     for (Path path : placement.overwritten) {
       if (++replaced == 1) {
         session.tell(
             "%s has replaced %s, which was written while the job ran: do several items write to that name?"
-                .formatted(item, path));
+                .formatted(describe(result), path));
       }
     }
     placement.setAside.forEach(
@@ -126,7 +131,7 @@ final class OutputFileMover {
           if (++setAside == 1) {
             session.tell(
                 "%s has replaced the folder %s. The old one is kept as %s until you delete it."
-                    .formatted(item, folder, kept.getFileName()));
+                    .formatted(describe(result), folder, kept.getFileName()));
           }
         });
   }

@@ -1,6 +1,7 @@
 package io.gleaner.coordinator.results.output;
 
 import io.gleaner.item.Bytes;
+import io.gleaner.item.ItemNames;
 import io.gleaner.item.TerminalText;
 import io.gleaner.item.WorkItem;
 import io.gleaner.itemlog.LogFeed;
@@ -74,7 +75,8 @@ public final class LiveLines {
       @Nullable Function<WorkItem, Bytes> tag,
       boolean terminal,
       Consumer<String> notices,
-      Predicate<String> relaysErrors) {}
+      Predicate<String> relaysErrors,
+      ItemNames names) {}
 
   /** Creates a printer of the attempts that print something from now on. */
   LiveLines(LogFolder folder, LogFeed feed, Display display, InstantSource clock) {
@@ -184,7 +186,7 @@ public final class LiveLines {
           display
               .notices()
               .accept(
-                  id.workItem()
+                  display.names().describe(id.index(), id.item())
                       + " prints too much to follow. The rest of its output is printed when it ends.");
         }
       }
@@ -260,7 +262,13 @@ public final class LiveLines {
     }
 
     private void printError(Bytes line) {
-      display.notices().accept("[" + id.workItem() + "] " + TerminalText.clean(line.text()));
+      display
+          .notices()
+          .accept(
+              "["
+                  + display.names().describe(id.index(), id.item())
+                  + "] "
+                  + TerminalText.clean(line.text()));
     }
 
     private void write(Bytes text) {

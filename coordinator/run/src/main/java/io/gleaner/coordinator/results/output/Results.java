@@ -9,6 +9,7 @@ import io.gleaner.coordinator.store.ResultLog;
 import io.gleaner.coordinator.store.ResultSink;
 import io.gleaner.disk.AttemptFolder;
 import io.gleaner.item.Bytes;
+import io.gleaner.item.ItemNames;
 import io.gleaner.itemlog.LogFeed;
 import io.gleaner.itemlog.LogFolder;
 import io.gleaner.ledger.ItemResult;
@@ -33,6 +34,7 @@ public final class Results implements AutoCloseable {
   private final ResultLog log;
   private final AtomicBoolean following = new AtomicBoolean();
   private final AttemptFolder attempts;
+  private final ItemNames itemNames;
 
   /** The index, and the number, in the log that correspond to 0 in the current ledger. */
   private final long first;
@@ -47,7 +49,10 @@ public final class Results implements AutoCloseable {
 
   /** Wraps a log, beside which large outputs wait until they are committed. */
   public Results(ResultLog log) {
-    this(log, new AttemptFolder(log.file().toAbsolutePath().resolveSibling("attempts")));
+    this(
+        log,
+        new AttemptFolder(log.file().toAbsolutePath().resolveSibling("attempts")),
+        ItemNames.WITHOUT_KEY);
   }
 
   /**
@@ -55,9 +60,10 @@ public final class Results implements AutoCloseable {
    *
    * @param attempts where large outputs wait until they are committed
    */
-  public Results(ResultLog log, AttemptFolder attempts) {
+  public Results(ResultLog log, AttemptFolder attempts, ItemNames itemNames) {
     this.log = log;
     this.attempts = attempts;
+    this.itemNames = itemNames;
     this.first = log.earlier().count();
     this.recalled = log.earlier().bytes();
   }
@@ -65,13 +71,18 @@ public final class Results implements AutoCloseable {
   /** Opens a Job's results for collecting. {@code file} is its log, or a file that replaces it. */
   public static Results open(JobFiles files, Path file) {
     ResultLog log = files.openLog(file);
-    return new Results(log, files.attemptsOf(log));
+    return new Results(log, files.attemptsOf(log), files.itemNames());
   }
 
   /** Opens a Job's results for reading, while another process may be collecting them. */
   public static Results follow(JobFiles files, Path file) {
     ResultLog log = files.followLog(file);
-    return new Results(log, files.attemptsOf(log));
+    return new Results(log, files.attemptsOf(log), files.itemNames());
+  }
+
+  /** Returns how messages name the items of these results. */
+  public ItemNames itemNames() {
+    return itemNames;
   }
 
   /** Keeps another file of JSON Lines up to date with the log. */

@@ -26,17 +26,17 @@ abstract class AttemptText implements LogListener {
   }
 
   /** Shows an attempt alone: its bytes unchanged, between notices about its start and its end. */
-  static AttemptText alone(LoggedAttempt attempt, LogOutput out) {
+  static AttemptText alone(LoggedAttempt attempt, String item, LogOutput out) {
     Instant started = Instant.ofEpochMilli(attempt.startedAt()).truncatedTo(ChronoUnit.SECONDS);
     out.notice(
         "%s, attempt %s, started at %s on worker %s:"
-            .formatted(attempt.workItem(), attempt.number(), started, attempt.worker()));
+            .formatted(item, attempt.number(), started, attempt.worker()));
     return new Alone(attempt, out);
   }
 
   /** Shows an attempt among others: whole lines, each of which begins with the item. */
-  static AttemptText prefixed(LoggedAttempt attempt, LogOutput out) {
-    return new Prefixed(attempt, out);
+  static AttemptText prefixed(LoggedAttempt attempt, String item, LogOutput out) {
+    return new Prefixed(attempt, item, out);
   }
 
   /** Ends the text of an attempt that has no ending: it is still running, or was lost. */
@@ -103,10 +103,10 @@ abstract class AttemptText implements LogListener {
     private final LogLines stdout = new LogLines(this::line);
     private final LogLines stderr = new LogLines(this::line);
 
-    Prefixed(LoggedAttempt attempt, LogOutput out) {
+    Prefixed(LoggedAttempt attempt, String item, LogOutput out) {
       super(attempt, out);
       String number = attempt.number() == 1 ? "" : " attempt " + attempt.number();
-      this.prefix = "[" + attempt.workItem() + number + "] ";
+      this.prefix = "[" + item + number + "] ";
     }
 
     @Override

@@ -1,6 +1,7 @@
 package io.gleaner.coordinator.watch.itemlog;
 
 import io.gleaner.item.Bytes;
+import io.gleaner.item.ItemNames;
 import io.gleaner.item.TerminalText;
 import io.gleaner.itemlog.LogFeed;
 import io.gleaner.itemlog.LogFolder;
@@ -24,7 +25,7 @@ public final class ItemLog {
   private boolean shortened;
 
   /** Creates the log of the item with this number, from 1, without reading anything. */
-  public ItemLog(LogFolder folder, long number) {
+  public ItemLog(LogFolder folder, ItemNames names, long number) {
     this.number = number;
     LogOutput out =
         new LogOutput() {
@@ -39,7 +40,7 @@ public final class ItemLog {
             add(Bytes.utf8("--- " + sentence));
           }
         };
-    this.view = new LogView(folder, new LogQuery(number, null, false), out);
+    this.view = new LogView(folder, names, new LogQuery(number, null, false), out);
   }
 
   /** Returns the item's number. */

@@ -3,6 +3,7 @@ package io.gleaner.coordinator.watch.itemlog;
 import io.gleaner.coordinator.watch.statistics.WorkerAtWork;
 import io.gleaner.coordinator.watch.statistics.WorkerAtWork.Running;
 import io.gleaner.item.Bytes;
+import io.gleaner.item.ItemNames;
 import io.gleaner.item.OneLine;
 import io.gleaner.itemlog.LogFeed;
 import io.gleaner.itemlog.LogFolder;
@@ -24,10 +25,12 @@ public final class LastLines {
   private static final long MIN_RUNNING_MILLIS = 500;
 
   private final LogReader reader;
+  private final ItemNames names;
   private final Map<Key, Attempt> running = new HashMap<>();
 
   /** Creates a follower that has not read anything. */
-  public LastLines(LogFolder folder) {
+  public LastLines(LogFolder folder, ItemNames names) {
+    this.names = names;
     reader =
         new LogReader(
             folder,
@@ -65,7 +68,7 @@ public final class LastLines {
     Attempt attempt = item.count() > 1 ? null : running.get(new Key(worker, item.index()));
     return attempt == null
         ? item
-        : item.with(OneLine.ofItem(attempt.item, MAX_LENGTH), attempt.lastLine());
+        : item.with(names.name(attempt.item, MAX_LENGTH), attempt.lastLine());
   }
 
   private record Key(String worker, long index) {}

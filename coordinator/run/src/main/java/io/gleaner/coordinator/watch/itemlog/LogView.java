@@ -2,6 +2,7 @@ package io.gleaner.coordinator.watch.itemlog;
 
 import io.gleaner.item.Bytes;
 import io.gleaner.item.Chunk;
+import io.gleaner.item.ItemNames;
 import io.gleaner.itemlog.LogFeed;
 import io.gleaner.itemlog.LogFolder;
 import io.gleaner.itemlog.LogListener;
@@ -32,6 +33,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class LogView {
   private final LogFolder folder;
+  private final ItemNames names;
   private final LogQuery query;
   private final LogOutput out;
   private final LogReader scout;
@@ -48,8 +50,9 @@ public final class LogView {
   private boolean shownAny;
 
   /** Creates a view that has not read anything. */
-  public LogView(LogFolder folder, LogQuery query, LogOutput out) {
+  public LogView(LogFolder folder, ItemNames names, LogQuery query, LogOutput out) {
     this.folder = folder;
+    this.names = names;
     this.query = query;
     this.out = out;
     this.scout = new LogReader(folder, this::scout);
@@ -175,8 +178,8 @@ public final class LogView {
       shownAny = true;
       AttemptText text =
           query.item() == null
-              ? AttemptText.prefixed(attempt, out)
-              : AttemptText.alone(attempt, out);
+              ? AttemptText.prefixed(attempt, names.describe(attempt.index(), attempt.item()), out)
+              : AttemptText.alone(attempt, names.describe(attempt.index(), attempt.item()), out);
       printing.put(attempt, text);
       return new Watcher(text, ending -> printing.remove(attempt));
     }

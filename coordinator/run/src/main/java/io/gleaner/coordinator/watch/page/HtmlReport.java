@@ -13,7 +13,6 @@ import io.gleaner.coordinator.watch.statistics.JobOverview;
 import io.gleaner.coordinator.watch.statistics.Timeline.Block;
 import io.gleaner.coordinator.watch.statistics.Timeline.Lane;
 import io.gleaner.item.Bytes;
-import io.gleaner.item.OneLine;
 import io.gleaner.ledger.JobSummary;
 import java.util.Arrays;
 import java.util.Base64;
@@ -121,7 +120,7 @@ public final class HtmlReport {
 
   /** Returns the item of a block, unless it merges several that all succeeded. */
   private static String name(Block block) {
-    return block.done() > 1 && block.wrong() == 0 ? "" : OneLine.ofItem(block.name(), 60);
+    return block.done() > 1 && block.wrong() == 0 ? "" : block.name();
   }
 
   private static long[] fields(Block block, long from) {

@@ -9,6 +9,7 @@ import io.gleaner.coordinator.watch.statistics.JobHistory;
 import io.gleaner.coordinator.watch.statistics.JobOverview;
 import io.gleaner.coordinator.watch.statistics.RateMeter;
 import io.gleaner.failure.GleanerException;
+import io.gleaner.item.ItemNames;
 import io.gleaner.itemlog.LogFolder;
 import io.gleaner.ledger.JobSummary;
 import io.gleaner.ledger.LedgerReading.LeasedItem;
@@ -33,6 +34,7 @@ public final class OverviewReader {
   private final Supplier<OptionalLong> total;
   private final Supplier<JobHistory> history;
   private final LogFolder logs;
+  private final ItemNames names;
   private final LastLines lastLines;
   private final RateMeter rate = new RateMeter();
   private FailedItems failed = FailedItems.NONE;
@@ -57,9 +59,11 @@ public final class OverviewReader {
       JobSession session,
       Supplier<OptionalLong> total,
       Supplier<JobHistory> history,
-      LogFolder logs) {
+      LogFolder logs,
+      ItemNames names) {
+    this.names = names;
     this.logs = logs;
-    this.lastLines = new LastLines(logs);
+    this.lastLines = new LastLines(logs, names);
     this.session = session;
     this.total = total;
     this.history = history;
@@ -89,7 +93,7 @@ public final class OverviewReader {
    */
   public synchronized List<String> log(long number) {
     if (openLog == null || openLog.number() != number) {
-      openLog = new ItemLog(logs, number);
+      openLog = new ItemLog(logs, names, number);
     }
     return openLog.read(
         session.logFeed(), () -> session.read(ledger -> ledger.leasedItems(MAX_LEASED_ITEMS)));
@@ -136,7 +140,7 @@ public final class OverviewReader {
     do {
       long from = items.isEmpty() ? 0 : items.get(items.size() - 1).index() + 1;
       page = session.read(ledger -> ledger.deadLetters(from, MAX_FAILED_ITEMS - items.size()));
-      page.forEach(letter -> items.add(FailedItem.of(letter)));
+      page.forEach(letter -> items.add(FailedItem.of(letter, names)));
     } while (!page.isEmpty() && items.size() < MAX_FAILED_ITEMS);
     generation = job.generation();
     failed = new FailedItems(List.copyOf(items), Math.max(0, job.failed() - items.size()));

@@ -1,8 +1,8 @@
 package io.gleaner.coordinator.watch.progress;
 
 import io.gleaner.coordinator.terminal.Texts;
+import io.gleaner.item.ItemNames;
 import io.gleaner.item.OneLine;
-import io.gleaner.item.WorkItem;
 import io.gleaner.ledger.DeadLetter;
 import io.gleaner.ledger.ItemResult;
 import java.util.LinkedHashMap;
@@ -22,6 +22,7 @@ public final class FailureTally implements Consumer<ItemResult> {
 
   private final Consumer<String> say;
   private final LongFunction<String> errorTail;
+  private final ItemNames names;
   private final Map<String, Long> causes = new LinkedHashMap<>();
   private long count;
 
@@ -29,7 +30,8 @@ public final class FailureTally implements Consumer<ItemResult> {
    * Creates an empty tally. {@code errorTail} returns the end of an item's standard error, by
    * index.
    */
-  public FailureTally(Consumer<String> say, LongFunction<String> errorTail) {
+  public FailureTally(ItemNames names, Consumer<String> say, LongFunction<String> errorTail) {
+    this.names = names;
     this.say = say;
     this.errorTail = errorTail;
   }
@@ -42,12 +44,12 @@ public final class FailureTally implements Consumer<ItemResult> {
     count++;
     String error = outcome.error();
     if (count <= NAMED && error.equals(DeadLetter.CANCELLED)) {
-      say.accept(new WorkItem(outcome.index(), outcome.item()) + " was cancelled.");
+      say.accept(names.describe(outcome.index(), outcome.item()) + " was cancelled.");
     } else if (count <= NAMED) {
       say.accept(
           "%s has failed, attempt %s%s: %s"
               .formatted(
-                  new WorkItem(outcome.index(), outcome.item()),
+                  names.describe(outcome.index(), outcome.item()),
                   outcome.attempt(),
                   Texts.onHosts(outcome.hosts()),
                   Texts.reason(error, errorTail.apply(outcome.index()))));

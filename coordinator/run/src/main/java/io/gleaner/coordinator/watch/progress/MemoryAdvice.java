@@ -5,8 +5,7 @@ import io.gleaner.coordinator.terminal.Texts;
 import io.gleaner.coordinator.watch.statistics.UsageHistory;
 import io.gleaner.coordinator.watch.statistics.UsageHistory.Item;
 import io.gleaner.coordinator.watch.statistics.UsageHistory.Usage;
-import io.gleaner.item.Bytes;
-import io.gleaner.item.WorkItem;
+import io.gleaner.item.ItemNames;
 import io.gleaner.resources.ItemResources;
 import io.gleaner.resources.ItemResources.Resource;
 import io.gleaner.resources.MemorySize;
@@ -20,12 +19,12 @@ public final class MemoryAdvice {
    * Returns the advice for the Job's results, including those of earlier runs. There is none if no
    * item's memory was measured.
    */
-  public static Optional<String> of(ResultLog log, ItemResources resources) {
+  public static Optional<String> of(ResultLog log, ItemResources resources, ItemNames names) {
     long given = resources.memoryBytes();
     if (given == 0 && !resources.varies(Resource.MEMORY)) {
       return Optional.empty();
     }
-    UsageHistory history = new UsageHistory();
+    UsageHistory history = new UsageHistory(names);
     long first = log.earlier().count();
     long unused =
         log.read(log.earlier().bytes(), entry -> history.accept(entry.outcome().moved(-first)));
@@ -64,7 +63,7 @@ public final class MemoryAdvice {
         "%s%s used the most memory, %s"
             .formatted(
                 retried,
-                new WorkItem(largest.index(), Bytes.utf8(largest.name())),
+                ItemNames.withNumber(largest.index(), largest.name()),
                 MemorySize.text(peak));
     return Optional.of(
         given == 0

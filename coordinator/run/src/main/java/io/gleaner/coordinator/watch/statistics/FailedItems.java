@@ -1,5 +1,6 @@
 package io.gleaner.coordinator.watch.statistics;
 
+import io.gleaner.item.ItemNames;
 import io.gleaner.item.OneLine;
 import io.gleaner.ledger.DeadLetter;
 import io.gleaner.ledger.FailedAttempt;
@@ -41,7 +42,7 @@ public record FailedItems(List<FailedItem> items, long others) {
   /**
    * A dead letter, and how its last attempt ended.
    *
-   * @param item the beginning of the item, as one line
+   * @param item the item's name
    * @param exitCode the exit code, -1 if there was none, or -2 if the item was cancelled
    * @param errorTail the end of its standard error
    * @param endedAt when it failed, in milliseconds since the epoch, or 0 if that is unknown
@@ -59,11 +60,11 @@ public record FailedItems(List<FailedItem> items, long others) {
     private static final int LONGEST = 200;
 
     /** Keeps only what is displayed of a dead letter, whose item may be large. */
-    public static FailedItem of(NumberedDeadLetter numbered) {
+    public static FailedItem of(NumberedDeadLetter numbered, ItemNames names) {
       DeadLetter letter = numbered.letter();
       return new FailedItem(
           numbered.index(),
-          OneLine.ofItem(letter.body(), LONGEST),
+          names.name(letter.body(), LONGEST),
           letter.attempts(),
           letter.error().equals(DeadLetter.CANCELLED) ? CANCELLED : letter.exitCode(),
           letter.error(),

@@ -2,6 +2,7 @@ package io.gleaner.coordinator.watch.statistics;
 
 import io.gleaner.coordinator.watch.statistics.Durations.Spread;
 import io.gleaner.coordinator.watch.statistics.Timeline.Lane;
+import io.gleaner.item.ItemNames;
 import io.gleaner.ledger.DeadLetter;
 import io.gleaner.ledger.ItemResult;
 import java.util.List;
@@ -16,8 +17,14 @@ import java.util.stream.LongStream;
 public final class JobHistory implements Consumer<ItemResult> {
   private final Durations durations = new Durations();
   private final EndTimes ends = new EndTimes();
-  private final Timeline timeline = new Timeline();
-  private final UsageHistory usage = new UsageHistory();
+  private final Timeline timeline;
+  private final UsageHistory usage;
+
+  /** Creates a history without results. */
+  public JobHistory(ItemNames names) {
+    timeline = new Timeline(names);
+    usage = new UsageHistory(names);
+  }
 
   @Override
   public synchronized void accept(ItemResult outcome) {

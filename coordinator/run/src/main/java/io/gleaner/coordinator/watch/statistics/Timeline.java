@@ -1,10 +1,10 @@
 package io.gleaner.coordinator.watch.statistics;
 
-import io.gleaner.item.Bytes;
+import io.gleaner.item.ItemNames;
+import io.gleaner.item.OneLine;
 import io.gleaner.ledger.FailedAttempt;
 import io.gleaner.ledger.ItemResult;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -17,7 +17,7 @@ import java.util.Map;
  */
 public final class Timeline {
   private static final int MAX_BLOCKS = 12_000;
-  private static final int MAX_NAME_BYTES = 120;
+  private static final int MAX_NAME_LENGTH = 60;
   private static final int MAX_LANES = 1_000;
   private static final int MAX_LANES_PER_WORKER = 64;
 
@@ -35,6 +35,7 @@ public final class Timeline {
 
   private final Map<String, List<List<Block>>> workers = new LinkedHashMap<>();
   private final Map<String, String> hosts = new HashMap<>();
+  private final ItemNames names;
   private int lanes;
   private int blocks;
 
@@ -44,16 +45,16 @@ public final class Timeline {
    */
   private long resolution = 1;
 
+  Timeline(ItemNames names) {
+    this.names = names;
+  }
+
   void add(ItemResult outcome) {
     long from = outcome.startedAt();
     long took = outcome.durationMillis();
     long index = outcome.index();
     int done = outcome.done() ? 1 : 0;
-    Bytes item = outcome.item();
-    Bytes name =
-        item.size() <= MAX_NAME_BYTES
-            ? item
-            : Bytes.wrap(Arrays.copyOf(item.array(), MAX_NAME_BYTES));
+    String name = names.name(outcome.item(), MAX_NAME_LENGTH);
     Block last = new Block(from, from + took, took, index, done, 0, 1 - done, 0, 0, false, name);
     add(outcome.worker(), outcome.host(), last);
     for (FailedAttempt earlier : outcome.earlier()) {
@@ -180,7 +181,7 @@ public final class Timeline {
             0,
             0,
             true,
-            Bytes.utf8(item.name())));
+            OneLine.of(item.name(), MAX_NAME_LENGTH)));
   }
 
   private static List<Block> addLane(Map<String, List<List<Block>>> workers, String worker) {
@@ -214,7 +215,7 @@ public final class Timeline {
    * @param lost how many attempts were lost with their worker
    * @param outrun how many attempts were stopped because a concurrent attempt finished the item
    *     first
-   * @param name the beginning of the item with that index
+   * @param name the name of the item with that index
    */
   public record Block(
       long from,
@@ -227,7 +228,7 @@ public final class Timeline {
       int lost,
       int outrun,
       boolean running,
-      Bytes name) {
+      String name) {
     /** Returns how many of the attempts did not succeed. */
     public int wrong() {
       return retried + failed + lost + outrun;

@@ -1,6 +1,6 @@
 package io.gleaner.coordinator.watch.statistics;
 
-import io.gleaner.item.OneLine;
+import io.gleaner.item.ItemNames;
 import io.gleaner.ledger.FailedAttempt;
 import io.gleaner.ledger.ItemResult;
 import io.gleaner.ledger.ResourceUsage;
@@ -27,9 +27,15 @@ public final class UsageHistory implements Consumer<ItemResult> {
   /** The items whose latest result is a failure for lack of memory. */
   private final BitSet failed = new BitSet();
 
+  private final ItemNames names;
   private long measured;
   private long cpuMillis;
   private long recovered;
+
+  /** Creates a history without results. */
+  public UsageHistory(ItemNames names) {
+    this.names = names;
+  }
 
   /**
    * What the results say so far.
@@ -62,7 +68,7 @@ public final class UsageHistory implements Consumer<ItemResult> {
     measured++;
     cpuMillis += Math.max(0, usage.cpuMillis());
     if (largest.size() < MAX_ITEMS || LARGEST_FIRST.compare(item(result, ""), largest.last()) < 0) {
-      largest.add(item(result, OneLine.ofItem(result.item(), MAX_NAME_LENGTH)));
+      largest.add(item(result, names.name(result.item(), MAX_NAME_LENGTH)));
       if (largest.size() > MAX_ITEMS) {
         largest.pollLast();
       }

@@ -20,7 +20,7 @@ public record WorkerAtWork(
    * A running item, or a running {@link Chunk} of {@code count} short items.
    *
    * @param index the index of the item, or of the chunk's first item
-   * @param name the beginning of the item; empty for a chunk, and until the worker has reported it
+   * @param name the item's name; empty for a chunk, and until the worker has reported it
    * @param backup whether this is a second attempt beside one that still runs
    * @param times the running time as a multiple of the median duration, or 0 if there is none
    * @param slow whether the item has run unusually long for this Job

@@ -9,6 +9,7 @@ import io.gleaner.coordinator.watch.statistics.JobHistory;
 import io.gleaner.coordinator.watch.statistics.JobOverview;
 import io.gleaner.disk.AttemptFolder;
 import io.gleaner.item.Bytes;
+import io.gleaner.item.ItemNames;
 import io.gleaner.item.OutputFile;
 import io.gleaner.itemlog.LogFolder;
 import io.gleaner.ledger.AttemptOutcome;
@@ -39,8 +40,9 @@ class OverviewReaderTest {
           new OverviewReader(
               session,
               OptionalLong::empty,
-              JobHistory::new,
-              new LogFolder(new AttemptFolder(Path.of("absent"))));
+              () -> new JobHistory(ItemNames.WITHOUT_KEY),
+              new LogFolder(new AttemptFolder(Path.of("absent"))),
+              ItemNames.WITHOUT_KEY);
       worker.send(
           new LedgerRequest.Register(
               new WorkerInfo("a", "host", 1, "running", 0, 1, 1, Collections.emptySortedMap())));

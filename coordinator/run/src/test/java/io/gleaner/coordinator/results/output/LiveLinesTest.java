@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.gleaner.coordinator.results.output.OutputPrinter.Screen;
 import io.gleaner.disk.AttemptFolder;
 import io.gleaner.item.Bytes;
+import io.gleaner.item.ItemNames;
 import io.gleaner.item.OutputFile;
 import io.gleaner.item.WorkItem;
 import io.gleaner.itemlog.LogFeed;
@@ -139,7 +140,13 @@ class LiveLinesTest {
     return new LiveLines(
         folder,
         LogFeed.NONE,
-        new LiveLines.Display(printer, WorkItem::body, terminal, notices::add, worker -> false),
+        new LiveLines.Display(
+            printer,
+            WorkItem::body,
+            terminal,
+            notices::add,
+            worker -> false,
+            ItemNames.WITHOUT_KEY),
         () -> Instant.ofEpochMilli(now));
   }
 

@@ -3,6 +3,7 @@ package io.gleaner.coordinator.watch.progress;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gleaner.coordinator.store.ItemResults;
+import io.gleaner.item.ItemNames;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
@@ -13,7 +14,9 @@ class FailureTallyTest {
   private final List<String> said = new ArrayList<>();
   private final FailureTally failures =
       new FailureTally(
-          said::add, index -> index == 1 ? "reading\ncannot read \u0007b.png\n\n" : "");
+          ItemNames.WITHOUT_KEY,
+          said::add,
+          index -> index == 1 ? "reading\ncannot read \u0007b.png\n\n" : "");
 
   @Test
   void an_item_is_named_when_it_fails_for_good_with_the_last_line_of_its_error() {

@@ -7,6 +7,7 @@ import io.gleaner.coordinator.watch.statistics.FailedItems.FailedItem;
 import io.gleaner.coordinator.watch.statistics.JobHistory;
 import io.gleaner.coordinator.watch.statistics.JobOverview;
 import io.gleaner.coordinator.watch.statistics.WorkerAtWork;
+import io.gleaner.item.ItemNames;
 import io.gleaner.ledger.JobSummary;
 import io.gleaner.ledger.JobSummary.RegisteredWorker;
 import io.gleaner.ledger.JobView;
@@ -135,6 +136,6 @@ class JobScreenTest {
         held,
         new FailedItems(List.of(failed, failed), 0),
         OptionalDouble.of(2),
-        new JobHistory());
+        new JobHistory(ItemNames.WITHOUT_KEY));
   }
 }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gleaner.coordinator.watch.statistics.UsageHistory;
 import io.gleaner.item.Bytes;
+import io.gleaner.item.ItemNames;
 import io.gleaner.item.LargeOutput;
 import io.gleaner.item.OutputFile;
 import io.gleaner.ledger.ItemResult;
@@ -14,7 +15,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 class MemoryAdviceTest {
-  private final UsageHistory history = new UsageHistory();
+  private final UsageHistory history = new UsageHistory(ItemNames.WITHOUT_KEY);
 
   @Test
   void theLargestOfManyItemsDecidesWithATenthToSpare() {

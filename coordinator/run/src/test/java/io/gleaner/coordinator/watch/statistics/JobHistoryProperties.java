@@ -8,6 +8,7 @@ import io.gleaner.coordinator.watch.statistics.JobHistory.Course;
 import io.gleaner.coordinator.watch.statistics.Timeline.Block;
 import io.gleaner.coordinator.watch.statistics.Timeline.Lane;
 import io.gleaner.item.Bytes;
+import io.gleaner.item.ItemNames;
 import io.gleaner.item.OutputFile;
 import io.gleaner.ledger.FailedAttempt;
 import io.gleaner.ledger.ItemResult;
@@ -90,7 +91,7 @@ class JobHistoryProperties {
   void noAttemptIsMissingOnTheTimelineAndEveryoneCanSeeWhatWentWrong() {
     for (long seed = 1; seed <= 5; seed++) {
       Random random = new Random(seed);
-      JobHistory history = new JobHistory();
+      JobHistory history = new JobHistory(ItemNames.WITHOUT_KEY);
       int workers = 1 + random.nextInt(200);
       long[] free = new long[workers];
       int items = 50_000;
@@ -136,7 +137,7 @@ class JobHistoryProperties {
 
   @Test
   void aWorkerHasAsManyLanesAsItHadItemsAtOnceAndWhatRunsIsBehindWhatHasEnded() {
-    JobHistory history = new JobHistory();
+    JobHistory history = new JobHistory(ItemNames.WITHOUT_KEY);
     for (int item = 0; item < 40; item++) {
       // Two at a time, a second each.
       history.accept(
@@ -167,7 +168,7 @@ class JobHistoryProperties {
     List<Lane> lanes = history.lanes(List.of(worker), now);
     assertThat(lanes).extracting(lane -> lane.blocks().size()).containsExactly(21, 21, 1);
     assertThat(lanes.get(1).blocks().get(20))
-        .isEqualTo(new Block(now - 1_000, now, 1_000, 41, 1, 0, 0, 0, 0, true, Bytes.EMPTY));
+        .isEqualTo(new Block(now - 1_000, now, 1_000, 41, 1, 0, 0, 0, 0, true, ""));
   }
 
   private static WorkerAtWork.Running running(long index, long since) {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.gleaner.coordinator.watch.statistics.FailedItems.FailedItem;
 import io.gleaner.coordinator.watch.statistics.WorkerAtWork.Running;
 import io.gleaner.item.Bytes;
+import io.gleaner.item.ItemNames;
 import io.gleaner.item.OutputFile;
 import io.gleaner.ledger.ItemResult;
 import io.gleaner.ledger.JobSummary;
@@ -28,7 +29,7 @@ class JobOverviewTest {
   private static final long OPENED = 1_700_000_000_000L;
   private static final long NOW = OPENED + 60_000;
 
-  private final JobHistory history = new JobHistory();
+  private final JobHistory history = new JobHistory(ItemNames.WITHOUT_KEY);
   private LedgerSpec spec = Specs.of("sort");
   private long estimate = -1;
 
