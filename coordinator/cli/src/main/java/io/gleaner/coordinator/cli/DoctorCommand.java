@@ -41,8 +41,8 @@ import picocli.CommandLine.Option;
 @Command(
     name = "doctor",
     description = {
-      "Look for what keeps jobs from running well on this machine and the servers.",
-      "It says what to change. Exit code 0: nothing."
+      "Check this machine and the servers, and suggest fixes.",
+      "The exit code is 0 if nothing needs to change."
     },
     footer = "  gleaner doctor")
 final class DoctorCommand extends CommonOptions implements Callable<Integer> {

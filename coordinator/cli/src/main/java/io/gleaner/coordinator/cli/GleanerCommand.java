@@ -42,12 +42,14 @@ import picocli.CommandLine.Parameters;
     name = "gleaner",
     addMethodSubcommands = false,
     description = "Runs a list of work items on many workers, and knows when all of it is done.",
+    commandListHeading = "",
     synopsisSubcommandLabel = "COMMAND",
     footerHeading = "%nExample:%n",
     footer = {
       "  seq 100 | gleaner run -p 4 -- sh -c 'echo $(($1 * $1))' sh {}",
       "",
-      "Run gleaner COMMAND --help for details. Exit codes: 0 complete, 1 error, 2 usage, 3 job failed."
+      "Start with gleaner run -h. For all details, run gleaner COMMAND --help.",
+      "Exit codes: 0 complete, 1 error, 2 usage, 3 the Job failed."
     })
 final class GleanerCommand {
   private final CliContext context;
@@ -69,9 +71,7 @@ final class GleanerCommand {
    * Lists {@code worker} in the help. The launcher script starts the worker program without calling
    * this.
    */
-  @Command(
-      name = "worker",
-      description = "Start a worker that processes a Job's items (see gleaner worker --help).")
+  @Command(name = "worker", description = "Start a worker that processes a Job's items.")
   int worker() {
     context.say("The worker is a program of its own: start it as gleaner worker.");
     return ExitCode.USAGE.code();
@@ -79,7 +79,7 @@ final class GleanerCommand {
 
   @Command(
       name = "seal",
-      description = "Declare that a Job will get no more items, so that it can complete.",
+      description = "Declare that a Job gets no more items, so that it can complete.",
       footer = "  gleaner seal thumbs --total 1000")
   void seal(
       @Mixin CommonOptions common,
@@ -140,8 +140,10 @@ final class GleanerCommand {
 
   @Command(
       name = "describe",
-      description =
-          "Show the details of a job, cronjob, workqueuejob, worker, configmap or secret.",
+      description = {
+        "Show the details of an applied object or a worker.",
+        "The types are job, cronjob, workqueuejob, worker, configmap and secret."
+      },
       footer = {"  gleaner describe job/pi", "  gleaner describe cronjob hello"})
   void describe(
       @Mixin SelectorOption selector,
@@ -181,7 +183,8 @@ final class GleanerCommand {
   @Command(
       name = "create",
       description = {
-        "Create the objects in files, a Job from a CronJob's template, a ConfigMap or a Secret.",
+        "Create objects from files or from arguments.",
+        "Arguments describe a ConfigMap, a Secret, or a Job from a CronJob's template.",
         "Unlike apply, it accepts generateName and fails if an object exists already."
       },
       footer = {

@@ -53,11 +53,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
 
 /** The entry point of all {@code gleaner} commands except {@code worker}. */
 public final class GleanerMain {
-  private static final List<String> COMMANDS =
-      List.of(
-          ("run attach fill seal worker wait status top dead-letters retry results report delete apply get"
-                  + " describe tree logs suspend resume cancel scale declare-dead create coordinator doctor")
-              .split(" "));
+  private static final List<String> COMMANDS = CommandGroup.allCommands();
 
   private GleanerMain() {}
 
@@ -93,6 +89,9 @@ public final class GleanerMain {
     CommandLine line =
         new CommandLine(named ? CommandSpec.wrapWithoutInspection(root).name("gleaner") : root);
     line.getCommandSpec().versionProvider(() -> PackagedFile.version(GleanerMain.class));
+    if (!named) {
+      line.getHelpSectionMap().put(UsageMessageSpec.SECTION_KEY_COMMAND_LIST, CommandGroup::render);
+    }
     for (String name : named ? List.of(first) : COMMANDS) {
       line.addSubcommand(name, subcommand(name));
     }
@@ -110,7 +109,7 @@ public final class GleanerMain {
       command.setStopAtPositional(ofItems);
       UsageMessageSpec usage = command.getCommandSpec().usageMessage().abbreviateSynopsis(ofItems);
       if (ofItems) {
-        usage.sectionMap().put(UsageMessageSpec.SECTION_KEY_OPTION_LIST, OptionSections::render);
+        usage.sectionMap().put(UsageMessageSpec.SECTION_KEY_OPTION_LIST, OptionTopic::render);
       }
       usage.footerHeading(
           List.of("", "%nExample:%n", "%nExamples:%n").get(Math.min(2, usage.footer().length)));
@@ -133,6 +132,10 @@ public final class GleanerMain {
 
   private static int execute(ParseResult parsed, CliContext context) {
     ParseResult command = parsed.subcommand();
+    if (command != null && ShortRunHelp.isRequested(command)) {
+      context.print(ShortRunHelp.TEXT);
+      return ExitCode.COMPLETE.code();
+    }
     // A detached run prints these warnings itself.
     if (command != null
         && !command.hasMatchedOption("--detach")

@@ -9,6 +9,9 @@ import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.Objects;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -63,19 +66,54 @@ class GleanerMainTest {
     assertThat(run("run", "--help")).isZero();
     assertThat(text(out))
         .containsSubsequence(
-            "Common options:",
+            "The Job:",
             "--parallelism=",
-            "--max-attempts=",
-            "The job:",
-            "--backoff-limit=",
             "Items:",
             "--csv=",
-            "Results:",
+            "Results and output files:",
             "--joblog=",
+            "--output=",
+            "Failures and limits:",
+            "--max-attempts=",
             "Kubernetes:",
             "--image=",
-            "Servers and help:",
+            "Servers:",
             "--broker=");
+  }
+
+  @Test
+  void the_short_help_of_run_fits_a_screen_and_names_only_options_that_exist() {
+    assertThat(run("run", "-h")).isZero();
+
+    assertThat(text(out)).contains(":::", "--csv", "--output", "--job", "--ssh", "run --help");
+    assertThat(text(out).lines())
+        .hasSizeLessThanOrEqualTo(50)
+        .allMatch(line -> line.length() <= 80);
+    CommandLine run =
+        Objects.requireNonNull(
+            GleanerMain.commandLine(context(), "run").getSubcommands().get("run"));
+    assertThat(
+            Pattern.compile("(?<= )--?\\w[\\w-]*")
+                .matcher(text(out))
+                .results()
+                .map(MatchResult::group))
+        .isSubsetOf(run.getCommandSpec().optionsMap().keySet());
+  }
+
+  @Test
+  void an_h_in_the_users_command_does_not_ask_for_help() {
+    assertThat(run("run", "--dry-run", "/bin/ls", "-h", ":::", "a")).isZero();
+
+    assertThat(text(out)).isEqualTo("/bin/ls -h a\n");
+  }
+
+  @Test
+  void the_help_groups_the_commands_and_gives_each_one_line() {
+    assertThat(run("--help")).isZero();
+
+    assertThat(text(out))
+        .containsSubsequence("Everyday commands:\n  run ", "Troubleshooting:\n  doctor ");
+    assertThat(text(out).lines()).allMatch(line -> line.length() <= 80);
   }
 
   @Test

@@ -13,11 +13,15 @@ import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
-import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import picocli.CommandLine;
@@ -52,16 +56,46 @@ class ReferenceTest {
           "--restarted",
           "--uid");
 
+  /** The topics of the options that neither {@code run} nor {@code fill} has. */
+  private static final List<CommandTopic> COMMAND_TOPICS =
+      List.of(
+          new CommandTopic("Separate workers and sealing", Set.of("worker", "seal")),
+          new CommandTopic(
+              "Inspecting a Job", Set.of("status", "logs", "results", "dead-letters", "report")),
+          new CommandTopic(
+              "Controlling a Job", Set.of("retry", "suspend", "resume", "scale", "cancel")),
+          new CommandTopic("Waiting and deleting", Set.of("wait", "delete")),
+          new CommandTopic(
+              "Applied objects",
+              Set.of("apply", "create", "get", "describe", "logs", "wait", "delete")),
+          new CommandTopic("Servers", Set.of("doctor")));
+
+  private record CommandTopic(String heading, Set<String> commands) {}
+
+  /** An option, and all commands that have it with the same meaning. */
+  private record SharedOption(OptionSpec option, List<String> commands) {
+    Optional<String> topic() {
+      // Other commands use some of the same names, such as --output, with another meaning.
+      boolean describesWork = !Collections.disjoint(commands, Set.of("run", "fill", "worker"));
+      return OptionTopic.of(option)
+          .filter(topic -> describesWork)
+          .map(OptionTopic::heading)
+          .or(
+              () ->
+                  COMMAND_TOPICS.stream()
+                      .filter(topic -> topic.commands().containsAll(commands))
+                      .map(CommandTopic::heading)
+                      .findFirst());
+    }
+  }
+
   private final Map<String, CommandLine> commands = commands();
 
   @Test
   void theReferenceHasEveryOptionAsTheProgramDescribesIt() throws IOException {
     String page = Files.readString(REFERENCE);
     int from = page.indexOf(BEGINNING) + BEGINNING.length();
-    String generated =
-        options(option -> !option.hidden(), "")
-            + options(option -> option.hidden() && !isInternal(option), " (not in `--help`)")
-            + settings();
+    String generated = options() + settings();
     String made = page.substring(0, from) + generated + page.substring(page.indexOf("\n## ", from));
     if (Boolean.getBoolean("gleaner.reference")) {
       Files.writeString(REFERENCE, made);
@@ -69,6 +103,19 @@ class ReferenceTest {
     assertThat(Files.readString(REFERENCE))
         .as("%s is stale: run this test with -Dgleaner.reference=true", REFERENCE)
         .isEqualTo(made);
+  }
+
+  @Test
+  void everyOptionHasATopic() {
+    assertThat(documentedOptions())
+        .isNotEmpty()
+        .allSatisfy(
+            shared ->
+                assertThat(shared.topic())
+                    .as(
+                        "%s of %s needs a place in OptionTopic or COMMAND_TOPICS",
+                        shared.option().longestName(), shared.commands())
+                    .isPresent());
   }
 
   @Test
@@ -100,29 +147,58 @@ class ReferenceTest {
         : INTERNAL.contains(option.longestName());
   }
 
-  /** Lists each wanted option once, below the names of all commands that have it. */
-  private String options(Predicate<OptionSpec> wanted, String headingSuffix) {
-    Map<String, List<String>> owners = new LinkedHashMap<>();
+  private Collection<SharedOption> documentedOptions() {
+    Map<String, SharedOption> byText = new LinkedHashMap<>();
     commands.forEach(
-        (name, command) ->
-            command.getCommandSpec().options().stream()
-                .filter(option -> wanted.test(option) && !option.usageHelp())
-                .forEach(
-                    option ->
-                        owners.computeIfAbsent(line(option), line -> new ArrayList<>()).add(name)));
-    Map<String, String> sections = new LinkedHashMap<>();
-    owners.forEach(
-        (line, names) -> {
-          List<String> others = new ArrayList<>(commands.keySet());
-          others.removeAll(names);
-          String heading = others.size() > 2 ? String.join(", ", names) : "All commands";
-          heading +=
-              others.isEmpty() || others.size() > 2 ? "" : " but " + String.join(", ", others);
-          sections.merge(heading + headingSuffix, line, String::concat);
+        (name, command) -> {
+          for (OptionSpec option : command.getCommandSpec().options()) {
+            if (!option.usageHelp() && !(option.hidden() && isInternal(option))) {
+              byText
+                  .computeIfAbsent(
+                      line(option, ""), text -> new SharedOption(option, new ArrayList<>()))
+                  .commands()
+                  .add(name);
+            }
+          }
         });
+    return byText.values();
+  }
+
+  /** Lists links to the topics, and then each option once, below its topic. */
+  private String options() {
+    Collection<SharedOption> all = documentedOptions();
+    List<String> headings =
+        Stream.concat(
+                OptionTopic.ALL.stream().map(OptionTopic::heading),
+                COMMAND_TOPICS.stream().map(CommandTopic::heading))
+            .distinct()
+            .toList();
+    StringBuilder links = new StringBuilder("\n");
     StringBuilder text = new StringBuilder();
-    sections.forEach((heading, lines) -> text.append("\n### " + heading + "\n\n" + lines));
-    return text.toString();
+    for (String heading : headings) {
+      links.append(
+          "- [%s](#%s)\n".formatted(heading, heading.toLowerCase(Locale.ROOT).replace(' ', '-')));
+      StringBuilder visible = new StringBuilder();
+      StringBuilder hidden = new StringBuilder();
+      for (SharedOption shared : all) {
+        if (shared.topic().equals(Optional.of(heading))) {
+          (shared.option().hidden() ? hidden : visible)
+              .append(line(shared.option(), owners(shared)));
+        }
+      }
+      text.append("\n### " + heading + "\n")
+          .append(visible.isEmpty() ? "" : "\n" + visible)
+          .append(hidden.isEmpty() ? "" : "\nNot listed in `--help`:\n\n" + hidden);
+    }
+    return links.append(text).toString();
+  }
+
+  private String owners(SharedOption shared) {
+    List<String> others = new ArrayList<>(commands.keySet());
+    others.removeAll(shared.commands());
+    return others.size() > 2
+        ? String.join(", ", shared.commands())
+        : "all commands" + (others.isEmpty() ? "" : " but " + String.join(", ", others));
   }
 
   /** Tabulates the names of each setting in manifests and in Java, and when it may change. */
@@ -168,7 +244,7 @@ class ReferenceTest {
     return name == null ? "" : "`" + name + "`";
   }
 
-  private static String line(OptionSpec option) {
+  private static String line(OptionSpec option, String owners) {
     assertThat(option.description())
         .as("%s needs a description, unless it is internal", option.longestName())
         .isNotEmpty();
@@ -176,6 +252,13 @@ class ReferenceTest {
     String meaning = String.join(" ", option.description()).replace("%%", "%");
     // Else Markdown takes what is between two of them for a formula.
     meaning = meaning.replaceAll("\\$[A-Z_]+", "`$0`");
-    return "- `" + String.join(", ", option.names()) + value + "`: " + meaning + "\n";
+    return "- `"
+        + String.join(", ", option.names())
+        + value
+        + "` ("
+        + owners
+        + "): "
+        + meaning
+        + "\n";
   }
 }

@@ -202,6 +202,7 @@ class FetchServerTest {
   @ValueSource(
       strings = {
         "./gleaner run --help",
+        "./gleaner run -h",
         "./gleaner run --ledger redis://h --broker amqp://h -- echo",
         "GLEANER_LEDGER=redis://h ./gleaner run -- echo",
         "./gleaner worker"

@@ -11,7 +11,8 @@ import picocli.CommandLine.Mixin;
 @Command(
     name = "apply",
     description = {
-      "Create or update the Jobs, CronJobs, WorkQueueJobs, ConfigMaps and Secrets in files.",
+      "Create or update the objects in manifest files.",
+      "These are Jobs, CronJobs, WorkQueueJobs, ConfigMaps and Secrets.",
       "Nothing is applied if there is a mistake in any of them."
     },
     footer = {

@@ -35,8 +35,9 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "delete",
     description = {
-      "NAME ...: delete Jobs started by run or fill, with their unfinished items and their results.",
-      "TYPE/NAME, TYPE NAME or -f FILE: delete what was applied, and what belongs to it."
+      "Delete Jobs or applied objects.",
+      "With NAME, delete a Job started by run or fill, with its unfinished items and its results.",
+      "With TYPE/NAME, TYPE NAME or -f FILE, delete applied objects and those that they own."
     },
     footer = {
       "  gleaner delete thumbs",

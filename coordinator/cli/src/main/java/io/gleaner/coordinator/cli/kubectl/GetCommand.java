@@ -29,8 +29,10 @@ import picocli.CommandLine.Parameters;
 
 @Command(
     name = "get",
-    description =
-        "List jobs, cronjobs, workqueuejobs, workers (pods), configmaps, secrets, or all.",
+    description = {
+      "List applied objects or their workers.",
+      "The types are jobs, cronjobs, workqueuejobs, workers (pods), configmaps, secrets and all."
+    },
     footer = {
       "  gleaner get jobs -w",
       "  gleaner get cronjob hello -o yaml",

@@ -36,7 +36,7 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "logs",
     description = {
-      "Print what a Job's items have written to standard output and standard error.",
+      "Print the standard output and standard error of a Job's items.",
       "Each attempt keeps the first 1 MiB and the last 256 KiB of both. With the name of a worker, or with TYPE/NAME, print the output of the workers instead."
     },
     footer = {

@@ -41,8 +41,9 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "wait",
     description = {
-      "NAME: wait until the job of a run has ended: exit 0 if it is complete, 3 if it failed.",
-      "TYPE/NAME --for WHAT: wait for a condition of what was applied."
+      "Wait until a Job has ended, or an object meets a condition.",
+      "With NAME, exit with 0 if the Job is complete, and with 3 if it has failed.",
+      "With TYPE/NAME and --for, wait for a condition of an applied object."
     },
     footer = {
       "  gleaner wait thumbs --timeout 1h",

@@ -14,7 +14,7 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "declare-dead",
     description = {
-      "Stop waiting for a host that does not answer, and run its items elsewhere now.",
+      "Stop waiting for a lost host, and run its items elsewhere now.",
       "Use this only if you know that nothing runs there. Otherwise an item may run twice at once, although only one result counts."
     },
     footer = "  gleaner declare-dead renders lab2")

@@ -18,7 +18,7 @@ import picocli.CommandLine.Parameters;
 
 @Command(
     name = "results",
-    description = "Print a Job's results so far. You can print them any number of times.",
+    description = {"Print a Job's results so far.", "You can print them any number of times."},
     footer = {
       "  gleaner results thumbs --tag",
       "  gleaner results thumbs --results out.jsonl --follow"

@@ -34,7 +34,7 @@ import picocli.CommandLine.Parameters;
 
 @Command(
     name = "status",
-    description = "Show a Job's progress and workers, or list the Jobs on this machine.",
+    description = "Show a Job's progress and workers, or list this machine's Jobs.",
     footer = {
       "  gleaner status",
       "  gleaner status thumbs",

@@ -19,7 +19,8 @@ import picocli.CommandLine.Option;
 @Command(
     name = "suspend",
     description = {
-      "Stop a Job's workers until it is resumed, or stop a CronJob from starting new Jobs.",
+      "Stop a Job's workers until it is resumed, or pause a CronJob.",
+      "A suspended CronJob starts no new Jobs.",
       "Running items are interrupted, and start again after gleaner resume."
     },
     footer = {

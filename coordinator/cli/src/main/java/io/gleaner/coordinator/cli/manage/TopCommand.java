@@ -33,8 +33,8 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "top",
     description = {
-      "Watch a job at work: how far it is, what runs and for how long, and what failed.",
-      "Keys put failed items back, suspend and resume it, and change the number of its workers."
+      "Watch a Job's progress, running items and failures.",
+      "Keys retry failed items, suspend or resume the Job, and change the number of its workers."
     },
     footer = "  gleaner top thumbs")
 public final class TopCommand extends CommonOptions implements Runnable {

@@ -81,8 +81,7 @@ public final class CutOptions {
       fallbackValue = "lr",
       preprocessor = OptionalSides.class,
       description =
-          "Remove white space around each item or column. SIDES is l, r, lr or n (none). Default:"
-              + " lr.")
+          "Remove white space around each item or column. SIDES is l, r, lr or n (none), and --trim alone means lr. Default: n, but lr for lines that --colsep splits, and for the unquoted cells of a --csv table with a space after each separator.")
   private @Nullable String trim;
 
   @Option(

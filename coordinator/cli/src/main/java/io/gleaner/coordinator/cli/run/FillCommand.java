@@ -28,7 +28,7 @@ import picocli.CommandLine.Parameters;
 
 @Command(
     name = "fill",
-    description = "Publish a Job's items to the queue and seal the Job, without starting workers.",
+    description = "Publish a Job's items and seal it, without starting workers.",
     footer = {
       "  gleaner fill --job thumbs --items names.txt",
       "  find . -name '*.png' -print0 | gleaner fill --job thumbs -0",
