@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.gleaner.item.Bytes;
 import io.gleaner.item.Chunk;
+import io.gleaner.item.ItemNames;
 import io.gleaner.item.WorkItem;
 import io.gleaner.ledger.AttemptOutcome;
 import io.gleaner.ledger.AttemptOutcome.Kind;
@@ -30,7 +31,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A real program gets a chunk of 16: its items 0, 1 to 3, 4 to 9 and 10 to 15 come together. */
+/** Sends a chunk of 16 items to a real program, in the groups 0, 1 to 3, 4 to 9 and 10 to 15. */
 @Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class LinesAheadTest {
   private static final Grant CHUNK = new Grant(-1, 7);
@@ -135,7 +136,15 @@ class LinesAheadTest {
     handlers.add(
         new StreamHandler(
             words.get(0), words, settings, Provisions.none(), new NoGuard(), (i, line) -> {}));
-    Slots slots = new Slots("job", 1, 1, Duration.ofHours(1).toMillis(), handlers.get(0), mailbox);
+    Slots slots =
+        new Slots(
+            "job",
+            ItemNames.WITHOUT_KEY,
+            1,
+            1,
+            Duration.ofHours(1).toMillis(),
+            handlers.get(0),
+            mailbox);
     List<Bytes> bodies = Collections.nCopies(16, Bytes.utf8("x".repeat(itemBytes)));
     slots.start(Chunk.pack(WorkItem.from(0, bodies)), CHUNK, 1, Long.MAX_VALUE, 0);
     return slots;

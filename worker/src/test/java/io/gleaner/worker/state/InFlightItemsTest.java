@@ -14,7 +14,7 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.pcollections.TreePSet;
 
-/** What a worker has in hand, against a map. */
+/** Compares {@link InFlightItems} with a plain map. */
 class InFlightItemsTest {
   private static final int INDEXES = 40;
   private static final int LANES = 3;
@@ -38,7 +38,7 @@ class InFlightItemsTest {
           next.put(item);
           map.put(index, item);
         }
-        assertThat(next.values()).containsExactlyElementsOf(map.values());
+        assertThat(next.values()).isEqualTo(List.copyOf(map.values()));
       }
       assertSameAs(map, next);
       assertThat(inFlight.values()).as("what it was made from").isEqualTo(before);
@@ -62,7 +62,7 @@ class InFlightItemsTest {
   }
 
   @Test
-  void whoGoesThroughWhatWasThereDoesNotSeeWhatIsPutMeanwhile() {
+  void aSnapshotDoesNotShowLaterChanges() {
     InFlightItems items = new InFlightItems();
     items.put(item(1, Step.WAITING));
     items.put(item(2, Step.WAITING));
@@ -88,7 +88,7 @@ class InFlightItemsTest {
             .count();
   }
 
-  /** With one delivery to three. */
+  /** Returns an item with one to three deliveries. */
   private static InFlightItem item(long index, Step step, Random random) {
     InFlightItem item = item(index, step);
     for (int more = random.nextInt(3); more > 0; more--) {

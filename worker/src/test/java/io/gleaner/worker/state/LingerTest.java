@@ -10,9 +10,7 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.pcollections.TreePSet;
 
-/**
- * For how long a worker with one slot collects events, by the items of 1 ms that it was granted.
- */
+/** Tests how long a worker with one slot collects events while it holds items of 1 ms each. */
 class LingerTest {
   private static final int CHUNK = 32;
 
@@ -30,8 +28,8 @@ class LingerTest {
 
   private static long linger(long... granted) {
     WorkerState state = WorkerState.START.copy();
-    state.spec = Specs.chunksOf(Specs.of("{}"), CHUNK);
-    state.prefetch = Prefetch.UNKNOWN.ended(1, 1_000, 64, 0);
+    state.session.registered("uid", Specs.chunksOf(Specs.of("{}"), CHUNK), 1);
+    state.workload.updatePrefetch(Prefetch.UNKNOWN.ended(1, 1_000, 64, 0));
     for (long index : granted) {
       InFlightItem item = new InFlightItem(new WorkItem(index, Bytes.EMPTY), TreePSet.empty());
       state.items.put(item.granted(new Grant(index, 1), 1, 0, WorkerState.NEVER));

@@ -9,7 +9,7 @@ import io.gleaner.ledger.LedgerState;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/** Every token that a state mentions, in order: what counts is only which one is newer. */
+/** Collects and sorts the tokens of a state, because only their order influences behaviour. */
 // An unchanged ledger is the same object.
 @SuppressWarnings("ReferenceEquality")
 final class Tokens {
@@ -32,9 +32,9 @@ final class Tokens {
       worker.handlers().keySet().forEach(this::grant);
       worker.queued().forEach(each -> add(each.grant().token()));
       worker.wire().forEach(op -> request(op.request()));
-      worker.state().toResend.forEach(this::request);
+      worker.state().session.toResend().forEach(this::request);
       worker.inbox().forEach(this::event);
-      add(worker.state().lastStartedToken);
+      add(worker.state().admission.lastStartedToken());
       for (InFlightItem item : worker.state().items.values()) {
         if (item.grant != null) {
           grant(item.grant);

@@ -9,8 +9,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeSet;
 
-/** A worker's part of a fingerprint. Lanes go by their order. */
-// An ordinal is as good a number as any while the process lives.
+/** Hashes a worker for a {@link Fingerprint}. Lane numbers are replaced by their ranks. */
+// Fingerprints are never stored, so ordinals are safe.
 @SuppressWarnings("EnumOrdinal")
 final class WorkerPrint extends Print {
   private final ModelWorker worker;
@@ -49,7 +49,7 @@ final class WorkerPrint extends Print {
     add(worker.wire().size());
     for (ModelWorker.Op op : worker.wire()) {
       if (op.request() == null) {
-        add(op.barrier() - state.barriers);
+        add(op.barrier() - state.barriers.latest());
       } else {
         request(op.request());
         time(op.sentAt() + (names.growing() ? Model.MAX_LEASE : 0));
@@ -70,14 +70,8 @@ final class WorkerPrint extends Print {
     machine();
   }
 
+  /** Adds the state machine's state. {@link WorkerStateTest} lists the fields that are left out. */
   private void machine() {
-    lanes(state.lanes);
-    view(state.view);
-    epoch(state.epoch);
-    add(state.regaining);
-    // A lost lease matters only for a late reply, which takes a freeze.
-    boolean late = worker.wire().stream().anyMatch(op -> op.sentAt() < world.now);
-    add(state.lostLease && (late || world.faults[ModelFault.FREEZE.ordinal()] > 0));
     add(state.items.size());
     for (int index : names.items()) {
       InFlightItem item = state.items.get((long) index);
@@ -85,46 +79,107 @@ final class WorkerPrint extends Print {
         item(item);
       }
     }
-    add(state.aside.size());
-    state.aside.stream().sorted().forEach(this::delivery);
-    add(state.queueUp);
-    add(state.spec == null);
-    add(state.awaited.contains(LedgerRequest.Register.class));
-    add(state.awaited.contains(LedgerRequest.Exchange.class));
-    add(state.awaited.contains(LedgerRequest.Renew.class));
-    time(state.renewDue);
-    time(state.seekDue);
-    time(state.turnAt);
-    time(state.hostPausedUntil);
-    add(state.offersAnnounced);
-    add(state.awaited.contains(LedgerRequest.TakeOffers.class));
-    add(state.awaited.contains(LedgerRequest.SeekStraggler.class));
-    add(state.awaited.contains(LedgerRequest.Recover.class));
-    add(state.toResend.size());
-    state.toResend.forEach(this::request);
-    add(state.barrierSince == WorkerState.NEVER);
-    add(state.prefetch.slowBarrier());
-    add(state.endBarrier == 0 ? 99 : state.endBarrier - state.barriers);
-    add(state.awaited.contains(LedgerRequest.Leave.class));
-    time(state.stopBy);
+    session(state.session);
+    queue(state.lanes);
+    barriers(state.barriers);
+    time(state.heartbeats.dueAt());
+    pause(state.heartbeats.pausedUntil());
+    admission(state.admission);
+    slowReplies();
+    workload(state.workload);
+    assignments(state.assignments);
+    lifetime(state.lifetime);
+  }
 
-    add(state.extensionBarrier > state.barriers);
-    add(state.slots);
-    add(state.occupiedSlots);
-    add(names.sharing() ? state.done + state.dead : 0);
-    token(state.lastStartedToken);
-    add(state.failure == null);
-    add(state.prefetch.ahead());
-    add(state.prefetch.meanNanos());
-    boolean behind = state.items.count(InFlightItem.Step.RUNNING) > 1;
-    time(behind ? state.prefetch.lastProgressAt() : 0);
-    if (state.size != null) {
-      add(state.size.capacity().hashCode());
-      add(state.awaited.contains(LedgerRequest.TakeItems.class));
-      time(state.backlogDue);
-      state.reserved.values().forEach(this::reservation);
-      items(List.copyOf(state.returned));
+  private void session(LedgerSession session) {
+    add(session.uid().hashCode());
+    add(session.spec() == null);
+    view(session.view());
+    epoch(session.epoch());
+    add(session.regaining());
+    long awaited = 0;
+    for (Class<?> kind : session.awaited()) {
+      // Any number of these may be in flight, so no rule asks whether one is.
+      if (kind != LedgerRequest.Release.class && kind != LedgerRequest.CommitChunk.class) {
+        awaited += kind.getName().hashCode();
+      }
     }
+    add(awaited);
+    add(session.toResend().size());
+    session.toResend().forEach(this::request);
+  }
+
+  private void queue(Lanes own) {
+    add(own.queueUp());
+    lanes(own.credits());
+    add(own.aside().size());
+    if (!own.aside().isEmpty()) {
+      new TreeSet<>(own.aside()).forEach(this::delivery);
+    }
+  }
+
+  private void barriers(Barriers barriers) {
+    add(barriers.isPending());
+    add(barriers.forEnd() == 0 ? 99 : barriers.forEnd() - barriers.latest());
+    add(barriers.forExtension() > barriers.latest());
+  }
+
+  private void admission(Admission admission) {
+    add(admission.orphaned());
+    pause(admission.claimsPausedUntil());
+    pause(admission.turnAt());
+    pause(admission.hostPausedUntil());
+    token(admission.lastStartedToken());
+  }
+
+  /** Adds the fields that decide how the worker treats a late reply, if one can still arrive. */
+  private void slowReplies() {
+    boolean possible =
+        worker.life() == ModelWorker.Life.FROZEN
+            || world.partitioned >= 0
+            || world.faults[ModelFault.FREEZE.ordinal()] > 0
+            || world.faults[ModelFault.PARTITION.ordinal()] > 0
+            || world.faults[ModelFault.PAUSE.ordinal()] > 0
+            || worker.wire().stream().anyMatch(op -> op.sentAt() < world.now);
+    add(possible && state.admission.lostLease());
+    add(possible ? state.admission.slowGrants() : 0);
+    add(possible ? state.heartbeats.idleGapMillis() : 0);
+  }
+
+  private void workload(Workload workload) {
+    add(workload.slots(-1));
+    add(workload.occupiedSlots());
+    add(names.sharing() ? workload.finished() : 0);
+    Prefetch prefetch = workload.prefetch();
+    add(prefetch.slowBarrier());
+    add(prefetch.ahead());
+    add(prefetch.meanNanos());
+    boolean mayStall = state.items.count(InFlightItem.Step.RUNNING) > 1;
+    time(mayStall ? prefetch.lastProgressAt() : 0);
+  }
+
+  private void assignments(Assignments assignments) {
+    add(assignments.offersAnnounced());
+    time(assignments.seekDue());
+    WorkerSize size = assignments.size();
+    if (size != null) {
+      add(size.capacity().hashCode());
+      time(assignments.backlogDue());
+      assignments.reserved().values().forEach(this::reservation);
+      items(List.copyOf(assignments.returned()));
+    }
+  }
+
+  private void lifetime(Lifetime lifetime) {
+    time(lifetime.stopAt());
+    add(lifetime.refusal() == null);
+    add(lifetime.failure() == null ? -1 : lifetime.failure().code().code());
+    add(lifetime.exited());
+  }
+
+  /** Adds how much is left of a pause. A pause that ends now is the same as none. */
+  private void pause(long until) {
+    add(Math.max(0, until - world.now));
   }
 
   void reservation(Backlog.Reservation reservation) {
@@ -137,7 +192,7 @@ final class WorkerPrint extends Print {
     indexes.forEach(this::item);
   }
 
-  /** What it is about to publish of a chunk. */
+  /** Adds the items of a chunk that the worker has yet to publish. */
   void unpacking(World.Unpacked each) {
     lane(each.delivery());
     each.items().forEach(this::item);
@@ -145,7 +200,7 @@ final class WorkerPrint extends Print {
 
   private static List<Integer> lanes(ModelWorker worker) {
     TreeSet<Integer> lanes = new TreeSet<>(worker.lanes().keySet());
-    lanes.addAll(worker.state().lanes.keySet());
+    lanes.addAll(worker.state().lanes.credits().keySet());
     worker.unacked().keySet().forEach(id -> lanes.add(id.lane()));
     for (WorkerEvent event : worker.inbox()) {
       if (event instanceof WorkerEvent.OfQueue said
@@ -179,14 +234,14 @@ final class WorkerPrint extends Print {
     lane(id.lane());
   }
 
-  /** A delivery, and whether the broker still knows it. */
+  /** Adds a delivery's lane, and whether the broker still counts it as unacknowledged. */
   void delivery(DeliveryId id) {
     lane(id);
     add(worker.unacked().containsKey(id));
   }
 
   void barrier(long number) {
-    add(number - state.barriers);
+    add(number - state.barriers.latest());
   }
 
   private void item(InFlightItem item) {
@@ -202,6 +257,7 @@ final class WorkerPrint extends Print {
     grant(item.grant);
     add(item.attempt);
     time(item.leaseUntil);
+    pause(item.reprievedUntil);
     if (names.growing() && item.held()) {
       time(item.grantedAt + LeaseExtension.growthAgeMillis(Model.LEASE));
     }

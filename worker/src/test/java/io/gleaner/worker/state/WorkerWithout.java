@@ -12,8 +12,8 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * A worker's machine without one of its rules: what it hears, what it remembers and what it wants
- * done are changed as if it had never had that rule.
+ * Makes the real {@link WorkerMachine} behave as if it lacked one {@link WorkerRule}, by altering
+ * its events, state and effects.
  */
 final class WorkerWithout {
   private static final long LONG = 1_000_000;
@@ -26,7 +26,7 @@ final class WorkerWithout {
     this.machine = new WorkerMachine(settings);
   }
 
-  /** As {@link WorkerMachine#next}. */
+  /** Takes a step like {@link WorkerMachine#next}, but without the removed rule. */
   WorkerMachine.Next next(WorkerState before, List<WorkerEvent> events, long now) {
     Deque<WorkerEvent> left = new ArrayDeque<>(events);
     List<WorkerEffect> effects = new ArrayList<>();
@@ -52,10 +52,10 @@ final class WorkerWithout {
   }
 
   private boolean needsNone(WorkerState state) {
-    if (state.extensionBarrier == state.barriers) {
+    if (state.barriers.forExtension() == state.barriers.latest()) {
       return removed == WorkerRule.EXTEND_BEHIND_A_BARRIER;
     }
-    // The last items' barrier is the end's too.
+    // One barrier covers both the last items and the Job's end.
     return state.items.count(Step.SETTLED) > 0
         ? removed == WorkerRule.ACKNOWLEDGE_BEHIND_A_BARRIER
         : removed == WorkerRule.EXIT_BEHIND_A_BARRIER;
@@ -73,7 +73,9 @@ final class WorkerWithout {
         if (event instanceof WorkerEvent.OfQueue said
             && said.event() instanceof QueueEvent.Delivered delivered) {
           InFlightItem known = items.get(delivered.delivery().item().index());
-          if (known != null && state.stopBy == WorkerState.NEVER && state.view != null) {
+          if (known != null
+              && state.lifetime.stopAt() == WorkerState.NEVER
+              && state.session.view() != null) {
             items.put(known.withDeliveries(known.deliveries.plus(delivered.delivery().id())));
             return new WorkerEvent.Tick();
           }
@@ -86,7 +88,7 @@ final class WorkerWithout {
         }
       }
       case A_TOKEN_IS_FOR_ONE_START -> {
-        state.lastStartedToken = 0;
+        state.admission.started(0);
         for (InFlightItem item : items.inStep(Step.CLAIMING)) {
           InFlightItem forgotten = item.resetTo(Step.CLAIMING, 0);
           forgotten.batch = item.batch;
@@ -95,7 +97,7 @@ final class WorkerWithout {
       }
       case AN_END_IS_OF_ITS_EPOCH -> {
         if (event instanceof WorkerEvent.Answered answered) {
-          views(answered.reply()).forEach(view -> state.epoch = view.epoch());
+          views(answered.reply()).forEach(view -> state.session.recovered(view.epoch()));
         }
       }
       case PARK_WHAT_ANOTHER_HOLDS -> {
