@@ -10,12 +10,12 @@ import org.junit.jupiter.api.Test;
  * The contract, and the scripts against the rules, on Redis 8 in a container: the barrier is
  * WAITAOF there.
  */
-class Redis8ServersIT extends RedisLedgerContract {
+class Redis8ContainersIT extends RedisLedgerContract {
   private static final int SEEDS = 30;
 
   private static @Nullable RedisContainer server;
 
-  Redis8ServersIT() {
+  Redis8ContainersIT() {
     super(server().uri());
   }
 

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** What the command worker does where the broker refuses its user, or runs low on something. */
 @Timeout(value = 3, unit = TimeUnit.MINUTES)
-class WorkerBrokerProblemServersIT {
+class WorkerBrokerProblemContainersIT {
   private static final String PASSWORD = "secret-word";
   private static final int ITEMS = 5;
 

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** The contract, kept by the adapter on the lines of RabbitMQ that run in containers. */
-class RabbitMqServersIT {
+class RabbitMqContainersIT {
   @Nested
   class OnRabbitMq4 extends RabbitContract {
     @RegisterExtension static final Server SERVER = new Server(RabbitContainer.Image.V4);

@@ -13,7 +13,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Valkey speaks Redis' language: the same scripts, barriers and hints. */
-class ValkeyServersIT {
+class ValkeyContainersIT {
   private static final int SEEDS = 10;
 
   @ParameterizedTest

@@ -31,7 +31,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** What a person reads while the broker runs low on something, or refuses the user. */
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
-class BrokerTroubleServersIT {
+class BrokerTroubleContainersIT {
   private static final int ITEMS = 20;
 
   /**
@@ -170,11 +170,11 @@ class BrokerTroubleServersIT {
   @Test
   void aQueueOfAJobThatTheLedgerDoesNotKnowIsLeftAlone() {
     List<String> job = List.of("--job", "twins", "--broker", broker().uri(), "--ledger");
-    String redis = Objects.requireNonNull(BrokerTroubleServersIT.redis).uri().toString();
+    String redis = Objects.requireNonNull(BrokerTroubleContainersIT.redis).uri().toString();
     assertThat(run("fill", job, redis)).as("%s", said()).isZero();
     // Of another database, and so another Job with a queue of its own.
     assertThat(run("fill", job, redis + "/3")).as("%s", said()).isZero();
-    Objects.requireNonNull(BrokerTroubleServersIT.redis).cli("flushdb");
+    Objects.requireNonNull(BrokerTroubleContainersIT.redis).cli("flushdb");
     assertThat(run("fill", job, redis)).isEqualTo(2);
     assertThat(said()).contains("this ledger has no such Job", "gleaner delete twins");
   }

@@ -30,7 +30,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** What a Redis user of Gleaner may do: as compose/make-secrets says, and one thing less. */
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
-class LedgerPermissionsServersIT {
+class LedgerPermissionsContainersIT {
   private static final Pattern COMMANDS = Pattern.compile("redis_commands=\"([^\"]+)\"");
 
   private static @Nullable RabbitContainer broker;
