@@ -3,10 +3,10 @@ package io.gleaner.ledger.redis;
 import org.junit.jupiter.api.AfterAll;
 
 /** The contract on the Redis that the tests bring along. */
-class EmbeddedRedisLedgerTest extends RedisLedgerContract {
+class EmbeddedRedisLedgerIT extends RedisLedgerContract {
   private static final InstalledRedis REDIS = InstalledRedis.start();
 
-  EmbeddedRedisLedgerTest() {
+  EmbeddedRedisLedgerIT() {
     super(REDIS.uri());
   }
 
