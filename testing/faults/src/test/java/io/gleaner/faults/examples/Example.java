@@ -13,7 +13,7 @@ import java.util.regex.Pattern;
 /**
  * A command line that people are shown.
  *
- * @param where the page with the line, or the command whose help has it
+ * @param where the name of the page
  * @param line as it stands there; what was continued is one line
  */
 record Example(String where, String line) {
@@ -43,7 +43,7 @@ record Example(String where, String line) {
     while (block.find()) {
       if (block.group(1).equals("sh") && !block.group(2).startsWith("while ")) {
         String whole = block.group(2).replaceAll("\\\\\n\\s*", "");
-        String name = page.getFileName().toString();
+        String name = ExampleFolder.ROOT.relativize(page).toString();
         blocks.add(whole.lines().filter(l -> !l.isBlank()).map(l -> new Example(name, l)).toList());
       }
     }
@@ -62,14 +62,14 @@ record Example(String where, String line) {
   }
 
   /** The examples in a command's help, none of which may be broken into two lines. */
-  static List<Example> ofHelp(String command, String help) {
+  static List<Example> ofHelp(String page, String help) {
     List<Example> examples = new ArrayList<>();
     String part = help.substring(help.lastIndexOf("\nExample"));
     for (String line : part.lines().skip(2).takeWhile(line -> !line.isBlank()).toList()) {
       if (!line.startsWith("  ")) {
-        throw new AssertionError(command + " --help breaks an example in two before " + line);
+        throw new AssertionError(page + " breaks an example in two before " + line);
       }
-      examples.add(new Example("gleaner " + command + " --help", line.strip()));
+      examples.add(new Example(page, line.strip()));
     }
     return examples;
   }
@@ -91,7 +91,7 @@ record Example(String where, String line) {
         .findFirst();
   }
 
-  /** The same for lines that differ only in how the program is called and in their comments. */
+  /** Returns the line without its comment, a final ampersand and the path of the program. */
   String essence() {
     return line.replaceAll("\\s+(&\\s*)?(# .*)?$", "").replace("./gleaner ", "gleaner ");
   }

@@ -9,15 +9,24 @@ import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 
 /** A folder with all that the examples speak of, and a shell in it. */
 final class ExampleFolder implements AutoCloseable {
   static final Path ROOT = Path.of("../..").toAbsolutePath().normalize();
+  static final Path PROGRAM = Path.of(System.getProperty("gleaner.program", "gleaner"));
   private static final int NAMES = 19;
   private static final String SERVERS_FILE = "state/gleaner/coordinator/redis.uri";
 
-  /** Those of the coordinator, once there is one: nothing else need start any. */
+  private static final Pattern NEEDS_SERVERS =
+      Pattern.compile("gleaner (fill|worker|apply|create) ");
+  private static final String START_COORDINATOR =
+      "gleaner coordinator >coordinator.log 2>&1 & echo $! >coordinator.pid;"
+          + " until [ -e %1$s ] || ! kill -0 $!; do sleep 0.1; done; test -e %1$s"
+              .formatted(SERVERS_FILE);
+
+  /** Configures the coordinator's servers, if a coordinator runs. */
   private static final String SERVERS =
       """
       if [ -e %1$s ]; then
@@ -36,34 +45,17 @@ final class ExampleFolder implements AutoCloseable {
     {"gnuplot -e", "! command -v gnuplot || gnuplot -e"},
     {"./gleaner get wqj -w", "timeout --preserve-status -s INT 4 ./gleaner get wqj -w"},
     {"gleaner get jobs -w", "timeout --preserve-status -s INT 4 gleaner get jobs -w"},
-    {
-      "gleaner coordinator &",
-      "gleaner coordinator & echo $! >coordinator.pid; until [ -e "
-          + SERVERS_FILE
-          + " ]; do sleep 0.1; done"
-    }
   };
 
   private final Path folder;
-  private final Path program = Path.of(System.getProperty("gleaner.program", "gleaner"));
-  private final String functions;
-  private final String before;
   private int scripts;
 
-  /**
-   * Makes the files.
-   *
-   * @param functions of the shell, for {@code before}
-   * @param before what examples need, by how they begin
-   */
-  ExampleFolder(Path folder, String functions, String before) throws IOException {
+  ExampleFolder(Path folder) throws IOException {
     this.folder = folder;
-    this.functions = functions;
-    this.before = before;
     Files.createDirectories(folder.resolve("bin"));
     Files.createDirectories(folder.resolve("photos/2026/december"));
     for (String name : List.of("gleaner", "bin/gleaner")) {
-      Files.createSymbolicLink(folder.resolve(name), program.toRealPath());
+      Files.createSymbolicLink(folder.resolve(name), PROGRAM.toRealPath());
     }
     program(
         "bin/convert",
@@ -97,7 +89,10 @@ final class ExampleFolder implements AutoCloseable {
         Example.file(docs.resolve("getting-started/recipes.md"), "yaml", "# nightly.yaml"));
     write(
         "thumbs.yaml", Example.file(docs.resolve("guides/manifests.md"), "yaml", "# thumbs.yaml"));
-    copy("docs/examples/pi.yaml", "pi.yaml");
+    // Many pages apply this Job, so it computes fewer digits here.
+    write(
+        "pi.yaml",
+        Files.readString(docs.resolve("examples/pi.yaml")).replace("bpi(2000)", "bpi(20)"));
     copy("docs/examples/hello-v1.yaml", "hello.yaml");
   }
 
@@ -116,8 +111,33 @@ final class ExampleFolder implements AutoCloseable {
     Files.copy(ROOT.resolve(from), folder.resolve(to), StandardCopyOption.REPLACE_EXISTING);
   }
 
-  /** What a script says on both its outputs. */
-  String run(String script) throws IOException, InterruptedException {
+  /**
+   * Runs the blocks of a page, and returns a description of each failure. A page that assumes
+   * configured servers or a coordinator gets a coordinator, and so does each command's help.
+   */
+  List<String> runPage(List<List<Example>> blocks) throws IOException, InterruptedException {
+    List<Example> examples = blocks.stream().flatMap(List::stream).toList();
+    if (examples.stream().anyMatch(ExampleFolder::needsServers)
+        && examples.stream().noneMatch(ExampleFolder::startsCoordinator)) {
+      run(START_COORDINATOR);
+    }
+    List<String> failures = new ArrayList<>();
+    for (List<Example> block : blocks) {
+      failures.addAll(run(block));
+    }
+    return failures;
+  }
+
+  private static boolean needsServers(Example example) {
+    return !example.where().endsWith(".md") || NEEDS_SERVERS.matcher(example.line()).find();
+  }
+
+  private static boolean startsCoordinator(Example example) {
+    return example.essence().equals("gleaner coordinator");
+  }
+
+  /** Runs a script, and returns its standard output and standard error. */
+  private String run(String script) throws IOException, InterruptedException {
     Path said = folder.resolve("said." + scripts++);
     ProcessBuilder shell =
         new ProcessBuilder("sh", "-c", script)
@@ -127,7 +147,7 @@ final class ExampleFolder implements AutoCloseable {
             .redirectOutput(said.toFile());
     shell.environment().keySet().removeIf(name -> name.startsWith("GLEANER_"));
     shell.environment().put("XDG_STATE_HOME", folder.resolve("state").toString());
-    shell.environment().put("DIST", program.toRealPath().resolve("../..").normalize().toString());
+    shell.environment().put("DIST", PROGRAM.toRealPath().resolve("../..").normalize().toString());
     shell
         .environment()
         .merge("PATH", folder.resolve("bin").toString(), (path, own) -> own + ":" + path);
@@ -145,14 +165,15 @@ final class ExampleFolder implements AutoCloseable {
    *
    * @return what went wrong
    */
-  List<String> run(List<Example> examples) throws IOException, InterruptedException {
-    StringBuilder script = new StringBuilder(functions).append(SERVERS);
+  private List<String> run(List<Example> examples) throws IOException, InterruptedException {
+    StringBuilder script = new StringBuilder(Prerequisites.FUNCTIONS).append(SERVERS);
     for (Example example : examples) {
-      String line = example.line();
+      String line = startsCoordinator(example) ? START_COORDINATOR : example.line();
       for (String[] name : NAMES_IN_EXAMPLES) {
         line = line.replace(name[0], name[1]);
       }
-      script.append("{ rm -f out.jsonl said; %s\n} >before 2>&1\n".formatted(before(example)));
+      script.append(
+          "{ rm -f out.jsonl said; %s\n} >before 2>&1\n".formatted(Prerequisites.of(example)));
       script.append("{ %s\n} >said 2>&1; echo \"== $?\"; cat said\n".formatted(line));
     }
     String said = "\n" + run(script.toString());
@@ -168,25 +189,19 @@ final class ExampleFolder implements AutoCloseable {
     return wrong;
   }
 
-  private String before(Example example) {
-    return before
-        .lines()
-        .filter(line -> example.essence().contains(line.substring(0, line.indexOf(": "))))
-        .map(line -> line.substring(line.indexOf(": ") + 2))
-        .findFirst()
-        .orElse(":");
-  }
-
-  /** Ends the coordinator that an example has started, and waits until its servers are gone. */
+  /** Stops the coordinator, after deleting the Job whose workers would outlive it. */
   @Override
   public void close() throws IOException {
     try {
       run(
           """
-          kill $(cat coordinator.pid)
-          for i in $(seq 300); do test -e %1$s || break; sleep 0.1; done
-          """
-              .formatted(SERVERS_FILE));
+          read pid <coordinator.pid || exit
+          if [ -e pi-running ]; then
+            gleaner delete job/pi; gleaner wait job/pi --for=delete
+          fi
+          kill $pid
+          for i in $(seq 300); do kill -0 $pid || break; sleep 0.1; done
+          """);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
