@@ -3,9 +3,11 @@ package io.gleaner;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import io.gleaner.architecture.ArchitectureRules;
 import org.jspecify.annotations.NullMarked;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 @NullMarked
+@Tag("slow")
 class CommonArchitectureTest {
   private final JavaClasses classes = ArchitectureRules.mainClasses();
 

@@ -21,11 +21,13 @@ import io.gleaner.architecture.fixture.startup.SubmitsItself;
 import io.gleaner.architecture.fixture.util.Misplaced;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Each rule, seen failing. */
+@Tag("slow")
 class ArchitectureRulesTest {
   private static final ArchRule PURE =
       ArchitectureRules.pure(

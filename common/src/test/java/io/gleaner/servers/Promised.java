@@ -19,8 +19,7 @@ public final class Promised {
 
   /** Skips the test unless the build has promised this backend, which is never used unasked. */
   public static void orSkip(String backend) {
-    Assumptions.assumeTrue(
-        includes(backend), "skipped: run this test with testing/backends " + backend);
+    Assumptions.assumeTrue(includes(backend), "skipped: run this test with .ci/run " + backend);
   }
 
   private static boolean includes(String backend) {

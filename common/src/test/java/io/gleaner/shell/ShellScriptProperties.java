@@ -14,12 +14,14 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs scripts in real shells and checks that each item arrives as the bytes that it has. */
+@Tag("slow")
 class ShellScriptProperties {
   private static final long SEED = Long.getLong("seed", 1);
   private static final int RANDOM_ITEMS = Integer.getInteger("items", 8);

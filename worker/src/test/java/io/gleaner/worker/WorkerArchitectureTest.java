@@ -9,9 +9,11 @@ import java.time.Instant;
 import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 @NullMarked
+@Tag("slow")
 class WorkerArchitectureTest {
   private static final List<String> PURE =
       Stream.concat(ArchitectureRules.PURE_IN_COMMON.stream(), Stream.of("io.gleaner.worker.state"))

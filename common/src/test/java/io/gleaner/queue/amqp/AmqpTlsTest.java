@@ -21,10 +21,12 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLServerSocket;
 import javax.net.ssl.SSLSocket;
 import javax.net.ssl.TrustManagerFactory;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** TLS verification, against a server that shakes hands and hangs up. */
+@Tag("slow")
 class AmqpTlsTest {
   private static final char[] PASSWORD = "changeit".toCharArray();
 

@@ -27,9 +27,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The contract, kept by the queue in Redis; and what only it has. */
+@Tag("slow")
 class RedisQueueTest extends QueueContract {
   private static final InstalledRedis REDIS = InstalledRedis.start();
   private static final RedisClient CLIENT = RedisClient.create(REDIS.uri().toString());

@@ -26,6 +26,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -94,6 +95,7 @@ public class JobIT {
   }
 
   @Test
+  @Tag("queue-independent")
   void aShellCommandReadsColumnsInItsOwnFolder() {
     try (Job job =
         named()
@@ -110,6 +112,7 @@ public class JobIT {
   }
 
   @Test
+  @Tag("queue-independent")
   void aPythonFunctionNeedsNoCommand() {
     assumeTrue(Files.isExecutable(Path.of("/usr/bin/python3")), "Python is not installed");
 
@@ -119,6 +122,7 @@ public class JobIT {
   }
 
   @Test
+  @Tag("queue-independent")
   void workerProcessesDoNotHandOutTheSameGpu() {
     // No item ends before both devices are in use. mkdir fails if the item's device already is.
     String script =
@@ -170,6 +174,7 @@ public class JobIT {
   }
 
   @Test
+  @Tag("quick")
   void aTemporaryJobGivesItsResultsAndLeavesNothingBehind() throws InterruptedException {
     Set<Thread> threads = Thread.getAllStackTraces().keySet();
     Set<ProcessHandle> processes =
@@ -212,6 +217,7 @@ public class JobIT {
   }
 
   @Test
+  @Tag("queue-independent")
   void resultsArriveWhileTheJobRunsInEitherOrder() throws Exception {
     try (Job job =
         script("until [ $1 != slow ] || [ -e $0/go ]; do sleep 0.05; done; echo $1")
@@ -228,6 +234,7 @@ public class JobIT {
   }
 
   @Test
+  @Tag("queue-independent")
   void aHandlerRunsFromTheCallersClassPathAndShowsItsOwnFrame() throws InterruptedException {
     try (Job job =
         on(Gleaner.job())
@@ -307,6 +314,7 @@ public class JobIT {
   }
 
   @Test
+  @Tag("queue-independent")
   void anInterruptedConsumerDoesNotDisturbTheRun() throws Exception {
     try (Job job = script("until [ -e $0/go ]; do sleep 0.05; done").items(List.of("a")).start()) {
       Thread.currentThread().interrupt();

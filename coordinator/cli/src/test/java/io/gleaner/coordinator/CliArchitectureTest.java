@@ -9,10 +9,12 @@ import io.gleaner.architecture.ArchitectureRules;
 import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Of all modules of the coordinator but the one for clusters, which has its own. */
 @NullMarked
+@Tag("slow")
 class CliArchitectureTest {
   private static final List<String> PURE =
       Stream.concat(

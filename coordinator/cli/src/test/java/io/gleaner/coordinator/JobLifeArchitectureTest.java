@@ -26,10 +26,12 @@ import io.gleaner.coordinator.lifecycle.PollingLoop;
 import io.gleaner.coordinator.lifecycle.notify.EndNotice;
 import io.gleaner.coordinator.results.collect.Collector;
 import org.jspecify.annotations.NullMarked;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Only {@link JobRun} opens, starts and ends a Job. Its three callers take no step themselves. */
 @NullMarked
+@Tag("slow")
 class JobLifeArchitectureTest {
   private static final JavaClasses CLASSES =
       new ClassFileImporter()

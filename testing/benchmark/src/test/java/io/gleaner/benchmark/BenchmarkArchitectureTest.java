@@ -4,9 +4,11 @@ import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.lang.syntax.ArchRuleDefinition;
 import io.gleaner.architecture.ArchitectureRules;
 import org.jspecify.annotations.NullMarked;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 @NullMarked
+@Tag("slow")
 class BenchmarkArchitectureTest {
   private final JavaClasses classes = ArchitectureRules.mainClasses();
 

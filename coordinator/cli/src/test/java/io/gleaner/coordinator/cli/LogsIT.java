@@ -23,6 +23,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -114,6 +115,7 @@ class LogsIT {
   }
 
   @Test
+  @Tag("queue-independent")
   void theStandardErrorOfAStreamHandlerBelongsToTheItemInHand() {
     String program =
         """
@@ -131,6 +133,7 @@ class LogsIT {
   }
 
   @Test
+  @Tag("queue-independent")
   void lineBufferPrintsLinesWhileTheItemRunsAndNoneTwice() throws IOException {
     Command run =
         start(
@@ -146,6 +149,7 @@ class LogsIT {
   }
 
   @Test
+  @Tag("queue-independent")
   void lineBufferLosesNothingOfAnOutputThatOutgrowsItsLog() {
     String all = IntStream.rangeClosed(1, 900_000).mapToObj(i -> i + "\n").collect(joining());
 
@@ -155,6 +159,7 @@ class LogsIT {
   }
 
   @Test
+  @Tag("queue-independent")
   void aResultsFolderHasTheLastAttemptOfEachItemAndBelongsToItsJob() throws IOException {
     Path folder = home.resolve("out");
     String options = " --max-attempts 2 --tolerate-failed-items 1 --results " + folder + "/";

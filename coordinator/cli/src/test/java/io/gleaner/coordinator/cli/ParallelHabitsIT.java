@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -55,6 +56,7 @@ class ParallelHabitsIT {
   }
 
   @Test
+  @Tag("queue-independent")
   void theJobLogTellsASignalFromAnExitCode() throws IOException {
     String log = "-j1 --retries 1 --joblog " + home.resolve("log");
     assertThat(run(log, "test {} = a && exit 137; kill -9 $$", "a b")).isEqualTo(3);
@@ -98,6 +100,7 @@ class ParallelHabitsIT {
   }
 
   @Test
+  @Tag("queue-independent")
   void tagsAndCommandsArePrinted() {
     assertThat(run("-k -t -v --tagstring {#}:{/.}", "echo {}", "d/a.x b")).isZero();
     assertThat(out.toString(UTF_8)).isEqualTo("echo d/a.x\n1:a\td/a.x\necho b\n2:b\tb\n");
@@ -105,6 +108,7 @@ class ParallelHabitsIT {
   }
 
   @Test
+  @Tag("queue-independent")
   void escapeSequencesOfAFailedItemDoNotReachTheTerminal() {
     assertThat(run("--retries 1", "printf '\\033[2J%s\\n' {} >&2; false", "oops")).isEqualTo(3);
     assertThat(err.toString(UTF_8)).contains("exited with 1: oops").doesNotContain("\033[2J");

@@ -18,6 +18,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -40,6 +41,7 @@ class ResourcesIT {
   }
 
   @Test
+  @Tag("queue-independent")
   void withHalfAGpuEachNeverMoreThanTwoItemsShareADevice() throws IOException {
     assertThat(mostItemsOnEachDevice("0.5", 8)).isEqualTo(Map.of("0", 2, "1", 2, "2", 2, "3", 2));
   }
@@ -79,6 +81,7 @@ class ResourcesIT {
   }
 
   @Test
+  @Tag("queue-independent")
   void anItemThatNeverGetsEnoughFailsAsOutOfMemory() {
     assumeTrue(Files.exists(Path.of("/proc/self/status")), "memory is measured through /proc");
 
@@ -94,6 +97,7 @@ class ResourcesIT {
   }
 
   @Test
+  @Tag("queue-independent")
   void variablesUseColumnsLikeTheCommand() throws IOException {
     String rows =
         "--jsonl --columns -a "
@@ -108,6 +112,7 @@ class ResourcesIT {
   }
 
   @Test
+  @Tag("queue-independent")
   void envBringsBackAVariableOfAmdThatNvidiasDevicesDoNotGet() {
     String options = "--item-gpus 1 --gpu-devices MIG-a --env ROCR_VISIBLE_DEVICES";
     String command =

@@ -14,6 +14,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.UUID;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -48,6 +49,7 @@ class StartOrderIT {
   }
 
   @Test
+  @Tag("queue-independent")
   void aDryRunShowsTheOrderOfStarts() {
     assertThat(
             gleaner(
@@ -58,6 +60,7 @@ class StartOrderIT {
   }
 
   @Test
+  @Tag("queue-independent")
   void aMissingFileIsReportedBeforeAnythingRuns() throws IOException {
     Path file = Files.writeString(home.resolve("file"), "");
     assertThat(gleaner("", "run --largest-first {} echo :::", file.toString(), "missing"))
@@ -73,6 +76,7 @@ class StartOrderIT {
     "run --longest-first {} --chunk 8 echo, one by one",
     "fill --job a --longest-first {} --no-seal, leave one out"
   })
+  @Tag("queue-independent")
   void contradictoryOptionsAreRefused(String line, String problem) {
     assertThat(gleaner("1\n", line)).isEqualTo(2);
     assertThat(err.toString(UTF_8)).contains(problem);

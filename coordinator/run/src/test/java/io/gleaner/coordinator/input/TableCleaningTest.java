@@ -12,6 +12,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.NullMarked;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -176,6 +177,7 @@ class TableCleaningTest {
   /** Comparing each name with all others would take minutes. */
   @Test
   @Timeout(60)
+  @Tag("slow")
   void aVeryWideTableIsReadInLinearTime() {
     int width = 300_000;
     String row = IntStream.range(0, width).mapToObj(i -> "c" + i).collect(Collectors.joining(","));

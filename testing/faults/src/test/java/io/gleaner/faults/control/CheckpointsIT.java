@@ -9,6 +9,7 @@ import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.CleanupMode;
@@ -66,6 +67,7 @@ class CheckpointsIT {
   }
 
   @Test
+  @Tag("queue-independent")
   void onlyTheSameCommandOfTheSameJobContinues() {
     String program =
         "echo >>$GLEANER_CHECKPOINT/n; wc -l <$GLEANER_CHECKPOINT/n >>seen; test -e go";
@@ -113,6 +115,7 @@ class CheckpointsIT {
   }
 
   @Test
+  @Tag("queue-independent")
   void aCheckpointOfAnOlderInputIsNotContinued() {
     here.write(
         "program.sh", "cp -n $1 $GLEANER_CHECKPOINT; test -e go && cp $GLEANER_CHECKPOINT/$1 $2");

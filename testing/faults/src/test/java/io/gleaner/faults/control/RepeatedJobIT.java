@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -24,6 +25,7 @@ class RepeatedJobIT extends ShellLines {
   }
 
   @Test
+  @Tag("queue-independent")
   void anotherFolderIsRefusedWithAndWithoutUpdate() {
     String count = "--results table.csv -- cat ::: days";
     run(0, "mkdir april; echo 31 >days; echo 30 >april/days;", count);
@@ -61,6 +63,7 @@ class RepeatedJobIT extends ShellLines {
   }
 
   @Test
+  @Tag("queue-independent")
   void missingOutputsAndResultsAreCountedButNotMadeAgain() {
     String make = "--results all/ --output '{}.out' 'echo {} >>ran; touch {output}' ::: a b c";
     run(0, "", make);
@@ -78,6 +81,7 @@ class RepeatedJobIT extends ShellLines {
   }
 
   @Test
+  @Tag("queue-independent")
   void aChangedScriptVariableOrSentFileIsNamedUntilTheChangeIsAccepted() {
     String sim = "--env SEED=%d --env SAME=1 --send data 'sh sim.sh {} >>log' ::: a";
     run(0, "echo 'echo 1' >sim.sh; mkdir data; echo 1 >data/x; touch log;", sim.formatted(1));

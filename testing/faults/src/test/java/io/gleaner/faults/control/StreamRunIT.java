@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.CleanupMode;
@@ -56,6 +57,7 @@ class StreamRunIT {
   }
 
   @Test
+  @Tag("quick")
   void programsStayACrashCostsOneAttemptAndAllEndByThemselves() {
     try (Coordination here = new Coordination(folder, Map.of())) {
       here.write("program", PROGRAM);

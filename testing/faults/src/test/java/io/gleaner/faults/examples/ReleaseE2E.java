@@ -25,6 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Builds, installs, uses and removes a release with the commands of the installation page. */
 @Timeout(value = 20, unit = TimeUnit.MINUTES)
+@Tag("release")
 class ReleaseE2E {
   private static final Path RELEASE = ExampleFolder.ROOT.resolve("packaging/distribution/target");
 
@@ -86,7 +87,7 @@ class ReleaseE2E {
   @Tag("soak")
   @ExtendWith(ExclusiveHosts.class)
   void theWheelRunsOnSshHostsAndSlurmWhileAHostCrashes() throws Exception {
-    Pytest.assertPasses("hosts", archive());
+    Pytest.assertPasses("wheel and hosts", archive());
   }
 
   private static Map<String, String> archive() throws IOException {

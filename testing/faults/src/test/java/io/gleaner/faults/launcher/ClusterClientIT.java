@@ -6,6 +6,7 @@ import io.gleaner.faults.control.Coordination;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -15,6 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
  * there.
  */
 @Timeout(300)
+@Tag("quick")
 class ClusterClientIT {
   private static final Map<String, String> SERVERS =
       Map.of(

@@ -16,8 +16,8 @@ import java.util.List;
 import java.util.concurrent.Callable;
 
 /**
- * A folder on the cluster that {@code .ci/slurm} starts, in which scripts run as an ordinary user
- * on the login host. The cluster has three nodes with 4 CPUs each, and node3 has two GPUs.
+ * A folder on the cluster that {@code .ci/run slurm} starts, in which scripts run as an ordinary
+ * user on the login host. The cluster has three nodes with 4 CPUs each, and node3 has two GPUs.
  */
 final class TestCluster {
   private static final Duration PATIENCE = Duration.ofMinutes(8);

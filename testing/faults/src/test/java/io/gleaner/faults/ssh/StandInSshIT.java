@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledOnOs;
@@ -121,6 +122,7 @@ class StandInSshIT {
   }
 
   @Test
+  @Tag("quick")
   void aListOfHostsMayComeFromWindows() {
     here.write("one.error", "Permission denied (publickey).");
     here.sh("printf '# hosts\\r\\none\\r\\n' | iconv -t UTF-16 >hosts");

@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -15,6 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A program is in its worker's process group for a moment, before it has a session of its own. */
 @EnabledOnOs(value = OS.LINUX, disabledReason = "needs setsid and /proc")
+@Tag("slow")
 class StreamStartTest {
   private static final int SLOTS = 8;
   private static final int ROUNDS = 40;

@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -51,6 +52,7 @@ class ShellWordsTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"sh", "bash", "dash", "zsh"})
+  @Tag("slow")
   void a_shell_reads_the_words_as_they_were(String name) throws IOException {
     assumeThat(Executables.onPath(name, System.getenv()))
         .as("%s is not installed", name)

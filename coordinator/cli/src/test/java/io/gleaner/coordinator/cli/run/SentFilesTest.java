@@ -43,6 +43,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -130,6 +131,7 @@ class SentFilesTest {
   }
 
   @Test
+  @Tag("slow")
   void aLargeInputArrivesWholeThroughBoundedMemoryAlthoughRedisLosesIt() throws IOException {
     byte[] content = new byte[20 << 20];
     new Random(7).nextBytes(content);

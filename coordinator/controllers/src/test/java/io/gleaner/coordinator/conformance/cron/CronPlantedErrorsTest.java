@@ -13,6 +13,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.parallel.Execution;
@@ -20,6 +21,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** A recording of what Kubernetes did not do is found out. */
 @Execution(ExecutionMode.CONCURRENT)
+@Tag("slow")
 class CronPlantedErrorsTest {
   private static final ObjectMapper JSON = new ObjectMapper();
   private static final String[] TIMELINES = {

@@ -12,6 +12,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -23,6 +24,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * what a failure says.
  */
 @Execution(ExecutionMode.CONCURRENT)
+@Tag("slow")
 class CronScheduleProperties {
   private static final int ROUNDS = 120;
   private static final long DAYS = 70;

@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -25,6 +26,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Random specs and random lives of workers; what must hold for every Job, after every step. */
 @Execution(ExecutionMode.CONCURRENT)
+@Tag("slow")
 class JobReconcilerProperties {
   private static final int SEEDS = 1_000;
   private static final int STEPS = 60;

@@ -28,10 +28,12 @@ import java.util.OptionalInt;
 import java.util.Set;
 import java.util.function.IntUnaryOperator;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Two hosts that share a home, with the real script and agent behind a stand-in for ssh. */
+@Tag("slow")
 class SshBackendTest extends WorkerBackendContract {
   @TempDir static Path home;
 

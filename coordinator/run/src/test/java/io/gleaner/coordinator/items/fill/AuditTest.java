@@ -30,6 +30,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.NullMarked;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Items that the queue has lost. */
@@ -114,6 +115,7 @@ class AuditTest {
   }
 
   @Test
+  @Tag("slow")
   void and_one_that_gets_stuck_during_the_fill_with_all_that_it_had_confirmed() {
     AtomicBoolean restarted = new AtomicBoolean();
     StopToken restarting =

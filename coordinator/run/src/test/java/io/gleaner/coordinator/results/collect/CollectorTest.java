@@ -32,6 +32,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.NullMarked;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -101,6 +102,7 @@ class CollectorTest {
 
   @ParameterizedTest
   @ValueSource(ints = {0, 5, 29})
+  @Tag("slow")
   void ofABacklogOfManyPagesAllIsShownOnceWhereverTheCollectorBeforeHasDied(int diesAt)
       throws IOException {
     List<Bytes> outputs =

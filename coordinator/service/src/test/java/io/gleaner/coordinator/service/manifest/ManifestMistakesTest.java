@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.gleaner.coordinator.service.manifest.ManifestReader.ManifestFile;
 import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.NullMarked;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -133,6 +134,7 @@ class ManifestMistakesTest {
   }
 
   @Test
+  @Tag("slow")
   void ten_megabytes_are_refused_with_a_sentence() {
     byte[] large = "a: b\n".repeat(2 << 20).getBytes(StandardCharsets.UTF_8);
     assertThat(new ManifestReader().read("f.yaml", large).problems())
@@ -142,6 +144,7 @@ class ManifestMistakesTest {
   }
 
   @Test
+  @Tag("slow")
   void a_long_number_and_a_large_exponent_take_no_time() {
     String digits = "9".repeat(1_000_000);
     assertThat(
