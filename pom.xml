@@ -55,16 +55,21 @@
     <!-- For surefire and failsafe: a test's process is short, and two cores have better to do than to optimize it. -->
     <argLine>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC</argLine>
     <!-- A module's test classes share one process, four at a time. One that needs the process for itself says @Isolated. -->
+    <gleaner.test.concurrent>true</gleaner.test.concurrent>
     <junit.parallel>
-      junit.jupiter.execution.parallel.enabled=true
+      junit.jupiter.execution.parallel.enabled=${gleaner.test.concurrent}
       junit.jupiter.execution.parallel.mode.classes.default=concurrent
       junit.jupiter.execution.parallel.config.executor-service=worker_thread_pool
       junit.jupiter.execution.parallel.config.strategy=fixed
       junit.jupiter.execution.parallel.config.fixed.parallelism=4
     </junit.parallel>
+    <gleaner.unit.tags>!slow</gleaner.unit.tags>
+    <failsafe.includes>*IT</failsafe.includes>
+    <failsafe.excludes>*ServersIT,*FaultIT,*ContainersIT</failsafe.excludes>
     <!-- Failsafe has not taken the one for the other since 3.6. -->
     <skipTests>false</skipTests>
     <skipITs>${skipTests}</skipITs>
+    <exec.skip>${skipITs}</exec.skip>
     <!-- Tests look for a Redis on the PATH. This folder exists only if packaging/fetch-server found none there. -->
     <gleaner.test.path>${maven.multiModuleProjectDirectory}/.gleaner/server/bin:${env.PATH}</gleaner.test.path>
     <junit.version>6.1.3</junit.version>
@@ -685,11 +690,8 @@
       </plugin>
 
       <!--
-        Which test runs where, by the end of its class' name:
-          Test, Properties          mvn verify: pure functions, fakes, embedded servers
-          IT                        mvn verify: one short run of each kind, as a user starts it
-          FaultIT, ServersIT, E2E   mvn verify -Pdeep, which .ci/run calls: faults; installed servers and containers; whole runs
-        Of those, .ci/run leaves the ones with @Tag("soak") to whoever soaks: mvn verify -Pdeep -Dgroups=soak
+        mvn verify runs the classes named *Test and *Properties without the tests tagged slow, and the tests of *IT that are tagged quick.
+        The profile deep runs all *IT and *E2E classes, and .ci/run divides them into stages.
       -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
@@ -705,6 +707,7 @@
             <include>**/*Test.java</include>
             <include>**/*Properties.java</include>
           </includes>
+          <groups>${gleaner.unit.tags}</groups>
         </configuration>
       </plugin>
 
@@ -718,13 +721,7 @@
           <environmentVariables>
             <PATH>${gleaner.test.path}</PATH>
           </environmentVariables>
-          <includes>
-            <include>**/*IT.java</include>
-          </includes>
-          <excludes>
-            <exclude>**/*FaultIT.java</exclude>
-            <exclude>**/*ServersIT.java</exclude>
-          </excludes>
+          <groups>quick</groups>
         </configuration>
         <executions>
           <execution>
@@ -752,11 +749,26 @@
 
   <profiles>
     <profile>
-      <!-- What takes longer than a newcomer waits, and nothing else. -->
+      <!-- A test that is chosen with -Dtest runs even if it is slow. -->
+      <id>named-tests</id>
+      <activation>
+        <property>
+          <name>test</name>
+        </property>
+      </activation>
+      <properties>
+        <gleaner.unit.tags/>
+      </properties>
+    </profile>
+    <profile>
+      <!-- Runs all integration tests and no unit tests. They wait for leases and servers much of the time, so three run at once. -->
       <id>deep</id>
       <properties>
-        <argLine/>
-        <junit.parallel>junit.jupiter.execution.parallel.enabled=false</junit.parallel>
+        <failsafe.includes>*IT,*E2E</failsafe.includes>
+        <failsafe.excludes/>
+        <forkCount>3</forkCount>
+        <gleaner.unit.skip>true</gleaner.unit.skip>
+        <gleaner.test.concurrent>false</gleaner.test.concurrent>
       </properties>
       <build>
         <plugins>
@@ -764,27 +776,62 @@
             <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-surefire-plugin</artifactId>
             <configuration>
-              <skipTests>true</skipTests>
+              <skipTests>${gleaner.unit.skip}</skipTests>
             </configuration>
           </plugin>
           <plugin>
             <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-failsafe-plugin</artifactId>
             <configuration>
-              <forkCount>2</forkCount>
-              <includes combine.self="override">
-                <include>**/*FaultIT.java</include>
-                <include>**/*ServersIT.java</include>
-                <include>**/*E2E.java</include>
-              </includes>
-              <excludes combine.self="override"/>
+              <groups>${groups}</groups>
             </configuration>
           </plugin>
         </plugins>
       </build>
     </profile>
     <profile>
-      <!-- The format, the declared dependencies, and every warning. mvn verify -DskipTests has it alone, .ci/run with the tests. -->
+      <!-- Tests an earlier build without changing it, so that all stages of .ci/run share one compilation. -->
+      <id>prebuilt</id>
+      <properties>
+        <gleaner.stage>prebuilt</gleaner.stage>
+        <assembly.skipAssembly>true</assembly.skipAssembly>
+        <enforcer.skip>true</enforcer.skip>
+        <exec.skip>true</exec.skip>
+        <maven.clean.skip>true</maven.clean.skip>
+        <mdep.skip>true</mdep.skip>
+      </properties>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-resources-plugin</artifactId>
+            <configuration>
+              <skip>true</skip>
+            </configuration>
+          </plugin>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-compiler-plugin</artifactId>
+            <configuration>
+              <skipMain>true</skipMain>
+              <skip>true</skip>
+            </configuration>
+          </plugin>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-failsafe-plugin</artifactId>
+            <configuration>
+              <!-- Failsafe adds to a summary that it finds, so a shared one would carry failures into the next stage. -->
+              <reportsDirectory>${project.build.directory}/failsafe-reports/${gleaner.stage}</reportsDirectory>
+              <summaryFile>${project.build.directory}/failsafe-reports/${gleaner.stage}/summary.xml</summaryFile>
+              <tempDir>failsafe-${gleaner.stage}</tempDir>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
+      <!-- Checks the format, the declared dependencies, and every warning. -->
       <id>strict</id>
       <activation>
         <property>

@@ -89,4 +89,14 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <profile>
+      <id>deep</id>
+      <properties>
+        <!-- The model checker runs long enough to gain from the optimizing compiler. -->
+        <argLine>-XX:+UseSerialGC</argLine>
+      </properties>
+    </profile>
+  </profiles>
 </project>

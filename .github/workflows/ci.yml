@@ -16,48 +16,58 @@ env:
   SOAK: ${{ (github.event_name == 'schedule' || github.event_name == 'workflow_dispatch') && '--soak' || '' }}
 
 jobs:
-  test:
+  # The stages come from .ci/run, so a new stage gets a job without a change to this file.
+  stages:
     runs-on: ubuntu-latest
-    # .ci/run installs what it needs from Debian's packages, which requires root.
-    container:
-      image: debian:12
-      # The tests kill processes, so something must reap the orphans.
-      options: --init
-    timeout-minutes: 60
+    outputs:
+      debian: ${{ steps.list.outputs.debian }}
+      docker: ${{ steps.list.outputs.docker }}
     steps:
-      - name: Install Git and the process tools
-        run: apt-get update && apt-get install -y --no-install-recommends ca-certificates curl git procps python3
       - uses: actions/checkout@v4
         with:
           persist-credentials: false
-      - run: .ci/run
+      - id: list
+        env:
+          DOCKER: '["release", "containers", "compose", "kubernetes"]'
+        run: |
+          debian=$(.ci/run --list | jq -cRn --argjson docker "$DOCKER" '[inputs] - $docker')
+          printf 'debian=%s\ndocker=%s\n' "$debian" "$DOCKER" >>"$GITHUB_OUTPUT"
 
-  hosts:
-    name: ${{ matrix.backend }}
+  debian:
+    name: ${{ matrix.stage }}
+    needs: stages
     strategy:
       fail-fast: false
       matrix:
-        backend: [ssh, slurm]
+        stage: ${{ fromJSON(needs.stages.outputs.debian) }}
     runs-on: ubuntu-latest
     container:
       image: debian:12
+      # The tests kill processes, so something must reap the orphans.
       # The test hosts are Linux namespaces, which only a privileged container may create.
       options: --init --privileged
     timeout-minutes: 90
     steps:
       - name: Install Git and the process tools
-        run: apt-get update && apt-get install -y --no-install-recommends ca-certificates curl git procps python3
+        run: |
+          apt-get update
+          apt-get install -y --no-install-recommends bzip2 ca-certificates curl git procps python3
+          git config --global --add safe.directory "$GITHUB_WORKSPACE"
       - uses: actions/checkout@v4
         with:
           persist-credentials: false
-      - run: testing/backends ${SOAK:+"$SOAK"} ${{ matrix.backend }}
+      - uses: mamba-org/setup-micromamba@v2
+        with:
+          init-shell: none
+      - run: .ci/run ${SOAK:+"$SOAK"} ${{ matrix.stage }}
 
   docker:
-    name: ${{ matrix.backend }}
+    name: ${{ matrix.stage }}
+    needs: stages
     strategy:
       fail-fast: false
       matrix:
-        backend: [kubernetes, compose]
+        stage: ${{ fromJSON(needs.stages.outputs.docker) }}
     # The runner's image has Docker, compose, kind, kubectl and Maven.
     runs-on: ubuntu-latest
     timeout-minutes: 90
@@ -70,8 +80,11 @@ jobs:
           distribution: temurin
           java-version: 17
           cache: maven
-      - run: sudo .ci/install redis-server
-      - run: testing/backends ${SOAK:+"$SOAK"} ${{ matrix.backend }}
+      - uses: mamba-org/setup-micromamba@v2
+        with:
+          init-shell: none
+      - run: sudo .ci/install
+      - run: .ci/run ${SOAK:+"$SOAK"} ${{ matrix.stage }}
 
   soak:
     name: soak (${{ matrix.name }})
@@ -90,13 +103,6 @@ jobs:
             command: testing/soak --ssh --long-items --minutes 60 --seed "$GITHUB_RUN_NUMBER" --report soak.md --keep evidence
           - name: person
             command: testing/soak --person --minutes 60 --seed "$GITHUB_RUN_NUMBER" --report soak.md --keep evidence
-          - name: tests
-            command: |
-              GLEANER_TEST_PYTHON=$(.ci/python)
-              started=$(.ci/servers start)
-              eval "$started"
-              export GLEANER_TEST_PYTHON GLEANER_TEST_BACKENDS="$GLEANER_TEST_BACKENDS,python"
-              mvn -B -ntp verify -Pdeep -Dgroups=soak -DexcludedGroups=ssh,slurm,kubernetes
     runs-on: ubuntu-latest
     container:
       image: debian:12

@@ -13,7 +13,6 @@ from gleaner import _program
 from gleaner._pace import MAX_CALLS, Pace
 
 
-@pytest.mark.quick
 def test_automatic_batches_grow_for_short_calls_and_shrink_for_long_ones() -> None:
     pace, sizes = Pace(), []
     for seconds_per_call in (1e-7, 0.01, 5):

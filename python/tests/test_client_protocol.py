@@ -66,7 +66,6 @@ def next_report(messages: IO[bytes], name: str) -> int:
     return next(json.loads(it)[name] for it in messages if it.startswith(f'{{"{name}"'.encode()))
 
 
-@pytest.mark.quick
 @pytest.mark.servers
 def test_a_longer_list_keeps_its_results_and_reports_them_while_the_input_is_open(job: str) -> None:
     words = arguments(job, "--client-extend", "--client-slots", "--client-ends")

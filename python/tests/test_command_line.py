@@ -18,7 +18,6 @@ def run(function: str, *options: str, stdin: str = "1\n", code: int = 0) -> str:
     return command(*words, stdin=stdin, code=code)
 
 
-@pytest.mark.quick
 @pytest.mark.servers
 def test_each_line_is_an_argument_and_each_return_value_is_printed() -> None:
     assert run("tasks:convert", stdin='text\nnone\nbytes\né "\n') == 'a\nb\n["é \\""]\n'

@@ -15,7 +15,6 @@ import gleaner
 from gleaner import _failures, _slot
 
 
-@pytest.mark.quick
 def test_an_exception_has_its_type_its_item_and_the_remote_traceback() -> None:
     source = """
         import gleaner
@@ -116,7 +115,6 @@ def test_a_failed_initializer_uses_no_attempt_even_after_earlier_results(job: st
     assert (status["phase"], status["done"], status["failed"]) == ("Active", 1, 0)
 
 
-@pytest.mark.quick
 def test_another_python_version_is_refused_before_anything_is_unpickled() -> None:
     Path("task.json").write_text('{"python": "cpython 3.4"}')
     with pytest.raises(gleaner.GleanerError, match=r"comes from cpython 3.4.*python="):

@@ -38,7 +38,7 @@ from joblib import Parallel, delayed, effective_n_jobs, parallel_config
 
 import gleaner.joblib
 
-soak = pytest.mark.skipif("GLEANER_TEST_SOAK" not in os.environ, reason="no GLEANER_TEST_SOAK")
+pytestmark = pytest.mark.joblib
 
 
 @pytest.fixture(autouse=True)
@@ -136,7 +136,6 @@ def test_a_loop_uses_slots_that_join_later(job: str) -> None:
         assert list(loop) == [None] * 6
 
 
-@soak
 def test_results_that_cannot_be_read_after_a_kill_are_kept(job: str) -> None:
     source = """
         import gleaner.joblib, joblib, os, sys
@@ -175,7 +174,6 @@ def test_a_killed_search_fits_only_what_is_missing(job: str) -> None:
     kill_and_resume_search(job, {"parallelism": 1})
 
 
-@soak
 @pytest.mark.hosts
 def test_a_killed_search_resumes_on_two_hosts(job: str, monkeypatch: pytest.MonkeyPatch) -> None:
     """The hosts get a copy of this Python, which must be self-contained, as conda's is."""
@@ -245,7 +243,6 @@ def kill_and_resume_search(job: str, options: dict[str, object]) -> set[int]:
     return set(found["host"])
 
 
-@soak
 def test_searches_resume_in_a_new_process_with_a_larger_grid(job: str) -> None:
     pytest.importorskip("pandas")
     source = """

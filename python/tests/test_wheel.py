@@ -96,8 +96,6 @@ def hosts(kind: str) -> Iterator[Callable[[str], str]]:
         yield lambda line: output("bash", "-ec", prelude + line)
     finally:
         output(f"{RIGS}/{kind}", "down")
-        if kind == "slurm" and "slurm" in BACKENDS:
-            output(f"{RIGS}/slurm", "up")  # Other tests expect the cluster of .ci/slurm.
 
 
 def write_sweep(option: str) -> None:

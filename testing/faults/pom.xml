@@ -91,7 +91,6 @@
               </environmentVariables>
               <!-- On a Java that cannot make archives, the tests run without them. -->
               <successCodes>0,2</successCodes>
-              <skip>${skipITs}</skip>
             </configuration>
           </execution>
         </executions>
@@ -100,6 +99,8 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
+          <!-- This order starts the longest classes early. -->
+          <runOrder>reversealphabetical</runOrder>
           <systemPropertyVariables>
             <gleaner.program>${gleaner.program}</gleaner.program>
           </systemPropertyVariables>
@@ -107,23 +108,4 @@
       </plugin>
     </plugins>
   </build>
-
-  <profiles>
-    <profile>
-      <id>deep</id>
-      <build>
-        <plugins>
-          <plugin>
-            <groupId>org.apache.maven.plugins</groupId>
-            <artifactId>maven-failsafe-plugin</artifactId>
-            <configuration>
-              <!-- Whole runs wait for leases and servers much of the time. The longest, of examples, must not begin last. -->
-              <forkCount>3</forkCount>
-              <runOrder>reversealphabetical</runOrder>
-            </configuration>
-          </plugin>
-        </plugins>
-      </build>
-    </profile>
-  </profiles>
 </project>

@@ -26,15 +26,9 @@ public final class Pytest {
     if (!hasTools()) {
       Promised.missing("python", PYTHON + " is not a Python 3.9+ with pytest and cloudpickle");
     }
-    assertPasses(PYTHON, markers, variables);
-  }
-
-  /** Asserts that the tests with these markers pass with another interpreter. */
-  static void assertPasses(String python, String markers, Map<String, String> variables)
-      throws IOException, InterruptedException {
     Path log = Files.createTempFile("pytest", ".log");
     ProcessBuilder builder =
-        new ProcessBuilder(python, "-m", "pytest", "-q", "-rs", "--tb=short", "-m", markers)
+        new ProcessBuilder(PYTHON, "-m", "pytest", "-q", "-rs", "--tb=short", "-m", markers)
             .directory(new File("../../python"))
             .redirectInput(new File("/dev/null"))
             .redirectErrorStream(true)

@@ -1,0 +1,129 @@
+# The stages of .ci/run, in the order in which they run. Each has a function, and gets a job on GitHub.
+# shellcheck shell=bash disable=SC2034,SC2154 # variables are shared with .ci/run
+. .ci/lib/backends.sh
+. .ci/lib/tools.sh
+
+default_stages=(lint unit integration servers)
+other_stages=(faults examples runs python python-versions joblib ssh slurm release containers compose kubernetes)
+
+# A JUnit test that is tagged with one of these stages belongs to it. Any other test belongs to a stage by the name of its class.
+tagged_stages=examples,ssh,slurm,release,compose,kubernetes
+
+stage_lint() {
+  .ci/install
+  use_python
+  check lint_shell
+  check luacheck --quiet common/src/main/resources/io/gleaner/ledger/redis
+  check lint_python
+  check maven -q --fail-at-end spotless:check
+  ((failed)) || build_program -Pstrict -Dspotless.check.skip
+}
+
+stage_unit() {
+  use_python
+  use_fetched_server
+  check junit
+}
+
+stage_integration() {
+  use_fetched_server
+  check junit_named '*IT' quick -Dfailsafe.excludes='*ServersIT,*FaultIT,*ContainersIT' "${in_one_jvm[@]}" \
+    -Dgleaner.unit.skip=false -Dgleaner.unit.tags=slow
+}
+
+stage_servers() {
+  local not_repeated=queue-independent
+  [[ -z $soak ]] || not_repeated=
+  # These runs damage their ledger, so they get servers of their own.
+  start_servers
+  start_beside .ci/e2e
+  start_servers
+  check junit_named '*ServersIT' "$not_repeated"
+  check finish_beside
+}
+
+stage_faults() {
+  .ci/install haproxy
+  require haproxy
+  start_servers
+  check junit_named '*FaultIT' ''
+}
+
+stage_examples() {
+  command -v gnuplot >/dev/null || .ci/install gnuplot-nox
+  check junit_tagged "${in_one_jvm[@]}"
+  [[ -n ${GLEANER_TEST_PAGES:-} ]] || check testing/java-example '-Pprebuilt,!strict'
+}
+
+stage_runs() {
+  command -v chromium >/dev/null || .ci/install chromium
+  require browser
+  start_servers
+  check junit_named '*E2E' ''
+}
+
+stage_python() {
+  use_python
+  check pytest 'not (quick or wheel or joblib)'
+  check pytest_on_rabbitmq 'not (wheel or joblib)'
+}
+
+stage_python_versions() {
+  local age
+  for age in oldest newest; do
+    use_python "$age"
+    check pytest versions
+  done
+}
+
+stage_joblib() {
+  use_python
+  use_hosts
+  start_beside env PYTHONPATH="$PWD/python/src" "$GLEANER_TEST_PYTHON" python/tests/joblib_suite.py -q
+  check pytest 'joblib and not quick' --numprocesses=2
+  check pytest_on_rabbitmq 'joblib and not hosts' --numprocesses=0
+  check finish_beside
+}
+
+stage_ssh() {
+  use_hosts
+  start_servers
+  check junit_tagged -DforkCount=1
+}
+
+stage_slurm() {
+  start_slurm
+  start_servers
+  check junit_tagged -DforkCount=1
+}
+
+stage_release() {
+  use_python
+  use_docker
+  require micromamba
+  if [[ -n $soak ]] && "$rigs/hosts" check; then
+    use_hosts
+    .ci/install python3-venv python3-cloudpickle
+  fi
+  # The launcher makes a build of its own, which no other stage uses.
+  start_beside ./gleaner run -- echo ::: built
+  check junit_tagged
+  check finish_beside
+}
+
+stage_containers() {
+  use_docker
+  check junit_named '*ContainersIT' ''
+}
+
+stage_compose() {
+  use_docker
+  require compose
+  check junit_tagged
+}
+
+stage_kubernetes() {
+  use_docker
+  start_kubernetes
+  check junit_tagged
+}

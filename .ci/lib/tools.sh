@@ -1,0 +1,108 @@
+# How the stages of .ci/run call Maven, pytest and the linters.
+# shellcheck shell=bash disable=SC2034,SC2154 # variables are shared with .ci/run
+
+export GLEANER_PROGRAM=$PWD/packaging/distribution/target/gleaner/bin/gleaner
+in_one_jvm=(-DforkCount=1 -Dgleaner.test.concurrent=true)
+
+# Runs a command whose failure fails the stage but does not end it.
+check() {
+  "$@" || { failed=1 && printf '\nFAILED command: %s\n' "$*"; }
+}
+
+# Starts a command in the background, in a process group of its own. finish_beside prints its output and returns its exit code.
+start_beside() {
+  setsid "$@" >"$logs/$stage-beside.log" 2>&1 &
+  beside=$!
+  on_stop stop_beside
+}
+
+finish_beside() {
+  local code=0
+  wait "$beside" || code=$?
+  beside=
+  cat "$logs/$stage-beside.log"
+  return "$code"
+}
+
+stop_beside() {
+  [[ -z $beside ]] || kill -- "-$beside"
+}
+
+maven() {
+  mvn -B -ntp "$@"
+}
+
+# Without clean, classes of an earlier build would escape the compiler's checks.
+build_program() {
+  .ci/install
+  maven clean verify -Dmaven.test.skip.exec -DskipITs "$@"
+  "$GLEANER_PROGRAM" archive-classes
+}
+
+# Runs JUnit on the finished build. Maven would skip the modules that depend on one with a failed test, so it is told to
+# ignore failures, and its output decides. It is also a failure if no test ran.
+junit() {
+  local output=$logs/$stage-maven.log
+  rm -rf {*,*/*}/target/failsafe-reports/"$stage"
+  maven verify -Pprebuilt -Dmaven.test.failure.ignore -Dgleaner.stage="$stage" -Dgleaner.test.path="$PATH" "$@" | tee "$output" &&
+    ! grep -aq '^\[ERROR\]' "$output" &&
+    grep -aq 'Tests run: [1-9]' "$output"
+}
+
+# junit_deep EXCLUDED_TAGS OPTION...
+junit_deep() {
+  local excluded=$1
+  [[ -n $soak ]] || excluded+=${excluded:+,}soak
+  junit -Pdeep ${excluded:+"-DexcludedGroups=$excluded"} "${@:2}"
+}
+
+# junit_named CLASS_PATTERN EXCLUDED_TAGS OPTION...
+junit_named() {
+  junit_deep "$tagged_stages${2:+,$2}" -Dfailsafe.includes="$1" "${@:3}"
+}
+
+# Runs the tests that are tagged with the name of the stage.
+junit_tagged() {
+  junit_deep '' -Dgroups="$stage" "$@"
+}
+
+# pytest MARKERS OPTION...
+pytest() {
+  (cd python && "$GLEANER_TEST_PYTHON" -m pytest -q -ra --tb=short --durations=10 --numprocesses=3 -m "$@")
+}
+
+pytest_on_rabbitmq() {
+  local markers=$1
+  [[ -n $soak ]] || markers+=' and servers'
+  start_servers && GLEANER_BROKER=$GLEANER_TEST_BROKER GLEANER_LEDGER=$GLEANER_TEST_LEDGER pytest "$markers" "${@:2}"
+}
+
+# Lists each file that is named *.sh or whose first line names a shell, except Maven's own wrapper.
+shell_scripts() {
+  git ls-files --cached --others --exclude-standard '*.sh'
+  git grep --untracked -InE '^#!.*[/ ](ba)?sh\b' -- ':!mvnw' ':!*.sh' | sed -n 's/:1:#!.*//p'
+}
+
+lint_shell() {
+  local scripts script options code=0
+  scripts=$(shell_scripts) || return
+  while read -r script; do
+    options=(--external-sources)
+    grep -qE '^#!|^# shellcheck shell=' "$script" || options+=(--shell=sh)
+    case $script in
+      */bin/gleaner | */archive-classes.sh) options+=('--exclude=SC1091,SC2154') ;; # The first reads the second.
+      */images/assemble | */guard.sh) options+=('--exclude=SC2002,SC2013,SC2046,SC2086') ;; # They split words on purpose.
+      */distribution/release) options+=(--exclude=SC2016) ;; # It passes an expression to Maven.
+    esac
+    shellcheck "${options[@]}" "$script" || code=1
+  done <<<"$scripts"
+  return "$code"
+}
+
+lint_python() (
+  cd python || exit
+  mapfile -t sources < <(git ls-files '../*/src/main/*.py')
+  "$GLEANER_TEST_PYTHON" -m ruff check --config pyproject.toml src tests "${sources[@]}" &&
+    "$GLEANER_TEST_PYTHON" -m ruff format --config pyproject.toml --check src tests "${sources[@]}" &&
+    "$GLEANER_TEST_PYTHON" -m mypy src "${sources[@]}"
+)
