@@ -1,5 +1,7 @@
 package io.gleaner.faults.examples;
 
+import static org.awaitility.Awaitility.await;
+
 import java.io.File;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -189,21 +191,36 @@ final class ExampleFolder implements AutoCloseable {
     return wrong;
   }
 
-  /** Stops the coordinator, after deleting the Job whose workers would outlive it. */
+  /** Stops the coordinator, and then the workers and detached runs that outlive it. */
   @Override
   public void close() throws IOException {
     try {
       run(
           """
           read pid <coordinator.pid || exit
-          if [ -e pi-running ]; then
-            gleaner delete job/pi; gleaner wait job/pi --for=delete
-          fi
           kill $pid
           for i in $(seq 300); do kill -0 $pid || break; sleep 0.1; done
           """);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
+    }
+    Path real = folder.toRealPath();
+    await().atMost(1, TimeUnit.MINUTES).until(() -> !killProcessesIn(real));
+  }
+
+  /** Kills the processes that work in a folder, and returns whether there were any. */
+  private static boolean killProcessesIn(Path folder) {
+    List<ProcessHandle> found =
+        ProcessHandle.allProcesses().filter(process -> worksIn(process, folder)).toList();
+    found.forEach(ProcessHandle::destroyForcibly);
+    return !found.isEmpty();
+  }
+
+  private static boolean worksIn(ProcessHandle process, Path folder) {
+    try {
+      return Files.readSymbolicLink(Path.of("/proc/" + process.pid(), "cwd")).startsWith(folder);
+    } catch (IOException endedOrNotOurs) {
+      return false;
     }
   }
 }

@@ -20,7 +20,7 @@ final class Prerequisites {
       }
       applied() { gleaner apply -f pi.yaml -f hello.yaml; }
       pi_completed() { applied; gleaner wait job/pi --for=condition=complete --timeout 3m; }
-      pi_running() { touch pi-running; sed 's/print bpi([0-9]*)/sleep 1200/' pi.yaml | gleaner apply -f -; }
+      pi_running() { sed 's/print bpi([0-9]*)/sleep 1200/' pi.yaml | gleaner apply -f -; }
       """;
 
   /** Each row has a page, a part of an example, and commands. The first matching row applies. */
