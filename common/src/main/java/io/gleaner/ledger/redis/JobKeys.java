@@ -29,7 +29,7 @@ final class JobKeys {
 
   /**
    * Returns the keys that every script except the barrier receives, in the order that {@code
-   * prelude.lua} documents.
+   * lib/keys.lua} documents.
    */
   byte[][] ofScripts() {
     return ofScripts;

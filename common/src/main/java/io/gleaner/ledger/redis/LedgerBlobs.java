@@ -18,10 +18,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Function;
 
-/**
- * Encodes and decodes the binary values in the ledger. The Lua scripts, mainly {@code items.lua},
- * use the same formats.
- */
+/** Encodes and decodes the binary values in the ledger. The Lua scripts use the same formats. */
 final class LedgerBlobs {
   /**
    * An upper bound on the bytes that the fixed-width numbers and length prefixes of one value take.

@@ -1,6 +1,5 @@
 package io.gleaner.ledger.redis;
 
-import io.gleaner.config.PackagedFile;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.item.Bytes;
 import java.time.Duration;
@@ -16,7 +15,7 @@ import java.util.stream.Stream;
  * finish a step that another one began, and several can work on it at once.
  *
  * <p>To change the layout, raise {@link StoredJob#CURRENT_LAYOUT} and the number in {@code
- * prelude.lua}, and add a script to {@link #STEPS}.
+ * lib/job.lua}, and add a script to {@link #STEPS}.
  */
 final class LedgerUpgrade {
   /** Maps each older layout that a release has written to the script that upgrades it. */
@@ -104,9 +103,7 @@ final class LedgerUpgrade {
     if (name == null) {
       throw unreleased();
     }
-    String script =
-        PackagedFile.text(LedgerUpgrade.class, "upgrade.lua")
-            + PackagedFile.text(LedgerUpgrade.class, name);
+    String script = LuaLoader.PACKAGED.load(name);
     long deadUpTo = alone ? Long.MAX_VALUE : 0;
     int checks = 0;
     while (true) {

@@ -159,7 +159,7 @@ final class RequestEncoder {
     return call;
   }
 
-  /** Begins the call of a script that includes {@code holder.lua}. */
+  /** Begins the call of a script that checks the worker's epoch. */
   private static ScriptCall ofHolder(LuaScript script, String uid, long epoch) {
     return new ScriptCall(script, uid).number(epoch);
   }

@@ -27,7 +27,7 @@ public record StoredJob(
     long openedAt,
     boolean attended,
     OptionalLong deliveredBeforeUpgrade) {
-  /** The layout that this version reads and writes. {@code prelude.lua} has the same number. */
+  /** The layout that this version reads and writes. {@code lib/job.lua} has the same number. */
   public static final int CURRENT_LAYOUT = 8;
 
   /** Returns true if a newer version of Gleaner stored the Job, so that this one cannot open it. */

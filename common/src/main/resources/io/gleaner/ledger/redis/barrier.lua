@@ -1,6 +1,5 @@
 -- Begins a durability barrier by making a write. Once this write is durable, so are all earlier ones (see
 -- docs/internals/protocol.md). The Job's barriers are counted, so that a client can detect that Redis has lost writes.
--- This script runs without prelude.lua.
 --
 -- KEYS  1 a dummy counter, written if there is no Job; 2 the Job's hash
 -- ARGV  none
@@ -10,7 +9,8 @@ local SECONDS = 60 -- the dummy counter expires, because nothing else would dele
 
 local runId = string.match(redis.call('INFO', 'server'), 'run_id:(%x+)')
 local _, replicas = string.gsub(redis.call('INFO', 'replication'), 'state=online', '')
-local uid, countedBy, count, inherited = unpack(redis.call('HMGET', KEYS[2], 'uid', 'barriersRun', 'barriers', 'barriersInherited'))
+local uid, countedBy, count, inherited =
+  unpack(redis.call('HMGET', KEYS[2], 'uid', 'barriersRun', 'barriers', 'barriersInherited'))
 if uid then
   if countedBy ~= runId then
     inherited = count or 0

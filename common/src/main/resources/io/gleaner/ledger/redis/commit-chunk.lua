@@ -1,36 +1,59 @@
 -- Commits the finished items of a chunk and ends the chunk's lease (LedgerRequest.CommitChunk; model: Chunks.commit).
 --
--- KEYS  see prelude.lua
--- ARGV  uid; epoch (see holder.lua); worker; the chunk's index; its token; a bitmap of its items that are done; their number; their results
---       (see ResultBlob); the number of items that continue under their own lease; their indexes
+-- KEYS  see lib/keys.lua
+-- ARGV  uid; epoch (see Request.refusal); worker; the chunk's index; its token; a bitmap of its items that are done;
+--       their number; their results (see ResultBlob); the number of items that continue under their own lease; their
+--       indexes
 -- Returns: the same reply as exchange.lua, with one commit outcome and no claim outcomes
-local worker, chunk, token = text(), text(), text()
-local done, count, results = text(), number(), text()
-local lease = leaseOf(chunk)
-local mine = not ended() and lease and lease.token == token
+local Args = include('args')
+local Cancellations = include('cancellations')
+local Chunks = include('chunks')
+local Clock = include('clock')
+local Decimal = include('decimal')
+local Grants = include('grants')
+local HostOutcomes = include('host-outcomes')
+local Job = include('job')
+local Keys = include('keys')
+local Leases = include('leases')
+local Lifecycle = include('lifecycle')
+local Request = include('request')
+local ResultList = include('result-list')
+
+local epoch = Args.number()
+local refused = Request.refusal({epoch = epoch})
+if refused then
+  return refused
+end
+
+local worker, chunk, token = Args.text(), Args.text(), Args.text()
+local done, count, results = Args.text(), Args.number(), Args.text()
+local lease = Leases.of(chunk)
+local mine = not Job.hasEnded() and lease and lease.token == token
 if mine and count > 0 then
-  redis.call('SETRANGE', DONE, firstOf(chunk) / 8, done)
-  addResult(results)
-  HostOutcomes.goodChunk(token, worker, count == job.chunk)
-  put('doneCount', job.doneCount + count)
-  for index = firstOf(chunk), mayBeCancelling() and firstOf(chunk) + job.chunk - 1 or -1 do
-    if redis.call('GETBIT', DONE, digits(index)) == 1 then
-      forgetCancelling(digits(index))
+  redis.call('SETRANGE', Keys.DONE, Chunks.firstItem(chunk) / 8, done)
+  ResultList.add(results)
+  HostOutcomes.goodChunk(token, worker, count == Job.chunk)
+  Job.put('doneCount', Job.doneCount + count)
+  for index = Chunks.firstItem(chunk), Cancellations.any() and Chunks.firstItem(chunk) + Job.chunk - 1 or -1 do
+    if redis.call('GETBIT', Keys.DONE, Decimal.of(index)) == 1 then
+      Cancellations.forget(Decimal.of(index))
     end
   end
 end
-for _, index in ipairs(texts()) do
+local kept = Args.texts()
+for _, index in ipairs(kept) do
   -- Even if the commit is refused, the item's handler may still be running, so its grant is listed until it is
   -- released.
-  redis.call('ZADD', GRANTS, 0, worker .. ' ' .. index .. ' ' .. token)
+  Grants.add(worker, index, token)
   if mine then
-    putLease(LEASES, index, token, 1, now + job.leaseMillis, false, worker, false, lease.pausable)
+    Leases.put(Keys.LEASES, index, {
+      token = token, attempt = 1, expiresAt = Clock.now + Job.leaseMillis, worker = worker, pausable = lease.pausable})
   end
 end
-giveBack(worker, chunk, token)
+Grants.remove(worker, chunk, token)
 if mine then
-  giveBack(lease.worker, chunk, token)
-  loosen(chunk)
-  endIfOver()
+  Grants.remove(lease.worker, chunk, token)
+  Chunks.loosen(chunk)
+  Lifecycle.endIfOver()
 end
-return reply('exchanged', {{mine and 'committed' or 'refused'}}, {}, view())
+return Request.reply('exchanged', {{mine and 'committed' or 'refused'}}, {}, Lifecycle.view())

@@ -1,44 +1,55 @@
 -- Makes the ledger usable after a Redis restart: raises the epoch, ends the lead and drops all leases but the extended
 -- ones. Does nothing if Redis has not restarted (LedgerRequest.Recover; model: Recovery.recover).
 --
--- KEYS  see prelude.lua
+-- KEYS  see lib/keys.lua
 -- ARGV  uid; 1 if no other process can hold a lease, so that the Job need not wait for the old leases to expire
 -- Returns: the time, 'recovered', the epoch
-if missing(true) then
-  return absent()
+local Args = include('args')
+local Clock = include('clock')
+local DroppedWork = include('dropped-work')
+local Hints = include('hints')
+local Job = include('job')
+local Keys = include('keys')
+local Leases = include('leases')
+local Lifecycle = include('lifecycle')
+local Request = include('request')
+local Restarts = include('restarts')
+
+if Request.isJobMissing(true) then
+  return Request.absent()
 end
-if job.runId ~= runId then
-  put('runId', runId)
-  local lastUsed, restartedAt = math.floor(job.clock / 1000), now
+if Job.runId ~= Request.runId then
+  Job.put('runId', Request.runId)
+  local lastUsed, restartedAt = math.floor(Job.clock / 1000), Clock.now
   -- The Redis clock went back, so skip ahead of any times and tokens in writes that the restart may have lost.
-  if micros - redisMicros > job.clockAhead then
+  if Clock.micros - Clock.redisMicros > Job.clockAhead then
     local LOST_WRITES = 60000000 -- microseconds (model: LedgerDraft.keepTimeAfterRestart)
-    setClock(micros + LOST_WRITES)
+    Clock.skip(LOST_WRITES)
   end
-  keepTime()
-  putAll({epoch = job.epoch + 1, leaderHolder = '', leaderToken = 0, leaderUntil = 0})
+  Clock.keepTime()
+  Job.putAll({epoch = Job.epoch + 1, leaderHolder = '', leaderToken = 0, leaderUntil = 0})
   -- Recount the done items. Restarts are rare, so the cost does not matter.
-  put('doneCount', redis.call('BITCOUNT', DONE))
-  local alone = text() == '1'
-  eachLease(function(index, lease)
+  Job.put('doneCount', redis.call('BITCOUNT', Keys.DONE))
+  local alone = Args.flag()
+  Leases.each(function(index, lease)
     if lease.extended and not alone and restartedAt < lease.expiresAt then
       -- The time that the ledger has skipped did not pass for the holder.
-      putLease(
-        LEASES, index, lease.token, lease.attempt, lease.expiresAt + now - restartedAt, lease.batch, lease.worker, true,
-        lease.pausable)
+      lease.expiresAt = lease.expiresAt + Clock.now - restartedAt
+      Leases.put(Keys.LEASES, index, lease)
     else
-      noteDropped(index, lease, lastUsed, alone and 'the previous run was killed' or 'its lease ended while Redis was down')
-      dropAfterRestart(index, lease, alone)
-      redis.call('HDEL', LEASES, index)
+      local reason = alone and 'the previous run was killed' or 'its lease ended while Redis was down'
+      DroppedWork.add(index, lease, lastUsed, reason)
+      Restarts.drop(index, lease, alone)
+      redis.call('HDEL', Keys.LEASES, index)
     end
   end)
-  redis.call('DEL', BACKUPS)
+  redis.call('DEL', Keys.BACKUPS)
   if alone then
-    redis.call('DEL', WORKERS, GRANTS)
+    redis.call('DEL', Keys.WORKERS, Keys.GRANTS)
   else
-    put('settlingUntil', now + shortLease())
+    Job.put('settlingUntil', Clock.now + Job.shortLease())
   end
-  endIfOver()
-  changed = true
+  Lifecycle.endIfOver()
+  Hints.changed = true
 end
-return reply('recovered', job.epoch)
+return Request.reply('recovered', Job.epoch)

@@ -4,7 +4,7 @@
 -- KEYS  1 job      hash: only the field uid is read
 --       2 streams  sorted set of the streams' names, with all scores 0, so that names with one prefix form a range
 --       3 pieces   hash: "NAME" -> "start end note"; "NAME OFFSET" -> the piece that begins there; "NAME OFFSET size"
---                  -> its size, so that dropping it copies nothing; "KIND" -> the bytes that wait in that kind's streams
+--                  -> its size, so that dropping it copies nothing; "KIND" -> the bytes waiting in that kind's streams
 -- ARGV  the uid of the Job that the caller means, or empty for any; the command; the stream's name; then the arguments
 --       documented at the command's function
 -- Returns: what is documented there. "The state" is the stream's name, start, end and note. If the Job does not exist,

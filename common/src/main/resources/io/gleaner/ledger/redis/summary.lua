@@ -1,6 +1,6 @@
 -- Reads the Job's state and counters without changing anything (LedgerReading.summary).
 --
--- KEYS  see prelude.lua
+-- KEYS  see lib/keys.lua
 -- ARGV  uid (ignored)
 -- Returns: the time and 'none' if there is no Job. Otherwise the time, 'summary', uid, generation, spec, the view, 1 if
 --          the --on-end notification was delivered, openedAt, mark, total, done, failed, leased, retries, the number of
@@ -8,16 +8,24 @@
 --          leader, an array with each worker's id, record, number of extended leases and their end, the number of
 --          cancelled dead letters, that of continuations, the hosts that are paused or left out, and the leader's
 --          estimate of the time left (see JobSummary).
-if not job.uid then
-  return {micros, 'none'}
+local Clock = include('clock')
+local Grants = include('grants')
+local Hosts = include('hosts')
+local Items = include('items')
+local Job = include('job')
+local Keys = include('keys')
+local Lifecycle = include('lifecycle')
+
+if not Job.uid then
+  return {Clock.micros, 'none'}
 end
-local records, workers = redis.call('HGETALL', WORKERS), {}
+local records, workers = redis.call('HGETALL', Keys.WORKERS), {}
 for i = 1, #records, 2 do
   -- Leases are read only for a worker whose heartbeat is overdue, because there may be many thousands.
-  local seen = tonumber((string.match(records[i + 1], '^%d+ (%d+) '))) or now
+  local seen = tonumber((string.match(records[i + 1], '^%d+ (%d+) '))) or Clock.now
   local count, last = 0, 0
-  if now > seen + math.floor(shortLease() / 3) then
-    count, last = extendedLeases(records[i])
+  if Clock.now > seen + math.floor(Job.shortLease() / 3) then
+    count, last = Grants.extendedLeases(records[i])
   end
   for _, field in ipairs({records[i], records[i + 1], count, last}) do
     workers[#workers + 1] = field
@@ -29,9 +37,15 @@ Hosts.each(function(host)
     failing[#failing + 1] = {host.name, host.leftOut and 1 or 0, host.error}
   end
 end)
+local hasLeader = Clock.now < Job.leaderUntil
+local spec = redis.call('HGET', Keys.JOB, 'spec')
+local told = Job.told == Job.generation and 1 or 0
+local leased, cancelled = redis.call('HLEN', Keys.LEASES), redis.call('HLEN', Keys.CANCELLED)
+local uncollected = Job.resultsAdded - Job.resultsFrom
+local pauseMillis = math.max(0, math.ceil((Job.pausedUntil - Clock.micros) / 1000))
+local leader = hasLeader and Job.leaderHolder or ''
+local estimate = hasLeader and tonumber(redis.call('HGET', Keys.JOB, 'estimate')) or -1
 return {
-  micros, 'summary', job.uid, job.generation, redis.call('HGET', JOB, 'spec'), view(), job.told == job.generation and 1 or 0, job.openedAt, job.mark, job.total,
-  job.doneCount, dead(), redis.call('HLEN', LEASES), job.retries, job.resultsAdded - job.resultsFrom, job.resultsFrom,
-  job.resultBytes, math.max(0, math.ceil((job.pausedUntil - micros) / 1000)),
-  now < job.leaderUntil and job.leaderHolder or '', workers, redis.call('HLEN', CANCELLED), job.continuations, failing,
-  now < job.leaderUntil and tonumber(redis.call('HGET', JOB, 'estimate')) or -1}
+  Clock.micros, 'summary', Job.uid, Job.generation, spec, Lifecycle.view(), told, Job.openedAt, Job.mark, Job.total,
+  Job.doneCount, Items.deadCount(), leased, Job.retries, uncollected, Job.resultsFrom, Job.resultBytes, pauseMillis,
+  leader, workers, cancelled, Job.continuations, failing, estimate}

@@ -1,44 +1,61 @@
 -- Chooses the items of the backlog that a worker should claim next (LedgerRequest.TakeItems; model: Packing).
 --
--- The worker gets the items that fit into its free room, in the order of their ranks. Once an item is kept out by nothing
--- but items that have overtaken it, one worker makes room for it: later items then get only what it does not need.
+-- The worker gets the items that fit into its free room, in the order of their ranks. Once an item is kept out by
+-- nothing but items that have overtaken it, one worker makes room for it: later items then get only what it does not
+-- need.
 --
--- KEYS  see prelude.lua and backlog.lua
+-- KEYS  see lib/keys.lua and lib/backlog.lua
 -- ARGV  uid; worker; its capacity; its smallest item; its free slots; the milliseconds that it has left, or -1;
 --       the number of items that it has reserved room for, and for each: index, rank, size;
 --       the number of items that it has let go of, their indexes; items to add (see backlog.lua);
 --       the number of items of which it has only a delivery, their indexes
 -- Returns: the time, 'assigned', an array with the index, body, rank and size of each chosen item, and two arrays of
 --          indexes of deliveries: those that are ready to be settled, and those that the backlog lacks
+local Args = include('args')
+local Backlog = include('backlog')
+local Cancellations = include('cancellations')
+local Clock = include('clock')
+local Hosts = include('hosts')
+local Job = include('job')
+local Leases = include('leases')
+local Placements = include('placements')
+local Request = include('request')
+
+local refused = Request.refusal()
+if refused then
+  return refused
+end
 
 local MAX_BYTES = 4194304 -- the last item may exceed this
 local MAX_SKIPPED = 200 -- in each class
 local fits, canHold = Backlog.fits, Backlog.canHold
 
-local worker = text()
+local worker = Args.text()
 local me = {capacity = Backlog.readSize(), least = Backlog.readSize()}
-local slots, millisLeft = number(), number()
+local slots, millisLeft = Args.number(), Args.number()
 local host = Hosts.of(worker)
 Backlog.putWorker(worker, me.capacity, me.least)
 
 local reserved, isReserved = {}, {}
-for i = 1, number() do
-  reserved[i] = {index = text(), rank = number(), size = Backlog.readSize()}
+for i = 1, Args.number() do
+  reserved[i] = {index = Args.text(), rank = Args.number(), size = Backlog.readSize()}
   isReserved[reserved[i].index] = true
-  if not leaseOf(reserved[i].index) then
+  if not Leases.of(reserved[i].index) then
     Backlog.hold(reserved[i].index)
   end
 end
-for _, index in ipairs(texts()) do
+local abandoned = Args.texts()
+for _, index in ipairs(abandoned) do
   Backlog.review(index)
 end
 Backlog.addFromArguments()
 Backlog.reviewDue()
 
-local isOpen = not ended() and not settling() and job.suspended == 0 and job.draining == 0
+local isOpen = not Job.hasEnded() and not Clock.isSettling() and Job.suspended == 0 and Job.draining == 0
 local over, unknown = {}, {}
-for _, index in ipairs(texts()) do
-  if Backlog.isOver(index) or isOpen and isCancelling(index) then
+local delivered = Args.texts()
+for _, index in ipairs(delivered) do
+  if Backlog.isOver(index) or isOpen and Cancellations.has(index) then
     over[#over + 1] = tonumber(index)
   elseif not Backlog.has(index) then
     unknown[#unknown + 1] = tonumber(index)
@@ -49,16 +66,16 @@ local function hasTimeFor(millis)
   return millisLeft < 0 or millis <= millisLeft
 end
 
--- Returns false if no item of a class can be for this worker. A class is named after its lowest amounts, which its sizes
--- exceed by at most a quarter (Needs.sizeClass), unless the items have run out of memory.
+-- Returns false if no item of a class can be for this worker. A class is named after its lowest amounts, which its
+-- sizes exceed by at most a quarter (Needs.sizeClass), unless the items have run out of memory.
 local function mayHoldSome(class)
   local cpus, memory, gpus, millis, grown = string.match(class, '^(%d+)/(%d+)/(%d+)/(%d+)(%+?)$')
   return fits({tonumber(cpus), tonumber(memory), tonumber(gpus)}, me.capacity) and hasTimeFor(tonumber(millis))
     and fits(me.least, {cpus * 1.25, grown == '+' and math.huge or memory * 1.25, gpus * 1.25})
 end
 
--- Returns true if another host that passes the test can hold an item or has yet to report its size, or if more hosts are
--- starting.
+-- Returns true if another host that passes the test can hold an item or has yet to report its size, or if more hosts
+-- are starting.
 local function hasOtherHost(entry, test)
   local holds = {}
   for _, other in ipairs(Backlog.workers()) do
@@ -71,8 +88,8 @@ local function hasOtherHost(entry, test)
   return Hosts.moreExpected()
 end
 
--- Returns false if an item should wait for another host. If no other can hold it, that wait ends, and so does a pause of
--- this host. A worker whose host stays paused learns that from its claim.
+-- Returns false if an item should wait for another host. If no other can hold it, that wait ends, and so does a pause
+-- of this host. A worker whose host stays paused learns that from its claim.
 local function suitsHost(entry)
   if Hosts.isHeldBack(host) and Hosts.isUsable(host) and not hasOtherHost(entry, Hosts.isHealthy) then
     Hosts.clear(host)
@@ -90,7 +107,7 @@ local function suitsHost(entry)
     Placements.beginWait(entry.index, place)
     return false
   end
-  place.waitUntil = now
+  place.waitUntil = Clock.now
   Placements.put(entry.index, place)
   return true
 end
@@ -179,4 +196,4 @@ while #candidates > 0 and bytes < MAX_BYTES do
     advance(entry, skipped + 1)
   end
 end
-return reply('assigned', assigned, over, unknown)
+return Request.reply('assigned', assigned, over, unknown)

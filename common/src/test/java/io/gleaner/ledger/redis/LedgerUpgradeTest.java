@@ -5,7 +5,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.gleaner.config.PackagedFile;
 import io.gleaner.item.Bytes;
 import io.gleaner.item.OutputFile;
 import io.gleaner.ledger.DeadLetter;
@@ -127,9 +126,7 @@ class LedgerUpgradeTest {
 
   /** Makes one call, as a process does that is killed before its next one. */
   private String callTheScript() {
-    String script =
-        PackagedFile.text(LedgerUpgrade.class, "upgrade.lua")
-            + PackagedFile.text(LedgerUpgrade.class, "upgrade-from-0.lua");
+    String script = LuaLoader.PACKAGED.load("upgrade-from-0.lua");
     byte[][] names =
         Stream.of(
                 "job dead histories results heads workers grants upgrade hints upgraders"

@@ -1,0 +1,85 @@
+-- The fields of the Job's hash (model: LedgerState). Each name in FIELDS can be read as a member of this table, and is
+-- changed with put(). If there is no Job, Job.uid is false.
+--
+-- Including this file ends the script with an error if the Job is stored in another layout.
+local Decimal = include('decimal')
+local Keys = include('keys')
+
+local Job = {}
+
+local LAYOUT = 8 -- the version of the stored format; a Job with another number, or none, belongs to another release
+
+Job.MAX_ITEMS = 2147483647 -- LedgerSpec.MAX_ITEMS
+Job.MAX_SHORT_LEASE = 15000
+
+local TEXTS = 5 -- the first TEXTS entries of FIELDS are strings, and the rest are numbers
+local FIELDS = {
+  'uid', 'runId', 'phase', 'reason', 'leaderHolder', 'layout',
+  'generation', 'epoch', 'leaseMillis', 'maxAttempts', 'initialDelay', 'maxDelay', 'maxFailed', 'tolerateFailed',
+  'deadline', 'maxResultBytes', 'speculate', 'chunk', 'step', 'openedAt', 'mark', 'total', 'suspended', 'lastToken',
+  'settlingUntil', 'lastStart', 'nextTurn', 'pausedUntil', 'leaderToken', 'leaderUntil', 'doneCount', 'resultsFrom',
+  'resultsAdded', 'resultValues', 'resultBytes', 'retries', 'clockAhead', 'clock', 'told', 'draining',
+  'continuations', 'failureLimit', 'expectedUntil'}
+
+local values = redis.call('HMGET', Keys.JOB, unpack(FIELDS))
+for i = 1, #FIELDS do
+  Job[FIELDS[i]] = i > TEXTS and tonumber(values[i]) or values[i]
+end
+-- Jobs of earlier releases lack these fields.
+Job.draining, Job.failureLimit, Job.expectedUntil = Job.draining or 0, Job.failureLimit or 0, Job.expectedUntil or 0
+Job.continuations = Job.continuations or 0 -- the field is missing until an item has continued from a checkpoint
+if Job.uid and Job.layout ~= LAYOUT then
+  return redis.error_reply('OTHERVERSION the Job was opened by another version of Gleaner')
+end
+
+local changes = {} -- the fields that save() must write
+
+-- Sets a field of the Job. save() writes it to Redis.
+function Job.put(field, value)
+  Job[field] = value
+  changes[field] = true
+end
+
+function Job.putAll(fields)
+  for field, value in pairs(fields) do
+    Job.put(field, value)
+  end
+end
+
+-- Sets the layout of a new Job, and makes its other fields zero or empty.
+function Job.initialize()
+  for i, field in ipairs(FIELDS) do
+    Job.put(field, i > TEXTS and 0 or '')
+  end
+  Job.put('layout', LAYOUT)
+end
+
+-- Writes the changed fields to Redis.
+function Job.save()
+  local fields = {}
+  for field in pairs(changes) do
+    local value = Job[field]
+    fields[#fields + 1] = field
+    fields[#fields + 1] = type(value) == 'number' and Decimal.of(value) or value
+  end
+  if #fields > 0 then
+    redis.call('HSET', Keys.JOB, unpack(fields))
+  end
+end
+
+-- Deletes all keys of the Job, and forgets the changes that were not saved.
+function Job.delete()
+  redis.call('DEL', unpack(KEYS))
+  changes = {}
+end
+
+function Job.hasEnded()
+  return Job.phase ~= 'ACTIVE'
+end
+
+-- Returns how long a worker relies on a lease that is not extended (LedgerSpec.shortLeaseMillis).
+function Job.shortLease()
+  return Job.speculate == 1 and Job.leaseMillis or math.min(Job.leaseMillis, Job.MAX_SHORT_LEASE)
+end
+
+return Job

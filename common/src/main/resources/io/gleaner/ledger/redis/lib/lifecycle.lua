@@ -1,0 +1,90 @@
+-- Decides when the Job ends, has drained and is quiescent (model: JobEnd and LedgerDraft).
+local Clock = include('clock')
+local Hints = include('hints')
+local Items = include('items')
+local Job = include('job')
+local Keys = include('keys')
+local Workers = include('workers')
+
+local Lifecycle = {}
+
+-- Returns true if the Job is not settling and no live worker has a grant.
+local function nothingRuns()
+  if Clock.isSettling() then
+    return false
+  end
+  local from = '-'
+  while true do
+    local first = redis.call('ZRANGEBYLEX', Keys.GRANTS, from, '+', 'LIMIT', 0, 1)[1]
+    if not first then
+      return true
+    end
+    local worker = string.match(first, '^(%S+)')
+    if Workers.isLive(worker) then
+      return false
+    end
+    -- Skip this worker's grants. '!' sorts just after the space that follows its id.
+    from = '(' .. worker .. '!'
+  end
+end
+
+function Lifecycle.isQuiescent()
+  return Job.hasEnded() and nothingRuns()
+end
+
+-- Suspends a draining Job once nothing runs. A Job that ends first is not suspended (model: LedgerDraft.checkDrain).
+function Lifecycle.checkDrain()
+  if Job.draining == 1 and (Job.hasEnded() or nothingRuns()) then
+    Job.putAll({draining = 0, suspended = Job.hasEnded() and 0 or 1})
+    Hints.changed = true
+  end
+end
+
+-- Returns the Job's state in the order of JobView's components.
+function Lifecycle.view()
+  Lifecycle.checkDrain()
+  return {Job.phase, Job.reason, Lifecycle.isQuiescent() and 1 or 0, Job.suspended, Job.epoch, Job.draining}
+end
+
+function Lifecycle.fail(reason)
+  if not Job.hasEnded() then
+    Job.put('phase', 'FAILED')
+    Job.put('reason', reason)
+    Hints.changed = true
+  end
+end
+
+function Lifecycle.checkDeadline()
+  if Job.deadline >= 0 and Job.suspended == 0 and Clock.now >= Job.openedAt + Job.deadline then
+    Lifecycle.fail('DeadlineExceeded')
+  end
+end
+
+-- Ends the Job if its deadline has passed, too many items have failed, or all items have finished.
+function Lifecycle.endIfOver()
+  if Job.hasEnded() then
+    return
+  end
+  Lifecycle.checkDeadline()
+  if Job.total < 0 and Job.maxFailed < 0 then
+    return
+  end
+  local failed = Items.deadCount()
+  -- Cancelling an item must not stop the others, so cancelled items count only towards the verdict at the end.
+  if Job.maxFailed >= 0 and failed > Job.maxFailed and failed - redis.call('HLEN', Keys.CANCELLED) > Job.maxFailed then
+    Lifecycle.fail('MaxFailedItemsExceeded')
+  elseif Job.total >= 0 and Job.doneCount + failed == Job.total then
+    -- doneCount is only a cache, so check it against the bitmap before ending the Job.
+    local bits = redis.call('BITCOUNT', Keys.DONE)
+    if bits ~= Job.doneCount then
+      Job.put('doneCount', bits)
+    elseif failed > math.max(0, Job.tolerateFailed) then
+      Lifecycle.fail('FailedItems')
+    elseif not Job.hasEnded() then
+      Job.put('phase', 'COMPLETE')
+      Hints.changed = true
+    end
+  end
+end
+
+return Lifecycle
