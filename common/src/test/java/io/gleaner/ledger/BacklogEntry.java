@@ -10,7 +10,7 @@ import io.gleaner.item.WorkItem;
  * @param doublings how often it had run out of memory when it last became ready
  */
 public record BacklogEntry(WorkItem item, Needs needs, long rank, int doublings) {
-  /** A worker that is making room for an item, and when it stops counting as that. */
+  /** A worker that is making room for an item, and the time at which this reservation expires. */
   public record Awaited(String worker, long until) {}
 
   /** The largest and the smallest item that a worker takes. */

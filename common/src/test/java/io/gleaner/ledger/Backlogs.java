@@ -238,7 +238,10 @@ record Backlogs(LedgerDraft draft, LedgerState state) {
         .map(BacklogEntry.Range::capacity);
   }
 
-  /** Returns the room to reserve for an item, given that at least {@code offered} is to be had. */
+  /**
+   * Returns the room to reserve for an item, given that a worker of size {@code offered} is
+   * available.
+   */
   Size sizeOf(BacklogEntry entry, Size offered) {
     Size running =
         capacitiesFor(entry, host -> !new Hosts(draft).isHeldBack(host)).reduce(offered, Size::max);

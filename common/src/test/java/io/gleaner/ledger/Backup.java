@@ -1,16 +1,18 @@
 package io.gleaner.ledger;
 
 /**
- * What the ledger keeps of an item's backup attempt, beside the item's lease; it goes with that
- * lease. Only in a Job that asks for them ({@link LedgerSpec#speculate}).
+ * The state of an item's backup attempt, which is deleted together with the item's lease. It exists
+ * only in a Job that sets {@link LedgerSpec#speculate}.
  */
 public sealed interface Backup {
-  /** An idle worker has asked for one: whoever claims the item next is granted it. */
+  /**
+   * An idle worker has asked for a backup attempt. The next other worker to claim the item gets it.
+   */
   record Wanted() implements Backup {}
 
-  /** It runs, under a lease of its own with a newer token. Both may commit. */
+  /** The backup attempt runs under its own lease with a newer token. Either attempt may commit. */
   record Running(Lease lease) implements Backup {}
 
-  /** It has ended, and the lease has no other. */
+  /** The backup attempt has ended, and the item gets no further one under its current lease. */
   record Spent() implements Backup {}
 }

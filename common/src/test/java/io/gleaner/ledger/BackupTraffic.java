@@ -5,7 +5,10 @@ import java.util.List;
 import java.util.Random;
 import java.util.function.Function;
 
-/** Random requests of workers at the end of a Job that speculates: few items, often two at one. */
+/**
+ * Draws the requests of workers near the end of a Job with backup attempts. There are few items, so
+ * two workers often run the same one.
+ */
 final class BackupTraffic {
   private final Random random;
   private long sought;
@@ -14,7 +17,10 @@ final class BackupTraffic {
     this.random = random;
   }
 
-  /** Leases are long enough for two attempts to meet, and short enough to end. */
+  /**
+   * Returns a spec whose leases are long enough for two attempts to overlap, but expire during a
+   * test.
+   */
   LedgerSpec spec() {
     return Specs.of(
         "parameters of backups",
@@ -44,14 +50,15 @@ final class BackupTraffic {
     } else if (kind < 11 || held.isEmpty()) {
       return new LedgerRequest.Exchange(worker.id(), List.of(), List.of(claim()));
     }
-    // Mostly of the item that was found last: two attempts of it may be running.
+    // Prefer the latest straggler, because two attempts of it may be running.
     LedgerRequest.Held one =
         held.stream()
             .filter(each -> each.grant().index() == sought && random.nextInt(4) > 0)
             .reduce((earlier, later) -> later)
             .orElse(held.get(random.nextInt(held.size())));
     if (kind < 16) {
-      // In one request, so that what is written behind meets what is written at once.
+      // Commit and claim in one request, so that the claims depend on changes that the script has
+      // not saved yet.
       return new LedgerRequest.Exchange(
           worker.id(), List.of(commit.apply(one)), List.of(claim(), claim()));
     } else if (kind < 18) {

@@ -13,7 +13,7 @@ import io.gleaner.ledger.CommitOutcome.Committed;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** What is different where items are claimed in batches. */
+/** The part of the ledger's contract about items that are claimed in batches. */
 abstract class BatchingRules extends WorkingRules {
   private static Claim inBatch(long index) {
     return new Claim(index, 0, null, true);

@@ -8,7 +8,9 @@ import io.gleaner.ledger.ByteStreams.State;
 import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.Test;
 
-/** What the streams in Redis and their stand-in both do. */
+/**
+ * The contract of {@link ByteStreams}, which both the Redis and the in-memory streams must pass.
+ */
 public interface ByteStreamsContract {
   long ROOMY = 1 << 20;
 

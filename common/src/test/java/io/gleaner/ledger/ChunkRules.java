@@ -17,12 +17,12 @@ import java.util.List;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
-/** What is different where many items have one lease. */
+/** The part of the ledger's contract about chunks, in which many items share one lease. */
 abstract class ChunkRules extends BatchingRules {
   private static final int SIZE = 8;
   private static final LedgerSpec CHUNKED = Specs.chunksOf(SPEC, SIZE);
 
-  /** Of the items 8 to 15. */
+  /** The chunk that contains the items 8 to 15. */
   private static final long CHUNK = Chunk.of(8, SIZE);
 
   private static LedgerRequest done(Grant chunk, List<Long> done, List<Long> kept) {

@@ -9,8 +9,9 @@ import io.gleaner.item.Chunk;
 import java.util.List;
 
 /**
- * Many short items under one lease. A chunk is granted once: whatever ends its lease makes it
- * loose, and what is left of it are single items from then on.
+ * Grants and commits chunks, in which many short items share one lease. A chunk is granted at most
+ * once. When its lease ends, it becomes loose, which means that its remaining items are handled
+ * individually.
  */
 final class Chunks {
   private Chunks() {}
@@ -23,7 +24,7 @@ final class Chunks {
     }
     if (draft.state.loose.contains(chunk)) {
       boolean done = draft.state.done.subSet(first, first + size).size() == size;
-      // Those who have found items are told of them alone.
+      // Found items are reported only when their finder is claimed individually.
       return done && !FoundItems.isFinderIn(draft, first, first + size)
           ? new ClaimOutcome.Terminal()
           : new ClaimOutcome.Loose();
@@ -78,10 +79,10 @@ final class Chunks {
   }
 
   /**
-   * An item is claimed alone: that loosens its chunk, unless the chunk is leased, so that the two
-   * never run at once.
+   * Makes the chunk of an individually claimed item loose. A leased chunk is left as it is, so that
+   * the item never runs twice at the same time.
    *
-   * @return for how long another holds it, 0 if nobody does
+   * @return the milliseconds left of the chunk's lease, or 0 if it has none
    */
   static long leave(LedgerDraft draft, long index) {
     int size = draft.state.spec.chunk();
@@ -99,7 +100,9 @@ final class Chunks {
     return 0;
   }
 
-  /** Ends what lease a chunk has had: lost when it has one, or when a restart has dropped it. */
+  /**
+   * Makes a chunk loose. It counts as lost if it has a lease, or had one that a restart dropped.
+   */
   private static void end(LedgerDraft draft, long chunk) {
     Lease lease = draft.state.leases.get(chunk);
     long token = draft.history(chunk).token();
@@ -112,7 +115,10 @@ final class Chunks {
     }
   }
 
-  /** No attempt counts, since nobody knows what was started; but each item is granted alone. */
+  /**
+   * Records that a chunk was lost with its worker. No attempt counts, because the ledger does not
+   * know which items were started, but the items are no longer granted in batches.
+   */
   static void lose(LedgerDraft draft, long chunk, Lease lease) {
     loosen(draft, chunk);
     int size = draft.state.spec.chunk();
@@ -152,7 +158,8 @@ final class Chunks {
     }
     long until = draft.now + draft.state.spec.leaseMillis();
     for (long index : commit.kept()) {
-      // Refused or not, its handler may still run: it is listed until the worker gives it back.
+      // Even if the commit is refused, the item's handler may still be running, so its grant is
+      // listed until it is released.
       draft.state.grants = draft.state.grants.plus(new Grant(index, token), commit.worker());
       if (mine) {
         Lease own =

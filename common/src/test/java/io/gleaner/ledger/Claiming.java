@@ -8,7 +8,7 @@ import io.gleaner.item.Chunk;
 import io.gleaner.item.OutputFile;
 import io.gleaner.ledger.ItemHistory.Suspicion;
 
-/** What a claim is answered with, and the lease that it is granted. */
+/** Answers claims and grants leases. */
 final class Claiming {
   private Claiming() {}
 

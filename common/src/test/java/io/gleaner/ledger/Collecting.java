@@ -3,17 +3,17 @@ package io.gleaner.ledger;
 import io.gleaner.item.Bytes;
 import io.gleaner.ledger.LedgerReply.Accepted;
 
-/** Results that wait to be collected. */
+/** Keeps the results that have yet to be collected. */
 final class Collecting {
   /**
-   * What a result costs in the ledger beside its item, output, error and file, in bytes: an
-   * estimate for the limit.
+   * The estimated bytes that a result takes in addition to its item, output, error and file. They
+   * count towards the limit on uncollected results.
    */
   static final long OVERHEAD_BYTES = 64;
 
   private Collecting() {}
 
-  /** The number of the next result. */
+  /** Returns the position that the next result will get. */
   static long next(LedgerDraft draft) {
     return draft.state.resultsFrom + draft.state.results.size();
   }
@@ -24,7 +24,7 @@ final class Collecting {
   }
 
   static LedgerReply discard(LedgerDraft draft, LedgerRequest.Discard discard) {
-    // What is done of a chunk stays until all of it is collected.
+    // The results of a chunk stay until all of them are collected.
     long through = Math.min(discard.through(), next(draft));
     while (draft.state.together.contains(through)) {
       through--;
@@ -38,7 +38,7 @@ final class Collecting {
     return new Accepted();
   }
 
-  /** What counts towards the limit on uncollected results. */
+  /** Returns the bytes that a result counts towards the limit on uncollected results. */
   static long size(ItemResult result) {
     return OVERHEAD_BYTES
         + result.item().size()

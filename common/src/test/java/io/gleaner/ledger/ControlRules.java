@@ -15,7 +15,7 @@ import io.gleaner.retry.RetryPolicy;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** What a user asks of a running Job: to cancel items, and to let the running ones finish. */
+/** The part of the ledger's contract about cancelling items and draining a Job. */
 abstract class ControlRules extends EndingRules {
   private static final Bytes BODY = Bytes.utf8("body");
   private static final RetryPolicy ONE_ATTEMPT = new RetryPolicy(1, 0, 0);

@@ -19,7 +19,7 @@ import io.gleaner.retry.RetryPolicy;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** The end, quiescence and failure. */
+/** The part of the ledger's contract about how a Job completes, fails and becomes quiescent. */
 abstract class EndingRules extends SuspectRules {
   @Test
   void theLastItemOfASealedJobEndsItAndAWorkerLeavesWithTheVerdict() {

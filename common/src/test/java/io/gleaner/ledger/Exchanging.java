@@ -15,7 +15,10 @@ import java.util.ArrayList;
 import java.util.List;
 import org.pcollections.PVector;
 
-/** Commits and, by {@link Claiming}, claims; and attempts that are lost. */
+/**
+ * Applies the commits of an exchange, passes its claims to {@link Claiming}, and records lost
+ * attempts.
+ */
 final class Exchanging {
   private Exchanging() {}
 
@@ -158,8 +161,9 @@ final class Exchanging {
   }
 
   /**
-   * An attempt that ended with its worker counts, and the first loss costs no delay: it is seldom
-   * the item's fault. Of a batch none does.
+   * Records that a lease was lost with its worker. The attempt counts unless it was in a batch or
+   * chunk, or is refunded. The loss of a first attempt causes no retry delay, because the item is
+   * seldom the cause.
    */
   static void lose(LedgerDraft draft, long index, Lease lease, long at, int jitter) {
     draft.unlease(index);
@@ -195,8 +199,8 @@ final class Exchanging {
   }
 
   /**
-   * What is remembered of an item whose lease in a batch ended: no attempt, since it may not have
-   * been started, but from now on it is granted alone, since it may have been what ended the
+   * Returns an item's history after its batch was lost. The attempt does not count, because it may
+   * never have started. The item is no longer granted in batches, because it may have killed the
    * worker.
    */
   static ItemHistory dropped(ItemHistory before, Lease lease) {
@@ -210,7 +214,10 @@ final class Exchanging {
         before.failures());
   }
 
-  /** An attempt that its worker did not end; a token is the time of its grant. */
+  /**
+   * Describes an attempt whose worker reported no outcome. The duration is computed from the token,
+   * which is the time of the grant.
+   */
   static FailedAttempt ended(LedgerDraft draft, Lease lease, long at, String why) {
     long millis = Math.max(0, at - lease.token() / 1_000);
     return new FailedAttempt(
@@ -244,7 +251,10 @@ final class Exchanging {
         outcome.usage());
   }
 
-  /** Doubling up to the cap, half of it fixed and half by the jitter that the caller has drawn. */
+  /**
+   * Returns the retry delay, which doubles up to a maximum. Half of it is fixed, and the other half
+   * is scaled by the caller's jitter.
+   */
   private static long delayMillis(RetryPolicy policy, int failures, int jitter) {
     if (failures <= 0 || policy.initialDelayMillis() == 0) {
       return 0;

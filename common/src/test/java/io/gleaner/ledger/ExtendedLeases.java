@@ -29,7 +29,10 @@ final class ExtendedLeases {
     return overdue && ends.getCount() > 0 ? worker.holding(ends.getCount(), ends.getMax()) : worker;
   }
 
-  /** Ends the extended leases that a worker no longer holds, whose end a restart has lost. */
+  /**
+   * Ends the extended leases that a worker no longer holds. A restart has lost the writes that
+   * ended them.
+   */
   static void disown(LedgerDraft draft, String worker, Set<Grant> held) {
     for (Grant grant : grantsOf(draft, worker)) {
       Lease lease = leaseOf(draft, grant);

@@ -8,7 +8,7 @@ import io.gleaner.ledger.LedgerReply.Opened;
 import io.gleaner.ledger.LedgerReply.SealRefused;
 import io.gleaner.ledger.LedgerReply.Taken;
 
-/** Opening, leading, marking and sealing. */
+/** Handles the requests that open a Job, take its lead, advance its mark and seal it. */
 final class Filling {
   private Filling() {}
 

@@ -14,7 +14,10 @@ import io.gleaner.retry.RetryPolicy;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Opening, leading, marking and sealing. */
+/**
+ * The part of the ledger's contract about opening a Job, taking its lead, advancing its mark and
+ * sealing it.
+ */
 abstract class FillingRules extends LedgerFixture {
   @Test
   void openingCreatesTheJobAndOpeningAgainFindsIt() {

@@ -17,12 +17,12 @@ import io.gleaner.retry.RetryPolicy;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Items that find more items. */
+/** The part of the ledger's contract about items that find more items. */
 abstract class FindingRules extends ChunkRules {
   private static final WorkItem SECOND = new WorkItem(1, Bytes.latin1("a b\u00ff\n"));
   private static final WorkItem THIRD = new WorkItem(2, Bytes.EMPTY);
 
-  /** The commit of an attempt that has found these two. */
+  /** Returns the commit of an attempt that has found two items. */
   private static Commit finding(Grant grant) {
     Commit plain = commit(grant);
     AttemptOutcome found = plain.outcome().finding(List.of(SECOND.body(), THIRD.body()));

@@ -3,8 +3,8 @@ package io.gleaner.ledger;
 import io.gleaner.item.Bytes;
 
 /**
- * An item that another has found, until it is done.
+ * An unfinished item that the handler of another item has found.
  *
- * @param finder the other's index
+ * @param finder the index of the item that found it
  */
 public record FoundItem(long finder, Bytes body) {}

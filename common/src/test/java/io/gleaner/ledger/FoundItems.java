@@ -7,19 +7,25 @@ import io.gleaner.item.WorkItem;
 import java.util.List;
 
 /**
- * Items that others have found. They are the Job's from the commit of their finder on, in the same
- * step, so it cannot end without them; and the ledger keeps their bodies, which no input has.
+ * Keeps the items that handlers have found. They join the Job in the same step that commits their
+ * finder, so the Job cannot end without them. The ledger stores their bodies, because they are not
+ * in the input.
  */
 final class FoundItems {
-  /** Reason of a Job that has found more items than there can be. */
+  /**
+   * The reason with which a Job fails if found items take it beyond {@link LedgerSpec#MAX_ITEMS}.
+   */
   static final String TOO_MANY_ITEMS = "TooManyItems";
 
-  /** So many bytes and no more than one item's finds beyond them are in one answer. */
+  /**
+   * Limits the bytes of found items in one reply. The items of the last finder may exceed the
+   * limit.
+   */
   private static final long MOST_TOLD = 8 << 20;
 
   private FoundItems() {}
 
-  /** What is found gets the indexes behind all others; returns the first of them. */
+  /** Appends found items to the Job, and returns the first new index. */
   static long register(LedgerDraft draft, long finder, List<Bytes> bodies) {
     long first = draft.state.total;
     for (WorkItem item : WorkItem.from(first, bodies)) {
@@ -29,13 +35,13 @@ final class FoundItems {
     return first;
   }
 
-  /** Whether an item of this range has found some that are not done. */
+  /** Returns true if an item in this range has found items that are not done. */
   static boolean isFinderIn(LedgerDraft draft, long from, long to) {
     return draft.state.found.values().stream()
         .anyMatch(item -> item.finder() >= from && item.finder() < to);
   }
 
-  /** What a delivery is told of an item that has ended. */
+  /** Answers the claim of a finished item. The answer lists any unfinished items that it found. */
   static ClaimOutcome claim(LedgerDraft draft, long index) {
     if (draft.told >= MOST_TOLD && isFinderIn(draft, index, index + 1)) {
       return new ClaimOutcome.NotYet(0);

@@ -5,11 +5,11 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.awaitility.Awaitility;
 
-/** Remembers what a ledger has told. */
+/** Records the hints that a ledger sends to its subscriber. */
 public final class HeardHints implements Ledger.Hints {
   private final List<String> heard = new CopyOnWriteArrayList<>();
 
-  /** Waits until this was told. */
+  /** Waits until the given hint has arrived. */
   public void await(String hint) {
     Awaitility.await()
         .atMost(Duration.ofSeconds(20))
@@ -17,12 +17,12 @@ public final class HeardHints implements Ledger.Hints {
         .until(() -> heard.contains(hint));
   }
 
-  /** All that was told, in order. */
+  /** Returns the hints in the order of their arrival. */
   public List<String> heard() {
     return heard;
   }
 
-  /** Forgets what was told so far. */
+  /** Forgets the hints that have arrived so far. */
   public void forget() {
     heard.clear();
   }

@@ -77,7 +77,10 @@ record HostOutcomes(LedgerDraft draft, Hosts hosts) {
     return refunded;
   }
 
-  /** Returns the paused hosts about which this item's outcome on {@code judge} decides. */
+  /**
+   * Returns the paused hosts on which this item has failed, and which its outcome on {@code judge}
+   * shows to be good or bad.
+   */
   private List<String> accused(Placement place, String judge) {
     return place.failedOn().entrySet().stream()
         .filter(it -> it.getValue().streak() == hosts.get(it.getKey()).streak())

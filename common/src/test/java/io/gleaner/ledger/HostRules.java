@@ -220,7 +220,10 @@ abstract class HostRules extends ControlRules {
     assertThat(answer(ledger, "b", 0)).isInstanceOf(Granted.class);
   }
 
-  /** One failure of Gleaner's own work is enough, and does not use up the only attempt. */
+  /**
+   * Returns a Job in which host a is left out. One failure of Gleaner's own work is enough for
+   * that, and does not use up the item's only attempt.
+   */
   private Ledger withALeftOut() {
     Ledger ledger = on(1, "a", "b");
     committed(ledger, "a", failed(granted(ledger, "a", 0), 1, Kind.HOST_FAILED));

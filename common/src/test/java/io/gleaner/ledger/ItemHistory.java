@@ -4,18 +4,17 @@ import org.pcollections.PVector;
 import org.pcollections.TreePVector;
 
 /**
- * What the ledger remembers of an item that was started and did not get done; gone once the item is
+ * The record of an unfinished item's earlier attempts. It is deleted when the item becomes
  * terminal.
  *
- * @param attempts how many starts count
- * @param notBefore when it may be granted again, on Redis' clock in milliseconds
- * @param releases how often in a row it was given back unfinished
- * @param suspicion how strongly it is suspected of killing workers
- * @param error the last attempt's error, empty if there was none
- * @param token the newest that its leases had: who was superseded must not take up a lease again
- *     after a restart
- * @param failures the last attempts that failed or were lost, at most {@value #MOST_FAILURES}; no
- *     rule depends on them
+ * @param attempts how many attempts count towards the limit
+ * @param notBefore when the item may be granted again, in milliseconds on the ledger's clock
+ * @param releases how many times in a row the item was released unfinished
+ * @param suspicion how strongly the item is suspected of killing workers
+ * @param error the last attempt's error, or empty if there was none
+ * @param token the newest token of the item's ended leases; the holder of an older token must not
+ *     regain its lease after a restart
+ * @param failures the last attempts that failed or were lost, at most {@value #MOST_FAILURES}
  */
 public record ItemHistory(
     int attempts,
@@ -25,12 +24,17 @@ public record ItemHistory(
     String error,
     long token,
     PVector<FailedAttempt> failures) {
-  /** The levels, from the weakest; the ledger stores their positions. */
+  /**
+   * The levels of suspicion, from the weakest to the strongest. The ledger stores their ordinals.
+   */
   public enum Suspicion {
     NONE,
-    /** It was lost beside other items, or in a batch: it is never granted in a batch again. */
+    /**
+     * The item was lost in a batch or while other items ran, so it is never granted in a batch
+     * again.
+     */
     SUSPECT,
-    /** It is granted only to a worker that runs nothing beside it. */
+    /** The item is granted only to a worker that runs nothing else. */
     ISOLATED;
 
     Suspicion atLeast(Suspicion other) {
@@ -38,13 +42,13 @@ public record ItemHistory(
     }
   }
 
-  /** So many failed attempts of an item are remembered. */
+  /** The maximum number of failed attempts that are kept for one item. */
   static final int MOST_FAILURES = 10;
 
-  /** Of an item that nothing has happened to. */
+  /** The history of an item that has had no earlier attempt. */
   public static final ItemHistory NONE = new ItemHistory(0, 0, 0, Suspicion.NONE, "", 0);
 
-  /** Without failures. */
+  /** Creates a history without failed attempts. */
   public ItemHistory(
       int attempts, long notBefore, int releases, Suspicion suspicion, String error, long token) {
     this(attempts, notBefore, releases, suspicion, error, token, TreePVector.empty());
@@ -54,7 +58,7 @@ public record ItemHistory(
     return new ItemHistory(count, notBefore, releases, suspicion, error, token, failures);
   }
 
-  /** The failures with one more. */
+  /** Returns the failed attempts with one more, and without the oldest if the list was full. */
   PVector<FailedAttempt> failuresAnd(FailedAttempt next) {
     PVector<FailedAttempt> kept = failures.size() < MOST_FAILURES ? failures : failures.minus(0);
     return kept.plus(next);

@@ -1,17 +1,23 @@
 package io.gleaner.ledger;
 
-/** The one rule that ends a Job; it runs inside every request that can make it true. */
+/** Decides whether a Job has ended. Every request that can end a Job makes this check. */
 final class JobEnd {
-  /** Reason of a Job whose activeDeadlineSeconds have passed (Kubernetes' own). */
+  /**
+   * The reason with which a Job fails after its activeDeadlineSeconds. Kubernetes uses the same
+   * name.
+   */
   static final String DEADLINE_EXCEEDED = "DeadlineExceeded";
 
-  /** Reason of a Job with more dead letters than it tolerates, all items tried. */
+  /**
+   * The reason with which a Job fails if all items have finished and it has more dead letters than
+   * it tolerates.
+   */
   static final String FAILED_ITEMS = "FailedItems";
 
-  /** Reason of a Job ended early by its dead letters. */
+  /** The reason with which a Job fails early because it has too many dead letters. */
   static final String MAX_FAILED_ITEMS_EXCEEDED = "MaxFailedItemsExceeded";
 
-  /** Reason of a Job that one item's exit code has failed. */
+  /** The reason with which a Job fails because of one item's exit code. */
   static final String FAILURE_POLICY = "FailurePolicy";
 
   private JobEnd() {}
@@ -30,7 +36,7 @@ final class JobEnd {
     }
   }
 
-  /** Of each time that the Job ends, somebody is told once. */
+  /** Records that the --on-end notification of the Job's current generation was delivered. */
   static LedgerReply told(LedgerDraft draft) {
     if (draft.state.phase.terminal()) {
       draft.state.told = draft.state.generation;

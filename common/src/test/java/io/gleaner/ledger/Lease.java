@@ -3,13 +3,14 @@ package io.gleaner.ledger;
 /**
  * An item's current lease.
  *
- * @param worker who holds it
- * @param token its fencing token
- * @param attempt what the item's attempts come to when this one fails, from 1
- * @param batch it was granted in a batch: whether its handler was started, only the worker knows
- * @param expiresAt on Redis' clock, milliseconds since the epoch
- * @param extended whether a Redis restart keeps it
- * @param pausable whether it is prolonged once when a claim finds it expired
+ * @param worker the worker that holds the lease
+ * @param token the fencing token
+ * @param attempt the item's number of attempts if this one fails, from 1
+ * @param batch whether the item was granted in a batch, so that only the worker knows if it has
+ *     started
+ * @param expiresAt when the lease expires, in milliseconds on the ledger's clock
+ * @param extended whether the lease survives a Redis restart
+ * @param pausable whether the lease is prolonged once when a claim finds it expired
  */
 public record Lease(
     String worker,
@@ -34,17 +35,20 @@ public record Lease(
     return new Lease(worker, token, attempt, batch, expiresAt, extended, may);
   }
 
-  /** The same, until another time. */
+  /** Returns a copy that expires at the given time. */
   public Lease until(long time) {
     return new Lease(worker, token, attempt, batch, time, extended, pausable);
   }
 
-  /** The same, counted as another attempt. */
+  /** Returns a copy with the given attempt number. */
   Lease counting(int number) {
     return new Lease(worker, token, number, batch, expiresAt, extended, pausable);
   }
 
-  /** The same, or started at once where that is what is asked for now. */
+  /**
+   * Returns the lease for a repeated claim. It stays in a batch only if that claim is in a batch
+   * too.
+   */
   Lease in(boolean aBatch) {
     return new Lease(worker, token, attempt, batch && aBatch, expiresAt);
   }

@@ -27,8 +27,9 @@ import java.util.function.IntSupplier;
 import org.junit.jupiter.api.Test;
 
 /**
- * What every ledger does, one test a rule; whoever implements the port extends this. Here:
- * restarts, retries, deletion and hints.
+ * The contract of {@link Ledger}, with one test for each rule. The test of each implementation
+ * extends this class. It covers restarts, retries, deletion and hints, and inherits the other
+ * topics.
  */
 public abstract class LedgerContract extends BacklogRules {
   @Test
@@ -124,7 +125,10 @@ public abstract class LedgerContract extends BacklogRules {
     assertThat(renew(ledger, "a", List.of(old), true).held()).containsExactly(false);
   }
 
-  /** What worker a holds, which was declared dead by mistake. */
+  /**
+   * Grants an item to worker a, wrongly declares that worker dead, and returns the grant that it
+   * still believes it holds.
+   */
   private static LedgerRequest.Held lostByA(Ledger ledger) {
     LedgerRequest.Held old = new LedgerRequest.Held(granted(ledger, "a", 7), 1, false, true);
     ask(ledger, new LedgerRequest.Revoke(0, "a"));

@@ -9,8 +9,8 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A state being changed by one request: the rules write here, then {@link #state} is the next
- * state.
+ * The working copy of the ledger during one request. The rules change {@link #state}, which then
+ * becomes the next state.
  */
 final class LedgerDraft {
   final Set<LedgerRule> rules;
@@ -19,23 +19,26 @@ final class LedgerDraft {
 
   final RedisInstance server;
 
-  /** The ledger's own clock: Redis', but it never goes back. */
+  /** The ledger's time, which follows the Redis clock but never goes back. */
   long micros;
 
   long now;
 
   LedgerState state;
 
-  /** How many bytes of found items this request is answered with. */
+  /** The bytes of found items in the reply so far. */
   long told;
 
   /** Whether this request has offered an item to other hosts. */
   boolean offered;
 
-  /** When the turn of the worker comes that asks, in microseconds; 0 while it was given none. */
+  /**
+   * When the calling worker should ask again, in microseconds, or 0 if it has not been given a
+   * turn.
+   */
   long turn;
 
-  /** Why the attempts that this request ends have ended, if the request says so. */
+  /** The cause that the request gives for the attempts that it ends, if any. */
   Refunds.@Nullable Cause cause;
 
   LedgerDraft(LedgerState before, RedisInstance server, Set<LedgerRule> rules) {
@@ -55,8 +58,8 @@ final class LedgerDraft {
   }
 
   /**
-   * Notes the time, so that it never goes back: every lease, delay and deadline that is written
-   * down would be longer by that. Not at each request, for what is written down costs.
+   * Stores the ledger's time so that it never goes back, which would lengthen every stored lease,
+   * delay and deadline. To save writes, the time is stored at most once per tick.
    */
   void keepTime() {
     state.clockAhead = micros - server.nowMicros();
@@ -66,8 +69,8 @@ final class LedgerDraft {
   }
 
   /**
-   * The same after a restart. Where Redis' clock was set back, the ledger's goes on from what is on
-   * disk: it leaps over the time of the writes that were lost, and over the tokens given in it.
+   * Stores the ledger's time after a restart. If the Redis clock went back, the ledger's clock
+   * skips ahead of the times and tokens in any writes that the restart has lost.
    */
   void keepTimeAfterRestart() {
     if (micros > server.nowMicros() + state.clockAhead) {
@@ -88,12 +91,12 @@ final class LedgerDraft {
     return state.histories.getOrDefault(index, ItemHistory.NONE);
   }
 
-  /** The lease of the item's backup attempt, null where none runs. */
+  /** Returns the lease of the item's backup attempt, or null if none is running. */
   @Nullable Lease backup(long index) {
     return state.backups.get(index) instanceof Backup.Running running ? running.lease() : null;
   }
 
-  /** Ends the item's lease, and what there is of a backup with it. */
+  /** Ends the item's lease and removes any backup attempt. */
   void unlease(long index) {
     state.leases = state.leases.minus(index);
     state.backups = state.backups.minus(index);

@@ -16,12 +16,16 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 
-/** What the tests of the contract share: connections, time, and short ways to ask. */
+/**
+ * Gives the contract's tests connections, control of the clock, and shortcuts for common requests.
+ */
 abstract class LedgerFixture {
-  /** So long that no slow machine loses it: only {@link #pass} makes it end. */
+  /**
+   * A lease duration so long that only {@link #pass} makes a lease expire, even on a slow machine.
+   */
   protected static final long LEASE = 600_000;
 
-  /** Between two attempts. */
+  /** The delay between two attempts, in milliseconds. */
   static final long DELAY = 60_000;
 
   static final LedgerSpec SPEC =
@@ -29,18 +33,18 @@ abstract class LedgerFixture {
 
   private final List<Ledger> open = new ArrayList<>();
 
-  /** A new connection to the one Job of this test; it must also be a {@link LedgerReading}. */
+  /** Opens a new connection to this test's Job. It must also implement {@link LedgerReading}. */
   protected abstract Ledger connect();
 
-  /** Lets so much time pass on the ledger's clock. */
+  /** Advances the ledger's clock. */
   protected final void pass(long millis) {
     setClock(millis);
   }
 
-  /** Sets Redis' clock ahead, or back by a negative time. */
+  /** Moves the Redis clock forward, or back if the duration is negative. */
   protected abstract void setClock(long millis);
 
-  /** Makes the ledger find itself in another Redis process, its content unchanged. */
+  /** Simulates a Redis restart that loses no data. */
   protected abstract void pretendRestart();
 
   @AfterEach
@@ -48,7 +52,7 @@ abstract class LedgerFixture {
     open.forEach(Ledger::close);
   }
 
-  /** A connection that has opened the Job. */
+  /** Returns a connection that has opened the Job. */
   Ledger opened(LedgerSpec spec) {
     Ledger ledger = connected();
     assertThat(ask(ledger, new LedgerRequest.Open("uid-1", spec))).isInstanceOf(Opened.class);

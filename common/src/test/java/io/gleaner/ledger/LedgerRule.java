@@ -1,16 +1,19 @@
 package io.gleaner.ledger;
 
 /**
- * The ledger's rules that a model exploration has shown to be needed. Production code always has
- * all of them; a test takes one away and must see an invariant break.
+ * The ledger's rules that the model checker has shown to be necessary. The scripts always apply all
+ * of them. A test removes one rule from the model and expects an invariant to break.
  */
 public enum LedgerRule {
   /**
-   * A token is larger than any before it even when the ledger was rolled back: it is at least
-   * Redis' time.
+   * A new token is at least the current time, so it exceeds all earlier tokens even if Redis has
+   * lost its latest writes.
    */
   TOKENS_OUTGROW_A_ROLLBACK,
-  /** Recovery from a restart drops every short lease: its worker may have been superseded. */
+  /**
+   * Recovery from a restart drops every short lease, because a lost write may have granted the item
+   * to another worker.
+   */
   RECOVERY_DROPS_LEASES,
   /** Recovery keeps an extended lease, because settling is too short to outlast it. */
   RECOVERY_KEEPS_EXTENDED_LEASES,
@@ -20,52 +23,87 @@ public enum LedgerRule {
   PAUSED_REGAIN_NOTHING,
   /** The expired lease of a worker that may be paused is prolonged once. */
   PAUSED_GET_A_REPRIEVE,
-  /** A lease that recovery dropped is taken up again only under its own token or a newer one. */
+  /**
+   * A worker regains a lease that recovery dropped only if the ledger knows no newer token for the
+   * item.
+   */
   SUPERSEDED_TAKE_UP_NOTHING,
   /** A worker is told of a restart even if another client has already recovered the ledger. */
   EVERY_HOLDER_HEARS_OF_A_RESTART,
-  /** For one lease time after a restart nothing is granted. */
+  /**
+   * Nothing is granted during the settling period, which lasts for one short lease after a restart.
+   */
   SETTLING_GRANTS_NOTHING,
-  /** For one lease time after a restart nothing is quiescent. */
+  /**
+   * A Job is not quiescent during the settling period, because the handlers of lost grants may
+   * still be running.
+   */
   SETTLING_IS_NOT_QUIESCENT,
-  /** A Job is sealed only with the total that the mark has reached. */
+  /**
+   * A Job can be sealed only with a total that equals its mark, so the broker has confirmed every
+   * item.
+   */
   SEAL_NEEDS_THE_MARK,
-  /** A commit counts only under the token that the lease has. */
+  /** A commit is accepted only if its token is that of a current lease on the item. */
   COMMITS_ARE_FENCED,
-  /** A batch that is lost with its worker counts as no attempt of its items. */
+  /**
+   * The loss of a batch does not count as an attempt of its items, because they may never have
+   * started.
+   */
   BATCHES_COUNT_NO_ATTEMPT,
-  /** An item of a lost batch is granted only to who starts it at once, counted. */
+  /**
+   * An item of a lost batch is granted only to a worker that starts it at once, so its next attempt
+   * counts.
+   */
   SUSPECTS_ARE_GRANTED_ALONE,
-  /** A chunk that was lost with its worker, or given back, is granted no more: it is loose. */
+  /**
+   * A chunk that was lost or released becomes loose: it is never granted again, and its items are
+   * claimed individually.
+   */
   LOST_CHUNKS_ARE_NOT_GRANTED_AGAIN,
-  /** The items of a lost chunk are granted only to who starts them at once, counted. */
+  /**
+   * An item of a lost chunk is granted only to a worker that starts it at once, so its next attempt
+   * counts.
+   */
   LOST_CHUNKS_ARE_SUSPECT,
-  /** Nobody is granted a single item of a chunk that is leased. */
+  /** An item is not granted individually while its chunk is leased. */
   LEASED_CHUNKS_KEEP_THEIR_ITEMS,
-  /** Who is granted a single item of a chunk makes the chunk loose. */
+  /**
+   * Granting an item individually makes its chunk loose, so the item cannot also be granted as part
+   * of the chunk.
+   */
   CHUNKS_ARE_LEFT_LOOSE,
   /**
-   * Who takes up an item's lease after a restart makes its chunk loose: the mark may be among the
-   * writes that were lost.
+   * Regaining an item's lease after a restart makes its chunk loose, because the restart may have
+   * lost the write that did so before.
    */
   TAKING_UP_AN_ITEM_LOOSENS_ITS_CHUNK,
   /**
-   * Whoever has the delivery of an item that is done hears what it has found: it may not be
-   * published.
+   * The answer to the claim of a finished item lists the unfinished items that it found, because
+   * its worker may have died before publishing them.
    */
   FINDERS_ARE_REMEMBERED,
-  /** A backup attempt is granted only for a lease for which an idle worker has sought one. */
+  /**
+   * A backup attempt is granted only after an idle worker has asked for one for the item's current
+   * lease.
+   */
   BACKUPS_ARE_SOUGHT,
-  /** An item has two attempts at once at the most. */
+  /** At most two attempts of an item hold a lease at the same time. */
   NEVER_A_THIRD,
-  /** The failure of one of two attempts is noted, and the other decides. */
+  /**
+   * If one of two concurrent attempts fails in a way that allows a retry, the failure is recorded
+   * and the other attempt decides the item.
+   */
   THE_OTHER_DECIDES,
   /**
-   * Where a holder may come second, its registration lasts as long as its lease: who is granted
-   * something is heard of.
+   * In a Job with backup attempts, a grant counts as a heartbeat. A worker that loses the race
+   * therefore stays live for as long as its handler may run.
    */
   HOLDERS_ARE_HEARD_OF,
-  /** The grant of an attempt that came second stays listed until its worker gives it back. */
+  /**
+   * The grant of an attempt that lost the race stays listed until its worker returns it, so the
+   * Job's end waits for its handler.
+   */
   LOSERS_ARE_AWAITED,
   /** A host whose attempts keep failing gets no retries while a healthy host is up. */
   FAILING_HOSTS_PAUSE,
@@ -81,6 +119,6 @@ public enum LedgerRule {
   ONLY_IDLE_ITEMS_ARE_BURIED,
   /** A paused host works again if no other host can hold its next item. */
   THE_ONLY_LARGE_HOST_WORKS,
-  /** A Job with an unreturned grant of a live worker is not quiescent. */
+  /** A Job is not quiescent while a live worker has a grant that it has not returned. */
   QUIESCENCE
 }

@@ -9,13 +9,13 @@ import java.util.EnumSet;
 import java.util.Set;
 
 /**
- * What each operation on the ledger does: a pure function. The Redis scripts must do the same, and
- * are tested against it.
+ * The specification of the ledger: a pure function from a state and a request to the next state and
+ * a reply. The Redis scripts are tested against it.
  *
- * <p>Before anything else, every request but {@link LedgerRequest.Open}, {@link
- * LedgerRequest.Recover} and {@link LedgerRequest.Register} must name the Job by its uid, every
- * request but {@link LedgerRequest.Recover} must find the Redis process that the ledger was last
- * used in, and the Job's deadline is checked.
+ * <p>Three checks come first. Every request except {@link LedgerRequest.Open}, {@link
+ * LedgerRequest.Recover} and {@link LedgerRequest.Register} must name the Job by its uid. Every
+ * request except {@link LedgerRequest.Recover} is refused if Redis has restarted since the ledger
+ * was last used. The Job fails if its deadline has passed.
  */
 public final class LedgerRules {
   private final Set<LedgerRule> rules;
@@ -24,12 +24,12 @@ public final class LedgerRules {
     this.rules = rules;
   }
 
-  /** The rules, all of them. */
+  /** Returns the model with all of its rules. */
   public static LedgerRules whole() {
     return new LedgerRules(EnumSet.allOf(LedgerRule.class));
   }
 
-  /** The rules without one, for tests that show that it is needed. */
+  /** Returns the model without one rule, for a test that shows the rule to be necessary. */
   public static LedgerRules without(LedgerRule removed) {
     return new LedgerRules(EnumSet.complementOf(EnumSet.of(removed)));
   }
@@ -37,10 +37,10 @@ public final class LedgerRules {
   /**
    * Applies one request.
    *
-   * @param state the ledger before
-   * @param uid the Job that the caller means; empty where it does not know yet
-   * @param request what is asked
-   * @param server the Redis process, with its clock
+   * @param state the ledger before the request
+   * @param uid the uid of the Job that the caller means, or empty if the caller does not know it
+   *     yet
+   * @param server the Redis process and its clock
    */
   public Applied apply(LedgerState state, String uid, LedgerRequest request, RedisInstance server) {
     LedgerDraft draft = new LedgerDraft(state, server, rules);
@@ -170,7 +170,7 @@ public final class LedgerRules {
     throw new IllegalStateException("no rule for " + request);
   }
 
-  /** The token of requests that only a leader may make, 0 of others. */
+  /** Returns the token of a leader-only request, or 0 for any other request. */
   private static long leaderToken(LedgerRequest request) {
     return request instanceof LedgerRequest.OfLeader leading ? leading.leader() : 0;
   }
@@ -181,11 +181,11 @@ public final class LedgerRules {
   }
 
   /**
-   * What a request did.
+   * The effect of one request.
    *
-   * @param state the ledger after it
-   * @param reply the answer
-   * @param offered whether it has offered an item to other hosts
+   * @param state the ledger after the request
+   * @param reply the reply to the caller
+   * @param offered whether the request has offered an item to other hosts
    */
   public record Applied(LedgerState state, LedgerReply reply, boolean offered) {}
 }

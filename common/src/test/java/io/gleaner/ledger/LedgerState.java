@@ -16,14 +16,14 @@ import org.pcollections.TreePSet;
 import org.pcollections.TreePVector;
 
 /**
- * All that the ledger knows of one Job: what {@link LedgerRules} decides from, and what the Redis
- * scripts keep in the keys of the Job's hash tag. Whoever changes it changes a copy.
+ * The ledger's state for one Job. {@link LedgerRules} decides from it, and the Redis scripts keep
+ * the same data in the Job's keys. States are shared, so make a {@link #copy} before changing one.
  */
 public final class LedgerState implements Cloneable {
-  /** No Job and no trace of one. */
+  /** The state with neither a Job nor a tombstone. */
   public static final LedgerState NOTHING = new LedgerState();
 
-  /** The Job's identity, new at every opening; empty when there is no Job. */
+  /** Distinguishes this Job from earlier ones of the same name. It is empty if there is no Job. */
   public String uid = "";
 
   /** Raised when an ended Job is reopened. */
@@ -35,42 +35,42 @@ public final class LedgerState implements Cloneable {
   /** Raised by every recovery from a restart, and by every reopening. */
   public long epoch;
 
-  /** What was asked for. */
+  /** The Job's settings. */
   public LedgerSpec spec = Specs.of("");
 
-  /** When, on Redis' clock in milliseconds; a reopening counts anew. */
+  /** When the Job was created or last reopened, in milliseconds on the ledger's clock. */
   public long openedAt;
 
-  /** Every item below it is confirmed by the broker. */
+  /** The broker has confirmed every item whose index is below the mark. */
   public long mark;
 
-  /** Of the items below the mark. */
+  /** The digest of the items below the mark. */
   public String digest = "";
 
-  /** How many items there are, with what was found; −1 until sealed. */
+  /** The number of items, including found items, or -1 until the Job is sealed. */
   public long total = -1;
 
-  /** Where the Job stands. */
+  /** Whether the Job is active, complete or failed. */
   public Phase phase = Phase.ACTIVE;
 
-  /** Why it failed. */
+  /** Why the Job failed, or empty if it has not. */
   public String reason = "";
 
-  /** The generation whose end was told. */
+  /** The last generation whose --on-end notification was delivered. */
   public long told;
 
   /** The leader's estimate of the time left in milliseconds, or -1 if none was made. */
   public long estimate = -1;
 
-  /** Nothing is granted. */
+  /** While this is true, nothing is granted. */
   public boolean suspended;
 
-  /** Nothing is granted, and the Job is suspended once nothing runs. */
+  /** While this is true, nothing is granted, and the Job is suspended once nothing runs. */
   public boolean draining;
 
   /**
-   * By how much the ledger's clock is ahead of Redis', in microseconds: it stays so when that is
-   * set back.
+   * How far the ledger's clock is ahead of the Redis clock, in microseconds. It grows when the
+   * Redis clock is set back.
    */
   public long clockAhead;
 
@@ -80,19 +80,28 @@ public final class LedgerState implements Cloneable {
   /** The last fencing token given. */
   public long lastToken;
 
-  /** Until then nothing is granted or quiescent, since holders of lost leases may be at work. */
+  /**
+   * The end of the settling period. Until then nothing is granted and the Job is not quiescent,
+   * because the holders of lost leases may still be working.
+   */
   public long settlingUntil;
 
-  /** The last step at which an attempt started, in microseconds; 0 without a rate. */
+  /**
+   * The time from which the rate limit measures the gap to the next start, in microseconds; 0
+   * without a rate.
+   */
   public long lastStart;
 
-  /** The turn of the next worker that comes too soon, in microseconds. */
+  /** When the next worker that claims too soon should ask again, in microseconds. */
   public long nextTurn;
 
-  /** Until then nothing starts, as an exit code has asked for, in microseconds. */
+  /**
+   * The end of the pause that an exit code has asked for, in microseconds. Nothing starts before
+   * it.
+   */
   public long pausedUntil;
 
-  /** Who may fill and coordinate. */
+  /** The process that may fill and coordinate the Job. */
   public Leader leader = Leader.NOBODY;
 
   /** Indexes of the items that are done. */
@@ -107,16 +116,16 @@ public final class LedgerState implements Cloneable {
   /** The dead letters that were cancelled. */
   public PSortedSet<Long> cancelled = TreePSet.empty();
 
-  /** Of the items in flight. */
+  /** The leases of items and chunks, by index. */
   public PSortedMap<Long, Lease> leases = TreePMap.empty();
 
-  /** Chunks that are granted no more: their items are single ones. */
+  /** The chunks that are never granted again, and whose items are handled individually. */
   public PSortedSet<Long> loose = TreePSet.empty();
 
-  /** Of backup attempts, each beside a lease. */
+  /** The backup attempts of leased items. */
   public PSortedMap<Long, Backup> backups = TreePMap.empty();
 
-  /** Of the items that were started in vain. */
+  /** The histories of the unfinished items that were granted before. */
   public PSortedMap<Long, ItemHistory> histories = TreePMap.empty();
 
   /** How many attempts each unfinished item was given back. */
@@ -158,7 +167,7 @@ public final class LedgerState implements Cloneable {
   /** When the memory of these items of the backlog last doubled. */
   public PSortedMap<Long, Long> grownAt = TreePMap.empty();
 
-  /** The workers that the leader can start for them. */
+  /** The workers that the leader can start for items that have run out of memory. */
   public Backlog.Growth growth = Backlogs.NO_GROWTH;
 
   /** When {@link #growth} lapses. */
@@ -185,16 +194,19 @@ public final class LedgerState implements Cloneable {
   /** Every grant that its worker has not given back, superseded ones included. */
   public PSortedMap<Grant, String> grants = TreePMap.empty();
 
-  /** Waiting to be collected. */
+  /** The results that have yet to be collected. */
   public PVector<ItemResult> results = TreePVector.empty();
 
-  /** Numbers of results that were committed with the one before, and are discarded with it. */
+  /**
+   * The positions of the results that were committed in one chunk with the preceding result, and
+   * are discarded with it.
+   */
   public PSortedSet<Long> together = TreePSet.empty();
 
-  /** How many results were collected and deleted before them. */
+  /** The position of the first uncollected result, which is the number of deleted results. */
   public long resultsFrom;
 
-  /** The size of those that wait. */
+  /** The size of the uncollected results, in bytes. */
   public long resultBytes;
 
   /**
@@ -205,7 +217,7 @@ public final class LedgerState implements Cloneable {
   /** The verdict of a deleted Job and its uid. */
   public @Nullable Tombstone tombstone;
 
-  /** The same, to be changed. */
+  /** Returns a copy that the caller may change. */
   public LedgerState copy() {
     try {
       return (LedgerState) clone();
@@ -243,22 +255,22 @@ public final class LedgerState implements Cloneable {
     return values().toString();
   }
 
-  /** Whether there is a Job. */
+  /** Returns true if the Job exists. */
   public boolean present() {
     return !uid.isEmpty();
   }
 
-  /** Whether an item is done or a dead letter, or a chunk loose. */
+  /** Returns true if an item is done or a dead letter, or if a chunk is loose. */
   public boolean terminal(long index) {
     return loose.contains(index) || done.contains(index) || dead.containsKey(index);
   }
 
   /**
-   * Who may fill and coordinate.
+   * The process that may fill and coordinate the Job.
    *
-   * @param holder its name
-   * @param token what its requests carry, 0 for nobody
-   * @param until when its lead ends unless renewed, on Redis' clock in milliseconds
+   * @param holder the leader's name
+   * @param token the token that its requests carry, or 0 if there is no leader
+   * @param until when its lead expires, in milliseconds on the ledger's clock
    */
   public record Leader(String holder, long token, long until) {
     /** Nobody leads. */
@@ -266,10 +278,10 @@ public final class LedgerState implements Cloneable {
   }
 
   /**
-   * What stays of a deleted Job.
+   * The record that remains of a deleted Job.
    *
-   * @param uid whose it is
-   * @param verdict how it had ended
+   * @param uid the Job's uid
+   * @param verdict the Job's final state
    */
   public record Tombstone(String uid, JobView verdict) {}
 }

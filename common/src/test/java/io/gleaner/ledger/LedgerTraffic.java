@@ -12,8 +12,8 @@ import java.util.Random;
 import java.util.stream.LongStream;
 
 /**
- * Draws requests as a few workers and coordinators make them: mostly sensible, now and then late,
- * repeated or out of place. A worker only names grants that it was given, as the protocol has it.
+ * Draws random requests of a few workers and coordinators. Most are sensible, and some are late,
+ * repeated or out of place. As the protocol requires, a worker names only grants that it was given.
  */
 public final class LedgerTraffic {
   static final int ITEMS = 16;
@@ -28,7 +28,10 @@ public final class LedgerTraffic {
   private final boolean usesBacklog;
   private int uids;
 
-  /** Traffic of so many clients, each a worker and, when it likes, a coordinator. */
+  /**
+   * Creates traffic for a number of clients, each of which acts as a worker and sometimes as a
+   * coordinator.
+   */
   public LedgerTraffic(Random random, int clients) {
     this.random = random;
     this.clients = clients;
@@ -41,8 +44,8 @@ public final class LedgerTraffic {
   }
 
   /**
-   * One of a handful of specs; leases and delays are of seconds, which only a test lets pass: how
-   * quick the machine is changes nothing.
+   * Draws a spec. Its leases and delays last seconds, so they end when the test advances the clock,
+   * whatever the speed of the machine.
    */
   public LedgerSpec spec() {
     return random.nextInt(3) == 0
@@ -50,12 +53,15 @@ public final class LedgerTraffic {
         : random.nextBoolean() ? pairs.spec() : plain();
   }
 
-  /** In milliseconds. */
+  /** Converts seconds to milliseconds. */
   static long seconds(int seconds) {
     return 1_000L * seconds;
   }
 
-  /** Another one with what workers go by as it was. */
+  /**
+   * Draws another spec with the same lease duration, backup setting and chunk size, which cannot be
+   * amended.
+   */
   private LedgerSpec amended(LedgerSpec spec) {
     LedgerSpec other = plain();
     return new LedgerSpec(
@@ -86,7 +92,10 @@ public final class LedgerTraffic {
         random.nextInt(4) == 0 ? 1 + random.nextInt(5_000_000) : 0);
   }
 
-  /** What follows the opening of a Job: one that speculates is at its end at once. */
+  /**
+   * Returns the requests that follow the opening of a Job. A Job with backup attempts is sealed at
+   * once, because only a sealed Job grants them.
+   */
   public List<LedgerRequest> opening(LedgerSpec spec) {
     List<LedgerRequest> requests = new ArrayList<>();
     if (spec.speculate()) {
@@ -99,7 +108,7 @@ public final class LedgerTraffic {
     return requests;
   }
 
-  /** A client's next request. */
+  /** Draws a client's next request. */
   public LedgerRequest next(int client, LedgerSpec spec) {
     if (usesBacklog && random.nextInt(3) == 0) {
       return new BacklogTraffic(random).next(client, leader());
@@ -156,7 +165,9 @@ public final class LedgerTraffic {
     return led(leader(), spec);
   }
 
-  /** What a client asks when the Job has ended: others may not be through with it. */
+  /**
+   * Draws a client's request for a Job that has ended, and that other clients may still be using.
+   */
   public LedgerRequest afterTheEnd(int client) {
     return switch (random.nextInt(3)) {
       case 0 -> new LedgerRequest.Register(info(client));
@@ -202,7 +213,7 @@ public final class LedgerTraffic {
     };
   }
 
-  /** Learns from an answer what a client would learn. */
+  /** Updates a client's knowledge, such as its grants, from a reply. */
   public void learn(int client, LedgerRequest request, LedgerReply reply) {
     if (reply instanceof LedgerReply.Sought sought && sought.found()) {
       pairs.sought(sought.index());
@@ -382,9 +393,9 @@ public final class LedgerTraffic {
         Collections.emptySortedMap());
   }
 
-  /** A client's name, as worker and as coordinator. */
+  /** Returns the name that a client uses both as a worker and as a coordinator. */
   public static String name(int client) {
-    // One name is the beginning of another, on purpose.
+    // Each name is a prefix of the next, to test that the scripts keep their grants apart.
     return "w" + "1".repeat(client);
   }
 }

@@ -11,7 +11,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
-/** Stands in for the streams in Redis. Answers are there when the call returns. */
+/** Stands in for the streams in Redis. Every call completes before it returns. */
 public final class MemoryByteStreams implements ByteStreams {
   private final BooleanSupplier reachable;
   private final NavigableMap<String, Stream> streams = new TreeMap<>();

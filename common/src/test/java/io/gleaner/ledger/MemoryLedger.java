@@ -17,14 +17,17 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** A connection to a {@link MemoryLedgerServer}. Answers are there when the call returns. */
+/** A connection to a {@link MemoryLedgerServer}. Every call completes before it returns. */
 public final class MemoryLedger implements Ledger, LedgerReading {
   private final MemoryLedgerServer server;
   private final List<Hints> listeners = new CopyOnWriteArrayList<>();
   private final List<Runnable> resultListeners = new CopyOnWriteArrayList<>();
   private volatile String uid = "";
 
-  /** Which connection the last barrier, or before it the first answer, belongs to. */
+  /**
+   * The number of the connection that carried the last barrier, or the first reply if there was no
+   * barrier yet.
+   */
   private final AtomicLong trusted = new AtomicLong(-1);
 
   MemoryLedger(MemoryLedgerServer server) {

@@ -7,9 +7,8 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Stands in for Redis in tests: the real rules over one Job's state, with a clock that only moves
- * when told to, and with the failures that a test asks for. Everything happens in the caller's
- * thread.
+ * Stands in for Redis in tests by applying {@link LedgerRules} to one Job's state. The test moves
+ * the clock and injects failures. Everything runs in the caller's thread.
  */
 public final class MemoryLedgerServer {
   private final LedgerRules rules = LedgerRules.whole();
@@ -25,7 +24,7 @@ public final class MemoryLedgerServer {
   private boolean repliesLost;
   private boolean barriersBroken;
 
-  /** A new connection, as of one more process. */
+  /** Opens a new connection, as another process would. */
   public synchronized MemoryLedger connect() {
     MemoryLedger connection = new MemoryLedger(this);
     connections.add(connection);
@@ -37,37 +36,37 @@ public final class MemoryLedgerServer {
     return streams;
   }
 
-  /** Moves the clock on. */
+  /** Advances the clock. */
   public synchronized void advance(long millis) {
     nowMicros += millis * 1_000;
   }
 
-  /** The server's clock. */
+  /** Returns the server's time. */
   public synchronized long nowMillis() {
     return nowMicros / 1_000;
   }
 
-  /** The server's process and clock. */
+  /** Returns the server's run id and time. */
   public synchronized RedisInstance server() {
     return new RedisInstance("run-" + runs, nowMicros);
   }
 
-  /** What the ledger holds. */
+  /** Returns the ledger's current state. */
   public synchronized LedgerState state() {
     return state;
   }
 
-  /** How many leases there were at once at the most. */
+  /** Returns the largest number of leases that existed at the same time. */
   public synchronized int mostLeases() {
     return mostLeases;
   }
 
-  /** Puts another state in place, behind everybody's back. */
+  /** Replaces the state without notifying any client. */
   public synchronized void replace(LedgerState other) {
     state = other;
   }
 
-  /** Restarts with all that was written: connections break and are made again. */
+  /** Restarts the server without losing data. All clients are disconnected and reconnect. */
   public void restart() {
     cut("restarted");
     synchronized (this) {
@@ -76,7 +75,7 @@ public final class MemoryLedgerServer {
     mend();
   }
 
-  /** Restarts with what the last barrier has made durable; what came later is lost. */
+  /** Restarts the server, and loses all writes since the last barrier. */
   public void crash() {
     synchronized (this) {
       state = durable;
@@ -95,7 +94,7 @@ public final class MemoryLedgerServer {
     all.forEach(connection -> connection.hint(hints -> hints.disconnected(why)));
   }
 
-  /** The server can be reached again. */
+  /** Makes the server reachable again. */
   public void mend() {
     List<MemoryLedger> all;
     synchronized (this) {
@@ -106,14 +105,14 @@ public final class MemoryLedgerServer {
   }
 
   /**
-   * From now on requests are carried out but fail for the caller, as when the connection breaks
-   * before the answer.
+   * Sets whether requests are applied but fail for the caller, as when a connection breaks before
+   * the reply.
    */
   public synchronized void loseReplies(boolean lost) {
     repliesLost = lost;
   }
 
-  /** From now on barriers are void. */
+  /** Sets whether barriers fail. */
   public synchronized void breakBarriers(boolean broken) {
     barriersBroken = broken;
   }
@@ -161,7 +160,7 @@ public final class MemoryLedgerServer {
     return applied.reply();
   }
 
-  /** How many connections each client has had. */
+  /** Returns the number of the clients' current connection, which rises with every {@link #cut}. */
   synchronized long connections() {
     return cuts;
   }

@@ -7,7 +7,7 @@ import io.gleaner.failure.GleanerException;
 import java.util.concurrent.CompletionException;
 import org.junit.jupiter.api.Test;
 
-/** The ledger in memory keeps the contract, and fails as it is told to. */
+/** Runs the contract on the in-memory ledger, and tests the failures that it can inject. */
 class MemoryLedgerTest extends LedgerContract {
   private final MemoryLedgerServer server = new MemoryLedgerServer();
 

@@ -11,9 +11,14 @@ import io.gleaner.ledger.CommitOutcome.Refused;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Backup attempts: one of the two ends without having decided the item. */
+/**
+ * The part of the ledger's contract in which one of two concurrent attempts ends without deciding
+ * the item.
+ */
 abstract class OneOfTwoRules extends SpeculatingRules {
-  /** The lease of the other has ended by then. */
+  /**
+   * Renews one attempt's lease, and advances the clock until the other attempt's lease has expired.
+   */
   private void onlyRenewed(Ledger ledger, String worker, LedgerRequest.Held held) {
     pass(LEASE / 2);
     assertThat(renew(ledger, worker, List.of(held), true).held()).containsExactly(true);

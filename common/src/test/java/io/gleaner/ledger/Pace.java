@@ -3,14 +3,11 @@ package io.gleaner.ledger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * When attempts may start: in even steps where the Job has a rate, and not at all while a pause
- * lasts that an exit code has asked for. Times are in microseconds.
+ * Decides when attempts may start. If the Job has a rate, starts are one step apart. Nothing starts
+ * during a pause that an exit code has asked for. Times are in microseconds.
  */
 final class Pace {
-  /**
-   * A worker comes back so soon, if anything may start then: another whose turn is before it may
-   * have died.
-   */
+  /** The longest that a worker waits for the turns of other workers, because they may have died. */
   private static final long LONGEST_TURN = 1_000_000;
 
   private static final long SHORTEST_CATCH_UP = 10_000;
@@ -20,12 +17,11 @@ final class Pace {
   private Pace() {}
 
   /**
-   * Notes a start, if there may be one now. One that comes a little late does not put off the next
-   * ones, by half a step at the most: so no second has more than one start beyond the rate, and
-   * nothing is made up for after a pause.
+   * Records a start if one is allowed now. A start that is slightly late does not delay the
+   * following ones, but starts that were missed during a long gap are not made up.
    *
-   * @return null if it may start; else when the worker's turn comes, which is its own, so that not
-   *     all workers come at once
+   * @return null if the attempt may start, and otherwise when to ask again; each worker gets a
+   *     different time, so that they do not all return at once
    */
   static ClaimOutcome.@Nullable TooSoon start(LedgerDraft draft) {
     LedgerState state = draft.state;
@@ -34,8 +30,8 @@ final class Pace {
     if (draft.micros < due) {
       if (draft.turn == 0) {
         draft.turn = Math.max(due, Math.min(state.nextTurn, draft.micros + LONGEST_TURN));
-        // Who is only told to come back takes no turn: the ones between would be nobody's. One
-        // that is further off than this is left of a slower rate.
+        // A worker whose wait was capped reserves no further turn, because nobody would use it. A
+        // next turn more than one step later is left over from a slower rate.
         long after = draft.turn + step;
         state.nextTurn = draft.turn < state.nextTurn ? Math.min(state.nextTurn, after) : after;
       }
@@ -51,7 +47,7 @@ final class Pace {
     return null;
   }
 
-  /** From now on nothing starts for a while. */
+  /** Prevents all starts for the given duration. */
   static void pause(LedgerDraft draft, long millis) {
     if (millis > 0) {
       long until = draft.micros + millis * MICROS_PER_MILLI;

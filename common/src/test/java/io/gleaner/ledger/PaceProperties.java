@@ -12,7 +12,10 @@ import java.util.Random;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** A minute of simulated time with workers that come late, die and are replaced, by the rules. */
+/**
+ * Checks the model's rate limit over a simulated minute in which workers are late, die and are
+ * replaced.
+ */
 class PaceProperties {
   private static final long SECOND = 1_000_000;
   private static final long MINUTE = 60 * SECOND;
@@ -49,7 +52,7 @@ class PaceProperties {
     }
   }
 
-  /** When attempts started within a minute, in microseconds. */
+  /** Simulates one minute, and returns the start times of the attempts in microseconds. */
   private List<Long> starts(Random random, long step, int workers, int deaths) {
     state = LedgerState.NOTHING;
     now = 1_700_000_000 * SECOND;
@@ -57,7 +60,7 @@ class PaceProperties {
     LedgerReply unused = ask(new LedgerRequest.Open("uid", Specs.paced(Specs.of("p"), step)));
     long from = now;
     long[] turns = new long[workers];
-    // They come all at once, or one after the other as on a small machine.
+    // The workers start either together, or one after another as on a small machine.
     long spread = random.nextInt(3) == 0 ? 10_000 : 15 * SECOND;
     for (int w = 0; w < workers; w++) {
       turns[w] = from + (w == 0 ? 0 : random.nextLong(spread));
@@ -78,7 +81,7 @@ class PaceProperties {
         return starts;
       }
       if (!dying.isEmpty() && now >= dying.peek()) {
-        // It does not take its turn, and another worker starts in its place.
+        // The worker dies before its turn, and another starts in its place.
         dying.remove();
         turns[next] = now + SECOND;
         continue;

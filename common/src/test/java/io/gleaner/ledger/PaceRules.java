@@ -12,9 +12,9 @@ import io.gleaner.ledger.ClaimOutcome.TooSoon;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** A Job's rate, and pauses that exit codes ask for. */
+/** The part of the ledger's contract about rate limits and the pauses that exit codes ask for. */
 abstract class PaceRules extends OneOfTwoRules {
-  /** So long that no slow machine lets a step pass. */
+  /** A gap between starts so long that it never passes in real time, even on a slow machine. */
   private static final long STEP = 60_000;
 
   private static final LedgerSpec PACED = Specs.paced(SPEC, STEP * 1_000);

@@ -11,7 +11,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.pcollections.TreePMap;
 
-/** What happens after Redis was restarted, and when a Job is deleted. */
+/** Handles the recovery from a Redis restart, and the deletion of a Job. */
 final class Recovery {
   private Recovery() {}
 
@@ -39,7 +39,8 @@ final class Recovery {
     draft.state.epoch++;
     draft.state.leader = LedgerState.Leader.NOBODY;
     if (alone) {
-      // A whole run has died, hardly of an item: its chunks' items get one more try in batches.
+      // The whole run has died. An item is unlikely to be the cause, so the items of its chunks may
+      // still be granted in batches.
       draft.state.leases.keySet().stream()
           .filter(Chunk::is)
           .forEach(chunk -> Chunks.loosen(draft, chunk));
@@ -86,7 +87,10 @@ final class Recovery {
     draft.unlease(index);
   }
 
-  /** Of two attempts the newer may take its lease up again, and the two count as one. */
+  /**
+   * Returns an item's history after a restart has dropped its lease. Two concurrent attempts count
+   * as one, and only the newer may regain its lease.
+   */
   private static ItemHistory dropped(
       LedgerDraft draft, ItemHistory before, Lease lease, @Nullable Lease backup) {
     if (lease.batch() && draft.has(BATCHES_COUNT_NO_ATTEMPT)) {

@@ -1,9 +1,9 @@
 package io.gleaner.ledger;
 
 /**
- * The Redis process that a script runs in.
+ * The Redis process in which a script runs.
  *
- * @param runId its run_id (INFO server): another one means that Redis was restarted
- * @param nowMicros its clock (TIME), microseconds since the epoch
+ * @param runId the run_id from INFO, which changes when Redis restarts
+ * @param nowMicros the result of TIME, in microseconds since the epoch
  */
 public record RedisInstance(String runId, long nowMicros) {}

@@ -5,7 +5,7 @@ import io.gleaner.ledger.LedgerReply.Busy;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Putting dead letters back, and reopening a Job. */
+/** Handles the requests that retry dead letters and reopen a Job. */
 final class Retrying {
   private Retrying() {}
 
@@ -24,13 +24,15 @@ final class Retrying {
         draft.state.dead = draft.state.dead.minus(index);
         draft.state.cancelled = draft.state.cancelled.minus(index);
         draft.state.republish = draft.state.republish.plus(index, letter.body());
-        // Every token that the item had before is older than this one will be.
+        // Record the Job's latest token, so that the holder of an older grant cannot regain the
+        // item after a restart.
         ItemHistory barred = new ItemHistory(0, 0, 0, Suspicion.NONE, "", draft.state.lastToken);
         draft.state.histories = draft.state.histories.plus(index, barred);
         moved.add(index);
       }
     }
-    // A Job of which nothing is left to do must not be reopened: nothing would ever end it again.
+    // A Job with no unfinished items must not be reopened, because no commit would ever end it
+    // again.
     boolean itemsLeft =
         draft.state.total < 0
             || draft.state.done.size() + draft.state.dead.size() < draft.state.total;

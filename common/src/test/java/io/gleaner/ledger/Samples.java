@@ -6,24 +6,24 @@ import io.gleaner.retry.RetryPolicy;
 import java.util.Collections;
 import java.util.List;
 
-/** Requests' parts as tests need them, with bytes that are no text. */
+/** Builds parts of requests for tests. Their bytes are deliberately not valid text. */
 public final class Samples {
   private static final Bytes ITEM = Bytes.wrap(new byte[] {'i', 0, -1, '\r', '\n', ' '});
   private static final Bytes OUTPUT = Bytes.wrap(new byte[] {0, 1, 2, -128, '\n'});
 
   private Samples() {}
 
-  /** A worker's description. */
+  /** Returns a worker's description. */
   public static WorkerInfo worker(String id) {
     return new WorkerInfo(id, "host", 4711, "running", 3, 1, 1, Collections.emptySortedMap());
   }
 
-  /** A claim without a body. */
+  /** Returns a claim without a body. */
   public static Claim claim(long index) {
     return new Claim(index, 0, null, false);
   }
 
-  /** The commit of an attempt that went well. */
+  /** Returns the commit of a successful attempt. */
   public static Commit commit(Grant grant) {
     AttemptOutcome outcome =
         new AttemptOutcome(
@@ -39,12 +39,12 @@ public final class Samples {
     return new Commit(grant, 1, ITEM, outcome, 0);
   }
 
-  /** The commit of an attempt that failed, worth another. */
+  /** Returns the commit of a failed attempt that may be retried. */
   public static Commit failed(Grant grant, int attempt) {
     return failed(grant, attempt, AttemptOutcome.Kind.FAILED);
   }
 
-  /** The commit of an attempt that failed. */
+  /** Returns the commit of a failed attempt with the given kind of outcome. */
   public static Commit failed(Grant grant, int attempt, AttemptOutcome.Kind kind) {
     AttemptOutcome outcome =
         new AttemptOutcome(

@@ -3,11 +3,11 @@ package io.gleaner.ledger;
 import io.gleaner.item.Chunk;
 import io.gleaner.retry.RetryPolicy;
 
-/** Specs of Jobs, with what matters to a test. */
+/** Builds Job specs from the few settings that matter to a test. */
 public final class Specs {
   private Specs() {}
 
-  /** All defaults. */
+  /** Returns a spec with the default settings. */
   public static LedgerSpec of(String parameters) {
     return of(
         parameters,
@@ -20,7 +20,9 @@ public final class Specs {
         false);
   }
 
-  /** With chunks of the usual size, but where there are backup attempts. */
+  /**
+   * Returns a spec with chunks of the default size, or without chunks if it has backup attempts.
+   */
   public static LedgerSpec of(
       String parameters,
       long leaseMillis,
@@ -43,7 +45,7 @@ public final class Specs {
         0);
   }
 
-  /** The same, with or without backup attempts. */
+  /** Returns a copy of a spec with backup attempts turned on or off. */
   public static LedgerSpec speculating(LedgerSpec spec, boolean whether) {
     return of(
             spec.parameters(),
@@ -57,12 +59,12 @@ public final class Specs {
         .withStepMicros(spec.stepMicros());
   }
 
-  /** The same, with chunks of so many items. */
+  /** Returns a copy of a spec with the given chunk size. */
   public static LedgerSpec chunksOf(LedgerSpec spec, int items) {
     return spec.withChunk(items);
   }
 
-  /** The same, with so many microseconds from one start to the next. */
+  /** Returns a copy of a spec with the given gap between starts. */
   public static LedgerSpec paced(LedgerSpec spec, long stepMicros) {
     return spec.withStepMicros(stepMicros);
   }

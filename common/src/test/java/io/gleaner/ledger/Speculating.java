@@ -13,12 +13,15 @@ import org.jspecify.annotations.Nullable;
 import org.pcollections.PVector;
 
 /**
- * Backup attempts: an item's next attempt, started while the one before still runs. The lease of
- * the first stays the item's; that of the second lies beside it and takes its place when it ends
- * without deciding the item.
+ * Handles backup attempts. A backup is an item's next attempt, started while the previous one still
+ * runs. The first attempt keeps the item's lease, and the backup has its own. If the first attempt
+ * ends without deciding the item, the backup's lease becomes the item's lease.
  */
 final class Speculating {
-  /** Backups are for the end of a Job: nobody looks for one while more items are in flight. */
+  /**
+   * No straggler is chosen while there are more leases than this, because backups are meant for the
+   * end of a Job.
+   */
   static final int MOST_IN_FLIGHT = 1_000;
 
   private static final long MICROS_PER_MILLI = 1_000;
@@ -26,8 +29,9 @@ final class Speculating {
   private Speculating() {}
 
   /**
-   * Chooses the longest-running item for which nobody was asked yet, and else the longest-running
-   * one whose backup was asked for and has not started: whoever was told may not have heard it.
+   * Chooses the longest-running item for which no backup was requested yet. Otherwise it chooses
+   * the longest-running item whose requested backup has not started, because the hint may have been
+   * lost.
    */
   static LedgerReply seek(LedgerDraft draft, LedgerRequest.SeekStraggler seek) {
     boolean possible =
@@ -67,7 +71,10 @@ final class Speculating {
         : new Sought(again, 0, draft.view());
   }
 
-  /** Started for sure, by another, and with an attempt left for the backup. */
+  /**
+   * Returns true if the item has certainly started on another worker, and has an attempt left for a
+   * backup.
+   */
   private static boolean worthIt(LedgerDraft draft, Lease lease, String asker) {
     return !lease.batch()
         && !lease.worker().equals(asker)
@@ -80,7 +87,7 @@ final class Speculating {
     return best == Sought.NONE || token(draft, index) < token(draft, best) ? index : best;
   }
 
-  /** A token is the time of its grant, unless Redis' clock was put back. */
+  /** Returns when the item was granted, in milliseconds. A token is the time of its grant. */
   private static long startedAt(LedgerDraft draft, long index) {
     return token(draft, index) / MICROS_PER_MILLI;
   }
@@ -91,8 +98,8 @@ final class Speculating {
   }
 
   /**
-   * A claim of what another holds: its own backup's grant again, a backup where one was sought, or
-   * null.
+   * Answers the claim of an item that another worker holds. Repeats the grant if this worker
+   * already runs the backup, starts a backup if one was requested, and otherwise returns null.
    */
   static @Nullable ClaimOutcome claim(LedgerDraft draft, String worker, Claim claim, Lease lease) {
     if (!draft.state.spec.speculate()) {
@@ -132,8 +139,8 @@ final class Speculating {
   }
 
   /**
-   * Whoever is granted something may come second, and is then awaited for as long as it is
-   * registered: for that long at least its handler may run.
+   * Counts a grant as a heartbeat. The worker may lose the race and still be running when the Job
+   * ends, and the end waits only for live workers.
    */
   static void granted(LedgerDraft draft, String worker) {
     RegisteredWorker record = draft.state.workers.get(worker);
@@ -151,7 +158,7 @@ final class Speculating {
         lease.token(), lease.attempt(), Refunds.outOfMemory(draft, index));
   }
 
-  /** Worth another attempt, and that one runs already. */
+  /** Records a failure that allows a retry. The concurrent attempt serves as that retry. */
   static CommitOutcome leftToTheOther(
       LedgerDraft draft,
       Commit commit,
@@ -178,14 +185,20 @@ final class Speculating {
     return new RetryAfter(Math.max(0, left.expiresAt() - draft.now));
   }
 
-  /** The item is decided; the handler of its other attempt still runs, until its worker hears. */
+  /**
+   * Handles the attempt that lost the race. Its handler runs until its worker learns of that, so
+   * its grant stays listed unless a test has removed the rule.
+   */
   static void letGo(LedgerDraft draft, long index, @Nullable Lease other) {
     if (other != null && !draft.has(LOSERS_ARE_AWAITED)) {
       draft.state.grants = draft.state.grants.minus(new Grant(index, other.token()));
     }
   }
 
-  /** One of two attempts ended with its worker: it counts, and the other goes on. */
+  /**
+   * Records that one of two concurrent attempts was lost with its worker. It counts unless it is
+   * refunded, and the other attempt continues.
+   */
   static void lose(LedgerDraft draft, long index, Lease lost, long at) {
     if (!draft.live(lost.worker())) {
       draft.state.grants = draft.state.grants.minus(new Grant(index, lost.token()));
@@ -210,12 +223,12 @@ final class Speculating {
   }
 
   /**
-   * One of two attempts has ended and has not decided the item: the other is all that is left, and
-   * has the item's lease.
+   * Handles the end of one of two concurrent attempts that did not decide the item. The other
+   * attempt takes over the item's lease.
    *
-   * @param counts whether the attempt counts
-   * @param history what is remembered; attempts and token are filled in here
-   * @return the lease that is left
+   * @param counts whether the ended attempt counts
+   * @param history the item's new history, whose attempts and token this method fills in
+   * @return the lease of the remaining attempt
    */
   static Lease goOn(
       LedgerDraft draft, long index, Lease ended, boolean counts, ItemHistory history) {

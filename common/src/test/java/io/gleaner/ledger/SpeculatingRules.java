@@ -18,16 +18,19 @@ import io.gleaner.retry.RetryPolicy;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Backup attempts: who gets one, and what comes of two attempts at once. */
+/**
+ * The part of the ledger's contract about granting backup attempts and committing one of two
+ * concurrent attempts.
+ */
 abstract class SpeculatingRules extends FindingRules {
-  /** Two attempts an item, without delays. */
+  /** A spec that allows two attempts for each item, with no retry delay. */
   static final LedgerSpec TWICE = speculating(2);
 
   static LedgerSpec speculating(int attempts) {
     return Specs.of("p", LEASE, new RetryPolicy(attempts, 0, 0), -1, -1, -1, -1, true);
   }
 
-  /** A sealed Job at which three workers have registered. */
+  /** Returns a sealed Job with three registered workers. */
   Ledger speculatingJob(LedgerSpec spec, long total) {
     Ledger ledger = sealedJob(spec, total);
     register(ledger);
@@ -44,7 +47,7 @@ abstract class SpeculatingRules extends FindingRules {
     return (Sought) ask(ledger, new LedgerRequest.SeekStraggler(worker, longMillis));
   }
 
-  /** Item 0 runs at worker a, and worker b is granted its backup. */
+  /** Grants worker b the backup of item 0, which must be running on worker a. */
   static Grant backedUp(Ledger ledger) {
     assertThat(sought(ledger, "b", 0).index()).isEqualTo(0);
     return granted(ledger, "b", 0);

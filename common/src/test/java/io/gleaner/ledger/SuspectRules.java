@@ -12,7 +12,10 @@ import java.util.Collections;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Items that are lost with a worker of several slots, where any of them may be the cause. */
+/**
+ * The part of the ledger's contract about items that are lost together with one worker, where any
+ * of them may be the cause.
+ */
 abstract class SuspectRules extends RefundRules {
   private static final Claim ISOLATED = new Claim(7, 0, null, false, true);
 

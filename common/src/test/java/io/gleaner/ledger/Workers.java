@@ -17,12 +17,12 @@ import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 
-/** Registration, heartbeats, releases and departures. */
+/** Handles the registrations, heartbeats, releases and departures of workers. */
 final class Workers {
-  /** From so many releases in a row on, a release counts as an attempt. */
+  /** After this many consecutive releases of an item, each further one counts as an attempt. */
   static final int FREE_RELEASES = 2;
 
-  /** The error of an item whose attempts went to releases. */
+  /** The error of an item whose attempts were used up by releases. */
   static final String STOPPED = "stopped again and again before it could finish";
 
   private Workers() {}
@@ -47,7 +47,8 @@ final class Workers {
     List<Long> cancelling = new ArrayList<>();
     Set<Grant> listed = new HashSet<>();
     for (LedgerRequest.Held held : renew.held()) {
-      // Superseded or not, its handler may still run: it is listed until the worker gives it back.
+      // Even if the grant was superseded, its handler may still be running, so it is listed until
+      // it is released.
       draft.state.grants = draft.state.grants.plus(held.grant(), worker);
       listed.add(held.grant());
       boolean holds = renewLease(draft, renew, held);
@@ -93,9 +94,9 @@ final class Workers {
           draft.state.backups.plus(index, new Backup.Running(backup.renewed(until, false)));
       return true;
     }
-    // After a restart every lease was dropped; its holder may take it up again while nobody else
-    // can. Only under the newest token: an older one was superseded, though its holder may not
-    // have noticed.
+    // The holder of a lease that a restart dropped may regain it during the settling period. Only
+    // the item's newest token qualifies: an older one was superseded, even if its holder has not
+    // noticed.
     boolean newer = lease == null || lease.token() < grant.token();
     boolean superseded = grant.token() < draft.history(index).token();
     newer &= !superseded || !draft.has(SUPERSEDED_TAKE_UP_NOTHING);

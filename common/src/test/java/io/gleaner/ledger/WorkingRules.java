@@ -29,7 +29,7 @@ import io.gleaner.retry.RetryPolicy;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Claims, leases, commits, releases and results. */
+/** The part of the ledger's contract about claims, leases, commits, releases and results. */
 abstract class WorkingRules extends FillingRules {
   @Test
   void aClaimGrantsAndAnotherWorkerIsToldHowLongItIsHeld() {

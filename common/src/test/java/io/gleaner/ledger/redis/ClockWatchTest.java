@@ -46,7 +46,10 @@ class ClockWatchTest {
     }
   }
 
-  /** An answer that comes at once at this time, on a server that is so much ahead. */
+  /**
+   * Reports an immediate reply from a server whose clock has moved ahead by the given amount, and
+   * returns the jump that is detected.
+   */
   private long seen(long millis, long ahead) {
     return watch.jumpMillis(
         (millis + ahead + 2 * HOUR) * 1_000, millis * 1_000_000, millis * 1_000_000);

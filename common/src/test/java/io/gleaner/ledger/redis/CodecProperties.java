@@ -32,7 +32,7 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Whatever is encoded is decoded as it was, and what is cut off is refused. */
+/** Checks that values survive encoding and decoding, and that truncated values are rejected. */
 class CodecProperties {
   private static final int RUNS = 2_000;
 
@@ -200,7 +200,7 @@ class CodecProperties {
         .toString();
   }
 
-  /** As the scripts write it. */
+  /** Encodes a dead letter as the scripts do. */
   private static byte[] encoded(DeadLetter letter) {
     ByteBuffer out = ByteBuffer.allocate(1 << 16);
     LedgerBlobs.put(out, letter.body()).putInt(letter.attempts()).putInt(letter.exitCode());

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/** Which barrier a server gets, and which servers get none. */
+/** Tests which kind of barrier is chosen for a server, and which servers support none. */
 class DurabilityTest {
   private static final DurabilityPolicy DEFAULT = DurabilityPolicy.DEFAULT;
   private static final DurabilityPolicy NOTHING = DurabilityPolicy.parse("none");

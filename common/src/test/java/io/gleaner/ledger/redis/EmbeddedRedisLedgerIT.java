@@ -2,7 +2,7 @@ package io.gleaner.ledger.redis;
 
 import org.junit.jupiter.api.AfterAll;
 
-/** The contract on the Redis that the tests bring along. */
+/** Runs the ledger's contract on a Redis that the test starts itself. */
 class EmbeddedRedisLedgerIT extends RedisLedgerContract {
   private static final InstalledRedis REDIS = InstalledRedis.start();
 

@@ -34,7 +34,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** More than one Redis: which node is used, and what a barrier is worth once it is another one. */
+/** Tests which of several Redis nodes is used, and what a barrier guarantees after a failover. */
 class FailoverFaultIT {
   private final List<AutoCloseable> open = new ArrayList<>();
   private final Map<InstalledRedis, RedisCommands<String, String>> talks = new HashMap<>();
@@ -83,7 +83,7 @@ class FailoverFaultIT {
         .hasMessageContaining("not confirmed as durable")
         .hasMessageContaining("1 of its replicas");
     assertThat(late.kind()).isEqualTo(ErrorKind.TRANSIENT);
-    // Nothing else waits for the replica.
+    // Only barriers wait for the replica.
     assertThat(ask(ledger, claiming(0))).isInstanceOf(Exchanged.class);
     replica.signal("CONT");
     await().untilAsserted(() -> join(ledger.barrier()));
@@ -97,11 +97,11 @@ class FailoverFaultIT {
         connect("redis://127.0.0.1:%d,127.0.0.1:%d/?durability=appendonly", primary, replica);
     assertThat(ask(ledger, OPEN)).isInstanceOf(Opened.class);
     join(ledger.barrier());
-    // WAIT covers what its own connection has written, and all before it.
+    // WAIT covers the last write of its own connection and all earlier writes.
     var written = redis(primary);
     written.set("written", "last");
     written.waitForReplication(1, 0);
-    // From here on it hears nothing more, as one that lags.
+    // Detach the replica, so that it misses later writes as a lagging replica would.
     redis(replica).replicaofNoOne();
     join(ledger.barrier());
     primary.kill();
@@ -136,7 +136,7 @@ class FailoverFaultIT {
     await().ignoreExceptions().until(() -> redis(replica).clusterReplicate(id).equals("OK"));
     await().until(() -> redis(high).info("replication").contains("state=online"));
     await().until(() -> redis(low).clusterInfo().contains("cluster_state:ok"));
-    // The slots of the first two are below 8192, those of the others above.
+    // The hash slots of the first two Jobs are below 8192, and those of the others are above.
     for (String job : List.of("b", "c", "a", "d")) {
       RedisLedger ledger = connect("redis://127.0.0.1:%d", job, low);
       assertThat(ask(ledger, OPEN)).as(job).isInstanceOf(Opened.class);
@@ -147,7 +147,8 @@ class FailoverFaultIT {
   }
 
   /**
-   * Redis gives up after 5 s if a primary, that has not heard of the replica yet, has not voted.
+   * Promotes a replica, with retries. Redis abandons a failover after 5 s without the vote of a
+   * primary, which may not know the replica yet.
    */
   private static void promote(RedisCommands<String, String> replica) {
     await()
@@ -167,7 +168,10 @@ class FailoverFaultIT {
     return node.info("replication").contains("role:master");
   }
 
-  /** What was done behind a barrier stays done, and the rest goes on as after a restart. */
+  /**
+   * Asserts that work confirmed by a barrier survives a failover, and that the rest continues as
+   * after a restart.
+   */
   private static void workThroughAFailover(RedisLedger ledger, Runnable failover) {
     HeardHints heard = new HeardHints();
     ledger.subscribe(heard);

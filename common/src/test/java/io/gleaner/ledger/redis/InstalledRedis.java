@@ -20,10 +20,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 
-/**
- * A Redis of a test's own, from the one that is installed on this machine, on a free loopback port
- * and in a folder of its own.
- */
+/** Runs the installed Redis for one test, on a free loopback port and in a temporary folder. */
 public final class InstalledRedis implements AutoCloseable {
   private static final String BINARY = installed();
 
@@ -41,10 +38,14 @@ public final class InstalledRedis implements AutoCloseable {
     this.process = launch();
   }
 
-  /** Starts one that syncs before every answer; further settings as on Redis' command line. */
+  /**
+   * Starts a server that syncs before every reply. Further settings are given as on Redis' command
+   * line.
+   */
   public static InstalledRedis start(String... settings) {
     try {
-      // Bound, but not listening: the server may have the port, and nobody else is given it.
+      // A socket that is bound but not listening reserves the port, and still lets the server bind
+      // it.
       Socket reservation = new Socket();
       reservation.setReuseAddress(true);
       reservation.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
@@ -58,9 +59,8 @@ public final class InstalledRedis implements AutoCloseable {
   }
 
   /**
-   * Starts a sentinel that watches a primary under the name {@code main} and decides alone.
-   *
-   * @param primary with its replicas, which the sentinel finds by itself
+   * Starts a sentinel with a quorum of one that watches a primary under the name {@code main}. The
+   * sentinel discovers the replicas itself.
    */
   public static InstalledRedis startSentinel(InstalledRedis primary) {
     return start(
@@ -69,17 +69,17 @@ public final class InstalledRedis implements AutoCloseable {
         "--sentinel down-after-milliseconds main 500");
   }
 
-  /** Where it is. */
+  /** Returns the server's address. */
   public URI uri() {
     return URI.create("redis://127.0.0.1:" + port);
   }
 
-  /** The port alone. */
+  /** Returns the server's port. */
   public int port() {
     return port;
   }
 
-  /** Says something to it in a line of its own, and returns the first line of its answer. */
+  /** Sends an inline command, and returns the first line of the reply. */
   public String tell(String command) {
     try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port);
         BufferedReader answer =
@@ -96,19 +96,22 @@ public final class InstalledRedis implements AutoCloseable {
     return !tell("WAITAOF 0 0 1").startsWith("-");
   }
 
-  /** Kills it as a power cut would (the operating system's caches survive). */
+  /** Kills the server without letting it save. The operating system's caches survive. */
   public void kill() {
     process.destroyForcibly();
     process.onExit().join();
   }
 
-  /** Starts it again from its files, with the same settings. */
+  /** Starts the server again from its files, with the same settings. */
   public void startAgain() {
     process = launch();
     awaitUp();
   }
 
-  /** The server's files as they are: a backup, if it does not run. */
+  /**
+   * Copies the server's files to a new folder. The copy is a valid backup if the server is not
+   * running.
+   */
   public Path copy() {
     try {
       Path copy = Files.createTempDirectory("redis-copy-");
@@ -119,7 +122,7 @@ public final class InstalledRedis implements AutoCloseable {
     }
   }
 
-  /** Puts a backup back, in the place of what is there; the server must not run. */
+  /** Replaces the server's files with a backup. The server must not be running. */
   public void putBack(Path copy) {
     try {
       remove(folder);
@@ -166,7 +169,7 @@ public final class InstalledRedis implements AutoCloseable {
 
   private Process launch() {
     try {
-      // A sentinel wants a file to write to.
+      // A sentinel needs a writable configuration file.
       Path notes = Files.write(folder.resolve("redis.conf"), new byte[0]);
       List<String> command = new ArrayList<>(List.of(BINARY, notes.toString()));
       command.addAll(List.of("--port", Integer.toString(port), "--bind", "127.0.0.1"));

@@ -3,7 +3,7 @@ package io.gleaner.ledger.redis;
 import org.junit.jupiter.api.Test;
 
 /**
- * The scripts do what the rules say, on the installed Redis; {@link RedisLedgerServersIT} tries
+ * Compares the scripts with the model on the installed Redis. {@link RedisLedgerServersIT} tries
  * more seeds, until it has seen every kind of reply.
  */
 class LedgerScriptsProperties {

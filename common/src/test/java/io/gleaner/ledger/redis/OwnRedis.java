@@ -23,7 +23,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 
-/** A Redis of the test's own, with an open Job. */
+/** Gives each test its own Redis with an open Job. */
 abstract class OwnRedis {
   static final String JOB = "faults";
   static final LedgerRequest OPEN = new LedgerRequest.Open("uid", Specs.of("p"));

@@ -7,8 +7,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
 /**
- * The contract, and the scripts against the rules, on Redis 8 in a container: the barrier is
- * WAITAOF there.
+ * Runs the contract and the replay against the model on Redis 8 in a container, where the barrier
+ * uses WAITAOF.
  */
 class Redis8ContainersIT extends RedisLedgerContract {
   private static final int SEEDS = 30;

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Isolated;
 import org.slf4j.LoggerFactory;
 
-/** A ledger does not get in the way of its process' end. */
+/** Checks that a ledger does not hinder its process from exiting. */
 @Isolated("looks at all threads, and at all that the driver logs")
 class RedisClosingTest extends OwnRedis {
   @Test

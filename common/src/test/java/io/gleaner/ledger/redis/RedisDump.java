@@ -34,7 +34,7 @@ import org.pcollections.TreePMap;
 import org.pcollections.TreePSet;
 import org.pcollections.TreePVector;
 
-/** Reads a Job's keys back as the state that the rules know. */
+/** Reads a Job's keys from Redis and converts them to the model's state. */
 final class RedisDump {
   private final RedisCommands<byte[], byte[]> redis;
   private final JobKeys keys;
@@ -160,7 +160,7 @@ final class RedisDump {
   }
 
   private static ItemHistory history(byte[] value) {
-    // The numbers in front are ASCII; what is behind them is counted in bytes.
+    // Latin-1 gives one character for each byte, and the error's length is stored in bytes.
     String[] parts = new String(value, StandardCharsets.ISO_8859_1).split(" ", 7);
     int length = Integer.parseInt(parts[5]);
     String error = Bytes.latin1(parts[6].substring(0, length)).text();
@@ -176,7 +176,7 @@ final class RedisDump {
         TreePVector.from(LedgerBlobs.failures(ByteBuffer.wrap(failures))));
   }
 
-  /** Beside each stands who has found it, and of whom that is, how many are left. */
+  /** Reads the found items, and checks each finder's stored count of unfinished items. */
   private PSortedMap<Long, FoundItem> found() {
     PSortedMap<Long, FoundItem> found = TreePMap.empty();
     Map<String, Long> left = new HashMap<>();

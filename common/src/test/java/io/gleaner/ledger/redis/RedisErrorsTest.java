@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Which kind every error of Redis or of the driver becomes. */
+/** Tests how the errors of Redis and its driver are classified. */
 class RedisErrorsTest {
   private final RedisErrors errors = new RedisErrors("Redis at host:1");
 

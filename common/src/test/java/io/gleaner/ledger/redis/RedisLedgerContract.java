@@ -11,7 +11,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 
-/** The ledger in Redis keeps the contract, on whichever server a subclass names. */
+/** Runs the ledger's contract on the Redis server that a subclass names. */
 abstract class RedisLedgerContract extends LedgerContract {
   private final String job = "contract-" + Long.toHexString(System.nanoTime());
   private final JobKeys keys = new JobKeys(job);
@@ -43,7 +43,7 @@ abstract class RedisLedgerContract extends LedgerContract {
     return ledgers.connect(job);
   }
 
-  /** As far as the scripts can see. */
+  /** Moves the time that the scripts see, by changing the ledger's offset from the Redis clock. */
   @Override
   protected void setClock(long millis) {
     byte[] ahead = "clockAhead".getBytes(StandardCharsets.US_ASCII);

@@ -39,8 +39,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * What goes wrong with a Redis, on a real one: each failure is told as what it is, and the ledger
- * goes on afterwards.
+ * Causes failures in a real Redis, and checks that each is reported correctly and that the ledger
+ * works afterwards.
  */
 class RedisLedgerFaultTest extends OwnRedis {
   @Test
@@ -137,14 +137,15 @@ class RedisLedgerFaultTest extends OwnRedis {
     server.putBack(backup);
     heard.forget();
     server.startAgain();
-    // Who comes now has seen nothing else, and may go on with what is there.
+    // A new client never saw the newer state, so it may continue from the older one.
     try (RedisLedger other = ledgers.connect(JOB)) {
       assertThat(ask(other, OPEN)).isInstanceOf(Restarted.class);
       for (int i = 0; i < 3; i++) {
         join(other.barrier());
       }
     }
-    // The copy's count has caught up now, and the next try to connect adds one.
+    // The restored server's count of barriers has caught up, and the next attempt to connect adds
+    // one.
     long caughtUp = barriers();
     await().until(() -> heard.heard().contains("connected") || barriers() > caughtUp);
     GleanerException refused =
@@ -157,7 +158,10 @@ class RedisLedgerFaultTest extends OwnRedis {
     assertThat(heard.heard()).doesNotContain("connected");
   }
 
-  /** On a new connection: the usual one may be just failing to reach a server that was killed. */
+  /**
+   * Reads the count of barriers on a new connection, because the usual one may still be
+   * reconnecting.
+   */
   private long barriers() {
     try (var fresh = client.connect()) {
       return Long.parseLong(fresh.sync().hget("gleaner:{" + JOB + "}:job", "barriers"));
@@ -213,8 +217,8 @@ class RedisLedgerFaultTest extends OwnRedis {
     }
     assertThat(failed).isPositive();
     assertThat(answered + failed).isEqualTo(3_000);
-    // Granted twice would be a repeat: the ledger may have carried out more than it could answer,
-    // never more than was sent.
+    // No request is sent twice. The ledger may have applied more requests than it answered, but
+    // never more than were sent.
     long running = ledger.summary().orElseThrow().leased();
     assertThat(running).isBetween((long) answered, 3_000L);
     assertThat(ask(ledger, new LedgerRequest.Register(worker("w")))).isNotNull();
@@ -259,7 +263,7 @@ class RedisLedgerFaultTest extends OwnRedis {
       ask(other, OPEN);
       long start = System.nanoTime();
       CompletableFuture<?> barrier = other.barrier().toCompletableFuture();
-      // Calls are not held up by it.
+      // The pending barrier does not delay other calls.
       assertThat(ask(other, claiming(0))).isInstanceOf(Exchanged.class);
       assertThat(barrier).isNotDone();
       barrier.join();

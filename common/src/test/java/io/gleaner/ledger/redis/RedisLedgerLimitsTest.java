@@ -31,7 +31,10 @@ import java.util.Locale;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
-/** What a Redis refuses, what is refused of a Redis, and what a ledger costs. */
+/**
+ * Tests requests that Redis rejects, servers that Gleaner rejects, and the resources that a ledger
+ * uses.
+ */
 class RedisLedgerLimitsTest extends OwnRedis {
   @Test
   void aWrongPasswordIsAConfigurationErrorThatDoesNotRepeatIt() {
@@ -198,7 +201,7 @@ class RedisLedgerLimitsTest extends OwnRedis {
     redis.configSet("appendfsync", "no");
     String found = "gleaner:{" + JOB + "}:found";
     String body = "0 " + "x".repeat(8 << 20);
-    // Behind a long stretch of those that are done.
+    // These found items follow a long range of items that are done.
     for (int index = 5_000; index < 5_005; index++) {
       redis.hset(found, String.valueOf(index), body);
     }

@@ -9,7 +9,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /**
- * The contract, and the scripts against the rules, on the server that GLEANER_TEST_LEDGER names.
+ * Runs the contract and the replay against the model on the server that GLEANER_TEST_LEDGER names.
  */
 class RedisLedgerServersIT extends RedisLedgerContract {
   private static final int SEEDS = 200;
@@ -25,9 +25,7 @@ class RedisLedgerServersIT extends RedisLedgerContract {
     }
   }
 
-  /**
-   * Every kind of request, reply and outcome: a replay that missed one has shown nothing about it.
-   */
+  /** Returns every kind of request, reply and outcome, all of which the replay must cover. */
   static String[] kinds() {
     Stream<Class<?>> parents =
         Stream.of(

@@ -52,7 +52,8 @@ class RestrictedRedisTest {
   }
 
   /**
-   * Open-source Redis lets scripts call INFO, but refuses AUTH in the words of those that don't.
+   * Open-source Redis lets scripts call INFO. The test calls AUTH, which gets the same error as
+   * INFO does on servers that forbid it.
    */
   @Test
   void aCommandThatScriptsMayNotCallIsExplained() {

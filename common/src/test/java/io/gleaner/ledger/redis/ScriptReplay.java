@@ -28,15 +28,15 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The scripts against the rules: random traffic goes to a real server, and every script's answer
- * carries the clock that it ran at, so that the pure rules can be replayed with just that clock.
- * Replies must be equal one by one, and so must the whole state.
+ * Compares the scripts with the model. Random requests go to a real server, and each reply carries
+ * the time at which its script ran. The model then applies the same request at the same time. All
+ * replies and the stored state must be equal.
  */
 final class ScriptReplay implements AutoCloseable {
   private static final int CLIENTS = 3;
   private static final int STEPS = 120;
 
-  /** So many seeds more are enough for everything to be seen. */
+  /** The maximum number of extra seeds that are tried in order to cover every wanted kind. */
   private static final int MOST_MORE = 200;
 
   private final RedisLedgers ledgers;
@@ -55,7 +55,7 @@ final class ScriptReplay implements AutoCloseable {
   }
 
   /**
-   * Runs so many seeds from a first one, and more until every kind of reply and outcome was seen.
+   * Replays a number of consecutive seeds, and then more until all the given kinds have occurred.
    */
   void replay(long first, int seeds, String... kinds) {
     Set<String> wanted = Set.of(kinds);
@@ -89,7 +89,7 @@ final class ScriptReplay implements AutoCloseable {
     }
   }
 
-  /** What is kept of backups, and commits of either of two attempts. */
+  /** Counts the states of backups, and the accepted commits of first and backup attempts. */
   private void countBackups(LedgerState before, LedgerRequest request, LedgerReply reply) {
     before.backups.values().forEach(each -> seen(each.getClass().getSimpleName()));
     if (request instanceof LedgerRequest.Exchange exchange
@@ -120,7 +120,7 @@ final class ScriptReplay implements AutoCloseable {
     return text.getBytes(StandardCharsets.UTF_8);
   }
 
-  /** A process as the server sees it. */
+  /** The connection of one simulated process, and the uid that it knows. */
   private static final class Client {
     private RedisLedger ledger;
     private String uid = "";
@@ -130,7 +130,7 @@ final class ScriptReplay implements AutoCloseable {
     }
   }
 
-  /** One seed's Job. */
+  /** The replay of one seed, in a Job of its own. */
   private final class Run {
     private final Random random;
     private final LedgerTraffic traffic;
@@ -142,7 +142,7 @@ final class ScriptReplay implements AutoCloseable {
     private LedgerState state = LedgerState.NOTHING;
 
     private Run(long seed) {
-      // The first numbers of seeds that are neighbours are nearly the same.
+      // Spread the seeds, because consecutive seeds give nearly the same first numbers.
       random = new Random(seed * 0x9E3779B97F4A7C15L);
       traffic = new LedgerTraffic(random, CLIENTS);
       job = "replay-" + Long.toHexString(System.nanoTime()) + "-" + seed;
@@ -165,7 +165,8 @@ final class ScriptReplay implements AutoCloseable {
           redis.hset(keys.named("job"), utf8("runId"), utf8("another process"));
         }
         LedgerReply reply = step(client, traffic.next(client, spec));
-        // Left alone, most of a run would be restarts and Jobs that are gone.
+        // Usually recover or reopen the Job, because most later requests would otherwise be
+        // refused.
         if (reply instanceof LedgerReply.Restarted && random.nextInt(3) > 0) {
           step(client, new LedgerRequest.Recover(random.nextBoolean()));
         } else if (reply instanceof LedgerReply.Absent && random.nextInt(3) > 0) {

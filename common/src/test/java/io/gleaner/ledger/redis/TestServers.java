@@ -5,7 +5,7 @@ import java.util.Arrays;
 import java.util.Map;
 import org.junit.jupiter.api.Assumptions;
 
-/** Finds the Redis that the environment promises to the tests. */
+/** Finds the Redis server that the environment provides for the tests. */
 final class TestServers {
   private static final String LEDGER = "GLEANER_TEST_LEDGER";
   private static final String BACKENDS = "GLEANER_TEST_BACKENDS";
@@ -13,7 +13,8 @@ final class TestServers {
   private TestServers() {}
 
   /**
-   * The server's address; skips the test when none is named, and fails it when one was promised.
+   * Returns the server's address. If there is none, the test is skipped, or fails if
+   * GLEANER_TEST_BACKENDS lists servers.
    */
   static URI ledger(Map<String, String> environment) {
     String uri = environment.get(LEDGER);

@@ -12,7 +12,7 @@ import io.gleaner.servers.RedisContainer.Image;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Valkey speaks Redis' language: the same scripts, barriers and hints. */
+/** Checks that the scripts, barriers and hints also work on Valkey. */
 class ValkeyContainersIT {
   private static final int SEEDS = 10;
 
