@@ -23,34 +23,29 @@ end
 
 local worker, keepsItems = Args.text(), Args.flag()
 
+-- These tables are reused for all items of the request, which is quicker than making new ones.
+local commit, claim = {worker = worker}, {worker = worker, keepsItems = keepsItems}
 local committed, claimed, granted = {}, {}, false
 for i = 1, Args.number() do
-  local commit = {
-    worker = worker,
-    index = Args.text(),
-    token = Args.text(),
-    kind = Args.text(), -- see AttemptOutcome.Kind
-    result = Args.text(), -- see ResultBlob
-    attempt = Args.number(),
-    jitter = Args.number(), -- scales the retry delay, in thousandths
-    pauseMillis = Args.number(), -- for how long no item of the Job may start
-    errorTail = Args.text(), -- the end of standard error
-    found = Args.texts(), -- the bodies of the items that the handler found
-  }
+  commit.index = Args.text()
+  commit.token = Args.text()
+  commit.kind = Args.text() -- see AttemptOutcome.Kind
+  commit.result = Args.text() -- see ResultBlob
+  commit.attempt = Args.number()
+  commit.jitter = Args.number() -- scales the retry delay, in thousandths
+  commit.pauseMillis = Args.number() -- for how long no item of the Job may start
+  commit.errorTail = Args.text() -- the end of standard error
+  commit.found = Args.texts() -- the bodies of the items that the handler found
   committed[i] = Commits.apply(commit)
   Grants.remove(worker, commit.index, commit.token)
 end
 for i = 1, Args.number() do
-  local claim = {
-    worker = worker,
-    keepsItems = keepsItems,
-    index = Args.text(),
-    jitter = Args.number(), -- scales the retry delay if an earlier attempt was lost, in thousandths
-    batch = Args.flag(), -- the item is claimed in a batch, so it may not start at once
-    isolated = Args.flag(), -- no other item will run at the same time
-    pausable = Args.flag(), -- the handler is paused when its lease expires
-    body = Args.flag() and Args.text() or nil,
-  }
+  claim.index = Args.text()
+  claim.jitter = Args.number() -- scales the retry delay if an earlier attempt was lost, in thousandths
+  claim.batch = Args.flag() -- the item is claimed in a batch, so it may not start at once
+  claim.isolated = Args.flag() -- no other item will run at the same time
+  claim.pausable = Args.flag() -- the handler is paused when its lease expires
+  claim.body = Args.flag() and Args.text() or nil
   claimed[i] = Claims.answer(claim)
   granted = granted or claimed[i][1] == 'granted'
 end

@@ -13,7 +13,8 @@ end
 
 function Args.number()
   at = at + 1
-  return tonumber(arguments[at])
+  -- Many arguments are 0, and comparing is quicker than parsing.
+  return arguments[at] == '0' and 0 or tonumber(arguments[at])
 end
 
 -- Reads 1 as true and 0 as false.

@@ -76,18 +76,18 @@ end
 
 -- Answers one claim of an item or chunk.
 function Claims.answer(claim)
-  local index, worker = claim.index, claim.worker
+  local index, number, worker = claim.index, tonumber(claim.index), claim.worker
   local lease = Leases.of(index)
   reprieve(claim, lease)
   if Job.hasEnded() then
     return {'ended'}
   elseif Chunks.isChunk(index) then
     return ChunkClaims.answer(claim)
-  elseif tonumber(index) >= Job.MAX_ITEMS then
+  elseif number >= Job.MAX_ITEMS then
     return {'notAnItem'}
   elseif Items.isTerminal(index) then
     return FoundItems.claimTerminal(index)
-  elseif Job.total >= 0 and tonumber(index) >= Job.total then
+  elseif Job.total >= 0 and number >= Job.total then
     return {'notAnItem'}
   end
   local backup = Leases.backupOf(index)

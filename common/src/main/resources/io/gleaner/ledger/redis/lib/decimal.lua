@@ -5,9 +5,16 @@ local Decimal = {}
 -- '%d' is a third faster than '%.0f', but uses a C long, which cannot hold a time on 32-bit Redis.
 local WHOLE = string.format('%d', 2 ^ 40) == '1099511627776' and '%d' or '%.0f'
 
+-- Formatting is slow, and the items of one request mostly share their attempt numbers, flags and expiry times.
+local cache = {}
+
 function Decimal.of(value)
-  -- Flags and attempt numbers mostly have one digit, for which string.char is quicker.
-  return value >= 0 and value <= 9 and string.char(48 + value) or string.format(WHOLE, value)
+  local text = cache[value]
+  if not text then
+    text = string.format(WHOLE, value)
+    cache[value] = text
+  end
+  return text
 end
 
 function Decimal.max(one, other)

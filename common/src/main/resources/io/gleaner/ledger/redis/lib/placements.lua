@@ -113,7 +113,8 @@ end
 
 -- Returns the outcome that refuses the claim of a free item because of the worker's host, or else nil.
 function Placements.steer(index, worker, batch, body)
-  local host, pause = Hosts.of(worker), Placements.pauseOf(worker)
+  local host = Hosts.of(worker)
+  local pause = host and Placements.pauseOf(worker)
   if not host or pause then
     return pause
   end
