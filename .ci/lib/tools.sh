@@ -11,7 +11,7 @@ check() {
 
 # Starts a command in the background, in a process group of its own. finish_beside prints its output and returns its exit code.
 start_beside() {
-  setsid "$@" >"$logs/$stage-beside.log" 2>&1 &
+  setsid env --default-signal=INT "$@" >"$logs/$stage-beside.log" 2>&1 &
   beside=$!
   on_stop stop_beside
 }
@@ -67,8 +67,9 @@ junit_tagged() {
 }
 
 # pytest MARKERS OPTION...
+# Some tests send SIGINT, which Python would ignore if .ci/run was started in the background.
 pytest() {
-  (cd python && "$GLEANER_TEST_PYTHON" -m pytest -q -ra --tb=short --durations=10 --numprocesses=3 -m "$@")
+  (cd python && env --default-signal=INT "$GLEANER_TEST_PYTHON" -m pytest -q -ra --tb=short --durations=10 --numprocesses=3 -m "$@")
 }
 
 pytest_on_rabbitmq() {
