@@ -50,9 +50,14 @@ final class TerminationWatch implements Cluster.Subscription {
   /** Reports the pods that have terminated already, and then goes on in the background. */
   static TerminationWatch start(
       KubernetesCluster cluster, String uid, Consumer<TerminatedPod> listener) {
+    return start(cluster, uid, listener, POLL_INTERVAL);
+  }
+
+  static TerminationWatch start(
+      KubernetesCluster cluster, String uid, Consumer<TerminatedPod> listener, Duration interval) {
     TerminationWatch started = new TerminationWatch(cluster, uid, listener);
     started.refresh();
-    Background.repeat("gleaner-terminations", POLL_INTERVAL, started.closed, started::refresh);
+    Background.repeat("gleaner-terminations", interval, started.closed, started::refresh);
     return started;
   }
 

@@ -33,6 +33,11 @@ final class FakeApiServer implements AutoCloseable {
   private static final String CORE = "/api/v1/namespaces/batch/";
   private static final String REVIEWS = "/apis/authorization.k8s.io/v1/selfsubjectaccessreviews";
 
+  static {
+    // Otherwise the body of each answer waits for the delayed acknowledgement of its headers.
+    System.setProperty("sun.net.httpserver.nodelay", "true");
+  }
+
   /** The probes and the objects of servers. */
   final FakeObjects objects = new FakeObjects();
 
@@ -49,6 +54,7 @@ final class FakeApiServer implements AutoCloseable {
   private List<String> quotas = List.of();
   private @Nullable List<String> podChanges;
   private boolean openShift;
+  private boolean collectsPods;
   private int made;
   private String busy = "";
   private int busyTimes;
@@ -163,6 +169,11 @@ final class FakeApiServer implements AutoCloseable {
     podChanges = List.copyOf(changes);
   }
 
+  /** Makes the pods vanish when their Job is deleted, as the garbage collector does. */
+  synchronized void deletePodsWithTheirJob() {
+    collectsPods = true;
+  }
+
   synchronized void beOpenShift() {
     openShift = true;
   }
@@ -250,6 +261,9 @@ final class FakeApiServer implements AutoCloseable {
     } else if (request.startsWith("DELETE")) {
       job = null;
       owned.clear();
+      if (collectsPods) {
+        pods = List.of();
+      }
     }
     return new Answer(200, Serialization.asJson(there));
   }

@@ -29,6 +29,8 @@ class KubernetesBackendTest extends WorkerBackendContract {
 
   @Override
   protected WorkerBackend backend() throws IOException {
+    // A closing pool waits a whole grace period for pods that stay.
+    server.deletePodsWithTheirJob();
     Cluster cluster = server.connect(folder, notice -> {});
     return new KubernetesBackend(
         stop -> cluster,
@@ -41,9 +43,6 @@ class KubernetesBackendTest extends WorkerBackendContract {
   @AfterEach
   protected void closeAll() {
     try (FakeApiServer closing = server) {
-      // The pool would otherwise wait a whole grace period for these pods to stop.
-      pods.clear();
-      show();
       super.closeAll();
     }
   }

@@ -82,6 +82,10 @@ class PodScriptsTest {
     assertThat(Files.writeString(folder.resolve("redis-cli"), client).toFile().setExecutable(true))
         .isTrue();
 
+    // This stand-in passes each request to the real timeout, with a limit of one second.
+    String timeout = "#!/bin/sh\nshift; PATH=${PATH#*:} exec timeout 1 ./\"$@\"\n";
+    assertThat(Files.writeString(folder.resolve("timeout"), timeout).toFile().setExecutable(true))
+        .isTrue();
     Map<String, String> env = Map.of("PATH", folder + ":" + System.getenv("PATH"));
     run(env, "fetch-program.sh", "127.0.0.1", "1", "/dev/null", "hash", "program");
 

@@ -54,7 +54,9 @@ class TerminationWatchTest {
         List.of(pod("killed", "Failed", KILLED), pod("forced", "Running", RUNNING)), List.of());
     TerminatedPod killed = new TerminatedPod("killed", /* deleted= */ false);
 
-    try (Cluster.Subscription watch = cluster.watchTerminations("u1", reported::add)) {
+    try (Cluster.Subscription watch =
+        TerminationWatch.start(
+            (KubernetesCluster) cluster, "u1", reported::add, Duration.ofMillis(50))) {
       assertThat(reported).containsExactly(killed);
       server.show(List.of(), List.of());
       awaitReports(killed, new TerminatedPod("killed", /* deleted= */ true));
