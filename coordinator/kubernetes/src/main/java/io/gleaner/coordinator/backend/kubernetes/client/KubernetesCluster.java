@@ -31,13 +31,20 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Creates, inspects and deletes the Jobs that run workers in one namespace of a Kubernetes cluster.
+ *
+ * @param runFactory provides the attached runs, which are built on top of this class
  */
 record KubernetesCluster(
-    KubernetesClient client, ApiRequests api, ClusterAddress address, ApiProxy proxy)
+    KubernetesClient client,
+    ApiRequests api,
+    ClusterAddress address,
+    ApiProxy proxy,
+    Function<KubernetesCluster, ClusterRuns> runFactory)
     implements Cluster {
   @Override
   public void check(ClusterJob job) {
@@ -74,7 +81,7 @@ record KubernetesCluster(
 
   @Override
   public ClusterRuns runs() {
-    return new KubernetesRuns(this);
+    return runFactory.apply(this);
   }
 
   @Override

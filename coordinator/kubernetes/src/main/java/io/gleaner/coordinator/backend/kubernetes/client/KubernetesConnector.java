@@ -46,7 +46,8 @@ public final class KubernetesConnector implements ClusterConnector {
               address.kubeconfig() == null ? null : address.kubeconfig().toAbsolutePath(),
               config.getCurrentContext() == null ? null : config.getCurrentContext().getName(),
               config.getNamespace()),
-          proxy);
+          proxy,
+          KubernetesRuns::new);
     } catch (RuntimeException e) {
       proxy.close();
       throw e;
