@@ -20,6 +20,7 @@ class CliArchitectureTest {
       Stream.concat(
               ArchitectureRules.PURE_IN_COMMON.stream(),
               Stream.of(
+                  "io.gleaner.coordinator.backend.sharing",
                   "io.gleaner.coordinator.controller.job",
                   "io.gleaner.coordinator.controller.job.spec",
                   "io.gleaner.coordinator.controller.cronjob",
@@ -63,7 +64,7 @@ class CliArchitectureTest {
       for (String backend :
           List.of("backend.kubernetes", "backend.local", "backend.slurm", "backend.ssh")) {
         ArchitectureRules.independent(
-                "io.gleaner.coordinator." + run, "io.gleaner.coordinator." + backend)
+                "io.gleaner.coordinator." + run, "io.gleaner.coordinator." + backend + "..")
             .check(CLASSES);
       }
     }

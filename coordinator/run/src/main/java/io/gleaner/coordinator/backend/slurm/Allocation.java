@@ -1,16 +1,14 @@
 package io.gleaner.coordinator.backend.slurm;
 
 import io.gleaner.coordinator.backend.SlotRange;
-import io.gleaner.item.Size;
 import io.gleaner.ledger.JobSummary;
 import io.gleaner.ledger.WorkerInfo;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** What a run knows about one worker that Slurm has accepted. Only the pool's thread uses it. */
-final class Allocation {
+final class Allocation implements AllocationView {
   final String worker;
 
   /** The id under which the {@link Scheduler} knows the allocation. */
@@ -30,12 +28,6 @@ final class Allocation {
 
   /** Whether Slurm's reason shows that waiting will not let the allocation start. */
   boolean canNeverStart;
-
-  /**
-   * The time when a limit began to hold the allocation back, if a smaller allocation might fit
-   * within that limit. Otherwise null.
-   */
-  @Nullable Instant tooLargeSince;
 
   /** The slots that the worker should use since the run was scaled, or null for all of them. */
   @Nullable Integer scaledSlots;
@@ -112,17 +104,12 @@ final class Allocation {
     }
   }
 
-  /** Returns how many items the worker can run at once from now on. */
-  int usableSlots() {
+  @Override
+  public int usableSlots() {
     if (stopAt != null || leaving || silentSince != null) {
       return 0;
     }
     return scaledSlots == null ? range.size() : scaledSlots;
-  }
-
-  /** Returns how many items the worker is finishing without taking new ones in their place. */
-  int lastItems() {
-    return usableSlots() == 0 ? running : 0;
   }
 
   /** Returns true if the worker is silent, and no request to stop has reached its script. */
@@ -130,31 +117,43 @@ final class Allocation {
     return (heldUntil > 0 || silentSince != null) && !report.signalled();
   }
 
-  /** Returns how many of the usable slots have no item. */
-  int idleSlots() {
-    return Math.max(0, usableSlots() - running);
+  @Override
+  public String worker() {
+    return worker;
   }
 
-  /** Returns true if the ledger first listed the worker at least this long ago. */
-  boolean hasWorkedFor(Duration time, Instant now) {
-    return registeredAt != null && !now.isBefore(registeredAt.plus(time));
+  @Override
+  public WorkerPlan plan() {
+    return plan;
   }
 
-  /** Returns the least size of the items, for a worker with a {@link Shape}. */
-  Size least() {
-    return plan.requireShape().least();
+  @Override
+  public Instant submittedAt() {
+    return submittedAt;
   }
 
-  /** Returns true if a worker with a {@link Shape} is large enough for an item. */
-  boolean canHold(Size item) {
-    return item.fitsIn(plan.requireShape().capacity());
+  @Override
+  public Optional<Instant> registeredAt() {
+    return Optional.ofNullable(registeredAt);
   }
 
-  boolean runsItems() {
-    return running > 0;
+  @Override
+  public String node() {
+    return report.node();
   }
 
-  boolean isPending() {
+  @Override
+  public boolean canNeverStart() {
+    return canNeverStart;
+  }
+
+  @Override
+  public int runningItems() {
+    return running;
+  }
+
+  @Override
+  public boolean isPending() {
     return !report.hasStarted() && !registered;
   }
 

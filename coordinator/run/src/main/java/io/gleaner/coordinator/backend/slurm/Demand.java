@@ -38,7 +38,7 @@ record Demand(int parallelism, int workerSlots, int attemptsPerItem) {
   }
 
   /** Returns how many more slots the Job could use. It is negative if there are too many. */
-  long shortage(JobSummary job, List<Allocation> allocations) {
+  long shortage(JobSummary job, List<AllocationView> allocations) {
     long unfinished = job.filled() - job.done() - job.failed();
     return unfinished * attemptsPerItem
         - allocations.stream().mapToLong(it -> it.usableSlots() + it.lastItems()).sum();
@@ -49,10 +49,11 @@ record Demand(int parallelism, int workerSlots, int attemptsPerItem) {
    *
    * @param useful the most slots to return, unless {@code -p} counts workers
    */
-  Optional<SlotRange> freeRange(List<Allocation> allocations, long useful) {
+  Optional<SlotRange> freeRange(List<AllocationView> allocations, long useful) {
     BitSet taken = new BitSet();
     taken.set(slots() + 1);
-    allocations.forEach(it -> taken.set(it.range.first(), it.range.first() + it.range.size()));
+    allocations.forEach(
+        it -> taken.set(it.range().first(), it.range().first() + it.range().size()));
     int first = taken.nextClearBit(1);
     if (first > slots()) {
       return Optional.empty();

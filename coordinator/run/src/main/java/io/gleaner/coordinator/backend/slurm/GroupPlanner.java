@@ -1,6 +1,10 @@
 package io.gleaner.coordinator.backend.slurm;
 
 import io.gleaner.coordinator.backend.SizeGroup;
+import io.gleaner.coordinator.backend.sharing.GroupRequest;
+import io.gleaner.coordinator.backend.sharing.SharePlanner;
+import io.gleaner.coordinator.backend.sharing.SharedWorker;
+import io.gleaner.coordinator.backend.sharing.SharingRules;
 import io.gleaner.item.Size;
 import io.gleaner.ledger.Backlog;
 import io.gleaner.ledger.JobSummary;
@@ -9,7 +13,6 @@ import io.gleaner.settings.JobSettings;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -17,11 +20,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
 
 /**
  * Plans batch jobs for items that differ in their needs. Each {@link SizeGroup} gets allocations of
- * its own, and the groups share the run's slots and its places in Slurm's queue.
+ * its own, in sizes that the site admits. A {@link SharePlanner} decides which group is next.
  */
 final class GroupPlanner implements Planner {
   /** How long items wait for nodes that Slurm lists but does not offer. */
@@ -34,21 +36,22 @@ final class GroupPlanner implements Planner {
 
   private final AllocationSize sizes;
   private final Size common;
-  private final int maxPending;
+
   private final Consumer<String> notices;
   private final SizeBounds bounds;
-  private final Turns turns;
+
   private final WaitingTimes waiting = new WaitingTimes();
 
   // These collections identify a group by its least size.
   private final Map<Size, SizeCap> caps = new HashMap<>();
-  private final Map<Size, Instant> servedAt = new HashMap<>();
+
   private final Map<Size, Outage> outages = new HashMap<>();
   private final Set<Size> partlyRefused = new HashSet<>();
 
   /** The groups that Slurm has rejected since it last accepted one. The others are tried first. */
   private final List<Size> rejected = new ArrayList<>();
 
+  private SharePlanner sharing;
   private Backlog backlog = Backlog.EMPTY;
   private List<SizeGroup> groups = List.of();
 
@@ -59,20 +62,20 @@ final class GroupPlanner implements Planner {
   GroupPlanner(AllocationSize sizes, Size common, int maxPending, Consumer<String> notices) {
     this.sizes = sizes;
     this.common = common;
-    this.maxPending = maxPending;
+
     this.notices = notices;
     this.bounds = new SizeBounds(sizes.largestCapacities(), common);
-    this.turns = new Turns(maxPending);
+    this.sharing = new SharePlanner(SharingRules.forBatchQueue(FIRST_TURN, maxPending));
   }
 
   @Override
   public void observe(Situation run) {
-    for (Allocation each : run.allocations()) {
-      servedAt.put(each.least(), run.now());
+    for (AllocationView each : run.allocations()) {
       if (!each.isPending()) {
-        bounds.noteStarted(each.plan.requireShape());
+        bounds.noteStarted(each.plan().requireShape());
       }
-      if (each.registered && !each.hasWorkedFor(GroupDemand.TIME_TO_TAKE, run.now())) {
+      if (each.registeredAt().isPresent()
+          && !each.hasWorkedFor(SharePlanner.TIME_TO_TAKE, run.now())) {
         changesSeen = queueChanges(run.job());
       }
       Outage outage = outages.get(each.least());
@@ -104,23 +107,32 @@ final class GroupPlanner implements Planner {
             .toList();
   }
 
-  private List<GroupDemand> demands(Situation run) {
-    Predicate<SizeGroup.Sample> passedOver = item -> waiting.isPassedOver(item.index(), run.now());
-    return groups.stream()
-        .map(it -> GroupDemand.of(it, it.samples().stream().anyMatch(passedOver), run))
-        .toList();
+  private SharePlanner.Plan share(Situation run) {
+    List<GroupRequest> requests =
+        groups.stream()
+            .map(
+                it ->
+                    new GroupRequest(
+                        it.least(),
+                        it.largest(),
+                        it.count(),
+                        /* itemsPerPlace= */ 1,
+                        rejected.indexOf(it.least())))
+            .toList();
+    List<SharedWorker> workers = new AllocationUse(groups, waiting, run).workers();
+    return sharing.plan(requests, workers, run.demand().slots(), run.now());
   }
 
   @Override
-  public Optional<Allocation> surplus(Situation run) {
-    List<GroupDemand> demands = demands(run);
-    Optional<Allocation> givingWay = turns.nextToGiveWay(demands, run);
+  public Optional<AllocationView> surplus(Situation run) {
+    SharePlanner.Plan shares = share(run);
+    sharing = shares.next();
+    Optional<AllocationView> givingWay =
+        run.staying().filter(it -> shares.retire().contains(it.worker())).findFirst();
     if (givingWay.isPresent() || !knowsAllItems(run) || needsTrial()) {
       return givingWay;
     }
-    return run.staying()
-        .filter(it -> it.isPending() && demands.stream().noneMatch(group -> group.needs(it)))
-        .reduce((older, newer) -> newer);
+    return new AllocationUse(groups, waiting, run).needlessPending();
   }
 
   @Override
@@ -129,17 +141,16 @@ final class GroupPlanner implements Planner {
       Shape smallest = new Shape(1, Size.NONE, common, sizes.capacityFor(common, 1));
       return run.demand().freeRange(List.of(), 1).map(it -> new WorkerPlan(it, smallest));
     }
-    List<GroupDemand> lacking = demands(run).stream().filter(it -> it.shortage() > 0).toList();
-    List<GroupDemand> eligible =
-        lacking.stream()
-            .filter(it -> it.pending().count() < Math.max(1, maxPending / lacking.size()))
-            .toList();
-    return eligible.stream()
-        .min(
-            Comparator.comparingInt((GroupDemand it) -> rejected.indexOf(it.least()))
-                .thenComparingInt(GroupDemand::slots)
-                .thenComparing(it -> servedAt.getOrDefault(it.least(), Instant.MIN)))
-        .flatMap(it -> plan(it.group(), shareOf(it, eligible, run.freeSlots()), run));
+    // Slurm may have answered a request since this tick's call of surplus, so the plan is made
+    // anew.
+    for (SharePlanner.Start start : share(run).start()) {
+      for (SizeGroup group : groups) {
+        if (group.least().equals(start.group())) {
+          return plan(group, start.places(), run);
+        }
+      }
+    }
+    return Optional.empty();
   }
 
   /** Returns true if only the smallest allocation can still show that the user's options work. */
@@ -161,19 +172,6 @@ final class GroupPlanner implements Planner {
   /** Returns a number that grows whenever an item is published or fails. */
   private static long queueChanges(JobSummary job) {
     return job.filled() + job.failed();
-  }
-
-  /**
-   * Returns the free slots that a group can use, less those that bring the others level with it.
-   */
-  private static long shareOf(GroupDemand chosen, List<GroupDemand> all, int free) {
-    int level = (free + all.stream().mapToInt(GroupDemand::slots).sum()) / all.size();
-    long forOthers =
-        all.stream()
-            .filter(it -> !it.equals(chosen))
-            .mapToLong(it -> Math.min(it.shortage(), Math.max(0, level - it.slots())))
-            .sum();
-    return Math.max(1, Math.min(chosen.shortage(), free - forOthers));
   }
 
   private Optional<WorkerPlan> plan(SizeGroup group, long share, Situation run) {
@@ -228,9 +226,10 @@ final class GroupPlanner implements Planner {
   }
 
   @Override
-  public boolean adaptToPending(Allocation allocation, SlurmJob job, Instant now) {
+  public boolean adaptToPending(AllocationView allocation, SlurmJob job, Instant now) {
     return capOf(allocation.least()).lowerForPending(allocation, job, now)
-        || (allocation.canNeverStart && refuse(allocation.plan.requireShape(), job.reason(), now));
+        || (allocation.canNeverStart()
+            && refuse(allocation.plan().requireShape(), job.reason(), now));
   }
 
   /**

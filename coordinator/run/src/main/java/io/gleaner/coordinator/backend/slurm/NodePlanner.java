@@ -20,7 +20,7 @@ final class NodePlanner implements Planner {
   private final Resources item;
 
   /** The workers that were given their share before the run was scaled up. */
-  private final List<Allocation> outgrown = new ArrayList<>();
+  private final List<AllocationView> outgrown = new ArrayList<>();
 
   private int slots;
 
@@ -41,20 +41,20 @@ final class NodePlanner implements Planner {
     if (run.demand().slots() > slots && run.demand().workerSlots() == Demand.ANY_SIZE) {
       int share = run.demand().slots() / Math.max(1, nodes.names().size());
       run.staying()
-          .filter(it -> it.range.size() < Math.min(share, it.plan.items()))
+          .filter(it -> it.range().size() < Math.min(share, it.plan().items()))
           .forEach(outgrown::add);
     }
     slots = run.demand().slots();
-    for (Allocation each : run.allocations()) {
-      Size reported = run.backlog().workers().get(each.worker);
+    for (AllocationView each : run.allocations()) {
+      Size reported = run.backlog().workers().get(each.worker());
       if (reported != null) {
-        nodes.noteMemory(each.report.node(), reported.memoryBytes());
+        nodes.noteMemory(each.node(), reported.memoryBytes());
       }
     }
   }
 
   @Override
-  public Optional<Allocation> surplus(Situation run) {
+  public Optional<AllocationView> surplus(Situation run) {
     if (!outgrown.isEmpty()) {
       return Optional.of(outgrown.remove(0));
     }
@@ -64,10 +64,10 @@ final class NodePlanner implements Planner {
     return run.staying()
         .filter(
             it ->
-                it.hasWorkedFor(Turns.FIRST_TURN, run.now())
+                it.hasWorkedFor(FIRST_TURN, run.now())
                     || run.backlog().next().stream()
                         .noneMatch(next -> canHold(it, next.needs().size(), run)))
-        .min(Comparator.comparing(Allocation::runsItems));
+        .min(Comparator.comparing(AllocationView::runsItems));
   }
 
   @Override
@@ -105,8 +105,8 @@ final class NodePlanner implements Planner {
   }
 
   /** Prefers the worker's report, because it may have less memory than Slurm allows. */
-  private static boolean canHold(Allocation allocation, Size size, Situation run) {
-    Size reported = run.backlog().workers().get(allocation.worker);
+  private static boolean canHold(AllocationView allocation, Size size, Situation run) {
+    Size reported = run.backlog().workers().get(allocation.worker());
     return reported == null ? allocation.canHold(size) : size.fitsIn(reported);
   }
 

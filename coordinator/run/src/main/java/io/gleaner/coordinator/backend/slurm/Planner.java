@@ -3,13 +3,17 @@ package io.gleaner.coordinator.backend.slurm;
 import io.gleaner.item.Size;
 import io.gleaner.ledger.Backlog;
 import io.gleaner.ledger.JobSummary;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Decides which workers a {@link SlurmPool} adds and gives up. Only the pool's thread uses it. */
+/** Decides which workers a run on Slurm adds and gives up. Only the pool's thread uses it. */
 interface Planner {
+  /** How long an allocation may at first keep out items that have no other. */
+  Duration FIRST_TURN = Duration.ofMinutes(2);
+
   /**
    * The state of a run at one tick.
    *
@@ -17,14 +21,19 @@ interface Planner {
    * @param allocations those that have not ended, the oldest first
    */
   record Situation(
-      JobSummary job, Backlog backlog, Demand demand, List<Allocation> allocations, Instant now) {
+      JobSummary job,
+      Backlog backlog,
+      Demand demand,
+      List<AllocationView> allocations,
+      Instant now) {
     /** Returns how many slot numbers no allocation holds. */
     int freeSlots() {
-      return demand.slots() - allocations.stream().mapToInt(it -> demand.allowedOf(it.range)).sum();
+      return demand.slots()
+          - allocations.stream().mapToInt(it -> demand.allowedOf(it.range())).sum();
     }
 
     /** Returns the allocations that take items or will do so. */
-    Stream<Allocation> staying() {
+    Stream<AllocationView> staying() {
       return allocations.stream().filter(it -> it.usableSlots() > 0);
     }
 
@@ -38,7 +47,7 @@ interface Planner {
   void observe(Situation run);
 
   /** Returns an allocation that should end as soon as it runs no item. */
-  Optional<Allocation> surplus(Situation run);
+  Optional<AllocationView> surplus(Situation run);
 
   /** Returns the worker to add, if one is needed and possible. */
   Optional<WorkerPlan> next(Situation run);
@@ -57,7 +66,7 @@ interface Planner {
   }
 
   /** Returns true if a pending allocation should give way, because later plans avoid its size. */
-  default boolean adaptToPending(Allocation allocation, SlurmJob job, Instant now) {
+  default boolean adaptToPending(AllocationView allocation, SlurmJob job, Instant now) {
     return false;
   }
 

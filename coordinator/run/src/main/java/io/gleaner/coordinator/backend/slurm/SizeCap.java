@@ -2,7 +2,9 @@ package io.gleaner.coordinator.backend.slurm;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 
@@ -19,6 +21,10 @@ final class SizeCap {
 
   private final BiPredicate<SizeLimit, WorkerPlan> halvingEases;
   private final Consumer<String> notices;
+
+  /** For each worker, since when a limit has held it back that a smaller one might fit within. */
+  private final Map<String, Instant> tooLargeSince = new HashMap<>();
+
   private int permanent = Integer.MAX_VALUE;
   private int provisional = Integer.MAX_VALUE;
   private int runningSlots;
@@ -35,12 +41,13 @@ final class SizeCap {
   }
 
   /** Takes note of the allocations that Slurm lets run at once. */
-  void observe(List<Allocation> allocations) {
+  void observe(List<AllocationView> allocations) {
+    tooLargeSince.keySet().retainAll(allocations.stream().map(AllocationView::worker).toList());
     runningSlots = 0;
-    for (Allocation each : allocations) {
+    for (AllocationView each : allocations) {
       if (!each.isPending()) {
-        runningSlots += each.plan.items();
-        largestStarted = Math.max(largestStarted, each.plan.items());
+        runningSlots += each.plan().items();
+        largestStarted = Math.max(largestStarted, each.plan().items());
       }
     }
     provisional = Math.max(provisional, runningSlots);
@@ -60,23 +67,23 @@ final class SizeCap {
   }
 
   /** Lowers the cap and returns true if a pending allocation should give way to smaller ones. */
-  boolean lowerForPending(Allocation allocation, SlurmJob job, Instant now) {
-    int slots = allocation.plan.items();
+  boolean lowerForPending(AllocationView allocation, SlurmJob job, Instant now) {
+    int slots = allocation.plan().items();
     boolean eased =
         job.isPending()
             && SizeLimit.namedIn(job.reason())
-                .filter(limit -> halvingEases.test(limit, allocation.plan))
+                .filter(limit -> halvingEases.test(limit, allocation.plan()))
                 .isPresent();
-    if (eased && allocation.canNeverStart) {
+    if (eased && allocation.canNeverStart()) {
       lower(slots, job.reason(), /* forGood= */ true);
       return true;
     }
     // An allocation that is no larger than what runs now can start once that has ended.
-    Instant since = allocation.tooLargeSince;
+    Instant since = tooLargeSince.get(allocation.worker());
     if (!eased || slots <= runningSlots) {
-      allocation.tooLargeSince = null;
+      tooLargeSince.remove(allocation.worker());
     } else if (since == null) {
-      allocation.tooLargeSince = now;
+      tooLargeSince.put(allocation.worker(), now);
     } else if (slots > largestStarted || !now.isBefore(since.plus(PATIENCE))) {
       lower(slots, job.reason(), /* forGood= */ false);
       return true;

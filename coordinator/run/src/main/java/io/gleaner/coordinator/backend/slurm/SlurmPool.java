@@ -13,6 +13,7 @@ import io.gleaner.ledger.Backlog;
 import io.gleaner.ledger.JobSummary;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -144,7 +145,8 @@ final class SlurmPool implements WorkerPool {
       each.observe(job, Optional.ofNullable(records.get(each.worker)), now);
       ends.observe(each);
     }
-    Planner.Situation run = new Planner.Situation(job, backlog, demand, allocations, now);
+    Planner.Situation run =
+        new Planner.Situation(job, backlog, demand, Collections.unmodifiableList(allocations), now);
     planner.observe(run);
     boolean wanted =
         fatal == null && !job.ended() && !job.view().suspended() && !job.view().draining();
@@ -389,7 +391,7 @@ final class SlurmPool implements WorkerPool {
     if (plan == null) {
       if (!scheduler.isElastic()
           && allocations.isEmpty()
-          && demand.shortage(run.job(), allocations) > 0) {
+          && demand.shortage(run.job(), run.allocations()) > 0) {
         fail(outOfTime(run.job()));
       }
       return;
@@ -486,9 +488,13 @@ final class SlurmPool implements WorkerPool {
     }
   }
 
-  private void retire(Allocation allocation, Instant now) {
-    allocation.retired = true;
-    resize(allocation, now);
+  private void retire(AllocationView surplus, Instant now) {
+    for (Allocation each : allocations) {
+      if (each.equals(surplus)) {
+        each.retired = true;
+        resize(each, now);
+      }
+    }
   }
 
   private void resize(Allocation allocation, Instant now) {

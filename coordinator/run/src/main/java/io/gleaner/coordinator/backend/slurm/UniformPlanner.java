@@ -1,5 +1,6 @@
 package io.gleaner.coordinator.backend.slurm;
 
+import io.gleaner.coordinator.backend.sharing.SharePlanner;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -23,10 +24,10 @@ final class UniformPlanner implements Planner {
 
   /** Returns a pending allocation that the Job no longer needs, preferring the newest. */
   @Override
-  public Optional<Allocation> surplus(Situation run) {
+  public Optional<AllocationView> surplus(Situation run) {
     long spare = run.job().total() >= 0 ? -shortage(run) : 0;
-    return run.allocations().stream()
-        .filter(it -> it.isPending() && it.stopAt == null && it.usableSlots() <= spare)
+    return run.staying()
+        .filter(it -> it.isPending() && it.usableSlots() <= spare)
         .reduce((older, newer) -> newer);
   }
 
@@ -58,8 +59,8 @@ final class UniformPlanner implements Planner {
       return 0;
     }
     return run.staying()
-        .filter(it -> it.runsItems() && it.hasWorkedFor(GroupDemand.TIME_TO_TAKE, run.now()))
-        .mapToInt(Allocation::idleSlots)
+        .filter(it -> it.runsItems() && it.hasWorkedFor(SharePlanner.TIME_TO_TAKE, run.now()))
+        .mapToInt(AllocationView::idleSlots)
         .sum();
   }
 
@@ -69,7 +70,7 @@ final class UniformPlanner implements Planner {
   }
 
   @Override
-  public boolean adaptToPending(Allocation allocation, SlurmJob job, Instant now) {
+  public boolean adaptToPending(AllocationView allocation, SlurmJob job, Instant now) {
     return cap.lowerForPending(allocation, job, now);
   }
 }

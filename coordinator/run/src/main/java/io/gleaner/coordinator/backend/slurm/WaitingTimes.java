@@ -1,5 +1,6 @@
 package io.gleaner.coordinator.backend.slurm;
 
+import io.gleaner.coordinator.backend.sharing.SharePlanner;
 import io.gleaner.ledger.Backlog;
 import java.time.Instant;
 import java.util.Map;
@@ -19,6 +20,6 @@ final class WaitingTimes {
 
   /** Returns true if a worker that could run the item would have taken it by now. */
   boolean isPassedOver(long index, Instant now) {
-    return since.getOrDefault(index, now).plus(GroupDemand.TIME_TO_TAKE).isBefore(now);
+    return since.getOrDefault(index, now).plus(SharePlanner.TIME_TO_TAKE).isBefore(now);
   }
 }

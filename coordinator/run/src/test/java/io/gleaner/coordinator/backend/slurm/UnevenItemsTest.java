@@ -27,7 +27,7 @@ class UnevenItemsTest extends PoolFixture {
   private static final Size GPU = new Size(1000, GIB, 1000);
   private static final List<Resources> NODES =
       List.of(new Resources(16, 131_072, 0), new Resources(8, 16_384, 2));
-  private static final int TURN = (int) Turns.FIRST_TURN.toSeconds() + 10;
+  private static final int TURN = (int) Planner.FIRST_TURN.toSeconds() + 10;
 
   private final Map<Long, Size> waiting = new TreeMap<>();
   private final UsableNodes nodes = new UsableNodes();

@@ -1,6 +1,7 @@
 package io.gleaner.coordinator.backend.kubernetes.client;
 
 import io.gleaner.coordinator.backend.SizeGroup;
+import io.gleaner.coordinator.backend.sharing.GroupRequest;
 import io.gleaner.item.Size;
 import io.gleaner.ledger.Backlog;
 import java.time.Duration;
@@ -38,6 +39,10 @@ final class PodDemand {
   record Wanted(PodSize pod, Size largest, long count) {
     Size least() {
       return pod.least();
+    }
+
+    GroupRequest request() {
+      return new GroupRequest(least(), largest, count, pod.items(), /* rank= */ 0);
     }
 
     /** Returns true for a pod of this group that was made for far fewer items than wait now. */
