@@ -1,10 +1,10 @@
 package io.gleaner.api;
 
 import io.gleaner.coordinator.backend.WorkerBackend;
-import io.gleaner.coordinator.backend.slurm.SbatchOptions;
 import io.gleaner.coordinator.backend.slurm.SlurmBackend;
-import io.gleaner.coordinator.backend.slurm.SlurmSettings;
 import io.gleaner.coordinator.backend.slurm.gateway.GatewayAddress;
+import io.gleaner.coordinator.backend.slurm.request.SbatchOptions;
+import io.gleaner.coordinator.backend.slurm.request.SlurmSettings;
 import io.gleaner.coordinator.controller.job.JobSpec;
 import io.gleaner.worker.cli.WorkerMain;
 import java.io.File;

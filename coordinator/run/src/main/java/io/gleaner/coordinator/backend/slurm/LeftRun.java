@@ -2,6 +2,12 @@ package io.gleaner.coordinator.backend.slurm;
 
 import io.gleaner.config.StateFolder;
 import io.gleaner.coordinator.backend.Leftover;
+import io.gleaner.coordinator.backend.slurm.command.BatchQueue;
+import io.gleaner.coordinator.backend.slurm.command.DeathCheck;
+import io.gleaner.coordinator.backend.slurm.command.SlurmCommands;
+import io.gleaner.coordinator.backend.slurm.command.SlurmJob;
+import io.gleaner.coordinator.backend.slurm.folder.RunFolder;
+import io.gleaner.coordinator.backend.slurm.folder.ScriptReport;
 import io.gleaner.coordinator.concurrent.StopSignal;
 import io.gleaner.failure.GleanerException;
 import java.time.Duration;

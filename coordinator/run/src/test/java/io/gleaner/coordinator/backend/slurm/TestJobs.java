@@ -1,6 +1,7 @@
 package io.gleaner.coordinator.backend.slurm;
 
 import io.gleaner.coordinator.backend.slurm.gateway.GatewayAddress;
+import io.gleaner.coordinator.backend.slurm.request.SlurmSettings;
 import io.gleaner.coordinator.input.ItemFormat;
 import io.gleaner.coordinator.job.description.JobDescription;
 import io.gleaner.coordinator.job.description.JobPolicy;
@@ -17,8 +18,8 @@ import java.util.List;
 import java.util.Map;
 
 /** The descriptions that the tests of this package share. */
-final class TestJobs {
-  static final SlurmSettings SETTINGS =
+public final class TestJobs {
+  public static final SlurmSettings SETTINGS =
       SlurmSettings.builder().address(GatewayAddress.parse("127.0.0.1")).build();
 
   private TestJobs() {}
@@ -27,7 +28,8 @@ final class TestJobs {
    * Writes shell scripts that stand in for Slurm's programs, and returns an environment with them
    * on its PATH. They find the folder in the variable "cluster".
    */
-  static Map<String, String> standIns(Path folder, Map<String, String> scripts) throws IOException {
+  public static Map<String, String> standIns(Path folder, Map<String, String> scripts)
+      throws IOException {
     Path programs = Files.createDirectories(folder.resolve("bin"));
     for (Map.Entry<String, String> program : scripts.entrySet()) {
       Path file = programs.resolve(program.getKey());
@@ -38,7 +40,7 @@ final class TestJobs {
     return new HashMap<>(Map.of("PATH", programs + ":" + System.getenv("PATH")));
   }
 
-  static JobDescription stoppingWithin(Duration grace) {
+  public static JobDescription stoppingWithin(Duration grace) {
     HandlerSettings handler =
         HandlerSettings.DEFAULT
             .with(JobSettings.GRACE, grace)

@@ -7,6 +7,11 @@ import io.gleaner.coordinator.backend.kubernetes.ClusterJob;
 import io.gleaner.coordinator.backend.kubernetes.ClusterRuns;
 import io.gleaner.coordinator.backend.kubernetes.ClusterServer;
 import io.gleaner.coordinator.backend.kubernetes.RunSettings;
+import io.gleaner.coordinator.backend.kubernetes.client.cluster.KubernetesCluster;
+import io.gleaner.coordinator.backend.kubernetes.client.cluster.Permissions;
+import io.gleaner.coordinator.backend.kubernetes.client.redis.RedisServer;
+import io.gleaner.coordinator.backend.kubernetes.client.spec.ImageFacts;
+import io.gleaner.coordinator.backend.kubernetes.client.spec.RunPods;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -12,6 +12,8 @@ import io.gleaner.coordinator.backend.WorkerListener;
 import io.gleaner.coordinator.backend.WorkerPool;
 import io.gleaner.coordinator.backend.kubernetes.Cluster;
 import io.gleaner.coordinator.backend.kubernetes.ClusterJob;
+import io.gleaner.coordinator.backend.kubernetes.client.spec.Jobs;
+import io.gleaner.coordinator.backend.kubernetes.client.spec.PodSizing;
 import io.gleaner.item.Size;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * and deletes; pods and events are what a test says, and everything is allowed. Old ones do not
  * know suspension. A run's probes and servers are kept in {@link #objects}.
  */
-final class FakeApiServer implements AutoCloseable {
+public final class FakeApiServer implements AutoCloseable {
   private static final String JOBS = "/apis/batch/v1/namespaces/batch/jobs";
   private static final String CORE = "/api/v1/namespaces/batch/";
   private static final String REVIEWS = "/apis/authorization.k8s.io/v1/selfsubjectaccessreviews";
@@ -39,7 +39,7 @@ final class FakeApiServer implements AutoCloseable {
   }
 
   /** The probes and the objects of servers. */
-  final FakeObjects objects = new FakeObjects();
+  public final FakeObjects objects = new FakeObjects();
 
   private final HttpServer server;
   private final boolean suspends;
@@ -62,12 +62,12 @@ final class FakeApiServer implements AutoCloseable {
   private Answer failure = status(503, "ServiceUnavailable", "etcd has no leader");
   private Headers headers = new Headers();
 
-  FakeApiServer(@Nullable Job job, boolean suspends) throws IOException {
+  public FakeApiServer(@Nullable Job job, boolean suspends) throws IOException {
     this(job, suspends, HttpServer.create());
   }
 
   /** Answers on the given server, which must not be bound yet. */
-  FakeApiServer(@Nullable Job job, boolean suspends, HttpServer server) throws IOException {
+  public FakeApiServer(@Nullable Job job, boolean suspends, HttpServer server) throws IOException {
     this.job = job;
     this.suspends = suspends;
     this.server = server;
@@ -77,12 +77,12 @@ final class FakeApiServer implements AutoCloseable {
   }
 
   /** Connects by a kubeconfig in a folder. What is tried again is so without a pause. */
-  Cluster connect(Path folder, Consumer<String> notices) throws IOException {
+  public Cluster connect(Path folder, Consumer<String> notices) throws IOException {
     return connect(folder, "server: \"" + url() + "\"", "token: t", notices);
   }
 
   /** Connects by a kubeconfig whose cluster and user have these fields, in YAML's flow style. */
-  Cluster connect(Path folder, String cluster, String user, Consumer<String> notices)
+  public Cluster connect(Path folder, String cluster, String user, Consumer<String> notices)
       throws IOException {
     Path kubeconfig =
         Files.writeString(
@@ -100,72 +100,73 @@ final class FakeApiServer implements AutoCloseable {
         .connect(new ClusterAddress(kubeconfig, null, null), new RetryLoop(pause -> true, notices));
   }
 
-  String url() {
+  public String url() {
     return (server instanceof HttpsServer ? "https" : "http") + "://127.0.0.1:" + port();
   }
 
-  int port() {
+  public int port() {
     return server.getAddress().getPort();
   }
 
   /** Returns the values of a header in the latest request. */
-  synchronized List<String> header(String name) {
+  public synchronized List<String> header(String name) {
     return headers.getOrDefault(name, List.of());
   }
 
   /** Answers a request with this error the next so many times. */
-  synchronized void fail(String request, int times, int code, String reason, String message) {
+  public synchronized void fail(
+      String request, int times, int code, String reason, String message) {
     beBusyFor(request, times);
     failure = status(code, reason, message);
   }
 
-  synchronized @Nullable Job job() {
+  public synchronized @Nullable Job job() {
     return job;
   }
 
-  synchronized List<Job> ownedJobs() {
+  public synchronized List<Job> ownedJobs() {
     return List.copyOf(owned.values());
   }
 
-  synchronized List<String> patches() {
+  public synchronized List<String> patches() {
     return List.copyOf(patches);
   }
 
   /** How often something was asked for, as {@code POST jobs}. */
-  synchronized long asked(String request) {
+  public synchronized long asked(String request) {
     return requests.stream().filter(request::equals).count();
   }
 
   /** From now on no Job is made, for this reason. */
-  synchronized void refuse(String reason) {
+  public synchronized void refuse(String reason) {
     refusal = reason;
   }
 
   /** The next so many times this request is answered with 503. */
-  synchronized void beBusyFor(String request, int times) {
+  public synchronized void beBusyFor(String request, int times) {
     busy = request;
     busyTimes = times;
   }
 
   /** The next time this request is carried out, and answered with 503 all the same. */
-  synchronized void loseAnswerTo(String request) {
+  public synchronized void loseAnswerTo(String request) {
     beBusyFor(request, 1);
     doneAnyway = true;
   }
 
   /** What there is from now on, as JSON. */
-  synchronized void show(List<String> ofPods, List<String> ofEvents) {
+  public synchronized void show(List<String> ofPods, List<String> ofEvents) {
     pods = List.copyOf(ofPods);
     events = List.copyOf(ofEvents);
   }
 
   /** Gives the namespace a ResourceQuota with these hard limits, as JSON. */
-  synchronized void setQuota(String hard) {
+  public synchronized void setQuota(String hard) {
     quotas = List.of("{\"spec\": {\"hard\": %s}}".formatted(hard));
   }
 
   /** Allows watching pods, and answers each watch with these events, as JSON. */
-  synchronized void showToWatchers(List<String> changes) {
+  public synchronized void showToWatchers(List<String> changes) {
     podChanges = List.copyOf(changes);
   }
 
@@ -174,12 +175,12 @@ final class FakeApiServer implements AutoCloseable {
     collectsPods = true;
   }
 
-  synchronized void beOpenShift() {
+  public synchronized void beOpenShift() {
     openShift = true;
   }
 
   /** A Job that is listed before the one that can be changed. */
-  synchronized void showBefore(Job other) {
+  public synchronized void showBefore(Job other) {
     others = List.of(Serialization.asJson(other));
   }
 

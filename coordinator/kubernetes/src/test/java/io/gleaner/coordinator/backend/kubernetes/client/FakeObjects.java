@@ -22,7 +22,7 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** The part of a {@link FakeApiServer} that keeps a run's probes and the objects of its servers. */
-final class FakeObjects {
+public final class FakeObjects {
   private static final JsonMapper JSON = new JsonMapper();
   private static final Pattern PATH = Pattern.compile(".*/namespaces/batch/(\\w+)(?:/([^/]+))?");
   private static final Pattern OWN_NAME = Pattern.compile("gleaner-(probe|server|program)-.*");
@@ -45,12 +45,12 @@ final class FakeObjects {
     probeState = state;
   }
 
-  synchronized void offerNoVolumes() {
+  public synchronized void offerNoVolumes() {
     defaultStorageClass = null;
   }
 
   /** Makes access reviews for a resource fail. */
-  synchronized void deny(String resource) {
+  public synchronized void deny(String resource) {
     denied = resource;
   }
 
@@ -60,11 +60,11 @@ final class FakeObjects {
   }
 
   /** Returns the keys of the objects, as in {@code services/NAME}. */
-  synchronized Set<String> keys() {
+  public synchronized Set<String> keys() {
     return Set.copyOf(stored.keySet());
   }
 
-  synchronized JsonNode get(String key) {
+  public synchronized JsonNode get(String key) {
     return requireNonNull(stored.get(key), key).deepCopy();
   }
 

@@ -4,6 +4,7 @@ import io.gleaner.coordinator.backend.WorkerBackend;
 import io.gleaner.coordinator.backend.WorkerBackendContract;
 import io.gleaner.coordinator.backend.kubernetes.Cluster;
 import io.gleaner.coordinator.backend.kubernetes.KubernetesBackend;
+import io.gleaner.coordinator.backend.kubernetes.client.spec.Jobs;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;

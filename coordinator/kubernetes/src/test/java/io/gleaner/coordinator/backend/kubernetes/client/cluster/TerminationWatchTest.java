@@ -1,0 +1,85 @@
+package io.gleaner.coordinator.backend.kubernetes.client.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.gleaner.coordinator.backend.kubernetes.Cluster;
+import io.gleaner.coordinator.backend.kubernetes.TerminatedPod;
+import io.gleaner.coordinator.backend.kubernetes.client.FakeApiServer;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class TerminationWatchTest {
+  private static final String RUNNING = "{\"running\": {}}";
+  private static final String KILLED = "{\"terminated\": {\"exitCode\": 137}}";
+
+  private final List<TerminatedPod> reported = new CopyOnWriteArrayList<>();
+  private FakeApiServer server;
+  private Cluster cluster;
+
+  @BeforeEach
+  void connect(@TempDir Path folder) throws IOException {
+    server = new FakeApiServer(null, true);
+    cluster = server.connect(folder, notice -> {});
+  }
+
+  @AfterEach
+  void close() {
+    cluster.close();
+    server.close();
+  }
+
+  @Test
+  void onlyATerminatedContainerProvesThatADeletedPodIsDead() {
+    server.showToWatchers(
+        List.of(
+            deletion(pod("forced", "Running", RUNNING)),
+            deletion(pod("on-lost-node", "Failed", RUNNING)),
+            deletion(pod("evicted", "Failed", KILLED))));
+
+    try (Cluster.Subscription watch = cluster.watchTerminations("u1", reported::add)) {
+      awaitReports(new TerminatedPod("evicted", /* deleted= */ true));
+    }
+  }
+
+  @Test
+  void aPodThatHadEndedIsReportedAtOnceAndAgainWhenItIsDeletedEvenWithoutAWatch() {
+    server.show(
+        List.of(pod("killed", "Failed", KILLED), pod("forced", "Running", RUNNING)), List.of());
+    TerminatedPod killed = new TerminatedPod("killed", /* deleted= */ false);
+
+    try (Cluster.Subscription watch =
+        TerminationWatch.start(
+            (KubernetesCluster) cluster, "u1", reported::add, Duration.ofMillis(50))) {
+      assertThat(reported).containsExactly(killed);
+      server.show(List.of(), List.of());
+      awaitReports(killed, new TerminatedPod("killed", /* deleted= */ true));
+    }
+    assertThat(server.asked("WATCH pods")).isEqualTo(1);
+  }
+
+  private void awaitReports(TerminatedPod... pods) {
+    await()
+        .atMost(Duration.ofSeconds(40))
+        .untilAsserted(() -> assertThat(reported).containsExactly(pods));
+  }
+
+  private static String deletion(String pod) {
+    return "{\"type\": \"DELETED\", \"object\": %s}".formatted(pod.replace('\n', ' '));
+  }
+
+  private static String pod(String name, String phase, String state) {
+    return """
+    {"apiVersion": "v1", "kind": "Pod", "metadata": {"name": "%s"}, "spec": {"containers": [{"name": "worker"}]},
+     "status": {"phase": "%s", "containerStatuses": [{"name": "worker", "state": %s}]}}
+    """
+        .formatted(name, phase, state);
+  }
+}

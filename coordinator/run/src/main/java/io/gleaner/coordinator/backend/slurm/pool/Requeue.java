@@ -1,0 +1,131 @@
+package io.gleaner.coordinator.backend.slurm.pool;
+
+import io.gleaner.config.JobName;
+import io.gleaner.config.StateFolder;
+import io.gleaner.coordinator.backend.NoWorkersLeftException;
+import io.gleaner.coordinator.backend.slurm.command.SlurmCommands;
+import io.gleaner.failure.GleanerException;
+import io.gleaner.ledger.JobSummary;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * Puts the batch job in which a run was started back into Slurm's queue when its time is up, so
+ * that the same script resumes the Job.
+ */
+public final class Requeue {
+  /** After this many batch jobs in a row without progress, the run is not requeued again. */
+  static final int MAX_IDLE_ROUNDS = 3;
+
+  /** The file in the state folder that counts the batch jobs without progress. */
+  private static final String NOTE = "slurm-requeue";
+
+  /**
+   * The most time that a run keeps for closing its files and requeuing, before Slurm may kill it.
+   */
+  private static final long MAX_MARGIN_SECONDS = 30;
+
+  private static final Pattern END_TIME = Pattern.compile("\\sEndTime=([0-9]{1,15})\\s");
+  private static final Pattern NOT_CANCELLED =
+      Pattern.compile("\\sJobState=(RUNNING|TIMEOUT|COMPLETING Reason=TimeLimit)\\s");
+
+  private final SlurmCommands slurm;
+  private final String id;
+  private final Instant dueAt;
+  private volatile boolean decided;
+
+  Requeue(SlurmCommands slurm, String id, Instant dueAt) {
+    this.slurm = slurm;
+    this.id = id;
+    this.dueAt = dueAt;
+  }
+
+  /** Finds the run's batch job, and throws a configuration error if requeuing it cannot work. */
+  public static Requeue ofOwnJob(SlurmCommands slurm, JobName job, Instant now) {
+    Map<String, String> env = slurm.env();
+    // The plain id of an array's last task stands for the whole array.
+    String id =
+        env.containsKey("SLURM_ARRAY_TASK_ID")
+            ? env.get("SLURM_ARRAY_JOB_ID") + "_" + env.get("SLURM_ARRAY_TASK_ID")
+            : env.getOrDefault("SLURM_JOB_ID", "");
+    GleanerException.refuseIf(
+        job.isGenerated(),
+        "--slurm-requeue needs a Job that the same command can resume: name it with --job.");
+    String shown = id.matches("[0-9]+(_[0-9]+)?") ? show(slurm, id) : "";
+    GleanerException.refuseIf(
+        shown.isEmpty() || shown.contains(" BatchFlag=0 "),
+        "--slurm-requeue is for a run that is itself a batch job: submit the command with sbatch, or leave the option out.");
+    GleanerException.refuseIf(
+        shown.contains(" Requeue=0 "),
+        "Slurm does not allow job %s to be requeued, as --slurm-requeue asks: submit it with sbatch --requeue."
+            .formatted(id));
+    Matcher end = END_TIME.matcher(shown);
+    if (!end.find()) {
+      return new Requeue(slurm, id, Instant.MAX);
+    }
+    long limit = Long.parseLong(end.group(1));
+    long margin = Math.min(MAX_MARGIN_SECONDS, (limit - now.getEpochSecond()) / 10);
+    return new Requeue(slurm, id, Instant.ofEpochSecond(limit - margin));
+  }
+
+  private static String show(SlurmCommands slurm, String id) {
+    return slurm.ask(List.of("scontrol", "show", "job", id));
+  }
+
+  /** Returns when the run must end, unless its batch job has no time limit. */
+  public Optional<Instant> deadline() {
+    return dueAt.equals(Instant.MAX) ? Optional.empty() : Optional.of(dueAt);
+  }
+
+  boolean isDue(Instant now) {
+    return !now.isBefore(dueAt);
+  }
+
+  /**
+   * Decides whether the batch job is requeued, and returns the error that ends the run either way.
+   *
+   * @param workContinues whether items have kept running elsewhere since the previous batch job
+   */
+  NoWorkersLeftException decide(JobSummary job, boolean workContinues, StateFolder state) {
+    String progress = "%s %s %s:".formatted(id, job.done() + job.failed(), job.continuations());
+    int idleRounds = 0;
+    if (!workContinues) {
+      String note = state.note(NOTE).orElse(id + " 0 0:0");
+      if (note.matches(Pattern.quote(progress) + "[0-9]{1,9}")) {
+        idleRounds = Integer.parseInt(note.substring(progress.length())) + 1;
+      }
+    }
+    state.write(NOTE, progress + idleRounds);
+    decided = idleRounds < MAX_IDLE_ROUNDS;
+    return new NoWorkersLeftException(
+        decided
+            ? "The time of Slurm job %s is up.".formatted(id)
+            : "Slurm job %s is not requeued again, because it has run %s times in a row without ending an item or saving a checkpoint. Submit it with a longer --time."
+                .formatted(id, idleRounds));
+  }
+
+  public boolean isDecided() {
+    return decided;
+  }
+
+  /** Requeues the job if that was decided. Slurm then kills this process, so it must come last. */
+  public void carryOut(Consumer<String> notices) {
+    try {
+      // Slurm would also requeue a job that someone has just cancelled.
+      if (decided && NOT_CANCELLED.matcher(show(slurm, id)).find()) {
+        notices.accept(
+            "requeuing Slurm job %s, which resumes this Job when it starts again.".formatted(id));
+        String unused = slurm.ask(List.of("scontrol", "requeue", id));
+      }
+    } catch (GleanerException e) {
+      notices.accept(
+          "Slurm job %s could not be requeued (%s). Submit it again."
+              .formatted(id, e.getMessage()));
+    }
+  }
+}
