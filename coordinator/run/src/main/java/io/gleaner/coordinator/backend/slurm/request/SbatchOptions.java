@@ -208,6 +208,7 @@ public final class SbatchOptions {
     return options.isEmpty();
   }
 
+  /** Returns the options as arguments for {@code sbatch}. */
   public List<String> words() {
     return options.stream().flatMap(option -> option.words().stream()).toList();
   }
@@ -217,6 +218,7 @@ public final class SbatchOptions {
     return Stream.of(names).flatMap(name -> Stream.ofNullable(values.get(name))).findFirst();
   }
 
+  /** Returns true if the user gave an option with one of these names. */
   public boolean has(String... names) {
     return value(names).isPresent();
   }

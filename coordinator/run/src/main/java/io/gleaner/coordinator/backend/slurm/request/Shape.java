@@ -30,6 +30,7 @@ public record Shape(int items, Size least, Size largest, Size capacity) {
     return new Size(numbers[start], numbers[start + 1], numbers[start + 2]);
   }
 
+  /** Returns the text that {@link #parse} reads. */
   public String text() {
     return items
         + Stream.of(least, largest, capacity)

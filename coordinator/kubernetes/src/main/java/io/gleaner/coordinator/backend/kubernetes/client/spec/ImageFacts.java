@@ -53,6 +53,7 @@ public record ImageFacts(SortedMap<String, String> values) {
     return number("group");
   }
 
+  /** Returns true if the image already contains Gleaner's worker. */
   public boolean hasWorker() {
     return values.containsKey("worker");
   }

@@ -69,6 +69,7 @@ public final class JobResources {
   private static final ObjectWriter SORTED =
       new JsonMapper().writer(SerializationFeature.ORDER_MAP_ENTRIES_BY_KEYS);
 
+  /** Builds the Kubernetes Job that runs the workers. */
   public static Job of(ClusterJob job) {
     String given = requireNonNullElse(job.pod().template(), "{}");
     PodTemplateSpec template = Serialization.unmarshal(given, PodTemplateSpec.class);

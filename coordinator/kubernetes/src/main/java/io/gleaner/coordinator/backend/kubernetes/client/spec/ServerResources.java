@@ -70,6 +70,7 @@ public record ServerResources(String name, Login login, RunPods workers, PodSpec
         .findFirst();
   }
 
+  /** Returns a reference with which an object is deleted along with this owner. */
   public static OwnerReference reference(HasMetadata owner) {
     return new OwnerReferenceBuilder()
         .withApiVersion(owner.getApiVersion())

@@ -38,6 +38,7 @@ public record JobSnapshot(
     this(job, pods, refusals, List.of());
   }
 
+  /** Reads the state of the pods with these labels from the cluster. */
   public static JobSnapshot of(
       KubernetesClient client, @Nullable Job job, Map<String, String> pods) {
     List<PodState> podStates =
@@ -99,6 +100,7 @@ public record JobSnapshot(
     return ending ? List.of() : refusals;
   }
 
+  /** Returns why the Job has failed or is about to fail. */
   public Optional<String> failure() {
     return condition("FailureTarget")
         .or(() -> condition("Failed"))
@@ -112,6 +114,7 @@ public record JobSnapshot(
     return condition("Complete").isPresent() || condition("Failed").isPresent();
   }
 
+  /** Returns how many pods have a running worker. */
   public long running() {
     return pods.stream().filter(PodState::running).count();
   }

@@ -42,14 +42,17 @@ public final class JobWatcher implements AutoCloseable {
     thread.start();
   }
 
+  /** Returns the result of the latest successful poll. */
   public JobSnapshot snapshot() {
     return snapshot;
   }
 
+  /** Returns true once a poll has succeeded. */
   public boolean seen() {
     return seen;
   }
 
+  /** Makes the next poll happen at once. */
   public void lookAgain() {
     wake.release();
   }

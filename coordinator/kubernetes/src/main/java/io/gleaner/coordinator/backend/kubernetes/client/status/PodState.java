@@ -68,6 +68,7 @@ public record PodState(Pod pod, PodStatus status) {
     return Optional.ofNullable(pod.getMetadata().getLabels().get("job-name"));
   }
 
+  /** Returns true if the pod is marked for deletion. */
   public boolean deleted() {
     return pod.getMetadata().getDeletionTimestamp() != null;
   }
