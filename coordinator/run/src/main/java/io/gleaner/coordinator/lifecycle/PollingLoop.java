@@ -4,6 +4,7 @@ import io.gleaner.coordinator.backend.WorkerEnd;
 import io.gleaner.coordinator.backend.WorkerListener;
 import io.gleaner.coordinator.backend.WorkerPool;
 import io.gleaner.coordinator.concurrent.Background;
+import io.gleaner.coordinator.concurrent.SteadyClock;
 import io.gleaner.coordinator.concurrent.StopSignal;
 import io.gleaner.coordinator.concurrent.StopToken;
 import io.gleaner.coordinator.concurrent.StoppedException;
@@ -26,7 +27,6 @@ import io.gleaner.ledger.LedgerRequest;
 import io.gleaner.ledger.LedgerSpec;
 import io.gleaner.ledger.WorkerInfo;
 import java.time.Duration;
-import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Objects;
@@ -54,7 +54,7 @@ public final class PollingLoop implements WorkerListener {
   private final Consumer<String> notices;
 
   /** A monotonic clock, so that changing the system time does not lengthen a worker's back-off. */
-  private final InstantSource time = steadyClock();
+  private final InstantSource time = SteadyClock.start();
 
   private final LinkedBlockingQueue<Runnable> events = new LinkedBlockingQueue<>();
   private final ExcusedDeaths excused = new ExcusedDeaths();
@@ -434,15 +434,5 @@ public final class PollingLoop implements WorkerListener {
     } else {
       events.add(() -> failure = failure == null ? error : failure);
     }
-  }
-
-  /**
-   * Returns a monotonic clock that starts at the current time and ignores changes to the system
-   * time.
-   */
-  public static InstantSource steadyClock() {
-    Instant began = Instant.now();
-    long nanos = System.nanoTime();
-    return () -> began.plusNanos(System.nanoTime() - nanos);
   }
 }

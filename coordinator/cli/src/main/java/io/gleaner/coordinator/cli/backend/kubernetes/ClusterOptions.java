@@ -6,10 +6,10 @@ import io.gleaner.coordinator.backend.WorkersElsewhere;
 import io.gleaner.coordinator.backend.kubernetes.Cluster;
 import io.gleaner.coordinator.backend.kubernetes.Cluster.ClusterAddress;
 import io.gleaner.coordinator.backend.kubernetes.ClusterConnector;
+import io.gleaner.coordinator.concurrent.SteadyClock;
 import io.gleaner.coordinator.control.Caller;
 import io.gleaner.coordinator.control.JobServers;
 import io.gleaner.coordinator.job.session.JobSession;
-import io.gleaner.coordinator.lifecycle.PollingLoop;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.ledger.JobSummary;
 import java.util.Optional;
@@ -71,7 +71,7 @@ public final class ClusterOptions {
       }
     }
     return cluster.map(
-        there -> new AppliedCluster(there, job, uid, context::say, PollingLoop.steadyClock()));
+        there -> new AppliedCluster(there, job, uid, context::say, SteadyClock.start()));
   }
 
   /**

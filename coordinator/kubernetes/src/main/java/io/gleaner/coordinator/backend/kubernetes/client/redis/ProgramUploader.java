@@ -5,8 +5,8 @@ import io.gleaner.coordinator.backend.kubernetes.Cluster.WorkerProblem;
 import io.gleaner.coordinator.backend.kubernetes.ClusterServer;
 import io.gleaner.coordinator.backend.kubernetes.ProgressDeadline;
 import io.gleaner.coordinator.concurrent.Background;
+import io.gleaner.coordinator.concurrent.SteadyClock;
 import io.gleaner.coordinator.concurrent.StopSignal;
-import io.gleaner.coordinator.lifecycle.PollingLoop;
 import io.gleaner.failure.ErrorKind;
 import io.gleaner.failure.GleanerException;
 import java.io.IOException;
@@ -35,7 +35,7 @@ public final class ProgramUploader implements AutoCloseable {
   private final Consumer<String> notices;
   private final StopSignal closed = new StopSignal();
   private final Set<String> reported = new HashSet<>();
-  private final InstantSource clock = PollingLoop.steadyClock();
+  private final InstantSource clock = SteadyClock.start();
   private ProgressDeadline quiet = new ProgressDeadline(QUIET_PERIOD);
   private @Nullable Thread thread;
   private volatile boolean failing;
