@@ -9,15 +9,18 @@ import io.gleaner.architecture.ArchitectureRules;
 import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Of all modules of the coordinator but the one for clusters, which has its own. */
 @NullMarked
+@Tag("slow")
 class CliArchitectureTest {
   private static final List<String> PURE =
       Stream.concat(
               ArchitectureRules.PURE_IN_COMMON.stream(),
               Stream.of(
+                  "io.gleaner.coordinator.backend.sharing",
                   "io.gleaner.coordinator.controller.job",
                   "io.gleaner.coordinator.controller.job.spec",
                   "io.gleaner.coordinator.controller.cronjob",
@@ -59,7 +62,7 @@ class CliArchitectureTest {
   void aRunKnowsNoParticularBackend() {
     for (String run : List.of("cli.run", "lifecycle", "control")) {
       for (String backend :
-          List.of("backend.kubernetes", "backend.local", "backend.slurm", "backend.ssh")) {
+          List.of("backend.kubernetes", "backend.local", "backend.slurm..", "backend.ssh")) {
         ArchitectureRules.independent(
                 "io.gleaner.coordinator." + run, "io.gleaner.coordinator." + backend)
             .check(CLASSES);

@@ -10,6 +10,11 @@ import io.fabric8.kubernetes.client.utils.Utils;
 import io.gleaner.coordinator.backend.kubernetes.Cluster;
 import io.gleaner.coordinator.backend.kubernetes.Cluster.ClusterAddress;
 import io.gleaner.coordinator.backend.kubernetes.ClusterConnector;
+import io.gleaner.coordinator.backend.kubernetes.client.cluster.ApiRequests;
+import io.gleaner.coordinator.backend.kubernetes.client.cluster.KubernetesCluster;
+import io.gleaner.coordinator.backend.kubernetes.client.connection.ApiProxy;
+import io.gleaner.coordinator.backend.kubernetes.client.connection.Kubeconfig;
+import io.gleaner.coordinator.backend.kubernetes.client.connection.ServerNameContext;
 import io.gleaner.coordinator.concurrent.RetryLoop;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.process.DaemonThreads;
@@ -46,7 +51,8 @@ public final class KubernetesConnector implements ClusterConnector {
               address.kubeconfig() == null ? null : address.kubeconfig().toAbsolutePath(),
               config.getCurrentContext() == null ? null : config.getCurrentContext().getName(),
               config.getNamespace()),
-          proxy);
+          proxy,
+          KubernetesRuns::new);
     } catch (RuntimeException e) {
       proxy.close();
       throw e;

@@ -4,6 +4,7 @@ import io.gleaner.coordinator.backend.WorkerBackend;
 import io.gleaner.coordinator.backend.WorkerBackendContract;
 import io.gleaner.coordinator.backend.kubernetes.Cluster;
 import io.gleaner.coordinator.backend.kubernetes.KubernetesBackend;
+import io.gleaner.coordinator.backend.kubernetes.client.spec.Jobs;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -29,6 +30,8 @@ class KubernetesBackendTest extends WorkerBackendContract {
 
   @Override
   protected WorkerBackend backend() throws IOException {
+    // A closing pool waits a whole grace period for pods that stay.
+    server.deletePodsWithTheirJob();
     Cluster cluster = server.connect(folder, notice -> {});
     return new KubernetesBackend(
         stop -> cluster,
@@ -41,9 +44,6 @@ class KubernetesBackendTest extends WorkerBackendContract {
   @AfterEach
   protected void closeAll() {
     try (FakeApiServer closing = server) {
-      // The pool would otherwise wait a whole grace period for these pods to stop.
-      pods.clear();
-      show();
       super.closeAll();
     }
   }
