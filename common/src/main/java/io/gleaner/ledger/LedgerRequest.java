@@ -1,6 +1,7 @@
 package io.gleaner.ledger;
 
 import io.gleaner.item.WorkItem;
+import java.util.BitSet;
 import java.util.List;
 import java.util.SortedMap;
 
@@ -280,6 +281,16 @@ public sealed interface LedgerRequest {
    * @param reasons the error of each, by index
    */
   record BuryUnfit(long leader, SortedMap<Long, String> reasons) implements OfLeader {}
+
+  /** Makes a dead letter of an item that must not start, unless it has ended or may be running. */
+  record Reject(long leader, WorkItem item, String reason) implements OfLeader {}
+
+  /**
+   * Marks items as done whose results the leader has from an earlier version of the Job. It must
+   * precede filling, and is ignored once the Job has a mark, a lease or an item that has ended.
+   * None of these items may be published afterwards.
+   */
+  record Keep(long leader, BitSet indexes) implements OfLeader {}
 
   /** Says whether more hosts are starting, for which items that have failed then wait a while. */
   record ExpectHosts(long leader, boolean more) implements OfLeader {}

@@ -27,6 +27,14 @@ final class Cancelling {
     return new LedgerReply.Accepted();
   }
 
+  static LedgerReply reject(LedgerDraft draft, LedgerRequest.Reject request) {
+    long index = request.item().index();
+    if ((draft.state.total < 0 || index < draft.state.total) && !draft.terminal(index)) {
+      buryIfIdle(draft, request.item(), request.reason());
+    }
+    return new LedgerReply.Accepted();
+  }
+
   /** Makes a dead letter of an item for the leader, unless a worker may be running it. */
   static void buryIfIdle(LedgerDraft draft, WorkItem item, String reason) {
     long index = item.index();

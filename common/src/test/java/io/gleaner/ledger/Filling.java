@@ -84,4 +84,16 @@ final class Filling {
     }
     return new Accepted();
   }
+
+  /**
+   * Marks the items as done that an earlier version of the Job has done, unless this one has begun.
+   */
+  static LedgerReply keep(LedgerDraft draft, LedgerRequest.Keep keep) {
+    LedgerState state = draft.state;
+    boolean begun = state.mark + state.done.size() + state.dead.size() + state.leases.size() > 0;
+    if (!begun && state.total < 0 && !state.phase.terminal()) {
+      state.done = state.done.plusAll(keep.indexes().stream().asLongStream().boxed().toList());
+    }
+    return new Accepted();
+  }
 }

@@ -3,6 +3,8 @@ package io.gleaner.ledger;
 import static io.gleaner.ledger.Samples.worker;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.gleaner.item.Bytes;
+import io.gleaner.item.WorkItem;
 import io.gleaner.ledger.LedgerReply.Absent;
 import io.gleaner.ledger.LedgerReply.Accepted;
 import io.gleaner.ledger.LedgerReply.Leading;
@@ -11,6 +13,7 @@ import io.gleaner.ledger.LedgerReply.Opened;
 import io.gleaner.ledger.LedgerReply.SealRefused;
 import io.gleaner.ledger.LedgerReply.Taken;
 import io.gleaner.retry.RetryPolicy;
+import java.util.BitSet;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -130,6 +133,32 @@ abstract class FillingRules extends LedgerFixture {
     assertThat(summary(ledger).view().phase()).isEqualTo(Phase.ACTIVE);
     assertThat(summary(ledger).view().suspended()).isFalse();
     assertThat(summary(ledger).mark()).isZero();
+  }
+
+  @Test
+  void keptAndRejectedItemsEndWithoutRunning() {
+    Ledger ledger = opened(SPEC);
+    BitSet kept = BitSet.valueOf(new long[] {0b11_1111_1001});
+    ask(ledger, new LedgerRequest.Keep(0, kept));
+    ask(ledger, new LedgerRequest.Keep(0, BitSet.valueOf(new long[] {0b110})));
+    var unused = granted(ledger, "w", 2);
+    for (long index = 0; index < 3; index++) {
+      ask(ledger, new LedgerRequest.Reject(0, new WorkItem(index, Bytes.utf8("a")), "no input"));
+    }
+
+    assertThat(reading(ledger).settled().stream()).containsExactly(0, 1, 3, 4, 5, 6, 7, 8, 9);
+    assertThat(summary(ledger).done()).isEqualTo(8);
+    assertThat(reading(ledger).deadLetters(0, 10))
+        .extracting(dead -> dead.index() + " " + dead.letter().error())
+        .containsExactly("1 no input");
+  }
+
+  @Test
+  void nothingIsKeptOnceItemsArePublished() {
+    Ledger ledger = opened(SPEC);
+    ask(ledger, new LedgerRequest.Filled(0, 1, "d1"));
+    ask(ledger, new LedgerRequest.Keep(0, BitSet.valueOf(new long[] {1})));
+    assertThat(summary(ledger).done()).isZero();
   }
 
   @Test

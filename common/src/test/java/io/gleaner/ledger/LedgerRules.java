@@ -130,6 +130,10 @@ public final class LedgerRules {
       return new Accepted();
     } else if (request instanceof LedgerRequest.Filled filled) {
       return Filling.filled(draft, filled);
+    } else if (request instanceof LedgerRequest.Keep keep) {
+      return Filling.keep(draft, keep);
+    } else if (request instanceof LedgerRequest.Reject reject) {
+      return Cancelling.reject(draft, reject);
     } else if (request instanceof LedgerRequest.Seal seal) {
       return Filling.seal(draft, seal);
     } else if (request instanceof LedgerRequest.Unseal) {

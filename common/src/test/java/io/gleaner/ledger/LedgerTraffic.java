@@ -121,9 +121,11 @@ public final class LedgerTraffic {
     }
     int kind = random.nextInt(100);
     if (random.nextInt(32) == 0) {
-      return new LedgerRequest.BuryCancelled(
-          leader(),
-          LongStream.range(0, ITEMS).mapToObj(index -> new WorkItem(index, bytes())).toList());
+      return kind < 20
+          ? new LedgerRequest.Reject(leader(), new WorkItem(kind % ITEMS, bytes()), "no input")
+          : new LedgerRequest.BuryCancelled(
+              leader(),
+              LongStream.range(0, ITEMS).mapToObj(index -> new WorkItem(index, bytes())).toList());
     }
     if (random.nextInt(16) == 0) {
       // Half of these name items that the client holds, which are rare among random ones.

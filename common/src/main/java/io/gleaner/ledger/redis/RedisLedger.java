@@ -310,22 +310,7 @@ public final class RedisLedger implements Ledger, LedgerReading {
 
   /** Returns the indexes of the items that have succeeded. */
   public BitSet done() {
-    return bits(command(redis -> redis.get(keys.named("done"))));
-  }
-
-  /**
-   * Converts a Redis bitmap, or null for a missing key, to a bit set. Redis numbers the bits of
-   * each byte from the highest, and Java from the lowest.
-   */
-  private static BitSet bits(byte @Nullable [] bitmap) {
-    if (bitmap == null) {
-      return new BitSet();
-    }
-    byte[] reversed = new byte[bitmap.length];
-    for (int i = 0; i < bitmap.length; i++) {
-      reversed[i] = (byte) (Integer.reverse(bitmap[i]) >>> 24);
-    }
-    return BitSet.valueOf(reversed);
+    return Bitmaps.decode(command(redis -> redis.get(keys.named("done"))));
   }
 
   private Stream<Long> indexes(String hash) {

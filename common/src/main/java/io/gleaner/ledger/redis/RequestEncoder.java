@@ -60,6 +60,10 @@ final class RequestEncoder {
       call.blob(LedgerBlobs.of(amend.spec()));
     } else if (request instanceof LedgerRequest.Filled filled) {
       call.number(filled.mark()).text(filled.digest());
+    } else if (request instanceof LedgerRequest.Keep keep) {
+      call.blob(Bitmaps.encode(keep.indexes()));
+    } else if (request instanceof LedgerRequest.Reject reject) {
+      call.number(reject.item().index()).blob(reject.item().body().array()).text(reject.reason());
     } else if (request instanceof LedgerRequest.Seal seal) {
       call.number(seal.total());
     } else if (request instanceof LedgerRequest.Estimate estimate) {

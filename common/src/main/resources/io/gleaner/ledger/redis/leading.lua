@@ -57,6 +57,16 @@ function requests.StepDown()
   Job.putAll({leaderHolder = '', leaderToken = 0, leaderUntil = 0})
 end
 
+-- Marks items as done before the Job is filled (model: Filling.keep). ARGV: a bitmap of the items.
+function requests.Keep()
+  local bitmap = Args.text()
+  local begun = Job.mark + Job.doneCount + Items.deadCount() + redis.call('HLEN', Keys.LEASES) > 0
+  if not begun and Job.total < 0 and not Job.hasEnded() then
+    redis.call('SETRANGE', Keys.DONE, 0, bitmap)
+    Job.put('doneCount', redis.call('BITCOUNT', Keys.DONE))
+  end
+end
+
 -- Advances the mark, below which the broker has confirmed every item (model: Filling.filled). ARGV: mark, digest.
 function requests.Filled()
   local mark, digest = Args.number(), Args.text()
@@ -296,6 +306,14 @@ function requests.BuryCancelled()
     if isIdle(index) and Cancellations.has(index) then
       buryAsLeader(index, body)
     end
+  end
+end
+
+-- Makes a dead letter of an item that must not start (model: Cancelling.reject). ARGV: index, body, reason.
+function requests.Reject()
+  local index, body, reason = Args.text(), Args.text(), Args.text()
+  if (Job.total < 0 or tonumber(index) < Job.total) and not Items.isTerminal(index) and isIdle(index) then
+    buryAsLeader(index, body, reason)
   end
 end
 
