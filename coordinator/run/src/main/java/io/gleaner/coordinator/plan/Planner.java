@@ -1,0 +1,142 @@
+package io.gleaner.coordinator.plan;
+
+import io.gleaner.coordinator.plan.Decision.Action;
+import io.gleaner.coordinator.plan.Decision.State;
+import io.gleaner.coordinator.plan.ItemRecord.Standing;
+import io.gleaner.item.Fingerprint;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.EnumSet;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Supplier;
+
+/** The one place that decides whether an item must run again. */
+public final class Planner {
+  private Planner() {}
+
+  /**
+   * Compares a list with the records of a Job.
+   *
+   * @param records the records, oldest first
+   * @param files supplies the state of each item's files, in the order of the list
+   */
+  public static Plan plan(
+      Policy policy, List<ItemRecord> records, List<Identity> list, Supplier<FileState> files) {
+    Matching matching = new Matching(records, list);
+    recognize(policy, matching);
+    BitSet used = matching.pairedRecords();
+    if (policy.kind() == Policy.Kind.REFRESH) {
+      // A row that was edited is other work, and this only finds the reason to give for running it.
+      matching.pair(Standing.DONE, Identity::name);
+    }
+
+    int[] paired = matching.recordsByPosition();
+    List<Decision> decisions = new ArrayList<>(list.size());
+    Map<Decision, Decision> shared = new HashMap<>();
+    for (int position = 0; position < paired.length; position++) {
+      int record = paired[position];
+      FileState now = files.get();
+      Decision decision;
+      if (record == Plan.NONE) {
+        decision = toRun(policy, State.NEW, now);
+      } else if (!used.get(record)) {
+        decision = toRun(policy, State.CELL_CHANGED, now);
+      } else if (policy.redo().test(position)
+          && records.get(record).standing() != Standing.FAILED) {
+        decision = toRun(policy, State.REDO, now);
+      } else {
+        decision = decide(policy, records.get(record), list.get(position), now);
+      }
+      decisions.add(shared.computeIfAbsent(decision, first -> first));
+    }
+    return new Plan(decisions, paired, used, matching.unpaired(Standing.DONE));
+  }
+
+  private static void recognize(Policy policy, Matching matching) {
+    matching.pairUnmoved();
+    for (Standing standing : Standing.values()) {
+      matching.pair(standing, Identity::whole);
+      if (policy.kind() == Policy.Kind.REFRESH) {
+        matching.pair(standing, Identity::cells);
+      }
+    }
+    if (policy.kind() == Policy.Kind.UPDATE_BY_KEY) {
+      for (Standing standing : Standing.values()) {
+        matching.pair(
+            standing,
+            item -> Fingerprint.add(Fingerprint.add(Fingerprint.EMPTY, item.name()), item.cells()));
+      }
+      matching.pairUniqueNames(EnumSet.of(Standing.DONE, Standing.FAILED));
+      matching.pairUniqueNames(EnumSet.allOf(Standing.class));
+    }
+  }
+
+  /** Decides about an item whose record is known. */
+  public static Decision decide(Policy policy, ItemRecord record, Identity item, FileState files) {
+    if (record.standing() == Standing.FAILED) {
+      return toRun(policy, State.FAILED, files);
+    }
+    State state = compare(policy, record, item, files);
+    boolean runs =
+        policy.kind() == Policy.Kind.REFRESH
+            ? state != State.DONE
+            : policy.comparesTimes() && !files.outputIsNewer().getAsBoolean();
+    return runs
+        ? toRun(policy, state == State.DONE ? State.INPUT_CHANGED : state, files)
+        : new Decision(state, Action.KEEP, files.lacksInput());
+  }
+
+  private static State compare(Policy policy, ItemRecord record, Identity item, FileState files) {
+    if (record.identity().cells() != item.cells()) {
+      return State.CELL_CHANGED;
+    }
+    if (files.wantsOutput() && files.output().isEmpty()) {
+      return State.OUTPUT_MISSING;
+    }
+    for (FileState.Input input : files.inputs()) {
+      if (hasChanged(policy, record, input, files)) {
+        return State.INPUT_CHANGED;
+      }
+    }
+    long written = record.output();
+    if (written == ItemRecord.RESULT_LOST) {
+      return State.RESULT_LOST;
+    }
+    if (!files.wantsOutput()
+        || written == ItemRecord.UNKNOWN
+        || written == files.output().orElseThrow()) {
+      return State.DONE;
+    }
+    return written == ItemRecord.OVERWRITTEN ? State.OUTPUT_OVERWRITTEN : State.OUTPUT_UNRECORDED;
+  }
+
+  /**
+   * Returns whether an input differs from the one that a result was made from. One that is gone
+   * does not.
+   */
+  public static boolean hasChanged(
+      Policy policy, ItemRecord record, FileState.Input input, FileState files) {
+    if (input.version().isEmpty()) {
+      return false;
+    }
+    long recorded = record.inputs().applyAsLong(input.name());
+    if (recorded != ItemRecord.UNKNOWN) {
+      return recorded != input.version().getAsLong();
+    }
+    return policy.comparesTimes()
+        ? !files.outputIsNewer().getAsBoolean()
+        : record.startedAt() > 0 && input.modifiedAt() > record.startedAt();
+  }
+
+  private static Decision toRun(Policy policy, State state, FileState files) {
+    if (files.lacksInput()) {
+      boolean fails = policy.strict() || state.isOutOfDate() || files.output().isPresent();
+      return new Decision(state, fails ? Action.FAIL : Action.RUN, true);
+    }
+    boolean skipped =
+        !policy.strict() && policy.comparesTimes() && files.outputIsNewer().getAsBoolean();
+    return new Decision(state, skipped ? Action.SKIP : Action.RUN, false);
+  }
+}
