@@ -88,24 +88,33 @@ public record ItemResult(
 
   /** Returns a copy of this result with a different large output. */
   public ItemResult with(LargeOutput other) {
-    return copy(0, file, other);
+    return copy(number, index, item, file, other);
   }
 
   /** Returns a copy of this result with a different output file. */
   public ItemResult with(OutputFile other) {
-    return copy(0, other, large);
+    return copy(number, index, item, other, large);
   }
 
-  /** Returns a copy of this result with {@code offset} added to both its number and its index. */
-  public ItemResult moved(long offset) {
-    return offset == 0 ? this : copy(offset, file, large);
+  /** Returns a copy of this result with these amounts added to its number and its index. */
+  public ItemResult moved(long numbers, long indexes) {
+    return numbers == 0 && indexes == 0 ? this : as(number + numbers, index + indexes, item);
   }
 
-  private ItemResult copy(long offset, OutputFile other, LargeOutput stored) {
+  /**
+   * Returns a copy of this result for an item that has another place in its list, or other unused
+   * cells.
+   */
+  public ItemResult as(long newNumber, long newIndex, Bytes body) {
+    return copy(newNumber, newIndex, body, file, large);
+  }
+
+  private ItemResult copy(
+      long newNumber, long newIndex, Bytes body, OutputFile other, LargeOutput stored) {
     return new ItemResult(
-        number + offset,
-        index + offset,
-        item,
+        newNumber,
+        newIndex,
+        body,
         attempt,
         worker,
         host,

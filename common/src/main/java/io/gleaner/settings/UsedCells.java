@@ -51,7 +51,7 @@ public final class UsedCells {
     Columns old = Columns.of(before);
     Columns row = Columns.of(now);
     for (int at : wholeItem ? all(row) : positions(now, row)) {
-      if (at >= 0) {
+      if (at >= 0 && !row.values().get(at).equals(now)) {
         boolean named = !row.names().isEmpty();
         int oldAt = named ? old.names().indexOf(row.names().get(at)) : at;
         if (oldAt < 0

@@ -69,6 +69,9 @@ sealed interface Items {
   /** Opens the items for filling. The caller closes the source. */
   ItemSource open(JobFiles files, InputRule rule, Consumer<String> notices);
 
+  /** Opens the items for a single pass. */
+  ItemCursor read(InputRule rule, Consumer<String> notices);
+
   private static Bytes convert(@Nullable Object value, long index) {
     if (value == null) {
       throw GleanerException.configuration("The item at index %s is null.".formatted(index));
@@ -118,6 +121,11 @@ sealed interface Items {
     }
 
     @Override
+    public ItemCursor read(InputRule rule, Consumer<String> notices) {
+      return items();
+    }
+
+    @Override
     public ItemCursor items() {
       return cursor(values.iterator(), () -> {});
     }
@@ -132,8 +140,12 @@ sealed interface Items {
   record Streamed(Stream<?> values) implements Items {
     @Override
     public ItemSource open(JobFiles files, InputRule rule, Consumer<String> notices) {
-      ItemCursor input = cursor(values.iterator(), values::close);
-      return new Spool(files.items()).record(input);
+      return new Spool(files.items()).record(read(rule, notices));
+    }
+
+    @Override
+    public ItemCursor read(InputRule rule, Consumer<String> notices) {
+      return cursor(values.iterator(), values::close);
     }
   }
 
@@ -152,14 +164,20 @@ sealed interface Items {
 
     @Override
     public ItemSource open(JobFiles files, InputRule rule, Consumer<String> notices) {
+      return FileItemSource.canReadAgain(file)
+          ? FileItemSource.open(file, cutBy(rule, notices))
+          : new Spool(files.items()).record(read(rule, notices));
+    }
+
+    @Override
+    public ItemCursor read(InputRule rule, Consumer<String> notices) {
+      return cutBy(rule, notices).read(FileItemSource.stream(file), file.toString(), first -> {});
+    }
+
+    private ItemCut cutBy(InputRule rule, Consumer<String> notices) {
       InputNotices cleaned = new InputNotices("items(Collection)");
       cleaned.deliverTo(notices);
-      ItemCut cut = cut(rule.cleaned(), cleaned);
-      if (FileItemSource.canReadAgain(file)) {
-        return FileItemSource.open(file, cut);
-      }
-      ItemCursor input = cut.read(FileItemSource.stream(file), file.toString(), first -> {});
-      return new Spool(files.items()).record(input);
+      return cut(rule.cleaned(), cleaned);
     }
   }
 }

@@ -3,6 +3,7 @@ package io.gleaner.api;
 import io.gleaner.config.Endpoints;
 import io.gleaner.config.JobName;
 import io.gleaner.config.Quantities;
+import io.gleaner.config.StateFolder;
 import io.gleaner.coordinator.backend.SlotPlan;
 import io.gleaner.coordinator.backend.WorkerBackend;
 import io.gleaner.coordinator.backend.local.LocalBackend;
@@ -10,9 +11,16 @@ import io.gleaner.coordinator.backend.local.ProcessBudget;
 import io.gleaner.coordinator.backend.local.ResourceBudget;
 import io.gleaner.coordinator.control.Caller;
 import io.gleaner.coordinator.control.JobLocator;
+import io.gleaner.coordinator.control.RerunOptions;
 import io.gleaner.coordinator.controller.job.JobSpec;
+import io.gleaner.coordinator.input.InputRule;
 import io.gleaner.coordinator.input.ItemFormat;
+import io.gleaner.coordinator.job.description.CommandSources;
 import io.gleaner.coordinator.job.description.JobDescription;
+import io.gleaner.coordinator.job.session.JobFiles;
+import io.gleaner.coordinator.revision.Redo;
+import io.gleaner.coordinator.revision.Work;
+import io.gleaner.failure.GleanerException;
 import io.gleaner.item.Bytes;
 import io.gleaner.retry.FailureRule;
 import io.gleaner.settings.JobSettings;
@@ -34,6 +42,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -51,6 +60,9 @@ public final class JobBuilder {
   private @Nullable Items items;
   private List<String> command = List.of();
   private @Nullable Class<? extends WorkHandler> handler;
+  private RerunOptions.Mode mode = RerunOptions.Mode.REPEAT;
+  private Redo redo = Redo.NOTHING;
+  private boolean newCommand;
   private Settings settings = Settings.NONE;
   private int parallelism = Runtime.getRuntime().availableProcessors();
   private boolean parallelismGiven;
@@ -248,14 +260,65 @@ public final class JobBuilder {
   }
 
   /**
-   * Skips the items that are up to date: an item runs only if its {@link #output} is missing or
-   * older than its input file.
+   * Declares an input file or folder of each item, and may be called several times. With {@link
+   * #refresh}, an item runs again when an input has changed. Otherwise it runs only if its {@link
+   * #output} is missing or older than an input.
    *
    * @param path the input file's path with placeholders, usually <code>{}</code>
    * @return this builder
    */
   public JobBuilder whenNewer(String path) {
     return add(JobSettings.WHEN_NEWER, path);
+  }
+
+  /**
+   * Brings a named Job up to date. The items may differ from those of its last run. Those run that
+   * are new or have failed, or whose cells, inputs or output have changed. The results cover the
+   * whole list, and an index is a position in it. {@link #start} reads all items before it returns.
+   *
+   * @return this builder
+   */
+  public JobBuilder refresh() {
+    mode = RerunOptions.Mode.REFRESH;
+    return this;
+  }
+
+  /**
+   * Makes {@link #refresh} run a finished item again, and may be called several times.
+   *
+   * @param index the item's position in the list, from 0
+   * @return this builder
+   */
+  public JobBuilder redo(long index) {
+    require(index >= 0, "The index of an item must not be negative.");
+    redo =
+        new Redo(
+            redo.all(),
+            Stream.concat(redo.numbers().stream(), Stream.of(index + 1))
+                .collect(Collectors.toSet()));
+    return this;
+  }
+
+  /**
+   * Makes {@link #refresh} run all finished items again. If the last run has begun that and did not
+   * complete, this one continues it.
+   *
+   * @return this builder
+   */
+  public JobBuilder redoAll() {
+    redo = new Redo(true, redo.numbers());
+    return this;
+  }
+
+  /**
+   * Keeps the results of finished items although the command, the handler's classes, the folder, a
+   * script or a variable has changed.
+   *
+   * @return this builder
+   */
+  public JobBuilder newCommand() {
+    newCommand = true;
+    return this;
   }
 
   /**
@@ -770,10 +833,28 @@ public final class JobBuilder {
           "The Job has no items: call items, itemsFromLines or itemsFromCsv.");
     }
     JobDescription description = describe(given.format());
+    Work work =
+        JobException.translating(
+            () -> new Work(description.handler(), description.command(), List.of(), List.of()));
+    try {
+      RerunOptions.check(mode, name != null, work, newCommand, redo, Naming.METHOD);
+    } catch (GleanerException e) {
+      throw new IllegalArgumentException(e.getMessage(), e);
+    }
     WorkerBackend backend = backend(description);
+    RerunOptions options =
+        new RerunOptions(
+            mode,
+            description.ledgerSpec(InputRule.RAW),
+            work,
+            backend.workingFolder(),
+            () -> CommandSources.of(description, env),
+            newCommand,
+            redo,
+            Naming.METHOD);
     Consumer<JobSummary> progress = onProgress;
     return JobException.translating(
-        () -> StartedJob.start(locator(), name, description, given, backend, progress));
+        () -> StartedJob.start(locator(), name, description, given, options, backend, progress));
   }
 
   /**
@@ -848,6 +929,13 @@ public final class JobBuilder {
         "parallelism must be between 1 and %s, not %s."
             .formatted(SlotPlan.MAX_PARALLELISM, parallelism));
     Settings all = place == null ? settings : PythonHandler.sendingSource(settings);
+    JobName named = name;
+    if (mode == RerunOptions.Mode.REFRESH
+        || (named != null
+            && JobException.translating(
+                () -> JobFiles.wereRefreshed(StateFolder.of(named, env))))) {
+      all = all.with(JobSettings.PLANNED, true);
+    }
     if (format == ItemFormat.CSV) {
       all = all.with(JobSettings.COLUMNS, true);
     }

@@ -9,9 +9,10 @@ import io.gleaner.coordinator.control.Caller;
 import io.gleaner.coordinator.control.ItemCancellation;
 import io.gleaner.coordinator.control.JobLocator;
 import io.gleaner.coordinator.control.NamedJobHome;
-import io.gleaner.coordinator.control.RunRequest;
-import io.gleaner.coordinator.input.InputRule;
+import io.gleaner.coordinator.control.Rerun;
+import io.gleaner.coordinator.control.RerunOptions;
 import io.gleaner.coordinator.input.ItemSource;
+import io.gleaner.coordinator.input.Spool;
 import io.gleaner.coordinator.job.description.JobDescription;
 import io.gleaner.coordinator.job.description.JobParameters;
 import io.gleaner.coordinator.job.session.JobFiles;
@@ -84,6 +85,7 @@ final class StartedJob implements Job, ResultIterator.Source {
       @Nullable JobName given,
       JobDescription description,
       Items items,
+      RerunOptions options,
       WorkerBackend backend,
       Consumer<JobSummary> progress) {
     Caller caller = locator.caller();
@@ -109,13 +111,16 @@ final class StartedJob implements Job, ResultIterator.Source {
     try {
       StopSignal stop = new StopSignal();
       boolean isNew = !folder.exists();
-      JobHome home = new NamedJobHome(locator, name, isNew, servers -> request(description));
+      Rerun rerun = new Rerun(options, new GivenItems(items, caller::say), null, stop);
+      JobHome home =
+          new NamedJobHome(
+              locator, name, isNew, servers -> rerun.request(servers, ROLE, QueueType.QUORUM));
       JobRun run = JobRun.open(home, backend, stop);
       resources.add(run::close);
       // A new Job that fails to start leaves nothing behind.
       run.discardOnClose(isNew && run.session().opened().created());
-      Owner owner = new Owner(caller, items, run.session().spec(), progress);
-      run.adopt(owner, description, caller.env(), /* newCommand= */ false).ifPresent(caller::say);
+      Owner owner = new Owner(caller, items, run.session().spec(), rerun.isPlanned(), progress);
+      run.adopt(owner, description, caller.env(), options.newCommand()).ifPresent(caller::say);
       var unused = run.start(owner);
       run.discardOnClose(given == null);
 
@@ -138,14 +143,6 @@ final class StartedJob implements Job, ResultIterator.Source {
     return Optional.ofNullable(OPEN.get(folder.path()));
   }
 
-  private static RunRequest request(JobDescription description) {
-    return new RunRequest(
-        ROLE,
-        QueueType.QUORUM,
-        /* newCommand= */ false,
-        earlier -> description.ledgerSpec(earlier.inputRule(new InputRule(true, 0, false))));
-  }
-
   private void begin() {
     task = Task.start("gleaner-job-" + name(), this::execute);
   }
@@ -163,12 +160,13 @@ final class StartedJob implements Job, ResultIterator.Source {
       throw owner.withWorkerError(e);
     }
     requireAllResults(run.results().log(), run.session().summary());
+    run.files().noteShown(run.results().bytes());
   }
 
   /** Throws if some results are not in the log, because another machine has collected them. */
   static void requireAllResults(ResultLog log, io.gleaner.ledger.JobSummary job) {
     GleanerException.refuseIf(
-        log.next() - log.earlier().count() < job.resultsFrom() || log.missing() > 0,
+        log.next() - log.earlier().firstNumber() < job.resultsFrom() || log.missing() > 0,
         "Some results of Job %s are not on this machine: they were collected elsewhere."
             .formatted(job.job()));
   }
@@ -336,10 +334,17 @@ final class StartedJob implements Job, ResultIterator.Source {
     private final Caller caller;
     private final Items items;
     private final LedgerSpec spec;
+    private final boolean planned;
     private final Consumer<JobSummary> progress;
     private volatile String workerError = "";
 
-    Owner(Caller caller, Items items, LedgerSpec spec, Consumer<JobSummary> progress) {
+    Owner(
+        Caller caller,
+        Items items,
+        LedgerSpec spec,
+        boolean planned,
+        Consumer<JobSummary> progress) {
+      this.planned = planned;
       this.caller = caller;
       this.items = items;
       this.spec = spec;
@@ -348,7 +353,9 @@ final class StartedJob implements Job, ResultIterator.Source {
 
     @Override
     public ItemSource openInput(JobFiles files) {
-      return items.open(files, JobParameters.inputRule(spec.parameters()), caller::say);
+      return planned
+          ? new Spool(files.items())
+          : items.open(files, JobParameters.inputRule(spec.parameters()), caller::say);
     }
 
     @Override
@@ -358,7 +365,12 @@ final class StartedJob implements Job, ResultIterator.Source {
 
     @Override
     public boolean comparesInput() {
-      return true;
+      return !planned;
+    }
+
+    @Override
+    public boolean isPlanned() {
+      return planned;
     }
 
     @Override

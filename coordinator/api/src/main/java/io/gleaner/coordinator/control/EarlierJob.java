@@ -8,6 +8,7 @@ import io.gleaner.coordinator.job.session.JobSession;
 import io.gleaner.coordinator.job.session.QueueAccess;
 import io.gleaner.disk.FileErrors;
 import io.gleaner.ledger.JobSummary;
+import io.gleaner.ledger.LedgerSpec;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -49,20 +50,35 @@ public record EarlierJob(
   }
 
   /**
-   * Returns the rule by which the input must be read: the earlier Job's, or else the wanted one.
+   * Creates and returns the Job that a run was about to create when it was killed, if there is one.
    */
-  public InputRule inputRule(InputRule wanted) {
-    return stored
-        .map(job -> JobParameters.inputRule(job.spec().parameters()))
-        .or(() -> leftByUpdate.map(EarlierJob::keptRule))
-        .orElse(wanted);
+  Optional<JobSummary> completeReplacement(JobServers servers, LedgerSpec asked, StopToken stop) {
+    return leftByUpdate.map(
+        left -> {
+          LedgerSpec spec = asked.withParameters(keptParameters(left, asked));
+          try (JobSession session =
+              servers
+                  .ledger("update", stop)
+                  .handOver(
+                      calls -> {
+                        queue.createFor(servers.job(), calls);
+                        return JobSession.open(
+                            calls,
+                            servers.job(),
+                            spec,
+                            /* newCommand= */ false,
+                            servers.caller().holder());
+                      })) {
+            return session.summary();
+          }
+        });
   }
 
-  private static InputRule keptRule(JobFiles left) {
+  private static String keptParameters(JobFiles left, LedgerSpec asked) {
     try {
-      return JobParameters.inputRule(Files.readString(left.parameters())).forUpdate();
+      return Files.readString(left.parameters());
     } catch (NoSuchFileException e) {
-      return InputRule.RAW.forUpdate();
+      return JobParameters.withInputRule(asked.parameters(), InputRule.RAW.forUpdate());
     } catch (IOException e) {
       throw FileErrors.reading(left.parameters(), e);
     }

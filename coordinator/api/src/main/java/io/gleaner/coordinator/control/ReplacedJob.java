@@ -1,81 +1,74 @@
 package io.gleaner.coordinator.control;
 
 import io.gleaner.coordinator.concurrent.StopToken;
-import io.gleaner.coordinator.items.fill.StaleOutputs;
 import io.gleaner.coordinator.job.session.JobFiles;
 import io.gleaner.coordinator.job.session.JobSession;
-import io.gleaner.coordinator.job.session.QueueAccess;
 import io.gleaner.coordinator.job.session.SpecDifference;
 import io.gleaner.coordinator.lifecycle.leftovers.Leftovers;
 import io.gleaner.coordinator.lifecycle.notify.EndNotice;
 import io.gleaner.coordinator.lifecycle.notify.EndNotice.EndListener;
 import io.gleaner.coordinator.results.collect.Collector;
 import io.gleaner.coordinator.results.output.Results;
+import io.gleaner.coordinator.revision.RepeatedJob;
 import io.gleaner.coordinator.terminal.Texts;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.ledger.JobSummary;
 import io.gleaner.ledger.LedgerRequest;
-import io.gleaner.ledger.LedgerSpec;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An existing Job that an update may replace with the next one of its name. This process leads it
- * until it is closed.
+ * An existing Job that a run may replace with the next one of its name. This process leads it until
+ * it is closed.
  */
-public final class ReplacedJob implements AutoCloseable {
+final class ReplacedJob implements AutoCloseable {
   private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
 
   private final JobServers servers;
   private final JobSession session;
   private final JobFiles files;
   private final StopToken stop;
+  private final RerunOptions options;
+  private final Results results;
 
-  private ReplacedJob(JobServers servers, JobSession session, JobFiles files, StopToken stop) {
+  private ReplacedJob(
+      JobServers servers,
+      JobSession session,
+      JobFiles files,
+      RerunOptions options,
+      StopToken stop) {
+    this.options = options;
+    this.results = Results.open(files, files.results());
     this.servers = servers;
     this.session = session;
     this.files = files;
     this.stop = stop;
   }
 
-  /** Compares the next list with the results of the Job that is being replaced. */
-  @FunctionalInterface
-  public interface ListComparison {
-    /**
-     * Leaves the unfinished items of the next list in the Job's folder, or throws to refuse it.
-     *
-     * @param listIsLogged whether every item of the previous list has a result
-     */
-    void compare(Results results, boolean listIsLogged);
-  }
-
   /**
-   * Takes the lead of the existing Job, unless the update has another command or folder.
-   *
-   * @param workingFolder the folder in which the commands run, if it is on this machine
-   * @param newCommand whether the user accepts another command or folder
+   * Takes the lead of the existing Job, unless an update has another command or folder. A refresh
+   * checks those later, when it knows whether anything has finished.
    */
-  public static ReplacedJob lead(
-      JobServers servers,
-      String role,
-      LedgerSpec asked,
-      Optional<Path> workingFolder,
-      boolean newCommand,
-      StopToken stop) {
+  static ReplacedJob lead(JobServers servers, String role, RerunOptions options, StopToken stop) {
+    boolean checks = options.mode() != RerunOptions.Mode.REFRESH;
     JobSession session = servers.session(role, stop);
     try {
       GleanerException.refuseIf(
           !servers.own() && servers.haveApplied(),
           "Job %s was applied, and its list with it: take another --job.".formatted(servers.job()));
-      if (!newCommand) {
-        SpecDifference.checkCommand(servers.job(), session.spec(), asked);
+      if (checks && !options.newCommand()) {
+        SpecDifference.checkCommand(servers.job(), session.spec(), options.asked());
       }
       session.lead(servers.files(session.uid()));
       JobFiles files = servers.files(session.uid()).prepare();
-      workingFolder.ifPresent(here -> files.runIn(here.toString(), newCommand));
-      return new ReplacedJob(servers, session, files, stop);
+      options
+          .workingFolder()
+          .filter(here -> checks)
+          .ifPresent(here -> files.runIn(here.toString(), options.newCommand()));
+      return new ReplacedJob(servers, session, files, options, stop);
     } catch (RuntimeException e) {
       try (session) {
         throw e;
@@ -83,50 +76,79 @@ public final class ReplacedJob implements AutoCloseable {
     }
   }
 
-  public JobFiles files() {
+  JobFiles files() {
     return files;
   }
 
-  public boolean hasEnded() {
-    return session.summary().ended();
+  JobSession session() {
+    return session;
   }
 
-  /** Collects the Job's results, and returns whether the output of any is out of date. */
-  public boolean hasAny(StaleOutputs stale) {
-    try (Results results = Results.open(files, files.results())) {
-      Collector.showNow(session, results);
-      return stale.anyIn(results.log());
-    }
+  Results results() {
+    return results;
   }
 
   /**
-   * Ends the Job, collects its results, has them compared with the next list, and deletes the Job.
+   * Collects the Job's results, and returns whether {@code --when-newer} wants any of them made
+   * again.
+   */
+  boolean hasItemsToRemake() {
+    Collector.showNow(session, results);
+    return RepeatedJob.check(files, results.log(), options.work()).hasItemsToRun();
+  }
+
+  /**
+   * Collects the Job's results. Throws a configuration error if some are not on this machine.
+   *
+   * @param resultFile the user's file of JSON Lines, from which a refresh takes what the first
+   *     release has delivered
+   */
+  void collect(Optional<Path> resultFile) {
+    boolean refreshes = options.mode() == RerunOptions.Mode.REFRESH;
+    if (refreshes) {
+      results.acceptLostOutputs();
+    }
+    if (refreshes && results.log().missing() > 0) {
+      resultFile.filter(Files::exists).ifPresent(file -> results.log().copy(file).close());
+    } else {
+      long lacking =
+          Math.max(session.summary().resultsFrom() - results.next(), results.log().missing());
+      GleanerException.refuseIf(
+          lacking > 0 && !options.redo().all(),
+          "What job %s has done is not known here. It lacks %s, which may have been deleted, or collected on another machine or into a file. Run it there, or take another --job."
+              .formatted(servers.job(), Texts.count(lacking, "stored result")));
+    }
+    Collector.showNow(session, results);
+  }
+
+  /**
+   * Ends the Job, and collects its last results. Returns whether there were any.
    *
    * @param listener receives the Job's end notification, if a killed run has not sent it
    * @param foreignWorkers whether someone else starts the workers, which must have stopped already
    */
-  public void replace(
-      QueueAccess queue,
-      @Nullable EndListener listener,
-      boolean foreignWorkers,
-      ListComparison comparison) {
-    requireNoneFound();
-    if (listener != null && hasEnded()) {
+  boolean end(@Nullable EndListener listener, boolean foreignWorkers) {
+    if (listener != null && session.summary().ended()) {
       var unused = new EndNotice(listener, stop, servers.caller()::say).tell(session);
     }
-    end(foreignWorkers);
-    files.keepParameters(session.spec().parameters());
-    collectAndCompare(comparison);
-    queue.admin().delete();
-    session.delete();
+    stopItems(foreignWorkers);
+    long before = results.next();
+    Collector.showNow(session, results);
+    return results.next() > before;
   }
 
   /**
    * Refuses the update while items that other items added are unfinished. They are in no list, so
    * they would be lost.
    */
-  private void requireNoneFound() {
+  void requireNoneFound() {
     JobSummary seen = session.summary();
+    if (options.mode() == RerunOptions.Mode.REFRESH) {
+      GleanerException.refuseIf(
+          seen.total() > seen.mark(),
+          "Job %s cannot be refreshed, because its items have added others, which are in no list. Use --update, or another --job."
+              .formatted(servers.job()));
+    }
     GleanerException.refuseIf(
         !session.read(it -> it.found(seen.mark(), seen.total())).isEmpty(),
         ("Items of job %s have found others, which are in no list, and not all of these are done:"
@@ -135,7 +157,7 @@ public final class ReplacedJob implements AutoCloseable {
   }
 
   /** Ends the Job and waits until no item runs. */
-  private void end(boolean foreignWorkers) {
+  private void stopItems(boolean foreignWorkers) {
     Leftovers left = Leftovers.in(files.folder(), servers.caller().env());
     Leftovers unused = left.stop(session, "the list was updated");
     if (servers.own()) {
@@ -158,22 +180,10 @@ public final class ReplacedJob implements AutoCloseable {
     }
   }
 
-  private void collectAndCompare(ListComparison comparison) {
-    try (Results results = Results.open(files, files.results())) {
-      JobSummary seen = session.summary();
-      long lacking = Math.max(seen.resultsFrom() - results.next(), results.log().missing());
-      GleanerException.refuseIf(
-          lacking > 0,
-          ("What job %s has done is not known here. It lacks %s, which may have been deleted, or"
-                  + " collected on another machine or into a file. Run it there, or take another --job.")
-              .formatted(servers.job(), Texts.count(lacking, "stored result")));
-      Collector.showNow(session, results);
-      comparison.compare(results, seen.total() == seen.done() + seen.failed());
-    }
-  }
-
   @Override
   public void close() {
-    session.close();
+    try (session) {
+      results.close();
+    }
   }
 }

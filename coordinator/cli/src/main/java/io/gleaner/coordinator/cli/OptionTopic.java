@@ -13,6 +13,7 @@ import io.gleaner.coordinator.cli.options.ParallelismOptions;
 import io.gleaner.coordinator.cli.options.ProgressOptions;
 import io.gleaner.coordinator.cli.options.ResultOptions;
 import io.gleaner.coordinator.cli.run.FillCommand;
+import io.gleaner.coordinator.cli.run.RedoOptions;
 import io.gleaner.coordinator.cli.run.RunCommand;
 import io.gleaner.settings.MetricsOptions;
 import io.gleaner.settings.ParallelTimeout;
@@ -44,13 +45,14 @@ record OptionTopic(String heading, Set<Object> members) {
               FillCommand.class,
               ParallelismOptions.class,
               "--concurrency"),
+          topic(
+              "Running again", RedoOptions.class, "--refresh", "--update", "--key", "--when-newer"),
           topic("Items", Section.ITEMS, ItemOptions.class, CutOptions.class, BlockOptions.class),
           topic("The command", Section.COMMAND),
           topic(
               "Results and output files",
               ResultOptions.class,
               "--output",
-              "--when-newer",
               "--send-output",
               "--max-result",
               "--max-waiting-results"),

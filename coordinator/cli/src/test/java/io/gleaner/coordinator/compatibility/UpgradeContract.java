@@ -199,6 +199,39 @@ abstract class UpgradeContract {
         .isEqualTo(results("a b c d"));
   }
 
+  @EachRelease
+  void aRefreshRunsNoFinishedItemAgain(String release) throws Exception {
+    Fixture stored = open(release, "failed", "killed");
+    stored.repair();
+    Files.writeString(stored.file("next.txt"), "c\nnew\nbad\na\n");
+
+    stored.gleaner(
+        0, "run --job %failed --refresh -p 1 -a ./next.txt --results ./failed.jsonl" + COMMAND);
+    Fixture.Output resumed =
+        stored.gleaner(0, "run --job %killed --refresh -p 1 -k -a ./slow.txt" + COMMAND);
+
+    assertThat(stored.started("failed")).containsOnlyOnce("a", "c", "new");
+    assertThat(outputs(stored.file("failed.jsonl"))).isEqualTo(results("c a new bad"));
+    assertThat(stored.started("killed")).containsOnlyOnce("a", "b", "d", "e", "f");
+    if (release.equals("c732534")) {
+      assertThat(resumed.err()).contains("no stored output for 2 items");
+    } else {
+      assertThat(resumed.out().lines().toList()).isEqualTo(results("a b slow d e f"));
+    }
+  }
+
+  @ParameterizedTest(name = "stored by {0}")
+  @MethodSource("releasesWithUpdate")
+  void aRefreshFindsTheResultsOfAllEarlierLists(String release) throws Exception {
+    Fixture stored = open(release, "updated");
+
+    String printed =
+        stored.gleaner(0, "run --job %updated --refresh -p 1 -k" + COMMAND + " ::: d b a").out();
+
+    assertThat(printed.lines().toList()).isEqualTo(results("d b a"));
+    assertThat(stored.started("updated")).containsExactly("a", "b", "c", "d");
+  }
+
   static List<String> releasesWithTables() throws IOException {
     return releasesWithLogs().stream().filter(release -> !release.equals("018647d0")).toList();
   }

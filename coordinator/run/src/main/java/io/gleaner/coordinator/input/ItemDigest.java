@@ -101,7 +101,7 @@ public final class ItemDigest {
     public static GleanerException otherInput(String why) {
       return GleanerException.configuration(
           ("This is not the input that this job was started with: " + why)
-              + " Give the same input to resume the job, --update to run what is new in this one, or"
+              + " Give the same input to resume the job, --refresh or --update to go on with this one, or"
               + " another --job for a new job.");
     }
   }

@@ -48,7 +48,7 @@ final class RepeatableFile {
     Block first = blocks.get(index);
     if (!first.equals(Block.of(bytes, Math.min(length, first.length())))) {
       throw GleanerException.configuration(
-          "%s has changed during the run, which still needs its items. Restore it and repeat the command, or add --update to continue with the new list. Finished items are kept."
+          "%s has changed during the run, which still needs its items. Restore it and repeat the command, or add --refresh or --update to continue with the new list. Finished items are kept."
               .formatted(file));
     }
     return first.length();

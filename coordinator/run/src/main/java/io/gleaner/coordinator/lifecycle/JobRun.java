@@ -5,6 +5,7 @@ import io.gleaner.coordinator.concurrent.Background;
 import io.gleaner.coordinator.concurrent.CloseStack;
 import io.gleaner.coordinator.concurrent.StopSignal;
 import io.gleaner.coordinator.concurrent.StopToken;
+import io.gleaner.coordinator.input.ItemDigest;
 import io.gleaner.coordinator.input.ItemSource;
 import io.gleaner.coordinator.input.Spool;
 import io.gleaner.coordinator.items.fill.Filler;
@@ -21,11 +22,15 @@ import io.gleaner.coordinator.lifecycle.notify.EndNotice;
 import io.gleaner.coordinator.lifecycle.notify.EndNotice.EndListener;
 import io.gleaner.coordinator.results.collect.Collector;
 import io.gleaner.coordinator.results.output.Results;
+import io.gleaner.coordinator.revision.InputStamper;
+import io.gleaner.coordinator.revision.RepeatedJob;
+import io.gleaner.coordinator.revision.Work;
+import io.gleaner.coordinator.store.EarlierResults;
 import io.gleaner.coordinator.store.ResultSink;
-import io.gleaner.coordinator.watch.progress.MissingResults;
 import io.gleaner.failure.ErrorKind;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.ledger.JobSummary;
+import io.gleaner.ledger.LedgerRequest;
 import io.gleaner.settings.HandlerSettings;
 import java.time.Duration;
 import java.util.List;
@@ -177,10 +182,18 @@ public final class JobRun implements AutoCloseable {
       pipeline.unseal();
     }
     JobSummary job = session().summary();
-    found = job;
     if (adopted != null) {
-      MissingResults.of(opened.log(), job, adopted.handler().output()).forEach(owner::notice);
+      Work work = new Work(adopted.handler(), adopted.command(), List.of(), owner.destinations());
+      if (!owner.isPlanned()) {
+        RepeatedJob.check(files(), opened.log(), work)
+            .notices(opened.log(), job)
+            .forEach(owner::notice);
+      }
+      if (!job.ended() && work.hasInputs() && (owner.isPlanned() || !home.job().isGenerated())) {
+        pipeline.watchItems(() -> new InputStamper(session(), files(), work));
+      }
     }
+    found = job;
     owner.found(job);
     if (input == null && (!job.ended() || owner.comparesInput())) {
       openInput(owner);
@@ -368,6 +381,26 @@ public final class JobRun implements AutoCloseable {
       session().lead();
     } else {
       session().lead(files());
+      keepEarlierResults();
+    }
+  }
+
+  /** Tells the ledger which items of a refreshed list are done, before any is published. */
+  private void keepEarlierResults() {
+    if (session().opened().total() >= 0) {
+      return;
+    }
+    EarlierResults earlier = files().earlier();
+    if (earlier.rewritten() == null || earlier.standing().isEmpty()) {
+      return;
+    }
+    session().asLeaderDurably(token -> new LedgerRequest.Keep(token, earlier.standing()));
+    ItemDigest.HighWaterMark list = files().plan().orElseThrow().list();
+    if (earlier.standing().cardinality() == list.items()) {
+      // With nothing to publish, the Job ends before any worker is started.
+      session().asLeader(token -> new LedgerRequest.Filled(token, list.items(), list.digest()));
+      session().asLeaderDurably(token -> new LedgerRequest.Seal(token, list.items()));
+      pipeline.refresh();
     }
   }
 

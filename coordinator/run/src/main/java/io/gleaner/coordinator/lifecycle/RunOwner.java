@@ -5,6 +5,8 @@ import io.gleaner.coordinator.job.session.JobFiles;
 import io.gleaner.coordinator.results.output.Results;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.ledger.JobSummary;
+import java.nio.file.Path;
+import java.util.List;
 import java.util.OptionalLong;
 import java.util.function.Supplier;
 
@@ -25,6 +27,21 @@ public interface RunOwner {
    * that other items under the same name are not reported as done.
    */
   boolean comparesInput();
+
+  /**
+   * Returns whether this run has compared its whole list with the Job's records, and has told the
+   * user.
+   */
+  default boolean isPlanned() {
+    return false;
+  }
+
+  /**
+   * Returns the files to which the run itself writes, and which are no part of any input folder.
+   */
+  default List<Path> destinations() {
+    return List.of();
+  }
 
   /** Returns whether the input may have further items after all those of the earlier runs. */
   default boolean extendsInput() {

@@ -8,7 +8,10 @@ import io.gleaner.coordinator.concurrent.Background;
 import io.gleaner.coordinator.concurrent.StopSignal;
 import io.gleaner.coordinator.concurrent.StopToken;
 import io.gleaner.coordinator.concurrent.StoppedException;
+import io.gleaner.coordinator.input.ItemCursor;
+import io.gleaner.coordinator.input.ItemDigest;
 import io.gleaner.coordinator.input.ItemSource;
+import io.gleaner.coordinator.input.WatchedItems;
 import io.gleaner.coordinator.items.fill.BacklogFeeder;
 import io.gleaner.coordinator.items.fill.Filler;
 import io.gleaner.coordinator.items.fill.Republisher;
@@ -19,6 +22,7 @@ import io.gleaner.coordinator.results.collect.LogCollector;
 import io.gleaner.coordinator.results.output.Results;
 import io.gleaner.coordinator.transfer.FileSender;
 import io.gleaner.failure.GleanerException;
+import io.gleaner.item.WorkItem;
 import io.gleaner.ledger.JobSummary;
 import io.gleaner.ledger.LedgerReply;
 import io.gleaner.ledger.LedgerRequest;
@@ -35,6 +39,7 @@ import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -53,6 +58,7 @@ final class RunPipeline {
   private final StopSignal stop;
   private final LiveScaling scaling = new LiveScaling();
   private SendSettings send = SendSettings.NONE;
+  private Optional<Supplier<Consumer<WorkItem>>> watcher = Optional.empty();
   private Optional<ItemNeeds> needs = Optional.empty();
   private volatile JobSession session;
   private volatile @Nullable Filler filler;
@@ -96,6 +102,28 @@ final class RunPipeline {
     send = files;
   }
 
+  /**
+   * Makes each {@link #execute} show the items to a new listener before any worker can get them.
+   */
+  void watchItems(Supplier<Consumer<WorkItem>> listeners) {
+    watcher = Optional.of(listeners);
+  }
+
+  private ItemSource watched(ItemSource input) {
+    if (watcher.isEmpty()) {
+      return input;
+    }
+    ItemSource watched = new WatchedItems(input, watcher.get().get());
+    if (job.files().plan().isPresent()) {
+      // An item that is rejected must have ended before it could become part of a chunk.
+
+      try (ItemCursor items = watched.bufferedItems()) {
+        items.watchedBy(item -> stop.goOnOrThrow(Duration.ZERO)).drain();
+      }
+    }
+    return watched;
+  }
+
   /** Makes {@link #execute} keep a backlog, if workers with these settings use one. */
   void sizeItemsBy(HandlerSettings handler) {
     needs = Optional.of(handler).filter(HandlerSettings::usesBacklog).map(HandlerSettings::needs);
@@ -110,7 +138,11 @@ final class RunPipeline {
    * Fills the Job, keeps its workers running and collects its results, until the Job has ended or
    * the run is stopped. An error is thrown only after all workers have ended.
    */
-  RunEnd execute(ItemSource input, Results results, WorkerBackend backend, RunOwner owner) {
+  RunEnd execute(ItemSource given, Results results, WorkerBackend backend, RunOwner owner) {
+    if (!owner.isPlanned()) {
+      requirePlannedList(given);
+    }
+    ItemSource input = watched(given);
     StopSignal over = new StopSignal();
     StopToken whileRunning = time -> !over.requested() && stop.pause(time) && !over.requested();
     FileSender sender =
@@ -134,6 +166,22 @@ final class RunPipeline {
           });
     } finally {
       over.request();
+    }
+  }
+
+  /**
+   * Refuses another list for a Job whose kept results belong to the positions of the planned one.
+   */
+  private void requirePlannedList(ItemSource input) {
+    if (session.opened().total() < 0 && job.files().earlier().rewritten() != null) {
+      ItemDigest.HighWaterMark planned = job.files().plan().orElseThrow().list();
+      try (ItemCursor items = input.items()) {
+        ItemDigest unused = planned.check(items);
+        if (items.next() != null) {
+          throw ItemDigest.HighWaterMark.otherInput(
+              "it has more than the " + planned.items() + " items of before.");
+        }
+      }
     }
   }
 

@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.BitSet;
+import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -110,5 +111,27 @@ public record EarlierResults(
   /** Returns how many done items of the current list the ledger does not count. */
   public int doneOutsideLedger() {
     return rewritten == null ? standing.cardinality() : 0;
+  }
+
+  /**
+   * Returns the uid for a rewritten copy of this log. It differs from this one only after a dot, so
+   * a user's copy of the log is known to be this Job's, but out of date.
+   */
+  public String uidAfterRewriting() {
+    return origin(uid) + "." + UUID.randomUUID().toString().substring(0, 8);
+  }
+
+  /** Returns whether the log, or one that it continues, has been rewritten. */
+  public boolean wasEverRewritten() {
+    return !origin(uid).equals(uid);
+  }
+
+  /** Returns whether a uid is that of any version of this log. */
+  boolean isVersionOf(String other) {
+    return origin(other).equals(origin(uid));
+  }
+
+  private static String origin(String uid) {
+    return uid.split("\\.", 2)[0];
   }
 }

@@ -65,14 +65,6 @@ record ResultLine(String uid, long index, long number, String status) {
     return name.equals(json.nextFieldName()) && json.nextToken() == type;
   }
 
-  /** Returns the item of a line, without parsing the fields after it. */
-  static Bytes item(byte[] line) throws IOException {
-    try (JsonParser json = JSON.createParser(line)) {
-      json.nextToken();
-      return bytes(at("item", json));
-    }
-  }
-
   /** Returns false if the line cannot refer to an --output file or to a large output. */
   static boolean mayNameFile(byte[] line) {
     // Inside a string these quotes would be escaped.

@@ -5,7 +5,6 @@ import io.gleaner.disk.FileErrors;
 import io.gleaner.disk.LineReader;
 import io.gleaner.failure.ErrorKind;
 import io.gleaner.failure.GleanerException;
-import io.gleaner.item.Bytes;
 import io.gleaner.ledger.ItemResult;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -71,7 +70,7 @@ public final class ResultLog implements ResultSink {
    *     results, or a transient one if another process is writing it
    */
   public static ResultLog open(Path file, String job, EarlierResults earlier) {
-    return new ResultLog(file, job, earlier, earlier.count(), earlier.bytes()).opened();
+    return new ResultLog(file, job, earlier, earlier.firstNumber(), earlier.bytes()).opened();
   }
 
   private ResultLog opened() {
@@ -86,20 +85,22 @@ public final class ResultLog implements ResultSink {
 
   /** Opens a log for reading while another process may write it. The file need not exist yet. */
   public static ResultLog follow(Path file, String job, EarlierResults earlier) {
-    ResultLog log = new ResultLog(file, job, earlier, earlier.count(), earlier.bytes());
+    ResultLog log = new ResultLog(file, job, earlier, earlier.firstNumber(), earlier.bytes());
     log.refresh();
     return log;
   }
 
   /**
    * Opens another file as a copy of this log. If it holds the results of a different Job without a
-   * chosen name, it is emptied first.
+   * chosen name, or this log before it was rewritten, it is emptied first.
    */
   public ResultLog copy(Path to) {
     try (AppendChannel there = new AppendChannel(to)) {
       LineReader first = there.lines(0);
       ResultLine line = first.next() ? ResultLine.parse(first.line()) : null;
-      if (line != null && !line.uid().equals(earlier.uid()) && ResultLine.isUnnamed(first.line())) {
+      if (line != null
+          && !line.uid().equals(earlier.uid())
+          && (earlier.isVersionOf(line.uid()) || ResultLine.isUnnamed(first.line()))) {
         there.truncate(0);
         OutputFolder.beside(to).clear();
       }
@@ -427,42 +428,25 @@ public final class ResultLog implements ResultSink {
    * @param standing the indexes of the items that are done and in the next Job's list
    */
   public synchronized EarlierResults toNext(long shown, BitSet standing) {
-    long count = Math.max(next, highest + 1);
+    long count = Math.max(Math.max(next, highest + 1), earlier.endOfIndexes());
     long printed = Math.max(shown, earlier.shown());
     return new EarlierResults(earlier.uid(), count, end, printed, standing);
   }
 
   /**
-   * Visits the item of each result that is not superseded, even if the item has left the list.
-   * Outputs are not parsed. The offset must be 0 or the end of the earlier Jobs' results.
+   * Visits the current results of done items.
+   *
+   * @param onlyWithFiles whether to visit only those with an --output file or a large output, which
+   *     is much faster
    */
-  public void items(long from, EndedItems reader) {
-    try {
-      LineReader some = reader(from);
-      while (some.end() < end() && some.next()) {
-        ResultLine line = Objects.requireNonNull(ResultLine.parse(some.line()));
-        if (!line.status().equals("retried")) {
-          int index = Math.toIntExact(line.index());
-          reader.read(ResultLine.item(some.line()), index, line.status().equals("done"));
-        }
-      }
-    } catch (IOException e) {
-      throw FileErrors.reading(file, e);
-    }
-  }
-
-  /**
-   * Visits the current results of done items that have an --output file or a large output. This is
-   * much faster than reading all results.
-   */
-  public void doneWithFiles(Consumer<ItemResult> reader) {
+  public void doneResults(boolean onlyWithFiles, Consumer<ItemResult> reader) {
     if (end() == 0) {
       return;
     }
     try {
       LineReader some = reader(0);
       while (some.end() < end() && some.next()) {
-        if (ResultLine.mayNameFile(some.line())) {
+        if (!onlyWithFiles || ResultLine.mayNameFile(some.line())) {
           ItemResult result = outputs.locate(ResultLine.decode(some.line()));
           if (result.done() && earlier.stands(result.index())) {
             reader.accept(result);
@@ -500,12 +484,6 @@ public final class ResultLog implements ResultSink {
     } catch (IOException e) {
       throw FileErrors.reading(file, e);
     }
-  }
-
-  /** Receives items that have ended. */
-  public interface EndedItems {
-    /** Receives an item and its index in the log. {@code done} is false for a dead letter. */
-    void read(Bytes item, int index, boolean done);
   }
 
   /** A result, with the byte offsets at which its line begins and ends. */

@@ -7,6 +7,7 @@ import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -63,6 +64,14 @@ public final class Terminal {
     return file(1)
         .filter(Files::isRegularFile)
         .map(file -> file.startsWith(here) ? here.relativize(file) : file);
+  }
+
+  /** Returns the regular files to which standard output and standard error are redirected. */
+  public static List<Path> redirectedFiles() {
+    return Stream.of(file(1), file(2))
+        .flatMap(Optional::stream)
+        .filter(Files::isRegularFile)
+        .toList();
   }
 
   /** Returns the path of a standard stream, on systems that have {@code /proc}. */

@@ -4,6 +4,7 @@ import static io.gleaner.coordinator.cli.context.CommonOptions.require;
 
 import io.gleaner.config.StateFolder;
 import io.gleaner.coordinator.cli.context.CliContext;
+import io.gleaner.coordinator.control.RerunOptions;
 import io.gleaner.coordinator.input.Combinations;
 import io.gleaner.coordinator.input.FileItemSource;
 import io.gleaner.coordinator.input.InputNotices;
@@ -11,7 +12,6 @@ import io.gleaner.coordinator.input.InputPreview;
 import io.gleaner.coordinator.input.InputRule;
 import io.gleaner.coordinator.input.ItemCursor;
 import io.gleaner.coordinator.input.ItemCut;
-import io.gleaner.coordinator.input.ItemDigest;
 import io.gleaner.coordinator.input.ItemFormat;
 import io.gleaner.coordinator.input.ItemSource;
 import io.gleaner.coordinator.input.KeyColumn;
@@ -32,6 +32,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.function.Predicate;
@@ -76,11 +77,23 @@ public final class ItemOptions {
   public boolean update;
 
   @Option(
+      names = "--refresh",
+      description =
+          "Bring a named Job up to date: run the items that are new, have failed, or whose cells, inputs or output have changed, and give the results of the whole list. Only gleaner run can do this.")
+  public boolean refresh;
+
+  /**
+   * Says whether opening the Job has read the whole list, and has stored the items that the Job
+   * gets.
+   */
+  public BooleanSupplier planned = () -> false;
+
+  @Option(
       names = "--key",
       paramLabel = "COLUMN",
       description =
-          "With --update, identify each item by this column (a name or a number) instead of by its whole content. Messages then name a row by this column.")
-  public @Nullable KeyColumn key;
+          "With --update, identify each item by this column (a name or a number) instead of by its whole content. Messages then name a row by this column. Can be repeated.")
+  public List<KeyColumn> key = new ArrayList<>();
 
   /** Set for a run that is started again, whose pipe an earlier run has stored to its end. */
   @Option(names = "--kept-input", hidden = true)
@@ -131,9 +144,12 @@ public final class ItemOptions {
    */
   public void combine(List<String> words) {
     cutting.check();
-    require(key == null || update, "--key only identifies items for an update: add --update.");
+    require(!(update && refresh), "--refresh does all that --update does: leave --update out.");
     require(
-        key == null || !cutting.isBatched(), "--key cannot be combined with -N: leave one out.");
+        key.isEmpty() || update || refresh,
+        "--key only identifies items for an update: add --update.");
+    require(
+        key.isEmpty() || !cutting.isBatched(), "--key cannot be combined with -N: leave one out.");
     require(
         files.isEmpty() || filesAlias.isEmpty(),
         "-a and --arg-file are the same option: use one of the two for all files.");
@@ -160,7 +176,19 @@ public final class ItemOptions {
 
   /** Returns the columns that {@code --key} names, if any. */
   public List<String> keyColumns() {
-    return key == null ? List.of() : List.of(key.name());
+    return key.stream().map(KeyColumn::name).toList();
+  }
+
+  /** Returns whether the list may differ from that of the Job's last run. */
+  public boolean mayChange() {
+    return update || refresh || planned.getAsBoolean();
+  }
+
+  /** Returns what the options ask of the Job's earlier results. */
+  public RerunOptions.Mode mode() {
+    return refresh
+        ? RerunOptions.Mode.REFRESH
+        : update ? RerunOptions.Mode.UPDATE : RerunOptions.Mode.REPEAT;
   }
 
   /** Returns whether the input is cut into columns. */
@@ -230,22 +258,8 @@ public final class ItemOptions {
     }
   }
 
-  /** Whether the input can be read more than once, and so need not be spooled. */
-  /** Returns a checksum of all items, or nothing if the input can be read only once. */
-  public Optional<String> checksum() {
-    if (!canReadAgain()) {
-      return Optional.empty();
-    }
-    ItemDigest digest = new ItemDigest();
-    try (ItemCursor items = source().items()) {
-      for (WorkItem item = items.next(); item != null; item = items.next()) {
-        digest.add(item.body());
-      }
-    }
-    return Optional.of(digest.mark().digest());
-  }
-
-  private boolean canReadAgain() {
+  /** Returns whether the input can be read more than once, and so need not be spooled. */
+  public boolean canReadAgain() {
     return !combined.isEmpty() || (!standardInput() && FileItemSource.canReadAgain(Path.of(input)));
   }
 
@@ -333,7 +347,7 @@ public final class ItemOptions {
   }
 
   /** Opens the input for a single pass. */
-  ItemCursor read(CliContext context, LongConsumer endCheck) {
+  public ItemCursor read(CliContext context, LongConsumer endCheck) {
     notices.deliverTo(context::say);
     if (canReadAgain()) {
       return source().items();
@@ -354,9 +368,7 @@ public final class ItemOptions {
   private void checkFirst(WorkItem item) {
     firstCheck.accept(item.body());
     warnIfNotCleaned(item);
-    if (key != null) {
-      Bytes unused = key.require(item);
-    }
+    key.forEach(column -> column.require(item));
   }
 
   /** Returns the name of the only input, such as {@code -}, if it can be read only once. */
@@ -406,8 +418,7 @@ public final class ItemOptions {
    */
   public ItemSource open(JobFiles files, CliContext context, LongConsumer endCheck) {
     notices.deliverTo(context::say);
-    // An update has already written the unfinished items to the spool.
-    boolean listed = update && files.haveEarlier();
+    boolean listed = planned.getAsBoolean() && Spool.hasEnd(files.items());
     if (!listed && canReadAgain()) {
       return source() instanceof FileItemSource file ? file.countingAhead() : source();
     }
@@ -449,8 +460,9 @@ public final class ItemOptions {
    */
   public String toGoOn(StateFolder folder) {
     Spool begun = spool;
-    // With --update, a stored input may belong to the previous list.
-    boolean kept = begun == null ? !update && JobFiles.keepWholeInput(folder) : begun.complete();
+    // If the list may change, a stored input may belong to the previous list.
+    boolean kept =
+        begun == null ? !mayChange() && JobFiles.keepWholeInput(folder) : begun.complete();
     if (canReadAgain() || kept) {
       return "Resume with: ";
     }

@@ -156,6 +156,7 @@ public final class ParallelOptions {
           named || results.jobLog != null,
           "--resume needs to know what is done: add --joblog FILE, or --job NAME.");
       require(!options.items.update, "--update already skips what is done: leave --resume out.");
+      require(!options.items.refresh, "--refresh already skips what is done: leave --resume out.");
       boolean numbered =
           work.decodedCommand().stream()
               .anyMatch(word -> word.contains("{#}") || word.contains("PARALLEL_SEQ"));

@@ -16,6 +16,7 @@ import io.gleaner.coordinator.results.output.OutputPrinter;
 import io.gleaner.coordinator.results.output.OutputPrinter.Screen;
 import io.gleaner.coordinator.results.output.ResultTable;
 import io.gleaner.coordinator.results.output.Results;
+import io.gleaner.coordinator.store.OutputFolder;
 import io.gleaner.coordinator.terminal.Terminal;
 import io.gleaner.coordinator.terminal.Texts;
 import io.gleaner.coordinator.watch.progress.Progress;
@@ -25,6 +26,9 @@ import io.gleaner.ledger.ItemResult;
 import java.io.File;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
@@ -34,6 +38,9 @@ public final class ResultOptions {
 
   /** Whether {@link #results} is a folder that gets a folder per item. */
   private boolean folder;
+
+  /** Whether standard output gets only what runs of earlier lists have not printed. */
+  private boolean onlyNew;
 
   @Option(
       names = "--results",
@@ -166,6 +173,7 @@ public final class ResultOptions {
    * results.
    */
   public void check(ItemOptions items) {
+    onlyNew = items.update;
     check();
     require(
         results == null || !items.readFrom(results),
@@ -210,6 +218,27 @@ public final class ResultOptions {
     }
     boolean piped = Terminal.isStandardOutputPiped();
     return Terminal.isStandardOutput() ? progress : piped ? progress.pipe() : Screen.NONE;
+  }
+
+  /** Returns the file of JSON Lines that the results go to, if any. */
+  public Optional<Path> jsonLines() {
+    return Optional.ofNullable(results).filter(file -> !folder && !table());
+  }
+
+  /** Returns the files and folders that the run writes, apart from the outputs of items. */
+  public List<Path> destinations(CliContext context) {
+    List<Path> paths = new ArrayList<>(Terminal.redirectedFiles());
+    Optional.ofNullable(jobLog).ifPresent(paths::add);
+    Optional.ofNullable(context.env().get("XDG_STATE_HOME"))
+        .ifPresent(home -> paths.add(Path.of(home, "gleaner")));
+    if (results != null) {
+      paths.addAll(
+          List.of(
+              results,
+              OutputFolder.beside(results).path(),
+              results.resolveSibling("." + results.getFileName() + ".replaced")));
+    }
+    return paths;
   }
 
   private boolean table() {
@@ -361,7 +390,13 @@ public final class ResultOptions {
         new OutputPrinter(
             job.context().out(), tag && !decorated && !hasClient(), job.screen(), place),
         keepOrder,
-        again);
+        again || !onlyNew || kept.log().earlier().rewritten() != null);
+    if (onlyNew && job.files().doneBefore() > 0 && kept.log().earlier().shown() > 0) {
+      job.context()
+          .say(
+              "only the new results are printed. For those of the whole list, use gleaner run --refresh or gleaner results %s."
+                  .formatted(state.job()));
+    }
     if (hasClient()) {
       kept.decorate(ClientProtocol::frame);
     } else if (decorated) {

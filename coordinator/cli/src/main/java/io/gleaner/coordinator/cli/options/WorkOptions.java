@@ -21,6 +21,7 @@ import io.gleaner.coordinator.input.UsedKeys;
 import io.gleaner.coordinator.items.order.OrderFile;
 import io.gleaner.coordinator.job.description.StartOrder;
 import io.gleaner.coordinator.job.session.JobFiles;
+import io.gleaner.coordinator.plan.LongColumn;
 import io.gleaner.item.Bytes;
 import io.gleaner.item.WorkItem;
 import io.gleaner.placeholder.CommandStyle;
@@ -31,10 +32,10 @@ import io.gleaner.placeholder.TextTemplate;
 import io.gleaner.process.ImpliedShell;
 import io.gleaner.settings.HandlerOptions;
 import io.gleaner.settings.HandlerSettings;
+import io.gleaner.settings.JobSettings;
 import io.gleaner.settings.OutputSettings;
 import io.gleaner.settings.PythonHandler;
 import io.gleaner.settings.Setting;
-import io.gleaner.settings.Settings;
 import java.io.BufferedOutputStream;
 import java.io.Closeable;
 import java.io.IOException;
@@ -45,6 +46,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
@@ -87,6 +89,11 @@ public final class WorkOptions extends HandlerOptions {
   /** Returns the column names that the placeholders of the command and its files could mean. */
   Set<String> columnNames() {
     return settings().columnNames(decodedCommand().stream().map(Bytes::utf8).toList());
+  }
+
+  /** Tells the workers that the run has chosen the items, as it does for a refreshed Job. */
+  public void followPlan() {
+    set(JobSettings.PLANNED, true);
   }
 
   /** Writes each item to standard input only, as --pipe does. */
@@ -141,13 +148,13 @@ public final class WorkOptions extends HandlerOptions {
   }
 
   /** Prints the command of each item, in the order in which they would start. */
-  public void print(ItemOptions items, Optional<StartOrder> order, CliContext context) {
+  public void print(ItemCursor items, Optional<StartOrder> order, CliContext context) {
     OutputStream out = new BufferedOutputStream(context.out());
     // The output is flushed even after an error in the input, so that the lines before it are
     // printed.
     try (Closeable unused = out::flush;
-        ItemCursor list = items.read(context, bytes -> {});
-        ItemCursor sorted = order.map(it -> OrderFile.temporary(list, it)).orElse(null)) {
+        ItemCursor list = items;
+        ItemCursor sorted = order.map(it -> inStartOrder(list, it)).orElse(null)) {
       ItemCursor cursor = sorted == null ? list : sorted;
       Function<WorkItem, Bytes> lines = lines();
       Set<String> keys = settings().keys();
@@ -159,6 +166,23 @@ public final class WorkOptions extends HandlerOptions {
     } catch (IOException e) {
       CliContext.throwUnlessReaderLeft(e);
     }
+  }
+
+  /** Sorts items whose indexes may have gaps. */
+  private static ItemCursor inStartOrder(ItemCursor items, StartOrder order) {
+    LongColumn gaps = new LongColumn();
+    AtomicInteger count = new AtomicInteger();
+    ItemCursor sorted =
+        OrderFile.temporary(
+            items.map(
+                item -> {
+                  gaps.set(count.get(), item.index() - count.get());
+                  return new WorkItem(count.getAndIncrement(), item.body());
+                }),
+            order);
+    return sorted
+        .map(item -> new WorkItem(item.index() + gaps.get((int) item.index()), item.body()))
+        .closing(sorted::close);
   }
 
   private static void warnOfMissingKeys(WorkItem item, Set<String> keys, CliContext context) {
@@ -196,11 +220,8 @@ public final class WorkOptions extends HandlerOptions {
 
   /** Sends the source of the {@code --python} function to the workers, as {@code --send} does. */
   private void sendPythonSource() {
-    Settings given = values();
-    if (given.has(PYTHON)) {
-      PythonHandler.source(given.get(PYTHON))
-          .filter(source -> !given.get(SEND).contains(source))
-          .ifPresent(source -> addAll(SEND, List.of(source)));
+    if (values().has(PYTHON)) {
+      set(SEND, PythonHandler.sendingSource(values()).get(SEND));
     }
   }
 

@@ -29,6 +29,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -77,12 +78,17 @@ final class Restart {
 
   /**
    * Returns whether the stored run may be repeated for a Job that has ended, to deliver its last
-   * results and its --on-end notification. With --update it would begin a new Job instead.
+   * results and its --on-end notification. With --update or --refresh it could begin a new Job
+   * instead.
    */
   private boolean canDeliverEnd(JobSummary ended) {
     return StoredRun.read(folder, ended.uid())
         .filter(
-            run -> run.obstacle().isEmpty() && !run.arguments().contains(Bytes.utf8("--update")))
+            run ->
+                run.obstacle().isEmpty()
+                    && Stream.of("--update", "--refresh")
+                        .map(Bytes::utf8)
+                        .noneMatch(run.arguments()::contains))
         .isPresent();
   }
 

@@ -64,6 +64,19 @@ record RunArguments(List<String> options, List<String> command) {
     return options.stream().anyMatch(RunArguments::hasSecret);
   }
 
+  /**
+   * Returns a copy without the choices about finished items, which a refresh has already carried
+   * out.
+   */
+  RunArguments withoutChoices() {
+    List<String> kept = new ArrayList<>(options);
+    for (int at; (at = kept.indexOf("--redo")) >= 0; ) {
+      kept.subList(at, at + 2).clear();
+    }
+    kept.removeIf(word -> word.matches("--(redo|redo-all|new-command)(=.*)?"));
+    return new RunArguments(kept, command);
+  }
+
   /** Returns a copy with another option, which must be a single word, in front. */
   RunArguments with(String option) {
     return new RunArguments(

@@ -51,6 +51,9 @@ public final class RunRecorder {
     this.folder = files.folder();
     this.handover = options.handover(folder.job(), common.context.env());
     RunArguments arguments = RunArguments.of(run);
+    if (items.refresh) {
+      arguments = arguments.withoutChoices();
+    }
     if (!run.commandLine().getParseResult().hasMatchedOption("--job")) {
       arguments = arguments.with("--job=" + folder.job());
     }

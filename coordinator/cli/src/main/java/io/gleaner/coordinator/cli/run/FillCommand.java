@@ -9,16 +9,22 @@ import io.gleaner.coordinator.cli.options.ItemOptions;
 import io.gleaner.coordinator.cli.options.SweepSigns;
 import io.gleaner.coordinator.control.JobServers;
 import io.gleaner.coordinator.control.NamedJobHome;
+import io.gleaner.coordinator.control.RerunOptions;
 import io.gleaner.coordinator.control.RunRequest;
 import io.gleaner.coordinator.job.description.JobParameters;
 import io.gleaner.coordinator.lifecycle.JobRun;
+import io.gleaner.coordinator.revision.Redo;
+import io.gleaner.coordinator.revision.Work;
 import io.gleaner.failure.ExitCode;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.item.Chunk;
 import io.gleaner.ledger.LedgerSpec;
+import io.gleaner.settings.HandlerSettings;
+import io.gleaner.settings.Naming;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -80,6 +86,9 @@ public final class FillCommand extends CommonOptions implements Callable<Integer
     options.check();
     options.job.check();
     require(
+        !items.refresh,
+        "--refresh must know the command and its files, and gleaner fill does not. Use gleaner run --refresh with the same servers, or --update.");
+    require(
         !(follow && noSeal),
         "--follow waits for the job's end, and with --no-seal it has none: leave one out.");
     require(
@@ -119,16 +128,20 @@ public final class FillCommand extends CommonOptions implements Callable<Integer
                 Chunk.SIZE,
                 options.items.haveColumns());
     JobServers servers = locator().shared(job);
+    Work unknown = new Work(HandlerSettings.DEFAULT, List.of(), options.items.key, List.of());
+    RerunOptions wanted =
+        new RerunOptions(
+            options.items.mode(),
+            spec,
+            unknown,
+            Optional.empty(),
+            Map::of,
+            /* newCommand= */ false,
+            Redo.NOTHING,
+            Naming.FLAG);
     RunRequest request =
-        new ListUpdate(
-                options,
-                servers,
-                context,
-                interruption,
-                Optional.empty(),
-                Optional.empty(),
-                /* checkpoints= */ false)
-            .request("fill", spec, /* newCommand= */ false);
+        new GivenList(options, job, context, interruption::checkEnd)
+            .request(servers, "fill", wanted, interruption.stop);
     try (JobRun run = JobRun.openToFill(NamedJobHome.on(servers, request), interruption.stop)) {
       ForegroundFill shown = new ForegroundFill(options, context, run, interruption);
       try {

@@ -18,6 +18,8 @@ import io.gleaner.coordinator.watch.progress.Progress;
 import io.gleaner.failure.ExitCode;
 import io.gleaner.ledger.JobSummary;
 import io.gleaner.metrics.MetricsServer;
+import java.nio.file.Path;
+import java.util.List;
 import java.util.OptionalLong;
 import java.util.function.Supplier;
 
@@ -69,7 +71,17 @@ abstract class Foreground implements RunOwner {
 
   @Override
   public final boolean comparesInput() {
-    return !options.items.typed();
+    return !options.items.typed() && !isPlanned();
+  }
+
+  @Override
+  public final boolean isPlanned() {
+    return options.items.planned.getAsBoolean();
+  }
+
+  @Override
+  public final List<Path> destinations() {
+    return options.results.destinations(context);
   }
 
   @Override

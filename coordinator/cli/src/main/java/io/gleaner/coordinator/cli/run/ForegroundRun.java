@@ -187,7 +187,7 @@ final class ForegroundRun extends Foreground {
     if (end.failed() > 0) {
       failures.summary(end.failed()).ifPresent(this::say);
       String again =
-          options.items.update
+          options.items.mayChange()
               ? "The same command tries again."
               : "To try again: gleaner retry %s --run".formatted(session.job());
       say("gleaner dead-letters %s shows the details. %s".formatted(session.job(), again));

@@ -20,27 +20,33 @@ import io.gleaner.coordinator.cli.options.WorkOptions;
 import io.gleaner.coordinator.cli.relaunch.Detachment;
 import io.gleaner.coordinator.cli.relaunch.RelaunchOptions;
 import io.gleaner.coordinator.cli.relaunch.RunRecorder;
+import io.gleaner.coordinator.control.DryRun;
 import io.gleaner.coordinator.control.JobServers;
 import io.gleaner.coordinator.control.NamedJobHome;
+import io.gleaner.coordinator.control.RerunOptions;
 import io.gleaner.coordinator.control.RunRequest;
 import io.gleaner.coordinator.input.InputRule;
-import io.gleaner.coordinator.items.fill.StaleOutputs;
+import io.gleaner.coordinator.input.ItemCursor;
+import io.gleaner.coordinator.job.description.CommandSources;
 import io.gleaner.coordinator.job.description.JobDescription;
+import io.gleaner.coordinator.job.session.JobFiles;
 import io.gleaner.coordinator.lifecycle.JobHome;
 import io.gleaner.coordinator.lifecycle.JobRun;
 import io.gleaner.coordinator.lifecycle.leftovers.Leftovers;
+import io.gleaner.coordinator.revision.Work;
 import io.gleaner.coordinator.transfer.FileSender;
 import io.gleaner.failure.ErrorKind;
 import io.gleaner.failure.ExitCode;
 import io.gleaner.failure.GleanerException;
-import io.gleaner.settings.JobSettings;
 import io.gleaner.settings.Naming;
 import io.gleaner.settings.SettingOptions;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -61,7 +67,7 @@ import picocli.CommandLine.Spec;
       "  find . -name '*.log' -print0 | gleaner run -0 -p 8 --tag -- wc -l",
       "  gleaner run -p 4 -- ./sim {1} {2} ::: 0.1 0.5 ::: 1 2 3",
       "  gleaner run --job index -a ids.txt -p 4 --results out.jsonl -- ./process {}",
-      "  gleaner run --job nightly --update -a ids.txt -- ./process {}",
+      "  gleaner run --job nightly --refresh -a ids.txt -- ./process {}",
       "  gleaner run --ssh lab1,lab2,8/lab3 -a files.txt -- ./process {}",
       "  gleaner run --on slurm -p 200 --slurm '-p long' -a ids.txt -- ./process {}",
       "  gleaner run --on kubernetes --image me/worker:1 -p 8 -a ids.txt -- ./make {}",
@@ -90,15 +96,12 @@ public final class RunCommand extends CommonOptions implements Callable<Integer>
 
   @Mixin private final ParallelismOptions parallelism = new ParallelismOptions();
 
-  @Option(
-      names = "--new-command",
-      description =
-          "Allow the Job to resume with a different command or working directory. Finished items are not run again.")
-  private boolean newCommand;
+  @Mixin private final RedoOptions finished = new RedoOptions();
 
   @Option(
       names = "--dry-run",
-      description = "Print the command for each item, one per line, without running anything.")
+      description =
+          "Print the command for each item, one per line, without running anything. With --refresh, --update or --when-newer, print only those that would run.")
   private boolean dryRun;
 
   @Option(
@@ -125,6 +128,9 @@ public final class RunCommand extends CommonOptions implements Callable<Integer>
     BackendOptions place = backends.chosen();
     items.fitWorkers(backends.takeMaxArgs(), parallelism.requested());
     work.fit(items);
+    if (items.refresh || (job != null && JobFiles.wereRefreshed(folder(job)))) {
+      work.followPlan();
+    }
     options.check();
     options.results.watchClient();
     backends.refuseOthers();
@@ -137,9 +143,13 @@ public final class RunCommand extends CommonOptions implements Callable<Integer>
     parallel.applyTo(options, work, job != null, plan.slots());
     dryRun |= parallel.dryRun;
     int backoffLimit = parallelism.backoffLimit();
-    if (items.update) {
-      ListUpdate.check(job != null, dryRun, work);
-    }
+    RerunOptions.check(
+        items.mode(),
+        job != null,
+        workOf(describe()),
+        finished.newCommand,
+        finished.redo(),
+        Naming.FLAG);
     FileSender.check(work.settings().send());
     if (detach && !dryRun) {
       return new Detachment(this, self, items, job).start();
@@ -147,7 +157,7 @@ public final class RunCommand extends CommonOptions implements Callable<Integer>
     work.checkItems(items, context);
     work.warn(context, self.optionsMap().keySet(), arguments());
     if (dryRun) {
-      work.print(items, describe().order(), context);
+      printCommands();
       return ExitCode.COMPLETE.code();
     }
     // The printed command for resuming repeats a generated name.
@@ -208,7 +218,7 @@ public final class RunCommand extends CommonOptions implements Callable<Integer>
     try (JobRun open = JobRun.open(home, backend, interruption.stop)) {
       ForegroundRun run =
           new ForegroundRun(options, context, open, interruption, work.lines(), reports);
-      open.adopt(run, description, context.env(), newCommand).ifPresent(context::say);
+      open.adopt(run, description, context.env(), finished.newCommand).ifPresent(context::say);
       opened = run;
       open.discardOnClose(false);
       try {
@@ -225,7 +235,7 @@ public final class RunCommand extends CommonOptions implements Callable<Integer>
             code == ExitCode.COMPLETE
                 && !relaunch.isDetached()
                 && name.isGenerated()
-                && !options.items.update);
+                && !options.items.mayChange());
         return code;
       } catch (GleanerException e) {
         // A client that asks for reports may keep results of its own in a named Job's folder.
@@ -267,15 +277,42 @@ public final class RunCommand extends CommonOptions implements Callable<Integer>
             || servers.summary("run", interruption.stop).isPresent(),
         "There is no job %s to resume: an unnamed job is deleted once it is complete. To run all items again, leave --job out."
             .formatted(job));
-    return new ListUpdate(
-            options,
-            servers,
-            context,
-            interruption,
-            backend.workingFolder(),
-            servers.job().isGenerated() ? Optional.empty() : StaleOutputs.of(description),
-            description.handler().get(JobSettings.CHECKPOINTS))
-        .request("run", description.ledgerSpec(InputRule.RAW), newCommand);
+    return new GivenList(options, servers.job(), context, interruption::checkEnd)
+        .request(
+            servers, "run", rerunOptions(description, backend.workingFolder()), interruption.stop);
+  }
+
+  private RerunOptions rerunOptions(JobDescription description, Optional<Path> workingFolder) {
+    return new RerunOptions(
+        options.items.mode(),
+        description.ledgerSpec(InputRule.RAW),
+        workOf(description),
+        workingFolder,
+        () -> CommandSources.of(description, context.env()),
+        finished.newCommand,
+        finished.redo(),
+        Naming.FLAG);
+  }
+
+  private Work workOf(JobDescription description) {
+    return new Work(
+        description.handler(),
+        description.command(),
+        options.items.key,
+        options.results.destinations(context));
+  }
+
+  private void printCommands() {
+    JobDescription description = describe();
+    Consumer<ItemCursor> printer = items -> work.print(items, description.order(), context);
+    RerunOptions wanted = rerunOptions(description, Optional.of(Path.of("").toAbsolutePath()));
+    if (wanted.mode() == RerunOptions.Mode.REPEAT && !wanted.work().comparesTimes()) {
+      printer.accept(options.items.read(context, bytes -> {}));
+    } else {
+      JobName name = job != null ? job : JobName.generate();
+      new DryRun(locator(), wanted, new GivenList(options, name, context, () -> {}), printer)
+          .show(name);
+    }
   }
 
   private String exitMessage(StateFolder folder) {

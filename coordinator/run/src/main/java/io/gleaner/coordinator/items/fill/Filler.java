@@ -203,7 +203,12 @@ public final class Filler {
   }
 
   private void sort(SortedItems sorted) {
-    HighWaterMark all = sorted.sort(mark.items(), retry.stopToken(), this::count);
+    // The file of an item that is kept may have been deleted since it ran.
+    long accepted =
+        Math.max(
+            mark.items(),
+            files.earlier().rewritten() == null ? 0 : files.earlier().standing().length());
+    HighWaterMark all = sorted.sort(accepted, retry.stopToken(), this::count);
     checked = -1;
     itemsRead = all.items();
     if (all.items() > mark.items()) {

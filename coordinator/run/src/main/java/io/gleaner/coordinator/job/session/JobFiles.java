@@ -6,6 +6,7 @@ import io.gleaner.coordinator.job.upgrade.FolderUpgrade;
 import io.gleaner.coordinator.store.EarlierResults;
 import io.gleaner.coordinator.store.OutputFolder;
 import io.gleaner.coordinator.store.ResultLog;
+import io.gleaner.coordinator.store.StampJournal;
 import io.gleaner.disk.AppendChannel;
 import io.gleaner.disk.AttemptFolder;
 import io.gleaner.disk.DiskSpace;
@@ -24,7 +25,6 @@ import java.nio.file.StandardCopyOption;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -39,15 +39,15 @@ import org.jspecify.annotations.Nullable;
 public record JobFiles(StateFolder folder, String uid, OptionalLong deliveredBeforeUpgrade) {
   private static final Pattern JOB_FILE_NAME =
       Pattern.compile(
-          "(items|shown|republish|results|command|cluster|earlier|ended|known|list|next|folder|attempts|sources|order|sorting|past)-.*");
+          "(items|shown|republish|results|command|cluster|earlier|ended|known|list|next|folder|attempts|sources|order|sorting|past|stamps|plan)-.*");
 
   /**
    * The prefix of the file that tells the next Job of this name to inherit an earlier Job's files.
    */
   private static final String NEXT = "next-";
 
-  /** The files that the next Job of this name takes over. */
-  private static final Set<String> INHERITED = Set.of("results", "known", "folder", "sources");
+  /** The uid of the {@linkplain #newDraft drafts}. */
+  private static final String DRAFT = "draft";
 
   /** The file that lists the key columns, one on each line. It outlasts updates of the Job. */
   private static final String KEY_COLUMNS = "key-columns";
@@ -180,7 +180,8 @@ public record JobFiles(StateFolder folder, String uid, OptionalLong deliveredBef
    * kept when the Job ends.
    */
   public boolean haveEarlier() {
-    return Files.exists(file("earlier"));
+    EarlierResults earlier = earlier();
+    return earlier.rewritten() == null ? Files.exists(file("earlier")) : earlier.firstNumber() > 0;
   }
 
   /** Returns how many items of the list were done by earlier Jobs with the same name. */
@@ -188,11 +189,31 @@ public record JobFiles(StateFolder folder, String uid, OptionalLong deliveredBef
     return earlier().doneOutsideLedger();
   }
 
-  /**
-   * Returns the file with the digests of done items, which {@code --update} uses to recognize them.
-   */
-  public Path known() {
-    return file("known");
+  /** Returns the journal of what the results were made from. */
+  public StampJournal stamps() {
+    return new StampJournal(file("stamps"));
+  }
+
+  /** Returns what the Job remembers of its plan, if it was made from one. */
+  public Optional<PlanNote> plan() {
+    return read("plan").map(PlanNote::parse);
+  }
+
+  /** Durably stores the note that {@link #plan} returns. */
+  public void keepPlan(PlanNote note) {
+    folder.writeDurably(named("plan"), note.text());
+  }
+
+  /** Returns whether {@code --refresh} has made any version of a folder's Job. */
+  public static boolean wereRefreshed(StateFolder folder) {
+    return names(folder).stream()
+            .filter(name -> name.startsWith("plan-") && !name.endsWith(".new"))
+            .flatMap(name -> folder.note(name).stream())
+            .anyMatch(note -> PlanNote.parse(note).refreshed())
+        || left(folder)
+            .flatMap(files -> files.draft().plan())
+            .filter(PlanNote::refreshed)
+            .isPresent();
   }
 
   /** Records that a run has finished, and how many bytes of the result log it has printed. */
@@ -211,23 +232,30 @@ public record JobFiles(StateFolder folder, String uid, OptionalLong deliveredBef
   }
 
   /**
-   * Returns the file for the items of the next Job of this name, after deleting any old version of
-   * it.
+   * Returns an empty place for the files of the next Job of this name, which {@link #leave} hands
+   * on.
    */
-  public Path nextItems() {
-    folder.delete(named("list"));
-    return file("list");
+  public JobFiles newDraft() {
+    discardDraft();
+    draft().folder.create();
+    return draft();
   }
 
-  /**
-   * Returns the file that holds the Job's parameters while {@code --update} replaces the Job with
-   * the next one.
-   */
+  /** Removes what was prepared for the next Job of this name. */
+  public void discardDraft() {
+    Stream.of("next", "list", "list-draft").map(this::named).forEach(folder::delete);
+  }
+
+  private JobFiles draft() {
+    return new JobFiles(new StateFolder(folder.job(), file("list-draft")), DRAFT);
+  }
+
+  /** Returns the file that holds the parameters of the next Job of this name, until that exists. */
   public Path parameters() {
     return file("list-parameters");
   }
 
-  /** Durably keeps the Job's parameters in {@link #parameters}. */
+  /** Durably keeps the next Job's parameters in {@link #parameters}. */
   public void keepParameters(String parameters) {
     folder.writeDurably(named("list-parameters"), parameters);
   }
@@ -237,6 +265,7 @@ public record JobFiles(StateFolder folder, String uid, OptionalLong deliveredBef
    * may be deleted afterwards.
    */
   public void leave(EarlierResults results) {
+    AppendChannel.syncFolder(draft().folder.path());
     folder.writeDurably(named("next"), results.json());
   }
 
@@ -274,12 +303,17 @@ public record JobFiles(StateFolder folder, String uid, OptionalLong deliveredBef
    * other files.
    */
   public void runIn(String here, boolean mayChange) {
-    String before = read("folder").filter(it -> !it.isEmpty()).orElse(here);
+    String before = workingFolder().orElse(here);
     GleanerException.refuseIf(
         !mayChange && !before.equals(here),
         "Job %s was started in the folder %s, and its command may refer to different files here. Use another --job for the files in this folder. To go on with this Job, run it in that folder, or add --new-command to keep its results and run any remaining items here."
             .formatted(folder.job(), before));
     folder.write(named("folder"), here);
+  }
+
+  /** Returns the folder that {@link #runIn} has recorded, if any. */
+  public Optional<String> workingFolder() {
+    return read("folder").filter(it -> !it.isEmpty());
   }
 
   /** Returns what {@link #keepSources} has stored, if anything. */
@@ -305,6 +339,16 @@ public record JobFiles(StateFolder folder, String uid, OptionalLong deliveredBef
   /** Returns the file that records which results were printed to an output destination. */
   public Path shown(String place) {
     return file("shown-" + place);
+  }
+
+  /**
+   * Returns the terminals and files for which {@link #shown} says what standard output has been
+   * given.
+   */
+  public List<String> outputPlaces() {
+    return kinds("shown-(terminal|file.*)").stream()
+        .map(kind -> kind.substring("shown-".length()))
+        .toList();
   }
 
   /**
@@ -359,26 +403,45 @@ public record JobFiles(StateFolder folder, String uid, OptionalLong deliveredBef
     // Write this first, because a process that finds the inherited results needs it to interpret
     // them.
     folder.writeDurably(named("earlier"), note.get());
-    String end = other.named("");
-    for (String name : names(folder)) {
-      String what = name.endsWith(end) ? name.substring(0, name.length() - end.length()) : "";
-      if (INHERITED.contains(what) || what.startsWith("shown-")) {
-        rename(name, named(what));
-      }
-    }
-    rename(other.named("results") + OutputFolder.SUFFIX, named("results") + OutputFolder.SUFFIX);
-    rename(other.named("list"), named("items"));
+    // A rewritten log has other offsets and numbers, so its drafts replace all that refers to
+    // those.
+    String inherited =
+        earlier().rewritten() == null
+            ? "results|folder|sources|shown-.*"
+            : "folder|sources|shown-table-.*";
+    moveFrom(other, inherited);
+    moveFrom(other.draft(), ".*");
+    // Earlier releases left the next list beside the other files.
+    rename(other.file("list"), items());
+    AppendChannel.syncFolder(folder.path());
     // Delete this last, so that the next process completes the takeover if this one is killed.
     folder.delete(other.named("next"));
   }
 
-  private void rename(String from, String to) {
+  /** Moves those files of another Job here whose kinds match a regular expression. */
+  private void moveFrom(JobFiles other, String kinds) {
+    other.kinds(kinds).forEach(kind -> rename(other.file(kind), file(kind)));
+    if ("results".matches(kinds)) {
+      rename(OutputFolder.beside(other.results()).path(), OutputFolder.beside(results()).path());
+    }
+  }
+
+  private List<String> kinds(String regex) {
+    String end = named("");
+    return names(folder).stream()
+        .filter(name -> name.endsWith(end))
+        .map(name -> name.substring(0, name.length() - end.length()))
+        .filter(kind -> kind.matches(regex))
+        .toList();
+  }
+
+  private static void rename(Path from, Path to) {
     try {
-      Files.move(folder.file(from), folder.file(to), StandardCopyOption.ATOMIC_MOVE);
+      Files.move(from, to, StandardCopyOption.ATOMIC_MOVE);
     } catch (NoSuchFileException e) {
       // The file never existed, or another process of this Job has already renamed it.
     } catch (IOException e) {
-      throw FileErrors.writing(folder.file(from), e);
+      throw FileErrors.writing(from, e);
     }
   }
 

@@ -44,18 +44,7 @@ public final class ResultSources {
     Optional<String> stored = files.sources().filter(text -> hasResults);
     Map<String, Set<String>> seen = stored.map(ResultSources::parse).orElseGet(TreeMap::new);
     Map<String, String> current = new TreeMap<>(now);
-    seen.keySet().stream()
-        .filter(name -> name.startsWith(CommandSources.VARIABLE))
-        .forEach(name -> current.putIfAbsent(name, ABSENT));
-    current.forEach(
-        (name, digest) -> {
-          boolean added = stored.isPresent() && name.startsWith(CommandSources.VARIABLE);
-          seen.putIfAbsent(name, new TreeSet<>(Set.of(added ? ABSENT : digest)));
-        });
-    List<String> changed =
-        current.keySet().stream()
-            .filter(name -> !Set.of(current.get(name)).equals(seen.get(name)))
-            .toList();
+    List<String> changed = align(seen, current, stored.isPresent());
     if (accept) {
       seen.clear();
     }
@@ -69,11 +58,45 @@ public final class ResultSources {
         : Optional.of(notice(job.job(), changed, accept, checkpoints));
   }
 
+  /** Returns the names of the sources that differ from those of any earlier run. */
+  public static List<String> changed(JobFiles files, Map<String, String> now) {
+    return files
+        .sources()
+        .map(text -> align(parse(text), new TreeMap<>(now), true))
+        .orElse(List.of());
+  }
+
+  /** Records that all of a Job's results count as made from these sources. */
+  public static void accept(JobFiles files, Map<String, String> now) {
+    Map<String, Set<String>> seen = new TreeMap<>();
+    now.forEach((name, digest) -> seen.put(name, Set.of(digest)));
+    files.keepSources(format(seen));
+  }
+
+  /**
+   * Adds the names that only one of the maps has to the other, and returns those whose digests
+   * differ.
+   */
+  private static List<String> align(
+      Map<String, Set<String>> seen, Map<String, String> current, boolean wasStored) {
+    seen.keySet().stream()
+        .filter(name -> name.startsWith(CommandSources.VARIABLE))
+        .forEach(name -> current.putIfAbsent(name, ABSENT));
+    current.forEach(
+        (name, digest) -> {
+          boolean added = wasStored && name.startsWith(CommandSources.VARIABLE);
+          seen.putIfAbsent(name, new TreeSet<>(Set.of(added ? ABSENT : digest)));
+        });
+    return current.keySet().stream()
+        .filter(name -> !Set.of(current.get(name)).equals(seen.get(name)))
+        .toList();
+  }
+
   private static String notice(
       String job, List<String> changed, boolean accept, boolean checkpoints) {
     String names = changed.stream().limit(MAX_NAMES_SHOWN).collect(Collectors.joining(", "));
     int more = changed.size() - MAX_NAMES_SHOWN;
-    return "%s%s %s changed since job %s %s. To start anew, run gleaner delete %s, or use another --job.%s"
+    return "%s%s %s changed since job %s %s. To run them again, use --refresh --redo-all, or start anew with gleaner delete %s.%s"
         .formatted(
             names,
             more > 0 ? " and " + more + " more" : "",

@@ -8,6 +8,7 @@ import io.gleaner.failure.GleanerException;
 import io.gleaner.ledger.LedgerSpec;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -36,6 +37,27 @@ public final class SpecDifference {
     check(job, old, asked, name -> !COMMAND.contains(name));
   }
 
+  /** Returns a clause for each difference that needs {@code --new-command}. */
+  public static List<String> ofCommand(LedgerSpec old, LedgerSpec asked) {
+    Map<String, String> before = fixed(old);
+    Map<String, String> now = fixed(asked);
+    return COMMAND.stream()
+        .sorted()
+        .filter(name -> !Objects.equals(before.get(name), now.get(name)))
+        .map(name -> describe(name, before, now))
+        .toList();
+  }
+
+  /** Returns whether a Job can be resumed with these settings. */
+  public static boolean isNone(LedgerSpec old, LedgerSpec asked) {
+    return fixed(old).equals(fixed(asked));
+  }
+
+  private static String describe(String name, Map<String, String> before, Map<String, String> now) {
+    return "%s was %s and is now %s"
+        .formatted(name, before.getOrDefault(name, "not set"), now.getOrDefault(name, "not set"));
+  }
+
   private static void check(
       JobName job, LedgerSpec old, LedgerSpec asked, Predicate<String> mayDiffer) {
     Map<String, String> before = fixed(old);
@@ -52,11 +74,7 @@ public final class SpecDifference {
               .formatted(job, order(old), order(asked)));
     }
     StringJoiner differences = new StringJoiner("; ");
-    for (String name : names) {
-      String there = before.getOrDefault(name, "not set");
-      String here = now.getOrDefault(name, "not set");
-      differences.add("%s was %s and is now %s".formatted(name, there, here));
-    }
+    names.forEach(name -> differences.add(describe(name, before, now)));
     boolean isCommand = COMMAND.containsAll(names);
     String hint = isCommand ? "--new-command to run the remaining items with this command, " : "";
     throw GleanerException.configuration(

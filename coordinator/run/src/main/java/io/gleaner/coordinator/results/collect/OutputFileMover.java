@@ -5,6 +5,7 @@ import static java.nio.file.StandardOpenOption.DSYNC;
 import static java.nio.file.StandardOpenOption.TRUNCATE_EXISTING;
 
 import io.gleaner.coordinator.job.session.JobSession;
+import io.gleaner.coordinator.results.output.OutputStamps;
 import io.gleaner.coordinator.store.OutputFolder;
 import io.gleaner.coordinator.terminal.Texts;
 import io.gleaner.disk.AppendChannel;
@@ -42,13 +43,15 @@ final class OutputFileMover {
   private final JobSession session;
   private final String job;
   private final ItemNames names;
+  private final OutputStamps stamps;
   private final Set<Path> folders = new HashSet<>();
   private long openedAt = -1;
   private long upToDate;
   private long replaced;
   private long setAside;
 
-  OutputFileMover(JobSession session, ItemNames names) {
+  OutputFileMover(JobSession session, ItemNames names, OutputStamps stamps) {
+    this.stamps = stamps;
     this.session = session;
     this.names = names;
     this.job = session.job().value();
@@ -71,9 +74,17 @@ final class OutputFileMover {
                 : PrivateFile.at(path, job, result.index()).orElse(null);
         if (temporary == null) {
           upToDate++;
+          stamps.notWritten(result.index());
+        } else if (stamps.acceptsLosses()
+            && !result.file().isSent()
+            && Files.notExists(temporary.attemptFolder())) {
+          path = temporary.target();
+          stamps.notWritten(result.index());
         } else {
           path = temporary.target();
-          changed.addAll(place(result, temporary).changed);
+          OutputPlacement placement = place(result, temporary);
+          changed.addAll(placement.changed);
+          stamps.placed(result.index(), path, placement.beside);
         }
         file = OutputFile.at(RawPath.name(path));
       }

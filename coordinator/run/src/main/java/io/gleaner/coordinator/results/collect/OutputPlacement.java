@@ -40,6 +40,9 @@ final class OutputPlacement {
   /** The folders whose entries have changed, and which the caller must sync. */
   final Set<Path> changed = new HashSet<>();
 
+  /** The paths that were written besides the output. */
+  final List<Path> beside = new ArrayList<>();
+
   private final PrivateFile temporary;
   private final boolean sent;
   private final LongSupplier jobOpenedAt;
@@ -71,6 +74,7 @@ final class OutputPlacement {
   /** Adds to an existing folder instead of replacing it, because several items may write to it. */
   private void merge(Path from, Path to) throws IOException {
     if (!isFolder(from) || !isFolder(to)) {
+      beside.add(to);
       replace(from, to);
       return;
     }
@@ -140,6 +144,7 @@ final class OutputPlacement {
     }
     Files.move(folder, free, StandardCopyOption.ATOMIC_MOVE);
     setAside.put(folder, free);
+    beside.add(free);
   }
 
   private static boolean isFolder(Path path) {

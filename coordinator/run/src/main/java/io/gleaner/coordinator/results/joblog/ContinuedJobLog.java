@@ -62,7 +62,7 @@ public final class ContinuedJobLog implements ResultSink {
 
   @Override
   public void accept(ItemResult outcome) {
-    ItemResult inWholeInput = outcome.moved(skipped.before(outcome.index()));
+    ItemResult inWholeInput = outcome.moved(0, skipped.before(outcome.index()));
     if (!listed.contains(JobLog.identity(inWholeInput))) {
       lines.append(JobLog.line(inWholeInput, commands.apply(outcome), parallelExitValues));
     }

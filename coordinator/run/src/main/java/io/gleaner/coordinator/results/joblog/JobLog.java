@@ -46,6 +46,8 @@ public final class JobLog implements ResultSink {
    */
   private boolean ours;
 
+  private boolean mayRewrite;
+
   /** The reader of the lines that earlier runs wrote, or null once all are read. */
   private @Nullable LineReader earlier;
 
@@ -94,6 +96,14 @@ public final class JobLog implements ResultSink {
     listed = identities;
   }
 
+  /**
+   * Lets {@link #goOn} replace the lines from the first that differs, because items have new
+   * numbers.
+   */
+  public void allowRewriting() {
+    mayRewrite = true;
+  }
+
   @Override
   public void accept(ItemResult outcome) {
     String identity = identity(outcome);
@@ -118,7 +128,7 @@ public final class JobLog implements ResultSink {
     String line = new String(found.line(), StandardCharsets.UTF_8);
     byte[] expected = beginning.getBytes(StandardCharsets.UTF_8);
     if (whole ? !line.startsWith(beginning) : !found.isTorn(expected)) {
-      if (ours || !LINE.matcher(line).lookingAt()) {
+      if ((ours && !mayRewrite) || !LINE.matcher(line).lookingAt()) {
         throw GleanerException.configuration(
             "Cannot append to the job log %s: it is not this job's. Name another file with --joblog, or move this one away."
                 .formatted(lines.path()));

@@ -16,6 +16,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.Objects;
 import java.util.function.Function;
 import java.util.zip.CRC32C;
@@ -43,6 +44,12 @@ public final class OutputPlace implements AutoCloseable {
   private final @Nullable FileChannel file;
   private final @Nullable FileChannel writer;
   private Shown shown = Shown.NOTHING;
+
+  /**
+   * The indexes of the results that were shown before the log was rewritten. They follow the note's
+   * numbers.
+   */
+  private BitSet carried = new BitSet();
 
   /**
    * The offset up to which the file matches what a killed run was writing, or -1 if there is
@@ -80,9 +87,13 @@ public final class OutputPlace implements AutoCloseable {
     long checksum = last.getLong();
     boolean cut = last.getLong() == 1;
     look();
-    if (file == null || (then <= length && checksum == tail(file, then))) {
+    // A file that was left empty has nothing, even if an update has passed over earlier results.
+    if (file == null || ((then > 0 || cut) && then <= length && checksum == tail(file, then))) {
       shown = before;
       compared = cut ? then : -1;
+      carried = BitSet.valueOf(Channels.newInputStream(note.position(NOTE_BYTES)).readAllBytes());
+    } else {
+      note.truncate(0);
     }
   }
 
@@ -108,6 +119,42 @@ public final class OutputPlace implements AutoCloseable {
     }
   }
 
+  /** Says whether a destination has the result at an offset of the log. */
+  public interface Coverage {
+    /** Returns whether the result of the item with this index, at this offset, was shown. */
+    boolean covers(long offset, int index);
+  }
+
+  /**
+   * Copies a note for a log that is being rewritten.
+   *
+   * @param translation returns the new indexes of the results that were shown
+   */
+  public static void carry(Path from, Path to, Function<Coverage, BitSet> translation) {
+    try {
+      ByteBuffer old = ByteBuffer.wrap(Files.readAllBytes(from));
+      if (old.limit() < NOTE_BYTES) {
+        return;
+      }
+      Shown before = new Shown(old.getLong(), old.getLong(), old.getLong());
+      int placeAt = old.position();
+      BitSet carried = BitSet.valueOf(old.position(NOTE_BYTES));
+      byte[] given =
+          translation
+              .apply((offset, index) -> carried.get(index) || before.covers(offset, index))
+              .toByteArray();
+      ByteBuffer next = ByteBuffer.allocate(NOTE_BYTES + given.length).position(placeAt);
+      Files.write(to, next.put(old.array(), placeAt, NOTE_BYTES - placeAt).put(given).array());
+    } catch (IOException e) {
+      throw FileErrors.writing(to, e);
+    }
+  }
+
+  /** Returns whether an item's result was shown before the log was rewritten. */
+  boolean hadBeforeRewriting(long index) {
+    return carried.get(Math.toIntExact(index));
+  }
+
   static OutputPlace terminal(Path note) throws IOException {
     return new OutputPlace(note, null, null);
   }
@@ -122,7 +169,7 @@ public final class OutputPlace implements AutoCloseable {
 
   /** Returns whether the destination is a non-empty file that is not known to hold any results. */
   public boolean hasOther() {
-    return length > 0 && compared < 0 && shown.equals(Shown.NOTHING);
+    return length > 0 && compared < 0 && shown.equals(Shown.NOTHING) && carried.isEmpty();
   }
 
   Shown shown() {
@@ -234,7 +281,11 @@ public final class OutputPlace implements AutoCloseable {
   /** Replaces the note with a single write, so that a kill leaves either the old or the new one. */
   private void write() throws IOException {
     FileChannel to = Objects.requireNonNull(note);
-    Shown has = look() ? shown : Shown.NOTHING;
+    boolean whole = look();
+    if (!whole) {
+      to.truncate(NOTE_BYTES);
+    }
+    Shown has = whole ? shown : Shown.NOTHING;
     ByteBuffer out = ByteBuffer.allocate(NOTE_BYTES);
     out.putLong(has.all()).putLong(has.next()).putLong(has.seen());
     out.putLong(length).putLong(tail).putLong(writing ? 1 : 0);

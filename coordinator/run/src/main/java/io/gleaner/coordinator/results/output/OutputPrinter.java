@@ -42,6 +42,10 @@ public final class OutputPrinter implements AutoCloseable {
     this.shown = place.shown();
   }
 
+  boolean hadBeforeRewriting(long index) {
+    return place.hadBeforeRewriting(index);
+  }
+
   Shown shown() {
     return shown;
   }

@@ -138,6 +138,10 @@ final class PrintedResults implements AutoCloseable {
   }
 
   private void print(ItemResult outcome) {
+    if (printer.hadBeforeRewriting(outcome.index())) {
+      printer.pass(shown);
+      return;
+    }
     long skip = live == null ? 0 : live.finish(outcome.index() - log.earlier().count(), outcome);
     if (outcome.large().isThere() && skip < outcome.outputSize()) {
       printer.printLarge(outcome, skip, decoration.apply(outcome), shown);

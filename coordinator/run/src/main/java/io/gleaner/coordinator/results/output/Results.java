@@ -8,6 +8,7 @@ import io.gleaner.coordinator.results.joblog.SkippedItems;
 import io.gleaner.coordinator.store.ResultLog;
 import io.gleaner.coordinator.store.ResultSink;
 import io.gleaner.disk.AttemptFolder;
+import io.gleaner.failure.GleanerException;
 import io.gleaner.item.Bytes;
 import io.gleaner.item.ItemNames;
 import io.gleaner.itemlog.LogFeed;
@@ -36,8 +37,18 @@ public final class Results implements AutoCloseable {
   private final AttemptFolder attempts;
   private final ItemNames itemNames;
 
-  /** The index, and the number, in the log that correspond to 0 in the current ledger. */
+  /** The index in the log that corresponds to 0 in the current ledger. */
   private final long first;
+
+  /** The number in the log that corresponds to 0 in the current ledger. */
+  private final long firstNumber;
+
+  /**
+   * The offset after the results that a rewritten log keeps only for items that have left the list.
+   */
+  private final long listedFrom;
+
+  private OutputStamps outputStamps = OutputStamps.NONE;
 
   private final List<Copy> copies = new ArrayList<>();
   private @Nullable PrintedResults printed;
@@ -65,24 +76,43 @@ public final class Results implements AutoCloseable {
     this.attempts = attempts;
     this.itemNames = itemNames;
     this.first = log.earlier().count();
+    this.firstNumber = log.earlier().firstNumber();
+    this.listedFrom = log.earlier().rewritten() == null ? 0 : log.earlier().bytes();
     this.recalled = log.earlier().bytes();
   }
 
   /** Opens a Job's results for collecting. {@code file} is its log, or a file that replaces it. */
   public static Results open(JobFiles files, Path file) {
-    ResultLog log = files.openLog(file);
-    return new Results(log, files.attemptsOf(log), files.itemNames());
+    return of(files, files.openLog(file));
   }
 
   /** Opens a Job's results for reading, while another process may be collecting them. */
   public static Results follow(JobFiles files, Path file) {
-    ResultLog log = files.followLog(file);
-    return new Results(log, files.attemptsOf(log), files.itemNames());
+    return of(files, files.followLog(file));
+  }
+
+  private static Results of(JobFiles files, ResultLog log) {
+    Results results = new Results(log, files.attemptsOf(log), files.itemNames());
+    if (log.file().equals(files.results()) && !files.folder().job().isGenerated()) {
+      results.outputStamps =
+          new OutputStamps(files.stamps(), results.first, /* acceptsLosses= */ false);
+    }
+    return results;
   }
 
   /** Returns how messages name the items of these results. */
   public ItemNames itemNames() {
     return itemNames;
+  }
+
+  /** Returns where the collector records the output files that it puts into place. */
+  public OutputStamps outputStamps() {
+    return outputStamps;
+  }
+
+  /** Lets the collector go on without an output that was deleted before it was put into place. */
+  public void acceptLostOutputs() {
+    outputStamps = new OutputStamps(outputStamps.journal(), first, /* acceptsLosses= */ true);
   }
 
   /** Keeps another file of JSON Lines up to date with the log. */
@@ -98,8 +128,11 @@ public final class Results implements AutoCloseable {
    */
   public void listIn(Path file, Function<ItemResult, Bytes> command, boolean parallelExitValues) {
     JobLog list = new JobLog(file, command, parallelExitValues);
-    Copy copy = new Copy(list, 0);
+    Copy copy = new Copy(list, listedFrom);
     copies.add(copy);
+    if (log.earlier().wasEverRewritten()) {
+      list.allowRewriting();
+    }
     if (log.beganWithoutLog()) {
       list.keepAll();
       copy.update();
@@ -133,7 +166,7 @@ public final class Results implements AutoCloseable {
             folder.resolve(".gleaner-stderr"), log, new LogFolder(attempts), this::feedAfter);
     BitSet gone = new BitSet();
     LongConsumer missing = index -> gone.set(Math.toIntExact(index), log.earlier().stands(index));
-    Copy copy = new Copy(ResultFolder.open(folder, job, note, errors, again, missing), 0);
+    Copy copy = new Copy(ResultFolder.open(folder, job, note, errors, again, missing), listedFrom);
     copies.add(copy);
     if (!again) {
       copy.update();
@@ -174,7 +207,8 @@ public final class Results implements AutoCloseable {
    * that runs of earlier lists have printed are printed again.
    */
   public void printTo(OutputPrinter printer, boolean keepOrder, boolean whole) {
-    printed = new PrintedResults(log, printer, keepOrder, whole ? 0 : log.earlier().shown());
+    printed =
+        new PrintedResults(log, printer, keepOrder, whole ? listedFrom : log.earlier().shown());
   }
 
   /** Sets what is printed along with each output. Call it after {@link #printTo}. */
@@ -194,7 +228,7 @@ public final class Results implements AutoCloseable {
    * previous call.
    */
   public void recall(Consumer<ItemResult> who) {
-    recalled = log.read(recalled, entry -> who.accept(entry.outcome().moved(-first)));
+    recalled = log.read(recalled, entry -> who.accept(entry.outcome().moved(0, -first)));
   }
 
   /** Returns the log. Its indexes also count the items of earlier lists. */
@@ -214,12 +248,20 @@ public final class Results implements AutoCloseable {
 
   /** Returns the number of the next result to fetch from the ledger. */
   public long next() {
-    return Math.max(0, log.next() - first);
+    return Math.max(0, log.next() - firstNumber);
+  }
+
+  /** Returns a result of the ledger with the number and the index that it has in the log. */
+  public ItemResult inLog(ItemResult outcome) {
+    return outcome.moved(firstNumber, first);
   }
 
   /** Adds a result that was fetched from the ledger. */
   public void add(ItemResult outcome) {
-    log.accept(outcome.moved(first));
+    GleanerException.refuseIf(
+        !log.earlier().stands(first + outcome.index()),
+        "An item has added others, which a refreshed Job cannot have. Run the list under another --job, without --refresh.");
+    log.accept(inLog(outcome));
     listener.accept(outcome);
   }
 

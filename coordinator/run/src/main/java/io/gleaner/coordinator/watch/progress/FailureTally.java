@@ -47,10 +47,10 @@ public final class FailureTally implements Consumer<ItemResult> {
       say.accept(names.describe(outcome.index(), outcome.item()) + " was cancelled.");
     } else if (count <= NAMED) {
       say.accept(
-          "%s has failed, attempt %s%s: %s"
+          "%s has failed%s%s: %s"
               .formatted(
                   names.describe(outcome.index(), outcome.item()),
-                  outcome.attempt(),
+                  outcome.attempt() == 0 ? " without starting" : ", attempt " + outcome.attempt(),
                   Texts.onHosts(outcome.hosts()),
                   Texts.reason(error, errorTail.apply(outcome.index()))));
     } else if (count == NAMED + 1) {

@@ -27,7 +27,7 @@ public final class MemoryAdvice {
     UsageHistory history = new UsageHistory(names);
     long first = log.earlier().count();
     long unused =
-        log.read(log.earlier().bytes(), entry -> history.accept(entry.outcome().moved(-first)));
+        log.read(log.earlier().bytes(), entry -> history.accept(entry.outcome().moved(0, -first)));
     return of(history.usage(), given);
   }
 
@@ -43,7 +43,7 @@ public final class MemoryAdvice {
                   Texts.count(usage.failed(), "item"),
                   given == 0 ? "the memory that is stated for each" : "--item-memory",
                   given == 0
-                      ? " After editing a table, repeat the command with --update --key COLUMN instead of retrying."
+                      ? " After editing a table, repeat the command with --refresh instead of retrying."
                       : ""));
     }
     if (usage.largest().isEmpty() || usage.largest().get(0).peakMemoryBytes() < 0) {

@@ -1,4 +1,4 @@
-package io.gleaner.coordinator.items.fill;
+package io.gleaner.coordinator.revision;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -9,18 +9,24 @@ import io.gleaner.coordinator.input.ItemCursor;
 import io.gleaner.coordinator.input.ItemSource;
 import io.gleaner.coordinator.input.KeyColumn;
 import io.gleaner.coordinator.input.Spool;
-import io.gleaner.coordinator.items.fill.NextList.Difference;
 import io.gleaner.coordinator.job.session.JobFiles;
+import io.gleaner.coordinator.plan.Decision;
+import io.gleaner.coordinator.plan.Plan;
 import io.gleaner.coordinator.results.output.Results;
+import io.gleaner.coordinator.store.ResultLog;
 import io.gleaner.item.Bytes;
 import io.gleaner.item.OutputFile;
 import io.gleaner.item.WorkItem;
 import io.gleaner.ledger.ItemResult;
+import io.gleaner.settings.HandlerSettings;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -28,9 +34,11 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A list that grows from Job to Job of one name, as the files of these Jobs have it. */
 @NullMarked
-class NextListTest {
+class NextVersionTest {
   @TempDir private Path folder;
   private @Nullable KeyColumn key;
+  private @Nullable Redo refresh;
+  private List<String> said = List.of();
 
   @Test
   void withAKeyOtherColumnsMayChangeAndWithoutItTheyCountAgain() {
@@ -42,14 +50,14 @@ class NextListTest {
 
     key = new KeyColumn("id");
     assertThat(next(second, row("a", 2), row("b", 2), row("c", 2)))
-        .isEqualTo(new Difference(2, 1, 0, 0, 0));
+        .isEqualTo(new Difference(2, 1, 0, 0));
     JobFiles third = job("u-3");
     assertThat(items(third)).containsExactly(row("c", 2));
     assertThatThrownBy(() -> next(third, row("a", 2), "bare"))
         .hasMessageContaining("no column 'id'");
 
     key = null;
-    assertThat(next(third, row("a", 2), row("b", 1))).isEqualTo(new Difference(1, 1, 0, 1, 0));
+    assertThat(next(third, row("a", 2), row("b", 1))).isEqualTo(new Difference(1, 1, 0, 1));
   }
 
   @Test
@@ -69,7 +77,7 @@ class NextListTest {
   void onlyWhatIsNotDoneIsLeftAndTheRestIsSaid() {
     JobFiles first = job("u-1");
     run(first, List.of("a", "b", "c", "bad"));
-    assertThat(next(first, "b", "new", "a", "bad")).isEqualTo(new Difference(2, 2, 1, 1, 0));
+    assertThat(next(first, "b", "new", "a", "bad")).isEqualTo(new Difference(2, 2, 1, 1));
     assertThat(items(job("u-2"))).containsExactly("new", "bad");
   }
 
@@ -77,7 +85,7 @@ class NextListTest {
   void equalItemsAreDoneAsOftenAsTheyWereDone() {
     JobFiles first = job("u-1");
     run(first, List.of("a", "a"));
-    assertThat(next(first, "a", "a", "a")).isEqualTo(new Difference(2, 1, 0, 0, 0));
+    assertThat(next(first, "a", "a", "a")).isEqualTo(new Difference(2, 1, 0, 0));
     assertThat(items(job("u-2"))).containsExactly("a");
   }
 
@@ -89,13 +97,13 @@ class NextListTest {
     JobFiles second = job("u-2");
     run(second, List.of("bad mended", "c"));
     // What has gone may come back, and is done all the same.
-    assertThat(next(second, "b", "bad mended", "c", "d")).isEqualTo(new Difference(3, 1, 0, 1, 0));
+    assertThat(next(second, "b", "bad mended", "c", "d")).isEqualTo(new Difference(3, 1, 0, 1));
     JobFiles third = job("u-3");
     run(third, List.of("d"));
-    assertThat(next(third, "a", "c")).isEqualTo(new Difference(2, 0, 0, 3, 0));
+    assertThat(next(third, "a", "c")).isEqualTo(new Difference(2, 0, 0, 3));
     JobFiles last = job("u-4");
     assertThat(copied(last, "fresh")).containsExactly("a done", "c done");
-    assertThat(next(last, "c")).isEqualTo(new Difference(1, 0, 0, 1, 0));
+    assertThat(next(last, "c")).isEqualTo(new Difference(1, 0, 0, 1));
   }
 
   @Test
@@ -117,30 +125,37 @@ class NextListTest {
     next(first, "a", "b");
     // The Job is still there: another command comes, and then the same one.
     assertThat(new JobFiles(first.folder(), "u-1").prepare().results()).exists();
-    assertThat(next(first, "a", "b", "c")).isEqualTo(new Difference(1, 2, 0, 0, 0));
+    assertThat(next(first, "a", "b", "c")).isEqualTo(new Difference(1, 2, 0, 0));
     // It is gone, and no other was opened.
     JobFiles left = JobFiles.left(first.folder()).orElseThrow();
-    assertThat(next(left, "a", "b", "c", "d")).isEqualTo(new Difference(1, 3, 0, 0, 0));
+    assertThat(next(left, "a", "b", "c", "d")).isEqualTo(new Difference(1, 3, 0, 0));
     // Another was opened, and has taken over a part.
     Files.move(left.results(), new JobFiles(first.folder(), "u-2").results());
     JobFiles second = job("u-2");
     assertThat(items(second)).containsExactly("b", "c", "d");
-    assertThat(next(second, "a")).isEqualTo(new Difference(1, 0, 0, 0, 0));
+    assertThat(next(second, "a")).isEqualTo(new Difference(1, 0, 0, 0));
     assertThat(JobFiles.left(job("u-3").folder())).isEmpty();
   }
 
   @Test
-  void itIsSaidInASentence() {
-    assertThat(new Difference(1_204, 17, 0, 3, 0).sentence(true))
-        .isEqualTo("1,204 items were done before, 17 are new, 3 are gone from the list.");
-    assertThat(new Difference(1, 1, 1, 0, 0).sentence(true))
-        .isEqualTo("1 item was done before, 1 is tried again after a failure.");
-    assertThat(new Difference(5, 9, 2, 1, 0).sentence(false))
-        .isEqualTo(
-            "5 items were done before, 7 are left, 2 are tried again after a failure, 1 is gone"
-                + " from the list.");
-    assertThat(new Difference(5, 0, 0, 0, 0).sentence(true))
-        .isEqualTo("5 items were done before, nothing is new.");
+  void aRefreshPutsKeptResultsAtTheirNewPositionsAndKeepsThoseThatLeft() {
+    JobFiles first = job("u-1");
+    run(first, List.of("a", "b", "bad", "c"));
+    assertThat(copied(first, "named")).hasSize(4);
+    refresh = Redo.NOTHING;
+
+    next(first, "c", "new", "bad", "a");
+
+    assertThat(said).containsExactly("1 new, 1 failed before, 2 up to date, 1 gone from the list.");
+    JobFiles second = job("u-2");
+    assertThat(items(second)).containsExactly("c", "new", "bad", "a");
+    assertThat(second.earlier().standing().stream()).containsExactly(0, 3);
+    assertThat(copied(second, "named")).containsExactly("c done", "a done");
+
+    refresh = null;
+    next(second, "a", "b", "d");
+    assertThat(said)
+        .containsExactly("2 items were done before, 1 is new, 1 is gone from the list.");
   }
 
   private JobFiles job(String uid) {
@@ -177,12 +192,33 @@ class NextListTest {
         List.of());
   }
 
-  private Difference next(JobFiles job, String... list) {
-    try (Results results = Results.open(job, job.results())) {
-      ItemCursor items = ItemSource.of(List.of(list)).items();
-      return NextList.leave(job, results, items, key, item -> false);
+  private Difference next(JobFiles job, String... items) {
+    Work work =
+        new Work(HandlerSettings.DEFAULT, List.of(), Stream.ofNullable(key).toList(), List.of());
+    JobFiles draft = job.newDraft();
+    try (ResultLog log = job.openLog(job.results());
+        NewList list =
+            NewList.read(
+                ItemSource.of(List.of(items)).items(), draft.folder().file("list"), work, false)) {
+      Revision revision =
+          new Revision(
+              new Revision.Past(job, log, List.of(), new BitSet(), Set.of()),
+              list,
+              work,
+              refresh,
+              pause -> true);
+      said = new PlanReport(revision).sentences(/* interrupted= */ false);
+      job.leave(NextVersion.write(revision, draft));
+      Plan plan = revision.plan();
+      return new Difference(
+          plan.count(Decision::keeps),
+          plan.count(it -> !it.keeps()),
+          plan.count(it -> it.state() == Decision.State.FAILED),
+          plan.departed());
     }
   }
+
+  private record Difference(long done, long left, long failed, long gone) {}
 
   private static List<String> items(JobFiles job) {
     List<String> items = new ArrayList<>();

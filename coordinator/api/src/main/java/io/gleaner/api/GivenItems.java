@@ -1,0 +1,33 @@
+package io.gleaner.api;
+
+import io.gleaner.coordinator.control.ListInput;
+import io.gleaner.coordinator.input.InputRule;
+import io.gleaner.coordinator.input.ItemCursor;
+import java.util.function.Consumer;
+
+/** The items of a builder, as the list that is compared with a Job's earlier results. */
+final class GivenItems implements ListInput {
+  private final Items items;
+  private final Consumer<String> notices;
+  private InputRule rule = new InputRule(true, 0, false);
+
+  GivenItems(Items items, Consumer<String> notices) {
+    this.items = items;
+    this.notices = notices;
+  }
+
+  @Override
+  public InputRule wantedRule() {
+    return rule;
+  }
+
+  @Override
+  public void follow(InputRule stored) {
+    rule = stored;
+  }
+
+  @Override
+  public ItemCursor read(boolean hasResults) {
+    return items.read(rule, notices);
+  }
+}

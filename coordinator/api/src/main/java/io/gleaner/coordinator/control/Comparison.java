@@ -1,0 +1,185 @@
+package io.gleaner.coordinator.control;
+
+import io.gleaner.coordinator.concurrent.Background;
+import io.gleaner.coordinator.concurrent.StopToken;
+import io.gleaner.coordinator.control.RerunOptions.Mode;
+import io.gleaner.coordinator.input.ItemCursor;
+import io.gleaner.coordinator.input.ItemDigest;
+import io.gleaner.coordinator.input.ItemDigest.HighWaterMark;
+import io.gleaner.coordinator.input.Spool;
+import io.gleaner.coordinator.job.session.JobFiles;
+import io.gleaner.coordinator.job.session.JobSession;
+import io.gleaner.coordinator.job.session.PlanNote;
+import io.gleaner.coordinator.results.output.Results;
+import io.gleaner.coordinator.revision.NewList;
+import io.gleaner.coordinator.revision.PlanReport;
+import io.gleaner.coordinator.revision.Redo;
+import io.gleaner.coordinator.revision.RepeatedJob;
+import io.gleaner.coordinator.revision.Revision;
+import io.gleaner.failure.GleanerException;
+import io.gleaner.item.WorkItem;
+import io.gleaner.ledger.ItemResult;
+import io.gleaner.ledger.JobSummary;
+import io.gleaner.ledger.LedgerReading;
+import io.gleaner.ledger.Phase;
+import io.gleaner.ledger.ResultPage;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.Iterator;
+import java.util.List;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.concurrent.FutureTask;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Compares the list of a run with what its Job has done, for that run or for a dry run.
+ *
+ * @param session the Job in the ledger, or null if the name is new
+ */
+record Comparison(
+    RerunOptions options,
+    ListInput input,
+    @Nullable JobSession session,
+    JobFiles files,
+    Results results,
+    StopToken stop) {
+  /** Stands for the uid of the Job before the first of a name. */
+  static final String NO_JOB = "none";
+
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
+  private static final int PAGE_ITEMS = 1_000;
+  private static final long PAGE_BYTES = 4L << 20;
+
+  /**
+   * Copies the list to a file. That takes a thread of its own, because a read from a terminal or a
+   * pipe cannot be interrupted.
+   */
+  NewList readList(Path copy) {
+    FutureTask<NewList> reading =
+        new FutureTask<>(() -> NewList.read(openList(), copy, options.work(), refreshes()));
+    Thread reader = Background.run("list", reading, failure -> {});
+    while (!reading.isDone()) {
+      Background.join(reader, POLL_INTERVAL);
+      stop.goOnOrThrow(Duration.ZERO);
+    }
+    return Background.result(reading);
+  }
+
+  private ItemCursor openList() {
+    if (session != null && input.isLeftOut()) {
+      if (refreshes() && results.log().earlier().count() == 0 && Spool.hasEnd(files.items())) {
+        session.tell("no list was given, so the list of the last run is used.");
+        Spool stored = new Spool(files.items());
+        return stored.bufferedItems().closing(stored::close);
+      }
+      if (!refreshes() && options.work().comparesTimes() && !wasInterrupted()) {
+        return RepeatedJob.listIn(results.log());
+      }
+    }
+    return input.read(results.bytes() > 0);
+  }
+
+  /**
+   * Makes the plan, or throws a configuration error if the Job cannot be continued with these
+   * options.
+   */
+  Revision revise(NewList list) {
+    List<String> changes = changes();
+    Revision.Past past =
+        session == null
+            ? new Revision.Past(files, results.log(), List.of(), new BitSet(), Set.of())
+            : new Revision.Past(
+                files,
+                results.log(),
+                uncollected(session),
+                unstored(session, list),
+                changes.isEmpty() ? begunRedo(session.summary()) : Set.of());
+    Revision revision =
+        new Revision(past, list, options.work(), refreshes() ? options.redo() : null, stop);
+    options.requireChoice(files.folder().job(), changes, revision.finished());
+    return revision;
+  }
+
+  /** Returns what a refresh has to ask about. Other runs have their own checks. */
+  List<String> changes() {
+    return session == null || !refreshes()
+        ? List.of()
+        : options.changesSince(session.spec(), files);
+  }
+
+  /** Returns the plan and its notices. */
+  List<String> report(Revision revision) {
+    List<String> sentences = new ArrayList<>(new PlanReport(revision).sentences(wasInterrupted()));
+    if (!revision.redo().equals(options.redo())) {
+      sentences.add(
+          "this continues the redo that an earlier run has begun, so what that run has redone is kept.");
+    }
+    return sentences;
+  }
+
+  private boolean wasInterrupted() {
+    JobSummary job = session == null ? null : session.summary();
+    return job != null && job.total() != job.done() + job.failed();
+  }
+
+  /**
+   * A redo is over once a run has completed it, or once a run without it follows one that has
+   * failed.
+   */
+  private Set<String> begunRedo(JobSummary job) {
+    boolean delivered = job.ended() && files.shownBytes() > 0;
+    return delivered
+            && (job.view().phase() == Phase.COMPLETE || options.redo().equals(Redo.NOTHING))
+        ? Set.of()
+        : files.plan().map(PlanNote::redo).orElse(Set.of());
+  }
+
+  private List<ItemResult> uncollected(JobSession job) {
+    List<ItemResult> waiting = new ArrayList<>();
+    for (OptionalLong next = OptionalLong.of(results.next()); next.isPresent(); ) {
+      long from = next.getAsLong();
+      ResultPage page = job.read(ledger -> ledger.results(from, PAGE_BYTES));
+      page.stream().map(results::inLog).forEach(waiting::add);
+      next = page.rest();
+    }
+    return waiting;
+  }
+
+  /**
+   * The first release kept no results. Its done items are known by their positions, as long as the
+   * list begins as it did.
+   */
+  private BitSet unstored(JobSession job, NewList list) {
+    if (results.log().missing() == 0 || options.redo().all()) {
+      return new BitSet();
+    }
+    Iterator<WorkItem> items = list.items();
+    try {
+      ItemDigest unused =
+          new HighWaterMark(job.opened().mark(), job.opened().digest())
+              .check(() -> items.hasNext() ? items.next() : null);
+    } catch (GleanerException e) {
+      throw GleanerException.configuration(
+          "Job %s was stored by a version of Gleaner that knew items only by their positions. Refresh it once with its old list, or add --redo-all."
+              .formatted(job.job()),
+          e);
+    }
+    BitSet done = job.read(LedgerReading::settled);
+    job.read(ledger -> ledger.indexesAwaiting(LedgerReading.PendingStep.REPUBLISH))
+        .forEach(index -> done.clear(Math.toIntExact(index)));
+    for (long next = 0; next >= 0; ) {
+      long from = next;
+      var page = job.read(ledger -> ledger.deadLetters(from, PAGE_ITEMS));
+      page.forEach(dead -> done.clear(Math.toIntExact(dead.index())));
+      next = page.isEmpty() ? -1 : page.get(page.size() - 1).index() + 1;
+    }
+    return done;
+  }
+
+  private boolean refreshes() {
+    return options.mode() == Mode.REFRESH;
+  }
+}

@@ -1,0 +1,214 @@
+package io.gleaner.coordinator.control;
+
+import io.gleaner.coordinator.concurrent.StopToken;
+import io.gleaner.coordinator.control.RerunOptions.Mode;
+import io.gleaner.coordinator.input.InputRule;
+import io.gleaner.coordinator.input.ItemDigest.HighWaterMark;
+import io.gleaner.coordinator.input.Spool;
+import io.gleaner.coordinator.job.description.JobParameters;
+import io.gleaner.coordinator.job.session.JobFiles;
+import io.gleaner.coordinator.job.session.JobSession;
+import io.gleaner.coordinator.job.session.QueueAccess;
+import io.gleaner.coordinator.job.session.ResultSources;
+import io.gleaner.coordinator.job.session.SpecDifference;
+import io.gleaner.coordinator.lifecycle.notify.EndNotice.EndListener;
+import io.gleaner.coordinator.results.output.Results;
+import io.gleaner.coordinator.revision.NewList;
+import io.gleaner.coordinator.revision.NextVersion;
+import io.gleaner.coordinator.revision.Revision;
+import io.gleaner.coordinator.store.EarlierResults;
+import io.gleaner.coordinator.store.ResultLog;
+import io.gleaner.ledger.JobSummary;
+import io.gleaner.ledger.LedgerSpec;
+import io.gleaner.ledger.Phase;
+import io.gleaner.queue.amqp.QueueType;
+import io.gleaner.settings.JobSettings;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides whether a run resumes the Job of its name or replaces it with the next version, and does
+ * the replacing. It can be repeated after a kill at any point, because the records always belong to
+ * one of the two Jobs.
+ */
+public final class Rerun {
+  private final RerunOptions options;
+  private final ListInput input;
+  private final @Nullable EndListener listener;
+  private final StopToken stop;
+  private volatile boolean planned;
+
+  /**
+   * Creates the decision of one run or fill.
+   *
+   * @param listener receives the end notification of a replaced Job, if a killed run has not sent
+   *     it
+   */
+  public Rerun(
+      RerunOptions options, ListInput input, @Nullable EndListener listener, StopToken stop) {
+    this.options = options;
+    this.input = input;
+    this.listener = listener;
+    this.stop = stop;
+  }
+
+  /**
+   * Returns whether opening the Job has consumed the list. The Job's items are then the stored
+   * ones, if it has any.
+   */
+  public boolean isPlanned() {
+    return planned;
+  }
+
+  /** Returns the request that opens the Job. If it is refused, the existing Job stays as it was. */
+  public RunRequest request(JobServers servers, String role, QueueType type) {
+    return new RunRequest(
+        role, type, options.newCommand(), earlier -> spec(prepare(servers, role, earlier)));
+  }
+
+  /** Returns the input rule of the Job to open. Every version reads its list as the first did. */
+  private InputRule prepare(JobServers servers, String role, EarlierJob earlier) {
+    Optional<JobSummary> stored =
+        earlier.stored().or(() -> earlier.completeReplacement(servers, options.asked(), stop));
+    InputRule rule =
+        stored
+            .map(job -> JobParameters.inputRule(job.spec().parameters()))
+            .orElseGet(input::wantedRule);
+    input.follow(rule);
+    if (stored.isEmpty()) {
+      return options.mode() == Mode.REFRESH ? begin(servers, rule) : rule;
+    }
+    boolean mayRemake =
+        options.work().comparesTimes()
+            && !servers.job().isGenerated()
+            && input.mayBeRenumbered()
+            && (rule.updated() || stored.get().view().phase() == Phase.COMPLETE);
+    if (options.mode() == Mode.REPEAT && !mayRemake) {
+      return rule;
+    }
+    try (ReplacedJob existing = ReplacedJob.lead(servers, role, options, stop)) {
+      if (options.mode() == Mode.REPEAT && !rule.updated() && !existing.hasItemsToRemake()) {
+        return rule;
+      }
+      planned = true;
+      if (options.mode() != Mode.REFRESH
+          && input.isTyped()
+          && Spool.hasEnd(existing.files().items())
+          && !existing.session().summary().ended()) {
+        // The list was piped in and is stored, so this is the printed command for resuming.
+        return rule;
+      }
+      return revise(existing, earlier.queue(), rule, /* foreignWorkers= */ role.equals("fill"));
+    }
+  }
+
+  /** Plans the first Job of a name. */
+  private InputRule begin(JobServers servers, InputRule rule) {
+    servers.folder().create();
+    JobFiles nothing = servers.files(Comparison.NO_JOB);
+    // The lock on this empty log keeps a second run from using the same drafts.
+    ResultLog log =
+        ResultLog.open(
+            nothing.results(),
+            servers.job().value(),
+            EarlierResults.none(UUID.randomUUID().toString()));
+    try (Results results = new Results(log)) {
+      Comparison comparison = new Comparison(options, input, null, nothing, results, stop);
+      JobFiles draft = nothing.newDraft();
+      try (NewList list = comparison.readList(listIn(draft))) {
+        Revision revision = comparison.revise(list);
+        leave(revision, nothing, draft, rule);
+        comparison.report(revision).forEach(servers.caller()::say);
+      }
+    }
+    planned = true;
+    return rule;
+  }
+
+  private InputRule revise(
+      ReplacedJob existing, QueueAccess queue, InputRule rule, boolean foreignWorkers) {
+    JobSession session = existing.session();
+    JobFiles files = existing.files();
+    existing.requireNoneFound();
+    existing.collect(input.resultFile());
+    Comparison comparison =
+        new Comparison(options, input, session, files, existing.results(), stop);
+    JobFiles draft = files.newDraft();
+    try (NewList list = comparison.readList(listIn(draft))) {
+      Revision revision = comparison.revise(list);
+      boolean sameWork = comparison.changes().isEmpty();
+      if (sameWork && canResume(existing, list, rule) && revision.isWhatResumingDoes()) {
+        comparison.report(revision).forEach(session::tell);
+        if (!session.summary().ended()) {
+          session.retry();
+        }
+      } else {
+        if (existing.end(listener, foreignWorkers)) {
+          revision = comparison.revise(list);
+        }
+        boolean startsAnew = revision.redo().all() || !(sameWork || options.newCommand());
+        InputRule next =
+            new InputRule(
+                rule.cleaned(),
+                rule.slots(),
+                options.mode() != Mode.REFRESH,
+                startsAnew ? "" : session.spec().lineage(session.uid()));
+        List<String> report = comparison.report(revision);
+        leave(revision, files, draft, next);
+        queue.admin().delete();
+        session.delete();
+        report.forEach(session::tell);
+        return next;
+      }
+    }
+    files.discardDraft();
+    return rule;
+  }
+
+  /** Resuming is preferred because it adopts the workers that have survived a killed run. */
+  private boolean canResume(ReplacedJob existing, NewList list, InputRule rule) {
+    JobSession session = existing.session();
+    JobSummary job = session.summary();
+    JobFiles files = existing.files();
+    boolean sameList =
+        files
+            .plan()
+            .map(plan -> plan.list().equals(list.mark()))
+            .orElseGet(
+                () ->
+                    !files.haveEarlier()
+                        && input.canReadAgain()
+                        && list.mark()
+                            .equals(new HighWaterMark(job.total(), session.opened().digest())));
+    boolean wanted =
+        options.mode() == Mode.REFRESH
+            ? !job.ended() || (job.view().phase() == Phase.COMPLETE && job.failed() == 0)
+            : !job.ended() && options.work().handler().get(JobSettings.CHECKPOINTS);
+    return sameList && wanted && SpecDifference.isNone(session.spec(), spec(rule));
+  }
+
+  private void leave(Revision revision, JobFiles files, JobFiles draft, InputRule rule) {
+    EarlierResults results = NextVersion.write(revision, draft);
+    if (options.mode() == Mode.REFRESH) {
+      ResultSources.accept(draft, options.sources().get());
+      options
+          .workingFolder()
+          .ifPresent(here -> draft.runIn(here.toString(), /* mayChange= */ true));
+    }
+    files.keepParameters(spec(rule).parameters());
+    files.leave(results);
+  }
+
+  private static Path listIn(JobFiles draft) {
+    return draft.folder().file("whole-list");
+  }
+
+  private LedgerSpec spec(InputRule rule) {
+    return options
+        .asked()
+        .withParameters(JobParameters.withInputRule(options.asked().parameters(), rule));
+  }
+}

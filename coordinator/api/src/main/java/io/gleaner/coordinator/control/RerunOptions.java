@@ -1,0 +1,113 @@
+package io.gleaner.coordinator.control;
+
+import io.gleaner.config.JobName;
+import io.gleaner.coordinator.job.session.JobFiles;
+import io.gleaner.coordinator.job.session.ResultSources;
+import io.gleaner.coordinator.job.session.SpecDifference;
+import io.gleaner.coordinator.revision.Redo;
+import io.gleaner.coordinator.revision.Work;
+import io.gleaner.coordinator.terminal.Texts;
+import io.gleaner.failure.GleanerException;
+import io.gleaner.ledger.LedgerSpec;
+import io.gleaner.settings.Naming;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Supplier;
+
+/**
+ * What a run or a fill wants of the results that its Job's name already has.
+ *
+ * @param asked the ledger's settings, without a rule for the input
+ * @param workingFolder the folder in which the commands run, if it is on this machine
+ * @param sources supplies the digests of the scripts and variables
+ * @param newCommand whether results are kept although the command, its folder or its sources differ
+ * @param naming how the caller spells its options
+ */
+public record RerunOptions(
+    Mode mode,
+    LedgerSpec asked,
+    Work work,
+    Optional<Path> workingFolder,
+    Supplier<Map<String, String>> sources,
+    boolean newCommand,
+    Redo redo,
+    Naming naming) {
+  /** How the list may differ from the last one, and which items run. */
+  public enum Mode {
+    /** The list is the same. Finished items run again only for {@code --when-newer}. */
+    REPEAT,
+    UPDATE,
+    REFRESH
+  }
+
+  /** Throws a configuration error unless these choices go together. */
+  public static void check(
+      Mode mode, boolean named, Work work, boolean newCommand, Redo redo, Naming naming) {
+    String option = spell(naming, mode == Mode.UPDATE ? "--update" : "--refresh", "refresh()");
+    String redoAll = spell(naming, "--redo-all", "redoAll()");
+    String redoOne = spell(naming, "--redo", "redo()");
+    GleanerException.refuseIf(
+        mode != Mode.REFRESH && !redo.equals(Redo.NOTHING),
+        "%s works only with %s."
+            .formatted(redo.all() ? redoAll : redoOne, spell(naming, "--refresh", "refresh()")));
+    GleanerException.refuseIf(
+        redo.all() && newCommand,
+        "%s keeps the finished items, and %s runs them again: leave one out."
+            .formatted(spell(naming, "--new-command", "newCommand()"), redoAll));
+    GleanerException.refuseIf(
+        redo.all() && !redo.numbers().isEmpty(),
+        "%s covers every item: leave %s out.".formatted(redoAll, redoOne));
+    GleanerException.refuseIf(
+        mode != Mode.REPEAT && !named,
+        "%s goes by what was done under a name: %s."
+            .formatted(option, spell(naming, "add --job NAME", "give the Job one")));
+    GleanerException.refuseIf(
+        mode == Mode.UPDATE && work.isNumbered(),
+        "With --update, {#} would begin at 1 again for the new items: use the item itself.");
+    GleanerException.refuseIf(
+        mode == Mode.REFRESH && work.isNumbered(),
+        "%s cannot be used with {#}, because an item's number changes when the list does: use the item itself, or a column with an id."
+            .formatted(option));
+  }
+
+  /**
+   * Returns a clause for each thing that all results of a Job depend on, and that this run has
+   * differently.
+   */
+  List<String> changesSince(LedgerSpec stored, JobFiles files) {
+    List<String> changes = new ArrayList<>(SpecDifference.ofCommand(stored, asked));
+    workingFolder
+        .map(Path::toString)
+        .ifPresent(
+            here ->
+                files
+                    .workingFolder()
+                    .filter(before -> !before.equals(here))
+                    .ifPresent(
+                        before ->
+                            changes.add(
+                                "its folder was %s and is now %s".formatted(before, here))));
+    ResultSources.changed(files, sources.get()).forEach(name -> changes.add(name + " has changed"));
+    return changes;
+  }
+
+  /** Throws a configuration error if the user has to choose what becomes of the finished items. */
+  void requireChoice(JobName job, List<String> changes, int finished) {
+    GleanerException.refuseIf(
+        !changes.isEmpty() && finished > 0 && !newCommand && !redo.all(),
+        "Job %s has %s, but %s. Add %s to run all items again, or %s to keep the finished ones."
+            .formatted(
+                job,
+                Texts.count(finished, "finished item"),
+                String.join(", and ", changes),
+                spell(naming, "--redo-all", "redoAll()"),
+                spell(naming, "--new-command", "newCommand()")));
+  }
+
+  private static String spell(Naming naming, String flag, String method) {
+    return naming == Naming.METHOD ? method : flag;
+  }
+}

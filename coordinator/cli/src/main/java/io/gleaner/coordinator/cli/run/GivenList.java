@@ -1,0 +1,86 @@
+package io.gleaner.coordinator.cli.run;
+
+import io.gleaner.config.JobName;
+import io.gleaner.coordinator.cli.context.CliContext;
+import io.gleaner.coordinator.cli.context.CommonOptions;
+import io.gleaner.coordinator.cli.options.FillOptions;
+import io.gleaner.coordinator.concurrent.StopToken;
+import io.gleaner.coordinator.control.JobServers;
+import io.gleaner.coordinator.control.ListInput;
+import io.gleaner.coordinator.control.Rerun;
+import io.gleaner.coordinator.control.RerunOptions;
+import io.gleaner.coordinator.control.RunRequest;
+import io.gleaner.coordinator.input.InputRule;
+import io.gleaner.coordinator.input.ItemCursor;
+import io.gleaner.coordinator.job.session.JobFiles;
+import java.nio.file.Path;
+import java.util.Optional;
+
+/**
+ * The list that the options of {@code run} or {@code fill} name.
+ *
+ * @param endCheck throws if the input has only ended because its writer was interrupted
+ */
+record GivenList(FillOptions options, JobName job, CliContext context, Runnable endCheck)
+    implements ListInput {
+  /**
+   * Returns the request that opens the Job, and lets the item options know what becomes of the
+   * list.
+   */
+  RunRequest request(JobServers servers, String role, RerunOptions wanted, StopToken stop) {
+    if (!options.items.keyColumns().isEmpty()) {
+      JobFiles.keepKey(servers.folder(), options.items.keyColumns());
+    }
+    Rerun rerun = new Rerun(wanted, this, options.endListener(), stop);
+    options.items.planned = rerun::isPlanned;
+    return rerun.request(servers, role, options.job.queueType);
+  }
+
+  @Override
+  public InputRule wantedRule() {
+    return options.items.rule();
+  }
+
+  @Override
+  public void follow(InputRule rule) {
+    options.items.follow(rule, context);
+  }
+
+  @Override
+  public ItemCursor read(boolean hasResults) {
+    return options.items.readAll(
+        context,
+        bytes -> {
+          endCheck.run();
+          CommonOptions.require(
+              bytes > 0 || !hasResults,
+              "The input is empty, as when the program that writes it has failed: job %s keeps its list and its results. If no item is left of the list, give an empty file with -a."
+                  .formatted(job));
+        });
+  }
+
+  @Override
+  public boolean isLeftOut() {
+    return options.items.leavesInputOut();
+  }
+
+  @Override
+  public boolean mayBeRenumbered() {
+    return true;
+  }
+
+  @Override
+  public boolean isTyped() {
+    return options.items.typed();
+  }
+
+  @Override
+  public boolean canReadAgain() {
+    return options.items.canReadAgain();
+  }
+
+  @Override
+  public Optional<Path> resultFile() {
+    return options.results.jsonLines();
+  }
+}

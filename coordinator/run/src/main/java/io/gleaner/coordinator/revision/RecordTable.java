@@ -1,0 +1,189 @@
+package io.gleaner.coordinator.revision;
+
+import io.gleaner.coordinator.concurrent.StopToken;
+import io.gleaner.coordinator.plan.FingerprintIndex;
+import io.gleaner.coordinator.plan.Identities;
+import io.gleaner.coordinator.plan.ItemRecord;
+import io.gleaner.coordinator.plan.ItemRecord.Standing;
+import io.gleaner.coordinator.plan.LongColumn;
+import io.gleaner.coordinator.store.DeliveredResults;
+import io.gleaner.coordinator.store.ResultLog;
+import io.gleaner.coordinator.store.StampJournal;
+import io.gleaner.disk.RawPath;
+import io.gleaner.item.WorkItem;
+import io.gleaner.ledger.ItemResult;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.AbstractList;
+import java.util.BitSet;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * The records of a Job's items, oldest first. They join its log of results with its stamps; the
+ * results stay on disk.
+ */
+final class RecordTable extends AbstractList<ItemRecord> {
+  /** A worker takes no longer than this to skip an item. */
+  private static final long MAX_SKIP_MILLIS = 50;
+
+  private final ResultLog log;
+  private final Stamps stamps;
+  private final Work work;
+  private final Identities identities = new Identities();
+  private final LongColumn indexes = new LongColumn();
+  private final LongColumn offsets = new LongColumn();
+  private final LongColumn starts = new LongColumn();
+  private final BitSet failed = new BitSet();
+  private final BitSet lost = new BitSet();
+  private final BitSet superseded = new BitSet();
+  private final BitSet doneIndexes = new BitSet();
+  private final Map<Integer, ItemResult> unlogged = new HashMap<>();
+
+  /** The index of the item that last wrote each output. */
+  private final FingerprintIndex writers = new FingerprintIndex();
+
+  private RecordTable(ResultLog log, Stamps stamps, Work work) {
+    this.log = log;
+    this.stamps = stamps;
+    this.work = work;
+  }
+
+  /** Reads the log, and adds the results that it lacks. Their indexes must be those of the log. */
+  static RecordTable read(
+      ResultLog log, Stamps stamps, Work work, List<ItemResult> further, StopToken stop) {
+    RecordTable table = new RecordTable(log, stamps, work);
+    long unused =
+        log.read(
+            0,
+            entry -> {
+              stop.goOnOrThrow(Duration.ZERO);
+              ItemResult result = entry.outcome();
+              if (result.done() || log.isNewest(entry)) {
+                table.offsets.set(table.size(), entry.offset());
+                table.lost.set(table.size(), hasLostItsOutput(result));
+                table.append(result);
+              }
+            });
+    for (ItemResult result : further) {
+      if (!table.doneIndexes.get(Math.toIntExact(result.index()))) {
+        table.unlogged.put(table.size(), result);
+        table.lost.clear(table.size());
+        if (result.startedAt() == DeliveredResults.UNKNOWN_START) {
+          stamps.put((int) result.index(), StampJournal.WITHOUT_RESULT, 1);
+        }
+        table.append(result);
+      }
+    }
+    return table;
+  }
+
+  static boolean hasLostItsOutput(ItemResult result) {
+    return result.large().isThere() && !Files.exists(Path.of(result.large().name()));
+  }
+
+  private void append(ItemResult result) {
+    int index = Math.toIntExact(result.index());
+    if (stamps.has(index, StampJournal.SUPERSEDED)) {
+      superseded.set(index);
+      return;
+    }
+    long output =
+        result.file().isThere() ? StampJournal.fingerprint(RawPath.of(result.file().name())) : 0;
+    if (result.done()) {
+      doneIndexes.set(index);
+      noteOutput(index, result, output);
+    }
+    indexes.set(size(), index);
+    starts.set(size(), work.files().hasInputs() ? result.startedAt() : 0);
+    failed.set(size(), !result.done());
+    // An item that the current ledger does not have has no number.
+    long position =
+        index < log.earlier().count() ? Integer.MAX_VALUE : index - log.earlier().count();
+    identities.add(work.identify(new WorkItem(position, result.item()), output));
+  }
+
+  private void noteOutput(int index, ItemResult result, long path) {
+    long version = stamps.get(index, StampJournal.OUTPUT);
+    if (path == 0) {
+      if (work.wantsOutput() && result.startedAt() != DeliveredResults.UNKNOWN_START) {
+        stamps.put(index, StampJournal.OUTPUT, ItemRecord.NOT_WRITTEN);
+      }
+      return;
+    }
+    if (version == ItemRecord.UNKNOWN && work.comparesTimes() && looksSkipped(result)) {
+      stamps.put(index, StampJournal.WITHOUT_RESULT, 1);
+    }
+    if (version != ItemRecord.NOT_WRITTEN && version != ItemRecord.OVERWRITTEN) {
+      int before = writers.peek(path);
+      if (before != FingerprintIndex.ABSENT) {
+        stamps.put(before, StampJournal.OUTPUT, ItemRecord.OVERWRITTEN);
+      }
+      writers.add(path, index);
+    }
+  }
+
+  /** Earlier releases did not record that they had skipped an item. */
+  private static boolean looksSkipped(ItemResult result) {
+    return result.outputSize() == 0
+        && result.usage().cpuMillis() < 0
+        && result.durationMillis() <= MAX_SKIP_MILLIS;
+  }
+
+  @Override
+  public ItemRecord get(int at) {
+    int index = logIndexOf(at);
+    Standing standing =
+        failed.get(at)
+            ? Standing.FAILED
+            : log.earlier().stands(index) ? Standing.DONE : Standing.GONE;
+    return new ItemRecord(
+        index,
+        identities.get(at),
+        standing,
+        starts.get(at),
+        name -> stamps.get(index, name),
+        lost.get(at) ? ItemRecord.RESULT_LOST : stamps.get(index, StampJournal.OUTPUT));
+  }
+
+  @Override
+  public int size() {
+    return identities.size();
+  }
+
+  /** Returns the index in the log of a record's item. */
+  int logIndexOf(int at) {
+    return (int) indexes.get(at);
+  }
+
+  /** Returns the offset of a record's line in the log. */
+  long offsetOf(int at) {
+    return offsets.get(at);
+  }
+
+  ItemResult resultOf(int at) {
+    ItemResult result = unlogged.get(at);
+    return result != null ? result : log.at(offsetOf(at));
+  }
+
+  /** Returns whether a record has a successful result that can still be read. */
+  boolean isUsable(int at) {
+    return !failed.get(at) && !lost.get(at);
+  }
+
+  /** Returns the indexes of the items that are done, whether or not they are listed. */
+  BitSet doneIndexes() {
+    return doneIndexes;
+  }
+
+  /** Returns the indexes of the results that a later one has replaced. */
+  BitSet superseded() {
+    return superseded;
+  }
+
+  FingerprintIndex writers() {
+    return writers;
+  }
+}

@@ -1,0 +1,204 @@
+package io.gleaner.coordinator.revision;
+
+import io.gleaner.coordinator.concurrent.StopToken;
+import io.gleaner.coordinator.job.session.JobFiles;
+import io.gleaner.coordinator.plan.Decision;
+import io.gleaner.coordinator.plan.FileState;
+import io.gleaner.coordinator.plan.ItemRecord;
+import io.gleaner.coordinator.plan.Plan;
+import io.gleaner.coordinator.plan.Planner;
+import io.gleaner.coordinator.plan.Policy;
+import io.gleaner.coordinator.store.DeliveredResults;
+import io.gleaner.coordinator.store.ResultLog;
+import io.gleaner.coordinator.store.StampJournal;
+import io.gleaner.disk.PrivateFile;
+import io.gleaner.disk.RawPath;
+import io.gleaner.item.Bytes;
+import io.gleaner.item.OutputFile;
+import io.gleaner.item.WorkItem;
+import io.gleaner.ledger.ItemResult;
+import java.nio.file.Files;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/** The comparison of a new list with what a Job has recorded. Making it changes nothing. */
+public final class Revision {
+  final JobFiles files;
+  final ResultLog log;
+  final NewList list;
+  final Work work;
+  final Stamps stamps;
+  final RecordTable records;
+  final FileSurvey survey;
+  final Policy policy;
+  final Redo redo;
+  final Plan plan;
+
+  /** The marks of all redos that the next Job has to complete. */
+  final Set<String> redoMarks = new TreeSet<>();
+
+  /**
+   * The positions of the items whose inputs differ from those that the current Job has recorded
+   * there.
+   */
+  private final BitSet unlikeStamps = new BitSet();
+
+  /**
+   * What is compared with the list.
+   *
+   * @param uncollected the results that still wait in the ledger, with the indexes of the log
+   * @param unstored the indexes of done items whose results an early release did not keep
+   * @param begunRedo the marks of the redo that an unfinished run has begun
+   */
+  public record Past(
+      JobFiles files,
+      ResultLog log,
+      List<ItemResult> uncollected,
+      BitSet unstored,
+      Set<String> begunRedo) {}
+
+  /**
+   * Reads the records and looks at the files.
+   *
+   * @param refresh what to redo in a refresh, or null for an update
+   */
+  public Revision(Past past, NewList list, Work work, @Nullable Redo refresh, StopToken stop) {
+    this.files = past.files;
+    this.log = past.log;
+    this.list = list;
+    this.work = work;
+    this.stamps = Stamps.read(files.stamps());
+    Map<Bytes, Long> arriving = new HashMap<>();
+    List<ItemResult> further = new ArrayList<>(blankResults(past.unstored));
+    past.uncollected.forEach(result -> further.add(asCollected(result, arriving)));
+    this.records = RecordTable.read(log, stamps, work, further, stop);
+    this.survey =
+        new FileSurvey(work, List.of(stamps.ownFiles(), records.writers(), list.outputs()));
+    this.redo = refresh == null ? Redo.NOTHING : refresh.without(past.begunRedo, list.identities());
+    redoMarks.addAll(past.begunRedo);
+    redoMarks.addAll(redo.marks(list.identities()));
+    this.policy = refresh == null ? work.updating() : work.refreshing(redo::covers);
+    Iterator<WorkItem> items = list.items();
+    this.plan =
+        Planner.plan(
+            policy,
+            records,
+            list.identities(),
+            () -> {
+              stop.goOnOrThrow(Duration.ZERO);
+              return look(items.next(), arriving);
+            });
+  }
+
+  private List<ItemResult> blankResults(BitSet indexes) {
+    List<ItemResult> blanks = new ArrayList<>();
+    for (Iterator<WorkItem> items = list.items(); !indexes.isEmpty() && items.hasNext(); ) {
+      WorkItem item = items.next();
+      if (indexes.get((int) item.index())) {
+
+        blanks.add(
+            new ItemResult(
+                0,
+                item.index(),
+                item.body(),
+                /* attempt= */ 1,
+                /* worker= */ "",
+                /* done= */ true,
+                /* exitCode= */ 0,
+                DeliveredResults.UNKNOWN_START,
+                /* durationMillis= */ 0,
+                Bytes.EMPTY,
+                /* error= */ "",
+                OutputFile.NONE,
+                List.of()));
+      }
+    }
+    return blanks;
+  }
+
+  /**
+   * Returns a waiting result as the log will have it, and notes an output that has yet to be moved
+   * into place.
+   */
+  private ItemResult asCollected(ItemResult result, Map<Bytes, Long> arriving) {
+    long position = result.index() - log.earlier().count();
+    Bytes name = work.files().output(new WorkItem(position, result.item()));
+    if (name == null || !result.done() || !result.file().isThere()) {
+      return result.with(OutputFile.NONE);
+    }
+    Optional<PrivateFile> temporary =
+        PrivateFile.at(RawPath.of(result.file().path()), log.job(), position);
+    if (result.file().isSent() || temporary.filter(file -> Files.exists(file.path())).isPresent()) {
+      arriving.put(name, stamps.get((int) result.index(), StampJournal.OUTPUT));
+    } else if (temporary.isEmpty()) {
+      stamps.put((int) result.index(), StampJournal.OUTPUT, ItemRecord.NOT_WRITTEN);
+    }
+    return result.with(OutputFile.at(name));
+  }
+
+  private FileState look(WorkItem item, Map<Bytes, Long> arriving) {
+    FileState state = survey.stateOf(item);
+    for (FileState.Input input : state.inputs()) {
+      if (input.version().isPresent()
+          && input.version().getAsLong() != stamps.get((int) item.index(), input.name())) {
+        unlikeStamps.set((int) item.index());
+      }
+    }
+    Long version = arriving.isEmpty() ? null : arriving.get(work.files().output(item));
+    return version == null
+        ? state
+        : new FileState(state.inputs(), true, OptionalLong.of(version), () -> true);
+  }
+
+  /** Returns what has been decided for each item. */
+  public Plan plan() {
+    return plan;
+  }
+
+  /** Returns how many results of finished items the Job has, whether or not they are listed. */
+  public int finished() {
+    return records.doneIndexes().cardinality();
+  }
+
+  /**
+   * Returns what this revision redoes, which leaves out what an unfinished run has begun to redo.
+   */
+  public Redo redo() {
+    return redo;
+  }
+
+  /**
+   * Returns whether resuming the current Job, if it has this list, would do just what the plan
+   * says.
+   */
+  public boolean isWhatResumingDoes() {
+    if (!redo.equals(Redo.NOTHING) || plan.count(it -> it.action() == Decision.Action.FAIL) > 0) {
+      return false;
+    }
+    if (policy.kind() != Policy.Kind.REFRESH) {
+      return plan.count(it -> !it.keeps() && it.state().isOutOfDate()) == 0;
+    }
+    return log.earlier().rewritten() != null
+        && unlikeStamps.isEmpty()
+        && plan.positions(Decision::keeps)
+            .allMatch(at -> records.logIndexOf(plan.recordOf(at)) == at)
+        && plan.positions(it -> !it.keeps()).noneMatch(records.doneIndexes()::get);
+  }
+
+  /** Returns whether a kept item may have an input or an output without a stamp. */
+  boolean mayLackStamps(int position, int index) {
+    return (work.wantsOutput() && !stamps.has(index, StampJournal.OUTPUT))
+        || position != index
+        || unlikeStamps.get(position);
+  }
+}

@@ -1,0 +1,82 @@
+package io.gleaner.coordinator.revision;
+
+import io.gleaner.coordinator.plan.FingerprintIndex;
+import io.gleaner.coordinator.plan.ItemRecord;
+import io.gleaner.coordinator.plan.LongColumn;
+import io.gleaner.coordinator.store.StampJournal;
+import io.gleaner.disk.AppendChannel;
+import java.util.function.IntPredicate;
+
+/** The content of a {@link StampJournal} in memory. */
+final class Stamps {
+  /** The entries of an item form a chain, which ends at the unused row 0. */
+  private final LongColumn firstEntries = new LongColumn();
+
+  private final LongColumn nextEntries = new LongColumn();
+  private final LongColumn subjects = new LongColumn();
+  private final LongColumn values = new LongColumn();
+  private final FingerprintIndex ownFiles = new FingerprintIndex();
+  private int entries;
+
+  static Stamps read(StampJournal journal) {
+    return read(journal, index -> true);
+  }
+
+  /** Reads the Job's own files, and the entries of some items. */
+  static Stamps read(StampJournal journal, IntPredicate wanted) {
+    Stamps stamps = new Stamps();
+    journal.read(
+        (index, subject, value) -> {
+          if (subject == StampJournal.OWN_FILE) {
+            stamps.ownFiles.add(value, 0);
+          } else if (wanted.test(index)
+              && (subject != StampJournal.OUTPUT || !stamps.has(index, subject))) {
+            // After a kill an output is stamped again, and may have been edited in between.
+            stamps.put(index, subject, value);
+          }
+        });
+    return stamps;
+  }
+
+  /** Returns a value, or {@link ItemRecord#UNKNOWN}. */
+  long get(int index, long subject) {
+    return values.get(find(index, subject));
+  }
+
+  boolean has(int index, long subject) {
+    return get(index, subject) != ItemRecord.UNKNOWN;
+  }
+
+  void put(int index, long subject, long value) {
+    int entry = find(index, subject);
+    if (entry == 0) {
+      entry = ++entries;
+      subjects.set(entry, subject);
+      nextEntries.set(entry, firstEntries.get(index));
+      firstEntries.set(index, entry);
+    }
+    values.set(entry, value);
+  }
+
+  private int find(int index, long subject) {
+    int entry = (int) firstEntries.get(index);
+    while (entry != 0 && subjects.get(entry) != subject) {
+      entry = (int) nextEntries.get(entry);
+    }
+    return entry;
+  }
+
+  /** Returns the paths that the Job is known to write. */
+  FingerprintIndex ownFiles() {
+    return ownFiles;
+  }
+
+  /** Writes an item's entries to another journal, under its index there. */
+  void copy(int index, AppendChannel journal, long newIndex) {
+    for (int entry = (int) firstEntries.get(index);
+        entry != 0;
+        entry = (int) nextEntries.get(entry)) {
+      journal.append(StampJournal.entry(newIndex, subjects.get(entry), values.get(entry)));
+    }
+  }
+}

@@ -1,0 +1,126 @@
+package io.gleaner.coordinator.revision;
+
+import io.gleaner.coordinator.input.KeyColumn;
+import io.gleaner.coordinator.plan.Identity;
+import io.gleaner.coordinator.plan.Policy;
+import io.gleaner.item.Bytes;
+import io.gleaner.item.Columns;
+import io.gleaner.item.Fingerprint;
+import io.gleaner.item.ItemNames;
+import io.gleaner.item.WorkItem;
+import io.gleaner.settings.HandlerSettings;
+import io.gleaner.settings.ItemFiles;
+import io.gleaner.settings.JobSettings;
+import io.gleaner.settings.UsedCells;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.function.IntPredicate;
+import java.util.stream.Stream;
+
+/** What a Job does with each item, as far as that decides which results are still valid. */
+public final class Work {
+  private final HandlerSettings handler;
+  private final UsedCells cells;
+  private final ItemFiles files;
+  private final List<KeyColumn> key;
+  private final List<Path> destinations;
+  private final boolean numbered;
+
+  /**
+   * Describes the work of a run. A fill has the default settings and no command.
+   *
+   * @param destinations the files to which the run itself writes, such as its table
+   */
+  public Work(
+      HandlerSettings handler, List<Bytes> command, List<KeyColumn> key, List<Path> destinations) {
+    this.handler = handler;
+    this.cells = new UsedCells(handler, command);
+    this.files = new ItemFiles(handler);
+    this.key = key;
+    this.destinations = destinations;
+    this.numbered =
+        Stream.concat(command.stream().map(Bytes::text), handler.pathTemplates().stream())
+            .anyMatch(text -> text.contains("{#}"));
+  }
+
+  /** Returns whether the command or a path uses the item's number. */
+  public boolean isNumbered() {
+    return numbered;
+  }
+
+  /** Returns whether outputs are compared with inputs by their times. */
+  public boolean comparesTimes() {
+    return wantsOutput() && handler.values().has(JobSettings.WHEN_NEWER);
+  }
+
+  /** Returns whether items have declared inputs. */
+  public boolean hasInputs() {
+    return files.hasInputs();
+  }
+
+  /** Returns the settings of the workers. */
+  public HandlerSettings handler() {
+    return handler;
+  }
+
+  /** Returns the policy of {@code --refresh}, with the positions of the items to redo. */
+  Policy refreshing(IntPredicate redo) {
+    return new Policy(Policy.Kind.REFRESH, true, comparesTimes(), redo);
+  }
+
+  /** Returns the policy of every run without {@code --refresh}. */
+  Policy updating() {
+    return new Policy(
+        key.isEmpty() ? Policy.Kind.UPDATE : Policy.Kind.UPDATE_BY_KEY,
+        handler.get(JobSettings.PLANNED),
+        comparesTimes(),
+        position -> false);
+  }
+
+  boolean wantsOutput() {
+    return handler.values().has(JobSettings.OUTPUT);
+  }
+
+  ItemFiles files() {
+    return files;
+  }
+
+  UsedCells cells() {
+    return cells;
+  }
+
+  List<Path> destinations() {
+    return destinations;
+  }
+
+  ItemNames names() {
+    return new ItemNames(key.stream().map(KeyColumn::name).toList());
+  }
+
+  /** Throws a configuration error if an item lacks a column of the key. */
+  void requireKey(WorkItem item) {
+    key.forEach(column -> column.require(item));
+  }
+
+  /** Identifies an item, given the fingerprint of its output's path or else 0. */
+  Identity identify(WorkItem item, long output) {
+    long whole = Fingerprint.of(item.body());
+    return new Identity(
+        numbered ? Fingerprint.add(whole, item.index()) : whole,
+        cells.fingerprint(item.body()),
+        name(item.body(), output));
+  }
+
+  private long name(Bytes item, long output) {
+    if (key.isEmpty()) {
+      return output != 0 || !handler.columns()
+          ? output
+          : Columns.of(item).values().stream().findFirst().map(Fingerprint::of).orElse(0L);
+    }
+    long name = Fingerprint.EMPTY;
+    for (KeyColumn column : key) {
+      name = Fingerprint.add(name, column.of(item).orElse(item));
+    }
+    return name;
+  }
+}

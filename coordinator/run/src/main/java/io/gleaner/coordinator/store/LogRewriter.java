@@ -1,0 +1,44 @@
+package io.gleaner.coordinator.store;
+
+import io.gleaner.disk.AppendChannel;
+import io.gleaner.item.WorkItem;
+import io.gleaner.ledger.ItemResult;
+import java.nio.file.Path;
+
+/**
+ * Writes a new {@link ResultLog} from the results of another, whose items have moved or were
+ * edited.
+ */
+public final class LogRewriter implements AutoCloseable {
+  private final AppendChannel out;
+  private final ResultEncoder encoder;
+  private final OutputFolder outputs;
+  private long number;
+
+  /** Creates the file, which must not exist. */
+  public LogRewriter(Path file, String job, String uid) {
+    this.out = new AppendChannel(file);
+    this.encoder = new ResultEncoder(job, uid);
+    this.outputs = OutputFolder.beside(file);
+  }
+
+  /** Appends a result as that of the given item. */
+  public void append(ItemResult result, WorkItem item) {
+    encoder.append(outputs.keep(result.as(number++, item.index(), item.body())), out);
+  }
+
+  /** Returns the offset of the next line. */
+  public long length() {
+    return out.length();
+  }
+
+  /** Makes the log durable. */
+  public void sync() {
+    out.sync();
+  }
+
+  @Override
+  public void close() {
+    out.close();
+  }
+}

@@ -1,0 +1,105 @@
+package io.gleaner.coordinator.store;
+
+import io.gleaner.disk.DiskSpace;
+import io.gleaner.disk.FileErrors;
+import io.gleaner.disk.RawPath;
+import io.gleaner.item.Fingerprint;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+
+/**
+ * The file that records what a Job's results were made from, beside its log of results.
+ *
+ * <p>An entry is four big-endian longs: an item's index in the log, a subject, a value, and the
+ * {@link Fingerprint} of those three. The subject is the fingerprint of an input's name, or one of
+ * this class's constants. Entries are appended with single writes, so any thread or process may add
+ * some. A run does not sync them, because an input without an entry is judged by its time.
+ */
+public record StampJournal(Path file) {
+  /** The value is the version of the item's output, as in {@code ItemRecord}. */
+  public static final long OUTPUT = 1;
+
+  /** The item has run again under another index, so this result no longer counts. */
+  public static final long SUPERSEDED = 2;
+
+  /** The item must not start without its inputs. */
+  public static final long NEEDS_INPUTS = 3;
+
+  /** An earlier release has not kept what the item printed. */
+  public static final long WITHOUT_RESULT = 4;
+
+  /**
+   * The value is the {@linkplain #fingerprint fingerprint} of a path that the Job writes. The index
+   * is unused.
+   */
+  public static final long OWN_FILE = 5;
+
+  private static final int ENTRY_BYTES = 4 * Long.BYTES;
+  private static final int BUFFER_BYTES = 1 << 16;
+
+  /** Receives entries. */
+  public interface Reader {
+    /** Receives one entry. */
+    void accept(int index, long subject, long value);
+  }
+
+  /** Returns the fingerprint of a path, however it is spelled. Symbolic links are not resolved. */
+  public static long fingerprint(Path path) {
+    return Fingerprint.of(RawPath.name(path.toAbsolutePath().normalize()));
+  }
+
+  /** Reads all entries that are undamaged, oldest first. */
+  public void read(Reader reader) {
+    try (InputStream in = Files.newInputStream(file)) {
+      byte[] bytes = new byte[BUFFER_BYTES];
+      for (int count; (count = in.readNBytes(bytes, 0, bytes.length)) > 0; ) {
+        for (ByteBuffer some = ByteBuffer.wrap(bytes, 0, count);
+            some.remaining() >= ENTRY_BYTES; ) {
+          long index = some.getLong();
+          long subject = some.getLong();
+          long value = some.getLong();
+          if (some.getLong() == checksum(index, subject, value)) {
+            reader.accept((int) index, subject, value);
+          }
+        }
+      }
+    } catch (NoSuchFileException e) {
+      // Nothing has been recorded.
+    } catch (IOException e) {
+      throw FileErrors.reading(file, e);
+    }
+  }
+
+  /** Appends an entry. If the disk is full, this waits until there is space. */
+  public void add(long index, long subject, long value) {
+    byte[] entry = entry(index, subject, value);
+    try {
+      Path unused =
+          DiskSpace.insist(
+              file,
+              () -> Files.write(file, entry, StandardOpenOption.CREATE, StandardOpenOption.APPEND));
+    } catch (IOException e) {
+      throw FileErrors.writing(file, e);
+    }
+  }
+
+  /** Encodes an entry, for a caller that writes a whole journal. */
+  public static byte[] entry(long index, long subject, long value) {
+    return ByteBuffer.allocate(ENTRY_BYTES)
+        .putLong(index)
+        .putLong(subject)
+        .putLong(value)
+        .putLong(checksum(index, subject, value))
+        .array();
+  }
+
+  private static long checksum(long index, long subject, long value) {
+    return Fingerprint.add(
+        Fingerprint.add(Fingerprint.add(Fingerprint.EMPTY, index), subject), value);
+  }
+}
