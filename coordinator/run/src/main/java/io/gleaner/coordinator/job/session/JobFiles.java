@@ -265,7 +265,7 @@ public record JobFiles(StateFolder folder, String uid, OptionalLong deliveredBef
    * may be deleted afterwards.
    */
   public void leave(EarlierResults results) {
-    AppendChannel.syncFolder(draft().folder.path());
+    AppendChannel.syncFolder(draft().folder.create().path());
     folder.writeDurably(named("next"), results.json());
   }
 
