@@ -2,7 +2,6 @@ package io.gleaner.coordinator.backend.kubernetes.client.pool;
 
 import io.fabric8.kubernetes.api.model.batch.v1.Job;
 import io.gleaner.coordinator.backend.WorkerPool;
-import io.gleaner.coordinator.backend.kubernetes.client.spec.Jobs;
 import io.gleaner.coordinator.backend.kubernetes.client.status.JobSnapshot;
 import io.gleaner.coordinator.backend.kubernetes.client.status.PodState;
 import io.gleaner.failure.ExitCode;
