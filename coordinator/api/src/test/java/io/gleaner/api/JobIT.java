@@ -396,6 +396,28 @@ public class JobIT {
   }
 
   @Test
+  void aRefreshRunsOnlyWhatIsNeededAndGivesTheWholeList() throws IOException {
+    String script = "echo $1 >>$0/ran; printf $1";
+    assertThat(refreshed(script(script).items(List.of("a", "b", "c"))))
+        .containsExactly("0 a", "1 b", "2 c");
+
+    assertThat(refreshed(script(script).items(Stream.of("d", "c", "a")).redo(1)))
+        .containsExactly("0 d", "1 c", "2 a");
+    JobBuilder changed = script("printf new").items(List.of("a"));
+    assertThatThrownBy(() -> refreshed(changed))
+        .hasMessageContainingAll("redoAll()", "newCommand()");
+    assertThat(refreshed(changed.newCommand())).containsExactly("0 a");
+    assertThat(Files.readAllLines(home.resolve("ran")))
+        .containsExactlyInAnyOrder("a", "b", "c", "c", "d");
+  }
+
+  private static List<String> refreshed(JobBuilder builder) {
+    try (Job job = builder.refresh().parallelism(1).start()) {
+      return job.resultsInOrder().map(result -> result.index() + " " + result.output()).toList();
+    }
+  }
+
+  @Test
   void aRunIsScaledThroughItsOwnHandleAndThroughAnAttachedOne() throws Exception {
     String waiting = "touch $0/started-$1; until [ -e $0/go ]; do sleep 0.05; done";
     try (Job job = script(waiting).items(List.of(1, 2, 3)).parallelism(1).start();

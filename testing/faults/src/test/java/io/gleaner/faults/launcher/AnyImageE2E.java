@@ -354,6 +354,24 @@ class AnyImageE2E {
     return lines;
   }
 
+  @Test
+  void aRefreshRunsOnlyTheItemsThatNeedIt() throws Exception {
+    String refresh = "--job again --refresh -p 1 --send-input {} --output {}.out -- cp {} {output}";
+    for (String input : List.of("1", "2", "3")) {
+      Files.writeString(folder.resolve(input), "old");
+    }
+    Launch first = run(2, refresh);
+    assertThat(first.await()).as("%s", first.said()).isZero();
+    Files.writeString(folder.resolve("2"), "newer");
+
+    Launch second = run(3, refresh);
+
+    assertThat(second.await()).as("%s", second.said()).isZero();
+    assertThat(String.join("\n", second.said()))
+        .contains("1 new, 1 changed, 1 up to date", "2 in this run");
+    assertThat(folder.resolve("2.out")).hasContent("newer");
+  }
+
   private Launch run(int items, String words) throws IOException {
     Files.write(
         folder.resolve("ids.txt"),

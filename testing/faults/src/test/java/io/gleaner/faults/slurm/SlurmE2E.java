@@ -95,6 +95,20 @@ class SlurmE2E {
   }
 
   @Test
+  void aRefreshRunsOnlyTheItemsThatNeedIt() {
+    String refresh =
+        "--job again --refresh -k -a items --when-newer {} --output {}.out -- 'echo {} >>ran; tee {output} <{}'";
+    cluster.begin("seq 2 >items; echo old | tee 1 2 >3", refresh);
+    cluster.awaitExit(0);
+
+    cluster.begin("seq 3 >items; echo newer >2; rm ran", refresh);
+    cluster.awaitExit(0);
+
+    assertThat(cluster.lines("out")).containsExactly("old", "newer", "old");
+    assertThat(cluster.lines("ran")).containsExactlyInAnyOrder("2", "3");
+  }
+
+  @Test
   void onlyTheRowsThatNeedGpusHoldThem() {
     assertOnlyGpuRowsHoldGpus("");
   }

@@ -1,0 +1,83 @@
+package io.gleaner.faults.control;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/**
+ * What a refresh writes to each destination, and what it refuses. Generated histories test which
+ * items run.
+ */
+@Timeout(value = 10, unit = TimeUnit.MINUTES)
+class RefreshIT extends ShellLines {
+  private static final String REFRESH = "gleaner run --job again --refresh -p 1 ";
+
+  @Test
+  void aFileThatIsAppendedToGetsOnlyWhatItLacksAndAnEmptiedOneGetsAll() {
+    run(0, REFRESH + "-k echo ::: a b >>out");
+    run(0, REFRESH + "-k echo ::: c b a >>out");
+    run(0, REFRESH + "echo ::: a d c >>out");
+    assertThat(lines("out")).containsExactly("a", "b", "c", "d");
+
+    assertThat(run(0, "gleaner run --job again --update echo ::: a d c >out"))
+        .contains("only the new results");
+    assertThat(lines("out")).isEmpty();
+    run(0, REFRESH + "-k echo ::: b a d >out");
+    assertThat(lines("out")).containsExactly("b", "a", "d");
+  }
+
+  @Test
+  void foldersJobLogsLogsAndLargeOutputsFollowTheList() {
+    String line = REFRESH + "--results each/ --joblog log 'echo note {} >&2; seq {}' ::: ";
+    run(0, line + "1 2 3 400000");
+
+    run(0, line + "1 400000 4");
+
+    assertThat(lines("each/2/stdout")).hasSize(400_000);
+    assertThat(lines("each/2/stderr")).containsExactly("note 400000");
+    assertThat(folder.resolve("each/4")).doesNotExist();
+    assertThat(lines("log"))
+        .map(row -> row.replaceAll("\t.* ", " "))
+        .endsWith("1 1", "2 400000", "3 4")
+        .hasSize(4);
+    run(0, "gleaner logs again --item 2 >shown");
+    assertThat(lines("shown")).contains("400000");
+  }
+
+  @Test
+  void aChangedScriptNeedsAChoiceAndARepeatedRedoContinues() {
+    String command = "--max-attempts 1 -k sh step.sh ::: a b >out";
+    write("step.sh", "echo old $1");
+    run(0, REFRESH + command);
+    write("step.sh", "echo $1 >>ran; test $1 = a -o -e fixed && echo new $1");
+
+    assertThat(run(2, REFRESH + command))
+        .contains("step.sh has changed", "--redo-all", "--new-command");
+    assertThat(run(3, REFRESH + "--redo-all " + command))
+        .contains("2 to redo", "The same command tries again");
+    run(0, "touch fixed; " + REFRESH + "--redo-all " + command);
+
+    assertThat(lines("ran")).containsExactly("a", "b", "b");
+    assertThat(lines("out")).containsExactly("new a", "new b");
+  }
+
+  @Test
+  void whatCannotBeRightIsRefused() {
+    assertThat(run(2, REFRESH + "echo {#} ::: a")).contains("cannot be used with {#}");
+    assertThat(run(2, REFRESH + "--output {.}.out touch {output} ::: a.x ./a.y"))
+        .contains("item 1", "item 2", "a.out");
+    assertThat(run(2, REFRESH + "--redo 2 echo ::: a")).contains("the list has 1 item");
+    assertThat(run(2, "gleaner fill --job again --refresh ::: a"))
+        .contains("must know the command");
+  }
+
+  /** Runs a shell line, checks its exit code, and returns its messages. */
+  private String run(int exitCode, String line) {
+    int code = exit(shell(line + " 2>said"));
+    String said = String.join("\n", lines("said"));
+    assertThat(code).as(said).isEqualTo(exitCode);
+    return said;
+  }
+}
