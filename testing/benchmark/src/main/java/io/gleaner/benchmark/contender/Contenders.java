@@ -18,6 +18,7 @@ public final class Contenders {
       case JOBLIB -> new PythonCalls(site).againstJoblib();
       case RUN -> List.of(new WholeRuns(site).shortRun());
       case OUTPUT -> List.of(new LargeOutputs(site).workload());
+      case REFRESH -> List.of(new Refreshes(site).workload());
       case SSH -> new SshRuns(site).all();
       case UNEVEN -> new UnevenRuns(site).all();
     };
@@ -27,6 +28,7 @@ public final class Contenders {
   public static Optional<String> note(Measure measure, Site site) throws IOException {
     return switch (measure) {
       case PYTHON, LATENCY, JOBLIB -> new PythonCalls(site).versions();
+      case REFRESH -> Refreshes.versions();
       case SSH, UNEVEN -> site.sshNote();
       case WHOLE, RUN, OUTPUT -> Optional.empty();
     };

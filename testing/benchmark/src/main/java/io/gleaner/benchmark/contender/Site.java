@@ -63,6 +63,28 @@ public final class Site {
   private int daskLimit;
 
   @Option(
+      names = "--snakemake-limit",
+      defaultValue = "120",
+      paramLabel = "SECONDS",
+      description = "Stop Snakemake after this time, and report a lower bound (${DEFAULT-VALUE}).")
+  private int snakemakeLimit;
+
+  @Option(
+      names = "--refresh-items",
+      defaultValue = "100000",
+      paramLabel = "N",
+      description = "The number of items of the measure refresh (${DEFAULT-VALUE}).")
+  private int refreshItems;
+
+  @Option(
+      names = "--refresh-folder",
+      paramLabel = "DIR",
+      description =
+          "Keep the files and the Job of the measure refresh in this folder, so that the next"
+              + " benchmark need not run all items again.")
+  private @Nullable Path refreshFolder;
+
+  @Option(
       names = "--python",
       defaultValue = "/usr/bin/python3",
       paramLabel = "PROGRAM",
@@ -120,6 +142,18 @@ public final class Site {
 
   Duration daskLimit() {
     return Duration.ofSeconds(daskLimit);
+  }
+
+  Duration snakemakeLimit() {
+    return Duration.ofSeconds(snakemakeLimit);
+  }
+
+  int refreshItems() {
+    return Math.max(1, size(refreshItems));
+  }
+
+  Path refreshFolder() {
+    return Objects.requireNonNullElse(refreshFolder, folder).toAbsolutePath();
   }
 
   String python() {

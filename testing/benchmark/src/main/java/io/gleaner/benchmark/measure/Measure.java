@@ -27,6 +27,13 @@ The search fits random forests through Gleaner's joblib backend, with `job=`, so
       "A short run",
       "This is the fixed cost of a run. It is short and varies much, so it is repeated five times as often as the other measures."),
   OUTPUT("Large output", "Four items print 1 GB each, one item at a time, into a pipe."),
+  REFRESH(
+      "Running again",
+"""
+Each item copies an empty file, as in `gleaner run -p 2 --job copy --refresh -a items --when-newer 'in/{}' --output 'out/{}' -- cp 'in/{}' '{output}'`. \
+The peers have one pattern rule and also use two processes. \
+Before each timed run, one input is changed, and the run counts only if it copies that file and no other. \
+Gleaner's first run is not timed. The peers' outputs are created directly, so Snakemake has no records of earlier runs to check. Snakemake runs once."""),
   SSH(
       "SSH hosts",
       "The last rows run one item on one host, and are timed until the result is printed. A new host does not have Gleaner's files yet."),
