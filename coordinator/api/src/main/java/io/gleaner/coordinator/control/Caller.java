@@ -15,6 +15,11 @@ public interface Caller {
   /** Shows a sentence to the user. May be called from several threads. */
   void say(String sentence);
 
+  /** Returns how this program connects to a Job's servers. */
+  default ServerConnector connector() {
+    return ServerConnector.NETWORK;
+  }
+
   /** Returns a new, unique name for this process, such as {@code pid 4711 on myhost (1f2e3d4c)}. */
   default String holder() {
     String unique = HexFormat.of().toHexDigits(ThreadLocalRandom.current().nextInt());

@@ -18,8 +18,6 @@ import io.gleaner.failure.GleanerException;
 import io.gleaner.ledger.JobSummary;
 import io.gleaner.ledger.LedgerReading;
 import io.gleaner.ledger.LedgerRequest;
-import io.gleaner.ledger.redis.RedisLedger;
-import io.gleaner.ledger.redis.RedisLedgers;
 import io.gleaner.ledger.redis.StoredJob;
 import io.gleaner.ledger.redis.UpgradeListener;
 import io.gleaner.queue.amqp.QueueType;
@@ -106,9 +104,7 @@ public record JobServers(
    * run.
    */
   public boolean haveApplied() {
-    try (ControlPlane control = control()) {
-      return control.objects().get(ControlPlane.key(job)).isPresent();
-    }
+    return caller.connector().isApplied(this);
   }
 
   /**
@@ -168,9 +164,7 @@ public record JobServers(
             }
           }
         };
-    RedisLedger ledger =
-        RedisLedgers.connect(endpoints.ledger(), job.value(), name, own(), listener);
-    LedgerCalls calls = new LedgerCalls(ledger, own(), whileUp, caller::say);
+    LedgerCalls calls = caller.connector().ledger(this, name, whileUp, listener);
     return calls.aloneOnlyIf(found -> new EarlierLocalWorkers(folder()).areTheOnlyOnes(found));
   }
 
@@ -234,7 +228,7 @@ public record JobServers(
 
   /** Returns access to the Job's queue, which connects on first use. */
   public QueueAccess queue(QueueType type, String role) {
-    return QueueAccess.to(endpoints, job, type, role, caller::say);
+    return caller.connector().queue(this, type, role);
   }
 
   /**

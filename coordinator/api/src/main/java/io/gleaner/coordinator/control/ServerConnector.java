@@ -1,0 +1,51 @@
+package io.gleaner.coordinator.control;
+
+import io.gleaner.coordinator.concurrent.StopToken;
+import io.gleaner.coordinator.job.session.LedgerCalls;
+import io.gleaner.coordinator.job.session.QueueAccess;
+import io.gleaner.ledger.redis.RedisLedger;
+import io.gleaner.ledger.redis.RedisLedgers;
+import io.gleaner.ledger.redis.UpgradeListener;
+import io.gleaner.queue.amqp.QueueType;
+
+/** Connects to the servers of a Job. Tests replace it to run Jobs on servers in memory. */
+public interface ServerConnector {
+  /** Connects to the servers' endpoints. */
+  ServerConnector NETWORK =
+      new ServerConnector() {
+        @Override
+        public LedgerCalls ledger(
+            JobServers servers, String name, StopToken stop, UpgradeListener listener) {
+          RedisLedger ledger =
+              RedisLedgers.connect(
+                  servers.endpoints().ledger(),
+                  servers.job().value(),
+                  name,
+                  servers.own(),
+                  listener);
+          return new LedgerCalls(ledger, servers.own(), stop, servers.caller()::say);
+        }
+
+        @Override
+        public QueueAccess queue(JobServers servers, QueueType type, String role) {
+          return QueueAccess.to(
+              servers.endpoints(), servers.job(), type, role, servers.caller()::say);
+        }
+
+        @Override
+        public boolean isApplied(JobServers servers) {
+          try (ControlPlane control = servers.control()) {
+            return control.objects().get(ControlPlane.key(servers.job())).isPresent();
+          }
+        }
+      };
+
+  /** Opens a connection with this name to the Job's ledger. */
+  LedgerCalls ledger(JobServers servers, String name, StopToken stop, UpgradeListener listener);
+
+  /** Returns access to the Job's queue. */
+  QueueAccess queue(JobServers servers, QueueType type, String role);
+
+  /** Returns whether the servers have an applied object of the Job's name. */
+  boolean isApplied(JobServers servers);
+}
