@@ -1,9 +1,10 @@
 package io.gleaner.faults.ssh;
 
 import java.nio.file.Path;
+import java.util.Map;
 
 /** A stand-in for ssh, whose hosts are this machine with another home folder and name. */
-final class StandInSsh {
+public final class StandInSsh {
   /**
    * The stand-in script. If a file HOST.error exists, the login fails with its text. A file HOST.rc
    * acts as the host's .bashrc.
@@ -31,5 +32,10 @@ final class StandInSsh {
     here.write("bin/ssh", SSH);
     here.write("home/.profile", "");
     return here;
+  }
+
+  /** Writes the stand-in to a folder, and returns the variables with which a run uses it. */
+  public static Map<String, String> variablesIn(Path folder) {
+    return in(folder).variables();
   }
 }

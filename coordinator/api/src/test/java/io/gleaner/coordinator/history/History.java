@@ -1,0 +1,110 @@
+package io.gleaner.coordinator.history;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.SplittableRandom;
+import java.util.stream.IntStream;
+
+/** A seeded sequence of edits and runs. Any part of the sequence is a valid history too. */
+public record History(int seed, Shape shape, List<Step> steps) {
+  /** Something that the user does. */
+  sealed interface Action permits Edit, Run {}
+
+  enum Edit implements Action {
+    ADD_ROW,
+    REMOVE_ROW,
+    DUPLICATE_ROW,
+    REORDER_ROWS,
+    EDIT_USED_CELL,
+    EDIT_UNUSED_CELL,
+    REVERT_LIST,
+    ADD_COLUMN,
+    REORDER_COLUMNS,
+    REPLACE_INPUT,
+    DELETE_INPUT,
+    ADD_HIDDEN_INPUT,
+    REPLACE_OUTPUT,
+    DELETE_OUTPUT,
+    EDIT_SCRIPT,
+    MAKE_ITEM_FAIL,
+    REPAIR
+  }
+
+  enum Run implements Action {
+    REFRESH,
+    REDO,
+    UPDATE,
+    UPDATE_BY_KEY,
+    REPEAT
+  }
+
+  /**
+   * An action with its details.
+   *
+   * @param choice seeds the action's random choices, such as its row
+   */
+  record Step(Action action, int choice, Optional<Driver.Stop> stop) {}
+
+  private static final List<Run> RELEASED = List.of(Run.UPDATE, Run.UPDATE_BY_KEY, Run.REPEAT);
+
+  /** Returns the seeds that a variable selects: a count such as 50, or a range such as 7-7. */
+  public static IntStream seeds(String variable, int defaultCount) {
+    String[] ends = System.getenv().getOrDefault(variable, "" + defaultCount).split("-", -1);
+    return IntStream.rangeClosed(
+        ends.length == 1 ? 1 : Integer.parseInt(ends[0]), Integer.parseInt(ends[ends.length - 1]));
+  }
+
+  /**
+   * Generates a first run and some rounds. A round has edits, mostly a run that is stopped or has
+   * other options, further edits, and a refresh.
+   */
+  public static History generate(int seed, int rounds) {
+    SplittableRandom random = new SplittableRandom(seed);
+    List<Step> steps = new ArrayList<>();
+    steps.add(random.nextInt(3) == 0 ? otherRun(random) : step(Run.REFRESH, random));
+    for (int round = 0; round < rounds; round++) {
+      addEdits(steps, random.nextInt(1, 6), random);
+      for (int runs = (random.nextInt(6) + 3) / 4; runs > 0; runs--) {
+        steps.add(otherRun(random));
+        addEdits(steps, random.nextInt(3), random);
+      }
+      steps.add(step(random.nextInt(6) == 0 ? Run.REDO : Run.REFRESH, random));
+    }
+    return new History(seed, Shape.of(seed), steps);
+  }
+
+  private static void addEdits(List<Step> steps, int count, SplittableRandom random) {
+    List<Edit> edits = new ArrayList<>(List.of(Edit.values()));
+    // These have the most ways to go wrong, and are drawn twice as often.
+    edits.addAll(List.of(Edit.EDIT_USED_CELL, Edit.REVERT_LIST, Edit.REPLACE_INPUT));
+    for (int i = 0; i < count; i++) {
+      steps.add(step(edits.get(random.nextInt(edits.size())), random));
+    }
+  }
+
+  private static Step otherRun(SplittableRandom random) {
+    boolean released = random.nextInt(5) < 2;
+    Run run =
+        released
+            ? RELEASED.get(random.nextInt(RELEASED.size()))
+            : random.nextInt(5) == 0 ? Run.REDO : Run.REFRESH;
+    if (released && random.nextInt(3) > 0) {
+      return step(run, random);
+    }
+    return new Step(
+        run,
+        random.nextInt(),
+        Optional.of(new Driver.Stop(random.nextInt(3) > 0, random.nextInt(10_000))));
+  }
+
+  private static Step step(Action action, SplittableRandom random) {
+    return new Step(action, random.nextInt(), Optional.empty());
+  }
+
+  History without(int position) {
+    List<Step> rest = new ArrayList<>(steps);
+    rest.remove(position);
+    return new History(seed, shape, rest);
+  }
+}
