@@ -11,20 +11,26 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The folder that holds the checkpoints of one Job, with a subfolder for each item. Its name
- * contains the Job's uid, so a later Job of the same name never finds them. It is outside the state
- * folder, which therefore keeps a list of the places that the Job has used.
+ * The folder that holds the checkpoints of one Job. Its name contains the uid of the Job's first
+ * version, so an unrelated Job of the same name never finds them. It is outside the state folder,
+ * which therefore keeps a list of the places that the Job has used.
+ *
+ * <p>A checkpoint is {@code INDEX/NAME} in the first version of the list, and {@code
+ * list-UID/INDEX/NAME} in later ones. Its name says what it was made from. Release feed6a64 gave
+ * names without a dot, which identify neither the item nor the working folder.
  */
 public record CheckpointFolder(Path path) {
   private static final Logger LOG = LoggerFactory.getLogger(CheckpointFolder.class);
   private static final String PREFIX = ".gleaner-checkpoints-";
+
+  private static final String LATER_LIST = "list-";
 
   /** The file in the state folder that has the URI of one checkpoint folder on each line. */
   private static final String LIST = "checkpoint-folders";
 
   /** Returns a Job's folder inside {@code parent}, without creating it. */
   public static CheckpointFolder of(Path parent, JobName job, String uid) {
-    String name = PREFIX + job + "-" + uid.replaceAll("[^A-Za-z0-9-]", "_");
+    String name = PREFIX + job + "-" + safe(uid);
     return new CheckpointFolder(parent.toAbsolutePath().resolve(name));
   }
 
@@ -52,6 +58,50 @@ public record CheckpointFolder(Path path) {
     }
   }
 
+  private static String safe(String uid) {
+    return uid.replaceAll("[^A-Za-z0-9-]", "_");
+  }
+
+  /** Returns the part of a Job's folder that belongs to one version of its list. */
+  public CheckpointFolder ofList(String uid) {
+    return path.toString().endsWith("-" + safe(uid))
+        ? this
+        : new CheckpointFolder(path.resolve(LATER_LIST + safe(uid)));
+  }
+
+  /**
+   * Returns the parts of a Job's folder for all versions of its list. The first version is last.
+   */
+  public List<CheckpointFolder> lists() {
+    return Stream.concat(
+            names(path).filter(name -> name.startsWith(LATER_LIST)).map(path::resolve),
+            Stream.of(path))
+        .map(CheckpointFolder::new)
+        .toList();
+  }
+
+  /** Returns an item's checkpoints. It has several if its command or its inputs have changed. */
+  public List<Path> checkpoints(long index) {
+    return names(item(index)).map(item(index)::resolve).filter(Files::isDirectory).toList();
+  }
+
+  /** Returns those checkpoints of an item that release feed6a64 has named. */
+  public List<Path> unidentified(long index) {
+    return checkpoints(index).stream()
+        .filter(it -> !String.valueOf(it.getFileName()).contains("."))
+        .toList();
+  }
+
+  /** Returns the file that holds the item to which {@link #unidentified} checkpoints belong. */
+  public Path label(long index) {
+    return item(index).resolve("item");
+  }
+
+  private static Stream<String> names(Path folder) {
+    String[] names = folder.toFile().list();
+    return names == null ? Stream.empty() : Stream.of(names);
+  }
+
   /** Returns the subfolder of the item with this index. */
   public Path item(long index) {
     return path.resolve(Long.toString(index));
@@ -59,10 +109,7 @@ public record CheckpointFolder(Path path) {
 
   /** Returns the indexes of the items that have a subfolder, or none if this one is unreadable. */
   public List<Long> items() {
-    String[] names = path.toFile().list();
-    return names == null
-        ? List.of()
-        : Stream.of(names).filter(name -> name.matches("[0-9]{1,10}")).map(Long::valueOf).toList();
+    return names(path).filter(name -> name.matches("[0-9]{1,10}")).map(Long::valueOf).toList();
   }
 
   /** Removes an item's subfolder, and only warns if that fails. */

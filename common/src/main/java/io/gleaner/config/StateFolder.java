@@ -146,7 +146,7 @@ public record StateFolder(JobName job, Path path) {
     }
   }
 
-  /** Removes the state folder, everything in it, and the checkpoint folders that it lists. */
+  /** Removes the state folder, everything in it, and the Job's checkpoints and partial outputs. */
   public void remove() {
     remove(() -> {});
   }
@@ -162,7 +162,7 @@ public record StateFolder(JobName job, Path path) {
       closeFiles.run();
       return;
     }
-    CheckpointFolder.listedIn(this).forEach(CheckpointFolder::remove);
+    removeListedFiles();
     try {
       new FolderRemoval(Files::deleteIfExists).remove(path, closeFiles);
     } catch (IOException e) {
@@ -186,10 +186,11 @@ public record StateFolder(JobName job, Path path) {
   }
 
   /**
-   * Removes the checkpoint folders, and everything in this folder but the Python package's files.
+   * Removes the checkpoints, the partial outputs, and everything in this folder but the Python
+   * package's files.
    */
   public void removeOwnFiles() {
-    CheckpointFolder.listedIn(this).forEach(CheckpointFolder::remove);
+    removeListedFiles();
     for (Path entry : ownEntries()) {
       try {
         new FolderRemoval(Files::deleteIfExists).remove(entry, () -> {});
@@ -197,6 +198,11 @@ public record StateFolder(JobName job, Path path) {
         throw notWritable(entry, e);
       }
     }
+  }
+
+  private void removeListedFiles() {
+    CheckpointFolder.listedIn(this).forEach(CheckpointFolder::remove);
+    new OutputFolders(this).removeHiddenFiles();
   }
 
   private List<Path> ownEntries() {

@@ -131,7 +131,7 @@ public record PrivateFile(Path path) {
    * Deletes a file tree and ignores errors. An attempt that is still writing there has been
    * superseded, and cleans up when it ends.
    */
-  private static void remove(Path tree) {
+  static void remove(Path tree) {
     if (Files.isDirectory(tree, LinkOption.NOFOLLOW_LINKS)) {
       try (DirectoryStream<Path> inside = Files.newDirectoryStream(tree)) {
         inside.forEach(PrivateFile::remove);
@@ -142,7 +142,7 @@ public record PrivateFile(Path path) {
     delete(tree);
   }
 
-  private static void delete(Path file) {
+  static void delete(Path file) {
     try {
       Files.deleteIfExists(file);
     } catch (IOException e) {

@@ -402,6 +402,11 @@ public record HandlerSettings(Settings values) {
         : this;
   }
 
+  /** Returns a copy whose checkpoints belong to this folder instead of the worker's own. */
+  public HandlerSettings workingFor(String folder) {
+    return get(CHECKPOINTS) ? with(JobSettings.RUN_FOLDER, folder) : this;
+  }
+
   /**
    * Returns a copy whose class path or Python source has a new path, because its files were copied.
    */

@@ -177,6 +177,14 @@ public final class JobSettings {
               .help(
                   "Keep the folders of --checkpoints below DIR. Default: the current folder, or the worker's own disk on an SSH host or in a pod that does not share it."));
 
+  /** Never set for pods, whose image may be too old to know it. */
+  public static final Setting<String> RUN_FOLDER =
+      declare(
+          forWorkers("--run-folder", SettingType.TEXT)
+              .visibility(INTERNAL)
+              .help(
+                  "The folder that checkpoints belong to, if the worker's own folder does not last."));
+
   public static final Setting<Boolean> LOCAL_CHECKPOINTS =
       declare(
           forWorkers("--local-checkpoints", SettingType.SWITCH)
@@ -278,7 +286,7 @@ public final class JobSettings {
 
   public static final Setting<List<String>> WHEN_NEWER =
       declare(
-          forWorkers("--when-newer", SettingType.TEXTS)
+          forWorkers("--when-newer", SettingType.TEXT_OR_TEXTS)
               .label("FILE")
               .field("handler.whenNewer")
               .method("whenNewer")

@@ -2,6 +2,7 @@ package io.gleaner.settings;
 
 import static io.gleaner.failure.GleanerException.refuseIf;
 
+import io.gleaner.disk.InputTime;
 import io.gleaner.disk.RawPath;
 import io.gleaner.item.Bytes;
 import io.gleaner.placeholder.CommandWords.ReplacementValues;
@@ -90,8 +91,9 @@ public record OutputSettings(
       return false;
     }
     try {
-      FileTime changed = Files.getLastModifiedTime(RawPath.of(source));
-      return changed.compareTo(Files.getLastModifiedTime(target)) <= 0
+      FileTime written = Files.getLastModifiedTime(target);
+      FileTime changed = InputTime.of(RawPath.of(source), target);
+      return changed.compareTo(written) <= 0
           && !(Files.isDirectory(target) && hasEntryFromBefore(target, changed));
     } catch (IOException | UncheckedIOException e) {
       return false;

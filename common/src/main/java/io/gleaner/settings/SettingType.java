@@ -119,6 +119,10 @@ public abstract class SettingType<T> {
   static final SettingType<List<String>> TEXTS =
       new Several<>("TEXT", "[]string", Function.identity());
 
+  /** Like {@link #TEXTS}, but a manifest may also have a single string in place of the list. */
+  static final SettingType<List<String>> TEXT_OR_TEXTS =
+      new Several<>("TEXT", "stringOrStrings", Function.identity());
+
   /** Like {@link #TEXTS}, but workers get the same arguments whatever the order of the entries. */
   static final SettingType<List<String>> TEXT_SET =
       new Several<String>("TEXT", "[]string", Function.identity()) {

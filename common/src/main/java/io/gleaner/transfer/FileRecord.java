@@ -26,7 +26,10 @@ public record FileRecord(Kind kind, int mode, long modified, Bytes bytes) {
     DATA('b'),
     /** The last record: everything has been sent. */
     END('z'),
-    /** The only record: the path exists, and the worker needs no copy. */
+    /**
+     * The only record: the path exists, and the worker needs no copy. The bytes are its version, if
+     * that was asked for.
+     */
     NOT_NEEDED('n'),
     /** The last record: the path cannot be sent, and the bytes say why. */
     ERROR('e');

@@ -33,6 +33,9 @@ public record FileRequest(
   /** The prefix of the names of all answer streams. */
   public static final String ANSWERS = "sent/";
 
+  /** The signature with which a worker asks only for the version of a path, as a decimal number. */
+  public static final String VERSION_WANTED = "version";
+
   /** The maximum size of an item that names files. No path is nearly as long. */
   public static final int MAX_ITEM_BYTES = 1 << 19;
 

@@ -5,39 +5,38 @@ import io.gleaner.disk.DiskSpace;
 import io.gleaner.disk.RawPath;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.item.Bytes;
+import io.gleaner.ledger.ByteStreams;
 import io.gleaner.ledger.LedgerSpec;
 import io.gleaner.ledger.redis.RedisLedgers;
-import io.gleaner.placeholder.CommandWords.ReplacementValues;
-import io.gleaner.process.RawArguments;
-import io.gleaner.settings.HandlerSettings;
 import io.gleaner.settings.JobSettings;
-import io.gleaner.settings.OutputSettings;
-import io.gleaner.settings.PythonHandler;
-import io.gleaner.settings.Setting.Resuming;
-import io.gleaner.worker.handler.Assignment;
+import io.gleaner.settings.SendSettings;
+import io.gleaner.worker.checkpoint.CheckpointNames;
+import io.gleaner.worker.checkpoint.CheckpointStore;
 import io.gleaner.worker.handler.Checkpoints;
 import io.gleaner.worker.handler.Handler;
 import io.gleaner.worker.runtime.CheckpointSweeper;
 import io.gleaner.worker.runtime.JobListener;
+import io.gleaner.worker.transfer.SentVersions;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
-import java.util.UUID;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Sets up a worker's checkpoints as soon as it knows the Job's uid, which names their folder. */
 final class CheckpointSetup implements JobListener {
   private final WorkerRun run;
   private final Handler handler;
+  private final Supplier<ByteStreams> streams;
   private final Consumer<String> notices;
   private @Nullable CheckpointSweeper sweeper;
 
-  CheckpointSetup(WorkerRun run, Handler handler, Consumer<String> notices) {
+  CheckpointSetup(
+      WorkerRun run, Handler handler, Supplier<ByteStreams> streams, Consumer<String> notices) {
     this.run = run;
     this.handler = handler;
+    this.streams = streams;
     this.notices = notices;
   }
 
@@ -47,7 +46,7 @@ final class CheckpointSetup implements JobListener {
         spec.speculate(),
         "--checkpoints cannot be used for a Job with --speculate: two attempts at one item would write to the same folder.");
     Path parent = Path.of(run.handling().get(JobSettings.CHECKPOINT_DIR)).toAbsolutePath();
-    CheckpointFolder folder = CheckpointFolder.of(parent, run.job(), uid);
+    CheckpointFolder folder = CheckpointFolder.of(parent, run.job(), spec.lineage(uid));
     try {
       Files.createDirectories(folder.path());
     } catch (IOException e) {
@@ -64,43 +63,36 @@ final class CheckpointSetup implements JobListener {
             e);
       }
     }
+    SendSettings sent =
+        run.handler() instanceof FetchingChoice ? run.handling().send() : SendSettings.NONE;
+    CheckpointNames names =
+        new CheckpointNames(
+            run.handling(), run.command(), workingFolder(parent), new SentVersions(sent, streams));
+    CheckpointStore store = new CheckpointStore(folder, uid, names);
     sweeper =
         CheckpointSweeper.start(
-            folder,
+            store,
             uid,
             () ->
                 RedisLedgers.connect(
                     run.endpoints().ledger(),
                     run.job().value(),
                     "gleaner-checkpoints-" + run.id()));
-    String command = digest(run.handling(), run.command());
-    handler.keep(
-        new Checkpoints(folder, item -> command + inputVersion(item), sweeper::watch, notices));
+    handler.keep(new Checkpoints(store, sweeper::watch, notices));
   }
 
-  /** Returns a suffix that changes with an item's --when-newer file, or nothing if it has none. */
-  private String inputVersion(Assignment assignment) {
-    OutputSettings output = run.handling().output();
-    try {
-      Bytes source =
-          output == null
-              ? null
-              : output
-                  .sources(
-                      new ReplacementValues(
-                          assignment.item(), assignment.index(), assignment.slot()))
-                  .stream()
-                  .findFirst()
-                  .orElse(null);
-      if (source == null) {
-        return "";
-      }
-      Path file = RawPath.of(source);
-      return "-" + Files.size(file) + "-" + Files.getLastModifiedTime(file).toMillis();
-    } catch (IOException | GleanerException | IllegalArgumentException e) {
-      // The attempt itself reports a file or a column that is missing.
+  /**
+   * Returns the run's folder as seen from the checkpoints' place, which stays the same if both are
+   * moved or mounted elsewhere. It is empty for a worker that was started by hand, and for a pod in
+   * a scratch folder.
+   */
+  private String workingFolder(Path parent) {
+    String given = run.handling().values().getOrNull(JobSettings.RUN_FOLDER);
+    if (given == null && (run.uid().isEmpty() || run.handling().get(JobSettings.SCRATCH_FOLDER))) {
       return "";
     }
+    Path folder = RawPath.of(Bytes.utf8(given == null ? "" : given));
+    return parent.normalize().relativize(folder).toString();
   }
 
   @Override
@@ -108,21 +100,5 @@ final class CheckpointSetup implements JobListener {
     if (sweeper != null) {
       sweeper.close();
     }
-  }
-
-  /**
-   * Returns a digest of the command and of the settings that need --new-command. Later versions
-   * must compute the same.
-   */
-  private static String digest(HandlerSettings settings, List<Bytes> command) {
-    if (PythonHandler.isPickled(settings.handler())) {
-      // The Python package compares its code itself, and names another handler in each run.
-      return "python";
-    }
-    List<String> options = settings.workerOptions(it -> it.resuming() == Resuming.NEW_COMMAND);
-    byte[] words =
-        RawArguments.join(
-            Stream.concat(options.stream().map(Bytes::utf8), command.stream()).toList());
-    return Long.toHexString(UUID.nameUUIDFromBytes(words).getMostSignificantBits());
   }
 }

@@ -158,6 +158,9 @@ public record WorkerRun(
       opened.logTo(logs);
       ItemNeeds needs = handling.needs();
       opened.limitBy(needs);
+      if (handling.get(JobSettings.PLANNED)) {
+        opened.refuseFoundItems();
+      }
       connected.complete(ledger.streams());
       Worker worker =
           new Worker(
@@ -178,7 +181,7 @@ public record WorkerRun(
         worker.size(new WorkerSize(capacity, handling.get(JobSettings.LEAST_SIZE), each));
       }
       if (handling.get(JobSettings.CHECKPOINTS)) {
-        worker.tell(new CheckpointSetup(this, opened, err::println));
+        worker.tell(new CheckpointSetup(this, opened, streams.ledger(), err::println));
       }
       if (handling.warnSignal() != null) {
         worker.limit(AllocationLimits.UNLIMITED.warning(handling.warnSignal().lead()));

@@ -1,11 +1,14 @@
 package io.gleaner.worker.handler;
 
-import io.gleaner.config.CheckpointFolder;
 import io.gleaner.disk.DiskSpace;
+import io.gleaner.failure.GleanerException;
+import io.gleaner.item.WorkItem;
 import io.gleaner.ledger.AttemptOutcome;
 import io.gleaner.ledger.AttemptOutcome.Checkpoint;
 import io.gleaner.ledger.AttemptOutcome.Kind;
 import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.nio.file.FileSystemException;
 import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -13,6 +16,7 @@ import java.nio.file.SimpleFileVisitor;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.util.HashSet;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongConsumer;
@@ -21,34 +25,43 @@ import java.util.function.LongConsumer;
  * Gives each attempt its item's checkpoint folder, and finds out whether the attempt has changed
  * it.
  *
- * @param version names what an item's state depends on, such as its command. Each version has its
- *     own folder, so that it never continues from another's state.
  * @param attempted receives an item's index after each attempt
  * @param notices receives lines for the user
  */
-public record Checkpoints(
-    CheckpointFolder folder,
-    Function<Assignment, String> version,
-    LongConsumer attempted,
-    Consumer<String> notices) {
+public record Checkpoints(Places places, LongConsumer attempted, Consumer<String> notices) {
+  /** Knows where each item's checkpoint is. */
+  public interface Places {
+    /**
+     * Returns the existing or new folder for an item's work as it is now. Throws a configuration
+     * error if that work cannot be identified.
+     */
+    Path open(WorkItem item, BooleanSupplier stopped, Consumer<String> notices) throws IOException;
+
+    /** Notes that an attempt has succeeded, so that no later list continues from its state. */
+    void finished(long index);
+  }
+
   /** Runs an attempt. If it has saved something and then run out of time, it has not failed. */
   AttemptOutcome run(
       Assignment assignment,
       RunningAttempt attempt,
       Stopwatch watch,
       Function<Assignment, AttemptOutcome> handler) {
-    Path ofItem = folder.item(assignment.index());
-    Path own = ofItem.resolve(version.apply(assignment));
     try {
-      if (!Files.isDirectory(own) && !versions(ofItem).isEmpty()) {
-        notices.accept(
-            "[%s] starts from the beginning, because its checkpoint was saved by another command or for an older input"
-                .formatted(assignment.describe()));
+      Path own;
+      try {
+        own =
+            places.open(
+                assignment.workItem(),
+                attempt::stopRequested,
+                text -> notices.accept("[" + assignment.describe() + "] " + text));
+      } catch (GleanerException e) {
+        return watch.failed(String.valueOf(e.getMessage()));
       }
-      Files.createDirectories(own);
       Set<String> before = versions(own);
       AttemptOutcome outcome = handler.apply(assignment.withCheckpoint(own));
       if (outcome.kind() == Kind.DONE) {
+        places.finished(assignment.index());
         return outcome;
       }
       if (versions(own).equals(before)) {
@@ -56,9 +69,12 @@ public record Checkpoints(
       }
       return (attempt.ranOutOfTime() ? outcome.as(Kind.CHECKPOINTED) : outcome)
           .leaving(Checkpoint.CHANGED);
+    } catch (InterruptedIOException e) {
+      return watch.failed("stopped before it was started");
     } catch (IOException e) {
+      String where = e instanceof FileSystemException failed ? " " + failed.getFile() : "";
       return watch.hostFailed(
-          "its checkpoint folder %s cannot be used: %s".formatted(own, DiskSpace.reason(e)));
+          "its checkpoint folder%s cannot be used: %s".formatted(where, DiskSpace.reason(e)));
     } finally {
       attempted.accept(assignment.index());
     }

@@ -47,6 +47,9 @@ public interface Handler extends AutoCloseable {
   /** Gives all later attempts a checkpoint folder. Call it before the first attempt starts. */
   default void keep(Checkpoints checkpoints) {}
 
+  /** Makes every later attempt that adds found items fail for good. */
+  default void refuseFoundItems() {}
+
   /**
    * Gives all later attempts the limits that their items state. Call it before the first attempt
    * starts.

@@ -2,6 +2,7 @@ package io.gleaner.worker.handler;
 
 import io.gleaner.failure.GleanerException;
 import io.gleaner.item.Bytes;
+import io.gleaner.item.OutputFile;
 import io.gleaner.ledger.AttemptOutcome;
 import io.gleaner.ledger.AttemptOutcome.Kind;
 import io.gleaner.settings.ItemNeeds;
@@ -56,6 +57,7 @@ public abstract class ThreadedHandler<R extends RunningAttempt> implements Handl
   private volatile AttemptLogs logs = AttemptLogs.NONE;
   private volatile @Nullable Checkpoints checkpoints;
   private volatile @Nullable ItemNeeds needs;
+  private volatile boolean refusesFoundItems;
 
   /**
    * Creates the handler without starting any thread.
@@ -87,6 +89,11 @@ public abstract class ThreadedHandler<R extends RunningAttempt> implements Handl
   @Override
   public final void keep(Checkpoints kept) {
     checkpoints = kept;
+  }
+
+  @Override
+  public final void refuseFoundItems() {
+    refusesFoundItems = true;
   }
 
   @Override
@@ -222,6 +229,14 @@ public abstract class ThreadedHandler<R extends RunningAttempt> implements Handl
               ? run(run, assignment, watch)
               : kept.run(assignment, run, watch, here -> run(run, here, watch));
       List<Bytes> found = outcome.found();
+      if (!found.isEmpty() && refusesFoundItems) {
+        return watch
+            .rejected(
+                outcome,
+                Kind.FAILED_FOR_GOOD,
+                "it added items, which --refresh cannot keep up to date because they are in no list; list them in an earlier step, or use another --job without --refresh")
+            .with(outcome.file().isSent() ? OutputFile.NONE : outcome.file());
+      }
       if (found.isEmpty()
           || (found.size() <= MAX_FOUND_ITEMS
               && found.stream().mapToLong(Bytes::size).sum() <= MAX_FOUND_BYTES)) {

@@ -5,6 +5,7 @@ import io.gleaner.failure.GleanerException;
 import io.gleaner.ledger.JobSummary;
 import io.gleaner.ledger.redis.RedisLedger;
 import io.gleaner.process.DaemonThreads;
+import io.gleaner.worker.checkpoint.CheckpointStore;
 import java.time.Duration;
 import java.util.BitSet;
 import java.util.List;
@@ -29,6 +30,7 @@ public final class CheckpointSweeper implements AutoCloseable {
   private static final Duration INTERVAL = Duration.ofSeconds(2);
   private static final Duration LAST_SWEEP_TIMEOUT = Duration.ofSeconds(5);
 
+  private final CheckpointStore store;
   private final CheckpointFolder folder;
   private final String uid;
   private final Supplier<RedisLedger> connector;
@@ -37,8 +39,9 @@ public final class CheckpointSweeper implements AutoCloseable {
   private final Thread thread = DaemonThreads.named("checkpoints").newThread(this::run);
   private @Nullable RedisLedger ledger;
 
-  private CheckpointSweeper(CheckpointFolder folder, String uid, Supplier<RedisLedger> connector) {
-    this.folder = folder;
+  private CheckpointSweeper(CheckpointStore store, String uid, Supplier<RedisLedger> connector) {
+    this.store = store;
+    this.folder = store.folder();
     this.uid = uid;
     this.connector = connector;
   }
@@ -50,8 +53,8 @@ public final class CheckpointSweeper implements AutoCloseable {
    *     barrier from which the worker learns of a reconnect.
    */
   public static CheckpointSweeper start(
-      CheckpointFolder folder, String uid, Supplier<RedisLedger> connector) {
-    CheckpointSweeper sweeper = new CheckpointSweeper(folder, uid, connector);
+      CheckpointStore store, String uid, Supplier<RedisLedger> connector) {
+    CheckpointSweeper sweeper = new CheckpointSweeper(store, uid, connector);
     sweeper.thread.start();
     return sweeper;
   }
@@ -120,7 +123,7 @@ public final class CheckpointSweeper implements AutoCloseable {
       watched.remove(index);
     }
     if (job.get().done() == job.get().total()) {
-      folder.remove();
+      store.removeCompleted();
     }
   }
 

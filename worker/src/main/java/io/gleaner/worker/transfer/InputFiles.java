@@ -59,6 +59,11 @@ public final class InputFiles {
     this.streams = streams;
   }
 
+  /** Returns whether an item's file may have to be copied before this worker sees it. */
+  public boolean mayCopy(WorkItem item, Bytes name) {
+    return SentVersions.position(fetcher.settings(), item, name) >= 0;
+  }
+
   /**
    * Runs an attempt while its files are present.
    *

@@ -6,6 +6,7 @@ import io.gleaner.coordinator.input.InputRule;
 import io.gleaner.coordinator.input.ItemDigest.HighWaterMark;
 import io.gleaner.coordinator.input.Spool;
 import io.gleaner.coordinator.job.description.JobParameters;
+import io.gleaner.coordinator.job.session.CheckpointPlaces;
 import io.gleaner.coordinator.job.session.JobFiles;
 import io.gleaner.coordinator.job.session.JobSession;
 import io.gleaner.coordinator.job.session.QueueAccess;
@@ -157,6 +158,7 @@ public final class Rerun {
                 options.mode() != Mode.REFRESH,
                 startsAnew ? "" : session.spec().lineage(session.uid()));
         List<String> report = comparison.report(revision);
+        CheckpointPlaces.handOn(files, existing.results().log());
         leave(revision, files, draft, next);
         queue.admin().delete();
         session.delete();

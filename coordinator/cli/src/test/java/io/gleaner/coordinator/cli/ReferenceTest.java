@@ -46,6 +46,7 @@ class ReferenceTest {
           "--default-name",
           "--fail-overlong-items",
           "--local-checkpoints",
+          "--run-folder",
           "--first-slot",
           "--handover",
           "--id",

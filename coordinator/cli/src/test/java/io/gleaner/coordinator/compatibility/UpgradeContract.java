@@ -175,6 +175,19 @@ abstract class UpgradeContract {
 
   @ParameterizedTest(name = "stored by {0}")
   @MethodSource("releasesWithTables")
+  void aCheckpointFollowsItsItemIntoARefreshedList(String release) throws Exception {
+    Fixture stored = open(release, "checkpoints");
+    stored.repair();
+    Files.writeString(stored.file("failing.txt"), "c\na\nbad\n");
+
+    String run = "run --job %checkpoints --refresh -p 1 -a ./failing.txt -k --checkpoints";
+    String printed = stored.gleaner(0, run + " --checkpoint-dir ./ -- sh ./steps {}").out();
+
+    assertThat(printed).isEqualTo("result c\n1\nresult a\n1\nresult bad\n2\n");
+  }
+
+  @ParameterizedTest(name = "stored by {0}")
+  @MethodSource("releasesWithTables")
   void aFailedItemContinuesFromItsCheckpoint(String release) throws Exception {
     Fixture stored = open(release, "checkpoints");
     stored.repair();

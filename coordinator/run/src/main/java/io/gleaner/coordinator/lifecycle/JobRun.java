@@ -152,9 +152,12 @@ public final class JobRun implements AutoCloseable {
       RunOwner owner, JobDescription description, Map<String, String> env, boolean newCommand) {
     resources.add(() -> leave(owner));
     pipeline.send(description.handler().send());
+    pipeline.listOutputFolders(description.handler());
     sizeItemsBy(description.handler());
     backend.workingFolder().ifPresent(here -> files().runIn(here.toString(), newCommand));
-    boolean checkpoints = CheckpointPlaces.record(files(), description.handler(), owner::notice);
+    boolean checkpoints =
+        CheckpointPlaces.record(
+            files(), session().spec().lineage(files().uid()), description.handler(), owner::notice);
     Optional<String> notice =
         ResultSources.compare(
             files(),

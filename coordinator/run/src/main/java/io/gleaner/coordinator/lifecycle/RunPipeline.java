@@ -1,5 +1,6 @@
 package io.gleaner.coordinator.lifecycle;
 
+import io.gleaner.config.OutputFolders;
 import io.gleaner.coordinator.backend.Leftover;
 import io.gleaner.coordinator.backend.OpenJob;
 import io.gleaner.coordinator.backend.WorkerBackend;
@@ -21,12 +22,14 @@ import io.gleaner.coordinator.job.session.QueueAccess;
 import io.gleaner.coordinator.results.collect.LogCollector;
 import io.gleaner.coordinator.results.output.Results;
 import io.gleaner.coordinator.transfer.FileSender;
+import io.gleaner.disk.RawPath;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.item.WorkItem;
 import io.gleaner.ledger.JobSummary;
 import io.gleaner.ledger.LedgerReply;
 import io.gleaner.ledger.LedgerRequest;
 import io.gleaner.settings.HandlerSettings;
+import io.gleaner.settings.ItemFiles;
 import io.gleaner.settings.ItemNeeds;
 import io.gleaner.settings.SendSettings;
 import java.nio.file.Path;
@@ -64,6 +67,7 @@ final class RunPipeline {
   private volatile @Nullable Filler filler;
   private volatile @Nullable PollingLoop loop;
   private volatile @Nullable WorkerPool pool;
+  private Consumer<WorkItem> publishing = item -> {};
 
   /**
    * Creates a pipeline that closes neither the queue nor the session.
@@ -129,6 +133,18 @@ final class RunPipeline {
     needs = Optional.of(handler).filter(HandlerSettings::usesBacklog).map(HandlerSettings::needs);
   }
 
+  /**
+   * Makes {@link #execute} list the folders of the items' outputs before any attempt writes there.
+   */
+  void listOutputFolders(HandlerSettings handler) {
+    if (handler.output() != null) {
+      ItemFiles names = new ItemFiles(handler);
+      OutputFolders folders = new OutputFolders(files().folder());
+      publishing =
+          item -> Optional.ofNullable(names.output(item)).map(RawPath::of).ifPresent(folders::add);
+    }
+  }
+
   /** Returns a filler for a caller that only publishes the items, or only compares them. */
   Filler filler(ItemSource input, Consumer<String> notices) {
     return new Filler(session, queue, input, job.files(), stop, notices);
@@ -152,6 +168,7 @@ final class RunPipeline {
 
     Filler items = new Filler(session, queue, source, job.files(), whileRunning, owner::notice);
     filler = items;
+    items.beforePublishing(publishing);
     try (sender;
         TimeLeftReporter timeLeft = TimeLeftReporter.start(session, items.input(), results)) {
       return withWorkers(

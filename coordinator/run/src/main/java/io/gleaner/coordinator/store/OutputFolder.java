@@ -9,11 +9,12 @@ import io.gleaner.item.LargeOutput;
 import io.gleaner.ledger.ItemResult;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Objects;
+import java.util.stream.Stream;
 
 /**
  * The folder {@code FILE.files}, which holds the outputs that are too large for the lines or cells
@@ -101,16 +102,30 @@ public record OutputFolder(Path path) {
 
   /** Deletes the outputs in this folder, and leaves any other file. */
   void clear() {
-    try (DirectoryStream<Path> files = Files.newDirectoryStream(path)) {
-      for (Path file : files) {
-        if (AttemptId.of(String.valueOf(file.getFileName())).isPresent()) {
-          Files.deleteIfExists(file);
-        }
+    try {
+      for (Path file : outputs()) {
+        Files.deleteIfExists(file);
       }
-    } catch (NoSuchFileException e) {
-      // No output has been large.
     } catch (IOException e) {
       throw FileErrors.writing(path, e);
+    }
+  }
+
+  /** Moves the outputs in this folder to another, and leaves any other file. */
+  public void moveTo(OutputFolder other) throws IOException {
+    for (Path file : outputs()) {
+      Files.move(file, Files.createDirectories(other.path).resolve(file.getFileName()));
+    }
+  }
+
+  private List<Path> outputs() throws IOException {
+    try (Stream<Path> files = Files.list(path)) {
+      return files
+          .filter(file -> AttemptId.of(String.valueOf(file.getFileName())).isPresent())
+          .toList();
+    } catch (NoSuchFileException e) {
+      // No output has been large.
+      return List.of();
     }
   }
 }

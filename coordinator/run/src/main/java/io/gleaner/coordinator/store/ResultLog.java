@@ -110,6 +110,20 @@ public final class ResultLog implements ResultSink {
     return copy;
   }
 
+  /** Returns whether {@link #copy} would empty a file in which some result has output. */
+  public static boolean hasUnnamedOutput(AppendChannel file) throws IOException {
+    LineReader lines = file.lines(0);
+    while (lines.next()
+        && ResultLine.parse(lines.line()) != null
+        && ResultLine.isUnnamed(lines.line())) {
+      ItemResult result = ResultLine.decode(lines.line());
+      if (result.output().size() > 0 || result.large().isThere()) {
+        return true;
+      }
+    }
+    return false;
+  }
+
   /** The user's file is the only copy of what was delivered before the Job was upgraded. */
   private synchronized void adoptDelivered(ResultLog copy) {
     if (delivered != null && written != null && outcomes == next && next < copy.next()) {

@@ -1,6 +1,7 @@
 package io.gleaner.coordinator.transfer;
 
 import io.gleaner.disk.DiskSpace;
+import io.gleaner.disk.FileStamp;
 import io.gleaner.item.Bytes;
 import io.gleaner.transfer.FileRecord;
 import io.gleaner.transfer.FileRecord.Kind;
@@ -74,6 +75,11 @@ final class Answer implements AutoCloseable {
     if (records == null) {
       records = new TreeRecords(new FileTree(root));
       String seen = request.signature();
+      if (seen.equals(FileRequest.VERSION_WANTED)) {
+        FileStamp stamp = FileStamp.of(root);
+        return FileRecord.of(
+            Kind.NOT_NEEDED, Bytes.utf8(stamp == null ? "" : Long.toString(stamp.version())));
+      }
       if (request.existenceOnly() || (!seen.isEmpty() && seen.equals(FileTree.signature(root)))) {
         return FileRecord.of(Kind.NOT_NEEDED, Bytes.EMPTY);
       }

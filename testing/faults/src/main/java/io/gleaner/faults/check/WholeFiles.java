@@ -35,6 +35,10 @@ final class WholeFiles implements Invariant {
         }
       }
     }
+    if (!evidence.results().stream().allMatch(Result::done)) {
+      // What the attempts at failed items wrote is kept on purpose.
+      files.keySet().removeIf(name -> name.startsWith(".gleaner-failed."));
+    }
     files.keySet().forEach(name -> found.add("left beside the files: " + name));
     return found;
   }

@@ -68,7 +68,7 @@ class CheckpointsIT {
 
   @Test
   @Tag("queue-independent")
-  void onlyTheSameCommandOfTheSameJobContinues() {
+  void onlyTheSameCommandAndItemContinueAlsoInALaterList() {
     String program =
         "echo >>$GLEANER_CHECKPOINT/n; wc -l <$GLEANER_CHECKPOINT/n >>seen; test -e go";
     here.write("program.sh", program);
@@ -84,9 +84,9 @@ class CheckpointsIT {
         .contains("saved by another command");
 
     here.write("go", "");
-    assertThat(run(0, "--update -- sh program.sh x ::: b"))
-        .contains("checkpoints of 1 item were discarded");
-    assertThat(here.lines("seen")).containsExactly("1", "2", "1", "1");
+    run(0, "--update -- sh program.sh x ::: b");
+    run(0, "--refresh -- sh program.sh x ::: b a");
+    assertThat(here.lines("seen")).containsExactly("1", "2", "1", "1", "2");
     assertThat(jobFolders()).isEmpty();
     here.gleaner("delete", job);
   }

@@ -88,6 +88,7 @@ public final class CommandHandler extends ThreadedHandler<ProcessAttempt> {
     try (allocation) {
       // The wait for resources is not part of the attempt's duration.
       Stopwatch running = Stopwatch.start();
+      InputFiles inputs = provisions.inputs();
       AttemptOutcome outcome =
           files == null
               ? runWithInput(attempt, assignment, allocation, null, running)
@@ -95,6 +96,8 @@ public final class CommandHandler extends ThreadedHandler<ProcessAttempt> {
                   assignment,
                   running,
                   attempt::stopRequested,
+                  input -> inputs != null && inputs.mayCopy(assignment.workItem(), input),
+                  text -> stderr.line(assignment, text),
                   output -> runWithInput(attempt, assignment, allocation, output, running));
       return outcome.using(allocation.usage());
     }

@@ -1,6 +1,7 @@
 package io.gleaner.worker.handler.exec;
 
 import io.gleaner.disk.DiskSpace;
+import io.gleaner.disk.FailedOutputs;
 import io.gleaner.disk.PrivateFile;
 import io.gleaner.disk.RawPath;
 import io.gleaner.failure.GleanerException;
@@ -23,7 +24,9 @@ import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -41,11 +44,15 @@ public record OutputFiles(OutputSettings settings, Outputs outputs) {
   /**
    * Runs {@code command}, passing it the path to which it must write the item's output file. Skips
    * the command if the existing file is up to date.
+   *
+   * @param isFetched says whether an input may exist although this worker does not see it yet
    */
   AttemptOutcome run(
       Assignment assignment,
       Stopwatch watch,
       BooleanSupplier stopped,
+      Predicate<Bytes> isFetched,
+      Consumer<String> notices,
       Function<Bytes, AttemptOutcome> command) {
     ReplacementValues values =
         new ReplacementValues(assignment.item(), assignment.index(), assignment.slot());
@@ -63,9 +70,23 @@ public record OutputFiles(OutputSettings settings, Outputs outputs) {
       return watch.failed(Kind.FAILED_FOR_GOOD, 1, String.valueOf(e.getMessage()), "");
     }
     Path target = RawPath.of(name);
-    if (!settings.planned() && OutputSettings.isUpToDate(target, sources)) {
-      OutputFile existing = OutputFile.at(RawPath.name(target));
-      return watch.outcome(Kind.DONE, 0, Bytes.EMPTY, "", "").with(existing);
+    if (!settings.planned() && !sources.isEmpty() && Files.exists(target)) {
+      List<Bytes> gone = sources.stream().filter(it -> isGone(it) && !isFetched.test(it)).toList();
+      List<Bytes> present = sources.stream().filter(it -> !gone.contains(it)).toList();
+      if (present.isEmpty() || OutputSettings.isUpToDate(target, present)) {
+        gone.forEach(
+            input ->
+                notices.accept(
+                    "is skipped and keeps its output, because its input %s is gone"
+                        .formatted(input.text())));
+        return watch
+            .outcome(Kind.DONE, 0, Bytes.EMPTY, "", "")
+            .with(OutputFile.at(RawPath.name(target)));
+      }
+      if (!gone.isEmpty()) {
+        String error = "its output is out of date, but its input %s is gone";
+        return watch.failed(Kind.FAILED_FOR_GOOD, 1, error.formatted(gone.get(0).text()), "");
+      }
     }
     PrivateFile privateFile =
         PrivateFile.of(
@@ -75,6 +96,7 @@ public record OutputFiles(OutputSettings settings, Outputs outputs) {
             assignment.token());
     AttemptOutcome outcome;
     try {
+
       privateFile.makeFolders();
       outcome =
           finished(
@@ -93,10 +115,22 @@ public record OutputFiles(OutputSettings settings, Outputs outputs) {
       String error = "its --output, '%s', cannot be written: %s";
       outcome = watch.hostFailed(error.formatted(name.text(), DiskSpace.reason(e)));
     }
-    if (settings.sent() || outcome.kind() != Kind.DONE) {
+    if (settings.sent()) {
       privateFile.remove();
+    } else if (outcome.kind() != Kind.DONE) {
+      if (outcome.kind() != Kind.HOST_FAILED && !stopped.getAsBoolean()) {
+        FailedOutputs.of(target, assignment.job()).keep(privateFile);
+      }
+      privateFile.remove();
+      // The collector needs the path to name what is kept, and to remove what lost attempts have
+      // left.
+      return outcome.with(OutputFile.at(RawPath.name(privateFile.path())));
     }
     return outcome;
+  }
+
+  private static boolean isGone(Bytes input) {
+    return input.latin1().indexOf('\0') < 0 && Files.notExists(RawPath.of(input));
   }
 
   /** Returns why this name cannot be used for an output file, or null if it can. */
@@ -134,9 +168,7 @@ public record OutputFiles(OutputSettings settings, Outputs outputs) {
       throws IOException {
     Path written = output.path();
     if (outcome.kind() != Kind.DONE) {
-      // Report the path even on failure, so that the collector can remove the files that the item's
-      // attempts left there.
-      return settings.sent() ? outcome : outcome.with(OutputFile.at(RawPath.name(written)));
+      return outcome;
     }
     if (!Files.isRegularFile(written)
         && !Files.isDirectory(written)

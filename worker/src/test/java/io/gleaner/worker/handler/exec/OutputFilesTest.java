@@ -44,11 +44,45 @@ class OutputFilesTest {
   }
 
   @Test
-  void nothingStaysOfAnAttemptThatFails() throws Exception {
-    AttemptOutcome failed =
-        run("a.png", null, "sh", "-c", "echo half >\"$1\"; exit 3", "", "{output}");
-    assertThat(failed.exitCode()).isEqualTo(3);
+  void theFirstAndTheLastFailedAttemptThatWroteAnythingAreKept() throws Exception {
+    run("a.png", null, "false");
     assertThat(folder).isEmptyDirectory();
+
+    for (String text : List.of("one", "two", "three")) {
+      run("a.png", null, "sh", "-c", "echo $0 >\"$GLEANER_OUTPUT.log\"; exit 3", text);
+    }
+    run("a.png", null, "false");
+
+    assertThat(folder.toFile().list()).containsOnly(".gleaner-failed.a job");
+    assertThat(folder.resolve(".gleaner-failed.a job/a.jpg/first/a.jpg.log")).hasContent("one");
+    assertThat(folder.resolve(".gleaner-failed.a job/a.jpg/last/a.jpg.log")).hasContent("three");
+  }
+
+  @Test
+  void anItemWhoseInputIsGoneNeverReplacesItsOutput() throws Exception {
+    assertThat(run("a.png", "{}", "false").kind()).isEqualTo(Kind.FAILED);
+    Files.setLastModifiedTime(Files.createFile(folder.resolve("a.jpg")), FileTime.fromMillis(0));
+    assertThat(run("a.png", "{}", "false").kind()).isEqualTo(Kind.DONE);
+
+    Files.createFile(folder.resolve("a.newer"));
+    OutputSettings two =
+        new OutputSettings("{.}.jpg", List.of("{}", "{.}.newer"), false, false, false);
+    assertThat(run(two, folder + "/a.png", "true").error()).endsWith("a.png is gone");
+  }
+
+  @Test
+  void anInputFolderIsAsNewAsItsNewestEntryThatIsNeitherHiddenNorTheOutput() throws Exception {
+    Path input = Files.createFile(Files.createDirectory(folder.resolve("deep")).resolve("input"));
+    Files.createFile(Files.createDirectory(folder.resolve(".hidden")).resolve("new"));
+    Files.createFile(folder.resolve("a.jpg.log"));
+    for (Path old :
+        List.of(input, folder.resolve("deep"), Files.createFile(folder.resolve("a.jpg")))) {
+      Files.setLastModifiedTime(old, FileTime.fromMillis(1_000));
+    }
+    assertThat(run("a.png", "{//}", "false").kind()).isEqualTo(Kind.DONE);
+
+    Files.writeString(input, "edited");
+    assertThat(run("a.png", "{//}", "false").kind()).isEqualTo(Kind.FAILED);
   }
 
   @Test
@@ -60,7 +94,7 @@ class OutputFilesTest {
     AttemptOutcome others =
         run("a.png", null, "sh", "-c", "cd \"${GLEANER_OUTPUT%/*}\"; touch a-0.jpg a-1.jpg");
     assertThat(others.error()).endsWith("; instead there is a-0.jpg, a-1.jpg");
-    assertThat(folder).isEmptyDirectory();
+    assertThat(folder.resolve(".gleaner-failed.a job/a.jpg/first/a-0.jpg")).exists();
   }
 
   @Test

@@ -14,6 +14,7 @@ import io.gleaner.coordinator.results.output.LiveLines;
 import io.gleaner.coordinator.results.output.OutputPlace;
 import io.gleaner.coordinator.results.output.OutputPrinter;
 import io.gleaner.coordinator.results.output.OutputPrinter.Screen;
+import io.gleaner.coordinator.results.output.ResultBackups;
 import io.gleaner.coordinator.results.output.ResultTable;
 import io.gleaner.coordinator.results.output.Results;
 import io.gleaner.coordinator.store.OutputFolder;
@@ -279,6 +280,26 @@ public final class ResultOptions {
           .say("skipping %s listed in %s.".formatted(Texts.count(listed.count(), "item"), jobLog));
     }
     listed.save(skipNote(job));
+  }
+
+  /** Keeps the earlier results that a new unnamed Job with {@code --when-newer} would replace. */
+  public void backUpFor(JobName job, CliContext context) {
+    ResultBackups backups = new ResultBackups(context::say);
+    if (results == null) {
+      if (context.isOwnOutput()
+          && Terminal.standardOutputFile()
+              .filter(file -> file.toFile().length() == 0)
+              .isPresent()) {
+        context.say(
+            "items that --when-newer skips print nothing, so a file written with > loses their earlier results. To get all results each time, add --job NAME --refresh.");
+      }
+    } else if (folder) {
+      backups.keepFolder(results, job);
+    } else if (table()) {
+      backups.keepTable(results);
+    } else {
+      backups.keepLines(results);
+    }
   }
 
   private static Path skipNote(ShownJob job) {

@@ -38,9 +38,11 @@ import io.gleaner.coordinator.transfer.FileSender;
 import io.gleaner.failure.ErrorKind;
 import io.gleaner.failure.ExitCode;
 import io.gleaner.failure.GleanerException;
+import io.gleaner.settings.JobSettings;
 import io.gleaner.settings.Naming;
 import io.gleaner.settings.SettingOptions;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -226,6 +228,11 @@ public final class RunCommand extends CommonOptions implements Callable<Integer>
           new JobList(context.env(), endpoints())
               .unfinishedTwin(folder, arguments())
               .ifPresent(this::supersede);
+        }
+        if (name.isGenerated()
+            && !description.handler().get(JobSettings.WHEN_NEWER).isEmpty()
+            && !Files.exists(open.files().results())) {
+          options.results.backUpFor(name, context);
         }
         RunRecorder recorder = new RunRecorder(this, self, options, relaunch, open.files());
         run.observer = recorder::progress;

@@ -9,11 +9,13 @@ import io.gleaner.coordinator.input.ItemCursor;
 import io.gleaner.coordinator.input.ItemSource;
 import io.gleaner.coordinator.job.session.LedgerCalls;
 import io.gleaner.coordinator.transfer.FileSender;
+import io.gleaner.disk.FileStamp;
 import io.gleaner.disk.RawPath;
 import io.gleaner.failure.ErrorKind;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.item.Bytes;
 import io.gleaner.item.Columns;
+import io.gleaner.item.WorkItem;
 import io.gleaner.ledger.AttemptOutcome;
 import io.gleaner.ledger.AttemptOutcome.Kind;
 import io.gleaner.ledger.MemoryLedgerServer;
@@ -24,6 +26,7 @@ import io.gleaner.worker.handler.Assignment;
 import io.gleaner.worker.handler.Stopwatch;
 import io.gleaner.worker.transfer.FileFetcher;
 import io.gleaner.worker.transfer.InputFiles;
+import io.gleaner.worker.transfer.SentVersions;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -213,6 +216,18 @@ class SentFilesTest {
       assertThat(outcome.kind()).isEqualTo(Kind.FAILED);
       assertThat(outcome.error()).contains("only for items of the input");
     }
+  }
+
+  @Test
+  void aWorkerLearnsTheVersionOfAnInputWithoutCopyingIt() throws IOException {
+    FileStamp stamp = Objects.requireNonNull(FileStamp.of(write("a", "A")));
+    SendSettings settings = new SendSettings(List.of(), List.of("{}"), false, false, false);
+    SentVersions versions = new SentVersions(serve(settings, "a").settings(), server::streams);
+    WorkItem item = new WorkItem(0, Bytes.utf8("a"));
+
+    assertThat(versions.of(item, item.body(), () -> false)).contains(stamp.version());
+    Files.delete(run.resolve("a"));
+    assertThat(versions.of(item, item.body(), () -> false)).isEmpty();
   }
 
   @Test

@@ -137,7 +137,9 @@ final class AgentConnection implements HostConnection {
     // The folder that holds the program outlasts the scratch folder.
     return sharesFolder()
         ? adapted
-        : adapted.keepingCheckpointsIn(String.valueOf(Path.of(host.programFolder()).getParent()));
+        : adapted
+            .workingFor(Path.of("").toAbsolutePath().toString())
+            .keepingCheckpointsIn(String.valueOf(Path.of(host.programFolder()).getParent()));
   }
 
   /** A Java program's handler is on its class path, and so has been copied with the program. */

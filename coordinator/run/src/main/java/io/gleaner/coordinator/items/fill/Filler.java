@@ -83,6 +83,7 @@ public final class Filler {
   private volatile long itemsRead;
 
   private Runnable declared = () -> {};
+  private Consumer<WorkItem> publishing = item -> {};
   private LongConsumer marked = items -> {};
 
   /**
@@ -123,6 +124,11 @@ public final class Filler {
    */
   public void whenMarked(LongConsumer next) {
     marked = next;
+  }
+
+  /** Sets the callback that sees each item of the input before it is published. */
+  public void beforePublishing(Consumer<WorkItem> next) {
+    publishing = next;
   }
 
   /** Returns the input. Its order of starts can be read once the queue has been declared. */
@@ -304,7 +310,7 @@ public final class Filler {
   private ItemPublisher publisher() {
     int chunk = session.spec().paced() ? 0 : session.spec().chunk();
     ItemPublisher messages = queue.waitingPublisher(session, retry.stopToken());
-    return ChunkingPublisher.of(new WriteAheadPublisher(input, messages), chunk);
+    return ChunkingPublisher.of(new WriteAheadPublisher(input, publishing, messages), chunk);
   }
 
   /**

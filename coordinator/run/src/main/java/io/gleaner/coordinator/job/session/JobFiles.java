@@ -308,6 +308,9 @@ public record JobFiles(StateFolder folder, String uid, OptionalLong deliveredBef
         !mayChange && !before.equals(here),
         "Job %s was started in the folder %s, and its command may refer to different files here. Use another --job for the files in this folder. To go on with this Job, run it in that folder, or add --new-command to keep its results and run any remaining items here."
             .formatted(folder.job(), before));
+    if (!before.equals(here)) {
+      CheckpointPlaces.leaveFolder(folder);
+    }
     folder.write(named("folder"), here);
   }
 

@@ -71,7 +71,9 @@ public final class Collector {
     this.results = results;
     results.readLogsFrom(session.logFeed());
     this.failed = failed;
-    this.files = new OutputFileMover(session, results.itemNames(), results.outputStamps());
+    this.files =
+        new OutputFileMover(
+            session, results.itemNames(), results.outputStamps(), results::listFolderOf);
     this.receiver = new StreamReceiver(session.calls(), results.attempts());
     this.outputs = new AttemptOutputs(session, results.attempts(), receiver, results.itemNames());
   }

@@ -10,6 +10,7 @@ import io.gleaner.coordinator.store.OutputFolder;
 import io.gleaner.coordinator.terminal.Texts;
 import io.gleaner.disk.AppendChannel;
 import io.gleaner.disk.DiskSpace;
+import io.gleaner.disk.FailedOutputs;
 import io.gleaner.disk.FileErrors;
 import io.gleaner.disk.PrivateFile;
 import io.gleaner.disk.RawPath;
@@ -28,6 +29,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Consumer;
 
 /**
  * Moves the output files of items from their temporary names to their final names. It runs after
@@ -40,17 +42,23 @@ final class OutputFileMover {
    */
   private static final int MAX_REMEMBERED_FOLDERS = 10_000;
 
+  private static final int MAX_FAILURES_NAMED = 3;
+
   private final JobSession session;
   private final String job;
   private final ItemNames names;
   private final OutputStamps stamps;
+  private final Consumer<Path> failedTargets;
   private final Set<Path> folders = new HashSet<>();
   private long openedAt = -1;
   private long upToDate;
   private long replaced;
   private long setAside;
+  private long keptFailures;
 
-  OutputFileMover(JobSession session, ItemNames names, OutputStamps stamps) {
+  OutputFileMover(
+      JobSession session, ItemNames names, OutputStamps stamps, Consumer<Path> failedTargets) {
+    this.failedTargets = failedTargets;
     this.stamps = stamps;
     this.session = session;
     this.names = names;
@@ -87,6 +95,8 @@ final class OutputFileMover {
           stamps.placed(result.index(), path, placement.beside);
         }
         file = OutputFile.at(RawPath.name(path));
+      } else if (result.file().isThere()) {
+        reportFailure(result);
       }
       placed.add(result.with(file));
     }
@@ -126,6 +136,23 @@ final class OutputFileMover {
 
   private String describe(ItemResult result) {
     return names.describe(result.index(), result.item());
+  }
+
+  /** Says where the files of a failed item's attempts are, if they wrote any. */
+  private void reportFailure(ItemResult result) {
+    // The filler has not seen the output of a found item, or of a worker that was started by hand.
+    failedTargets.accept(target(result));
+    FailedOutputs kept = FailedOutputs.of(target(result), job);
+    if (kept.exist() && ++keptFailures <= MAX_FAILURES_NAMED) {
+      session.tell(
+          "what the failed attempts at %s wrote is kept in %s until the item succeeds or the Job is deleted."
+              .formatted(describe(result), kept.path()));
+    }
+  }
+
+  private Path target(ItemResult result) {
+    Path path = RawPath.of(result.file().path());
+    return PrivateFile.at(path, job, result.index()).map(PrivateFile::target).orElse(path);
   }
 
   /** Reports the first case of each kind, and counts them all. */
@@ -191,6 +218,9 @@ final class OutputFileMover {
       if (result.file().isThere()) {
         PrivateFile.at(RawPath.of(result.file().path()), job, result.index())
             .ifPresent(PrivateFile::removeAll);
+        if (result.done()) {
+          FailedOutputs.of(target(result), job).remove();
+        }
       }
     }
   }
@@ -211,6 +241,11 @@ final class OutputFileMover {
     }
     if (setAside > 1) {
       session.tell("replaced, and kept as NAME.replaced: " + Texts.count(setAside, "folder") + ".");
+    }
+    if (keptFailures > MAX_FAILURES_NAMED) {
+      session.tell(
+          "the files of %s are kept in the same way."
+              .formatted(Texts.count(keptFailures - MAX_FAILURES_NAMED, "more failed item")));
     }
     if (over) {
       folders.forEach(folder -> PrivateFile.removeAll(folder, job));

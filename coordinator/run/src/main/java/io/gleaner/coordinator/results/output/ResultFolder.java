@@ -30,7 +30,7 @@ import java.util.stream.Stream;
  */
 final class ResultFolder implements ResultSink {
   private static final String MARKER = ".gleaner";
-  private static final List<String> FILES = List.of("exitcode", "item", "stdout", "stderr");
+  static final List<String> FILES = List.of("exitcode", "item", "stdout", "stderr");
 
   private final Path folder;
   private final String owner;
@@ -55,7 +55,7 @@ final class ResultFolder implements ResultSink {
    * Throws a configuration error unless the Job may write to the folder. It may replace the items
    * of an earlier Job with its own name or without a name, but nothing else.
    */
-  private static void check(Path folder, JobName job) {
+  static void check(Path folder, JobName job) {
     GleanerException.refuseIf(
         Files.exists(folder) && !Files.isDirectory(folder),
         "--results %s/ names a folder, but that is a file.".formatted(folder));
@@ -195,7 +195,7 @@ final class ResultFolder implements ResultSink {
     }
   }
 
-  private static List<Path> itemFolders(Path folder) {
+  static List<Path> itemFolders(Path folder) {
     try (Stream<Path> entries = Files.list(folder)) {
       return entries.filter(it -> String.valueOf(it.getFileName()).matches("[1-9][0-9]*")).toList();
     } catch (NoSuchFileException e) {

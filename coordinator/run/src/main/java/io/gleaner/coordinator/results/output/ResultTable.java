@@ -148,7 +148,7 @@ public final class ResultTable {
       foreign = true;
       notices.accept(
           "%s holds the results of another Job, or was edited: this Job's table replaces it, and the old one is kept as %s."
-              .formatted(file, backup().getFileName()));
+              .formatted(file, ResultBackups.backupOf(file).getFileName()));
     }
   }
 
@@ -187,7 +187,7 @@ public final class ResultTable {
       if (foreign && Files.exists(file)) {
         Files.copy(
             file,
-            backup(),
+            ResultBackups.backupOf(file),
             StandardCopyOption.REPLACE_EXISTING,
             StandardCopyOption.COPY_ATTRIBUTES);
         foreign = false;
@@ -418,12 +418,5 @@ public final class ResultTable {
     private static String cell(Bytes text) {
       return text.textOrLatin1().replace('\0', '\uFFFD');
     }
-  }
-
-  /**
-   * Returns where a replaced table is kept. It may be the only copy of an unnamed run's results.
-   */
-  private Path backup() {
-    return file.resolveSibling("." + file.getFileName() + ".replaced");
   }
 }

@@ -1,6 +1,7 @@
 package io.gleaner.coordinator.results.output;
 
 import io.gleaner.config.JobName;
+import io.gleaner.config.OutputFolders;
 import io.gleaner.coordinator.job.session.JobFiles;
 import io.gleaner.coordinator.results.joblog.ContinuedJobLog;
 import io.gleaner.coordinator.results.joblog.JobLog;
@@ -49,6 +50,7 @@ public final class Results implements AutoCloseable {
   private final long listedFrom;
 
   private OutputStamps outputStamps = OutputStamps.NONE;
+  private Consumer<Path> outputFolders = output -> {};
 
   private final List<Copy> copies = new ArrayList<>();
   private @Nullable PrintedResults printed;
@@ -93,6 +95,7 @@ public final class Results implements AutoCloseable {
 
   private static Results of(JobFiles files, ResultLog log) {
     Results results = new Results(log, files.attemptsOf(log), files.itemNames());
+    results.outputFolders = new OutputFolders(files.folder())::add;
     if (log.file().equals(files.results()) && !files.folder().job().isGenerated()) {
       results.outputStamps =
           new OutputStamps(files.stamps(), results.first, /* acceptsLosses= */ false);
@@ -108,6 +111,11 @@ public final class Results implements AutoCloseable {
   /** Returns where the collector records the output files that it puts into place. */
   public OutputStamps outputStamps() {
     return outputStamps;
+  }
+
+  /** Has the hidden files beside an output removed when the Job is deleted. */
+  public void listFolderOf(Path output) {
+    outputFolders.accept(output);
   }
 
   /** Lets the collector go on without an output that was deleted before it was put into place. */

@@ -25,7 +25,8 @@ class WriteAheadPublisherTest {
     queue.admin().create();
     try (Spool spool = new Spool(file).record(ItemSource.of(List.of("a", "b")).items());
         ItemCursor cursor = spool.bufferedItems();
-        ItemPublisher publisher = new WriteAheadPublisher(spool, queue.publisher("uid"))) {
+        ItemPublisher publisher =
+            new WriteAheadPublisher(spool, item -> {}, queue.publisher("uid"))) {
       WorkItem first = Objects.requireNonNull(cursor.next());
       assertThat(itemsIn(file)).isEmpty();
 

@@ -101,6 +101,7 @@ public record WorkQueueContext(
             endpoints,
             items
                 .handler(job.name(), job.uid(), job.spec())
+                .workingFor(files(job).attempts().path().toString())
                 .keepingCheckpointsIn(files(job).attempts().path().toString())
                 .workerOptions(),
             container.command().isEmpty() ? null : commandFile(job, container.command(), workerId));

@@ -107,6 +107,14 @@ final class ManifestSchema {
       }
       return;
     }
+    if (type.equals("stringOrStrings")) {
+      if (value.json().isArray()) {
+        value.parts().forEach(entry -> check("string", entry));
+      } else {
+        check("string", value);
+      }
+      return;
+    }
     ValueType wanted = type(type);
     if (!wanted.fits().test(value.json())) {
       boolean quotes = type.equals("string") && value.json().isValueNode();

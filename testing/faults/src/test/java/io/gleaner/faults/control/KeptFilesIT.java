@@ -1,0 +1,82 @@
+package io.gleaner.faults.control;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Tests which files outlast a failed attempt, a repeated run and the deletion of a Job. */
+@Timeout(value = 5, unit = TimeUnit.MINUTES)
+class KeptFilesIT {
+  @TempDir private Path folder;
+  private Coordination here;
+
+  @BeforeEach
+  void enterFolder() {
+    here = new Coordination(folder, Map.of());
+  }
+
+  @Test
+  void whatFailedAttemptsWroteStaysUntilTheItemSucceedsOrTheJobIsDeleted() {
+    here.write("program", "echo why >$2.log; test -e $1.go && touch $2");
+    String line =
+        "--job=kept --update --max-attempts=1 --output=out/{} -- sh program {} {output} ::: ";
+    assertThat(run(3, line + "a b")).contains("out/.gleaner-failed.kept/a");
+    Path kept = folder.resolve("out/.gleaner-failed.kept");
+
+    here.write("a.go", "");
+    run(3, line + "b a");
+    assertThat(kept.toFile().list()).containsOnly("b");
+    assertThat(kept.resolve("b/first/b.log")).hasContent("why");
+
+    here.gleaner("delete", "kept");
+    assertThat(folder.resolve("out").toFile().list()).containsOnly("a", "a.log");
+  }
+
+  @Test
+  void anItemThatAddsItemsUnderRefreshFailsAndGetsNoOutput() {
+    here.write("program", "echo more >$GLEANER_MORE; echo $1 | tee $2 >>started");
+
+    assertThat(run(3, "--job=finds --refresh --output={}.out -- sh program {} {output} ::: a"))
+        .contains("it added items");
+    assertThat(here.lines("started")).containsExactly("a");
+    assertThat(folder.resolve("a.out")).doesNotExist();
+    here.gleaner("delete", "finds");
+    assertThat(folder.resolve(".gleaner.finds.0")).doesNotExist();
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "r.csv, .r.csv.replaced.1, .r.csv.replaced.2",
+    "r.jsonl, .r.jsonl.replaced, .r.jsonl.replaced.1",
+    "r/, r/.replaced/1/stdout, r/.replaced.1"
+  })
+  void anUnnamedRunThatSkipsItemsKeepsEarlierResultsOnce(
+      String results, String backup, String needless) {
+    here.write("a", "");
+    here.write("program", "cp $1 $2; echo mapped=97");
+    for (int runs = 0; runs < 4; runs++) {
+      run(
+          0,
+          "--results="
+              + results
+              + " --output={}.out --when-newer={} -- sh program {} {output} ::: a");
+    }
+    assertThat(folder.resolve(backup)).content().contains("mapped=97");
+    assertThat(folder.resolve(needless)).doesNotExist();
+  }
+
+  private String run(int exitCode, String line) {
+    int code = here.exitOf(("run " + line).split(" ", -1));
+    String said = String.join("\n", here.lines("command.log"));
+    assertThat(code).as(said).isEqualTo(exitCode);
+    return said;
+  }
+}
