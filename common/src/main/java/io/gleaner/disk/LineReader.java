@@ -4,8 +4,8 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.Arrays;
 
 /**
  * Reads the lines of a file that another writer may be appending to. A line counts only once its
@@ -48,7 +48,7 @@ public final class LineReader {
    */
   public boolean next() {
     offset = end;
-    ByteArrayOutputStream found = new ByteArrayOutputStream();
+    ByteArrayOutputStream found = null;
     boolean whole = false;
     while (!whole && fill()) {
       byte[] bytes = buffer.array();
@@ -58,11 +58,18 @@ public final class LineReader {
       while (to < limit && bytes[to] != '\n') {
         to++;
       }
-      found.write(bytes, from, to - from);
+
       whole = to < limit;
       buffer.position(whole ? to + 1 : to);
+      if (whole && found == null) {
+        line = Arrays.copyOfRange(bytes, from, to);
+        end = offset + line.length + 1;
+        return true;
+      }
+      found = found == null ? new ByteArrayOutputStream() : found;
+      found.write(bytes, from, to - from);
     }
-    line = found.toByteArray();
+    line = found == null ? new byte[0] : found.toByteArray();
     end = whole ? offset + line.length + 1 : end;
     return whole;
   }
@@ -103,7 +110,12 @@ public final class LineReader {
    * unwritten data.
    */
   public boolean hasZeros() {
-    return new String(line, StandardCharsets.ISO_8859_1).indexOf(0) >= 0;
+    for (byte each : line) {
+      if (each == 0) {
+        return true;
+      }
+    }
+    return false;
   }
 
   /**

@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
@@ -17,6 +18,9 @@ import java.util.regex.Pattern;
 public record PathTemplate(String text, boolean columns) {
   private static final Pattern BRACES = Pattern.compile("\\{[^{} ]*}");
   private static final Pattern WHOLE_ITEM = Pattern.compile("\\{1?(|\\.|/|//|/\\.|#)}");
+
+  private static final Pattern ONE_PLACEHOLDER =
+      Pattern.compile("([^{}]*)\\{(|\\.|/|//|/\\.)}([^{}]*)");
 
   /** Returns whether the name differs from item to item. */
   public boolean hasPlaceholder() {
@@ -48,6 +52,14 @@ public record PathTemplate(String text, boolean columns) {
   public Function<ReplacementValues, List<Bytes>> compile() {
     CommandWords words = words(text);
     String word = words.words().get(0);
+    Matcher simple = ONE_PLACEHOLDER.matcher(word);
+    if (!columns && simple.matches()) {
+      String before = simple.group(1);
+      String modifier = simple.group(2);
+      String after = simple.group(3);
+      return values ->
+          List.of(Bytes.latin1(before + PathParts.part(modifier, values.item().latin1()) + after));
+    }
     return values -> {
       MarkedText marked = new Expansion(words, values, false).mark(word);
       if (marked.text().indexOf('{') >= 0) {

@@ -1,32 +1,32 @@
 package io.gleaner.coordinator.plan;
 
-import java.util.ArrayList;
-import java.util.List;
+import java.util.Arrays;
 
 /** An unbounded array of numbers, in which long stretches of zeros take no memory. */
 public final class LongColumn {
-  private static final int PAGE = 1 << 12;
-  private static final long[] ZEROS = {};
+  private static final int PAGE_BITS = 12;
+  private static final int PAGE_MASK = (1 << PAGE_BITS) - 1;
 
-  private final List<long[]> pages = new ArrayList<>();
+  private long[][] pages = {};
 
   /** Returns the number in a row, which is 0 until it is set. */
   public long get(int row) {
-    long[] page = row / PAGE < pages.size() ? pages.get(row / PAGE) : ZEROS;
-    return page.length == 0 ? 0 : page[row % PAGE];
+    int page = row >>> PAGE_BITS;
+    return page < pages.length && pages[page] != null ? pages[page][row & PAGE_MASK] : 0;
   }
 
   /** Sets the number in a row. */
   public void set(int row, long value) {
-    if (get(row) == value) {
+    if (value == 0 && get(row) == 0) {
       return;
     }
-    while (pages.size() <= row / PAGE) {
-      pages.add(ZEROS);
+    int page = row >>> PAGE_BITS;
+    if (page >= pages.length) {
+      pages = Arrays.copyOf(pages, 2 * page + 1);
     }
-    if (pages.get(row / PAGE).length == 0) {
-      pages.set(row / PAGE, new long[PAGE]);
+    if (pages[page] == null) {
+      pages[page] = new long[PAGE_MASK + 1];
     }
-    pages.get(row / PAGE)[row % PAGE] = value;
+    pages[page][row & PAGE_MASK] = value;
   }
 }

@@ -127,7 +127,7 @@ public final class NextVersion {
         if (plan.at(position).keeps()) {
           int record = plan.recordOf(position);
           shown = records.offsetOf(record) < printed ? shown : Math.min(shown, log.length());
-          log.append(records.resultOf(record), item);
+          records.copy(record, log, item);
           completeStamps(item, records.logIndexOf(record));
           keep(records.logIndexOf(record), position);
           standing.set(position);

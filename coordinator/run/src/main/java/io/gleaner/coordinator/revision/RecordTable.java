@@ -7,6 +7,7 @@ import io.gleaner.coordinator.plan.ItemRecord;
 import io.gleaner.coordinator.plan.ItemRecord.Standing;
 import io.gleaner.coordinator.plan.LongColumn;
 import io.gleaner.coordinator.store.DeliveredResults;
+import io.gleaner.coordinator.store.LogRewriter;
 import io.gleaner.coordinator.store.ResultLog;
 import io.gleaner.coordinator.store.StampJournal;
 import io.gleaner.disk.RawPath;
@@ -38,6 +39,7 @@ final class RecordTable extends AbstractList<ItemRecord> {
   private final LongColumn starts = new LongColumn();
   private final BitSet failed = new BitSet();
   private final BitSet lost = new BitSet();
+  private final BitSet large = new BitSet();
   private final BitSet superseded = new BitSet();
   private final BitSet doneIndexes = new BitSet();
   private final Map<Integer, ItemResult> unlogged = new HashMap<>();
@@ -99,6 +101,7 @@ final class RecordTable extends AbstractList<ItemRecord> {
     indexes.set(size(), index);
     starts.set(size(), work.files().hasInputs() ? result.startedAt() : 0);
     failed.set(size(), !result.done());
+    large.set(size(), result.large().isThere());
     // An item that the current ledger does not have has no number.
     long position =
         index < log.earlier().count() ? Integer.MAX_VALUE : index - log.earlier().count();
@@ -166,6 +169,15 @@ final class RecordTable extends AbstractList<ItemRecord> {
   ItemResult resultOf(int at) {
     ItemResult result = unlogged.get(at);
     return result != null ? result : log.at(offsetOf(at));
+  }
+
+  /** Writes a done record's result to another log, as that of the given item. */
+  void copy(int at, LogRewriter to, WorkItem item) {
+    if (large.get(at) || unlogged.containsKey(at)) {
+      to.append(resultOf(at), item);
+    } else {
+      to.copy(log, offsetOf(at), item);
+    }
   }
 
   /** Returns whether a record has a successful result that can still be read. */

@@ -27,6 +27,14 @@ public final class LogRewriter implements AutoCloseable {
     encoder.append(outputs.keep(result.as(number++, item.index(), item.body())), out);
   }
 
+  /**
+   * Does what {@link #append} does, but faster, for a done result that is in a log and has no large
+   * output.
+   */
+  public void copy(ResultLog log, long offset, WorkItem item) {
+    encoder.appendAs(log.lineAt(offset), number++, item, out);
+  }
+
   /** Returns the offset of the next line. */
   public long length() {
     return out.length();

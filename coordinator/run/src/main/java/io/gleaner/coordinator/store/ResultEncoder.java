@@ -4,6 +4,7 @@ import com.fasterxml.jackson.core.io.JsonStringEncoder;
 import com.fasterxml.jackson.core.io.NumberOutput;
 import io.gleaner.disk.AppendChannel;
 import io.gleaner.item.Bytes;
+import io.gleaner.item.WorkItem;
 import io.gleaner.ledger.ItemResult;
 import java.util.Arrays;
 import java.util.Base64;
@@ -61,11 +62,7 @@ final class ResultEncoder {
 
   /** Appends the line for a result, including its newline. */
   void append(ItemResult outcome, AppendChannel out) {
-    size = 0;
-    put(ResultLine.BEGINNING).number(outcome.index());
-    put(outcome.done() ? DONE : FAILED);
-    put(beforeNumber).number(outcome.number());
-    put(beforeItem).bytes(outcome.item());
+    begin(outcome.index(), outcome.done(), outcome.number(), outcome.item());
     put(ATTEMPT).number(outcome.attempt());
     put(beforeExitCode(outcome)).number(outcome.exitCode());
     put(STARTED_AT).number(outcome.startedAt());
@@ -94,6 +91,28 @@ final class ResultEncoder {
     }
     put(END);
     out.append(line, size);
+  }
+
+  /** Appends the line of a done item with other leading fields, without parsing the rest. */
+  void appendAs(byte[] old, long number, WorkItem item, AppendChannel out) {
+    // Inside a string, the quotes of this field's name would be escaped.
+    int rest = 0;
+    while (old[rest] != ATTEMPT[0]
+        || !Arrays.equals(old, rest, rest + ATTEMPT.length, ATTEMPT, 0, ATTEMPT.length)) {
+      rest++;
+    }
+    begin(item.index(), /* done= */ true, number, item.body());
+    put(old, rest, old.length - rest);
+    line[size++] = '\n';
+    out.append(line, size);
+  }
+
+  private void begin(long index, boolean done, long number, Bytes item) {
+    size = 0;
+    put(ResultLine.BEGINNING).number(index);
+    put(done ? DONE : FAILED);
+    put(beforeNumber).number(number);
+    put(beforeItem).bytes(item);
   }
 
   /**

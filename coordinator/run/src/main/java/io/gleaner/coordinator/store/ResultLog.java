@@ -385,11 +385,24 @@ public final class ResultLog implements ResultSink {
 
   /** Returns the result at a byte offset. Only one thread may call this method. */
   public ItemResult at(long offset) {
+    return entry(readerAt(offset)).outcome();
+  }
+
+  /** Returns the line of the result that {@link #at} would return. */
+  byte[] lineAt(long offset) {
+    LineReader reader = readerAt(offset);
+    if (!reader.next()) {
+      throw FileErrors.reading(file, new IOException("no outcome at byte " + offset));
+    }
+    return reader.line();
+  }
+
+  private LineReader readerAt(long offset) {
     if (anywhere == null) {
       anywhere = reader(offset);
     }
     anywhere.seek(offset);
-    return entry(anywhere).outcome();
+    return anywhere;
   }
 
   private synchronized LineReader reader(long from) {
