@@ -1,16 +1,19 @@
 package io.gleaner.coordinator.cli.run;
 
+import io.gleaner.config.JobName;
 import io.gleaner.coordinator.backend.kubernetes.server.ClusterServers;
 import io.gleaner.coordinator.cli.context.CliContext;
 import io.gleaner.coordinator.cli.context.Interruption;
 import io.gleaner.coordinator.cli.options.FillOptions;
 import io.gleaner.coordinator.cli.options.ResultOptions;
+import io.gleaner.coordinator.control.StoredRun;
 import io.gleaner.coordinator.control.Verdict;
 import io.gleaner.coordinator.job.session.JobFiles;
 import io.gleaner.coordinator.job.session.JobSession;
 import io.gleaner.coordinator.lifecycle.JobRun;
 import io.gleaner.coordinator.lifecycle.RunEnd;
 import io.gleaner.coordinator.results.output.Results;
+import io.gleaner.coordinator.revision.Work;
 import io.gleaner.coordinator.terminal.Terminal;
 import io.gleaner.coordinator.watch.progress.MemoryAdvice;
 import io.gleaner.coordinator.watch.progress.OrderAdvice;
@@ -66,7 +69,8 @@ final class ForegroundRun extends Foreground {
    *
    * @param again returns the command that resumes the Job
    */
-  ExitCode run(HandlerSettings handler, Supplier<String> again) {
+  ExitCode run(Work work, Supplier<String> again) {
+    HandlerSettings handler = work.handler();
     long began = System.nanoTime();
     JobSummary before = run.start(this);
     reports.reportEnds(run, context.err());
@@ -85,7 +89,8 @@ final class ForegroundRun extends Foreground {
         && end.job().done() + end.job().failed() == end.job().total()) {
       orderAdvice.sentence().ifPresent(this::say);
     }
-    ExitCode verdict = before.ended() ? endedBefore(before) : verdict(before, end.job(), began);
+    ExitCode verdict =
+        before.ended() ? endedBefore(before, work) : verdict(before, end.job(), began, work);
     ExitCode code = unlessUnread(verdict, end.shown());
     if (code == ExitCode.COMPLETE || code == ExitCode.JOB_FAILED) {
       files.noteShown(run.results().bytes());
@@ -169,7 +174,7 @@ final class ForegroundRun extends Foreground {
     return run.isDiscarded();
   }
 
-  private ExitCode endedBefore(JobSummary summary) {
+  private ExitCode endedBefore(JobSummary summary, Work work) {
     say(Verdict.sentence(summary) + " Nothing was run.");
     ended = true;
     if (options.results.toStandardOutput() && Terminal.isStandardOutput()) {
@@ -177,19 +182,18 @@ final class ForegroundRun extends Foreground {
     }
     if (Verdict.exitCode(summary) == ExitCode.JOB_FAILED) {
       say(
-          "To try its failed items with this command line, run gleaner retry %1$s and then repeat the command. To discard the job, run gleaner delete %1$s."
-              .formatted(session.job()));
+          "%s To discard the job, run gleaner delete %s."
+              .formatted(toTryAgain(summary, work, /* withThisCommand= */ true), session.job()));
     }
     return Verdict.exitCode(summary);
   }
 
-  private ExitCode verdict(JobSummary before, JobSummary end, long began) {
+  private ExitCode verdict(JobSummary before, JobSummary end, long began, Work work) {
     if (end.failed() > 0) {
       failures.summary(end.failed()).ifPresent(this::say);
+      // A retry would use the old cells, and wrong sizes are corrected in the table.
       String again =
-          options.items.mayChange()
-              ? "The same command tries again."
-              : "To try again: gleaner retry %s --run".formatted(session.job());
+          toTryAgain(end, work, /* withThisCommand= */ work.handler().needs().isPerItem());
       say("gleaner dead-letters %s shows the details. %s".formatted(session.job(), again));
     }
     long millis = Duration.ofNanos(System.nanoTime() - began).toMillis();
@@ -200,6 +204,30 @@ final class ForegroundRun extends Foreground {
     ended = end.ended();
     boolean stopped = !ended && interruption.stop.requested();
     return stopped ? interruption.code : Verdict.exitCode(end);
+  }
+
+  /**
+   * Returns a sentence with the way to run the failed items again.
+   *
+   * @param withThisCommand whether the stored command line or the stored items would not do
+   */
+  private String toTryAgain(JobSummary job, Work work, boolean withThisCommand) {
+    if (options.items.mayChange()) {
+      return "The same command tries again.";
+    }
+    JobName name = session.job();
+    if (!withThisCommand
+        && StoredRun.read(files.folder(), files.uid())
+            .filter(stored -> stored.obstacle().isEmpty())
+            .isPresent()) {
+      return "To try again: gleaner retry %s --run".formatted(name);
+    }
+    if (work.isNumbered() || job.total() > job.mark() || options.results.skipsItems()) {
+      return "To try again, run gleaner retry %1$s and then repeat the command with --job %1$s."
+          .formatted(name);
+    }
+    return "To try again, also after editing the list, repeat the command with %s--refresh."
+        .formatted(name.isGenerated() ? "--job " + name + " " : "");
   }
 
   private void say(String sentence) {

@@ -236,7 +236,7 @@ public final class RunCommand extends CommonOptions implements Callable<Integer>
         }
         RunRecorder recorder = new RunRecorder(this, self, options, relaunch, open.files());
         run.observer = recorder::progress;
-        ExitCode code = run.run(description.handler(), () -> resume(name));
+        ExitCode code = run.run(workOf(description), () -> resume(name));
         // The results of a detached run have not been shown yet.
         open.discardOnClose(
             code == ExitCode.COMPLETE

@@ -96,7 +96,8 @@ public final class Results implements AutoCloseable {
   private static Results of(JobFiles files, ResultLog log) {
     Results results = new Results(log, files.attemptsOf(log), files.itemNames());
     results.outputFolders = new OutputFolders(files.folder())::add;
-    if (log.file().equals(files.results()) && !files.folder().job().isGenerated()) {
+    if (log.file().equals(files.results())
+        && (!files.folder().job().isGenerated() || files.plan().isPresent())) {
       results.outputStamps =
           new OutputStamps(files.stamps(), results.first, /* acceptsLosses= */ false);
     }

@@ -38,13 +38,10 @@ public final class MemoryAdvice {
   static Optional<String> of(Usage usage, long given) {
     if (usage.failed() > 0) {
       return Optional.of(
-          "%s ran out of memory in the last attempt. Raise %s, or --max-attempts: each attempt gets twice as much, up to what a worker has.%s"
+          "%s ran out of memory in the last attempt. Raise %s, or --max-attempts: each attempt gets twice as much, up to what a worker has."
               .formatted(
                   Texts.count(usage.failed(), "item"),
-                  given == 0 ? "the memory that is stated for each" : "--item-memory",
-                  given == 0
-                      ? " After editing a table, repeat the command with --refresh instead of retrying."
-                      : ""));
+                  given == 0 ? "the memory that is stated for each" : "--item-memory"));
     }
     if (usage.largest().isEmpty() || usage.largest().get(0).peakMemoryBytes() < 0) {
       return Optional.empty();
