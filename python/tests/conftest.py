@@ -3,10 +3,13 @@
 from __future__ import annotations
 
 import os
+import shlex
+import sys
 from collections.abc import Iterator
 from pathlib import Path
 
 import pytest
+from support import write
 
 import gleaner
 
@@ -26,3 +29,12 @@ def folder(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Iterator[Path]:
 def job() -> str:
     """Returns a name that no Job on shared servers has."""
     return f"test-{os.urandom(4).hex()}"
+
+
+@pytest.fixture
+def stand_in(folder: Path, monkeypatch: pytest.MonkeyPatch) -> None:
+    """Replaces the program with one that starts quickly."""
+    command = shlex.join([sys.executable, str(Path(__file__).parent / "differential/stand_in.py")])
+    os.chmod(write("stand-in", f'#!/bin/sh\nexec {command} "$@"\n'), 0o700)
+    monkeypatch.setenv("GLEANER_PROGRAM", str(folder / "stand-in"))
+    monkeypatch.delenv("GLEANER_LEDGER", raising=False)

@@ -8,14 +8,12 @@ public API, with a stand-in for the program. Every nineteenth is repeated with t
 from __future__ import annotations
 
 import os
-import shlex
 import subprocess
 import sys
-from pathlib import Path
 
 import pytest
-from differential.programs import GROUP_SIZE, HERE, Edit, Program
-from support import TIMEOUT, output, write
+from differential.programs import GROUP_SIZE, Edit, Program
+from support import TIMEOUT, output
 
 SEEDS = range(int(os.environ.get("GLEANER_TEST_SEEDS", 2 * GROUP_SIZE)))
 
@@ -24,14 +22,6 @@ SEEDS = range(int(os.environ.get("GLEANER_TEST_SEEDS", 2 * GROUP_SIZE)))
 def no_compiled_files(monkeypatch: pytest.MonkeyPatch) -> None:
     """Python misses an edit within one second that keeps a compiled module's size."""
     monkeypatch.setenv("PYTHONDONTWRITEBYTECODE", "1")
-
-
-@pytest.fixture
-def stand_in(folder: Path, monkeypatch: pytest.MonkeyPatch) -> None:
-    command = shlex.join([sys.executable, str(HERE / "stand_in.py")])
-    os.chmod(write("stand-in", f'#!/bin/sh\nexec {command} "$@"\n'), 0o700)
-    monkeypatch.setenv("GLEANER_PROGRAM", str(folder / "stand-in"))
-    monkeypatch.delenv("GLEANER_LEDGER", raising=False)
 
 
 @pytest.mark.versions

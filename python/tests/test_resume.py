@@ -147,6 +147,15 @@ def test_a_change_that_only_the_last_item_shows_recomputes_a_generator(job: str)
     assert run(30) == [1, 30]
 
 
+def test_a_list_that_was_extended_elsewhere_gets_a_warning(job: str) -> None:
+    list(gleaner.map(abs, [1, 2], job=job))
+    os.mkdir("south")
+    for folder, warning in [("south", "another folder"), ("..", "another folder .*south")]:
+        os.chdir(folder)
+        with pytest.warns(RuntimeWarning, match=warning):
+            assert list(gleaner.map(abs, [1, 2, 3], job=job, extend=True)) == [1, 2, 3]
+
+
 def test_a_changed_environment_gets_a_warning(job: str) -> None:
     assert list(gleaner.map(os.getenv, ["RATE"], job=job, env={"RATE": "1"})) == ["1"]
     with pytest.warns(RuntimeWarning, match="may affect them: env="):

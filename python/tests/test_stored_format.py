@@ -97,6 +97,22 @@ def test_a_named_executor_of_format_2_remembers_its_calls(job: str) -> None:
     assert notes("calls") == [1, 2, 3]
 
 
+def test_a_nested_random_search_of_format_2_is_remembered(job: str) -> None:
+    pytest.importorskip("sklearn")
+    source = """
+        import os, sys, gleaner.joblib, joblib, numpy, scipy.stats
+        from sklearn import datasets, model_selection, svm
+
+        numpy.random.seed(0)
+        space = {"C": scipy.stats.loguniform(0.1, 10)}
+        search = model_selection.RandomizedSearchCV(svm.SVC(), space, n_iter=1, random_state=0)
+        X, y = datasets.load_iris(return_X_y=True)
+        with joblib.parallel_config("gleaner", job=sys.argv[1], parallelism=1):
+            print(model_selection.cross_val_score(search, X, y, scoring=lambda *_: os.getpid()))
+    """
+    assert store_with("feed6a64", source, job) == script(source, job)
+
+
 @pytest.mark.quick
 @pytest.mark.versions
 class TestLiteralValues:

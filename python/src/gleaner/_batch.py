@@ -19,7 +19,9 @@ class Function(NamedTuple):
     """A pickled function, which may include its arguments."""
 
     line: bytes
-    fingerprint: bytes
+    fingerprints: list[bytes]
+    """Results are stored under the first. Earlier versions may have used another."""
+    origin: str
     definitions: dict[str, Any]
     """They are kept alive, because a result may refer to them."""
 
@@ -37,7 +39,7 @@ class Batch:
     def __init__(self) -> None:
         self.future: Future[Any] = Future()
         self.calls: list[Any] = []
-        """Each is ``Known``, or a tuple of its function, the line of its arguments and its key."""
+        """Each is ``Known``, or a tuple of its function, the line of its arguments and its tag."""
         self.label = ""
         self.context = b""
         self.needs = b""
@@ -65,15 +67,15 @@ class Batch:
         return sum(type(call) is not Known for call in self.calls)
 
     def line(self, writer: Writer) -> bytes:
-        lines, keys, previous = [], [], None
+        lines, tags, previous = [], [], None
         for call in self.calls:
             if type(call) is not Known:
-                function, arguments, key = call
+                function, arguments, tag = call
                 if function is not previous:
                     lines.append((previous := function).line)
                 lines.append(arguments)
-                keys.append(key)
-        return writer.batch(self.label, [b" ".join(keys).strip(), self.context, *lines], self.needs)
+                tags.append(tag)
+        return writer.batch(self.label, [b" ".join(tags).strip(), self.context, *lines], self.needs)
 
     def complete(
         self,

@@ -22,6 +22,7 @@ from ._items import Writer
 from ._job import Job, stop_earlier
 from ._options import Options
 from ._run import Run
+from ._tally import Tally
 from ._task import Task
 
 if TYPE_CHECKING:
@@ -49,7 +50,8 @@ class CallQueue:
             self._release_job()
             raise
         self._writer = Writer(self.job.folder)
-        self.encoder = Encoder(self.task, self._writer, self._memory)
+        self.tally = self.new_tally()
+        self.encoder = Encoder(self.task, self._writer, self._memory, self.tally)
         self._lock = threading.RLock()
         self._waiting: deque[Batch] = deque()
         self._sent: dict[int, Batch] = {}
@@ -119,9 +121,9 @@ class CallQueue:
             self.stop()
             raise
 
-    def report_remembered(self) -> None:
-        if self._memory is not None:
-            self._memory.report(self.run.display.say)
+    def new_tally(self) -> Tally:
+        has_calls = self._memory is not None and self._memory.has_calls
+        return Tally(self.job.name, has_calls, self.run.display.say)
 
     def _recall(self) -> None:
         from ._memory import Memory  # Some builds of Python lack sqlite3.
@@ -197,7 +199,7 @@ class CallQueue:
             self.run.abort(error)
         try:
             self._fail_pending(str(self.run.error()))
-            self.report_remembered()
+            self.tally.report_total()
             self._release_job()
         finally:
             atexit.unregister(self._at_exit)

@@ -20,6 +20,8 @@ from ._pickling import SCALARS, Needs, is_importable
 from ._scikit_learn import CallFingerprinter
 from ._scope import is_script_global
 from ._slot import LOAD_FOR_EACH, LOAD_ONCE
+from ._snapshot import Reach
+from ._tally import Tally
 from ._task import Task
 
 if TYPE_CHECKING:
@@ -34,20 +36,23 @@ _STORES = ("STORE_ATTR", "STORE_DEREF", "STORE_GLOBAL", "DELETE_GLOBAL")
 class Encoder:
     """Pickles calls as they are submitted. Thread-safe."""
 
-    def __init__(self, task: Task, writer: Writer, memory: Memory | None) -> None:
+    def __init__(self, task: Task, writer: Writer, memory: Memory | None, tally: Tally) -> None:
         self._occurrences: Counter[bytes] = Counter()
         """How often each call has been submitted. Equal calls have keys with different numbers."""
         self._task = task
         self._writer = writer
         self._memory = memory
+        self._tally = tally
         self._lock = threading.RLock()
         self._tokens: set[str] = set()
         self._check: Callable[[Any], None] | None = None
 
-    def variant(self, occurrences: Counter[bytes], check: Callable[[Any], None]) -> Encoder:
-        """Returns an encoder that counts in ``occurrences``, and lets ``check`` refuse objects."""
+    def variant(
+        self, occurrences: Counter[bytes], tally: Tally, check: Callable[[Any], None]
+    ) -> Encoder:
+        """Returns an encoder with its own counts, which lets ``check`` refuse objects."""
         variant = copy.copy(self)
-        variant._occurrences, variant._check = occurrences, check
+        variant._occurrences, variant._tally, variant._check = occurrences, tally, check
         return variant
 
     def is_current(self) -> bool:
@@ -88,9 +93,7 @@ class Encoder:
                 if self._memory is None:
                     batch.calls.append((packed, line, b""))
                 else:
-                    key = self._key(packed, args)
-                    found = self._memory.find(key)
-                    batch.calls.append(Known(packed, found[0]) if found else (packed, line, key))
+                    batch.calls.append(self._recall(self._memory, packed, args, line))
             except Exception as error:
                 batch.calls.append(Known(None, error))
         return batch
@@ -110,17 +113,37 @@ class Encoder:
                     f"{file.name} has changed since this Executor started, and its workers may"
                     " have another version of it than this process has. Create a new Executor."
                 )
-        definitions, fingerprint = codec.needs.definitions, b""
+        definitions, fingerprints, origin = codec.needs.definitions, [], ""
         if self._memory is not None:
-            code = CallFingerprinter(task.scope)
-            parts = [task.fingerprints, reach.fingerprints, {"": code.of(function)}]
-            parts += [code.of_parts(token, definitions[token]) for token in sorted(definitions)]
-            fingerprint = sha256(ascii([sorted(it.items()) for it in parts]).encode())
+            origin, code = task.origin(reach), CallFingerprinter(task.scope)
+            fingerprints.append(self._fingerprint(code, function, definitions, reach))
+            if code.has_skipped_generators:
+                code = CallFingerprinter(task.scope, skips_generators=False)
+                fingerprints.append(self._fingerprint(code, function, definitions, reach))
         mark = LOAD_ONCE if _is_stateless(function) else LOAD_FOR_EACH
-        return Function(mark + line, fingerprint, definitions)
+        return Function(mark + line, fingerprints, origin, definitions)
 
-    def _key(self, function: Function, scalars: Arguments) -> bytes:
-        call = sha256(function.fingerprint, of_scalars(scalars))[:20]
+    def _fingerprint(
+        self, code: CallFingerprinter, function: object, definitions: dict[str, Any], reach: Reach
+    ) -> bytes:
+        parts = [self._task.fingerprints, reach.fingerprints, {"": code.of(function)}]
+        parts += [code.of_parts(token, definitions[token]) for token in sorted(definitions)]
+        return sha256(ascii([sorted(it.items()) for it in parts]).encode())
+
+    def _recall(self, memory: Memory, function: Function, args: Arguments, line: bytes) -> object:
+        """Returns a call for ``Batch.calls``, with its outcome if that is remembered."""
+        keys = [self._key(it, args) for it in function.fingerprints]
+        found = next(filter(None, map(memory.find, keys)), None)
+        with self._lock:
+            self._tally.count(is_remembered=found is not None)
+            if found is None:
+                return function, line, memory.tag(keys[0], function.origin)
+            if found.origin is not None:
+                self._tally.compare(found.origin, function.origin)
+        return Known(function, found.outcome)
+
+    def _key(self, fingerprint: bytes, scalars: Arguments) -> bytes:
+        call = sha256(fingerprint, of_scalars(scalars))[:20]
         with self._lock:
             self._occurrences[call] += 1
             return b"%b-%d" % (call.hex().encode(), self._occurrences[call])

@@ -19,7 +19,7 @@ from ._options import Options
 from ._pace import ChunkSize, Pace
 
 if TYPE_CHECKING:
-    from typing_extensions import Unpack
+    from typing_extensions import Self, Unpack
 
 R = TypeVar("R")
 
@@ -45,6 +45,7 @@ class Executor(concurrent.futures.Executor):
         options.setdefault("progress", False)
         _options.check(options)
         self._queue = CallQueue(job, options)
+        self._is_in_with = False
         weakref.finalize(self, self._queue.close)
 
     @property
@@ -66,6 +67,7 @@ class Executor(concurrent.futures.Executor):
             self._queue.add(batch)
         else:
             batch.complete(self._queue.task.scope)
+        self._report_remembered()
         return batch.future
 
     def map(
@@ -89,7 +91,9 @@ class Executor(concurrent.futures.Executor):
             itertools.repeat(fn), zip(*iterables), itertools.repeat({})
         )
         batches = self._submit_batches(calls, chunksize, is_buffered=buffersize is not None)
-        return self._results(deque(itertools.islice(batches, buffersize)), batches, deadline)
+        pending = deque(itertools.islice(batches, buffersize))
+        self._report_remembered()
+        return self._results(pending, batches, deadline)
 
     def shutdown(self, wait: bool = True, *, cancel_futures: bool = False) -> None:
         """Takes no more calls, and lets the workers go when the pending ones have ended."""
@@ -97,11 +101,20 @@ class Executor(concurrent.futures.Executor):
         if wait:
             self._queue.wait()
 
+    def __enter__(self) -> Self:
+        self._is_in_with = True
+        return self
+
     def __exit__(self, kind: type[BaseException] | None, *details: object) -> Literal[False]:
         if kind is not None and issubclass(kind, KeyboardInterrupt):
             self._queue.stop()
         self.shutdown()
         return False
+
+    def _report_remembered(self) -> None:
+        # The total comes at shutdown, which in a notebook may never happen.
+        if not self._is_in_with:
+            self._queue.tally.report_so_far()
 
     def _submit_batches(
         self, calls: Iterator[Submitted], chunksize: ChunkSize, is_buffered: bool

@@ -13,7 +13,7 @@ from collections.abc import Callable
 from pathlib import Path
 from typing import Any, BinaryIO
 
-from . import _program
+from . import _origin, _program
 from ._errors import GleanerError, JobChangedError, warn
 from ._files import have_same_files, write_durably
 from ._options import command_line
@@ -79,6 +79,8 @@ class Job:
             self._write({"format": FORMAT, "kind": kind})
         self.read()
         self._code = Record(self.folder / "code")
+        self._origins = Record(self.folder / "run-origins")
+        """The origin of each run of ``map``, by the number of results that it started with."""
         self._is_resumed = not self.is_new
         status = self._status = None if self.is_new else _program.status(self.name)
         # On shared servers, someone else may have used this name.
@@ -94,7 +96,10 @@ class Job:
         return self._code.changes(task.fingerprints, known_only)
 
     def record(self, task: Task) -> None:
-        """Stores the fingerprints of the code that gives results from now on."""
+        """Stores the fingerprints and the origin of the code that gives results from now on."""
+        if self.kind != "executor" and not self.is_unnamed:
+            # This replaces the origin of an earlier run that has added no results.
+            self._origins.update({str(self.count_done()): task.origin()})
         if self.format != 1:
             self._code.update(task.fingerprints)
         elif self.changes(task):
@@ -121,6 +126,7 @@ class Job:
         """Deletes what the program has of the Job, and keeps this package's files."""
         _program.call("delete", self.name, "--keep-client-files")
         self._status, self._is_resumed = None, False
+        self._origins.clear()
         for folder in self.folder.glob("task-*"):
             shutil.rmtree(folder)
 
@@ -130,6 +136,7 @@ class Job:
     def prepare_run(self, task: Task) -> list[str]:
         """Stores the task, puts failed items back, and returns the arguments of ``gleaner run``."""
         self._warn_of_circumstances(task)
+        self._warn_of_origins(task)
         if not self._is_resumed:
             self.record(task)
         if self._status and (self._status["failed"] or self._status["phase"] == "Failed"):
@@ -225,6 +232,11 @@ class Job:
     def _write(self, stored: dict[str, Any]) -> None:
         write_durably(self.folder / "job.json", json.dumps(stored).encode())
         self._stored = stored
+
+    def _warn_of_origins(self, task: Task) -> None:
+        origins = {it for start, it in self._origins.items() if int(start) < self.count_done()}
+        phrases = (phrase for it in origins for phrase in _origin.differences(it, task.origin()))
+        _origin.warn_of(self.name, phrases)
 
     def _warn_of_circumstances(self, task: Task) -> None:
         record, now = Record(self.folder / "circumstances"), task.circumstances()

@@ -10,18 +10,29 @@ import contextlib
 import pickle
 import sqlite3
 import threading
-from collections.abc import Callable, Iterator
+from collections.abc import Iterator
+from typing import NamedTuple
 
 from . import _outcomes
+from ._digest import sha256
 from ._errors import GleanerError
 from ._files import write_durably
 from ._job import Job
 from ._outcomes import BatchResult
 from ._pickling import PROTOCOL
+from ._record import Record
 from ._run import Run
 
 # SQLite limits a value to a gigabyte.
 _PIECE_BYTES = 256 << 20
+
+
+class Remembered(NamedTuple):
+    """A finished call."""
+
+    outcome: object
+    origin: str | None
+    """None if the version that stored the call did not record origins."""
 
 
 class Memory:
@@ -36,11 +47,12 @@ class Memory:
             # With an exclusive lock, the log needs no shared memory, which NFS lacks.
             database.executescript(
                 "PRAGMA locking_mode=EXCLUSIVE; PRAGMA journal_mode=WAL; PRAGMA synchronous=NORMAL;"
-                "CREATE TABLE IF NOT EXISTS outcomes (key, start, piece, PRIMARY KEY (key, start))"
+                "CREATE TABLE IF NOT EXISTS outcomes (key, start, piece, PRIMARY KEY (key, start));"
+                "CREATE TABLE IF NOT EXISTS origins (key PRIMARY KEY, name) WITHOUT ROWID"
             )
-            self._had_calls = bool(database.execute("SELECT 1 FROM outcomes LIMIT 1").fetchall())
-        self._asked = self._found = 0
-        self._has_reported = False
+            self.has_calls = bool(database.execute("SELECT 1 FROM outcomes LIMIT 1").fetchall())
+        self._origins = Record(job.folder / "call-origins")
+        self._origin_names: dict[str, bytes] = {}
 
     def take_over(self) -> None:
         """Copies what is missing from the previous Executor's Job, and removes that Job."""
@@ -51,26 +63,36 @@ class Memory:
             self._job.discard_results()
         self._has_all.unlink(missing_ok=True)
 
-    def find(self, key: bytes) -> list[object]:
-        """Returns a list with the outcome of a call, or an empty one."""
+    def find(self, key: bytes) -> Remembered | None:
         with self._transaction() as database:
-            rows = database.execute("SELECT piece FROM outcomes WHERE key=? ORDER BY start", [key])
-            data = b"".join(piece for (piece,) in rows)
-            self._asked += 1
-            self._found += bool(data)
-        return [pickle.loads(data)] if data else []
+            rows = database.execute(
+                "SELECT piece, name FROM outcomes LEFT JOIN origins USING (key)"
+                " WHERE key=? ORDER BY start",
+                [key],
+            ).fetchall()
+        if not rows:
+            return None
+        origin, data = self._origins.get(rows[0][1]), b"".join(piece for piece, _ in rows)
+        del rows
+        return Remembered(pickle.loads(data), origin)
 
-    def report(self, say: Callable[[str], None]) -> None:
-        """Says how many of the latest calls were remembered, the first time that any could be."""
-        if not self._has_reported and (self._found or (self._had_calls and self._asked)):
-            self._has_reported = True
-            say(f"gleaner: job {self._job.name} remembered {self._found} of {self._asked} calls.")
-        self._asked = self._found = 0
+    def tag(self, key: bytes, origin: str) -> bytes:
+        """Returns the word that travels with a call, and tells ``store`` its key and its origin."""
+        if origin not in self._origin_names:
+            name = sha256(origin.encode())[:6].hex()
+            self._origins.update({name: origin})
+            self._origin_names[origin] = name.encode()
+        return key + b"." + self._origin_names[origin]
 
     def store(self, result: BatchResult) -> None:
         with self._transaction() as database:
-            for key, outcome in zip(result.tag.split(), result.outcomes):
-                data = b"" if _outcomes.has_failed(outcome) else pickle.dumps(outcome, PROTOCOL)
+            for tag, outcome in zip(result.tag.split(), result.outcomes):
+                if _outcomes.has_failed(outcome):
+                    continue
+                self.has_calls = True
+                key, _, name = tag.partition(b".")
+                database.execute("REPLACE INTO origins VALUES (?, ?)", [key, name.decode()])
+                data = pickle.dumps(outcome, PROTOCOL)
                 for start in range(0, len(data), _PIECE_BYTES):
                     row = key, start, data[start : start + _PIECE_BYTES]
                     database.execute("INSERT OR REPLACE INTO outcomes VALUES (?, ?, ?)", row)

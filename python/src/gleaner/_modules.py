@@ -36,7 +36,7 @@ class Module(NamedTuple):
 
 def find(name: str) -> Module | None:
     """Returns a top-level module, or None if it is missing or an installed library."""
-    spec = _spec(name)
+    spec = spec_of(name)
     if spec is None:
         return None
     origin = os.path.abspath(spec.origin) if spec.origin and spec.has_location else None
@@ -61,7 +61,7 @@ def find(name: str) -> Module | None:
 
 def is_missing(name: str) -> bool:
     """Returns whether importing a top-level module would fail to find it."""
-    return bool(name) and name not in sys.modules and _spec(name) is None
+    return bool(name) and name not in sys.modules and spec_of(name) is None
 
 
 def importable() -> Iterator[str]:
@@ -97,7 +97,8 @@ def _library_folders() -> tuple[str, ...]:
     return tuple(os.path.join(sysconfig.get_path(name), "") for name in names)
 
 
-def _spec(name: str) -> ModuleSpec | None:
+def spec_of(name: str) -> ModuleSpec | None:
+    """Finds a top-level module, unless it is the script or is always sent to workers."""
     if name not in ("", "__main__", "gleaner", "cloudpickle"):
         with contextlib.suppress(ImportError, ValueError, AttributeError):
             spec = importlib.util.find_spec(name)

@@ -15,7 +15,7 @@ from typing import Any
 
 import cloudpickle
 
-from . import _bytecode, _scope
+from . import _bytecode, _scope, _variables
 from ._scope import Scope
 
 PROTOCOL = 5
@@ -114,6 +114,8 @@ class Needs:
         """The globals and attributes that their code mentions."""
         self.assigned: set[str] = set()
         """The globals that their code assigns to."""
+        self.variables: set[str] = set()
+        """The environment variables that their code may read."""
         self.files: set[str] = set()
         """The files and notebook cells with the source of their code."""
         self.definitions: dict[str, Any] = {}
@@ -136,6 +138,7 @@ class Needs:
         code = function.__code__
         self.files.add(code.co_filename)
         self.names.update(_bytecode.names(code))
+        self.variables.update(_variables.of_function(function))
         self.assigned.update(_bytecode.names(code, "STORE_GLOBAL"))
         if imports := _bytecode.names(code, "IMPORT_NAME"):
             self.modules.update(imports, [function.__globals__.get("__package__") or ""])

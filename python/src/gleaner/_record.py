@@ -19,6 +19,12 @@ class Record:
         for line in read_whole_lines(file):
             self._values.update(json.loads(line))
 
+    def get(self, name: str) -> str | None:
+        return self._values.get(name)
+
+    def items(self) -> list[tuple[str, str]]:
+        return list(self._values.items())
+
     def changes(self, values: dict[str, str], known_only: bool = False) -> list[str]:
         """Returns the names whose values differ or, unless ``known_only``, are not stored."""
         names = values.keys() & self._values.keys() if known_only else values.keys()
@@ -30,3 +36,8 @@ class Record:
             if new := {name: values[name] for name in self.changes(values)}:
                 append_durably(self._file, json.dumps(new).encode() + b"\n")
                 self._values.update(new)
+
+    def clear(self) -> None:
+        with self._lock:
+            self._file.unlink(missing_ok=True)
+            self._values.clear()

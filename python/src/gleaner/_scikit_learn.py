@@ -9,10 +9,16 @@ import functools
 from typing import Any
 
 from ._fingerprint import Fingerprinter
+from ._scope import Scope
 
 _FIT = "sklearn.model_selection._validation._fit_and_score"
 _CONTEXT = "sklearn.callback._callback_context.CallbackContext"
 _WRAPPER = "sklearn.utils.parallel._FuncWrapper"
+_RANDOM_SEARCHES = (
+    "sklearn.model_selection._search.RandomizedSearchCV",
+    "sklearn.model_selection._search_successive_halving.HalvingRandomSearchCV",
+)
+_DISTRIBUTION = "scipy.stats._distn_infrastructure.rv_frozen"
 # These describe the whole search, for messages and for callbacks.
 _ABOUT_THE_SEARCH = ("caller", "candidate_progress", "split_progress")
 
@@ -20,7 +26,17 @@ _ABOUT_THE_SEARCH = ("caller", "candidate_progress", "split_progress")
 class CallFingerprinter(Fingerprinter):
     """Fingerprints a function with its arguments."""
 
+    def __init__(self, scope: Scope, skips_generators: bool = True) -> None:
+        """Without ``skips_generators``, a random search has the key of earlier releases."""
+        super().__init__(scope)
+        self._skips_generators = skips_generators
+        self.has_skipped_generators = False
+
     def _parts(self, value: Any) -> object:
+        if self._skips_generators and _is_seeded_search(value):
+            self.has_skipped_generators = True
+            space = _without_generators(value.param_distributions)
+            return type(value), value.__getstate__() | {"param_distributions": space}
         if _is_context_without_callbacks(value):
             return _CONTEXT  # It has a random id and the time of day.
         if _is_wrapper(value):
@@ -36,6 +52,30 @@ class CallFingerprinter(Fingerprinter):
         if _is_fit_without_callbacks(value):
             return value.func, value.args, value.keywords | dict.fromkeys(_ABOUT_THE_SEARCH)
         return super()._parts(value)
+
+
+def _is_seeded_search(value: Any) -> bool:
+    return _name(type(value)) in _RANDOM_SEARCHES and value.random_state is not None
+
+
+def _without_generators(space: Any) -> object:
+    """Describes a search space without the random generators of its SciPy distributions.
+
+    Cloning a search gives them copies of NumPy's global generator, but it samples with its own.
+    """
+    if type(space) in (list, tuple):
+        return [_without_generators(it) for it in space]
+    if type(space) is dict:
+        return {name: _without_generator(it) for name, it in space.items()}
+    return space
+
+
+def _without_generator(choices: Any) -> object:
+    if _DISTRIBUTION not in map(_name, type(choices).__mro__):
+        return choices
+    # SciPy makes vecentropy anew on loading. It is a bound method, which leads to the generator.
+    state = choices.dist.__getstate__() | dict.fromkeys(["_random_state", "vecentropy"])
+    return type(choices), vars(choices) | {"dist": (type(choices.dist), state)}
 
 
 def _is_wrapper(value: object) -> bool:

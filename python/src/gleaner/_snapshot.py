@@ -14,6 +14,7 @@ from . import _bytecode, _modules, _sources
 from ._digest import sha256
 from ._files import copy_file
 from ._modules import Module
+from ._origin import Uses
 from ._pickling import Needs
 from ._sources import Source
 
@@ -81,6 +82,7 @@ class Reach(NamedTuple):
     files: list[CodeFile]
     fingerprints: dict[str, str]
     may_read_arguments: bool
+    uses: Uses
 
 
 class Snapshot:
@@ -96,7 +98,7 @@ class Snapshot:
     def reach(self, needs: Needs) -> Reach:
         """Follows the imports of the modules that some values refer to."""
         tops = frozenset(name.partition(".")[0] for name in needs.modules)
-        key = tops, (_IMPORTERS | _ARGUMENT_READERS) & needs.names
+        key = tops, (_IMPORTERS | _ARGUMENT_READERS) & needs.names, frozenset(needs.variables)
         if key not in self._reaches:
             self._reaches[key] = self._follow(*key)
         return self._reaches[key]
@@ -143,13 +145,16 @@ class Snapshot:
             self._code[name] = [CodeFile(*file) for file in sorted(files.items())]
         return self._code[name]
 
-    def _follow(self, tops: frozenset[str], script_names: frozenset[str]) -> Reach:
+    def _follow(
+        self, tops: frozenset[str], script_names: frozenset[str], variables: frozenset[str]
+    ) -> Reach:
         reached, pending = set(), set(tops)
         while pending:
             reached.add(name := pending.pop())
             for file in self._read(name):
                 pending |= file.source.imports - reached
         self._wanted |= reached
+        libraries = frozenset(it for it in reached if self._modules[it] is None)
         # Code may go on without a module that has been removed.
         fingerprints = {f"the module {it}": "missing" for it in reached if _modules.is_missing(it)}
         files = [file for name in sorted(reached) for file in self._code[name]]
@@ -167,4 +172,5 @@ class Snapshot:
                 fingerprints[f"the list of files in {name}"] = sha256(ascii(listing).encode()).hex()
         if on_import & _ARGUMENT_READERS:
             fingerprints["sys.argv"] = sha256(ascii(sys.argv[1:]).encode()).hex()
-        return Reach(files, fingerprints, bool(names & _ARGUMENT_READERS))
+        uses = Uses(libraries, variables.union(*(it.source.variables for it in files)))
+        return Reach(files, fingerprints, bool(names & _ARGUMENT_READERS), uses)

@@ -7,6 +7,7 @@ import warnings
 from collections.abc import Iterable, Iterator
 from typing import NamedTuple
 
+from . import _variables
 from ._digest import sha256
 
 
@@ -21,6 +22,8 @@ class Source(NamedTuple):
     """The names and attributes that it mentions."""
     names_on_import: frozenset[str] = frozenset()
     """Those of the names that are outside functions and ``if __name__ == ...``."""
+    variables: frozenset[str] = frozenset()
+    """The environment variables that it may read."""
 
 
 def parse(text: bytes) -> Source:
@@ -36,7 +39,9 @@ def parse(text: bytes) -> Source:
     except RecursionError:
         content = text
     tops = frozenset(name.partition(".")[0] for name in imports)
-    return Source(sha256(content).hex(), tops, _names(nodes), _names(_run_on_import(tree)))
+    names = _names(nodes)
+    variables = _variables.among((it.value for it in nodes if isinstance(it, ast.Constant)), names)
+    return Source(sha256(content).hex(), tops, names, _names(_run_on_import(tree)), variables)
 
 
 def _names(nodes: Iterable[ast.AST]) -> frozenset[str]:

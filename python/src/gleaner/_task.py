@@ -23,6 +23,7 @@ from ._files import copy_file
 from ._fingerprint import Fingerprinter
 from ._item_needs import ItemNeeds
 from ._options import Options
+from ._origin import Surroundings, Uses
 from ._payload import Packer, Payload
 from ._pickling import Codec, Needs
 from ._scope import Scope
@@ -47,6 +48,8 @@ class Task:
         self.scope = Scope()
         self.snapshot = Snapshot()
         self.packer = Packer()
+        self._surroundings = Surroundings(options)
+        self._uses = Uses()
         self.fingerprints: dict[str, str] = {}
         """Those of the function, the initializer, and the code of the items so far."""
         self.with_dictionaries: set[str] = set()
@@ -90,6 +93,10 @@ class Task:
         for message in self._drift.find(reach.files):
             warn(message)
         return reach
+
+    def origin(self, call: Reach | None = None) -> str:
+        """Returns the origin of the results of this task, or of one call of an Executor."""
+        return self._surroundings.origin(self._uses, call.uses if call else Uses())
 
     def circumstances(self) -> dict[str, str]:
         """Returns fingerprints of what may affect the results, although that is not certain."""
@@ -152,7 +159,9 @@ class Task:
             self.fingerprints[f"lambda or inner function {number} of the items"] = fingerprint
         self._described_code = len(self._needs.item_code)
         self.with_dictionaries |= code.with_dictionaries
-        self.fingerprints.update(self.reach(self._needs).fingerprints)
+        reach = self.reach(self._needs)
+        self.fingerprints.update(reach.fingerprints)
+        self._uses = reach.uses
 
 
 def _unpicklable_part(function: object) -> str:

@@ -10,6 +10,7 @@ import copy
 import functools
 import sys
 import threading
+import weakref
 from collections import Counter
 from collections.abc import Callable
 from concurrent.futures import Future
@@ -30,6 +31,7 @@ from ._errors import GleanerError
 from ._item_needs import ItemNeeds
 from ._kept_workers import Request, Workers
 from ._options import Options
+from ._tally import Tally
 
 __all__ = ["GleanerBackend"]
 
@@ -65,6 +67,9 @@ class GleanerBackend(AutoBatchingMixin, ParallelBackendBase):  # type: ignore[mi
         self.parallel: Any = None
         self._settings: dict[str, Any] = {}
         self._occurrences: Counter[bytes] = Counter()
+        self._tallies: dict[str | None, Tally] = {}
+        # joblib does not say when a block ends, but it then drops this instance.
+        self._block = weakref.finalize(self, _report_totals, self._tallies)
         self._workers: Workers | None = None
         self._pending: dict[Future[Any], Batch] = {}
         self._callbacks: SimpleQueue[Callable[[], object] | None] | None = None
@@ -94,7 +99,10 @@ class GleanerBackend(AutoBatchingMixin, ParallelBackendBase):  # type: ignore[mi
         self._workers = _kept_workers.acquire(self._request(), None if is_sized else count)
         queue = self._workers.queue
         queue.limit = count if is_sized and n_jobs != -1 else None
-        self._encoder = queue.encoder.variant(self._occurrences, _refuse_writable_memmap)
+        self._tally = self._tallies.setdefault(self._settings.get("job"), queue.new_tally())
+        self._encoder = queue.encoder.variant(
+            self._occurrences, self._tally, _refuse_writable_memmap
+        )
         self._pending = {}
         self._first_slots, self._extra_batches = count, 0
         # A callback reads the loop's input, which may be waiting for the results of another loop.
@@ -143,7 +151,10 @@ class GleanerBackend(AutoBatchingMixin, ParallelBackendBase):  # type: ignore[mi
         if self._callbacks is not None:
             self._callbacks.put(None)
         if workers is not None:
-            workers.queue.report_remembered()
+            if self._block.alive:
+                self._tally.report_so_far()
+            else:
+                self._tally.report_total()
             workers.release(has_abandoned_calls=bool(running))
 
     def terminate(self) -> None:
@@ -186,6 +197,11 @@ class GleanerBackend(AutoBatchingMixin, ParallelBackendBase):  # type: ignore[mi
             threads = dict.fromkeys(self.MAX_NUM_THREADS_VARS, str(self.inner_max_num_threads))
             options["env"] = {**options.get("env", {}), **threads}
         return Request(job, cast(Options, options), idle, block=self._occurrences)
+
+
+def _report_totals(tallies: dict[str | None, Tally]) -> None:
+    for tally in list(tallies.values()):
+        tally.report_total()
 
 
 def _call_all(callbacks: SimpleQueue[Callable[[], object] | None]) -> None:

@@ -1,0 +1,51 @@
+"""Tells the user about the remembered results of one Executor or one joblib block."""
+
+from __future__ import annotations
+
+import math
+import time
+from collections.abc import Callable
+
+from . import _origin
+
+_QUIET_SECONDS = 5
+
+
+class Tally:
+    """Counts calls. One thread at a time may count, and any may report."""
+
+    def __init__(self, job: str, had_calls: bool, say: Callable[[str], None]) -> None:
+        self._job = job
+        self._had_calls = had_calls
+        self._say = say
+        self._found = self._asked = 0
+        self._said = 0, 0
+        self._said_at = -math.inf
+        self._compared: set[tuple[str, str]] = set()
+        self._differences: set[str] = set()
+
+    def count(self, is_remembered: bool) -> None:
+        self._asked += 1
+        self._found += is_remembered
+
+    def compare(self, stored: str, current: str) -> None:
+        """Warns once of each way in which a remembered result's origin differs."""
+        if (stored, current) not in self._compared:
+            new = set(_origin.differences(stored, current)) - self._differences
+            _origin.warn_of(self._job, new)
+            self._differences |= new
+            self._compared.add((stored, current))
+
+    def report_so_far(self) -> None:
+        """Reports further remembered calls, but not after each of many short loops."""
+        if self._found > self._said[0] and time.monotonic() > self._said_at + _QUIET_SECONDS:
+            self._report(" so far")
+
+    def report_total(self) -> None:
+        if (self._found or self._had_calls) and (self._found, self._asked) != self._said:
+            self._report("")
+
+    def _report(self, ending: str) -> None:
+        found, asked = self._said = self._found, self._asked
+        self._said_at = time.monotonic()
+        self._say(f"gleaner: job {self._job} remembered {found} of {asked} calls{ending}.")

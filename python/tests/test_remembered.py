@@ -1,0 +1,155 @@
+"""What a named Job says about the results that it does not compute again."""
+
+from __future__ import annotations
+
+import os
+import re
+from pathlib import Path
+
+import pytest
+from support import write
+
+import gleaner
+from gleaner import _libraries, _sources, _variables
+from gleaner._scikit_learn import CallFingerprinter
+from gleaner._scope import Scope
+
+pytestmark = [pytest.mark.quick, pytest.mark.versions]
+
+
+def with_map(job: str, function, items: list[int]) -> list[object]:
+    return list(gleaner.map(function, items, job=job, extend=True, if_changed="recompute"))
+
+
+def with_executor(job: str, function, items: list[int]) -> list[object]:
+    with gleaner.Executor(1, job=job) as pool:
+        return list(pool.map(function, items))
+
+
+each_api = pytest.mark.parametrize("run", [with_map, with_executor])
+
+
+@pytest.mark.usefixtures("stand_in")
+@pytest.mark.filterwarnings("error::RuntimeWarning")
+class TestOrigins:
+    @each_api
+    def test_only_another_folder_warns_and_does_so_every_time(self, run, job, folder) -> None:
+        run(job, abs, [1])
+        os.mkdir("south")
+        os.chdir("south")
+        for _ in range(2):
+            with pytest.warns(RuntimeWarning, match=re.escape(f"in another folder ({folder}).")):
+                assert run(job, abs, [1]) == [1]
+        os.chdir(folder)
+        assert run(job, abs, [1]) == [1]
+
+    @each_api
+    def test_a_variable_is_named_and_its_value_is_not_stored(self, run, job, monkeypatch) -> None:
+        def work(_):
+            return len(os.getenv("RATE", ""))
+
+        run(job, work, [1])
+        monkeypatch.setenv("UNRELATED", "1")
+        monkeypatch.setenv("RATE", "top-secret")
+        with pytest.warns(RuntimeWarning, match=r"made with another value of [a-z ]+ RATE\. "):
+            assert run(job, work, [1, 2]) == [0, 10]
+        stored = [it.read_bytes() for it in Path("state").rglob("*origins")]
+        assert b"RATE" in b"".join(stored) and b"top-secret" not in b"".join(stored)
+        monkeypatch.delenv("RATE")
+        with pytest.warns(RuntimeWarning, match="RATE"):
+            assert run(job, work, [1, 2]) == [0, 10]
+
+    @each_api
+    def test_a_library_that_an_own_module_imports_is_named(self, run, job, monkeypatch) -> None:
+        def work(_):
+            import analysis
+
+            return analysis.__name__
+
+        write("analysis.py", "import solver")
+        write("site-packages/solver.py", "")
+        write("site-packages/py_solver-1.0.dist-info/RECORD", "solver.py,,")
+        for path in (".", "site-packages"):
+            monkeypatch.syspath_prepend(os.path.abspath(path))
+        run(job, work, [1])
+        os.rename("site-packages/py_solver-1.0.dist-info", "site-packages/py_solver-2.0.dist-info")
+        with pytest.warns(RuntimeWarning, match=r"with solver 1\.0 instead of 2\.0"):
+            run(job, work, [1])
+
+    @each_api
+    def test_results_that_are_not_used_give_no_warning(self, run, job) -> None:
+        run(job, abs, [1])
+        run(job, abs, [1, 2])
+        os.mkdir("south")
+        os.chdir("south")
+        assert run(job, str, [1, 2]) == run(job, str, [1, 2]) == ["1", "2"]
+
+
+def test_only_installed_libraries_have_versions() -> None:
+    assert _libraries.version("pytest") == _libraries.version("_pytest") == pytest.__version__
+    assert [_libraries.version(it) for it in ("os", "sys", "no_such_module")] == ["", "", ""]
+
+
+@pytest.mark.parametrize(
+    ("expression", "variables"),
+    [
+        ("os.environ['http_proxy'].split('_')", {"http_proxy"}),
+        ("setting('RATE', 'fast')", {"RATE"}),
+        ("[os.getenv(it) for it in ('A', 'B')]", {"A", "B"}),
+        ("os.system('sort -T $SCRATCH ${DATA}/a')", {"SCRATCH", "DATA"}),
+    ],
+)
+def test_variables_are_found_in_modules_and_functions(expression: str, variables: set[str]) -> None:
+    assert _sources.parse(expression.encode()).variables == variables
+    assert _variables.of_function(eval(f"lambda: {expression}")) == variables
+
+
+def counts(capsys: pytest.CaptureFixture[str]) -> list[str]:
+    return re.findall(r"remembered (.*)\.", capsys.readouterr().err)
+
+
+@pytest.mark.usefixtures("stand_in")
+class TestCounts:
+    def test_each_executor_reports_its_calls(self, job, capsys) -> None:
+        for items in ([1], [2], [1, 2, 3]):
+            with_executor(job, abs, items)
+        assert counts(capsys) == ["0 of 1 calls", "2 of 3 calls"]
+        pool = gleaner.Executor(1, job=job)
+        pool.map(abs, [1, 2])
+        assert counts(capsys) == ["2 of 2 calls so far"]
+        pool.shutdown()
+        assert counts(capsys) == []
+
+    def test_each_block_reports_the_calls_of_all_its_loops(self, job, capsys) -> None:
+        joblib = pytest.importorskip("joblib", "1.5")
+        import gleaner.joblib
+
+        def block(*loops: list[int]) -> list[str]:
+            with joblib.parallel_config("gleaner", job=job):
+                for numbers in loops:
+                    joblib.Parallel(2)(map(joblib.delayed(abs), numbers))
+            return counts(capsys)
+
+        assert block([1, 2], [3]) == []
+        assert block([4], [1, 2], [5]) == ["2 of 3 calls so far", "2 of 4 calls"]
+        assert block([1]) == block([1]) == ["1 of 1 calls so far"]
+        assert block([6]) == ["0 of 1 calls"]
+        gleaner.delete(job)
+
+
+def test_the_key_of_a_cloned_random_search_has_only_its_own_seed() -> None:
+    sklearn = pytest.importorskip("sklearn")
+    import numpy
+    from scipy.stats import loguniform, randint, uniform
+    from sklearn.model_selection import RandomizedSearchCV
+
+    def key(distribution: object, seed: int | None = 0) -> str:
+        numpy.random.random()
+        search = RandomizedSearchCV(None, [{"C": distribution}], random_state=seed)
+        return CallFingerprinter(Scope()).of(sklearn.clone(search))
+
+    distributions = [uniform(1, 9), uniform(1, 8), loguniform(1, 9), randint(1, 9)]
+    keys = list(map(key, distributions))
+    assert keys == list(map(key, distributions))
+    assert len({*keys, key(uniform(1, 9), seed=1)}) == 5
+    assert key(uniform(), seed=None) != key(uniform(), seed=None)
