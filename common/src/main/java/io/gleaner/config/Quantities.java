@@ -2,18 +2,28 @@ package io.gleaner.config;
 
 import static io.gleaner.failure.GleanerException.refuseIf;
 
+import io.gleaner.failure.GleanerException;
+import java.math.BigDecimal;
+import java.math.RoundingMode;
 import java.time.Duration;
 import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Parses durations, rates and sizes that users write. Each method throws a configuration error for
- * invalid text.
+ * Parses the amounts, durations, rates and sizes in options and in the cells of tables. Each method
+ * throws a configuration error for invalid text, and for a spelling with two possible meanings,
+ * such as 1,500 or 1:30.
  */
 public final class Quantities {
-  private static final Pattern PART = Pattern.compile("(\\d{1,9})(ms|s|m|h|d)");
-  private static final Pattern DURATION = Pattern.compile("(" + PART.pattern() + "){1,5}");
+  private static final Pattern PART =
+      Pattern.compile(
+          "(\\d{1,9}(?:\\.\\d{1,20})?)\\h*(ms|s(?:ec(?:ond)?s?)?|m(?:in(?:ute)?s?)?|h(?:(?:ou)?rs?)?|d(?:ays?)?)\\h*");
+  private static final Pattern DURATION = Pattern.compile("(?:" + PART.pattern() + "){1,5}");
+  private static final Pattern CLOCK =
+      Pattern.compile("(?:(\\d{1,4})-)?(\\d{1,5}):([0-5]\\d):([0-5]\\d(?:\\.\\d{1,9})?)");
+  private static final Pattern NUMBER =
+      Pattern.compile("(\\d{1,30}(\\.\\d*)?|\\.\\d+)([eE][-+]?\\d{1,2})?");
   private static final Pattern RATE = Pattern.compile("([1-9]\\d{0,5})/([smh])");
   private static final Pattern SIZE =
       Pattern.compile("(\\d{1,15})(b?|([kmg])(?:i?b)?)", Pattern.CASE_INSENSITIVE);
@@ -26,30 +36,56 @@ public final class Quantities {
 
   private Quantities() {}
 
+  /** Returns whether a text is a number without a sign or a unit. */
+  public static boolean isAmount(String text) {
+    return NUMBER.matcher(text).matches();
+  }
+
+  /** Parses a number of CPUs or GPUs, such as 2, 0.5 or 5E-01. */
+  public static double amount(String text) {
+    refuseIf(!isAmount(text), "'" + text + "' is not an amount: write for example 2 or 0.5.");
+    return Double.parseDouble(text);
+  }
+
+  /** Returns whether a text is a duration with units, or one in the form 01:30:00. */
+  public static boolean isDuration(String text) {
+    return DURATION.matcher(withUnits(text)).matches();
+  }
+
   /**
-   * Parses a duration such as 500ms, 30s or 1h30m. Every value except 0 needs a unit, because tools
-   * disagree on what a bare number means.
+   * Parses a duration such as 500ms, 1h30m, 1.5 hours, 01:30:00, or 2-12:00:00 with days as in
+   * Slurm. Any number except 0 needs a unit, because tools disagree on what a bare number means.
    */
   public static Duration duration(String text) {
     if (text.equals("0")) {
       return Duration.ZERO;
     }
-    refuseIf(
-        !DURATION.matcher(text).matches(),
-        "'%s' is not a duration: write a number and its unit, as in 500ms, 30s, 5m, 1h or 1h30m."
-            .formatted(text));
+    if (!isDuration(text)) {
+      throw GleanerException.configuration(
+          "'%s' is not a duration: write a number and its unit, as in 500ms, 30s, 5m, 1h or 1h30m."
+              .formatted(text));
+    }
     Duration sum =
-        PART.matcher(text)
-            .results()
-            .map(part -> unit(part.group(2)).multipliedBy(Long.parseLong(part.group(1))))
-            .reduce(Duration.ZERO, Duration::plus);
-    return requireRealistic(sum, text);
+        Duration.ofMillis(
+            PART.matcher(withUnits(text))
+                .results()
+                .mapToLong(part -> millis(part.group(1), part.group(2)))
+                .sum());
+    refuseIf(sum.compareTo(MAX_DURATION) > 0, "'" + text + "' is longer than 100 years.");
+    return sum;
   }
 
-  /** Returns the duration that was read from a text, unless it is longer than 100 years. */
-  public static Duration requireRealistic(Duration duration, String text) {
-    refuseIf(duration.compareTo(MAX_DURATION) > 0, "'" + text + "' is longer than 100 years.");
-    return duration;
+  private static String withUnits(String text) {
+    Matcher clock = CLOCK.matcher(text);
+    return clock.matches() ? clock.replaceFirst("0$1d$2h$3m$4s") : text;
+  }
+
+  private static long millis(String number, String unit) {
+    long each = unit(unit.equals("ms") ? unit : unit.substring(0, 1)).toMillis();
+    return new BigDecimal(number)
+        .multiply(BigDecimal.valueOf(each))
+        .setScale(0, RoundingMode.UP)
+        .longValue();
   }
 
   private static Duration unit(String name) {

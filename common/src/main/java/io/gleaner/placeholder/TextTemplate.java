@@ -5,6 +5,7 @@ import io.gleaner.placeholder.CommandStyle.ItemUse;
 import io.gleaner.placeholder.CommandWords.ReplacementValues;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -44,10 +45,12 @@ public final class TextTemplate {
     return Bytes.latin1(new Expansion(command, values, false).mark(text).joined());
   }
 
-  /** Returns the text for one item, or null if a column that it uses is missing or blank. */
-  public @Nullable Bytes expandIfComplete(ReplacementValues values) {
+  /**
+   * Returns the text for one item, or null if a column that it uses is missing or counts as empty.
+   */
+  public @Nullable Bytes expandIfComplete(ReplacementValues values, Predicate<String> isEmpty) {
     MarkedText marked = new Expansion(command, values, false).mark(text);
-    return lacksColumn(marked) || marked.values().stream().anyMatch(it -> it.joined().isBlank())
+    return lacksColumn(marked) || marked.values().stream().anyMatch(it -> isEmpty.test(it.joined()))
         ? null
         : Bytes.latin1(marked.joined());
   }

@@ -18,11 +18,12 @@ public final class MemorySize {
 
   private static final long GIB = 1 << 30;
   private static final Pattern SIZE =
-      Pattern.compile("(\\d{1,18}(?:\\.\\d{1,20})?)(?:([kmgt])i?)?b?", Pattern.CASE_INSENSITIVE);
+      Pattern.compile(
+          "(\\d{1,18}(?:\\.\\d{1,20})?)\\h*(?:([kmgt])i?)?b?", Pattern.CASE_INSENSITIVE);
 
   private MemorySize() {}
 
-  /** Parses a size such as 500M, 1.5G or 2Gi into bytes, or throws a configuration error. */
+  /** Parses a size such as 500M, 1.5G, 2 GB or 2Gi into bytes, or throws a configuration error. */
   public static long parse(String text) {
     Matcher size = SIZE.matcher(text);
     refuseIf(

@@ -11,6 +11,7 @@ import io.gleaner.item.WorkItem;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -85,43 +86,55 @@ public final class ItemNeeds {
     }
     Settings own = settings;
     for (Source source : sources) {
-      Bytes cell = source.value().of(item);
-      String text = cell == null ? source.ifEmpty() : cell.text().strip();
-      if (text == null) {
-        throw unreadable(
-            item,
-            source,
-            "%s Give a value for such items, as in --item-default %s=%s."
-                .formatted(
-                    source.value().hasColumns(item) ? "the cell is empty." : noSuchColumn(item),
-                    source.target().name(),
-                    source.target().example()));
-      }
-      try {
-        own = source.target().apply(own, text);
-      } catch (GleanerException e) {
-        throw unreadable(
-            item, source, OneLine.of(String.valueOf(e.getMessage()), MAX_MESSAGE_LENGTH));
-      }
+      own = apply(source, item, own);
     }
     return limits(new HandlerSettings(own));
   }
 
+  private static Settings apply(Source source, WorkItem item, Settings settings) {
+    Bytes cell = source.value().quantityOf(item);
+    String text = cell == null ? source.ifEmpty() : cell.text().strip();
+    if (text == null) {
+      throw unreadable(
+          item,
+          source,
+          "%s Give a value for such items, as in --item-default %s=%s."
+              .formatted(
+                  source.value().hasColumns(item) ? "the cell is empty or NA." : noSuchColumn(item),
+                  source.target().name(),
+                  source.target().example()));
+    }
+    try {
+      return source.target().apply(settings, text);
+    } catch (GleanerException e) {
+      throw unreadable(
+          item, source, OneLine.of(String.valueOf(e.getMessage()), MAX_MESSAGE_LENGTH));
+    }
+  }
+
   /**
-   * Reads the values of all items, and throws a configuration error for the first that is
-   * unreadable.
+   * Reads the values of all items, and throws a configuration error that lists the unreadable ones.
    *
    * @param items returns one item after another, and then null
+   * @param otherCell checks one more cell of an item, whose errors join the list
    * @return a warning for each column that no item has, because its name may be misspelled
    */
-  public List<String> check(Supplier<@Nullable WorkItem> items) {
+  public List<String> check(Supplier<@Nullable WorkItem> items, Consumer<WorkItem> otherCell) {
+    BadCells bad = new BadCells();
     WorkItem next = items.get();
     List<Source> unseen = new ArrayList<>(next == null ? List.of() : sources);
     for (; next != null; next = items.get()) {
       WorkItem item = next;
-      var unused = limitsOf(item);
+      for (Source source : sources) {
+        bad.check(
+            () -> {
+              var unused = apply(source, item, settings);
+            });
+      }
+      bad.check(() -> otherCell.accept(item));
       unseen.removeIf(source -> source.value().hasColumns(item));
     }
+    bad.throwIfAny();
     return unseen.stream()
         .map(
             source ->

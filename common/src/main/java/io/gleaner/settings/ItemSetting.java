@@ -2,7 +2,6 @@ package io.gleaner.settings;
 
 import io.gleaner.failure.GleanerException;
 import java.util.List;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -11,13 +10,13 @@ import org.jspecify.annotations.Nullable;
  * @param name the setting's name in {@link JobSettings#ITEM_DEFAULT}
  * @param example a value to suggest in messages
  */
-record ItemSetting<T>(String name, Setting<T> setting, Function<String, T> parser, String example) {
+record ItemSetting<T>(String name, Setting<T> setting, String example) {
   static final List<ItemSetting<?>> ALL =
       List.of(
-          new ItemSetting<>("cpus", JobSettings.ITEM_CPUS, Cells::amount, "1"),
-          new ItemSetting<>("memory", JobSettings.ITEM_MEMORY, Cells::size, "2G"),
-          new ItemSetting<>("gpus", JobSettings.ITEM_GPUS, Cells::amount, "0"),
-          new ItemSetting<>("timeout", JobSettings.ITEM_TIMEOUT, Cells::duration, "none"));
+          new ItemSetting<>("cpus", JobSettings.ITEM_CPUS, "1"),
+          new ItemSetting<>("memory", JobSettings.ITEM_MEMORY, "2G"),
+          new ItemSetting<>("gpus", JobSettings.ITEM_GPUS, "0"),
+          new ItemSetting<>("timeout", JobSettings.ITEM_TIMEOUT, "none"));
 
   /**
    * Returns the text that stands for an empty cell, or null if there is none. The last one given
@@ -35,10 +34,10 @@ record ItemSetting<T>(String name, Setting<T> setting, Function<String, T> parse
 
   /** Returns the settings with a cell's value as a constant, or throws a configuration error. */
   Settings apply(Settings settings, String cell) {
-    if (setting.equals(JobSettings.ITEM_TIMEOUT) && cell.equalsIgnoreCase("none")) {
+    if (setting.isUnsetBy(cell)) {
       return settings.without(setting);
     }
-    T value = parser.apply(cell);
+    T value = setting.type().fromArguments(List.of(cell));
     setting.check(
         value,
         problem -> {

@@ -17,6 +17,10 @@ import org.jspecify.annotations.Nullable;
 public final class ItemValue {
   private static final Pattern PLACEHOLDER = Pattern.compile("\\{[^{}]*}");
 
+  /** An empty cell, and what R, spreadsheets and NumPy write for a missing number. */
+  private static final Pattern NO_NUMBER =
+      Pattern.compile("|NA|#?N/A|NaN", Pattern.CASE_INSENSITIVE);
+
   private final String text;
   private final TextTemplate template;
 
@@ -40,7 +44,13 @@ public final class ItemValue {
 
   /** Returns the item's text, or null if a cell that it uses is empty or missing. */
   public @Nullable Bytes of(WorkItem item) {
-    return template.expandIfComplete(values(item));
+    return template.expandIfComplete(values(item), String::isBlank);
+  }
+
+  /** Returns the item's text, or null if a cell that it uses is empty, missing or NA. */
+  @Nullable Bytes quantityOf(WorkItem item) {
+    return template.expandIfComplete(
+        values(item), cell -> NO_NUMBER.matcher(cell.strip()).matches());
   }
 
   /** Returns whether the item has the columns that this value uses, even if they are empty. */

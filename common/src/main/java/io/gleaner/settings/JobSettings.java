@@ -151,6 +151,7 @@ public final class JobSettings {
               .field("handler.itemTimeout")
               .method("itemTimeout")
               .orPlaceholder()
+              .orNone()
               .require(
                   atLeast(Duration.ofMillis(1)), "must be more than 0; leave it out for no limit.")
               .help(

@@ -123,10 +123,22 @@ public final class Setting<T> {
     return read(texts, type()::fromArguments);
   }
 
+  /** Returns whether a text means the same as leaving the setting out. */
+  boolean isUnsetBy(String text) {
+    return declared.takesNone && text.equalsIgnoreCase("none");
+  }
+
   private Settings read(List<String> texts, Function<List<String>, T> parser) {
-    return takesPlaceholder() && ItemValue.hasPlaceholder(texts.get(0))
-        ? Settings.NONE.withPlaceholder(this, texts.get(0))
-        : Settings.NONE.with(this, parser.apply(texts));
+    if (!takesPlaceholder()) {
+      return Settings.NONE.with(this, parser.apply(texts));
+    }
+    if (ItemValue.hasPlaceholder(texts.get(0))) {
+      return Settings.NONE.withPlaceholder(this, texts.get(0));
+    }
+    String constant = texts.get(0).strip();
+    return isUnsetBy(constant)
+        ? Settings.NONE
+        : Settings.NONE.with(this, parser.apply(List.of(constant)));
   }
 
   /** Returns all names on the command line, the one-letter names first. */
@@ -197,6 +209,7 @@ public final class Setting<T> {
     private Section section;
     private boolean alwaysPassed;
     private boolean takesPlaceholder;
+    private boolean takesNone;
     private List<String> help = List.of();
 
     private Builder(String flag, SettingType<T> type, Applier applier, Section section) {
@@ -255,6 +268,12 @@ public final class Setting<T> {
     /** Lets a placeholder give each item its own value. */
     Builder<T> orPlaceholder() {
       takesPlaceholder = true;
+      return this;
+    }
+
+    /** Lets {@code none} stand for no value, in a setting that takes a placeholder. */
+    Builder<T> orNone() {
+      takesNone = true;
       return this;
     }
 

@@ -80,10 +80,7 @@ public abstract class SettingType<T> {
       new Single<>("N", "number", Double::valueOf) {
         @Override
         Double fromArguments(List<String> texts) {
-          refuseIf(
-              !texts.get(0).matches("[0-9]*\\.?[0-9]+"),
-              "'" + texts.get(0) + "' is not an amount: write for example 2 or 0.5.");
-          return fromField(texts);
+          return Quantities.amount(texts.get(0));
         }
 
         @Override

@@ -1,7 +1,9 @@
 package io.gleaner.settings;
 
+import io.gleaner.config.Quantities;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.item.OneLine;
+import io.gleaner.resources.MemorySize;
 
 /**
  * A measure of how long an item takes. Only weights of one kind can be compared.
@@ -25,14 +27,14 @@ public record Weight(double amount, Kind kind) {
    */
   public static Weight parse(String text) {
     String cell = text.strip();
-    if (Cells.isNumber(cell)) {
+    if (Quantities.isAmount(cell)) {
       return new Weight(Double.parseDouble(cell), Kind.NUMBER);
     }
-    if (Cells.isDuration(cell)) {
-      return new Weight((double) Cells.duration(cell).toMillis(), Kind.DURATION);
+    if (Quantities.isDuration(cell)) {
+      return new Weight((double) Quantities.duration(cell).toMillis(), Kind.DURATION);
     }
     try {
-      return new Weight((double) Cells.size(cell), Kind.SIZE);
+      return new Weight((double) MemorySize.parse(cell), Kind.SIZE);
     } catch (GleanerException e) {
       throw GleanerException.configuration(
           "'%s' is not a number, a size or a duration: write for example 2.5, 500M, 90s or 01:30:00."

@@ -4,6 +4,7 @@ import static io.gleaner.resources.MemorySize.MIB;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.gleaner.failure.GleanerException;
 import io.gleaner.item.Bytes;
 import io.gleaner.item.Needs;
 import io.gleaner.item.Size;
@@ -13,6 +14,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine;
 
 class ItemNeedsTest {
@@ -33,10 +35,12 @@ class ItemNeedsTest {
           timeout | 1.5 hours   | 90m
           timeout | 1h 30min    | 90m
           timeout | 250ms       | 250ms
+          timeout | None        | none
           """)
   void aCellMeansTheSameAsItsConstant(String need, String cell, String constant) {
     assertThat(needs("--item-" + need + "={}").limitsOf(item(cell)))
-        .isEqualTo(needs("--item-" + need + "=" + constant).limitsOf(item("")));
+        .isEqualTo(needs("--item-" + need + "=" + constant).limitsOf(item("")))
+        .isEqualTo(settings(List.of("--item-" + need + "=" + cell)).needs().limitsOf(item("")));
   }
 
   @ParameterizedTest
@@ -44,6 +48,7 @@ class ItemNeedsTest {
       delimiter = '|',
       textBlock =
           """
+          cpus    | NA     | --item-default cpus=1
           cpus    | 1,5    | is not an amount
           cpus    | 0      | must be more than 0
           cpus    | ' '    | the cell is empty
@@ -73,10 +78,38 @@ class ItemNeedsTest {
         .extracting(row -> needs.of(item(row)).size().memoryBytes() / MIB)
         .containsExactly(5L, 9L, 9L, 9L);
     assertThat(needs.of(item("{}")).size().milliCpus()).isEqualTo(2000);
-    assertThat(needs.check(new ArrayDeque<>(List.of(item("{\"sise\":5}")))::poll))
+    assertThat(needs.check(new ArrayDeque<>(List.of(item("{\"sise\":5}")))::poll, item -> {}))
         .containsExactly("no item has the column {size}M, so all get memory=9M.");
     assertThat(needs.checkFirst(item("{\"sise\":5}").body()))
         .containsExactly("the first item has no column {size}M, so it gets memory=9M.");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"NA", " n/a ", "#N/A", "nan"})
+  void aMissingNumberGetsTheDefault(String cell) {
+    ItemNeeds needs = needs("--item-memory={}G --item-default=memory=9M");
+
+    assertThat(needs.limitsOf(item(cell)).size().memoryBytes()).isEqualTo(9 * MIB);
+  }
+
+  @Test
+  void allBadCellsAreReportedTogether() {
+    ItemNeeds needs = needs("--columns --item-cpus={1} --item-memory={2}");
+    var rows = new ArrayDeque<>(List.of(item("[0,7]"), item("[1,8]")));
+
+    assertThatThrownBy(
+            () ->
+                needs.check(
+                    rows::poll, row -> GleanerException.refuseIf(rows.isEmpty(), "no weight")))
+        .hasMessageContainingAll("4 values cannot be used:", "'0'", "'7'", "'8'", "no weight");
+  }
+
+  @Test
+  void theCheckEndsAfterTwentyBadCells() {
+    assertThatThrownBy(() -> needs("--item-cpus={}").check(() -> item("x"), row -> {}))
+        .message()
+        .startsWith("More than 20 values")
+        .hasLineCount(21);
   }
 
   @Test
@@ -118,8 +151,12 @@ class ItemNeedsTest {
   }
 
   private static HandlerSettings settings(String options) {
+    return settings(List.of(options.split(" ", -1)));
+  }
+
+  private static HandlerSettings settings(List<String> options) {
     HandlerOptions parsed =
-        CommandLine.populateCommand(new HandlerOptions(), options.split(" ", -1));
+        CommandLine.populateCommand(new HandlerOptions(), options.toArray(String[]::new));
     SettingsCheck.run(parsed.values(), List.of(), Naming.FLAG, SettingOptions::refuse);
     return parsed.settings();
   }

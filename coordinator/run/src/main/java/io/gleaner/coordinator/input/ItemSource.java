@@ -1,9 +1,11 @@
 package io.gleaner.coordinator.input;
 
 import io.gleaner.item.Bytes;
+import io.gleaner.item.WorkItem;
 import io.gleaner.settings.ItemNeeds;
 import java.util.List;
 import java.util.OptionalLong;
+import java.util.function.Consumer;
 
 /** Items that can be read more than once, so that a run can resume and publish lost items again. */
 public interface ItemSource extends AutoCloseable {
@@ -34,14 +36,22 @@ public interface ItemSource extends AutoCloseable {
 
   /**
    * Reads what each item says that it needs, and returns any warnings. Throws a configuration error
-   * for a value that cannot be read.
+   * for the values that cannot be read.
    */
   default List<String> check(ItemNeeds needs) {
+    return check(needs, item -> {});
+  }
+
+  /**
+   * Checks what each item needs. If that reads the items, it also applies {@code otherCell} to
+   * each, and reports all errors together.
+   */
+  default List<String> check(ItemNeeds needs, Consumer<WorkItem> otherCell) {
     if (!needs.isPerItem()) {
       return List.of();
     }
     try (ItemCursor cursor = items()) {
-      return needs.check(cursor::next);
+      return needs.check(cursor::next, otherCell);
     }
   }
 

@@ -73,6 +73,7 @@ public record ExecSettings(
   Environment environment() {
     Set<String> hidden = new HashSet<>(secrets);
     hidden.addAll(List.of(JOB, INDEX, ATTEMPT, TOKEN, WORKER, SLOT, MORE, OUTPUT, CHECKPOINT));
+    hidden.addAll(List.of(ItemVariables.CPUS, ItemVariables.MEMORY));
     return Environment.ofThisProcess().filter(name -> !hidden.contains(name));
   }
 

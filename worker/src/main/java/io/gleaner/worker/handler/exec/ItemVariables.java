@@ -7,6 +7,7 @@ import io.gleaner.placeholder.TextTemplate;
 import io.gleaner.resources.GpuDevices;
 import io.gleaner.resources.ItemResources;
 import io.gleaner.resources.ItemResources.Resource;
+import io.gleaner.resources.MemorySize;
 import io.gleaner.settings.HandlerSettings;
 import io.gleaner.worker.handler.Assignment;
 import io.gleaner.worker.handler.posix.Environment;
@@ -24,6 +25,12 @@ import org.jspecify.annotations.Nullable;
 public final class ItemVariables {
   /** Sets no variables. */
   static final ItemVariables NONE = new ItemVariables(Map.of(), List.of(), 0, Set.of());
+
+  /** The attempt's CPUs, as a whole number of threads. */
+  static final String CPUS = "GLEANER_CPUS";
+
+  /** The attempt's memory limit in whole mebibytes. */
+  static final String MEMORY = "GLEANER_MEMORY_MB";
 
   private static final String OPEN_MP = "OMP_NUM_THREADS";
 
@@ -112,6 +119,12 @@ public final class ItemVariables {
     long threads = Math.max(1, milliCpus > 0 ? milliCpus / ItemResources.PARTS : defaultThreads);
     for (String name : threadVariables) {
       entries.add(Bytes.utf8(name + "=" + threads));
+    }
+    if (milliCpus > 0 && !values.containsKey(CPUS)) {
+      entries.add(Bytes.utf8(CPUS + "=" + threads));
+    }
+    if (allocation.limitsMemory() && !values.containsKey(MEMORY)) {
+      entries.add(Bytes.utf8(MEMORY + "=" + allocation.size().memoryBytes() / MemorySize.MIB));
     }
     if (values.isEmpty() && allocation.variables().isEmpty()) {
       return entries;

@@ -109,6 +109,19 @@ class ItemResourcesTest {
   }
 
   @Test
+  void aCommandCanReadWhatItsAttemptMayUse() {
+    String script = "echo ${GLEANER_CPUS-unset},${GLEANER_MEMORY_MB-unset}";
+    Handler handler =
+        worker(
+            "--item-cpus=1.5 --item-memory=30M",
+            "echo $GLEANER_CPUS; exit $((GLEANER_MEMORY_MB - 30))");
+
+    assertThat(output(handler, "")).isEqualTo("1\n");
+    assertThat(start(handler, "", 1, 2).join().exitCode()).isEqualTo(120 - 30);
+    assertThat(output(worker("--grace=1s", script), "")).isEqualTo("unset,unset\n");
+  }
+
+  @Test
   void aSmallCommandIsNotChargedWithTheWorkersMemory() {
     AttemptOutcome outcome =
         start(

@@ -17,6 +17,8 @@ import io.gleaner.coordinator.input.ItemSource;
 import io.gleaner.coordinator.input.KeyColumn;
 import io.gleaner.coordinator.input.Spool;
 import io.gleaner.coordinator.input.ValueSource;
+import io.gleaner.coordinator.items.order.Weigher;
+import io.gleaner.coordinator.job.description.StartOrder;
 import io.gleaner.coordinator.job.session.JobFiles;
 import io.gleaner.coordinator.terminal.Terminal;
 import io.gleaner.failure.GleanerException;
@@ -303,9 +305,9 @@ public final class ItemOptions {
    * Checks the resources and time limits that the items state. Of a pipe, it checks only the
    * columns of the first item.
    */
-  void checkNeeds(ItemNeeds needs, CliContext context) {
+  void checkNeeds(ItemNeeds needs, Optional<StartOrder> order, CliContext context) {
     if (canReadAgain()) {
-      source().check(needs).forEach(context::say);
+      source().check(needs, Weigher.cellCheck(order)).forEach(context::say);
     } else {
       firstCheck = firstCheck.andThen(first -> needs.checkFirst(first).forEach(context::say));
     }

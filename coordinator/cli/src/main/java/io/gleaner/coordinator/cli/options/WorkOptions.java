@@ -240,7 +240,7 @@ public final class WorkOptions extends HandlerOptions {
   }
 
   /** Checks the command against the first item, now or when it arrives. */
-  public void checkItems(ItemOptions items, CliContext context) {
+  public void checkItems(ItemOptions items, Optional<StartOrder> order, CliContext context) {
     UsedKeys keys = keysToFind(items);
     if (keys.isIncomplete()) {
       items.preview(context, keys::add);
@@ -255,7 +255,7 @@ public final class WorkOptions extends HandlerOptions {
             CommandAdvice.unsplitItemsWarning(columnNames(), first.text()).ifPresent(context::say);
           }
         });
-    items.checkNeeds(settings().needs(), context);
+    items.checkNeeds(settings().needs(), order, context);
   }
 
   /** Learns the keys of an input that an earlier run has kept, which need not be given again. */

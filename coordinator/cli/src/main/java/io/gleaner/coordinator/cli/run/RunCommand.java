@@ -156,7 +156,7 @@ public final class RunCommand extends CommonOptions implements Callable<Integer>
     if (detach && !dryRun) {
       return new Detachment(this, self, items, job).start();
     }
-    work.checkItems(items, context);
+    work.checkItems(items, describe().order(), context);
     work.warn(context, self.optionsMap().keySet(), arguments());
     if (dryRun) {
       printCommands();

@@ -12,6 +12,7 @@ import io.gleaner.failure.GleanerException;
 import io.gleaner.item.Bytes;
 import io.gleaner.item.WorkItem;
 import io.gleaner.ledger.LedgerSpec;
+import io.gleaner.settings.BadCells;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -106,16 +107,24 @@ public final class OrderFile implements ItemCursor {
     try (ExternalSort sort = new ExternalSort(scratch, MAX_RUN_BYTES)) {
       file.append(new byte[HEADER_BYTES]);
       ItemDigest digest = new ItemDigest();
+      BadCells bad = new BadCells();
       for (WorkItem item = list.next(); item != null; item = list.next()) {
         stop.goOnOrThrow(Duration.ZERO);
         GleanerException.refuseIf(
             item.index() >= LedgerSpec.MAX_ITEMS,
             "The input has too many items for one job: split it among several.");
-        double weight = weigher.weigh(item, stop);
+        double weight;
+        try {
+          weight = weigher.weigh(item, stop);
+        } catch (GleanerException e) {
+          bad.add(e);
+          continue;
+        }
         Records.writeWeight(file, weight);
         sort.add(item, weight);
         digest.add(item.body());
       }
+      bad.throwIfAny();
       for (WorkItem item = sort.poll(); item != null; item = sort.poll()) {
         stop.goOnOrThrow(Duration.ZERO);
         Records.writeItem(file, item);

@@ -12,9 +12,11 @@ import io.gleaner.settings.Weight;
 import io.gleaner.transfer.FileTree;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Optional;
+import java.util.function.Consumer;
 
 /** Reads the weights of the items of one list. Not thread-safe. */
-final class Weigher {
+public final class Weigher {
   private final StartOrder order;
   private final ItemValue value;
   private final long accepted;
@@ -32,6 +34,17 @@ final class Weigher {
     this.order = order;
     this.value = new ItemValue(order.template(), order.columns());
     this.accepted = accepted;
+  }
+
+  /** Returns a check that throws for an item whose cell is no weight. It reads no files. */
+  public static Consumer<WorkItem> cellCheck(Optional<StartOrder> order) {
+    if (order.isEmpty() || order.get().bySize()) {
+      return item -> {};
+    }
+    Weigher weigher = new Weigher(order.get(), 0);
+    return item -> {
+      var unused = weigher.weigh(item, pause -> true);
+    };
   }
 
   /** Returns an item's weight, or throws a configuration error that names the item. */
