@@ -77,7 +77,7 @@ _RESERVED = frozenset(
         *("-0", "-a", "-k", "-N", "-v", "-X", "--", "--colsep", "--csv", "--detach", "--dry-run"),
         *("--items", "--job", "--jsonl", "--keep-order", "--max-args", "--null", "--pipe"),
         *("--results", "--resume", "--send-input", "--skip-rows", "--update"),
-    *("--redo", "--redo-all", "--refresh"),
+        *("--redo", "--redo-all", "--refresh"),
         *("--broker", "--broker-file", "--ledger", "--ledger-file"),
     }
 )
