@@ -140,6 +140,9 @@ public final class Rerun {
     JobFiles draft = files.newDraft();
     try (NewList list = comparison.readList(listIn(draft))) {
       Revision revision = comparison.revise(list);
+      if (options.mode() == Mode.REFRESH) {
+        files.forgetOldOutputFiles();
+      }
       boolean sameWork = comparison.changes().isEmpty();
       if (sameWork && canResume(existing, list, rule) && revision.isWhatResumingDoes()) {
         comparison.report(revision).forEach(session::tell);
@@ -195,6 +198,7 @@ public final class Rerun {
   private void leave(Revision revision, JobFiles files, JobFiles draft, InputRule rule) {
     EarlierResults results = NextVersion.write(revision, draft);
     if (options.mode() == Mode.REFRESH) {
+      files.deleteWorkerLogs();
       ResultSources.accept(draft, options.sources().get());
       options
           .workingFolder()

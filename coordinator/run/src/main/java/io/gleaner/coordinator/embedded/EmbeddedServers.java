@@ -45,6 +45,7 @@ public final class EmbeddedServers implements PrivateServers {
   private final Thread supervisor =
       DaemonThreads.named("embedded-redis").newThread(this::supervise);
   private RedisConfiguration configuration = RedisConfiguration.create();
+  private Compaction compaction = Compaction.NONE;
 
   /** The current server process. {@link #start} sets it before any use. */
   @SuppressWarnings("NullAway.Init")
@@ -77,6 +78,7 @@ public final class EmbeddedServers implements PrivateServers {
     try {
       EmbeddedServers servers = new EmbeddedServers(folder, lock, env);
       servers.startFirst();
+      servers.compaction = Compaction.startIfDue(folder, servers.configuration.uri());
       servers.supervisor.start();
       folder.write(Endpoints.EMBEDDED_FILE, servers.configuration.uri().toString());
       LOG.debug("The embedded servers are up: {}", servers.endpoints());
@@ -164,6 +166,7 @@ public final class EmbeddedServers implements PrivateServers {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
+    compaction.await();
     if (!process.stop()) {
       LOG.warn("The embedded Redis (pid {}) did not stop in time and was killed", process.pid());
     }

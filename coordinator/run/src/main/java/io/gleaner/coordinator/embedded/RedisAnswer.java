@@ -26,26 +26,32 @@ public enum RedisAnswer {
     return InetAddress.getByAddress(new byte[] {127, 0, 0, 1});
   }
 
-  /**
-   * Probes a server. It uses a plain socket, because the ledger's Redis client takes longer to
-   * start than the server does.
-   */
+  /** Probes a server. */
   public static RedisAnswer of(URI server) {
+    String pong = reply(server, "PING");
+    return pong.startsWith("-LOADING") ? LOADING : pong.equals("+PONG") ? READY : NONE;
+  }
+
+  /**
+   * Sends a command, and returns the first line of the reply, or an empty string if there is none.
+   * It uses a plain socket, because the ledger's Redis client takes longer to start than the server
+   * does.
+   */
+  static String reply(URI server, String command) {
     try (Socket socket = new Socket()) {
       socket.connect(new InetSocketAddress(loopback(), server.getPort()), TIMEOUT_MS);
       socket.setSoTimeout(TIMEOUT_MS);
-      String greeting = "AUTH " + server.getUserInfo().substring(1) + "\r\nPING\r\n";
+      String greeting = "AUTH " + server.getUserInfo().substring(1) + "\r\n" + command + "\r\n";
       socket.getOutputStream().write(greeting.getBytes(StandardCharsets.US_ASCII));
       BufferedReader replies =
           new BufferedReader(
               new InputStreamReader(socket.getInputStream(), StandardCharsets.US_ASCII));
       if (!Objects.equals(replies.readLine(), "+OK")) {
-        return NONE;
+        return "";
       }
-      String pong = String.valueOf(replies.readLine());
-      return pong.startsWith("-LOADING") ? LOADING : pong.equals("+PONG") ? READY : NONE;
+      return Objects.requireNonNullElse(replies.readLine(), "");
     } catch (IOException e) {
-      return NONE;
+      return "";
     }
   }
 }

@@ -3,11 +3,13 @@ package io.gleaner.coordinator.store;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.gleaner.coordinator.plan.KeptItems;
 import io.gleaner.disk.FileErrors;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.BitSet;
+import java.util.OptionalLong;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
@@ -96,6 +98,14 @@ public record EarlierResults(
       return index < rewritten.listed || index >= endOfIndexes();
     }
     return !has(index) || standing.get(Math.toIntExact(index));
+  }
+
+  /** Returns the items of the current list that were done when it began. */
+  public KeptItems kept() {
+    return new KeptItems(
+        standing,
+        count,
+        rewritten == null ? OptionalLong.empty() : OptionalLong.of(rewritten.listed));
   }
 
   /** Returns the number in the log of the first result that the current ledger hands out. */

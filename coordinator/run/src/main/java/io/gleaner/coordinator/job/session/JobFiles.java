@@ -3,6 +3,7 @@ package io.gleaner.coordinator.job.session;
 import io.gleaner.config.StateFolder;
 import io.gleaner.coordinator.input.Spool;
 import io.gleaner.coordinator.job.upgrade.FolderUpgrade;
+import io.gleaner.coordinator.plan.ListCounts;
 import io.gleaner.coordinator.store.EarlierResults;
 import io.gleaner.coordinator.store.OutputFolder;
 import io.gleaner.coordinator.store.ResultLog;
@@ -16,13 +17,16 @@ import io.gleaner.failure.GleanerException;
 import io.gleaner.item.Bytes;
 import io.gleaner.item.ItemNames;
 import io.gleaner.itemlog.LogFolder;
+import io.gleaner.ledger.JobSummary;
 import io.gleaner.process.RawArguments;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.regex.Pattern;
@@ -51,6 +55,8 @@ public record JobFiles(StateFolder folder, String uid, OptionalLong deliveredBef
 
   /** The file that lists the key columns, one on each line. It outlasts updates of the Job. */
   private static final String KEY_COLUMNS = "key-columns";
+
+  private static final int MAX_OUTPUT_FILES = 20;
 
   private static final Pattern UNSAFE = Pattern.compile("[^A-Za-z0-9-]");
 
@@ -187,6 +193,11 @@ public record JobFiles(StateFolder folder, String uid, OptionalLong deliveredBef
   /** Returns how many items of the list were done by earlier Jobs with the same name. */
   public int doneBefore() {
     return earlier().doneOutsideLedger();
+  }
+
+  /** Returns the counts of the whole list, given the ledger's state of this Job. */
+  public ListCounts counts(JobSummary job) {
+    return ListCounts.of(job, OptionalLong.empty(), earlier().kept());
   }
 
   /** Returns the journal of what the results were made from. */
@@ -352,6 +363,23 @@ public record JobFiles(StateFolder folder, String uid, OptionalLong deliveredBef
     return kinds("shown-(terminal|file.*)").stream()
         .map(kind -> kind.substring("shown-".length()))
         .toList();
+  }
+
+  /**
+   * Forgets what was printed to all but the most recently used files. A script that redirects each
+   * run to a new file would otherwise leave a note each time.
+   */
+  public void forgetOldOutputFiles() {
+    kinds("shown-file.*").stream()
+        .map(kind -> Map.entry(named(kind), file(kind).toFile().lastModified()))
+        .sorted(Map.Entry.comparingByValue(Comparator.reverseOrder()))
+        .skip(MAX_OUTPUT_FILES)
+        .forEach(note -> folder.delete(note.getKey()));
+  }
+
+  /** Deletes what the workers themselves have printed. Call it only when none is running. */
+  public void deleteWorkerLogs() {
+    folder.delete("logs");
   }
 
   /**

@@ -145,6 +145,8 @@ public final class OutputPlace implements AutoCloseable {
               .toByteArray();
       ByteBuffer next = ByteBuffer.allocate(NOTE_BYTES + given.length).position(placeAt);
       Files.write(to, next.put(old.array(), placeAt, NOTE_BYTES - placeAt).put(given).array());
+      // The time says when the destination was last used.
+      Files.setLastModifiedTime(to, Files.getLastModifiedTime(from));
     } catch (IOException e) {
       throw FileErrors.writing(to, e);
     }
