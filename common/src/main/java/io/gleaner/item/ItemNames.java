@@ -33,6 +33,11 @@ public record ItemNames(List<String> keyColumns) {
     return withNumber(index, name(item, MAX_LENGTH_IN_MESSAGES));
   }
 
+  /** Describes an item that was done before an update, and so has no number any more. */
+  public String describeEarlier(Bytes item) {
+    return "earlier item \"" + name(item, MAX_LENGTH_IN_MESSAGES) + '"';
+  }
+
   /**
    * Describes an item whose {@link #name} is already known. The Python package parses this form.
    */

@@ -6,11 +6,16 @@ import io.gleaner.ledger.JobSummary;
 /** Reports a Job's outcome, as a sentence for the user and as an exit code. */
 public final class Verdict {
   public static String sentence(JobSummary job) {
-    String figures = "%s done, %s failed".formatted(job.done(), job.failed());
+    return sentence(job, job.done());
+  }
+
+  /** Describes the outcome with a count of done items that may include those of earlier lists. */
+  public static String sentence(JobSummary job, long done) {
+    String figures = "%s done, %s failed".formatted(done, job.failed());
     return switch (job.view().phase()) {
       case ACTIVE -> "job %s has not ended: %s.".formatted(job.job(), figures);
       case COMPLETE ->
-          job.total() == 0
+          job.total() == 0 && done == 0
               ? "job %s is complete: it has 0 items, there was nothing to do.".formatted(job.job())
               : "job %s is complete: %s.".formatted(job.job(), figures);
       case FAILED ->

@@ -11,9 +11,11 @@ import io.gleaner.coordinator.terminal.Texts;
 import io.gleaner.coordinator.watch.itemlog.LastLinesOutput;
 import io.gleaner.coordinator.watch.itemlog.LogOutput;
 import io.gleaner.coordinator.watch.itemlog.LogQuery;
+import io.gleaner.coordinator.watch.itemlog.LogSource;
 import io.gleaner.coordinator.watch.itemlog.LogView;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.item.Bytes;
+import io.gleaner.itemlog.LogFeed;
 import io.gleaner.ledger.JobSummary;
 import io.gleaner.ledger.LedgerReading;
 import io.gleaner.ledger.LedgerReading.LeasedItem;
@@ -39,6 +41,7 @@ final class JobLogs {
   private @Nullable LogView view;
 
   private String uid = "";
+  private boolean shownEarlier;
   private boolean saidItemIsMissing;
 
   /** Creates a printer that begins with the last {@code tail} lines, or all if that is negative. */
@@ -80,7 +83,7 @@ final class JobLogs {
       out.release();
       stdout.flush();
     } while (!last && never.pause(POLL_INTERVAL));
-    if (!logs.hasShownAny()) {
+    if (!logs.hasShownAny() && !shownEarlier) {
       context.say(nothingFound());
     }
     if (follow && servers.own() && !session.summary().ended()) {
@@ -90,13 +93,31 @@ final class JobLogs {
 
   private LogView view(JobFiles files) {
     if (view == null) {
-      view = new LogView(files.logs(), files.itemNames(), query, out);
+      printEarlierItems(files);
+      view = new LogView(LogSource.current(files.logs(), files.itemNames()), query, out);
       uid = files.uid();
     }
     GleanerException.refuseIf(
         !uid.equals(files.uid()),
         "Job " + job + " was replaced by a new job of the same name. Run the command again.");
     return view;
+  }
+
+  private void printEarlierItems(JobFiles files) {
+    if (files.doneBefore() == 0) {
+      return;
+    }
+    if (query.item() != null) {
+      stdout.notice(
+          "--item counts only the items of the latest update. Leave it out to see the earlier ones too.");
+      return;
+    }
+    LogView past =
+        new LogView(
+            LogSource.past(files.pastLogs(), files.itemNames(), files.earlier()), query, out);
+    past.update(LogFeed.NONE, List::of);
+    past.finish();
+    shownEarlier = past.hasShownAny();
   }
 
   /** The leases of a Job whose run has ended are left over from workers that are gone. */

@@ -7,7 +7,6 @@ import io.gleaner.coordinator.results.output.Results;
 import io.gleaner.coordinator.watch.page.OverviewReader;
 import io.gleaner.coordinator.watch.statistics.JobHistory;
 import io.gleaner.coordinator.watch.statistics.JobOverview;
-import io.gleaner.item.ItemNames;
 import io.gleaner.ledger.ResultPage;
 import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
@@ -30,9 +29,8 @@ public final class AttachedOverview implements AutoCloseable {
     session = servers.attach(role).session();
     try {
       JobFiles files = servers.collectedFiles(session.uid());
-      ItemNames names = files.itemNames();
-      history = new JobHistory(names);
-      reader = new OverviewReader(session, OptionalLong::empty, this::history, files.logs(), names);
+      history = new JobHistory(files.itemNames(), files.earlier().kept());
+      reader = new OverviewReader(session, OptionalLong::empty, this::history, files);
       kept = Results.follow(files, files.results());
     } catch (RuntimeException e) {
       session.close();

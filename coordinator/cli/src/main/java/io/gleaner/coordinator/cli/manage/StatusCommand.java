@@ -11,8 +11,10 @@ import io.gleaner.coordinator.cli.backend.kubernetes.ClusterOptions;
 import io.gleaner.coordinator.cli.context.CommonOptions;
 import io.gleaner.coordinator.concurrent.StopSignal;
 import io.gleaner.coordinator.control.JobServers;
+import io.gleaner.coordinator.job.session.JobFiles;
 import io.gleaner.coordinator.job.session.QueueAccess;
 import io.gleaner.coordinator.lifecycle.LostHosts;
+import io.gleaner.coordinator.plan.ListCounts;
 import io.gleaner.coordinator.service.display.Table;
 import io.gleaner.coordinator.service.objects.Kind;
 import io.gleaner.coordinator.terminal.Texts;
@@ -76,9 +78,12 @@ public final class StatusCommand extends CommonOptions implements Runnable {
     addCluster(figures, servers);
     addQueue(figures, servers);
     addWorkers(figures, summary.get());
+    ListCounts counts = new JobFiles(servers.folder(), summary.get().uid()).counts(summary.get());
     boolean json = format == Format.JSON;
     context.print(
-        json ? figures.toPrettyString() + "\n" : table(figures, Texts.status(summary.get())));
+        json
+            ? figures.toPrettyString() + "\n"
+            : table(figures, counts, Texts.status(summary.get())));
     if (!json) {
       LostHosts.describe(summary.get()).forEach(context::say);
       if (servers.folder().remembersCalls()) {
@@ -153,7 +158,7 @@ public final class StatusCommand extends CommonOptions implements Runnable {
         + (cluster.suspended() ? ", suspended" : "");
   }
 
-  private static String table(ObjectNode job, String status) {
+  private static String table(ObjectNode job, ListCounts counts, String status) {
     List<List<String>> rows = new ArrayList<>();
     rows.add(List.of("job", job.path("job").asText()));
     String phase = job.path("phase").asText();
@@ -163,11 +168,17 @@ public final class StatusCommand extends CommonOptions implements Runnable {
       reason = "finishing its running items, then suspended";
     }
     rows.add(List.of("phase", phase + (reason.isEmpty() ? "" : " (" + reason + ")")));
-    String filled = job.path("filled") + " so far, not sealed";
-    rows.add(List.of("items", job.path("total").isNull() ? filled : job.path("total").asText()));
-    for (String figure : List.of("done", "failed", "running", "waiting", "retries")) {
-      rows.add(List.of(figure, job.path(figure).asText()));
-    }
+    String filled = counts.filled() + " so far, not sealed";
+    rows.add(
+        List.of(
+            "items",
+            counts.total().isEmpty() ? filled : Long.toString(counts.total().getAsLong())));
+    String kept = counts.kept() == 0 ? "" : " (" + counts.kept() + " kept from earlier runs)";
+    rows.add(List.of("done", counts.done() + kept));
+    rows.add(List.of("failed", job.path("failed").asText()));
+    rows.add(List.of("running", job.path("running").asText()));
+    rows.add(List.of("waiting", Long.toString(counts.waiting())));
+    rows.add(List.of("retries", job.path("retries").asText()));
     String bytes = " waiting (" + job.path("waitingResultBytes") + " bytes)";
     rows.add(List.of("results", job.path("waitingResults") + bytes));
     JsonNode queue = job.path("queue");

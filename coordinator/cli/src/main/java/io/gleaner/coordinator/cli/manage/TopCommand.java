@@ -85,7 +85,7 @@ public final class TopCommand extends CommonOptions implements Runnable {
           Terminal.isStandardOutput()
               ? onScreen(seen.reader(), new Keys(servers, seen.session, applied))
               : inLines(seen.reader());
-      context.say(Verdict.sentence(last.job()));
+      context.say(Verdict.sentence(last.job(), last.counts().done()));
     } catch (IOException e) {
       throw GleanerException.configuration("The terminal cannot be used: " + e.getMessage());
     }
@@ -127,7 +127,7 @@ public final class TopCommand extends CommonOptions implements Runnable {
     while (true) {
       JobOverview picture = reader.look();
       JobSummary job = picture.job();
-      progress.update(job, picture.total());
+      progress.update(job, picture.counts());
       if (job.ended() || out.checkError() || !never.pause(EVERY)) {
         return picture;
       }

@@ -371,7 +371,8 @@ public final class ResultOptions {
 
   private static void copyToFolder(Results kept, Path folder, ShownJob job, boolean again) {
     JobName name = job.files().folder().job();
-    int missing = kept.copyToFolder(folder, name, job.files().shown("folder"), again);
+    int missing =
+        kept.copyToFolder(folder, name, job.files().shown("folder"), job.files().pastLogs(), again);
     if (missing > 0) {
       job.context()
           .say(

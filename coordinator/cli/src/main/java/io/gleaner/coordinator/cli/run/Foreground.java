@@ -91,7 +91,8 @@ abstract class Foreground implements RunOwner {
             options.page.wanted()
                 ? new RunPage(run, interruption.stop, input, it -> options.page.serve(it, context))
                 : null;
-        ProgressDetails details = ProgressDetails.show(progress, run.session(), results);
+        ProgressDetails details =
+            ProgressDetails.show(progress, run.session(), run.files(), results);
         MetricsServer answering = options.metrics.serve(() -> text.text(run.seen()))) {
       interruption.during(progress, run::killWorkers);
       return work.get();

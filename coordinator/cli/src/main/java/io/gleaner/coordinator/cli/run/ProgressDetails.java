@@ -3,6 +3,7 @@ package io.gleaner.coordinator.cli.run;
 import io.gleaner.coordinator.cli.context.Interruption;
 import io.gleaner.coordinator.concurrent.Background;
 import io.gleaner.coordinator.concurrent.StopSignal;
+import io.gleaner.coordinator.job.session.JobFiles;
 import io.gleaner.coordinator.job.session.JobSession;
 import io.gleaner.coordinator.results.output.Results;
 import io.gleaner.coordinator.terminal.Terminal;
@@ -11,7 +12,6 @@ import io.gleaner.coordinator.watch.progress.JobScreen;
 import io.gleaner.coordinator.watch.progress.Progress;
 import io.gleaner.coordinator.watch.statistics.JobHistory;
 import io.gleaner.coordinator.watch.statistics.JobOverview;
-import io.gleaner.itemlog.LogFolder;
 import java.time.Duration;
 import java.util.List;
 import java.util.OptionalLong;
@@ -27,20 +27,15 @@ record ProgressDetails(StopSignal over, Thread drawing) implements AutoCloseable
    * Starts showing the details, or returns null without a terminal. Call it before collecting
    * begins.
    */
-  static @Nullable ProgressDetails show(Progress progress, JobSession session, Results results) {
+  static @Nullable ProgressDetails show(
+      Progress progress, JobSession session, JobFiles files, Results results) {
     // A program that reads standard output would print over the details.
     if (!progress.isOnTerminal() || Terminal.isStandardOutputPiped()) {
       return null;
     }
-    JobHistory history = new JobHistory(results.itemNames());
+    JobHistory history = new JobHistory(results.itemNames(), results.log().earlier().kept());
     results.tell(history);
-    OverviewReader reader =
-        new OverviewReader(
-            session,
-            OptionalLong::empty,
-            () -> history,
-            new LogFolder(results.attempts()),
-            results.itemNames());
+    OverviewReader reader = new OverviewReader(session, OptionalLong::empty, () -> history, files);
     StopSignal over = new StopSignal();
     Runnable hide = () -> progress.details(List.of());
     Runnable draw =

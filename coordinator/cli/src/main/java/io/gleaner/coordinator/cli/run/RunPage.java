@@ -29,14 +29,12 @@ final class RunPage implements PageSource, AutoCloseable {
   /** Starts serving the page. Call it before collecting begins. */
   RunPage(JobRun run, StopSignal stop, ItemSource input, Function<PageSource, PageServer> serve) {
     Results results = run.results();
-    JobHistory history = new JobHistory(results.itemNames());
+    JobHistory history = new JobHistory(results.itemNames(), results.log().earlier().kept());
     // The history gets the results of earlier runs first, and then each new one as it is collected.
     results.recall(history);
     results.tell(history);
     session = run.session();
-    reader =
-        new OverviewReader(
-            session, input::total, () -> history, run.files().logs(), results.itemNames());
+    reader = new OverviewReader(session, input::total, () -> history, run.files());
     this.stop = stop;
     server = serve.apply(this);
   }

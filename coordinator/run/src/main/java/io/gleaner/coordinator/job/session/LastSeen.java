@@ -1,6 +1,7 @@
 package io.gleaner.coordinator.job.session;
 
 import io.gleaner.config.StateFolder;
+import io.gleaner.coordinator.plan.ListCounts;
 import io.gleaner.coordinator.terminal.Texts;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.ledger.JobSummary;
@@ -24,9 +25,9 @@ public record LastSeen(String status, String done, long openedAt) {
   private static final String FILE = "last-seen";
 
   public static LastSeen of(StateFolder folder, JobSummary job) {
-    int before = new JobFiles(folder, job.uid()).doneBefore();
-    String total = job.total() < 0 ? "?" : Long.toString(before + job.total());
-    return new LastSeen(Texts.status(job), (before + job.done()) + "/" + total, job.openedAt());
+    ListCounts counts = new JobFiles(folder, job.uid()).counts(job);
+    String total = counts.total().isEmpty() ? "?" : Long.toString(counts.total().getAsLong());
+    return new LastSeen(Texts.status(job), counts.done() + "/" + total, job.openedAt());
   }
 
   public static LastSeen ofStopped(StoredJob job) {

@@ -35,6 +35,11 @@ final class LoggedErrors implements AutoCloseable {
   private final LogFeed feed;
   private final LogReader reader;
 
+  /** Reads the logs of the items that were done before an update. */
+  private final LogReader pastReader;
+
+  private boolean pastRead;
+
   /** The done items whose standard error is not needed any more. */
   private final BitSet done = new BitSet();
 
@@ -42,23 +47,27 @@ final class LoggedErrors implements AutoCloseable {
   private long readBelow;
 
   /** Creates a finder whose {@code scratch} folder is made when needed, and removed on closing. */
-  LoggedErrors(Path scratch, ResultLog results, LogFolder logs, LogFeed feed) {
+  LoggedErrors(Path scratch, ResultLog results, LogFolder logs, LogFolder pastLogs, LogFeed feed) {
     this.scratch = scratch;
     this.results = results;
     this.feed = feed;
-    this.reader = new LogReader(logs, this::listener);
+    this.reader =
+        new LogReader(
+            logs, attempt -> listener(results.earlier().count() + attempt.index(), attempt));
+    this.pastReader = new LogReader(pastLogs, attempt -> listener(attempt.index(), attempt));
   }
 
   /** Notes that a result's standard error is not needed. */
   void skip(ItemResult result) {
-    if (result.done() && index(result) >= 0) {
-      done.set(Math.toIntExact(index(result)));
+    if (result.done()) {
+      done.set(Math.toIntExact(result.index()));
     }
   }
 
   /**
    * Puts a result's standard error into a file. If the logs have none, a file that is there stays
-   * for a result of an earlier list, whose logs are gone. Otherwise it becomes empty.
+   * for a result of an earlier list, whose logs an older release has deleted. Otherwise it becomes
+   * empty.
    */
   void moveTo(ItemResult result, Path target) throws IOException {
     if (result.number() >= readBelow) {
@@ -66,17 +75,17 @@ final class LoggedErrors implements AutoCloseable {
       readBelow = results.next();
       reader.poll(feed);
     }
-    Path kept = file(index(result), result.attempt(), result.worker());
+    boolean earlier = result.index() < results.earlier().count();
+    if (earlier && !pastRead) {
+      pastReader.poll(LogFeed.NONE);
+      pastRead = true;
+    }
+    Path kept = file(result.index(), result.attempt(), result.worker());
     if (Files.exists(kept)) {
       Files.move(kept, target, StandardCopyOption.REPLACE_EXISTING);
-    } else if (index(result) >= 0 || !Files.exists(target)) {
+    } else if (!earlier || !Files.exists(target)) {
       Files.write(target, new byte[0]);
     }
-  }
-
-  /** Returns a result's index in the ledger, which is negative for an item of an earlier list. */
-  private long index(ItemResult result) {
-    return result.index() - results.earlier().count();
   }
 
   private Path file(long index, int attempt, String worker) {
@@ -84,11 +93,11 @@ final class LoggedErrors implements AutoCloseable {
         String.format(Locale.ROOT, "%d-%d-%x", index, attempt, worker.hashCode()));
   }
 
-  private @Nullable LogListener listener(LoggedAttempt attempt) {
-    if (done.get((int) attempt.index())) {
+  private @Nullable LogListener listener(long index, LoggedAttempt attempt) {
+    if (done.get((int) index)) {
       return null;
     }
-    Path file = file(attempt.index(), attempt.number(), attempt.worker());
+    Path file = file(index, attempt.number(), attempt.worker());
     try {
       // An earlier attempt with the same number was interrupted, or its item was retried.
       Files.deleteIfExists(file);

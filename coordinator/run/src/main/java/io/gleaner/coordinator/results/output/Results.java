@@ -80,7 +80,7 @@ public final class Results implements AutoCloseable {
     this.first = log.earlier().count();
     this.firstNumber = log.earlier().firstNumber();
     this.listedFrom = log.earlier().rewritten() == null ? 0 : log.earlier().bytes();
-    this.recalled = log.earlier().bytes();
+    this.recalled = listedFrom;
   }
 
   /** Opens a Job's results for collecting. {@code file} is its log, or a file that replaces it. */
@@ -166,13 +166,18 @@ public final class Results implements AutoCloseable {
    * results of another Job.
    *
    * @param note a file in the Job's state folder, in which the folder's ownership is kept
+   * @param pastLogs the logs of the items that were done before an update
    * @param again whether to write the results that the folder already has again
    * @return how many results of the current list were written earlier and are gone from the folder
    */
-  public int copyToFolder(Path folder, JobName job, Path note, boolean again) {
+  public int copyToFolder(Path folder, JobName job, Path note, LogFolder pastLogs, boolean again) {
     LoggedErrors errors =
         new LoggedErrors(
-            folder.resolve(".gleaner-stderr"), log, new LogFolder(attempts), this::feedAfter);
+            folder.resolve(".gleaner-stderr"),
+            log,
+            new LogFolder(attempts),
+            pastLogs,
+            this::feedAfter);
     BitSet gone = new BitSet();
     LongConsumer missing = index -> gone.set(Math.toIntExact(index), log.earlier().stands(index));
     Copy copy = new Copy(ResultFolder.open(folder, job, note, errors, again, missing), listedFrom);
@@ -233,11 +238,20 @@ public final class Results implements AutoCloseable {
   }
 
   /**
-   * Passes this Job's stored results to the consumer in order, continuing after those of the
-   * previous call.
+   * Passes the current list's stored results to the consumer in order, continuing after those of
+   * the previous call. They have the ledger's indexes, which are negative for items that were done
+   * before an update.
    */
   public void recall(Consumer<ItemResult> who) {
-    recalled = log.read(recalled, entry -> who.accept(entry.outcome().moved(0, -first)));
+    recalled =
+        log.read(
+            recalled,
+            entry -> {
+              ItemResult result = entry.outcome();
+              if (result.index() >= first || log.isNewest(entry)) {
+                who.accept(result.moved(0, -first));
+              }
+            });
   }
 
   /** Returns the log. Its indexes also count the items of earlier lists. */

@@ -1,10 +1,8 @@
 package io.gleaner.coordinator.watch.itemlog;
 
 import io.gleaner.item.Bytes;
-import io.gleaner.item.ItemNames;
 import io.gleaner.item.TerminalText;
 import io.gleaner.itemlog.LogFeed;
-import io.gleaner.itemlog.LogFolder;
 import io.gleaner.itemlog.LogLines;
 import io.gleaner.ledger.LedgerReading.LeasedItem;
 import java.util.ArrayDeque;
@@ -25,7 +23,7 @@ public final class ItemLog {
   private boolean shortened;
 
   /** Creates the log of the item with this number, from 1, without reading anything. */
-  public ItemLog(LogFolder folder, ItemNames names, long number) {
+  public ItemLog(LogSource source, long number) {
     this.number = number;
     LogOutput out =
         new LogOutput() {
@@ -40,7 +38,7 @@ public final class ItemLog {
             add(Bytes.utf8("--- " + sentence));
           }
         };
-    this.view = new LogView(folder, names, new LogQuery(number, null, false), out);
+    this.view = new LogView(source, new LogQuery(number, null, false), out);
   }
 
   /** Returns the item's number. */
@@ -52,7 +50,7 @@ public final class ItemLog {
   public List<String> read(LogFeed feed, Supplier<List<LeasedItem>> leases) {
     view.update(feed, leases);
     if (!view.hasShownAny()) {
-      return List.of("Item " + number + " has printed nothing.");
+      return List.of("This item has printed nothing.");
     }
     List<String> text = new ArrayList<>();
     if (shortened) {

@@ -2,9 +2,7 @@ package io.gleaner.coordinator.watch.itemlog;
 
 import io.gleaner.item.Bytes;
 import io.gleaner.item.Chunk;
-import io.gleaner.item.ItemNames;
 import io.gleaner.itemlog.LogFeed;
-import io.gleaner.itemlog.LogFolder;
 import io.gleaner.itemlog.LogListener;
 import io.gleaner.itemlog.LogReader;
 import io.gleaner.itemlog.LogRecord.Ending;
@@ -32,8 +30,7 @@ import org.jspecify.annotations.Nullable;
  * print them. That keeps all output out of memory.
  */
 public final class LogView {
-  private final LogFolder folder;
-  private final ItemNames names;
+  private final LogSource source;
   private final LogQuery query;
   private final LogOutput out;
   private final LogReader scout;
@@ -50,14 +47,13 @@ public final class LogView {
   private boolean shownAny;
 
   /** Creates a view that has not read anything. */
-  public LogView(LogFolder folder, ItemNames names, LogQuery query, LogOutput out) {
-    this.folder = folder;
-    this.names = names;
+  public LogView(LogSource source, LogQuery query, LogOutput out) {
+    this.source = source;
     this.query = query;
     this.out = out;
-    this.scout = new LogReader(folder, this::scout);
+    this.scout = new LogReader(source.folder(), this::scout);
     if (!needsSelection()) {
-      passes.add(new Pass(query::matches, Long.MAX_VALUE));
+      passes.add(new Pass(this::matches, Long.MAX_VALUE));
     }
   }
 
@@ -96,12 +92,16 @@ public final class LogView {
     passes.forEach(pass -> pass.printing.values().forEach(text -> text.leave(true)));
   }
 
+  private boolean matches(LoggedAttempt attempt) {
+    return query.matches(attempt) && source.listed().test(attempt.index());
+  }
+
   private boolean needsSelection() {
     return query.item() != null || query.failedOnly();
   }
 
   private @Nullable LogListener scout(LoggedAttempt attempt) {
-    if (!query.matches(attempt)) {
+    if (!matches(attempt)) {
       return null;
     }
     open.add(attempt);
@@ -145,7 +145,7 @@ public final class LogView {
   /** Reads the logs from their start, and prints some of the attempts. */
   private final class Pass {
     private final Predicate<LoggedAttempt> wanted;
-    private final LogReader reader = new LogReader(folder, this::listener);
+    private final LogReader reader = new LogReader(source.folder(), this::listener);
     private final Map<LoggedAttempt, AttemptText> printing = new LinkedHashMap<>();
 
     /** How many of the wanted attempts have not appeared yet. */
@@ -178,8 +178,8 @@ public final class LogView {
       shownAny = true;
       AttemptText text =
           query.item() == null
-              ? AttemptText.prefixed(attempt, names.describe(attempt.index(), attempt.item()), out)
-              : AttemptText.alone(attempt, names.describe(attempt.index(), attempt.item()), out);
+              ? AttemptText.prefixed(attempt, source.label().apply(attempt), out)
+              : AttemptText.alone(attempt, source.label().apply(attempt), out);
       printing.put(attempt, text);
       return new Watcher(text, ending -> printing.remove(attempt));
     }

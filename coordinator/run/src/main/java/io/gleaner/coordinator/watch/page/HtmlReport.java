@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.gleaner.config.PackagedFile;
 import io.gleaner.coordinator.input.ItemDigest;
+import io.gleaner.coordinator.plan.ListCounts;
 import io.gleaner.coordinator.watch.page.PageSource.OfJob;
 import io.gleaner.coordinator.watch.statistics.FailedItems;
 import io.gleaner.coordinator.watch.statistics.JobOverview;
@@ -77,11 +78,13 @@ public final class HtmlReport {
 
   private static void figures(JobOverview picture, ObjectNode json) {
     JobSummary job = picture.job();
+    ListCounts counts = picture.counts();
     json.put("job", job.job());
     json.put("reason", job.view().reason()).put("over", job.ended());
-    json.put("now", job.now()).put("total", orNull(picture.total())).put("filled", job.filled());
-    json.put("done", job.done()).put("failed", job.failed()).put("running", job.running());
-    json.put("waiting", job.waiting()).put("retries", job.retries());
+    json.put("now", job.now()).put("total", orNull(counts.total())).put("filled", counts.filled());
+    json.put("done", counts.done()).put("failed", job.failed()).put("running", job.running());
+    json.put("waiting", counts.waiting()).put("retries", job.retries());
+    json.put("kept", counts.kept()).putPOJO("keptItems", picture.kept());
     json.put("paused", job.pausedMillis());
     json.put("elapsed", orNull(picture.elapsed())).put("left", orNull(picture.left()));
     json.put("perSecond", picture.perSecond().orElse(0));

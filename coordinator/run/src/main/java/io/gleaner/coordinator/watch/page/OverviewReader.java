@@ -1,8 +1,12 @@
 package io.gleaner.coordinator.watch.page;
 
+import io.gleaner.coordinator.job.session.JobFiles;
 import io.gleaner.coordinator.job.session.JobSession;
+import io.gleaner.coordinator.plan.ListCounts;
+import io.gleaner.coordinator.store.EarlierResults;
 import io.gleaner.coordinator.watch.itemlog.ItemLog;
 import io.gleaner.coordinator.watch.itemlog.LastLines;
+import io.gleaner.coordinator.watch.itemlog.LogSource;
 import io.gleaner.coordinator.watch.statistics.FailedItems;
 import io.gleaner.coordinator.watch.statistics.FailedItems.FailedItem;
 import io.gleaner.coordinator.watch.statistics.JobHistory;
@@ -10,7 +14,7 @@ import io.gleaner.coordinator.watch.statistics.JobOverview;
 import io.gleaner.coordinator.watch.statistics.RateMeter;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.item.ItemNames;
-import io.gleaner.itemlog.LogFolder;
+import io.gleaner.itemlog.LogFeed;
 import io.gleaner.ledger.JobSummary;
 import io.gleaner.ledger.LedgerReading.LeasedItem;
 import io.gleaner.ledger.LedgerReading.NumberedDeadLetter;
@@ -33,7 +37,8 @@ public final class OverviewReader {
   private final JobSession session;
   private final Supplier<OptionalLong> total;
   private final Supplier<JobHistory> history;
-  private final LogFolder logs;
+  private final JobFiles files;
+  private final EarlierResults earlier;
   private final ItemNames names;
   private final LastLines lastLines;
   private final RateMeter rate = new RateMeter();
@@ -59,11 +64,11 @@ public final class OverviewReader {
       JobSession session,
       Supplier<OptionalLong> total,
       Supplier<JobHistory> history,
-      LogFolder logs,
-      ItemNames names) {
-    this.names = names;
-    this.logs = logs;
-    this.lastLines = new LastLines(logs, names);
+      JobFiles files) {
+    this.files = files;
+    this.earlier = files.earlier();
+    this.names = files.itemNames();
+    this.lastLines = new LastLines(files.logs(), names);
     this.session = session;
     this.total = total;
     this.history = history;
@@ -81,7 +86,8 @@ public final class OverviewReader {
             : session.read(ledger -> ledger.leasedItems(MAX_LEASED_ITEMS));
     updateFailedItems(job);
     long now = TimeUnit.NANOSECONDS.toMillis(System.nanoTime());
-    OptionalDouble recentRate = rate.update(now, job.done() + job.failed());
+    long done = ListCounts.of(job, OptionalLong.empty(), earlier.kept()).done();
+    OptionalDouble recentRate = rate.update(now, done + job.failed());
     return JobOverview.of(job, total.get(), leasedItems, failed, recentRate, history.get())
         .withWorkers(workers -> lastLines.addTo(workers, session.logFeed()));
   }
@@ -89,11 +95,16 @@ public final class OverviewReader {
   /**
    * Returns the last lines of the logs of an item's attempts. May be called from any thread.
    *
-   * @param number the item's number, from 1
+   * @param number the item's number, from 1, or the negative index of an item that was done before
+   *     an update
    */
   public synchronized List<String> log(long number) {
+    if (number < 0) {
+      LogSource past = LogSource.past(files.pastLogs(), names, earlier);
+      return new ItemLog(past, earlier.count() + number + 1).read(LogFeed.NONE, List::of);
+    }
     if (openLog == null || openLog.number() != number) {
-      openLog = new ItemLog(logs, names, number);
+      openLog = new ItemLog(LogSource.current(files.logs(), names), number);
     }
     return openLog.read(
         session.logFeed(), () -> session.read(ledger -> ledger.leasedItems(MAX_LEASED_ITEMS)));

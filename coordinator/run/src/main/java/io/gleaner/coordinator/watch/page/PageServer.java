@@ -149,8 +149,8 @@ public final class PageServer implements AutoCloseable {
 
   private void log(HttpExchange exchange) throws IOException {
     String item = asked(exchange, "item");
-    if (!item.matches("[1-9][0-9]{0,17}")) {
-      refuse(exchange, 400, "The item must be a number from 1.");
+    if (!item.matches("-?[1-9][0-9]{0,17}")) {
+      refuse(exchange, 400, "The item must be a number other than 0.");
       return;
     }
     try {

@@ -28,7 +28,8 @@ public interface PageSource {
   /**
    * Returns the last lines of an item's log, as plain text.
    *
-   * @param item the item's number, from 1
+   * @param item the item's number, from 1, or the negative index of an item that was done before an
+   *     update
    * @throws io.gleaner.failure.GleanerException if the log cannot be read now
    */
   List<String> log(String at, long item);

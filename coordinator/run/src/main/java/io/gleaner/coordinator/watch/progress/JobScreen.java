@@ -1,5 +1,6 @@
 package io.gleaner.coordinator.watch.progress;
 
+import io.gleaner.coordinator.plan.ListCounts;
 import io.gleaner.coordinator.terminal.Texts;
 import io.gleaner.coordinator.watch.statistics.FailedItems;
 import io.gleaner.coordinator.watch.statistics.FailedItems.Group;
@@ -110,18 +111,20 @@ public final class JobScreen {
 
   private static String bar(JobOverview picture, int width) {
     JobSummary job = picture.job();
+    ListCounts counts = picture.counts();
     String name = shortened(job.job(), Math.max(MIN_NAME_COLUMNS, width / 2)) + " ";
-    if (picture.total().isEmpty()) {
+    if (counts.total().isEmpty()) {
       return name;
     }
-    long total = picture.total().getAsLong();
-    String percent = " %3d %%".formatted(Texts.percent(job.done(), total));
+    long total = counts.total().getAsLong();
+    String percent = " %3d %%".formatted(Texts.percent(counts.done(), total));
     int room = Math.max(0, width - size(name) - size(percent) - 2);
-    return name + Texts.bar(room, job.done(), total) + percent;
+    return name + Texts.bar(room, counts.done(), total) + percent;
   }
 
   private static String figures(JobOverview picture) {
     JobSummary job = picture.job();
+    ListCounts counts = picture.counts();
     List<String> parts = new ArrayList<>();
     switch (job.view().phase()) {
       case ACTIVE -> {
@@ -132,8 +135,9 @@ public final class JobScreen {
       case COMPLETE -> parts.add("complete");
       case FAILED -> parts.add("failed (" + job.view().reason() + ")");
     }
-    String of = picture.total().isEmpty() ? "" : " of " + Texts.number(picture.total().getAsLong());
-    parts.add(Texts.number(job.done()) + of + " done");
+    String of = counts.total().isEmpty() ? "" : " of " + Texts.number(counts.total().getAsLong());
+    String kept = counts.kept() == 0 ? "" : " (" + Texts.number(counts.kept()) + " kept)";
+    parts.add(Texts.number(counts.done()) + of + " done" + kept);
     if (job.failed() > 0) {
       parts.add(Texts.number(job.failed()) + " failed");
     }

@@ -1,5 +1,6 @@
 package io.gleaner.coordinator.watch.progress;
 
+import io.gleaner.coordinator.plan.ListCounts;
 import io.gleaner.coordinator.results.output.OutputPrinter.Screen;
 import io.gleaner.coordinator.terminal.TerminalPrompt;
 import io.gleaner.coordinator.watch.statistics.RateMeter;
@@ -93,6 +94,14 @@ public final class Progress implements Screen {
    * known.
    */
   public synchronized void update(JobSummary job, OptionalLong total) {
+    update(job, ListCounts.ofLedger(job, total));
+  }
+
+  /**
+   * Updates the display with the counts of a whole list, of which the ledger may have only a part.
+   */
+  public synchronized void update(JobSummary job, ListCounts counts) {
+    OptionalLong total = counts.total();
     String state =
         ProgressLine.json(job, total, OptionalDouble.empty())
             + job.pausedMillis()
@@ -101,15 +110,15 @@ public final class Progress implements Screen {
             + (json ? 0 : job.retries());
     show(
         state,
-        job.done() + job.failed(),
+        counts.done() + job.failed(),
         (perSecond, width) ->
             json
                 ? ProgressLine.json(job, total, perSecond)
-                : ProgressLine.format(job, total, perSecond, width, terminal));
+                : ProgressLine.format(job, counts, perSecond, width, terminal));
   }
 
   /**
-   * Updates the display like the other overload, but shows how many items were {@code checked}
+   * Updates the display like the first overload, but shows how many items were {@code checked}
    * while a resumed run compares its input, or a new Job sorts it.
    */
   public synchronized void update(JobSummary job, OptionalLong total, OptionalLong checked) {

@@ -1,5 +1,6 @@
 package io.gleaner.coordinator.watch.progress;
 
+import io.gleaner.coordinator.plan.ListCounts;
 import io.gleaner.coordinator.terminal.Texts;
 import io.gleaner.ledger.JobSummary;
 import java.util.ArrayList;
@@ -20,22 +21,23 @@ final class ProgressLine {
    * width.
    */
   static String format(
-      JobSummary job, OptionalLong total, OptionalDouble perSecond, int width, boolean bar) {
+      JobSummary job, ListCounts counts, OptionalDouble perSecond, int width, boolean bar) {
+    OptionalLong total = counts.total();
     double rate = perSecond.orElse(0);
     List<Part> parts = new ArrayList<>();
-    long ended = job.done() + job.failed();
-    String done = Texts.number(job.done());
+    long ended = counts.done() + job.failed();
+    String done = Texts.number(counts.done());
     if (total.isPresent()) {
       long all = total.getAsLong();
       if (bar) {
-        parts.add(new Part(5, "", Texts.bar(BAR_WIDTH, job.done(), all)));
+        parts.add(new Part(5, "", Texts.bar(BAR_WIDTH, counts.done(), all)));
       }
       parts.add(new Part(0, " ", done + " of " + Texts.number(all) + " done"));
-      parts.add(new Part(3, " ", "(" + Texts.percent(job.done(), all) + " %)"));
+      parts.add(new Part(3, " ", "(" + Texts.percent(counts.done(), all) + " %)"));
     } else {
       parts.add(new Part(0, "", done + " done"));
       // A resumed run may have more ended items than it has read again so far.
-      long soFar = Math.max(job.filled(), ended);
+      long soFar = Math.max(counts.filled(), ended);
       parts.add(new Part(2, " ", "of " + Texts.number(soFar) + " so far"));
     }
     if (job.failed() > 0) {

@@ -1,10 +1,12 @@
 package io.gleaner.coordinator.watch.statistics;
 
+import io.gleaner.coordinator.plan.KeptItems;
 import io.gleaner.coordinator.watch.statistics.Durations.Spread;
 import io.gleaner.coordinator.watch.statistics.Timeline.Lane;
 import io.gleaner.item.ItemNames;
 import io.gleaner.ledger.DeadLetter;
 import io.gleaner.ledger.ItemResult;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.function.Consumer;
@@ -13,15 +15,26 @@ import java.util.stream.LongStream;
 /**
  * Accumulates statistics from a Job's results, in bounded memory. Pass it each result once, in the
  * order of collection. It is thread-safe.
+ *
+ * <p>Results that were kept from earlier versions of the list may be days old. They are listed
+ * apart, and left out of everything that has a time axis.
  */
 public final class JobHistory implements Consumer<ItemResult> {
+  private static final int MAX_KEPT_ITEMS = 500;
+  private static final int MAX_NAME_LENGTH = 80;
+
+  private final ItemNames names;
+  private final KeptItems earlier;
+  private final List<KeptItem> kept = new ArrayList<>();
   private final Durations durations = new Durations();
   private final EndTimes ends = new EndTimes();
   private final Timeline timeline;
   private final UsageHistory usage;
 
   /** Creates a history without results. */
-  public JobHistory(ItemNames names) {
+  public JobHistory(ItemNames names, KeptItems earlier) {
+    this.names = names;
+    this.earlier = earlier;
     timeline = new Timeline(names);
     usage = new UsageHistory(names);
   }
@@ -33,9 +46,23 @@ public final class JobHistory implements Consumer<ItemResult> {
         || (outcome.durationMillis() > 0 && !outcome.error().equals(DeadLetter.CANCELLED))) {
       durations.add(outcome.durationMillis());
     }
-    ends.add(outcome.startedAt() + outcome.durationMillis(), outcome.done());
-    timeline.add(outcome);
+    long endedAt = outcome.startedAt() + outcome.durationMillis();
+    if (!earlier.contains(outcome.index())) {
+      ends.add(endedAt, outcome.done());
+      timeline.add(outcome);
+    } else if (kept.size() < MAX_KEPT_ITEMS) {
+      String name = names.name(outcome.item(), MAX_NAME_LENGTH);
+      kept.add(new KeptItem(outcome.index(), name, endedAt, outcome.durationMillis()));
+    }
     usage.accept(outcome);
+  }
+
+  KeptItems earlier() {
+    return earlier;
+  }
+
+  synchronized List<KeptItem> kept() {
+    return List.copyOf(kept);
   }
 
   synchronized UsageHistory.Usage usage() {
@@ -53,6 +80,9 @@ public final class JobHistory implements Consumer<ItemResult> {
   synchronized List<Lane> lanes(List<WorkerAtWork> atWork, long now) {
     return timeline.lanes(atWork, now);
   }
+
+  /** An item whose result was kept. Its index is negative if the ledger does not have it. */
+  public record KeptItem(long index, String name, long endedAt, long durationMillis) {}
 
   /**
    * The numbers of items that were done and that failed in consecutive intervals of time.

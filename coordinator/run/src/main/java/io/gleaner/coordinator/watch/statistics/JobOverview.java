@@ -1,5 +1,6 @@
 package io.gleaner.coordinator.watch.statistics;
 
+import io.gleaner.coordinator.plan.ListCounts;
 import io.gleaner.coordinator.watch.statistics.Durations.Spread;
 import io.gleaner.coordinator.watch.statistics.JobHistory.Course;
 import io.gleaner.coordinator.watch.statistics.Timeline.Lane;
@@ -15,17 +16,18 @@ import java.util.function.UnaryOperator;
  * Everything that the page, the report and the terminal show of a Job at one moment. Times are in
  * milliseconds.
  *
- * @param total the number of items, once it is known
+ * @param counts the counts of the whole list
  * @param elapsed the time from the Job's creation until now, or until its end; empty if the end
  *     time is unknown
  * @param perSecond how many items end per second, once that is known
  * @param left the estimated time until the last item ends; empty without a rate or a total, and
  *     when only stragglers are left
  * @param workers the registered workers, ordered by id
+ * @param kept the first of the items whose results come from earlier versions of the list
  */
 public record JobOverview(
     JobSummary job,
-    OptionalLong total,
+    ListCounts counts,
     OptionalLong elapsed,
     OptionalDouble perSecond,
     OptionalLong left,
@@ -34,7 +36,8 @@ public record JobOverview(
     Spread durations,
     Course course,
     List<Lane> lanes,
-    UsageHistory.Usage usage) {
+    UsageHistory.Usage usage,
+    List<JobHistory.KeptItem> kept) {
   /** Below this many items per second, the measured rate is too noisy to use. */
   private static final double ENOUGH_PER_SECOND = 0.5;
 
@@ -55,7 +58,7 @@ public record JobOverview(
     Spread durations = history.spread();
     Course course = history.course();
     boolean over = job.ended();
-    OptionalLong all = job.total() < 0 ? total : OptionalLong.of(job.total());
+    ListCounts counts = ListCounts.of(job, total, history.earlier());
     List<WorkerAtWork> workers = WorkerAtWork.all(job, leasedItems, durations);
     long slow = workers.stream().flatMap(it -> it.items().stream()).filter(Running::slow).count();
     long end = over ? course.from() + course.width() * course.done().size() : job.now();
@@ -69,23 +72,24 @@ public record JobOverview(
             : rate(job.running() - slow, recentRate, durations.mean(), job.spec().stepMicros());
     return new JobOverview(
         job,
-        all,
+        counts,
         elapsed,
         perSecond,
-        left(job, all.orElse(0) - job.done() - job.failed(), slow, perSecond),
+        left(job, counts.total().orElse(0) - counts.done() - job.failed(), slow, perSecond),
         workers,
         failed,
         durations,
         course,
         history.lanes(workers, job.now()),
-        history.usage());
+        history.usage(),
+        history.kept());
   }
 
   /** Returns this overview with more details about its workers. */
   public JobOverview withWorkers(UnaryOperator<List<WorkerAtWork>> detail) {
     return new JobOverview(
         job,
-        total,
+        counts,
         elapsed,
         perSecond,
         left,
@@ -94,7 +98,8 @@ public record JobOverview(
         durations,
         course,
         lanes,
-        usage);
+        usage,
+        kept);
   }
 
   /**

@@ -55,7 +55,10 @@ public final class UsageHistory implements Consumer<ItemResult> {
 
   @Override
   public void accept(ItemResult result) {
-    failed.set(Math.toIntExact(result.index()), !result.done() && isOutOfMemory(result.error()));
+    // An item that was done before an update has a negative index.
+    if (result.index() >= 0) {
+      failed.set(Math.toIntExact(result.index()), !result.done() && isOutOfMemory(result.error()));
+    }
     if (result.done()
         && !result.earlier().isEmpty()
         && result.earlier().stream().anyMatch(it -> isOutOfMemory(it.error()))) {

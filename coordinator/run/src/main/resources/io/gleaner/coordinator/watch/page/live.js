@@ -155,12 +155,12 @@ async function followLog(index) {
   const turn = ++logTurns;
   const text = $('log-text');
   const current = () => turn === logTurns && $('log').open;
-  $('log-title').textContent = `Log of item ${index + 1}`;
+  $('log-title').textContent = `Log of ${itemNumber(index)}`;
   text.textContent = $('log-problem').textContent = '';
   $('log').showModal();
   while (current()) {
     try {
-      const {lines} = await ask(`api/log?${new URLSearchParams({at: location.hash.slice(1), item: index + 1})}`);
+      const {lines} = await ask(`api/log?${new URLSearchParams({at: location.hash.slice(1), item: index < 0 ? index : index + 1})}`);
       const atEnd = text.scrollHeight - text.scrollTop - text.clientHeight < 30;
       const all = lines.join('\n');
       if (!current()) return;

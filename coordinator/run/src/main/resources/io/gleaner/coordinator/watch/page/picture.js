@@ -76,6 +76,7 @@ function show(picture) {
   showFailed(picture);
   showWorkers(picture);
   showUsage(picture);
+  showKept(picture);
   $('picture').hidden = false;
   $('picture').className = picture.over ? 'over' : '';
   $('crew').hidden = picture.over;
@@ -105,6 +106,7 @@ function showNow(p) {
     ['failed', number(p.failed), p.failed > 0 && 'bad'],
     !p.over && ['running', number(p.running)],
     !p.over && ['waiting', number(p.waiting)],
+    p.kept > 0 && ['kept', number(p.kept)],
     ['tried again', number(p.retries)],
     p.perSecond && ['speed', rate(p.perSecond)],
     p.elapsed !== null && [p.over ? 'took' : 'elapsed', duration(p.elapsed)],
@@ -118,7 +120,8 @@ function forecast(p, open) {
   const slow = p.workers.flatMap(w => w.items).filter(item => item.slow).length;
   if (p.reason === 'Cancelled') return ['The Job was cancelled'];
   if (p.status === 'Failed') return [p.failed ? `${items(p.failed)} failed` : `The Job has failed: ${p.reason}`];
-  if (p.over) return [p.elapsed === null ? 'The Job has ended' : `in ${duration(p.elapsed)}`];
+  if (p.over && p.kept > 0 && p.kept === p.total) return ['Nothing had to run'];
+  if (p.over) return [p.elapsed === null ? 'The Job has ended' : `${p.kept ? number(p.done - p.kept) + ' of them ' : ''}in ${duration(p.elapsed)}`];
   if (p.status === 'Suspended') return ['Suspended: nothing runs until it is resumed'];
   if (p.status === 'Finishing') return [`Will be suspended when ${items(p.running)} ${p.running === 1 ? 'has' : 'have'} finished`];
   if (p.status === 'Stopping') return ['Stopping: no more items start'];
@@ -160,7 +163,9 @@ function showFailed({failures: failed}) {
     ...failed.groups.length ? [] : [element('p', {className: 'none', textContent: 'Nothing.'})]);
 }
 
-const itemName = (index, count, name) => count > 1 ? `items ${index + 1} to ${index + count}` : name || 'item ' + (index + 1);
+/** An item that was done before an update has a negative index, and no number. */
+const itemNumber = index => index < 0 ? 'an earlier item' : 'item ' + (index + 1);
+const itemName = (index, count, name) => count > 1 ? `items ${index + 1} to ${index + count}` : name || itemNumber(index);
 
 /** Opens an item's log. Only the live page sets this, because a report has no logs. */
 let openLog = null;
@@ -168,7 +173,7 @@ let openLog = null;
 /** Returns a button that opens an item's log, or in a report the text `otherwise`. */
 function logLink(index, text, otherwise = text) {
   if (!openLog) return otherwise;
-  return element('button', {type: 'button', className: 'link', value: index, textContent: text, title: `Open the log of item ${index + 1}`, onclick: () => openLog(index)});
+  return element('button', {type: 'button', className: 'link', value: index, textContent: text, title: `Open the log of ${itemNumber(index)}`, onclick: () => openLog(index)});
 }
 
 function runningItem(item) {
@@ -210,6 +215,21 @@ function showUsage({usage}) {
     element('td', {textContent: itemName(item.index, 1, item.name), title: item.name}),
     element('td', {textContent: item.peakMemoryBytes < 0 ? 'not measured' : memory(item.peakMemoryBytes)}),
     element('td', {textContent: item.cpuMillis < 0 ? 'not measured' : duration(item.cpuMillis)}),
+    element('td', {textContent: duration(item.durationMillis)}))));
+}
+
+/** Lists the items whose results come from earlier versions of the list. The timeline leaves them out. */
+function showKept({kept, keptItems, over, lanes}) {
+  $('kept').hidden = kept === 0;
+  for (const id of ['course', 'lanes']) $(id).closest('section').hidden = over && kept > 0 && !lanes.length;
+  // Replacing a button would take the focus away.
+  const key = JSON.stringify([kept, keptItems]);
+  if ($('kept').dataset.key === key) return;
+  $('kept').dataset.key = key;
+  $('kept-total').textContent = `${items(kept)} did not have to run again.` + (keptItems.length < kept ? ` These are the first ${keptItems.length}.` : '');
+  $('kept-items').replaceChildren(...keptItems.map(item => element('tr', {},
+    element('td', {}, logLink(item.index, itemName(item.index, 1, item.name))),
+    element('td', {textContent: clock(item.endedAt)}),
     element('td', {textContent: duration(item.durationMillis)}))));
 }
 

@@ -103,8 +103,9 @@ function courseView(p) {
   const now = p.over ? from + width * done.length : Math.max(p.now, from + 1);
   // What is behind keeps a quarter of the room.
   const end = now + Math.min(p.left ?? 0, 3 * (now - from));
-  const all = p.total ?? Math.max(p.filled, p.done + p.failed);
-  let count = Math.max(0, p.done + p.failed - sum(done) - sum(failed));
+  // Kept results would flatten the curve of the items that run now.
+  const all = (p.total ?? Math.max(p.filled, p.done + p.failed)) - p.kept;
+  let count = Math.max(0, p.done - p.kept + p.failed - sum(done) - sum(failed));
   const points = [{at: from, ended: count}, ...done.map((more, i) =>
     ({at: Math.min(now, from + width * (i + 1)), ended: count += more + failed[i], failed: failed[i]}))];
   if (points.at(-1).at < now) points.push({at: now, ended: count});

@@ -3,15 +3,15 @@ package io.gleaner.coordinator.job.session;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
+import io.gleaner.config.StateFolder;
+import io.gleaner.coordinator.plan.KeptItems;
 import io.gleaner.coordinator.watch.page.OverviewReader;
 import io.gleaner.coordinator.watch.statistics.FailedItems.FailedItem;
 import io.gleaner.coordinator.watch.statistics.JobHistory;
 import io.gleaner.coordinator.watch.statistics.JobOverview;
-import io.gleaner.disk.AttemptFolder;
 import io.gleaner.item.Bytes;
 import io.gleaner.item.ItemNames;
 import io.gleaner.item.OutputFile;
-import io.gleaner.itemlog.LogFolder;
 import io.gleaner.ledger.AttemptOutcome;
 import io.gleaner.ledger.Claim;
 import io.gleaner.ledger.ClaimOutcome.Granted;
@@ -40,16 +40,15 @@ class OverviewReaderTest {
           new OverviewReader(
               session,
               OptionalLong::empty,
-              () -> new JobHistory(ItemNames.WITHOUT_KEY),
-              new LogFolder(new AttemptFolder(Path.of("absent"))),
-              ItemNames.WITHOUT_KEY);
+              () -> new JobHistory(ItemNames.WITHOUT_KEY, KeptItems.none()),
+              new JobFiles(new StateFolder(session.job(), Path.of("absent")), session.uid()));
       worker.send(
           new LedgerRequest.Register(
               new WorkerInfo("a", "host", 1, "running", 0, 1, 1, Collections.emptySortedMap())));
       Grant first = claim(worker, 0);
       stage.server.advance(2_000);
       JobOverview running = watch.look();
-      assertThat(running.total()).hasValue(3);
+      assertThat(running.counts().total()).hasValue(3);
       assertThat(running.workers().get(0).items().get(0).millis()).isEqualTo(2_000);
       assertThat(running.failed().items()).isEmpty();
       fail(worker, first);

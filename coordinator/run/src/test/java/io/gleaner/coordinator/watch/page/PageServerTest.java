@@ -66,6 +66,7 @@ class PageServerTest {
   void anItemsLogNeedsTheKeyAndANumber() throws Exception {
     try (PageServer server = PageServer.start(ANY, "secret", watched)) {
       assertThat(get(server, "/api/log?at=x&item=7", "").statusCode()).isEqualTo(401);
+      assertThat(get(server, "/api/log?at=x&item=-1", "secret").statusCode()).isEqualTo(200);
       assertThat(get(server, "/api/log?at=x&item=0", "secret").statusCode()).isEqualTo(400);
       assertThat(get(server, "/api/log?at=x&item=7", "secret").body())
           .isEqualTo("{\"lines\":[\"x 7\"]}");

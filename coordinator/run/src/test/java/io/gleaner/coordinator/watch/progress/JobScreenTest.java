@@ -2,6 +2,7 @@ package io.gleaner.coordinator.watch.progress;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.gleaner.coordinator.plan.KeptItems;
 import io.gleaner.coordinator.watch.statistics.FailedItems;
 import io.gleaner.coordinator.watch.statistics.FailedItems.FailedItem;
 import io.gleaner.coordinator.watch.statistics.JobHistory;
@@ -136,6 +137,6 @@ class JobScreenTest {
         held,
         new FailedItems(List.of(failed, failed), 0),
         OptionalDouble.of(2),
-        new JobHistory(ItemNames.WITHOUT_KEY));
+        new JobHistory(ItemNames.WITHOUT_KEY, KeptItems.none()));
   }
 }

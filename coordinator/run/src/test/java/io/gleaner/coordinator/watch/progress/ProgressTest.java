@@ -3,6 +3,7 @@ package io.gleaner.coordinator.watch.progress;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.gleaner.coordinator.plan.ListCounts;
 import io.gleaner.coordinator.results.output.OutputPlace;
 import io.gleaner.coordinator.results.output.OutputPlace.Shown;
 import io.gleaner.coordinator.results.output.OutputPrinter;
@@ -105,9 +106,7 @@ class ProgressTest {
 
   @Test
   void theBarAndThePercentageBothLeaveOutFailedItems() {
-    assertThat(
-            ProgressLine.format(
-                sealed(10, 5, 5, 0), OptionalLong.of(10), OptionalDouble.empty(), 100, true))
+    assertThat(lineWithoutRate(sealed(10, 5, 5, 0)))
         .startsWith("[##########..........] 5 of 10 done (50 %), 5 failed");
   }
 
@@ -120,11 +119,7 @@ class ProgressTest {
 
   @Test
   void withoutARateThereIsNoForecast() {
-    assertThat(
-            ProgressLine.format(
-                sealed(10, 1, 0, 1), OptionalLong.of(10), OptionalDouble.empty(), 100, true))
-        .doesNotContain("left")
-        .doesNotContain("/s");
+    assertThat(lineWithoutRate(sealed(10, 1, 0, 1))).doesNotContain("left").doesNotContain("/s");
     assertThat(line(sealed(10, 1, 0, 1), 0, 100)).doesNotContain("left");
   }
 
@@ -335,6 +330,12 @@ class ProgressTest {
   }
 
   private static String line(JobSummary job, double rate, int width) {
-    return ProgressLine.format(job, total(job), OptionalDouble.of(rate), width, true);
+    return ProgressLine.format(
+        job, ListCounts.ofLedger(job, total(job)), OptionalDouble.of(rate), width, true);
+  }
+
+  private static String lineWithoutRate(JobSummary job) {
+    return ProgressLine.format(
+        job, ListCounts.ofLedger(job, total(job)), OptionalDouble.empty(), 100, true);
   }
 }

@@ -2,6 +2,7 @@ package io.gleaner.coordinator.watch.statistics;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.gleaner.coordinator.plan.KeptItems;
 import io.gleaner.coordinator.watch.statistics.Durations.Span;
 import io.gleaner.coordinator.watch.statistics.Durations.Spread;
 import io.gleaner.coordinator.watch.statistics.JobHistory.Course;
@@ -91,7 +92,7 @@ class JobHistoryProperties {
   void noAttemptIsMissingOnTheTimelineAndEveryoneCanSeeWhatWentWrong() {
     for (long seed = 1; seed <= 5; seed++) {
       Random random = new Random(seed);
-      JobHistory history = new JobHistory(ItemNames.WITHOUT_KEY);
+      JobHistory history = new JobHistory(ItemNames.WITHOUT_KEY, KeptItems.none());
       int workers = 1 + random.nextInt(200);
       long[] free = new long[workers];
       int items = 50_000;
@@ -137,7 +138,7 @@ class JobHistoryProperties {
 
   @Test
   void aWorkerHasAsManyLanesAsItHadItemsAtOnceAndWhatRunsIsBehindWhatHasEnded() {
-    JobHistory history = new JobHistory(ItemNames.WITHOUT_KEY);
+    JobHistory history = new JobHistory(ItemNames.WITHOUT_KEY, KeptItems.none());
     for (int item = 0; item < 40; item++) {
       // Two at a time, a second each.
       history.accept(

@@ -2,6 +2,8 @@ package io.gleaner.coordinator.watch.statistics;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.gleaner.coordinator.plan.KeptItems;
+import io.gleaner.coordinator.plan.ListCounts;
 import io.gleaner.coordinator.watch.statistics.FailedItems.FailedItem;
 import io.gleaner.coordinator.watch.statistics.WorkerAtWork.Running;
 import io.gleaner.item.Bytes;
@@ -16,6 +18,7 @@ import io.gleaner.ledger.LedgerSpec;
 import io.gleaner.ledger.Phase;
 import io.gleaner.ledger.Specs;
 import io.gleaner.ledger.WorkerInfo;
+import java.util.BitSet;
 import java.util.Collections;
 import java.util.List;
 import java.util.OptionalDouble;
@@ -29,9 +32,30 @@ class JobOverviewTest {
   private static final long OPENED = 1_700_000_000_000L;
   private static final long NOW = OPENED + 60_000;
 
-  private final JobHistory history = new JobHistory(ItemNames.WITHOUT_KEY);
+  private JobHistory history = new JobHistory(ItemNames.WITHOUT_KEY, KeptItems.none());
   private LedgerSpec spec = Specs.of("sort");
   private long estimate = -1;
+  private long total = 100;
+
+  @Test
+  void theCountsIncludeTheItemsThatAnUpdateHasKept() {
+    BitSet three = BitSet.valueOf(new long[] {0b1011});
+    history = new JobHistory(ItemNames.WITHOUT_KEY, new KeptItems(three, 4, OptionalLong.empty()));
+    ended(10, 1_000);
+
+    assertThat(picture(List.of()).counts())
+        .isEqualTo(new ListCounts(OptionalLong.of(103), 103, 13, 90, 3));
+  }
+
+  @Test
+  void aRefreshedJobHasItsCountsBeforeItIsFilled() {
+    BitSet three = BitSet.valueOf(new long[] {0b1011});
+    history = new JobHistory(ItemNames.WITHOUT_KEY, new KeptItems(three, 0, OptionalLong.of(5)));
+    total = -1;
+
+    assertThat(picture(List.of()).counts())
+        .isEqualTo(new ListCounts(OptionalLong.of(5), 5, 3, 2, 3));
+  }
 
   @Test
   void anItemIsAStragglerWhenItRunsLongerThanOthersAndThreeTimesTheMedian() {
@@ -161,8 +185,8 @@ class JobOverviewTest {
             new JobView(Phase.ACTIVE, "", false, false, 1),
             false,
             OPENED,
-            100,
-            100,
+            Math.max(0, total),
+            total,
             done,
             0,
             leasedItems.size(),
