@@ -6,7 +6,6 @@ import io.gleaner.benchmark.process.Running;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.FileTime;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -104,13 +103,13 @@ final class Refreshes {
     createFiles();
     String changed = items.get(items.size() / 2);
     Path outputs = folder.resolve(outputFolder);
-    List<FileTime> before = modificationTimes(outputs);
+    List<Long> before = modificationTimes(outputs);
     Path input = folder.resolve(INPUTS).resolve(changed);
     Files.writeString(input, UUID.randomUUID().toString());
 
     Timing timing = run.time();
 
-    List<FileTime> after = modificationTimes(outputs);
+    List<Long> after = modificationTimes(outputs);
     long written =
         IntStream.range(0, items.size()).filter(i -> !before.get(i).equals(after.get(i))).count();
     if (!timing.stopped()
@@ -121,12 +120,9 @@ final class Refreshes {
     return timing;
   }
 
-  private List<FileTime> modificationTimes(Path outputs) throws IOException {
-    List<FileTime> times = new ArrayList<>();
-    for (String item : items) {
-      times.add(Files.getLastModifiedTime(outputs.resolve(item)));
-    }
-    return times;
+  /** A missing output, which a stopped peer may leave, has the time 0. */
+  private List<Long> modificationTimes(Path outputs) {
+    return items.stream().map(item -> outputs.resolve(item).toFile().lastModified()).toList();
   }
 
   /** Creates the inputs, the peers' outputs and finally the list, unless the list exists. */
