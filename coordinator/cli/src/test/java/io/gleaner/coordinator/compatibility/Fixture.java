@@ -52,7 +52,9 @@ final class Fixture implements AutoCloseable {
     Path archive = RECORDINGS.resolve(release + "-" + backend + ".zip");
     try (ZipInputStream zip = new ZipInputStream(Files.newInputStream(archive))) {
       for (ZipEntry entry = zip.getNextEntry(); entry != null; entry = zip.getNextEntry()) {
-        Path file = root.resolve(relocated(entry.getName()));
+        String name =
+            entry.getName().replace(checkpointName(RECORDED_ROOT), checkpointName(root.toString()));
+        Path file = root.resolve(relocated(name));
         if (entry.isDirectory()) {
           Files.createDirectories(file);
         } else if (String.valueOf(file.getFileName()).startsWith("folder-")) {
@@ -76,6 +78,12 @@ final class Fixture implements AutoCloseable {
           .sorted()
           .toList();
     }
+  }
+
+  /** Release feed6a64 named a checkpoint after its command, which contains the root. */
+  private static String checkpointName(String root) {
+    byte[] command = ("sh\0" + root + "/work/steps\0{}\0").getBytes(UTF_8);
+    return Long.toHexString(UUID.nameUUIDFromBytes(command).getMostSignificantBits());
   }
 
   private String relocated(String text) {
