@@ -1,10 +1,15 @@
 package io.gleaner.coordinator.history;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -24,6 +29,21 @@ class RefreshHistoriesTest {
     if (failure.isPresent()) {
       throw shrink(history, failure.get());
     }
+  }
+
+  @Test
+  void anEditedRowThatAnUpdateHasSkippedKeepsItsEarlierResult() throws IOException {
+    List<History.Step> steps =
+        Stream.<History.Action>of(
+                History.Run.UPDATE,
+                History.Edit.EDIT_UNUSED_CELL,
+                History.Run.UPDATE,
+                History.Run.REFRESH)
+            .map(action -> new History.Step(action, 0, Optional.empty()))
+            .toList();
+    Shape shape = new Shape(/* output= */ true, Shape.Inputs.FILE, Shape.Destination.ORDERED);
+
+    assertThat(play(new History(0, shape, steps))).isEmpty();
   }
 
   /** Leaves out each step without which the history still fails, and returns the last failure. */

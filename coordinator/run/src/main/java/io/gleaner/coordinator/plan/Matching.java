@@ -5,6 +5,7 @@ import java.util.Arrays;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 import java.util.stream.IntStream;
 
@@ -18,12 +19,25 @@ final class Matching {
   private final int[] recordsByPosition;
   private final BitSet pairedRecords = new BitSet();
   private final BitSet pairedItems = new BitSet();
+  private final BitSet withheld = new BitSet();
 
   Matching(List<ItemRecord> records, List<Identity> list) {
     this.records = records;
     this.list = list;
     this.recordsByPosition = new int[list.size()];
     Arrays.fill(recordsByPosition, Plan.NONE);
+  }
+
+  /** Takes some steps without certain records, and then again with them if there are any. */
+  void pairLast(Predicate<ItemRecord> last, Runnable steps) {
+    IntStream.range(0, records.size())
+        .filter(at -> last.test(records.get(at)))
+        .forEach(withheld::set);
+    steps.run();
+    if (!withheld.isEmpty()) {
+      withheld.clear();
+      steps.run();
+    }
   }
 
   /**
@@ -33,6 +47,8 @@ final class Matching {
     for (int at = 0; at < records.size(); at++) {
       ItemRecord record = records.get(at);
       if (record.standing() == Standing.DONE
+          && !withheld.get(at)
+          && !pairedItems.get(record.index())
           && record.index() < list.size()
           && list.get(record.index()).whole() == record.identity().whole()) {
         link(record.index(), at);
@@ -95,7 +111,8 @@ final class Matching {
 
   private IntStream unpairedRecords(Standing standing) {
     return IntStream.range(0, records.size())
-        .filter(at -> !pairedRecords.get(at) && records.get(at).standing() == standing);
+        .filter(at -> !pairedRecords.get(at) && !withheld.get(at))
+        .filter(at -> records.get(at).standing() == standing);
   }
 
   int unpaired(Standing standing) {

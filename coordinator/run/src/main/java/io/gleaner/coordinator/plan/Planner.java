@@ -25,7 +25,10 @@ public final class Planner {
   public static Plan plan(
       Policy policy, List<ItemRecord> records, List<Identity> list, Supplier<FileState> files) {
     Matching matching = new Matching(records, list);
-    recognize(policy, matching);
+    // An update may have left two records of the same work, of which only one has the output.
+    matching.pairLast(
+        record -> policy.kind() == Policy.Kind.REFRESH && lacksOutput(record),
+        () -> recognize(policy, matching));
     BitSet used = matching.pairedRecords();
     if (policy.kind() == Policy.Kind.REFRESH) {
       // A row that was edited is other work, and this only finds the reason to give for running it.
@@ -52,6 +55,10 @@ public final class Planner {
       decisions.add(shared.computeIfAbsent(decision, first -> first));
     }
     return new Plan(decisions, paired, used, matching.unpaired(Standing.DONE));
+  }
+
+  private static boolean lacksOutput(ItemRecord record) {
+    return record.output() == ItemRecord.NOT_WRITTEN || record.output() == ItemRecord.OVERWRITTEN;
   }
 
   private static void recognize(Policy policy, Matching matching) {
