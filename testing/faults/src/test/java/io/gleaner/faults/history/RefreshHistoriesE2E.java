@@ -41,7 +41,7 @@ class RefreshHistoriesE2E {
     };
   }
 
-  private static Map<String, String> servers() {
+  static Map<String, String> servers() {
     String broker = System.getenv().getOrDefault("GLEANER_TEST_BROKER", "");
     String ledger = System.getenv().getOrDefault("GLEANER_TEST_LEDGER", "");
     if (broker.isEmpty() || ledger.isEmpty()) {
