@@ -40,6 +40,7 @@ import static io.gleaner.settings.JobSettings.WORKER_CPUS;
 import static io.gleaner.settings.JobSettings.WORKER_MEMORY;
 
 import io.gleaner.config.SizeLimits;
+import io.gleaner.failure.GleanerException;
 import io.gleaner.item.Bytes;
 import io.gleaner.item.Chunk;
 import io.gleaner.item.Size;
@@ -304,6 +305,15 @@ public record HandlerSettings(Settings values) {
    *     that does not exist
    */
   public List<String> checkFirst(List<Bytes> command, Bytes item) {
+    // A refresh could give up good results for a command that fails every item.
+    GleanerException.refuseIf(
+        get(JobSettings.PLANNED)
+            && output() == null
+            && !isStream()
+            && command.stream()
+                .anyMatch(word -> word.text().replace("${", "").contains(OutputSettings.PLACE))
+            && CommandWords.keysAmong(List.of("output"), item).isEmpty(),
+        "The command has {output}, but no --output names the file that it stands for.");
     List<String> warnings = new ArrayList<>(words(command).check(item));
     if (columns() && !isStream()) {
       setup()

@@ -115,7 +115,7 @@ record Comparison(
     List<String> sentences = new ArrayList<>(new PlanReport(revision).sentences(wasInterrupted()));
     if (!revision.redo().equals(options.redo())) {
       sentences.add(
-          "this continues the redo that an earlier run has begun, so what that run has redone is kept.");
+          "this continues the redo that an earlier run has begun, so what that run has redone is kept. To start over, run the command once without the redo, and then with it.");
     }
     return sentences;
   }

@@ -200,6 +200,7 @@ public final class Rerun {
     if (options.mode() == Mode.REFRESH) {
       files.deleteWorkerLogs();
       ResultSources.accept(draft, options.sources().get());
+      draft.keepDeclaredInputs(options.work().inputTemplates());
       options
           .workingFolder()
           .ifPresent(here -> draft.runIn(here.toString(), /* mayChange= */ true));

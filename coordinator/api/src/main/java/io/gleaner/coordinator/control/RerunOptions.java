@@ -91,6 +91,14 @@ public record RerunOptions(
                             changes.add(
                                 "its folder was %s and is now %s".formatted(before, here))));
     ResultSources.changed(files, sources.get()).forEach(name -> changes.add(name + " has changed"));
+    // An input that was forgotten or mistyped would otherwise never be checked again.
+    files.declaredInputs().stream()
+        .filter(input -> !work.inputTemplates().contains(input))
+        .forEach(
+            input ->
+                changes.add(
+                    "its input %s is no longer declared with %s"
+                        .formatted(input, spell(naming, "--when-newer", "whenNewer()"))));
     return changes;
   }
 
@@ -98,7 +106,7 @@ public record RerunOptions(
   void requireChoice(JobName job, List<String> changes, int finished) {
     GleanerException.refuseIf(
         !changes.isEmpty() && finished > 0 && !newCommand && !redo.all(),
-        "Job %s has %s, but %s. Add %s to run all items again, or %s to keep the finished ones."
+        "Job %s has the results of %s, but %s. If that is intended, add %s to run all items again, or %s to keep the finished ones."
             .formatted(
                 job,
                 Texts.count(finished, "finished item"),

@@ -23,6 +23,7 @@ final class ShortRunHelp {
         -p, --parallelism N   Run N items at once. Default: one for each processor.
         --job NAME            Name the Job. Repeat the command to resume it.
         --refresh             With --job, run only what is new, failed or changed.
+        --when-newer FILE     An input whose changes count, such as '{reads}'.
         --max-attempts N      Try each item at most N times. Default: 3.
         --item-timeout D      Stop an attempt after this duration, such as 30s or 2h.
         --item-cpus N         Reserve N CPUs for each item.

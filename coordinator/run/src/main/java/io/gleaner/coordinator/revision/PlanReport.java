@@ -85,7 +85,7 @@ public final class PlanReport {
     return String.join(", ", parts)
         + "."
         + (redone > 0 && done > 0 && !revision.work.isNumbered()
-            ? " Redone items get new numbers, and come last in tables and in gleaner results -k."
+            ? " Redone items get new numbers, and come last in tables and in gleaner results -k; --refresh keeps the order of the list."
             : "");
   }
 

@@ -58,6 +58,14 @@ public final class Work {
     return files.hasInputs();
   }
 
+  /** Returns the declared inputs, with their placeholders. */
+  public List<String> inputTemplates() {
+    return Stream.of(JobSettings.WHEN_NEWER, JobSettings.SEND_INPUT)
+        .flatMap(setting -> handler.get(setting).stream())
+        .distinct()
+        .toList();
+  }
+
   /** Returns the settings of the workers. */
   public HandlerSettings handler() {
     return handler;

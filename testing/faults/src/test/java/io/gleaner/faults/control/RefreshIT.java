@@ -64,11 +64,20 @@ class RefreshIT extends ShellLines {
   }
 
   @Test
+  void anInputThatIsForgottenOrMistypedIsNotTakenAsUnchanged() {
+    run(0, "touch a; " + REFRESH + "--when-newer {} cat ::: a");
+
+    assertThat(run(2, REFRESH + "--when-newer {}.typo cat ::: a"))
+        .contains("its input {} is no longer declared");
+  }
+
+  @Test
   void whatCannotBeRightIsRefused() {
     assertThat(run(2, REFRESH + "echo {#} ::: a")).contains("cannot be used with {#}");
     assertThat(run(2, REFRESH + "--output {.}.out touch {output} ::: a.x ./a.y"))
         .contains("item 1", "item 2", "a.out");
     assertThat(run(2, REFRESH + "--redo 2 echo ::: a")).contains("the list has 1 item");
+    assertThat(run(2, REFRESH + "touch {output} ::: a ::: b")).contains("no --output");
     assertThat(run(2, "gleaner fill --job again --refresh ::: a"))
         .contains("must know the command");
   }

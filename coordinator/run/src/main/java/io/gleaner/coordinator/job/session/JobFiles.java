@@ -43,7 +43,7 @@ import org.jspecify.annotations.Nullable;
 public record JobFiles(StateFolder folder, String uid, OptionalLong deliveredBeforeUpgrade) {
   private static final Pattern JOB_FILE_NAME =
       Pattern.compile(
-          "(items|shown|republish|results|command|cluster|earlier|ended|known|list|next|folder|attempts|sources|order|sorting|past|stamps|plan)-.*");
+          "(items|shown|republish|results|command|cluster|earlier|ended|known|list|next|folder|attempts|sources|order|sorting|past|stamps|plan|inputs)-.*");
 
   /**
    * The prefix of the file that tells the next Job of this name to inherit an earlier Job's files.
@@ -203,6 +203,19 @@ public record JobFiles(StateFolder folder, String uid, OptionalLong deliveredBef
   /** Returns the journal of what the results were made from. */
   public StampJournal stamps() {
     return new StampJournal(file("stamps"));
+  }
+
+  /** Returns the inputs, with their placeholders, that the last refresh has declared. */
+  public List<String> declaredInputs() {
+    return read("inputs")
+        .filter(text -> !text.isEmpty())
+        .map(text -> List.of(text.split("\0", -1)))
+        .orElse(List.of());
+  }
+
+  /** Stores what {@link #declaredInputs} returns. */
+  public void keepDeclaredInputs(List<String> templates) {
+    folder.write(named("inputs"), String.join("\0", templates));
   }
 
   /** Returns what the Job remembers of its plan, if it was made from one. */
@@ -438,7 +451,7 @@ public record JobFiles(StateFolder folder, String uid, OptionalLong deliveredBef
     // those.
     String inherited =
         earlier().rewritten() == null
-            ? "results|folder|sources|shown-.*"
+            ? "results|folder|sources|inputs|shown-.*"
             : "folder|sources|shown-table-.*";
     moveFrom(other, inherited);
     moveFrom(other.draft(), ".*");
