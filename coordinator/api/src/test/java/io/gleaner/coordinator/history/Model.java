@@ -147,10 +147,7 @@ final class Model {
     if (!invocation.has("--refresh")) {
       doubt(it -> outcome.started().contains(it.sample));
     }
-    if (invocation.has("--update") && !recentLists.stream().allMatch(project.sheet()::equals)) {
-      // An update takes an edited row for a new item, which fails unseen if its input is gone.
-      doubt(it -> project.inputVersions(it.sample).contains(Project.GONE));
-    }
+
     add(outcome);
   }
 

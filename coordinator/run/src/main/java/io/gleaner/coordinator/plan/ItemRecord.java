@@ -30,11 +30,23 @@ public record ItemRecord(
   /** The file that held the item's standard output is gone. */
   public static final long RESULT_LOST = 3;
 
-  /** How an item has ended, and whether it was in the previous list. */
+  /**
+   * How an item has ended, and whether it was in the previous list. Records are matched in this
+   * order.
+   */
   public enum Standing {
     DONE,
     FAILED,
     /** The item is done, but has left the list. */
-    GONE
+    GONE,
+    /**
+     * The item has failed without starting, which says nothing against an earlier result of the
+     * same work.
+     */
+    NEVER_STARTED;
+
+    boolean isFailure() {
+      return this == FAILED || this == NEVER_STARTED;
+    }
   }
 }

@@ -46,8 +46,7 @@ public final class Planner {
         decision = toRun(policy, State.NEW, now);
       } else if (!used.get(record)) {
         decision = toRun(policy, State.CELL_CHANGED, now);
-      } else if (policy.redo().test(position)
-          && records.get(record).standing() != Standing.FAILED) {
+      } else if (policy.redo().test(position) && !records.get(record).standing().isFailure()) {
         decision = toRun(policy, State.REDO, now);
       } else {
         decision = decide(policy, records.get(record), list.get(position), now);
@@ -75,14 +74,14 @@ public final class Planner {
             standing,
             item -> Fingerprint.add(Fingerprint.add(Fingerprint.EMPTY, item.name()), item.cells()));
       }
-      matching.pairUniqueNames(EnumSet.of(Standing.DONE, Standing.FAILED));
+      matching.pairUniqueNames(EnumSet.complementOf(EnumSet.of(Standing.GONE)));
       matching.pairUniqueNames(EnumSet.allOf(Standing.class));
     }
   }
 
   /** Decides about an item whose record is known. */
   public static Decision decide(Policy policy, ItemRecord record, Identity item, FileState files) {
-    if (record.standing() == Standing.FAILED) {
+    if (record.standing().isFailure()) {
       return toRun(policy, State.FAILED, files);
     }
     State state = compare(policy, record, item, files);

@@ -38,6 +38,7 @@ final class RecordTable extends AbstractList<ItemRecord> {
   private final LongColumn offsets = new LongColumn();
   private final LongColumn starts = new LongColumn();
   private final BitSet failed = new BitSet();
+  private final BitSet neverStarted = new BitSet();
   private final BitSet lost = new BitSet();
   private final BitSet large = new BitSet();
   private final BitSet superseded = new BitSet();
@@ -101,6 +102,7 @@ final class RecordTable extends AbstractList<ItemRecord> {
     indexes.set(size(), index);
     starts.set(size(), work.files().hasInputs() ? result.startedAt() : 0);
     failed.set(size(), !result.done());
+    neverStarted.set(size(), result.attempt() == 0);
     large.set(size(), result.large().isThere());
     // An item that the current ledger does not have has no number.
     long position =
@@ -140,7 +142,7 @@ final class RecordTable extends AbstractList<ItemRecord> {
     int index = logIndexOf(at);
     Standing standing =
         failed.get(at)
-            ? Standing.FAILED
+            ? (neverStarted.get(at) ? Standing.NEVER_STARTED : Standing.FAILED)
             : log.earlier().stands(index) ? Standing.DONE : Standing.GONE;
     return new ItemRecord(
         index,

@@ -41,6 +41,7 @@ class PlannerTest {
       equal rows stay separate items            | REFRESH       | a1x a1y   | a1z a1z a1z | KEEP KEEP RUN
       a row that returns is still done          | REFRESH       | -a1x a2x  | a1x         | KEEP
       a failed row runs                         | REFRESH       | !a1x      | a1x         | RUN
+      a row that never started hides no result  | REFRESH       | -a1x ?a1y | a1y         | KEEP
       an update compares all bytes              | UPDATE        | a1x b1x   | a1y b1x     | RUN KEEP
       a finished key is not redone              | UPDATE_BY_KEY | a1x       | a2y         | KEEP
       rows with one key are told apart          | UPDATE_BY_KEY | !a1x a2x  | a1y a2y     | RUN KEEP
@@ -51,9 +52,12 @@ class PlannerTest {
     List<ItemRecord> records = new ArrayList<>();
     for (String row : before.split(" ", -1)) {
       Standing standing =
-          row.startsWith("!")
-              ? Standing.FAILED
-              : row.startsWith("-") ? Standing.GONE : Standing.DONE;
+          switch (row.charAt(0)) {
+            case '!' -> Standing.FAILED;
+            case '?' -> Standing.NEVER_STARTED;
+            case '-' -> Standing.GONE;
+            default -> Standing.DONE;
+          };
       records.add(
           new ItemRecord(
               records.size(),
