@@ -95,6 +95,11 @@ public record LedgerSpec(
     return stored.find() ? stored.group(1) : uid;
   }
 
+  /** Returns whether the Job may use the checkpoints of an earlier version. */
+  public boolean hasLineage() {
+    return !lineage("").isEmpty();
+  }
+
   /** Returns a copy with other {@link #parameters}. */
   public LedgerSpec withParameters(String other) {
     return new LedgerSpec(

@@ -87,6 +87,7 @@ public record EarlierJob(
   private static boolean neverHadItems(JobServers servers, JobSummary job) {
     return job.total() == 0
         && job.view().isOver()
+        && !job.spec().hasLineage()
         && !JobParameters.inputRule(job.spec().parameters()).updated()
         && !servers.files(job.uid()).haveEarlier()
         && JobFiles.left(servers.folder()).isEmpty()

@@ -311,6 +311,7 @@ public final class JobRun implements AutoCloseable {
         || !session().spec().sortsItems()
         || !session().opened().created()
         || files().haveEarlier()
+        || session().spec().hasLineage()
         || session().summary().mark() > 0) {
       return;
     }

@@ -72,6 +72,19 @@ class RefreshIT extends ShellLines {
   }
 
   @Test
+  void aMistakeInTheOptionsCostsNoCheckpointWhileNothingHasFinished() {
+    String command = "--checkpoints --max-attempts 1 sh step.sh ::: a";
+    write(
+        "step.sh",
+        "test -e $GLEANER_CHECKPOINT/half || { touch $GLEANER_CHECKPOINT/half; exit 1; }");
+    run(3, REFRESH + command);
+
+    assertThat(run(2, REFRESH + "--largest-first {}.typo " + command)).contains("a.typo");
+
+    run(0, REFRESH + command);
+  }
+
+  @Test
   void whatCannotBeRightIsRefused() {
     assertThat(run(2, REFRESH + "echo {#} ::: a")).contains("cannot be used with {#}");
     assertThat(run(2, REFRESH + "--output {.}.out touch {output} ::: a.x ./a.y"))

@@ -162,6 +162,7 @@ final class ForegroundRun extends Foreground {
   boolean isRefused(GleanerException error) {
     if (error.kind() != ErrorKind.CONFIGURATION
         || !session.opened().created()
+        || session.spec().hasLineage()
         || files.haveEarlier()) {
       return false;
     }
