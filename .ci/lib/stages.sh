@@ -15,8 +15,6 @@ stage_lint() {
   check lint_shell
   check luacheck --quiet common/src/main/resources/io/gleaner/ledger/redis
   check lint_python
-  # These two steps run for minutes, so they gain from the optimizing compiler that .mvn/jvm.config turns off.
-  export MAVEN_OPTS="-XX:TieredStopAtLevel=4 -Xms1g ${MAVEN_OPTS:-}"
   check maven -q --fail-at-end spotless:check
   ((failed)) || build_program -Pstrict -Dspotless.check.skip
 }
