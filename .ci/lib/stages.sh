@@ -79,10 +79,10 @@ stage_python_versions() {
 stage_joblib() {
   use_python
   use_hosts
-  start_beside env PYTHONPATH="$PWD/python/src" "$GLEANER_TEST_PYTHON" python/tests/joblib_suite.py -q
+  # joblib's own tests give their scripts only seconds, so nothing runs beside them.
+  check env PYTHONPATH="$PWD/python/src" "$GLEANER_TEST_PYTHON" python/tests/joblib_suite.py -q
   check pytest 'joblib and not quick' --numprocesses=2
   check pytest_on_rabbitmq 'joblib and not hosts' --numprocesses=0
-  check finish_beside
 }
 
 stage_ssh() {
