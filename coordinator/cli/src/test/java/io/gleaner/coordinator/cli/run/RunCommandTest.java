@@ -87,7 +87,7 @@ class RunCommandTest {
         "run --key id -- cat|add --update",
         "run --update --job x --key id -- cat ::: a ::: b|has no column 'id'",
         "run --update -- cat|--update goes by what was done under a name: add --job NAME.",
-        "run --update --job x --dry-run -- cat|leave out --update to see all items",
+        "run --refresh --update --job x -- cat|leave --update out",
         "run --update --job x -- cat {#}|{#} would begin at 1 again"
       })
   void wrong_usage_is_told_before_anything_is_started(String line, String sentence)
