@@ -20,6 +20,7 @@ import io.lettuce.core.codec.ByteArrayCodec;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -35,6 +36,9 @@ import java.util.concurrent.TimeUnit;
 final class ScriptReplay implements AutoCloseable {
   private static final int CLIENTS = 3;
   private static final int STEPS = 120;
+
+  /** How many further Jobs begin with items that an earlier version has done. */
+  private static final int REFRESHED_JOBS = 4;
 
   /** The maximum number of extra seeds that are tried in order to cover every wanted kind. */
   private static final int MOST_MORE = 200;
@@ -58,19 +62,22 @@ final class ScriptReplay implements AutoCloseable {
    * Replays a number of consecutive seeds, and then more until all the given kinds have occurred.
    */
   void replay(long first, int seeds, String... kinds) {
+    for (long seed = 0; seed < REFRESHED_JOBS; seed++) {
+      replay(seed, /* refreshed= */ true);
+    }
     Set<String> wanted = Set.of(kinds);
     for (long seed = first; seed < first + seeds || !seen.keySet().containsAll(wanted); seed++) {
       assertThat(seed)
           .as("the seed by which all of these were seen: %s; those were: %s", wanted, seen)
           .isLessThan(first + seeds + MOST_MORE);
-      replay(seed);
+      replay(seed, /* refreshed= */ false);
     }
   }
 
-  private void replay(long seed) {
+  private void replay(long seed, boolean refreshed) {
     Run run = new Run(seed);
     try {
-      run.all();
+      run.all(refreshed);
     } finally {
       run.close();
     }
@@ -153,9 +160,13 @@ final class ScriptReplay implements AutoCloseable {
       }
     }
 
-    private void all() {
-      LedgerSpec spec = traffic.spec();
+    private void all(boolean refreshed) {
+      // A filler puts no kept item into a chunk, but the random requests would.
+      LedgerSpec spec = refreshed ? traffic.spec().withChunk(0) : traffic.spec();
       step(0, new LedgerRequest.Open("uid-0", spec));
+      for (int sent = 0; refreshed && sent < 2; sent++) {
+        step(0, new LedgerRequest.Keep(0, BitSet.valueOf(new long[] {random.nextInt(16)})));
+      }
       traffic.opening(spec).forEach(request -> step(0, request));
       for (int step = 1; step < STEPS; step++) {
         int client = random.nextInt(CLIENTS);
