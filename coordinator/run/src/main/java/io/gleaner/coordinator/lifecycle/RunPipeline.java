@@ -10,7 +10,6 @@ import io.gleaner.coordinator.concurrent.StopSignal;
 import io.gleaner.coordinator.concurrent.StopToken;
 import io.gleaner.coordinator.concurrent.StoppedException;
 import io.gleaner.coordinator.input.ItemCursor;
-import io.gleaner.coordinator.input.ItemDigest;
 import io.gleaner.coordinator.input.ItemSource;
 import io.gleaner.coordinator.input.WatchedItems;
 import io.gleaner.coordinator.items.fill.BacklogFeeder;
@@ -155,8 +154,9 @@ final class RunPipeline {
    * the run is stopped. An error is thrown only after all workers have ended.
    */
   RunEnd execute(ItemSource given, Results results, WorkerBackend backend, RunOwner owner) {
-    if (!owner.isPlanned()) {
-      requirePlannedList(given);
+    if (!owner.isPlanned() && job.files().plannedList().isPresent()) {
+      // Another list must be refused before the inputs of its items are recorded.
+      filler(given, owner::notice).requireSameInput();
     }
     ItemSource input = watched(given);
     StopSignal over = new StopSignal();
@@ -183,22 +183,6 @@ final class RunPipeline {
           });
     } finally {
       over.request();
-    }
-  }
-
-  /**
-   * Refuses another list for a Job whose kept results belong to the positions of the planned one.
-   */
-  private void requirePlannedList(ItemSource input) {
-    if (session.opened().total() < 0 && job.files().earlier().rewritten() != null) {
-      ItemDigest.HighWaterMark planned = job.files().plan().orElseThrow().list();
-      try (ItemCursor items = input.items()) {
-        ItemDigest unused = planned.check(items);
-        if (items.next() != null) {
-          throw ItemDigest.HighWaterMark.otherInput(
-              "it has more than the " + planned.items() + " items of before.");
-        }
-      }
     }
   }
 

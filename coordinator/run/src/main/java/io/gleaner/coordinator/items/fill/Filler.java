@@ -25,6 +25,7 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.BitSet;
 import java.util.Deque;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
@@ -40,7 +41,8 @@ import java.util.function.LongConsumer;
  * mark. An item may then be published twice, which is harmless, but is never skipped.
  *
  * <p>A Job that sorts its items does not publish them by ascending index. Its mark therefore covers
- * the whole list from the start, and only the seal shows that all items are published.
+ * the whole list from the start, and only the seal shows that all items are published. So does the
+ * mark of a refreshed Job, whose kept items count as done wherever they are in the list.
  */
 public final class Filler {
   private static final Duration AUDIT_INTERVAL = Duration.ofSeconds(1);
@@ -57,6 +59,7 @@ public final class Filler {
   private final RetryLoop retry;
   private final Audit audit;
   private final CancelledItems cancelled;
+  private final Optional<HighWaterMark> planned;
   private HighWaterMark mark;
   private final Deque<HighWaterMark> unconfirmed = new ArrayDeque<>();
   private long passes;
@@ -104,6 +107,7 @@ public final class Filler {
             .<ItemSource>map(order -> new SortedItems(input, order, files.order()))
             .orElse(input);
     this.files = files;
+    this.planned = files.plannedList();
     this.retry = new RetryLoop(stopToken, notices);
     this.audit = new Audit(queue.admin());
     this.cancelled = new CancelledItems(session, input);
@@ -170,6 +174,7 @@ public final class Filler {
     if (input instanceof SortedItems sorted) {
       sort(sorted);
     }
+    planned.ifPresent(this::markAhead);
     declare();
     Thread unused = Background.run("proof", returnCheck, error -> {});
     try {
@@ -191,14 +196,15 @@ public final class Filler {
 
   /**
    * Throws a configuration error unless the input begins with the items that the Job already has.
-   * For a sealed Job, the input must have exactly those items.
+   * For a sealed or refreshed Job, the input must have exactly those items.
    */
   public void requireSameInput() {
+    HighWaterMark known = planned.orElse(mark);
     try (ItemCursor cursor = input.items()) {
-      ItemDigest unused = mark.check(mark.items() == 0 ? cursor : cursor.watchedBy(this::count));
-      if (session.opened().total() >= 0 && cursor.next() != null) {
+      ItemDigest unused = known.check(mark.items() == 0 ? cursor : cursor.watchedBy(this::count));
+      if ((planned.isPresent() || session.opened().total() >= 0) && cursor.next() != null) {
         throw HighWaterMark.otherInput(
-            "it has more than the " + mark.items() + " items of before.");
+            "it has more than the " + known.items() + " items of before.");
       }
     }
     checked = -1;
@@ -216,6 +222,10 @@ public final class Filler {
             files.earlier().rewritten() == null ? 0 : files.earlier().standing().length());
     HighWaterMark all = sorted.sort(accepted, retry.stopToken(), this::count);
     checked = -1;
+    markAhead(all);
+  }
+
+  private void markAhead(HighWaterMark all) {
     itemsRead = all.items();
     if (all.items() > mark.items()) {
       advance(all);
@@ -224,7 +234,11 @@ public final class Filler {
 
   /** Returns whether items below the mark may still have to be published for the first time. */
   private boolean isMarkAhead() {
-    return input instanceof SortedItems && session.summary().total() < 0;
+    return marksAhead() && session.summary().total() < 0;
+  }
+
+  private boolean marksAhead() {
+    return input instanceof SortedItems || planned.isPresent();
   }
 
   /** Ensures that the queue exists and holds every unfinished item below the high-water mark. */
@@ -263,7 +277,7 @@ public final class Filler {
   private void restore(String sentence) {
     recreateQueueIfLost();
     if (files.mayMissItems() && !session.summary().ended()) {
-      // Until a sorted Job is sealed, each pass publishes all unfinished items anyway.
+      // While the mark is ahead, each pass publishes all unfinished items anyway.
       if (!isMarkAhead()) {
         publishMissing(sentence);
       }
@@ -348,7 +362,7 @@ public final class Filler {
     if (passes++ > 0) {
       restore(QUEUE_RECREATED);
     }
-    if (input instanceof SortedItems) {
+    if (marksAhead()) {
       long unused = publishMarked(session.read(LedgerReading::settled));
       return new FillResult(mark.items(), true);
     }

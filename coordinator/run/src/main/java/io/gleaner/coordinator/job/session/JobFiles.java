@@ -1,6 +1,7 @@
 package io.gleaner.coordinator.job.session;
 
 import io.gleaner.config.StateFolder;
+import io.gleaner.coordinator.input.ItemDigest;
 import io.gleaner.coordinator.input.Spool;
 import io.gleaner.coordinator.job.upgrade.FolderUpgrade;
 import io.gleaner.coordinator.plan.ListCounts;
@@ -221,6 +222,13 @@ public record JobFiles(StateFolder folder, String uid, OptionalLong deliveredBef
   /** Returns what the Job remembers of its plan, if it was made from one. */
   public Optional<PlanNote> plan() {
     return read("plan").map(PlanNote::parse);
+  }
+
+  /**
+   * Returns the length and checksum of the list, if the Job keeps results by their positions in it.
+   */
+  public Optional<ItemDigest.HighWaterMark> plannedList() {
+    return plan().filter(note -> earlier().rewritten() != null).map(PlanNote::list);
   }
 
   /** Durably stores the note that {@link #plan} returns. */
