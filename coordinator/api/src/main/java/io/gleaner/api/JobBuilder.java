@@ -848,7 +848,9 @@ public final class JobBuilder {
             description.ledgerSpec(InputRule.RAW),
             work,
             backend.workingFolder(),
-            () -> CommandSources.of(description, env),
+            mode == RerunOptions.Mode.REFRESH
+                ? JobException.translating(() -> CommandSources.of(description, env))
+                : Map.of(),
             newCommand,
             redo,
             Naming.METHOD);

@@ -20,7 +20,6 @@ import io.gleaner.failure.GleanerException;
 import io.gleaner.item.WorkItem;
 import io.gleaner.ledger.ItemResult;
 import io.gleaner.ledger.JobSummary;
-import io.gleaner.ledger.LedgerReading;
 import io.gleaner.ledger.Phase;
 import io.gleaner.ledger.ResultPage;
 import java.nio.file.Path;
@@ -46,7 +45,7 @@ record Comparison(
     JobFiles files,
     Results results,
     StopToken stop) {
-  /** Stands for the uid of the Job before the first of a name. */
+  /** The uid in the names of files that are written while a name has no Job yet. */
   static final String NO_JOB = "none";
 
   private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
@@ -114,8 +113,7 @@ record Comparison(
   List<String> report(Revision revision) {
     List<String> sentences = new ArrayList<>(new PlanReport(revision).sentences(wasInterrupted()));
     if (!revision.redo().equals(options.redo())) {
-      sentences.add(
-          "this continues the redo that an earlier run has begun, so what that run has redone is kept. To start over, run the command once without the redo, and then with it.");
+      sentences.add(options.continuedRedoNotice());
     }
     return sentences;
   }
@@ -126,8 +124,8 @@ record Comparison(
   }
 
   /**
-   * A redo is over once a run has completed it, or once a run without it follows one that has
-   * failed.
+   * Returns the marks of the redo that this run must continue. There are none if the last run has
+   * completed the Job, or if it ended with failures and this run asks for no redo.
    */
   private Set<String> begunRedo(JobSummary job) {
     boolean delivered = job.ended() && files.shownBytes() > 0;
@@ -167,9 +165,7 @@ record Comparison(
               .formatted(job.job()),
           e);
     }
-    BitSet done = job.read(LedgerReading::settled);
-    job.read(ledger -> ledger.indexesAwaiting(LedgerReading.PendingStep.REPUBLISH))
-        .forEach(index -> done.clear(Math.toIntExact(index)));
+    BitSet done = job.endedItems();
     for (long next = 0; next >= 0; ) {
       long from = next;
       var page = job.read(ledger -> ledger.deadLetters(from, PAGE_ITEMS));

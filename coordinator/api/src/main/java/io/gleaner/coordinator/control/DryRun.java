@@ -40,7 +40,7 @@ public record DryRun(
   public void show(JobName job) {
     StateFolder scratch = scratch(job);
     try {
-      if (!job.isGenerated()
+      if ((!job.isGenerated() || locator.folder(job).exists())
           && (locator.configured().isPresent()
               || JobLocator.hasEmbeddedData(locator.folder(job)))) {
         locator.use(job, servers -> showStored(servers, scratch));

@@ -199,7 +199,7 @@ public final class Rerun {
     EarlierResults results = NextVersion.write(revision, draft);
     if (options.mode() == Mode.REFRESH) {
       files.deleteWorkerLogs();
-      ResultSources.accept(draft, options.sources().get());
+      ResultSources.accept(draft, options.sources());
       draft.keepDeclaredInputs(options.work().inputTemplates());
       options
           .workingFolder()

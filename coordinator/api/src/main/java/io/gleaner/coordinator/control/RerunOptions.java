@@ -15,14 +15,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Supplier;
 
 /**
  * What a run or a fill wants of the results that its Job's name already has.
  *
  * @param asked the ledger's settings, without a rule for the input
  * @param workingFolder the folder in which the commands run, if it is on this machine
- * @param sources supplies the digests of the scripts and variables
+ * @param sources the digests of the scripts and variables, which only a refresh needs. They are
+ *     taken once, so that the plan is stored with those from which it was made.
  * @param newCommand whether results are kept although the command, its folder or its sources differ
  * @param naming how the caller spells its options
  */
@@ -31,7 +31,7 @@ public record RerunOptions(
     LedgerSpec asked,
     Work work,
     Optional<Path> workingFolder,
-    Supplier<Map<String, String>> sources,
+    Map<String, String> sources,
     boolean newCommand,
     Redo redo,
     Naming naming) {
@@ -90,7 +90,7 @@ public record RerunOptions(
                         before ->
                             changes.add(
                                 "its folder was %s and is now %s".formatted(before, here))));
-    ResultSources.changed(files, sources.get()).forEach(name -> changes.add(name + " has changed"));
+    ResultSources.changed(files, sources).forEach(name -> changes.add(name + " has changed"));
     // An input that was forgotten or mistyped would otherwise never be checked again.
     files.declaredInputs().stream()
         .filter(input -> !work.inputTemplates().contains(input))
@@ -113,6 +113,15 @@ public record RerunOptions(
                 String.join(", and ", changes),
                 spell(naming, "--redo-all", "redoAll()"),
                 spell(naming, "--new-command", "newCommand()")));
+  }
+
+  /** Returns the notice that a redo is continued instead of begun. */
+  String continuedRedoNotice() {
+    return "this continues the redo that an earlier run has begun, so what that run has redone is kept. To start over, run the command once without %s, and then with it."
+        .formatted(
+            redo.all()
+                ? spell(naming, "--redo-all", "redoAll()")
+                : spell(naming, "--redo", "redo()"));
   }
 
   private static String spell(Naming naming, String flag, String method) {

@@ -154,7 +154,7 @@ final class InProcessRun implements Caller, ListInput, RunOwner {
         job.ledgerSpec(InputRule.RAW),
         new Work(job.handler(), job.command(), key, destinations()),
         Optional.empty(),
-        () -> CommandSources.of(job, env()),
+        CommandSources.of(job, env()),
         invocation.has("--new-command"),
         new Redo(invocation.has("--redo-all"), invocation.redone().map(Set::of).orElse(Set.of())),
         Naming.FLAG);

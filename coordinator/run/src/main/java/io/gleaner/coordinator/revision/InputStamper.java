@@ -7,7 +7,6 @@ import io.gleaner.coordinator.store.StampJournal;
 import io.gleaner.item.Bytes;
 import io.gleaner.item.Chunk;
 import io.gleaner.item.WorkItem;
-import io.gleaner.ledger.LedgerReading;
 import io.gleaner.ledger.LedgerRequest;
 import io.gleaner.settings.JobSettings;
 import java.util.BitSet;
@@ -38,10 +37,7 @@ public final class InputStamper implements Consumer<WorkItem> {
     this.work = work;
     this.journal = files.stamps();
     this.firstIndex = files.earlier().count();
-    this.ignored = session.read(LedgerReading::settled);
-    session
-        .read(ledger -> ledger.indexesAwaiting(LedgerReading.PendingStep.REPUBLISH))
-        .forEach(index -> ignored.clear(Math.toIntExact(index)));
+    this.ignored = session.endedItems();
     // A worker of a killed run may go on with the inputs that were recorded then.
     session.read(ledger -> ledger.leasedItems(Integer.MAX_VALUE)).stream()
         .filter(item -> !Chunk.is(item.index()))

@@ -135,7 +135,7 @@ public final class FillCommand extends CommonOptions implements Callable<Integer
             spec,
             unknown,
             Optional.empty(),
-            Map::of,
+            Map.of(),
             /* newCommand= */ false,
             Redo.NOTHING,
             Naming.FLAG);

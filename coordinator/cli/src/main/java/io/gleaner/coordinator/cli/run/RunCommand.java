@@ -46,6 +46,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.function.Consumer;
@@ -295,7 +296,9 @@ public final class RunCommand extends CommonOptions implements Callable<Integer>
         description.ledgerSpec(InputRule.RAW),
         workOf(description),
         workingFolder,
-        () -> CommandSources.of(description, context.env()),
+        options.items.mode() == RerunOptions.Mode.REFRESH
+            ? CommandSources.of(description, context.env())
+            : Map.of(),
         finished.newCommand,
         finished.redo(),
         Naming.FLAG);

@@ -13,6 +13,7 @@ import io.gleaner.ledger.LedgerReading.NumberedDeadLetter;
 import io.gleaner.ledger.LedgerReply;
 import io.gleaner.ledger.LedgerRequest;
 import io.gleaner.ledger.LedgerSpec;
+import java.util.BitSet;
 import java.util.List;
 import java.util.UUID;
 import java.util.function.Function;
@@ -280,6 +281,14 @@ public record JobSession(
     return read(LedgerReading::summary)
         .filter(found -> found.uid().equals(uid()))
         .orElseThrow(() -> gone(job));
+  }
+
+  /** Returns the indexes of the items that are done, or have failed and are not being retried. */
+  public BitSet endedItems() {
+    BitSet ended = read(LedgerReading::settled);
+    read(ledger -> ledger.indexesAwaiting(LedgerReading.PendingStep.REPUBLISH))
+        .forEach(index -> ended.clear(Math.toIntExact(index)));
+    return ended;
   }
 
   /** Makes the ledger check the Job's deadline, which it does only when it handles a request. */

@@ -8,8 +8,6 @@ import io.gleaner.coordinator.results.output.OutputPrinter.OutputClosedException
 import io.gleaner.coordinator.results.output.Results;
 import io.gleaner.ledger.ItemResult;
 import io.gleaner.ledger.JobView;
-import io.gleaner.ledger.LedgerReading;
-import io.gleaner.ledger.LedgerReading.PendingStep;
 import io.gleaner.ledger.LedgerRequest;
 import io.gleaner.ledger.ResultPage;
 import java.time.Duration;
@@ -163,10 +161,7 @@ public final class Collector {
   /** Marks the logged failures whose items have since been put back for a retry. */
   public static void notePutBack(JobSession session, Results results) {
     if (results.hasFailures() && !session.summary().ended()) {
-      BitSet ended = session.read(LedgerReading::settled);
-      session
-          .read(ledger -> ledger.indexesAwaiting(PendingStep.REPUBLISH))
-          .forEach(index -> ended.clear(Math.toIntExact(index)));
+      BitSet ended = session.endedItems();
       results.putBack(index -> !ended.get(Math.toIntExact(index)));
     }
   }
