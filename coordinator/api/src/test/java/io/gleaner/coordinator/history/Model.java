@@ -1,5 +1,6 @@
 package io.gleaner.coordinator.history;
 
+import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -146,6 +147,11 @@ final class Model {
     doubt(it -> listed.contains(it.sample) && !isValid(it));
     if (!invocation.has("--refresh")) {
       doubt(it -> outcome.started().contains(it.sample));
+      if (outcome.exitCode() == Driver.Outcome.STOPPED) {
+        // By the released rule, any new entry makes a folder newer, so the run may have planned
+        // these again.
+        doubt(it -> listed.contains(it.sample) && hasHiddenFolder(it.sample));
+      }
     }
 
     add(outcome);
@@ -166,6 +172,11 @@ final class Model {
         results.add(result);
       }
     }
+  }
+
+  private boolean hasHiddenFolder(Sample sample) {
+    return project.declared(sample).stream()
+        .anyMatch(input -> Files.isDirectory(project.path(input + "/.cache")));
   }
 
   private void doubt(Predicate<Result> which) {
