@@ -111,7 +111,10 @@ public record PrivateFile(Path path) {
 
   /** Removes from a folder the temporary files of all items of a Job. */
   public static void removeAll(Path folder, String job) {
-    try (DirectoryStream<Path> items = Files.newDirectoryStream(folder, PREFIX + job + ".*")) {
+    String prefix = PREFIX + job + ".";
+    try (DirectoryStream<Path> items =
+        Files.newDirectoryStream(
+            folder, entry -> String.valueOf(entry.getFileName()).startsWith(prefix))) {
       items.forEach(PrivateFile::remove);
     } catch (IOException e) {
       // The folder cannot be listed, normally because it has been removed with everything in it.

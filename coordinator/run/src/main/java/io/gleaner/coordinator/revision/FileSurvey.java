@@ -12,23 +12,23 @@ import io.gleaner.settings.OutputSettings;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * Looks at the files of items. It walks each input folder once, without the Job's own files. Not
- * thread-safe.
+ * Looks at the files of items. It remembers each input folder that it has walked, without the Job's
+ * own files. Thread-safe.
  */
 final class FileSurvey {
   private final Work work;
   private final List<FingerprintIndex> ownFiles;
-  private final Map<Bytes, FileStamp> folders = new HashMap<>();
+  private final Map<Bytes, FileStamp> folders = new ConcurrentHashMap<>();
 
   /**
    * Creates a survey that ignores the run's destinations, and the paths with these fingerprints.

@@ -1,5 +1,6 @@
 package io.gleaner.coordinator.revision;
 
+import io.gleaner.coordinator.concurrent.ParallelMap;
 import io.gleaner.coordinator.concurrent.StopToken;
 import io.gleaner.coordinator.job.session.JobFiles;
 import io.gleaner.coordinator.plan.Decision;
@@ -19,8 +20,10 @@ import io.gleaner.item.WorkItem;
 import io.gleaner.ledger.ItemResult;
 import java.nio.file.Files;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.BitSet;
+import java.util.Deque;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
@@ -33,6 +36,9 @@ import org.jspecify.annotations.Nullable;
 
 /** The comparison of a new list with what a Job has recorded. Making it changes nothing. */
 public final class Revision {
+  private static final int BATCH_ITEMS = 2_000;
+  private static final int BATCH_BYTES = 1 << 20;
+
   final JobFiles files;
   final ResultLog log;
   final NewList list;
@@ -89,15 +95,37 @@ public final class Revision {
     redoMarks.addAll(redo.marks(list.identities()));
     this.policy = refresh == null ? work.updating() : work.refreshing(redo::covers);
     Iterator<WorkItem> items = list.items();
+    Deque<FileState> surveyed = new ArrayDeque<>();
     this.plan =
         Planner.plan(
             policy,
             records,
             list.identities(),
             () -> {
-              stop.goOnOrThrow(Duration.ZERO);
-              return look(items.next(), arriving);
+              if (surveyed.isEmpty()) {
+                surveyed.addAll(surveySome(items, arriving, stop));
+              }
+              return surveyed.remove();
             });
+  }
+
+  /**
+   * Looks at the files of the next items side by side, which matters most on a network file system.
+   */
+  private List<FileState> surveySome(
+      Iterator<WorkItem> items, Map<Bytes, Long> arriving, StopToken stop) {
+    List<WorkItem> some = new ArrayList<>();
+    for (long bytes = 0; items.hasNext() && some.size() < BATCH_ITEMS && bytes < BATCH_BYTES; ) {
+      WorkItem item = items.next();
+      some.add(item);
+      bytes += item.body().size();
+    }
+    return ParallelMap.apply(
+        some,
+        item -> {
+          stop.goOnOrThrow(Duration.ZERO);
+          return look(item, arriving);
+        });
   }
 
   private List<ItemResult> blankResults(BitSet indexes) {
@@ -151,7 +179,9 @@ public final class Revision {
     for (FileState.Input input : state.inputs()) {
       if (input.version().isPresent()
           && input.version().getAsLong() != stamps.get((int) item.index(), input.name())) {
-        unlikeStamps.set((int) item.index());
+        synchronized (unlikeStamps) {
+          unlikeStamps.set((int) item.index());
+        }
       }
     }
     Long version = arriving.isEmpty() ? null : arriving.get(work.files().output(item));

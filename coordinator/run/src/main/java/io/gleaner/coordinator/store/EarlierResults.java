@@ -1,16 +1,22 @@
 package io.gleaner.coordinator.store;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.json.JsonMapper;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.core.JsonParser;
 import io.gleaner.coordinator.plan.KeptItems;
 import io.gleaner.disk.FileErrors;
 import java.io.IOException;
+import java.io.StringWriter;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Base64;
 import java.util.BitSet;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.OptionalLong;
 import java.util.UUID;
+import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,6 +41,8 @@ public record EarlierResults(
     long shown,
     BitSet standing,
     @Nullable Rewritten rewritten) {
+  private static final JsonFactory JSON = new JsonFactory();
+
   /**
    * A log that begins with the results of items that have left the list, and goes on with those
    * that the list has kept.
@@ -62,16 +70,25 @@ public record EarlierResults(
     if (!Files.exists(file)) {
       return none(uid);
     }
-    try {
-      JsonNode json = new JsonMapper().readTree(file.toFile());
+    // A JsonMapper would take longer to create than a short list takes to plan.
+    try (JsonParser json = JSON.createParser(file.toFile())) {
+      Map<String, String> fields = new HashMap<>();
+      for (json.nextToken(); json.nextFieldName() != null; ) {
+        json.nextToken();
+        fields.put(json.currentName(), json.getText());
+      }
+      ToLongFunction<String> number = name -> Long.parseLong(fields.getOrDefault(name, "0"));
+      if (!fields.containsKey("uid")) {
+        throw new IOException("it is damaged");
+      }
       return new EarlierResults(
-          json.path("uid").asText(),
-          json.path("count").longValue(),
-          json.path("bytes").longValue(),
-          json.path("shown").longValue(),
-          BitSet.valueOf(json.path("standing").binaryValue()),
-          json.has("listed")
-              ? new Rewritten(json.path("listed").intValue(), json.path("gone").intValue())
+          fields.get("uid"),
+          number.applyAsLong("count"),
+          number.applyAsLong("bytes"),
+          number.applyAsLong("shown"),
+          BitSet.valueOf(Base64.getDecoder().decode(fields.getOrDefault("standing", ""))),
+          fields.containsKey("listed")
+              ? new Rewritten((int) number.applyAsLong("listed"), (int) number.applyAsLong("gone"))
               : null);
     } catch (IOException e) {
       throw FileErrors.reading(file, e);
@@ -80,12 +97,23 @@ public record EarlierResults(
 
   /** Returns this value as JSON, for {@link #read}. */
   public String json() {
-    ObjectNode json = new JsonMapper().createObjectNode().put("uid", uid).put("count", count);
-    json.put("bytes", bytes).put("shown", shown).put("standing", standing.toByteArray());
-    if (rewritten != null) {
-      json.put("listed", rewritten.listed).put("gone", rewritten.gone);
+    StringWriter text = new StringWriter();
+    try (JsonGenerator json = JSON.createGenerator(text)) {
+      json.writeStartObject();
+      json.writeStringField("uid", uid);
+      json.writeNumberField("count", count);
+      json.writeNumberField("bytes", bytes);
+      json.writeNumberField("shown", shown);
+      json.writeBinaryField("standing", standing.toByteArray());
+      if (rewritten != null) {
+        json.writeNumberField("listed", rewritten.listed);
+        json.writeNumberField("gone", rewritten.gone);
+      }
+      json.writeEndObject();
+    } catch (IOException e) {
+      throw new UncheckedIOException("writing to memory", e);
     }
-    return json.toString();
+    return text.toString();
   }
 
   boolean has(long index) {

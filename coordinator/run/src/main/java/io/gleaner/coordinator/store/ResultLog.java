@@ -1,16 +1,19 @@
 package io.gleaner.coordinator.store;
 
+import io.gleaner.coordinator.concurrent.ParallelMap;
 import io.gleaner.disk.AppendChannel;
 import io.gleaner.disk.FileErrors;
 import io.gleaner.disk.LineReader;
 import io.gleaner.failure.ErrorKind;
 import io.gleaner.failure.GleanerException;
+import io.gleaner.item.Bytes;
 import io.gleaner.ledger.ItemResult;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Objects;
@@ -29,6 +32,8 @@ import org.jspecify.annotations.Nullable;
  * same log. The line of a large output has the path of a file in the log's {@link OutputFolder}.
  */
 public final class ResultLog implements ResultSink {
+  private static final int BATCH_BYTES = 1 << 19;
+
   private final Path file;
   private final String job;
   private final EarlierResults earlier;
@@ -378,23 +383,23 @@ public final class ResultLog implements ResultSink {
     }
     LineReader some = reader(from);
     while (some.end() < to) {
-      reader.accept(entry(some));
+      List<Line> batch = new ArrayList<>();
+      for (long last = Math.min(to, some.end() + BATCH_BYTES); some.end() < last; ) {
+        batch.add(nextLine(some));
+      }
+      ParallelMap.apply(batch, this::decode).forEach(reader);
     }
     return some.end();
   }
 
   /** Returns the result at a byte offset. Only one thread may call this method. */
   public ItemResult at(long offset) {
-    return entry(readerAt(offset)).outcome();
+    return decode(nextLine(readerAt(offset))).outcome();
   }
 
   /** Returns the line of the result that {@link #at} would return. */
   byte[] lineAt(long offset) {
-    LineReader reader = readerAt(offset);
-    if (!reader.next()) {
-      throw FileErrors.reading(file, new IOException("no outcome at byte " + offset));
-    }
-    return reader.line();
+    return nextLine(readerAt(offset)).bytes().array();
   }
 
   private LineReader readerAt(long offset) {
@@ -411,17 +416,19 @@ public final class ResultLog implements ResultSink {
         : new LineReader(file, Objects.requireNonNull(followed), from);
   }
 
-  private Entry entry(LineReader reader) {
+  /** The lock keeps a status from being overwritten while its line is read. */
+  private synchronized Line nextLine(LineReader reader) {
+    if (!reader.next()) {
+      throw FileErrors.reading(file, new IOException("no outcome at byte " + reader.offset()));
+    }
+    return new Line(reader.offset(), reader.end(), Bytes.wrap(reader.line()));
+  }
+
+  private Entry decode(Line line) {
     try {
-      // The lock keeps a status from being overwritten while its line is read.
-      synchronized (this) {
-        if (!reader.next()) {
-          throw new IOException("no outcome at byte " + reader.offset());
-        }
-      }
       // The log and its folder may have been renamed since the line was written.
-      ItemResult result = outputs.locate(ResultLine.decode(reader.line()));
-      return new Entry(reader.offset(), reader.end(), result);
+      return new Entry(
+          line.offset(), line.end(), outputs.locate(ResultLine.decode(line.bytes().array())));
     } catch (IOException e) {
       throw FileErrors.reading(file, e);
     }
@@ -512,6 +519,8 @@ public final class ResultLog implements ResultSink {
       throw FileErrors.reading(file, e);
     }
   }
+
+  private record Line(long offset, long end, Bytes bytes) {}
 
   /** A result, with the byte offsets at which its line begins and ends. */
   public record Entry(long offset, long end, ItemResult outcome) {}

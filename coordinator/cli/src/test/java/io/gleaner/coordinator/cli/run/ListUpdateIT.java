@@ -95,6 +95,26 @@ class ListUpdateIT {
     assertThat(said.toString(UTF_8)).containsOnlyOnce("would fail").contains("item 1", "key b");
   }
 
+  @Test
+  void aRefreshOfManyItemsRunsTheChangedOneAndPrintsAllInOrder() throws IOException {
+    StringBuilder list = new StringBuilder();
+    for (int item = 0; item < 2_500; item++) {
+      list.append(Files.createFile(home.resolve("in" + item))).append('\n');
+    }
+    String echoIndex =
+        "s/.*\"index\":([0-9]+).*/{\"index\":\\1,\"ok\":true,\"result\":\"\\1\\\\n\"}/";
+    String[] refresh = {
+      "--refresh", "-k", "--when-newer", "{}", "--handler=stream", "--", "sed", "-uE", echoIndex
+    };
+    assertThat(run(list.toString(), refresh)).as(said::toString).isZero();
+    String first = printed();
+    Files.writeString(home.resolve("in2222"), "changed");
+
+    assertThat(run(list.toString(), refresh)).isZero();
+    assertThat(said.toString(UTF_8)).contains("1 changed, 2,499 up to date");
+    assertThat(printed()).hasLineCount(2_500).isEqualTo(first);
+  }
+
   private String printed() {
     String text = out.toString(UTF_8);
     out.reset();
