@@ -75,6 +75,10 @@ enum ModelFault {
    * does it also bury the items that fit nowhere.
    */
   FEED,
+  /** A coordinator reads the found items, passes a barrier and adds them to the backlog. */
+  FEED_FOUND,
+  /** A coordinator adds the found items to the backlog without a barrier. */
+  HASTY_FEED,
   /** A coordinator wrongly decides that an item of the backlog fits nowhere. */
   MISJUDGE,
   /**

@@ -39,14 +39,17 @@ record ModelSizes(List<Size> workers, List<Size> items, int maxParked) {
   /** Returns the request with which a coordinator replaces the backlog with the first items. */
   LedgerRequest feed(long count) {
     return new LedgerRequest.AddToBacklog(
-        0,
-        true,
-        LongStream.range(0, count)
-            .mapToObj(
-                index ->
-                    new Backlog.Entry(
-                        new WorkItem(index, Bytes.EMPTY), new Needs(ofItem(index), 0), index))
-            .toList());
+        0, true, LongStream.range(0, count).mapToObj(this::entry).toList());
+  }
+
+  /** Returns the request with which a coordinator adds the found items to the backlog. */
+  LedgerRequest feedFound(LedgerState ledger) {
+    return new LedgerRequest.AddToBacklog(
+        0, false, ledger.found.keySet().stream().map(this::entry).toList());
+  }
+
+  private Backlog.Entry entry(long index) {
+    return new Backlog.Entry(new WorkItem(index, Bytes.EMPTY), new Needs(ofItem(index), 0), index);
   }
 
   static LedgerRequest allowGrowth() {

@@ -317,6 +317,12 @@ final class Moves {
         ModelFault.FEED,
         () -> "the leader feeds the backlog",
         world -> model.ask(world, "u", sizes.feed(world.ledger.mark)));
+    if (!from.ledger.found.isEmpty()) {
+      Consumer<World> barrier = model::sync;
+      Consumer<World> feed = world -> model.ask(world, "u", sizes.feedFound(world.ledger));
+      fault(ModelFault.FEED_FOUND, () -> "the leader feeds found items", barrier.andThen(feed));
+      fault(ModelFault.HASTY_FEED, () -> "the leader feeds found items without a barrier", feed);
+    }
     for (long index : from.ledger.backlog.keySet()) {
       Supplier<String> name = () -> "the leader buries item " + index + " as unfit";
       Consumer<World> bury = world -> model.ask(world, "u", ModelSizes.bury(index));

@@ -11,8 +11,10 @@ import static io.gleaner.worker.state.ModelFault.EARLY_EXPIRY;
 import static io.gleaner.worker.state.ModelFault.EXCUSE;
 import static io.gleaner.worker.state.ModelFault.FAILURE;
 import static io.gleaner.worker.state.ModelFault.FEED;
+import static io.gleaner.worker.state.ModelFault.FEED_FOUND;
 import static io.gleaner.worker.state.ModelFault.FILLER_CRASH;
 import static io.gleaner.worker.state.ModelFault.FREEZE;
+import static io.gleaner.worker.state.ModelFault.HASTY_FEED;
 import static io.gleaner.worker.state.ModelFault.HASTY_SEAL;
 import static io.gleaner.worker.state.ModelFault.HOST_FAILURE;
 import static io.gleaner.worker.state.ModelFault.LEAD_LOST;
@@ -170,6 +172,16 @@ class ProtocolModelTest {
   void skippingTheSettlingPeriodWhileWorkersLiveRunsAnItemTwice() {
     Explorer.Report report = Explorer.explore(Model.whole(Setup.of(1, WRONGLY_ALONE, REDELIVERY)));
     assertThat(report.violation()).as("%s", report).startsWith(ProtocolInvariants.LEASE);
+  }
+
+  @Test
+  void foundItemsMayEnterTheBacklogOnlyAfterABarrier() {
+    Setup hasty = Setup.of(1, FEED, HASTY_FEED, ROLLBACK).workers(1).finding(1).needing(1, 1);
+    Explorer.Report report = Explorer.explore(Model.whole(hasty));
+
+    // The found item is counted in place of its lost finder, so the Job ends without the finder.
+    assertThat(report.violation()).as("%s", report).startsWith(ProtocolInvariants.ORDER);
+    explore(Setup.of(1, FEED, FEED_FOUND, ROLLBACK).workers(1).finding(1).needing(1, 1));
   }
 
   static void explore(Setup setup) {
