@@ -129,7 +129,8 @@ public final class BacklogFeeder {
 
   /** Adds some of the items that other items have found, and returns the index after them. */
   private long addFound(long from, long to, BitSet settled) {
-    List<WorkItem> found = session.read(ledger -> ledger.found(from, to));
+    // If Redis lost a finder's commit, other items would get the indexes of these.
+    List<WorkItem> found = session.durably(() -> session.read(ledger -> ledger.found(from, to)));
     found.forEach(item -> add(item, item.index(), settled));
     return found.isEmpty() ? to : found.get(found.size() - 1).index() + 1;
   }
