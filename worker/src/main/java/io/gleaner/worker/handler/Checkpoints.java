@@ -67,6 +67,11 @@ public record Checkpoints(Places places, LongConsumer attempted, Consumer<String
       if (versions(own).equals(before)) {
         return outcome.leaving(attempt.ranOutOfTime() ? Checkpoint.STUCK : Checkpoint.UNCHANGED);
       }
+      if (attempt.addedItems()) {
+        notices.accept(
+            "[%s] the items that this attempt added were dropped, because it did not finish. Keep their list in the checkpoint, and add them all in the attempt that finishes."
+                .formatted(assignment.describe()));
+      }
       return (attempt.ranOutOfTime() ? outcome.as(Kind.CHECKPOINTED) : outcome)
           .leaving(Checkpoint.CHANGED);
     } catch (InterruptedIOException e) {

@@ -28,4 +28,9 @@ public interface RunningAttempt {
   default boolean ranOutOfTime() {
     return false;
   }
+
+  /** Returns true if the handler has added items, which count only if the attempt succeeds. */
+  default boolean addedItems() {
+    return false;
+  }
 }

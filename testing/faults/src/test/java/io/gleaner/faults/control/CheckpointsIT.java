@@ -68,6 +68,26 @@ class CheckpointsIT {
 
   @Test
   @Tag("queue-independent")
+  void itemsThatWereAddedBeforeACheckpointAreDroppedWithANotice() {
+    here.write(
+        "program",
+        """
+        cd "$GLEANER_CHECKPOINT" || exit
+        [ ! -e saved ] || exec echo "$1 has finished"
+        [ "$1" != finder ] || echo page >"$GLEANER_MORE"
+        : >saved
+        exec sleep 600
+        """);
+
+    assertThat(run(0, "-p2 --item-timeout=1s -- sh program ::: finder plain"))
+        .containsOnlyOnce("added were dropped")
+        .contains("Keep their list in the checkpoint", "finder has finished")
+        .doesNotContain("page has finished");
+    here.gleaner("delete", job);
+  }
+
+  @Test
+  @Tag("queue-independent")
   void onlyTheSameCommandAndItemContinueAlsoInALaterList() {
     String program =
         "echo >>$GLEANER_CHECKPOINT/n; wc -l <$GLEANER_CHECKPOINT/n >>seen; test -e go";

@@ -170,6 +170,9 @@ public final class CommandHandler extends ThreadedHandler<ProcessAttempt> {
           new Run(program, assignment, printed).awaitOutcome(attempt, allocation, watch);
       if (outcome != null) {
         outcome = settings.outputs().deliver(outcome, printed, assignment, watch);
+        if (outcome.kind() != Kind.DONE && MoreFiles.hasItems(found)) {
+          attempt.noteAddedItems();
+        }
         List<Bytes> items = MoreFiles.take(found, outcome.kind() == Kind.DONE);
         return items.isEmpty() ? outcome : outcome.finding(items);
       }

@@ -46,6 +46,10 @@ record MoreFiles(File folder) implements AutoCloseable {
     return folder + "/" + assignment.index() + "-" + assignment.token();
   }
 
+  static boolean hasItems(String name) {
+    return new File(name).length() > 0;
+  }
+
   /**
    * Returns the items in an attempt's file and deletes the file. Returns an empty list if the file
    * does not exist or {@code wanted} is false.

@@ -15,6 +15,7 @@ final class ProcessAttempt implements RunningAttempt {
   private @Nullable Child child;
   private int requested;
   private boolean warned;
+  private volatile boolean addedItems;
   private volatile boolean ranOutOfTime;
 
   ProcessAttempt(@Nullable WarnSignal warning) {
@@ -92,5 +93,14 @@ final class ProcessAttempt implements RunningAttempt {
     if (child != null && warning != null) {
       child.signalGroup(Child.number(warning.name()));
     }
+  }
+
+  void noteAddedItems() {
+    addedItems = true;
+  }
+
+  @Override
+  public boolean addedItems() {
+    return addedItems;
   }
 }

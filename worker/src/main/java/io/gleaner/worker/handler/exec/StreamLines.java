@@ -301,7 +301,7 @@ final class StreamLines {
     }
     return exitCode < 1 || exitCode > MAX_EXIT_CODE
         ? Answer.broken("has an exitCode that is not between 1 and 255: " + exitCode)
-        : new Answer(false, (int) exitCode, output, List.of(), error, ahead, last, failure);
+        : new Answer(false, (int) exitCode, output, more, error, ahead, last, failure);
   }
 
   private static String excerpt(byte[] line) {

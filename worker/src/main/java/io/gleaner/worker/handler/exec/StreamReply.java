@@ -9,6 +9,7 @@ import io.gleaner.worker.handler.exec.StreamLines.RunnerFailure;
 import io.gleaner.worker.handler.output.OutputBuffer;
 import io.gleaner.worker.handler.output.Outputs;
 import java.io.IOException;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -94,6 +95,9 @@ final class StreamReply {
       if (!hasLine) {
         return null;
       }
+      if (!answer.more().isEmpty()) {
+        attempt.noteAddedItems();
+      }
       if (answer.exitCode() != 0 && answer.failure() == null) {
         return watch.failed(Kind.FAILED, answer.exitCode(), answer.error(), errorTail);
       }
@@ -102,7 +106,7 @@ final class StreamReply {
       AttemptOutcome ran =
           watch
               .outcome(kind, answer.exitCode(), answer.result(), answer.error(), errorTail)
-              .finding(answer.more());
+              .finding(kind == Kind.DONE ? answer.more() : List.of());
       if (result != null) {
         return outputs.deliver(ran, result, assignment, watch);
       }

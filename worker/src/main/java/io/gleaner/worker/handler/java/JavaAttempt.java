@@ -132,6 +132,11 @@ final class JavaAttempt implements RunningAttempt, WorkContext {
     more.add(item);
   }
 
+  @Override
+  public synchronized boolean addedItems() {
+    return !more.isEmpty();
+  }
+
   /** Returns the items that the handler has added with {@link #more(Bytes)}. */
   synchronized List<Bytes> more() {
     return List.copyOf(more);
