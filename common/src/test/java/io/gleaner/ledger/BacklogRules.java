@@ -148,13 +148,26 @@ abstract class BacklogRules extends ExtendedLeaseRules {
   }
 
   @Test
-  void aPausedHostWorksAgainIfNoOtherCanHoldItsNextItem() {
+  void aPausedHostRunsAnItemThatNoOtherCanHoldAndStaysPaused() {
     Ledger ledger = on(3, "a", "b");
     take(ledger, "b", 2);
     fail(ledger, "a", 0, 5);
     assertThat(take(feed(ledger, 1), "a", 8)).isEmpty();
     assertThat(take(feed(ledger, 4), "a", 8)).containsExactly(room(0, 4));
     granted(ledger, "a", 0);
+    assertThat(claimed(ledger, "a", Samples.claim(9))).isInstanceOf(ClaimOutcome.HostPaused.class);
+  }
+
+  @Test
+  void anItemThatFitsOnlyOnAHostThatIsLeftOutHasItsAttemptsThereAfterAWait() {
+    Ledger ledger = withALeftOut(2);
+    take(ledger, "b", 2);
+    assertThat(take(feed(ledger, 4), "a", 8)).isEmpty();
+    passWith(ledger, WAIT, "a", "b");
+    assertThat(take(ledger, "a", 8)).containsExactly(room(0, 4));
+    fail(ledger, "a", 0, 1);
+    fail(ledger, "a", 0, 1);
+    assertThat(summary(ledger).failed()).isEqualTo(1);
   }
 
   @Test

@@ -66,7 +66,7 @@ final class Exchanging {
       }
       draft.unlease(index);
       draft.state.done = draft.state.done.plus(index);
-      new HostOutcomes(draft).success(index, worker);
+      new HostOutcomes(draft).success(grant, worker);
       Cancelling.forget(draft, index);
       Speculating.letGo(draft, index, other);
       PVector<FailedAttempt> earlier = draft.history(index).failures();

@@ -10,6 +10,7 @@ import java.util.Set;
 record HostOutcomes(LedgerDraft draft, Hosts hosts) {
   private static final int MAX_FAILURE_LIMIT = 100;
   private static final int MAX_DOUBLINGS = 6;
+  private static final int LEFT_OUT_FACTOR = 6;
   private static final Set<Kind> FAILURES =
       Set.of(Kind.FAILED, Kind.HOST_FAILED, Kind.FAILED_FOR_GOOD);
 
@@ -17,24 +18,25 @@ record HostOutcomes(LedgerDraft draft, Hosts hosts) {
     this(draft, new Hosts(draft));
   }
 
-  void success(long index, String worker) {
+  void success(Grant grant, String worker) {
+    long index = grant.index();
     String host = hosts.of(worker);
     Placement place = draft.placement(index);
     draft.forgetPlacement(index);
     if (host == null) {
       return;
     }
-    for (String bad : accused(place, host)) {
-      hosts.put(bad, hosts.get(bad).leftOutUntil(draft.now + hosts.waitMillis()));
-      draft.state.placements.keySet().forEach(other -> refund(other, bad));
+    for (String accused : inDoubt(place, host)) {
+      hosts.put(accused, hosts.get(accused).accused(draft.state.lastToken, draft.now));
+      draft.state.placements.keySet().forEach(other -> refund(other, accused));
     }
-    endStreak(host);
+    endStreak(host, grant.token());
   }
 
   void goodChunk(long token, String worker, boolean whole) {
     String host = hosts.of(worker);
     if (host != null) {
-      endStreak(host);
+      endStreak(host, token);
       if (!whole) {
         hosts.put(host, hosts.get(host).withGoodChunk(token));
       }
@@ -51,13 +53,17 @@ record HostOutcomes(LedgerDraft draft, Hosts hosts) {
     }
     Placement place = draft.placement(grant.index());
     boolean ownWork = outcome.kind() == Kind.HOST_FAILED && place.failedOn().isEmpty();
+    boolean probe =
+        hosts.get(host).accusedAt() > 0
+            && hosts.itemsMayBeRetried()
+            && !place.failedOn().containsKey(host);
     Failure before = place.failedOn().getOrDefault(host, new Failure(-1, 0));
     int streak = before.streak();
-    if (hosts.isUsable(host) && grant.token() > hosts.get(host).goodChunk()) {
-      extendStreak(host, ownWork, outcome.error() + "\0" + outcome.errorTail());
+    if (grant.token() > hosts.get(host).goodChunk()) {
+      extendStreak(host, grant.token(), ownWork, outcome.error() + "\0" + outcome.errorTail());
       streak = hosts.get(host).streak();
     }
-    for (String other : accused(place, host)) {
+    for (String other : inDoubt(place, host)) {
       HostRecord record = hosts.get(other);
       hosts.put(
           other,
@@ -67,9 +73,9 @@ record HostOutcomes(LedgerDraft draft, Hosts hosts) {
     }
     boolean refunded =
         outcome.kind() != Kind.FAILED_FOR_GOOD
-            && (ownWork || !hosts.isUsable(host))
+            && (ownWork || probe)
             && hosts.isHeldBack(host)
-            && Refunds.take(draft, grant.index());
+            && !place.hasNoOtherHost();
     place = place.withFailure(host, streak, before.attempts() + (refunded ? 0 : 1));
     draft.place(
         grant.index(),
@@ -79,13 +85,13 @@ record HostOutcomes(LedgerDraft draft, Hosts hosts) {
 
   /**
    * Returns the paused hosts on which this item has failed, and which its outcome on {@code judge}
-   * shows to be good or bad.
+   * accuses or clears.
    */
-  private List<String> accused(Placement place, String judge) {
+  private List<String> inDoubt(Placement place, String judge) {
     return place.failedOn().entrySet().stream()
         .filter(it -> it.getValue().streak() == hosts.get(it.getKey()).streak())
         .map(Map.Entry::getKey)
-        .filter(host -> hosts.isFailing(host) && hosts.isHealthy(judge))
+        .filter(host -> hosts.isInDoubt(host) && hosts.isHealthy(judge))
         .toList();
   }
 
@@ -111,27 +117,38 @@ record HostOutcomes(LedgerDraft draft, Hosts hosts) {
     }
   }
 
-  private void endStreak(String host) {
+  private void endStreak(String host, long token) {
+    if (!hosts.isUsable(host) && token > hosts.get(host).accusedAt()) {
+      hosts.clear(host);
+    }
     int failures = hosts.get(host).failures();
     if (hosts.isUsable(host) && failures > 0) {
-      if (hosts.isFailing(host)) {
-        draft.state.hosts.keySet().stream().filter(hosts::isFailing).forEach(hosts::clear);
-      } else {
-        hosts.clear(host);
+      boolean paused = !hosts.isHealthy(host);
+      hosts.clear(host);
+      if (paused) {
+        draft.state.hosts.keySet().stream().filter(hosts::isInDoubt).forEach(hosts::clear);
       }
       draft.state.failureLimit =
           Math.max(draft.state.failureLimit, Math.min(3 * failures, MAX_FAILURE_LIMIT));
     }
   }
 
-  private void extendStreak(String host, boolean ownWork, String error) {
+  private void extendStreak(String host, long token, boolean ownWork, String error) {
     HostRecord record = hosts.get(host);
     int limit = draft.state.failureLimit;
     record = record.withFailures(Math.max(record.failures() + 1, ownWork ? limit : 0), error);
-    if (record.failures() >= limit) {
-      int probes = Math.min(record.probes() + (record.probing() ? 1 : 0), MAX_DOUBLINGS);
-      record = record.withPause(probes, false, draft.now + (hosts.pauseMillis() << probes));
-    }
     hosts.put(host, record);
+    if (!hosts.isHealthy(host)) {
+      int probes = Math.min(record.probes() + (record.probing() ? 1 : 0), MAX_DOUBLINGS);
+      if (!record.leftOut()
+          && record.accusedAt() > 0
+          && token > record.accusedAt()
+          && hosts.isHeldBack(host)) {
+        record = record.leftOutUntil(draft.now + hosts.waitMillis());
+        probes = 0;
+      }
+      long pause = hosts.pauseMillis() * (record.leftOut() ? LEFT_OUT_FACTOR : 1);
+      hosts.put(host, record.withPause(probes, false, draft.now + (pause << probes)));
+    }
   }
 }

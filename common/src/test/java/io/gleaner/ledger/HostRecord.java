@@ -11,6 +11,9 @@ package io.gleaner.ledger;
  *     items again if no other host is up
  * @param goodChunk the newest token of a chunk of which only some items succeeded there
  * @param error the last error, in the form that {@link FailingHost#of} reads
+ * @param accusedAt the newest token at the time when an item of its streak succeeded elsewhere, or
+ *     0
+ * @param trialAt when a host that is left out gets its next probe
  */
 public record HostRecord(
     int failures,
@@ -20,28 +23,57 @@ public record HostRecord(
     boolean leftOut,
     long resumeAt,
     long goodChunk,
-    String error) {
+    String error,
+    long accusedAt,
+    long trialAt) {
   /** The record of a host on which nothing has failed. */
-  public static final HostRecord NEW = new HostRecord(0, 0, 0, false, false, 0, 0, "");
+  public static final HostRecord NEW = new HostRecord(0, 0, 0, false, false, 0, 0, "", 0, 0);
 
   HostRecord cleared() {
-    return new HostRecord(0, streak + 1, 0, false, false, 0, goodChunk, error);
+    return new HostRecord(0, streak + 1, 0, false, false, 0, goodChunk, error, 0, 0);
   }
 
   HostRecord withFailures(int count, String lastError) {
-    return new HostRecord(count, streak, probes, probing, leftOut, resumeAt, goodChunk, lastError);
+    return new HostRecord(
+        count, streak, probes, probing, leftOut, resumeAt, goodChunk, lastError, accusedAt,
+        trialAt);
   }
 
   HostRecord withPause(int failedProbes, boolean probe, long until) {
-    return new HostRecord(failures, streak, failedProbes, probe, leftOut, until, goodChunk, error);
+    return new HostRecord(
+        failures,
+        streak,
+        failedProbes,
+        probe,
+        leftOut,
+        leftOut ? resumeAt : until,
+        goodChunk,
+        error,
+        accusedAt,
+        leftOut ? until : trialAt);
+  }
+
+  HostRecord accused(long token, long now) {
+    return new HostRecord(
+        failures, streak, probes, probing, leftOut, now, goodChunk, error, token, trialAt);
   }
 
   HostRecord leftOutUntil(long time) {
-    return new HostRecord(failures, streak, probes, probing, true, time, goodChunk, error);
+    return new HostRecord(
+        failures, streak, probes, probing, true, time, goodChunk, error, accusedAt, trialAt);
   }
 
   HostRecord withGoodChunk(long token) {
     return new HostRecord(
-        failures, streak, probes, probing, leftOut, resumeAt, Math.max(goodChunk, token), error);
+        failures,
+        streak,
+        probes,
+        probing,
+        leftOut,
+        resumeAt,
+        Math.max(goodChunk, token),
+        error,
+        accusedAt,
+        trialAt);
   }
 }

@@ -22,7 +22,8 @@ import org.junit.jupiter.api.Test;
  */
 abstract class HostRules extends ControlRules {
   private static final long PAUSE = 5_000;
-  private static final long WAIT = 120_000;
+  static final long WAIT = 120_000;
+  private static final long LEFT_OUT_PAUSE = 30_000;
   private static final Bytes BODY = Bytes.utf8("body");
 
   @Test
@@ -68,22 +69,74 @@ abstract class HostRules extends ControlRules {
   }
 
   @Test
-  void aHostIsLeftOutAndRefundedOnceAnItemOfItsStreakSucceedsElsewhere() {
+  void aHostIsLeftOutIfItFailsAgainAfterAnItemOfItsStreakHasSucceededElsewhere() {
     Ledger ledger = on(2, "a", "b");
     Grant late = granted(ledger, "a", 9);
     fail(ledger, "a", 0, 5);
     assertThat(answer(ledger, "a", 5)).isInstanceOf(HostPaused.class);
     Grant running = granted(ledger, "b", 1);
     succeed(ledger, "b", 0);
+    committed(ledger, "a", failed(late, 1));
+    assertThat(summary(ledger).failingHosts())
+        .extracting(FailingHost::leftOut)
+        .containsExactly(false);
+    passWith(ledger, PAUSE, "a", "b");
+    fail(ledger, "a", 8, 9);
 
     assertThat(summary(ledger).failingHosts())
-        .containsExactly(new FailingHost("a", true, "it went wröng", "last\0words\n"));
+        .containsExactly(new FailingHost("a", true, false, "it went wröng", "last\0words\n"));
     assertThat(answer(ledger, "a", 5)).isEqualTo(new HostPaused(PAUSE, true));
     assertThat(committed(ledger, "b", failed(running, 2)))
         .isInstanceOf(CommitOutcome.RetryAfter.class);
-    committed(ledger, "a", failed(late, 1));
+    assertThat(((Granted) answer(ledger, "b", 8)).attempt()).isEqualTo(1);
     assertThat(((Granted) answer(ledger, "b", 2)).attempt()).isEqualTo(1);
     assertThat(((Granted) answer(ledger, "b", 9)).attempt()).isEqualTo(1);
+  }
+
+  @Test
+  void aHostIsNotLeftOutForAnOutageThatHasPassed() {
+    Ledger ledger = on(2, "a", "b");
+    fail(ledger, "a", 0, 5);
+    succeed(ledger, "b", 0);
+    succeed(ledger, "a", 5);
+    assertThat(summary(ledger).failingHosts()).isEmpty();
+  }
+
+  @Test
+  void aHostThatIsLeftOutIsTriedAgainAfterGrowingPausesAtNoCostToTheItem() {
+    Ledger ledger = withALeftOut(2);
+    for (int round = 0; round < 3; round++) {
+      int index = 1 + round;
+      passWith(ledger, (LEFT_OUT_PAUSE << round) - PAUSE, "a", "b");
+      assertThat(answer(ledger, "a", index)).isEqualTo(new HostPaused(PAUSE, true));
+      assertThat(summary(ledger).failingHosts().get(0).onTrial()).isFalse();
+      passWith(ledger, PAUSE, "a", "b");
+      Grant probe = granted(ledger, "a", index);
+      assertThat(answer(ledger, "a", 9)).isInstanceOf(HostPaused.class);
+      assertThat(summary(ledger).failingHosts().get(0).onTrial()).isTrue();
+      committed(ledger, "a", failed(probe, 1));
+      assertThat(((Granted) answer(ledger, "b", index)).attempt()).isEqualTo(1);
+    }
+    passWith(ledger, LEFT_OUT_PAUSE << 3, "a", "b");
+    succeed(ledger, "a", 9);
+    assertThat(summary(ledger).failingHosts()).isEmpty();
+  }
+
+  @Test
+  void aHostThatIsLeftOutIsNotTriedWithItemsThatHaveOneAttempt() {
+    Ledger ledger = withALeftOut(1);
+    passWith(ledger, WAIT, "a", "b");
+    assertThat(answer(ledger, "a", 1)).isInstanceOf(HostPaused.class);
+  }
+
+  @Test
+  void aWorkerThatStartsForATrialGetsOneItemEvenIfNoOtherIsUp() {
+    Ledger ledger = withALeftOut(2);
+    ask(ledger, new LedgerRequest.Leave("a"));
+    pass(2 * WAIT);
+    passWith(ledger, 0, "a");
+    fail(ledger, "a", 1, 2);
+    assertThat(answer(ledger, "a", 2)).isEqualTo(new HostPaused(PAUSE, true));
   }
 
   @Test
@@ -112,6 +165,8 @@ abstract class HostRules extends ControlRules {
     assertThat(answer(ledger, "b", 0)).isInstanceOf(NotYet.class);
     succeed(ledger, "c", 0);
     succeed(ledger, "c", 5);
+    fail(ledger, "a", 10, 11);
+    fail(ledger, "b", 11, 12);
     assertThat(summary(ledger).failingHosts())
         .extracting(FailingHost::leftOut)
         .containsExactly(true, true);
@@ -181,7 +236,7 @@ abstract class HostRules extends ControlRules {
 
   @Test
   void aHostThatIsLeftOutWorksAgainWhenItHasLongBeenTheLast() {
-    Ledger ledger = withALeftOut();
+    Ledger ledger = withALeftOut(1);
     ask(ledger, new LedgerRequest.Leave("b"));
     assertThat(answer(ledger, "a", 1)).isInstanceOf(HostPaused.class);
     passWith(ledger, WAIT, "a");
@@ -190,14 +245,14 @@ abstract class HostRules extends ControlRules {
 
   @Test
   void aNewRunGivesAHostAnotherChance() {
-    Ledger ledger = withALeftOut();
+    Ledger ledger = withALeftOut(1);
     ask(ledger, new LedgerRequest.ForgetHosts(0));
     assertThat(answer(ledger, "a", 1)).isInstanceOf(Granted.class);
   }
 
   @Test
   void restartingItsWorkersGivesAHostAnotherChance() {
-    Ledger ledger = withALeftOut();
+    Ledger ledger = withALeftOut(1);
     passWith(ledger, 0, "a");
     assertThat(answer(ledger, "a", 1)).isInstanceOf(HostPaused.class);
     ask(ledger, new LedgerRequest.Leave("a"));
@@ -221,13 +276,15 @@ abstract class HostRules extends ControlRules {
   }
 
   /**
-   * Returns a Job in which host a is left out. One failure of Gleaner's own work is enough for
-   * that, and does not use up the item's only attempt.
+   * Returns a Job in which host a is left out. Two failures of Gleaner's own work are enough for
+   * that, and use up no attempt.
    */
-  private Ledger withALeftOut() {
-    Ledger ledger = on(1, "a", "b");
-    committed(ledger, "a", failed(granted(ledger, "a", 0), 1, Kind.HOST_FAILED));
-    succeed(ledger, "b", 0);
+  Ledger withALeftOut(int attempts) {
+    Ledger ledger = on(attempts, "a", "b");
+    for (long index : List.of(998L, 999L)) {
+      committed(ledger, "a", failed(granted(ledger, "a", index), 1, Kind.HOST_FAILED));
+      succeed(ledger, "b", index);
+    }
     assertThat(summary(ledger).failingHosts())
         .extracting(FailingHost::leftOut)
         .containsExactly(true);

@@ -53,8 +53,19 @@ record Hosts(LedgerDraft draft) {
     return isUsable(host) && get(host).failures() < draft.state.failureLimit;
   }
 
-  boolean isFailing(String host) {
-    return isUsable(host) && !isHealthy(host);
+  boolean isInDoubt(String host) {
+    return isUsable(host) && !isHealthy(host) && get(host).accusedAt() == 0;
+  }
+
+  boolean itemsMayBeRetried() {
+    return draft.state.spec.retry().maxAttempts() > 1;
+  }
+
+  boolean isOnTrial(String host) {
+    HostRecord record = get(host);
+    return record.leftOut()
+        ? itemsMayBeRetried() && (record.probing() || draft.now >= record.trialAt())
+        : record.accusedAt() > 0;
   }
 
   boolean takesItems(String worker) {
@@ -105,7 +116,9 @@ record Hosts(LedgerDraft draft) {
         watch();
       }
     } else if (!isUsable(host) && !anyUp(host::equals)) {
-      clear(host);
+      put(
+          host,
+          isOnTrial(host) ? get(host).leftOutUntil(draft.now + waitMillis()) : get(host).cleared());
     }
   }
 
@@ -129,7 +142,7 @@ record Hosts(LedgerDraft draft) {
   List<FailingHost> failing() {
     return draft.state.hosts.keySet().stream()
         .filter(host -> !isUsable(host) || isHeldBack(host))
-        .map(host -> FailingHost.of(host, !isUsable(host), get(host).error()))
+        .map(host -> FailingHost.of(host, !isUsable(host), isOnTrial(host), get(host).error()))
         .toList();
   }
 }

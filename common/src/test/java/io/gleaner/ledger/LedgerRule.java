@@ -117,7 +117,7 @@ public enum LedgerRule {
   BURYING_ENDS_EXPIRED_LEASES,
   /** The leader makes no dead letter of an item that may be running. */
   ONLY_IDLE_ITEMS_ARE_BURIED,
-  /** A paused host works again if no other host can hold its next item. */
+  /** A host that is held back runs the items that no other host can hold. */
   THE_ONLY_LARGE_HOST_WORKS,
   /** A Job is not quiescent while a live worker has a grant that it has not returned. */
   QUIESCENCE

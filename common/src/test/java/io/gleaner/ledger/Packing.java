@@ -139,19 +139,28 @@ final class Packing {
     return size.fitsIn(room.capacity()) ? size : null;
   }
 
+  private boolean suitsHeldBackHost(BacklogEntry entry, String host) {
+    long index = entry.index();
+    boolean leftOut = !hosts.isUsable(host);
+    if (!draft.has(LedgerRule.THE_ONLY_LARGE_HOST_WORKS)
+        || hasOtherHost(entry, host, leftOut ? hosts::isUsable : hosts::isHealthy)) {
+      return !draft.state.placements.containsKey(index);
+    }
+    new Placements(draft).beginWait(index);
+    if (leftOut && draft.now < draft.placement(index).waitUntil()) {
+      return false;
+    }
+    draft.place(index, draft.placement(index).waitingUntil(Placement.NO_OTHER_HOST));
+    return true;
+  }
+
   private boolean suitsHost(Candidate candidate, String host) {
     BacklogEntry entry = candidate.entry();
-    if (hosts.isHeldBack(host)
-        && hosts.isUsable(host)
-        && draft.has(LedgerRule.THE_ONLY_LARGE_HOST_WORKS)
-        && !hasOtherHost(entry, host, hosts::isHealthy)) {
-      hosts.clear(host);
-    }
     Placements placements = new Placements(draft);
-    if (!placements.belongsElsewhere(entry.index(), host)) {
+    if (hosts.isHeldBack(host)) {
+      return suitsHeldBackHost(entry, host);
+    } else if (!placements.belongsElsewhere(entry.index(), host)) {
       return true;
-    } else if (hosts.isHeldBack(host)) {
-      return false;
     }
     Placement place = draft.placement(entry.index());
     Predicate<String> better =

@@ -16,12 +16,22 @@ public record Placement(
   static final Placement NEW = new Placement(0, 0, "", TreePMap.empty());
 
   /**
+   * The {@code waitUntil} of an item that may run on a host that is held back, because it fits on
+   * no other. Releases before 0.3.0 read it as a wait that has ended.
+   */
+  static final long NO_OTHER_HOST = 1;
+
+  /**
    * An item's failures on one host.
    *
    * @param streak the host's streak that the last of them belongs to, or -1
    * @param attempts how many of them count
    */
   public record Failure(int streak, int attempts) {}
+
+  public boolean hasNoOtherHost() {
+    return waitUntil == NO_OTHER_HOST;
+  }
 
   Placement waitingUntil(long time) {
     return new Placement(time, homeSince, home, failedOn);

@@ -58,14 +58,18 @@ record Placements(LedgerDraft draft, Hosts hosts) {
     if (hosts.anyUp(hosts::isUsable)) {
       hosts.put(host, hosts.get(host).leftOutUntil(draft.now + hosts.waitMillis()));
     }
-    return new ClaimOutcome.HostPaused(hosts.pauseMillis(), true);
+    boolean probeDue = hosts.isOnTrial(host) && draft.now >= hosts.get(host).trialAt();
+    return probeDue ? null : new ClaimOutcome.HostPaused(hosts.pauseMillis(), true);
   }
 
   /** Returns the answer that refuses a free item because of the worker's host, or else null. */
   @Nullable ClaimOutcome steer(String worker, Claim claim) {
     String host = hosts.of(worker);
+    if (host == null || draft.placement(claim.index()).hasNoOtherHost()) {
+      return null;
+    }
     ClaimOutcome pause = pauseOf(worker);
-    if (host == null || pause != null) {
+    if (pause != null) {
       return pause;
     }
     if (belongsElsewhere(claim.index(), host)) {
@@ -108,12 +112,14 @@ record Placements(LedgerDraft draft, Hosts hosts) {
     if (host == null) {
       return;
     }
-    if (hosts.isHeldBack(host)) {
+    boolean lastResort = draft.placement(index).hasNoOtherHost() && hosts.isHeldBack(host);
+    if (hosts.isHeldBack(host) && !lastResort) {
       HostRecord record = hosts.get(host);
       hosts.put(host, record.withPause(record.probes(), true, draft.now + hosts.pauseMillis()));
     }
     if (keeps || draft.state.placements.containsKey(index)) {
-      Placement place = draft.placement(index).waitingUntil(0);
+      Placement place =
+          draft.placement(index).waitingUntil(lastResort ? Placement.NO_OTHER_HOST : 0);
       long since = place.home().equals(host) ? place.homeSince() : draft.now;
       draft.place(index, keeps ? place.withHome(host, since) : place.withHome("", 0));
       draft.state.offers = draft.state.offers.minus(index);

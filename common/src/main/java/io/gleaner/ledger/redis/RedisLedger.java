@@ -167,7 +167,7 @@ public final class RedisLedger implements Ledger, LedgerReading {
             in.number(),
             in.number(),
             in.array().all(ReplyFields::array).stream()
-                .map(host -> FailingHost.of(host.text(), host.flag(), host.text()))
+                .map(host -> FailingHost.of(host.text(), host.flag(), host.flag(), host.text()))
                 .sorted(Comparator.comparing(FailingHost::name))
                 .toList(),
             in.number()));

@@ -34,7 +34,7 @@ end
 local failing = {}
 Hosts.each(function(host)
   if host.leftOut or Hosts.isHeldBack(host) then
-    failing[#failing + 1] = {host.name, host.leftOut and 1 or 0, host.error}
+    failing[#failing + 1] = {host.name, host.leftOut and 1 or 0, Hosts.isOnTrial(host) and 1 or 0, host.error}
   end
 end)
 local hasLeader = Clock.now < Job.leaderUntil

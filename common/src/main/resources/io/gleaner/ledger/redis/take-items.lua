@@ -88,17 +88,30 @@ local function hasOtherHost(entry, test)
   return Hosts.moreExpected()
 end
 
--- Returns false if an item should wait for another host. If no other can hold it, that wait ends, and so does a pause
--- of this host. A worker whose host stays paused learns that from its claim.
-local function suitsHost(entry)
-  if Hosts.isHeldBack(host) and Hosts.isUsable(host) and not hasOtherHost(entry, Hosts.isHealthy) then
-    Hosts.clear(host)
+-- Returns true if an item may be assigned although this host is held back. A new item may serve as a probe, which its
+-- claim decides. An item that no other host can hold runs here, but first waits for one if this host is left out.
+local function suitsHeldBackHost(entry, place)
+  if hasOtherHost(entry, host.leftOut and Hosts.isUsable or Hosts.isHealthy) then
+    return not place
   end
-  local place = Placements.of(entry.index)
-  if not place or not Placements.belongsElsewhere(entry.index, place, host) then
-    return true
-  elseif Hosts.isHeldBack(host) then
+  place = place or Placements.new()
+  Placements.beginWait(entry.index, place)
+  if host.leftOut and Clock.now < place.waitUntil then
     return false
+  elseif not Placements.hasNoOtherHost(place) then
+    place.waitUntil = Placements.NO_OTHER_HOST
+    Placements.put(entry.index, place)
+  end
+  return true
+end
+
+-- Returns false if an item should wait for another host. If no other can hold it, that wait ends.
+local function suitsHost(entry)
+  local place = Placements.of(entry.index)
+  if Hosts.isHeldBack(host) then
+    return suitsHeldBackHost(entry, place)
+  elseif not place or not Placements.belongsElsewhere(entry.index, place, host) then
+    return true
   end
   local function isBetter(other)
     return Hosts.isUsable(other) and (other.name == place.home or not place.failedOn[other.name])

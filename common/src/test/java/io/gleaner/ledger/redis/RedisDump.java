@@ -309,7 +309,9 @@ final class RedisDump {
         in.get() == 1,
         in.getLong(),
         in.getLong(),
-        sizedText(in));
+        sizedText(in),
+        in.hasRemaining() ? in.getLong() : 0,
+        in.hasRemaining() ? in.getLong() : 0);
   }
 
   private static Placement placement(byte[] value) {

@@ -270,7 +270,7 @@ public final class Worker {
       warnOfUncollectedResults(waiting.bytes());
     } else if (effect instanceof WorkerEffect.HostLeftOut) {
       LOG.warn(
-          "Taking no more items, because they fail on this host and succeed elsewhere. Once it is repaired, stop all its workers and start them again.");
+          "Taking no more items for now, because they fail on this host and succeed elsewhere. If items may be retried, the host is tried again after growing pauses. To end a pause, stop all its workers and start them again.");
     } else if (effect instanceof WorkerEffect.Exit leave) {
       leave(leave);
     } else {

@@ -91,7 +91,7 @@ local function recordSuccess(commit, lease, backup)
   Job.put('doneCount', Job.doneCount + 1)
   Cancellations.forget(index)
   Leases.remove(index)
-  HostOutcomes.success(index, worker)
+  HostOutcomes.success(index, token, worker)
   local before = Histories.of(index)
   local failures = before.failures
   if before ~= Histories.NONE then

@@ -14,12 +14,18 @@ local HostOutcomes = {}
 
 local MAX_FAILURE_LIMIT = 100
 local MAX_DOUBLINGS = 6 -- of a host's pause
+local LEFT_OUT_PAUSE = 6 * Hosts.PAUSE -- the first pause of a host that is left out
 
--- Calls act(host) for each paused host that has failed this item since its last success.
-local function eachAccused(place, act)
+-- Returns true if a host's attempts keep failing, but none of those items has succeeded elsewhere.
+local function isInDoubt(host)
+  return Hosts.isUsable(host) and not Hosts.isHealthy(host) and host.accusedAt == 0
+end
+
+-- Calls act(host) for each host in doubt that has failed this item since its last success.
+local function eachInDoubt(place, act)
   for name, failure in pairs(place.failedOn) do
     local host = Hosts.get(name)
-    if failure.streak == host.streak and Hosts.isUsable(host) and not Hosts.isHealthy(host) then
+    if failure.streak == host.streak and isInDoubt(host) then
       act(host)
       Hosts.put(host)
       Hosts.announce()
@@ -46,8 +52,12 @@ local function refundFailuresOn(name)
   end
 end
 
--- Ends a host's streak of failures. Good hosts evidently have such streaks in this Job, so the limit rises.
-local function endStreak(host)
+-- Ends a host's streak of failures. Good hosts evidently have such streaks in this Job, so the limit rises. A host that
+-- is left out works again, unless the successful attempt began before it was accused.
+local function endStreak(host, token)
+  if host.leftOut and tonumber(token) > host.accusedAt then
+    Hosts.clear(host)
+  end
   if host.leftOut or host.failures == 0 then
     return
   end
@@ -55,7 +65,7 @@ local function endStreak(host)
   if not Hosts.isHealthy(host) then
     -- Whatever made this host fail has passed, and the others may have failed for the same reason.
     Hosts.each(function(other)
-      if other ~= host and Hosts.isUsable(other) and not Hosts.isHealthy(other) then
+      if other ~= host and isInDoubt(other) then
         Hosts.clear(other)
       end
     end)
@@ -67,19 +77,20 @@ local function endStreak(host)
   end
 end
 
--- Takes note that an item is done, and leaves out the paused hosts on which it failed.
-function HostOutcomes.success(index, worker)
+-- Takes note that an item is done, and accuses the paused hosts on which it failed. They get a probe at once, because
+-- the cause may have been an outage that has passed.
+function HostOutcomes.success(index, token, worker)
   local host = Hosts.of(worker)
   local place = host and Placements.of(index)
   Placements.forget(index)
   if place and Hosts.isHealthy(host) then
-    eachAccused(place, function(bad)
-      bad.leftOut, bad.resumeAt = true, Clock.now + Hosts.WAIT
-      refundFailuresOn(bad.name)
+    eachInDoubt(place, function(other)
+      other.accusedAt, other.resumeAt = Job.lastToken, Clock.now
+      refundFailuresOn(other.name)
     end)
   end
   if host then
-    endStreak(host)
+    endStreak(host, token)
   end
 end
 
@@ -87,7 +98,7 @@ end
 function HostOutcomes.goodChunk(token, worker, whole)
   local host = Hosts.of(worker)
   if host then
-    endStreak(host)
+    endStreak(host, token)
     if not whole then
       host.goodChunk = math.max(host.goodChunk, tonumber(token))
       Hosts.put(host)
@@ -96,12 +107,20 @@ function HostOutcomes.goodChunk(token, worker, whole)
 end
 
 -- Adds a failure to a host's streak. A failure of Gleaner's own work pauses the host at once.
-local function extendStreak(host, ownWork, error)
+-- An accused host is left out if the attempt began after the accusation.
+local function extendStreak(host, token, ownWork, error)
   local wasHealthy = Hosts.isHealthy(host)
   host.failures, host.error = math.max(host.failures + 1, ownWork and Job.failureLimit or 0), error
   if not Hosts.isHealthy(host) then
     host.probes, host.probing = math.min(host.probes + (host.probing and 1 or 0), MAX_DOUBLINGS), false
-    host.resumeAt = Clock.now + Hosts.PAUSE * 2 ^ host.probes
+    if not host.leftOut and host.accusedAt > 0 and token > host.accusedAt and Hosts.isHeldBack(host) then
+      host.leftOut, host.probes, host.resumeAt = true, 0, Clock.now + Hosts.WAIT
+    end
+    if host.leftOut then
+      host.trialAt = Clock.now + LEFT_OUT_PAUSE * 2 ^ host.probes
+    else
+      host.resumeAt = Clock.now + Hosts.PAUSE * 2 ^ host.probes
+    end
     if wasHealthy then
       Hosts.announce()
     end
@@ -124,18 +143,20 @@ function HostOutcomes.failure(index, token, worker, kind, error, errorTail)
   end
   place = place or Placements.new()
   local ownWork = kind == 'HOST_FAILED' and not next(place.failedOn)
+  -- A probe is free. An item has only one first failure on each host, so every item still ends.
+  local isProbe = (host.leftOut or host.accusedAt > 0) and Job.maxAttempts > 1 and not place.failedOn[host.name]
   local failure = place.failedOn[host.name] or {streak = -1, attempts = 0}
-  if Hosts.isUsable(host) and tonumber(token) > host.goodChunk then
-    extendStreak(host, ownWork, error .. '\0' .. errorTail)
+  if tonumber(token) > host.goodChunk then
+    extendStreak(host, tonumber(token), ownWork, error .. '\0' .. errorTail)
     failure.streak = host.streak
   end
   if Hosts.isHealthy(host) then
-    eachAccused(place, function(other)
+    eachInDoubt(place, function(other)
       other.failures, other.probes, other.probing = Job.failureLimit - 1, 0, false
     end)
   end
-  local refunded = kind ~= 'FAILED_FOR_GOOD' and (host.leftOut or ownWork) and Hosts.isHeldBack(host)
-    and Refunds.take(index)
+  local refunded = kind ~= 'FAILED_FOR_GOOD' and (isProbe or ownWork) and Hosts.isHeldBack(host)
+    and not Placements.hasNoOtherHost(place)
   failure.attempts = failure.attempts + (refunded and 0 or 1)
   place.failedOn[host.name] = failure
   if Clock.now - place.homeSince < Hosts.WAIT then

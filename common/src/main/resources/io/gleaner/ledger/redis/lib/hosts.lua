@@ -22,24 +22,32 @@ end
 
 local HOST = '>i4i4i4BBi8i8I4c0'
 local NEW_HOST = struct.pack(HOST, 0, 0, 0, 0, 0, 0, 0, 0, '')
+-- This follows the record of an accused host. Releases before 0.3.0 ignore it, and drop it when they write the record.
+local ACCUSATION = '>i8i8'
 local hostRecords = {}
 
 -- Returns a host's record, whose fields HostRecord describes. Hosts.put stores the changes made to it.
 function Hosts.get(name)
   if not hostRecords[name] then
-    local failures, streak, probes, probing, leftOut, resumeAt, goodChunk, error =
-      struct.unpack(HOST, redis.call('HGET', Keys.HOSTS, name) or NEW_HOST)
+    local value = redis.call('HGET', Keys.HOSTS, name) or NEW_HOST
+    local failures, streak, probes, probing, leftOut, resumeAt, goodChunk, error, rest = struct.unpack(HOST, value)
+    local accusedAt, trialAt = 0, 0
+    if rest <= #value then
+      accusedAt, trialAt = struct.unpack(ACCUSATION, value, rest)
+    end
     hostRecords[name] = {
       name = name, failures = failures, streak = streak, probes = probes, probing = probing == 1,
-      leftOut = leftOut == 1, resumeAt = resumeAt, goodChunk = goodChunk, error = error}
+      leftOut = leftOut == 1, resumeAt = resumeAt, goodChunk = goodChunk, error = error, accusedAt = accusedAt,
+      trialAt = trialAt}
   end
   return hostRecords[name]
 end
 
 function Hosts.put(host)
+  local accusation = host.accusedAt + host.trialAt > 0 and struct.pack(ACCUSATION, host.accusedAt, host.trialAt) or ''
   redis.call('HSET', Keys.HOSTS, host.name, struct.pack(
     HOST, host.failures, host.streak, host.probes, host.probing and 1 or 0, host.leftOut and 1 or 0, host.resumeAt,
-    host.goodChunk, #host.error, host.error))
+    host.goodChunk, #host.error, host.error) .. accusation)
 end
 
 function Hosts.each(act)
@@ -62,6 +70,15 @@ function Hosts.isHealthy(host)
   return not host.leftOut and host.failures < Job.failureLimit
 end
 
+-- Returns true if the outcome of a host's next attempt decides whether it is left out. A host that is left out already
+-- is tried again after a pause, provided that items may be retried.
+function Hosts.isOnTrial(host)
+  if host.leftOut then
+    return Job.maxAttempts > 1 and (host.probing or Clock.now >= host.trialAt)
+  end
+  return host.accusedAt > 0
+end
+
 -- Wakes the workers, because items may now go to other hosts than before.
 function Hosts.announce()
   Hints.changed, Hints.offered = true, true
@@ -73,7 +90,7 @@ function Hosts.clear(host)
     Hosts.announce()
   end
   host.failures, host.streak, host.leftOut = 0, host.streak + 1, false
-  host.probes, host.probing, host.resumeAt = 0, false, 0
+  host.probes, host.probing, host.resumeAt, host.accusedAt, host.trialAt = 0, false, 0, 0, 0
   Hosts.put(host)
 end
 
@@ -121,15 +138,22 @@ function Hosts.isHeldBack(host)
   return not Hosts.isHealthy(host) and (Hosts.moreExpected() or Hosts.anyUp(Hosts.isHealthy))
 end
 
--- Takes note of the host of a worker that is about to register. A host that was left out gets another chance when its
--- workers are started anew (model: Hosts.arrive).
+-- Takes note of the host of a worker that is about to register. A host that was left out is trusted again when its
+-- workers are started anew, unless they come for its trial (model: Hosts.arrive).
 function Hosts.arrive(name)
   if Job.failureLimit == 0 then
     if Hosts.anyUp(function(host) return host.name ~= name end) then
       Hosts.watch()
     end
   elseif Hosts.get(name).leftOut and not Hosts.anyUp(function(host) return host.name == name end) then
-    Hosts.clear(Hosts.get(name))
+    local host = Hosts.get(name)
+    if Hosts.isOnTrial(host) then
+      -- The host gets only probes at first, even if its worker has replaced the last one on the other hosts.
+      host.resumeAt = Clock.now + Hosts.WAIT
+      Hosts.put(host)
+    else
+      Hosts.clear(host)
+    end
   end
 end
 

@@ -12,6 +12,7 @@ local Placements = {}
 
 Placements.MAX_OFFERS = 100 -- with this many, the other hosts cannot keep up, and items are retried where they failed
 local MAX_HOME_WAIT = 3600000
+Placements.NO_OTHER_HOST = 1 -- Placement.NO_OTHER_HOST
 
 local PLACEMENT, FAILED_ON = '>i8i8I4c0', '>I4c0i4i4'
 
@@ -50,6 +51,11 @@ function Placements.forget(index)
   end
 end
 
+-- Returns true if an item fits only on hosts that are held back, and may run there.
+function Placements.hasNoOtherHost(place)
+  return place and place.waitUntil == Placements.NO_OTHER_HOST
+end
+
 -- Returns true if an item should wait for another host than this one.
 function Placements.belongsElsewhere(index, place, host)
   if Hosts.isHeldBack(host) then
@@ -86,7 +92,8 @@ function Placements.pauseOf(worker)
     host.resumeAt = Clock.now + Hosts.WAIT
     Hosts.put(host)
   end
-  return {'hostPaused', Hosts.PAUSE, 1}
+  local isProbeDue = Hosts.isOnTrial(host) and Clock.now >= host.trialAt
+  return not isProbeDue and {'hostPaused', Hosts.PAUSE, 1} or nil
 end
 
 -- Limits the time for which an item waits for another host, unless that wait has begun.
@@ -114,19 +121,21 @@ end
 -- Returns the outcome that refuses the claim of a free item because of the worker's host, or else nil.
 function Placements.steer(index, worker, batch, body)
   local host = Hosts.of(worker)
-  local pause = host and Placements.pauseOf(worker)
-  if not host or pause then
-    return pause
+  local place = host and Placements.of(index)
+  if not host or Placements.hasNoOtherHost(place) then
+    return nil
   end
-  local place = Placements.of(index)
-  if place and Placements.belongsElsewhere(index, place, host) then
+  local pause = Placements.pauseOf(worker)
+  if pause then
+    return pause
+  elseif place and Placements.belongsElsewhere(index, place, host) then
     return offer(index, place, body)
   end
   -- Failures are quick, so a bad host would prefetch many items before it is paused.
   return batch and host.streak == 0 and host.failures > 0 and Hosts.isHealthy(host) and {'suspect'} or nil
 end
 
--- Takes note of a new grant. A paused host gets one now and then, as a probe.
+-- Takes note of a new grant. A host that is held back gets one now and then, as a probe.
 function Placements.placed(index, worker, keeps)
   if keeps then
     Hosts.watch()
@@ -134,16 +143,19 @@ function Placements.placed(index, worker, keeps)
   local host = Hosts.of(worker)
   if not host then
     return
-  elseif Hosts.isHeldBack(host) then
-    host.probing, host.resumeAt = true, Clock.now + Hosts.PAUSE
-    Hosts.put(host)
   end
   local place = Placements.of(index) or keeps and Placements.new()
+  local isLastResort = Placements.hasNoOtherHost(place) and Hosts.isHeldBack(host)
+  if Hosts.isHeldBack(host) and not isLastResort then
+    host.probing = true
+    host[host.leftOut and 'trialAt' or 'resumeAt'] = Clock.now + Hosts.PAUSE
+    Hosts.put(host)
+  end
   if place then
     if not keeps or place.home ~= host.name then
       place.home, place.homeSince = keeps and host.name or '', keeps and Clock.now or 0
     end
-    place.waitUntil = 0
+    place.waitUntil = isLastResort and Placements.NO_OTHER_HOST or 0
     Placements.put(index, place)
     redis.call('HDEL', Keys.OFFERS, index)
   end

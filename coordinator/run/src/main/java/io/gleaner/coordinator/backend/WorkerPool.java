@@ -56,12 +56,15 @@ public interface WorkerPool extends AutoCloseable {
   /**
    * Starts no more workers on a host whose items fail there and succeed elsewhere, and lets those
    * that run there finish their items and exit. The run has already told the user. A pool need not
-   * do anything, because the ledger grants that host nothing while another one works.
+   * do anything, because the ledger grants that host only probes while another one works.
    *
    * @param host the name in its workers' heartbeats, which may be unknown to this pool
    * @param reason a clause for the user
    */
   default void leaveOut(String host, String reason) {}
+
+  /** Undoes {@link #leaveOut}, so that the host can be tried again. */
+  default void readmit(String host) {}
 
   /** Returns how many items may run at once on all hosts together, once that is known. */
   default OptionalInt capacity() {

@@ -25,6 +25,10 @@ final class BadHosts {
   private final Map<String, Long> pausedSince = new HashMap<>();
   private final Set<String> announced = new HashSet<>();
   private final Set<String> leftOut = new HashSet<>();
+
+  /** The hosts that are left out and not on trial, so that the pool keeps no workers there. */
+  private final Set<String> unused = new HashSet<>();
+
   private boolean expecting;
 
   BadHosts(JobSession session, Consumer<String> notices) {
@@ -46,18 +50,40 @@ final class BadHosts {
     for (FailingHost host : job.failingHosts()) {
       if (host.leftOut()) {
         leaveOut(host, pool);
-      } else if (job.now()
-          >= pausedSince.computeIfAbsent(host.name(), name -> job.now()) + ANNOUNCE_PAUSE_MILLIS) {
+      } else if (host.onTrial()
+          || job.now()
+              >= pausedSince.computeIfAbsent(host.name(), name -> job.now())
+                  + ANNOUNCE_PAUSE_MILLIS) {
         announcePause(host);
       }
+    }
+    Set<String> cleared = new HashSet<>(leftOut);
+    job.failingHosts().stream()
+        .filter(FailingHost::leftOut)
+        .map(FailingHost::name)
+        .forEach(cleared::remove);
+    for (String host : cleared) {
+      leftOut.remove(host);
+      notices.accept("%s is no longer left out, and gets items again.".formatted(host));
+      readmit(host, pool);
     }
   }
 
   private void leaveOut(FailingHost host, WorkerPool pool) {
+    String reason = "items fail there and succeed elsewhere. " + lastError(host);
     if (leftOut.add(host.name())) {
-      String reason = "items fail there and succeed elsewhere. " + lastError(host);
       notices.accept("%s is left out of this run: %s".formatted(host.name(), reason));
+    }
+    if (host.onTrial()) {
+      readmit(host.name(), pool);
+    } else if (unused.add(host.name())) {
       pool.leaveOut(host.name(), reason);
+    }
+  }
+
+  private void readmit(String host, WorkerPool pool) {
+    if (unused.remove(host)) {
+      pool.readmit(host);
     }
   }
 

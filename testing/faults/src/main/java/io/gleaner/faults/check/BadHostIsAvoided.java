@@ -16,6 +16,9 @@ final class BadHostIsAvoided implements Invariant {
    */
   private static final int MAX_FAILURES_PER_SLOT = 10;
 
+  /** The pauses between the trials of a host double, so only a few fit into a fault. */
+  private static final int MAX_TRIALS = 5;
+
   @Override
   public String name() {
     return "A bad host is avoided";
@@ -29,7 +32,7 @@ final class BadHostIsAvoided implements Invariant {
           evidence.of(EventKind.END).stream()
               .filter(end -> end.detail().equals(BROKEN_EXIT) && fault.overlaps(end, end))
               .count();
-      if (failures > (long) MAX_FAILURES_PER_SLOT * evidence.concurrency()) {
+      if (failures > (long) MAX_FAILURES_PER_SLOT * evidence.concurrency() + MAX_TRIALS) {
         found.add(
             "%d attempts failed on the broken host %s"
                 .formatted(failures, fault.healed().worker()));

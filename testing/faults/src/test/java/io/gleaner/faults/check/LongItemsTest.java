@@ -52,7 +52,7 @@ class LongItemsTest {
   @Test
   void aBrokenHostMayFailOnlyAFewItems() {
     assertThat(new BadHostIsAvoided().violations(brokenHostFails(6))).isEmpty();
-    assertThat(new BadHostIsAvoided().violations(brokenHostFails(11))).hasSize(1);
+    assertThat(new BadHostIsAvoided().violations(brokenHostFails(16))).hasSize(1);
   }
 
   @Test

@@ -28,7 +28,9 @@ class BadNodeE2E {
 
       assertThat(cluster.lines("out")).hasSize(60).doesNotHaveDuplicates();
       assertThat(cluster.read("err")).containsOnlyOnce("node1 is left out of this run");
-      assertThat(cluster.sh("sort -u bad").lines()).as("the allocations on node1").hasSize(1);
+      assertThat(cluster.sh("sort -u bad").lines())
+          .as("the first allocation on node1, and perhaps one for its trial")
+          .hasSizeBetween(1, 2);
       assertThat(cluster.sh("cut -f2 log").lines()).isSubsetOf("Host", "node2", "node3");
     } finally {
       cluster.clear();

@@ -22,7 +22,7 @@ class BadHostE2E {
       "--ssh 2/host1,2/host2,2/host3 -k --setup 'until [ -e /tmp/go ]; do sleep 0.2; done' ";
 
   private static final String STALE =
-      " -- sh -c '[ ! -e /tmp/bad ] || { echo Stale file handle >&2; exit 1; }; sleep 0.2; echo $0' ::: $(seq 60)";
+      " -- sh -c '[ ! -e /tmp/bad ] || { echo Stale file handle >&2; exit 1; }; sleep 1; echo $0' ::: $(seq 60)";
 
   @TempDir Path folder;
 
@@ -57,7 +57,7 @@ class BadHostE2E {
       // The first item on the bad host leaves the folder of inputs read-only.
       assertAllSucceed(
           hosts,
-          "--max-attempts 1 --send-input {} -- sh -c '[ ! -e /tmp/bad ] || chmod 500 in; cat $0' ::: $(seq -f in/%g 60)",
+          "--max-attempts 1 --send-input {} -- sh -c '[ ! -e /tmp/bad ] || chmod 500 in; sleep 1; cat $0' ::: $(seq -f in/%g 60)",
           "cannot be copied to the worker");
     }
   }

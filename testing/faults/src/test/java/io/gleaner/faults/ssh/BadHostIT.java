@@ -34,23 +34,24 @@ class BadHostIT {
   }
 
   @Test
-  void aHostOnWhichAllItemsFailIsNamedAndCostsNoItem() {
+  void aHostOnWhichAllItemsFailCostsNoItemAndReturnsOnceItIsRepaired() {
     here.write(
         "work",
         """
         #!/bin/sh
-        [ -z "$THERE" ] || { echo Stale file handle | tee -a failures >&2; exit 1; }
+        [ -z "$THERE" ] || grep -q 'is left out' err || { echo Stale file handle | tee -a failures >&2; exit 1; }
         until [ -e failures ] && [ "$(wc -l <failures)" -ge 5 ]; do sleep 0.1; done
-        sleep 0.2
+        grep -q 'no longer left out' err || sleep 1
         """);
-    here.run(0, HOSTS + "--results all.jsonl -- ./work ::: $(seq 12)");
+    here.run(0, HOSTS + "--lease 5s --max-attempts 2 --results all.jsonl -- ./work ::: $(seq 100)");
 
     assertThat(here.text("err"))
-        .containsPattern("lab is left out of this run: .*Stale file handle");
+        .containsPattern("lab is left out of this run: .*Stale file handle")
+        .containsOnlyOnce("lab is no longer left out");
     assertThat(here.lines("all.jsonl"))
-        .hasSize(12)
+        .hasSize(100)
         .anyMatch(line -> line.matches(".*\"earlier\".*\"host\":\"lab\".*"));
-    assertThat(here.sh("cut -f2 log").lines()).containsOnly("Host", here.sh("uname -n"));
+    assertThat(here.sh("cut -f2 log").lines()).containsOnly("Host", "lab", here.sh("uname -n"));
   }
 
   @Test

@@ -296,6 +296,11 @@ final class HostPool implements WorkerPool {
   }
 
   @Override
+  public void readmit(String host) {
+    hosts.stream().filter(it -> it.host.workerHost().equals(host)).forEach(HostWorkers::readmit);
+  }
+
+  @Override
   public void observe(Backlog backlog) {
     hosts.forEach(it -> it.observe(backlog));
   }

@@ -60,6 +60,9 @@ final class HostWorkers {
   /** Why the host's workers cannot work, or null. */
   private @Nullable String unfit;
 
+  /** Why the host is left out until it is tried again, or null. Its connection stays open. */
+  private @Nullable String retired;
+
   /** The latest connection, once its earlier workers have been adopted. */
   private @Nullable HostConnection current;
 
@@ -97,12 +100,13 @@ final class HostWorkers {
   }
 
   State state() {
-    return unfit == null ? connector.state() : new LeftOut(unfit);
+    String reason = unfit == null ? retired : unfit;
+    return reason == null ? connector.state() : new LeftOut(reason);
   }
 
   /** Tells the user, once, if the host is left out. */
   void announceIfLeftOut() {
-    if (!announced && state() instanceof LeftOut out) {
+    if (!announced && retired == null && state() instanceof LeftOut out) {
       announced = true;
       notices.accept("%s is left out of this run: %s.".formatted(host.name(), out.reason()));
     }
@@ -281,11 +285,11 @@ final class HostWorkers {
 
   /** Leaves the host out without a notice. Its workers get no slots, and so finish their items. */
   void retire(String reason) {
-    if (unfit == null) {
-      unfit = reason.replaceFirst("\\.$", "");
-      announced = true;
-      disconnectIfUnfit();
-    }
+    retired = reason.replaceFirst("\\.$", "");
+  }
+
+  void readmit() {
+    retired = null;
   }
 
   private void leaveOut(String reason) {

@@ -495,6 +495,17 @@ public final class SlurmPool implements WorkerPool {
     }
   }
 
+  @Override
+  public void readmit(String host) {
+    if (leftOut.remove(host)) {
+      scheduler.allow(host);
+      // The workers that are still finishing their items there have been replaced.
+      allocations.stream()
+          .filter(it -> it.report.node().equals(host))
+          .forEach(it -> it.retired = true);
+    }
+  }
+
   private void retire(AllocationView surplus, Instant now) {
     for (Allocation each : allocations) {
       if (each.equals(surplus)) {

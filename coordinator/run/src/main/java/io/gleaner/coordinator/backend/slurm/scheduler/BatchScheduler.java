@@ -78,6 +78,11 @@ public final class BatchScheduler implements Scheduler {
   }
 
   @Override
+  public void allow(String node) {
+    avoided.remove(node);
+  }
+
+  @Override
   public boolean isElastic() {
     return true;
   }

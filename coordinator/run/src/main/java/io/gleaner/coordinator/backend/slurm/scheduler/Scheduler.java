@@ -22,6 +22,9 @@ public interface Scheduler {
   /** Places no more workers on this node. */
   void avoid(String node);
 
+  /** Undoes {@link #avoid} for the workers that are submitted from now on. */
+  void allow(String node);
+
   /** Makes these pending jobs avoid the same nodes as new ones, if Slurm still allows that. */
   void keepOffAvoidedNodes(List<String> ids);
 

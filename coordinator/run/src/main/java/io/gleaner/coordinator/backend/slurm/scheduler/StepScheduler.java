@@ -108,6 +108,11 @@ public final class StepScheduler implements Scheduler {
     nodes.leaveOut(node);
   }
 
+  @Override
+  public synchronized void allow(String node) {
+    nodes.readmit(node);
+  }
+
   /** Does nothing, because a step's node is fixed when it is submitted. */
   @Override
   public void keepOffAvoidedNodes(List<String> ids) {}

@@ -4,21 +4,28 @@ import io.gleaner.coordinator.backend.slurm.request.Resources;
 import io.gleaner.item.Size;
 import io.gleaner.resources.Capacity;
 import io.gleaner.resources.MemorySize;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 
 /** The nodes of a surrounding job that have not been left out. The class is thread-safe. */
 public final class UsableNodes {
   private final Map<String, Resources> nodes = new LinkedHashMap<>();
+  private final Set<String> leftOut = new HashSet<>();
 
   public synchronized void add(String name, Resources resources) {
     nodes.put(name, resources);
   }
 
   public synchronized void leaveOut(String name) {
-    nodes.remove(name);
+    leftOut.add(name);
+  }
+
+  synchronized void readmit(String name) {
+    leftOut.remove(name);
   }
 
   /** Notes the memory that a worker has for its items, which counts where Slurm sets no limit. */
@@ -31,7 +38,7 @@ public final class UsableNodes {
   }
 
   public synchronized List<String> names() {
-    return List.copyOf(nodes.keySet());
+    return nodes.keySet().stream().filter(name -> !leftOut.contains(name)).toList();
   }
 
   public synchronized Resources resources(String name) {
@@ -39,6 +46,6 @@ public final class UsableNodes {
   }
 
   public synchronized List<Size> capacities() {
-    return nodes.values().stream().map(Resources::capacity).toList();
+    return names().stream().map(this::resources).map(Resources::capacity).toList();
   }
 }

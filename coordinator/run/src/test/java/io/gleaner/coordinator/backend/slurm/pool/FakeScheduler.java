@@ -115,6 +115,11 @@ final class FakeScheduler implements Scheduler {
   }
 
   @Override
+  public void allow(String node) {
+    avoided.remove(node);
+  }
+
+  @Override
   public void keepOffAvoidedNodes(List<String> ids) {
     redirected.addAll(ids);
   }

@@ -556,6 +556,18 @@ class SlurmPoolTest extends PoolFixture {
   }
 
   @Test
+  void aNodeThatIsTriedAgainIsOpenToNewAllocationsOnly() {
+    Job running = runOneOfTwo();
+    pool.leaveOut("node1", "its items fail");
+
+    pool.readmit("node1");
+    pool.scale(8);
+
+    assertThat(slurm.avoided).isEmpty();
+    assertThat(pool.slots()).containsEntry(running.worker, 0);
+  }
+
+  @Test
   void aRunThatIsRequeuedLeavesItsAllocationsForTheNextUntilNothingAdvances() {
     for (int round = 0; round <= Requeue.MAX_IDLE_ROUNDS; round++) {
       done = 5;
