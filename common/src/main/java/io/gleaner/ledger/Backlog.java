@@ -60,7 +60,10 @@ public record Backlog(long items, List<SizeClass> classes, Map<String, Size> wor
    * @param rank its position in the order of starts, or {@link #LAST}
    */
   public record Entry(WorkItem item, Needs needs, long rank) {
-    /** Puts an item after all others, and leaves one that the backlog has where it is. */
+    /**
+     * Puts an item after all others, but leaves one that the backlog has where it is. That item
+     * also keeps its needs if they came from the leader.
+     */
     public static final long LAST = -1;
   }
 

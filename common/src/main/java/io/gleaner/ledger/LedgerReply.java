@@ -76,8 +76,10 @@ public sealed interface LedgerReply {
    *
    * @param over the delivered items that will not run, so that a claim settles their deliveries
    * @param unknown the delivered items that the worker must add to the backlog
+   * @param workers how many workers are registered
    */
-  record Assigned(List<Item> items, List<Long> over, List<Long> unknown) implements LedgerReply {
+  record Assigned(List<Item> items, List<Long> over, List<Long> unknown, int workers)
+      implements LedgerReply {
     /** An item and the room to keep for it. */
     public record Item(WorkItem work, Backlog.Reservation reservation) {}
   }

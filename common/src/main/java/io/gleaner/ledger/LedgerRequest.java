@@ -250,7 +250,7 @@ public sealed interface LedgerRequest {
    * can be taken again a few seconds later.
    *
    * @param returned the items whose reservations have ended since the last request
-   * @param added delivered items that the backlog lacks
+   * @param added delivered items that the backlog has asked for
    * @param delivered items of which the worker has only a delivery
    */
   record TakeItems(

@@ -72,7 +72,39 @@ abstract class BacklogRules extends ExtendedLeaseRules {
     Backlog.Room none = new Backlog.Room(Size.NONE, Size.NONE, 0, 0, List.of());
     List<Long> delivered = List.of(0L, 1L, 2L, 3L, 4L);
     assertThat(ask(ledger, new LedgerRequest.TakeItems("a", none, List.of(), List.of(), delivered)))
-        .isEqualTo(new Assigned(List.of(), List.of(0L, 1L, 4L), List.of(3L)));
+        .isEqualTo(new Assigned(List.of(), List.of(0L, 1L, 4L), List.of(3L), 0));
+  }
+
+  @Test
+  void theWorkerThatHasADeliveryReplacesTheNeedsThatAnotherWorkerComputed() {
+    Ledger ledger = on(3, "wrong", "right");
+    deliver(ledger, "wrong", 0, 1_000);
+    deliver(ledger, "wrong", 1, 1_000);
+
+    assertThat(deliver(ledger, "right", 1, 2)).isTrue();
+    assertThat(deliver(ledger, "right", 0, 1)).isTrue();
+    assertThat(deliver(ledger, "right", 0, 1)).as("asked again").isFalse();
+    assertThat(take(ledger, "right", 8)).containsExactly(room(0, 1), room(1, 2));
+  }
+
+  @Test
+  void noWorkerReplacesTheNeedsThatTheLeaderComputed() {
+    Ledger ledger = on(3, "a", "b");
+    deliver(ledger, "a", 0, 1_000);
+    ask(ledger, new LedgerRequest.AddToBacklog(0, false, List.of(entry(0, 1, 0))));
+
+    assertThat(deliver(ledger, "b", 0, 1_000)).isFalse();
+    assertThat(take(ledger, "b", 8)).containsExactly(room(0, 1));
+  }
+
+  @Test
+  void atMostEightWorkersMakeRoomForItemsThatAllCouldHold() {
+    Ledger ledger = feed(on(3, "a"), 8, 8, 8, 8, 8, 8, 8, 8, 8, 1);
+    for (int i = 0; i < 8; i++) {
+      assertThat(take(ledger, "w" + i, 8, room(10 + i, 1))).isEmpty();
+    }
+
+    assertThat(take(ledger, "a", 8, room(20, 1))).containsExactly(room(9, 1));
   }
 
   @Test
@@ -238,6 +270,20 @@ abstract class BacklogRules extends ExtendedLeaseRules {
         new LedgerRequest.TakeItems(worker, room, List.of(), List.of(), List.of());
     return ((Assigned) ask(ledger, request))
         .items().stream().map(Assigned.Item::reservation).toList();
+  }
+
+  /** Reports a delivery and then adds its item. Returns whether the ledger had asked for it. */
+  private static boolean deliver(Ledger ledger, String worker, long index, long size) {
+    Backlog.Room full = new Backlog.Room(memory(8), Size.NONE, 0, 0, List.of());
+    LedgerReply reply =
+        ask(
+            ledger,
+            new LedgerRequest.TakeItems(worker, full, List.of(), List.of(), List.of(index)));
+    Backlog.Entry item = entry(index, size, 0);
+    List<Backlog.Entry> added =
+        List.of(new Backlog.Entry(item.item(), item.needs(), Backlog.Entry.LAST));
+    ask(ledger, new LedgerRequest.TakeItems(worker, full, List.of(), added, List.of()));
+    return ((Assigned) reply).unknown().contains(index);
   }
 
   private static void bury(Ledger ledger, long... indexes) {

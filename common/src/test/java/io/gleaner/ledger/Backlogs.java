@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -16,6 +17,7 @@ import org.pcollections.TreePMap;
 record Backlogs(LedgerDraft draft, LedgerState state) {
   static final Backlog.Growth NO_GROWTH = new Backlog.Growth(List.of(), 0);
   private static final int MAX_REVIEWS = 500;
+  private static final int MAX_WOKEN_WORKERS = 50;
 
   Backlogs(LedgerDraft draft) {
     this(draft, draft.state);
@@ -28,11 +30,12 @@ record Backlogs(LedgerDraft draft, LedgerState state) {
       state.taken = TreePMap.empty();
       state.awaited = TreePMap.empty();
       state.highestRank = -1;
+      state.addedBy = TreePMap.empty();
       state.grownAt = TreePMap.empty();
       state.growth = NO_GROWTH;
       state.growthUntil = 0;
     }
-    request.entries().forEach(this::add);
+    request.entries().forEach(entry -> add(entry, null));
     return new LedgerReply.Accepted();
   }
 
@@ -44,7 +47,13 @@ record Backlogs(LedgerDraft draft, LedgerState state) {
 
   LedgerReply read() {
     reviewDue();
-    List<Backlog.SizeClass> classes = heads().stream().map(this::describeClass).toList();
+    List<Backlog.SizeClass> classes = new ArrayList<>();
+    for (BacklogEntry first : firsts()) {
+      BacklogEntry head = removeIfOver(first) ? after(first) : first;
+      if (head != null) {
+        classes.add(describeClass(head));
+      }
+    }
     Map<String, Size> capacities = new HashMap<>();
     workers(new Hosts(draft)::isUsable)
         .forEach((id, range) -> capacities.put(id, range.capacity()));
@@ -96,14 +105,22 @@ record Backlogs(LedgerDraft draft, LedgerState state) {
     return index >= (state.total < 0 ? LedgerSpec.MAX_ITEMS : state.total) || state.terminal(index);
   }
 
-  void add(Backlog.Entry added) {
+  /** Returns true if the backlog lacks an item, or has the needs that another worker computed. */
+  boolean wantsFrom(String worker, long index) {
+    return !state.backlog.containsKey(index)
+        || !state.addedBy.getOrDefault(index, worker).equals(worker);
+  }
+
+  /** Adds an item for a worker, or for the leader if {@code worker} is null. */
+  void add(Backlog.Entry added, @Nullable String worker) {
     long index = added.item().index();
     BacklogEntry old = state.backlog.get(index);
     boolean last = added.rank() == Backlog.Entry.LAST;
-    if (isOver(index) || (old != null && last)) {
+    if (isOver(index) || (old != null && last && !state.addedBy.containsKey(index))) {
       return;
     }
-    long rank = last ? state.highestRank + 1 : added.rank();
+    long rank = !last ? added.rank() : old != null ? old.rank() : state.highestRank + 1;
+    state.addedBy = worker == null ? state.addedBy.minus(index) : state.addedBy.plus(index, worker);
     state.highestRank = Math.max(state.highestRank, rank);
     state.backlog =
         state.backlog.plus(index, new BacklogEntry(added.item(), added.needs(), rank, 0));
@@ -126,7 +143,7 @@ record Backlogs(LedgerDraft draft, LedgerState state) {
       long until = Math.min(latest, draft.now + new Hosts(draft).unitMillis() / 5);
       state.taken = state.taken.plus(index, until);
       state.ready = state.ready.minus(entry.key());
-      draft.offered |= state.awaited.containsKey(index);
+      draft.offered |= wakesWorkers() && state.awaited.containsKey(index);
       state.awaited = state.awaited.minus(index);
     }
   }
@@ -145,6 +162,7 @@ record Backlogs(LedgerDraft draft, LedgerState state) {
     }
     if (isOver(index)) {
       state.backlog = state.backlog.minus(index);
+      state.addedBy = state.addedBy.minus(index);
       state.grownAt = state.grownAt.minus(index);
       state.ready = state.ready.minus(key);
       state.awaited = state.awaited.minus(index);
@@ -161,10 +179,15 @@ record Backlogs(LedgerDraft draft, LedgerState state) {
       }
       state.backlog = state.backlog.plus(index, next);
       draft.offered |=
-          !state.ready.containsKey(key)
+          wakesWorkers()
+              && !state.ready.containsKey(key)
               && state.ready.subMap(next.sizeClass(), next.key()).isEmpty();
       state.ready = state.ready.minus(key).plus(next.key(), index);
     }
+  }
+
+  private boolean wakesWorkers() {
+    return state.workers.size() <= MAX_WOKEN_WORKERS;
   }
 
   void reviewDue() {
@@ -176,13 +199,24 @@ record Backlogs(LedgerDraft draft, LedgerState state) {
         .forEachOrdered(it -> review(it.getKey()));
   }
 
-  /** Returns the first ready entry of each class. */
-  List<BacklogEntry> heads() {
-    List<BacklogEntry> heads = new ArrayList<>();
-    for (BacklogEntry it = first("", "~"); it != null; it = first(endOfClass(it), "~")) {
-      heads.add(it);
+  /** Returns the first ready entry of each class, even if its item has ended. */
+  List<BacklogEntry> firsts() {
+    List<BacklogEntry> firsts = new ArrayList<>();
+    for (Map.Entry<String, Long> next = state.ready.higherEntry(""); next != null; ) {
+      BacklogEntry first = Objects.requireNonNull(state.backlog.get(next.getValue()));
+      firsts.add(first);
+      next = state.ready.higherEntry(endOfClass(first));
     }
-    return heads;
+    return firsts;
+  }
+
+  /** Removes a ready entry if its item has ended, and returns true if it did. */
+  boolean removeIfOver(BacklogEntry entry) {
+    boolean over = isOver(entry.index());
+    if (over) {
+      review(entry.index());
+    }
+    return over;
   }
 
   /** Returns the next ready entry of the same class. */

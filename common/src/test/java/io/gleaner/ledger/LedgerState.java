@@ -164,6 +164,9 @@ public final class LedgerState implements Cloneable {
   /** The items of the backlog for which a worker is making room. */
   public PSortedMap<Long, BacklogEntry.Awaited> awaited = TreePMap.empty();
 
+  /** The worker that computed the needs of each item of the backlog, unless the leader did. */
+  public PSortedMap<Long, String> addedBy = TreePMap.empty();
+
   /** When the memory of these items of the backlog last doubled. */
   public PSortedMap<Long, Long> grownAt = TreePMap.empty();
 

@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
 final class Packing {
   private static final long MAX_BYTES = 4L << 20;
   private static final int MAX_SKIPPED = 200;
+  private static final int MAX_AWAITED = 8;
 
   /** The next entry of a class, and how many before it were not for this worker. */
   private record Candidate(BacklogEntry entry, int skipped) {}
@@ -49,7 +50,7 @@ final class Packing {
         .filter(index -> !draft.state.leases.containsKey(index))
         .forEach(backlog::hold);
     request.returned().forEach(backlog::review);
-    request.added().forEach(backlog::add);
+    request.added().forEach(entry -> backlog.add(entry, request.worker()));
     backlog.reviewDue();
 
     boolean open = !draft.state.phase.terminal() && !draft.settling() && !draft.grantsNothing();
@@ -58,24 +59,30 @@ final class Packing {
     for (long index : request.delivered()) {
       if (backlog.isOver(index) || (open && Cancelling.isAsked(draft, index))) {
         over.add(index);
-      } else if (!draft.state.backlog.containsKey(index)) {
+      } else if (backlog.wantsFrom(request.worker(), index)) {
         unknown.add(index);
       }
     }
-    return new Assigned(open ? choose() : List.of(), over, unknown);
+    return new Assigned(open ? choose() : List.of(), over, unknown, draft.state.workers.size());
   }
 
   private List<Assigned.Item> choose() {
-    backlog.heads().stream()
-        .filter(this::mayHoldSome)
-        .forEach(head -> candidates.add(new Candidate(head, 0)));
+    backlog.firsts().forEach(head -> candidates.add(new Candidate(head, 0)));
     List<Assigned.Item> chosen = new ArrayList<>();
     Size free = roomBeside(rank -> true);
     boolean overtaking = false;
     long bytes = 0;
+    int awaited = 0;
     while (!candidates.isEmpty() && bytes < MAX_BYTES) {
       Candidate next = candidates.remove();
       BacklogEntry entry = next.entry();
+      if (!mayHoldSome(entry, overtaking ? free : room.capacity())) {
+        continue;
+      }
+      if (backlog.removeIfOver(entry)) {
+        advance(entry, next.skipped());
+        continue;
+      }
       Size size = sizeHere(next);
       if (size == null) {
         advance(entry, next.skipped() + 1);
@@ -91,7 +98,9 @@ final class Packing {
         free = minus(free, size);
         backlog.hold(entry.index());
         advance(entry, next.skipped());
-      } else if (overtaking || !size.fitsIn(roomBeside(rank -> rank <= entry.rank()))) {
+      } else if (overtaking
+          || awaited == MAX_AWAITED
+          || !size.fitsIn(roomBeside(rank -> rank <= entry.rank()))) {
         overtaking = true;
       } else if (backlog.await(entry.index(), request.worker())) {
         overtaking = true;
@@ -99,6 +108,7 @@ final class Packing {
         Size excess = minus(free, spare);
         free = minus(free, excess);
       } else {
+        awaited++;
         advance(entry, next.skipped() + 1);
       }
     }
@@ -116,11 +126,11 @@ final class Packing {
     return room.millisLeft() == Backlog.Room.ANY_TIME || millis <= room.millisLeft();
   }
 
-  private boolean mayHoldSome(BacklogEntry head) {
+  private boolean mayHoldSome(BacklogEntry head, Size available) {
     long[] low =
         Arrays.stream(head.needs().sizeClass().split("/", -1)).mapToLong(Long::parseLong).toArray();
     long memory = head.doublings() > 0 ? Long.MAX_VALUE : low[1] * 5 / 4;
-    return new Size(low[0], low[1], low[2]).fitsIn(room.capacity())
+    return new Size(low[0], low[1], low[2]).fitsIn(available)
         && hasTimeFor(low[3])
         && room.least().fitsIn(new Size(low[0] * 5 / 4, memory, low[2] * 5 / 4));
   }

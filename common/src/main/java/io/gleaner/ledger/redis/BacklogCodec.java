@@ -50,7 +50,8 @@ final class BacklogCodec {
     return new LedgerReply.Assigned(
         in.array().all(each -> item(each.array())),
         in.array().all(ReplyFields::number),
-        in.array().all(ReplyFields::number));
+        in.array().all(ReplyFields::number),
+        Math.toIntExact(in.number()));
   }
 
   static Backlog backlog(ReplyFields in) {

@@ -12,6 +12,7 @@ local Chunks = include('chunks')
 local Clock = include('clock')
 local DeadLetters = include('dead-letters')
 local Decimal = include('decimal')
+local EndedItems = include('ended-items')
 local Hints = include('hints')
 local Histories = include('histories')
 local Hosts = include('hosts')
@@ -22,11 +23,13 @@ local Leases = include('leases')
 local Lifecycle = include('lifecycle')
 local Losses = include('losses')
 local Placements = include('placements')
+local ReadyItems = include('ready-items')
 local Refunds = include('refunds')
 local Request = include('request')
 local ResultHeads = include('result-heads')
 local ResultList = include('result-list')
 local Spec = include('spec')
+local WorkerSizes = include('worker-sizes')
 local Workers = include('workers')
 
 local refused = Request.refusal({leaderToken = Args.number()})
@@ -330,7 +333,7 @@ end
 function requests.BuryUnfit()
   for _ = 1, Args.number() do
     local index, reason = Args.text(), Args.text()
-    if Backlog.has(index) and not (Backlog.isOver(index) or Job.hasEnded() or Clock.isSettling()) then
+    if Backlog.has(index) and not (EndedItems.has(index) or Job.hasEnded() or Clock.isSettling()) then
       loseIfExpired(index)
       if Job.chunk > 0 then
         loseIfExpired(Chunks.of(index))
@@ -365,17 +368,23 @@ function requests.ReadBacklog()
   local SAMPLE = 16 -- Backlog.SAMPLE
   Backlog.reviewDue()
   local classes, workers = {}, {}
-  for i, head in ipairs(Backlog.heads()) do
-    local sample, entry = {}, head
+  for _, member in ipairs(ReadyItems.firstsByClass()) do
+    local first = ReadyItems.parse(member)
+    local sample, entry = {}, first
+    if Backlog.removeIfEnded(first) then
+      entry = Backlog.after(first, SAMPLE)
+    end
     while entry and #sample < SAMPLE do
       local size = Backlog.sizeOf(entry, entry.size[2])
       sample[#sample + 1] = {tonumber(entry.index), size[1], size[2], size[3], entry.millis, unpack(entry.size)}
-      entry = Backlog.after(entry)
+      entry = Backlog.after(entry, SAMPLE)
     end
-    classes[i] = {Backlog.countOf(head.class), sample}
+    classes[#classes + 1] = #sample > 0 and {entry and ReadyItems.countOf(first.class) or #sample, sample} or nil
   end
-  for _, worker in ipairs(Backlog.workers()) do
-    workers[#workers + 1] = Hosts.isUsable(worker.host) and {worker.id, unpack(worker.capacity)} or nil
+  local isLeftOut = {}
+  Hosts.each(function(host) isLeftOut[host.name] = not Hosts.isUsable(host) end)
+  for _, worker in ipairs(WorkerSizes.all()) do
+    workers[#workers + 1] = not isLeftOut[worker.hostName] and {worker.id, unpack(worker.range.capacity)} or nil
   end
   return Request.reply('backlog', Backlog.count(), classes, workers)
 end

@@ -9,17 +9,23 @@
 --       the number of items that it has reserved room for, and for each: index, rank, size;
 --       the number of items that it has let go of, their indexes; items to add (see backlog.lua);
 --       the number of items of which it has only a delivery, their indexes
--- Returns: the time, 'assigned', an array with the index, body, rank and size of each chosen item, and two arrays of
---          indexes of deliveries: those that are ready to be settled, and those that the backlog lacks
+-- Returns: the time, 'assigned', an array with the index, body, rank and size of each chosen item, two arrays of
+--          indexes of deliveries (those that are ready to be settled, and those that the worker should add), and the
+--          number of registered workers
 local Args = include('args')
 local Backlog = include('backlog')
+local Bulk = include('bulk')
 local Cancellations = include('cancellations')
 local Clock = include('clock')
+local EndedItems = include('ended-items')
 local Hosts = include('hosts')
 local Job = include('job')
-local Leases = include('leases')
+local Keys = include('keys')
 local Placements = include('placements')
+local ReadyItems = include('ready-items')
 local Request = include('request')
+local Sizes = include('sizes')
+local WorkerSizes = include('worker-sizes')
 
 local refused = Request.refusal()
 if refused then
@@ -28,19 +34,22 @@ end
 
 local MAX_BYTES = 4194304 -- the last item may exceed this
 local MAX_SKIPPED = 200 -- in each class
-local fits, canHold = Backlog.fits, Backlog.canHold
+local MAX_AWAITED = 8 -- a worker makes no room if others are making room for this many earlier items
+local fits, canHold = Sizes.fits, Backlog.canHold
 
 local worker = Args.text()
-local me = {capacity = Backlog.readSize(), least = Backlog.readSize()}
+local me = {capacity = Sizes.read(), least = Sizes.read()}
 local slots, millisLeft = Args.number(), Args.number()
 local host = Hosts.of(worker)
-Backlog.putWorker(worker, me.capacity, me.least)
+WorkerSizes.put(worker, me)
 
-local reserved, isReserved = {}, {}
+local reserved, reservedIndexes, isReserved = {}, {}, {}
 for i = 1, Args.number() do
-  reserved[i] = {index = Args.text(), rank = Args.number(), size = Backlog.readSize()}
-  isReserved[reserved[i].index] = true
-  if not Leases.of(reserved[i].index) then
+  reserved[i] = {index = Args.text(), rank = Args.number(), size = Sizes.read()}
+  reservedIndexes[i], isReserved[reserved[i].index] = reserved[i].index, true
+end
+for i, lease in ipairs(Bulk.hmget(Keys.LEASES, reservedIndexes)) do
+  if not lease then
     Backlog.hold(reserved[i].index)
   end
 end
@@ -48,16 +57,17 @@ local abandoned = Args.texts()
 for _, index in ipairs(abandoned) do
   Backlog.review(index)
 end
-Backlog.addFromArguments()
+Backlog.addFromArguments(worker)
 Backlog.reviewDue()
 
 local isOpen = not Job.hasEnded() and not Clock.isSettling() and Job.suspended == 0 and Job.draining == 0
 local over, unknown = {}, {}
 local delivered = Args.texts()
-for _, index in ipairs(delivered) do
-  if Backlog.isOver(index) or isOpen and Cancellations.has(index) then
+local hasEnded, isWanted = EndedItems.among(delivered), Backlog.wantsFrom(worker, delivered)
+for i, index in ipairs(delivered) do
+  if hasEnded[i] or isOpen and Cancellations.has(index) then
     over[#over + 1] = tonumber(index)
-  elseif not Backlog.has(index) then
+  elseif isWanted[i] then
     unknown[#unknown + 1] = tonumber(index)
   end
 end
@@ -66,22 +76,29 @@ local function hasTimeFor(millis)
   return millisLeft < 0 or millis <= millisLeft
 end
 
--- Returns false if no item of a class can be for this worker. A class is named after its lowest amounts, which its
--- sizes exceed by at most a quarter (Needs.sizeClass), unless the items have run out of memory.
-local function mayHoldSome(class)
-  local cpus, memory, gpus, millis, grown = string.match(class, '^(%d+)/(%d+)/(%d+)/(%d+)(%+?)$')
-  return fits({tonumber(cpus), tonumber(memory), tonumber(gpus)}, me.capacity) and hasTimeFor(tonumber(millis))
+-- Returns false if no item of a member's class is for this worker and fits a room. A class is named after its lowest
+-- amounts, which its sizes exceed by at most a quarter (Needs.sizeClass), unless the items have run out of memory.
+local function mayHoldSome(member, room)
+  local cpus, memory, gpus, millis, grown = string.match(member, '^(%d+)/(%d+)/(%d+)/(%d+)(%+?)')
+  return tonumber(cpus) <= room[1] and tonumber(memory) <= room[2] and tonumber(gpus) <= room[3]
+    and hasTimeFor(tonumber(millis))
     and fits(me.least, {cpus * 1.25, grown == '+' and math.huge or memory * 1.25, gpus * 1.25})
 end
 
 -- Returns true if another host that passes the test can hold an item or has yet to report its size, or if more hosts
 -- are starting.
 local function hasOtherHost(entry, test)
-  local holds = {}
-  for _, other in ipairs(Backlog.workers()) do
-    holds[other.host] = holds[other.host] or canHold(other, entry)
+  local function isOther(other)
+    return other ~= host and test(other)
   end
-  if Hosts.anyUp(function(other) return other ~= host and holds[other] ~= false and test(other) end) then
+  if WorkerSizes.mostMemoryAbove(entry.size[2] - 1, function(range) return canHold(range, entry) end, isOther) then
+    return true
+  end
+  local hasSize = {}
+  for _, other in ipairs(WorkerSizes.all()) do
+    hasSize[other.hostName] = true
+  end
+  if Hosts.anyUp(function(other) return not hasSize[other.name] and isOther(other) end) then
     return true
   end
   Placements.beginWaitForHosts()
@@ -157,19 +174,14 @@ local function isLater(one, other)
   return one.rank > other.rank or one.rank == other.rank and tonumber(one.index) > tonumber(other.index)
 end
 
--- The next entry of each class, with the first in rank at the end.
+local free, isOvertaking = roomBeside(0, math.huge), false
+
+-- The next entry of each class that has been looked at, with the first in rank at the end.
 local candidates = {}
-for _, head in ipairs(isOpen and Backlog.heads() or {}) do
-  if mayHoldSome(head.class) then
-    head.skipped = 0
-    candidates[#candidates + 1] = head
-  end
-end
-table.sort(candidates, isLater)
 
 -- Makes the next entry of a class a candidate, unless too many of that class were skipped.
 local function advance(entry, skipped)
-  local following = skipped < MAX_SKIPPED and Backlog.after(entry)
+  local following = skipped < MAX_SKIPPED and Backlog.after(entry, 1 + 4 * skipped)
   if following then
     following.skipped = skipped
     local position = #candidates + 1
@@ -180,10 +192,41 @@ local function advance(entry, skipped)
   end
 end
 
-local assigned, bytes = {}, 0
-local free, isOvertaking = roomBeside(0, math.huge), false
-while #candidates > 0 and bytes < MAX_BYTES do
-  local entry = table.remove(candidates)
+-- Returns true if a member's class can still matter. Once an item is being overtaken, only the free room counts.
+local function matters(member)
+  return mayHoldSome(member, isOvertaking and free or me.capacity)
+end
+
+local firsts, nextFirst = isOpen and ReadyItems.firstsByRank() or {}, 1
+
+-- Returns the entry that is next in rank among the classes that matter, or nil. The other classes cost no command.
+local function nextEntry()
+  while true do
+    while firsts[nextFirst] and not matters(firsts[nextFirst]) do
+      nextFirst = nextFirst + 1
+    end
+    local first = firsts[nextFirst] and ReadyItems.parse(firsts[nextFirst])
+    if first and (#candidates == 0 or isLater(candidates[#candidates], first)) then
+      first.skipped, nextFirst = 0, nextFirst + 1
+      if ReadyItems.confirm(first.member) and not Backlog.removeIfEnded(first) then
+        return first
+      end
+      advance(first, 0)
+    else
+      local entry = table.remove(candidates)
+      if not entry or matters(entry.member) then
+        return entry
+      end
+    end
+  end
+end
+
+local assigned, bytes, awaited = {}, 0, 0
+while bytes < MAX_BYTES do
+  local entry = nextEntry()
+  if not entry then
+    break
+  end
   local size, skipped = sizeHere(entry), entry.skipped
   if not size then
     advance(entry, skipped + 1)
@@ -198,7 +241,7 @@ while #candidates > 0 and bytes < MAX_BYTES do
     subtract(free, size)
     Backlog.hold(entry.index)
     advance(entry, skipped)
-  elseif isOvertaking or not fits(size, roomBeside(0, entry.rank)) then
+  elseif isOvertaking or awaited == MAX_AWAITED or not fits(size, roomBeside(0, entry.rank)) then
     isOvertaking = true
   elseif Backlog.await(entry.index, worker) then
     isOvertaking = true
@@ -206,7 +249,8 @@ while #candidates > 0 and bytes < MAX_BYTES do
       free[i] = math.min(free[i], spare)
     end
   else
+    awaited = awaited + 1
     advance(entry, skipped + 1)
   end
 end
-return Request.reply('assigned', assigned, over, unknown)
+return Request.reply('assigned', assigned, over, unknown, redis.call('HLEN', Keys.WORKERS))

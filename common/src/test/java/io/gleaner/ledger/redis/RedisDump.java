@@ -244,6 +244,7 @@ final class RedisDump {
       String[] value = utf8(field.getValue()).split(" ", -1);
       switch (name[0]) {
         case "rank" -> state.highestRank = Long.parseLong(value[0]);
+        case "by" -> state.addedBy = state.addedBy.plus(Long.valueOf(name[1]), value[0]);
         case "grown" ->
             state.grownAt = state.grownAt.plus(Long.valueOf(name[1]), Long.valueOf(value[0]));
         case "growth" -> {

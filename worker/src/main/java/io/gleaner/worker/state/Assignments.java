@@ -32,6 +32,9 @@ final class Assignments {
   /** The time at which all retry delays of the items that have failed here are over. */
   private long lastRetryDue;
 
+  /** How many workers the Job had when the backlog last answered. */
+  private int workers;
+
   Assignments copy() {
     Assignments copy = new Assignments();
     copy.offersAnnounced = offersAnnounced;
@@ -41,6 +44,7 @@ final class Assignments {
     copy.returned = returned;
     copy.backlogDue = backlogDue;
     copy.lastRetryDue = lastRetryDue;
+    copy.workers = workers;
     return copy;
   }
 
@@ -70,6 +74,14 @@ final class Assignments {
 
   long lastRetryDue() {
     return lastRetryDue;
+  }
+
+  int workers() {
+    return workers;
+  }
+
+  void setWorkers(int count) {
+    workers = count;
   }
 
   void announceOffers() {

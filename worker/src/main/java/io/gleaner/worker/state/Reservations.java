@@ -21,6 +21,9 @@ final class Reservations {
   /** Limits the bytes of the items in one request. The last item may exceed it. */
   private static final long MAX_REQUEST_BYTES = 4L << 20;
 
+  /** Makes all workers together poll five times a second, until each does so once a heartbeat. */
+  private static final long POLL_MILLIS_PER_WORKER = 200;
+
   private Reservations() {}
 
   /** Returns true if an item may start here. */
@@ -127,14 +130,17 @@ final class Reservations {
     draft.assignments.asked();
   }
 
-  /** Returns the time between polls, which grows when the ledger is slow. */
+  /** Returns the time between polls, which grows with the workers and when the ledger is slow. */
   private static long intervalMillis(WorkerDraft draft) {
-    long underLoad = draft.heartbeats.idleGapMillis();
+    long underLoad =
+        Math.max(
+            draft.heartbeats.idleGapMillis(), POLL_MILLIS_PER_WORKER * draft.assignments.workers());
     return Math.min(
         Math.max(2 * draft.settings.pollMillis(), underLoad), draft.shortLeaseMillis() / 3);
   }
 
   static void assigned(WorkerDraft draft, LedgerReply.Assigned reply) {
+    draft.assignments.setWorkers(reply.workers());
     reply.over().forEach(index -> wake(draft, index, item -> item.over = true));
     reply.unknown().forEach(index -> wake(draft, index, item -> item.bodyWanted = true));
     for (LedgerReply.Assigned.Item next : reply.items()) {

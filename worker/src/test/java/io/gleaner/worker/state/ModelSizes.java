@@ -104,6 +104,7 @@ record ModelSizes(List<Size> workers, List<Size> items, int maxParked) {
           print.item(index);
           print.add(entry.rank());
           print.add(entry.doublings());
+          print.add(state.addedBy.getOrDefault(index, "").hashCode());
           print.time(state.taken.getOrDefault(index, WorkerState.NEVER));
           BacklogEntry.Awaited awaited = state.awaited.get(index);
           print.add(awaited == null ? 0 : awaited.worker().hashCode());

@@ -94,7 +94,7 @@ class ReservationsTest extends MachineCase {
     assign(start(), 0, 1);
     answer(exchange(), granted(1, 2));
     step(delivered(7, 1));
-    answer(only(TakeItems.class), new Assigned(List.of(), List.of(7L), List.of()));
+    answer(only(TakeItems.class), new Assigned(List.of(), List.of(7L), List.of(), 1));
     answerClaims(new ClaimOutcome.BodyWanted());
     assertThat(exchange().claims()).extracting(Claim::body).containsExactly(Bytes.utf8("item"));
   }
@@ -128,6 +128,22 @@ class ReservationsTest extends MachineCase {
     assign(start());
     step(delivered(0, 1, Bytes.wrap(new byte[1 << 20])));
     assertThat(effects()).contains(new WorkerEffect.OpenLane(2, 15));
+  }
+
+  @Test
+  void oneOfManyWorkersPollsOnlyOnceForEachHeartbeat() {
+    Assigned nothing = new Assigned(List.of(), List.of(), List.of(), 1_000);
+    answer(start(), nothing);
+    now += 1_000;
+    step();
+    answer(only(TakeItems.class), nothing);
+
+    now += 4_999;
+    step();
+    assertThat(sent(TakeItems.class)).isEmpty();
+    now += 1;
+    step();
+    assertThat(sent(TakeItems.class)).hasSize(1);
   }
 
   private void limit(long timeMillis, long idleMillis) {
@@ -173,7 +189,7 @@ class ReservationsTest extends MachineCase {
               new WorkItem(index, Bytes.EMPTY),
               new Backlog.Reservation(index, items.size(), Size.NONE)));
     }
-    answer(request, new Assigned(items, List.of(), List.of()));
+    answer(request, new Assigned(items, List.of(), List.of(), 1));
   }
 
   private void answerClaims(ClaimOutcome... outcomes) {

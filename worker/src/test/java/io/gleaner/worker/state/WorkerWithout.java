@@ -116,8 +116,10 @@ final class WorkerWithout {
             && answered.reply() instanceof LedgerReply.Assigned reply) {
           LedgerReply part =
               removed == WorkerRule.DELIVERIES_FILL_THE_BACKLOG
-                  ? new LedgerReply.Assigned(reply.items(), reply.over(), List.of())
-                  : new LedgerReply.Assigned(reply.items(), List.of(), reply.unknown());
+                  ? new LedgerReply.Assigned(
+                      reply.items(), reply.over(), List.of(), reply.workers())
+                  : new LedgerReply.Assigned(
+                      reply.items(), List.of(), reply.unknown(), reply.workers());
           return new WorkerEvent.Answered(answered.request(), part, answered.sentAt());
         }
       }

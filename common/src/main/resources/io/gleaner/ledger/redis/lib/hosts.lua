@@ -97,22 +97,35 @@ end
 -- Returns true if a worker answers and takes items.
 function Hosts.takesItems(id)
   local it = Workers.describe(id)
-  return it.slots > 0 and it.state ~= 'stopping' and Clock.now < Workers.seenAt(id) + Job.shortLease()
+  return it.slots > 0 and it.state ~= 'stopping' and Clock.now < it.seenAt + Job.shortLease()
 end
 
-local hostsUp, unreadWorkers = {}, nil
+local BUSY_SAMPLE = 16
+local hostsUp, sampled, sampleFrom, unreadWorkers = {}, 0, '-', nil
+
+-- Returns the id of another worker, or nil after the last. A few workers with grants come first, because they can be
+-- found without reading all, and nearly always answer the question.
+local function nextWorker()
+  if not unreadWorkers then
+    local grant = sampled < BUSY_SAMPLE and redis.call('ZRANGEBYLEX', Keys.GRANTS, sampleFrom, '+', 'LIMIT', 0, 1)[1]
+    if grant then
+      local id = string.match(grant, '^%S+')
+      sampled, sampleFrom = sampled + 1, '(' .. id .. '!'
+      return id
+    end
+    unreadWorkers = Workers.readAll()
+  end
+  return table.remove(unreadWorkers)
+end
 
 -- Returns true if a host that passes the test is up, which means that it has such a worker.
--- It reads no more workers than it must, and none of them twice.
 function Hosts.anyUp(test)
   for _, host in pairs(hostsUp) do
     if test(host) then
       return true
     end
   end
-  unreadWorkers = unreadWorkers or redis.call('HKEYS', Keys.WORKERS)
-  while #unreadWorkers > 0 do
-    local id = table.remove(unreadWorkers)
+  for id in nextWorker do
     local it = Workers.describe(id)
     if it.host and not hostsUp[it.host] and Hosts.takesItems(id) then
       hostsUp[it.host] = Hosts.get(it.host)

@@ -50,6 +50,6 @@ Keys.PLACEMENTS = KEYS[21]
 -- Hash: index -> body of an item that waits for another host (see placements.lua).
 Keys.OFFERS = KEYS[22]
 
--- Keys 23 to 26 belong to backlog.lua.
+-- Keys 23 to 28 belong to backlog.lua, ready-items.lua and worker-sizes.lua.
 
 return Keys

@@ -13,17 +13,27 @@ function Workers.parseDescription(value, from)
   return {slots = slots, host = host, state = state}
 end
 
-local descriptions = {}
+local records, descriptions = {}, {}
 
--- Returns a worker's description as it was when the script first asked. A worker that is not registered
--- has no slots and no host.
+-- Reads the records of all workers with one command, for a script that will describe many, and returns their ids.
+function Workers.readAll()
+  local fields, ids = redis.call('HGETALL', Keys.WORKERS), {}
+  for i = 1, #fields, 2 do
+    ids[#ids + 1], records[fields[i]] = fields[i], fields[i + 1]
+  end
+  return ids
+end
+
+-- Returns a worker's description and the time of its last heartbeat, as they were when the script first asked. A worker
+-- that is not registered has no slots and no host.
 function Workers.describe(worker)
   if not descriptions[worker] then
-    local record = redis.call('HGET', Keys.WORKERS, worker)
+    local record = records[worker] or redis.call('HGET', Keys.WORKERS, worker)
     -- The oldest release wrote another format, which cannot be parsed.
-    local from = record and string.match(record, '^%d+ %d+ ()')
+    local seenAt, from = string.match(record or '', '^%d+ (%d+) ()')
     local known, description = pcall(Workers.parseDescription, record, from)
     descriptions[worker] = known and description or {slots = 0}
+    descriptions[worker].seenAt = tonumber(seenAt)
   end
   return descriptions[worker]
 end

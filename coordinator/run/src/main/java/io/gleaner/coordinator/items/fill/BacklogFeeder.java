@@ -41,6 +41,7 @@ public final class BacklogFeeder {
   private final ItemSource input;
   private final LongSupplier readable;
   private final Function<WorkItem, Needs> needs;
+  private final BacklogSnapshots snapshots;
   private final List<Backlog.Entry> batch = new ArrayList<>();
   private long batchBytes;
   private long addedItems;
@@ -55,6 +56,7 @@ public final class BacklogFeeder {
     this.input = filler.input();
     this.readable = () -> Math.max(filler.itemsRead(), session.opened().mark());
     this.needs = needs;
+    this.snapshots = new BacklogSnapshots(session::backlog);
   }
 
   /**
@@ -74,7 +76,7 @@ public final class BacklogFeeder {
     session.tell(
         "the input has changed during the run. The Job keeps its items, but the run now learns what they need only as workers receive them.");
     do {
-      observer.accept(session.backlog());
+      observer.accept(snapshots.at(session.summary()));
     } while (stop.pause(INTERVAL));
   }
 
@@ -87,8 +89,8 @@ public final class BacklogFeeder {
     BitSet settled = session.read(LedgerReading::settled);
     long rank = 0;
     long nextFound = 0;
-    Backlog backlog = session.backlog();
     JobSummary job = session.summary();
+    Backlog backlog = snapshots.at(job);
     while (true) {
       boolean hasRoom = backlog.items() < limit();
       for (; hasRoom && !isBatchFull() && rank < readable.getAsLong(); rank++) {
@@ -105,18 +107,26 @@ public final class BacklogFeeder {
       }
       boolean isCaughtUp = rank >= readable.getAsLong() && nextFound >= job.total();
       send();
-      backlog = session.backlog();
+      job = session.summary();
+      backlog = snapshots.at(job);
       observer.accept(backlog);
       long known = Math.max(rank, nextFound);
-      job = session.summary();
+      // The second summary includes the items that ended just before the snapshot.
+      boolean lacksItems =
+          backlog.items() < known - ended(job)
+              && backlog.items() < known - ended(session.summary());
       stop.goOnOrThrow(hasRoom && !isCaughtUp ? Duration.ZERO : INTERVAL);
       if (isCaughtUp
-          && backlog.items() < known - job.done() - job.failed()
+          && lacksItems
           && Duration.ofNanos(System.nanoTime() - began).toSeconds()
               >= known / REREAD_ITEMS_PER_SECOND) {
         return true;
       }
     }
+  }
+
+  private static long ended(JobSummary job) {
+    return job.done() + job.failed();
   }
 
   private static <T> @Nullable T unlessUnreadable(Supplier<@Nullable T> read) {
@@ -158,6 +168,7 @@ public final class BacklogFeeder {
     input.sync();
     List<Backlog.Entry> entries = List.copyOf(batch);
     session.asLeader(token -> new LedgerRequest.AddToBacklog(token, /* replace= */ false, entries));
+    snapshots.invalidate();
     addedItems += entries.size();
     addedBytes += batchBytes;
     batch.clear();
