@@ -58,8 +58,12 @@ public final class ArchitectureRules {
     Stream.of(
             // The harness believes no class of ours, and empties queues by itself.
             driverOnlyIn(
-                "com.rabbitmq..", "io.gleaner.queue.amqp..", "io.gleaner.faults.servers.."),
-            driverOnlyIn("io.lettuce..", "io.gleaner.ledger.redis.."),
+                "com.rabbitmq..",
+                "io.gleaner.queue.amqp..",
+                "io.gleaner.faults.servers..",
+                "io.gleaner.benchmark.servers.."),
+            driverOnlyIn(
+                "io.lettuce..", "io.gleaner.ledger.redis..", "io.gleaner.benchmark.servers.."),
             noDriverIn("java.util.logging..", "slf4j is the one logger"),
             noClasses()
                 .that()

@@ -18,8 +18,10 @@ class BenchmarkArchitectureTest {
   }
 
   @Test
-  void theBenchmarkUsesNoClassOfTheProgramThatItMeasures() {
+  void onlyTheCodeInsideWorkersUsesClassesOfTheMeasuredProgram() {
     ArchRuleDefinition.noClasses()
+        .that()
+        .resideOutsideOfPackage("io.gleaner.benchmark.crowd")
         .should()
         .dependOnClassesThat()
         .resideInAnyPackage(

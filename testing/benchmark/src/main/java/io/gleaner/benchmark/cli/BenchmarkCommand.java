@@ -2,13 +2,18 @@ package io.gleaner.benchmark.cli;
 
 import io.gleaner.benchmark.contender.Checkout;
 import io.gleaner.benchmark.contender.Contenders;
+import io.gleaner.benchmark.contender.ManyWorkers;
+import io.gleaner.benchmark.contender.QuietRun;
 import io.gleaner.benchmark.contender.Site;
 import io.gleaner.benchmark.contender.Workload;
+import io.gleaner.benchmark.measure.CrowdFigures;
 import io.gleaner.benchmark.measure.MachineLoad;
 import io.gleaner.benchmark.measure.Measure;
 import io.gleaner.benchmark.report.BenchmarkReport;
 import io.gleaner.benchmark.report.Facts;
 import io.gleaner.benchmark.report.Race;
+import io.gleaner.benchmark.report.ServerTables;
+import io.gleaner.benchmark.report.ThroughputPlot;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -66,10 +71,13 @@ final class BenchmarkCommand implements Callable<Integer> {
   @Option(names = "--versions", required = true, hidden = true)
   private String versions = "";
 
+  @Option(names = "--server-versions", hidden = true)
+  private String serverVersions = "No servers";
+
   @Spec private CommandSpec spec;
 
   @Override
-  public Integer call() throws IOException, InterruptedException {
+  public Integer call() throws Exception {
     if (repetitions() < 1) {
       throw new ParameterException(spec.commandLine(), "--repetitions must be at least 1.");
     }
@@ -80,12 +88,9 @@ final class BenchmarkCommand implements Callable<Integer> {
     boolean failed = false;
     for (Measure measure : measures) {
       Racing racing = new Racing(measure.repetitions(repetitions()));
-      List<Race> races = new ArrayList<>();
-      for (Workload workload : Contenders.of(measure, site)) {
-        races.add(racing.race(workload));
-      }
+      String table = table(measure, racing);
       failed |= racing.failed();
-      page = BenchmarkReport.withSection(page, measure, races, facts(measure, racing.load()));
+      page = BenchmarkReport.withSection(page, measure, table, facts(measure, racing.load()));
       // Write after each measure, so that a later failure loses nothing.
       if (report != null) {
         Files.writeString(report, page);
@@ -96,6 +101,36 @@ final class BenchmarkCommand implements Callable<Integer> {
       System.out.flush();
     }
     return failed ? 1 : 0;
+  }
+
+  /** Runs a measure and returns its figures. */
+  private String table(Measure measure, Racing racing) throws Exception {
+    if (measure.usesServers() && site.missingServers().isPresent()) {
+      return "Skipped: " + site.missingServers().orElseThrow() + ".";
+    }
+    if (measure == Measure.WORKERS) {
+      return tableWithPlot(new ManyWorkers(site).all());
+    }
+    if (measure == Measure.QUIET) {
+      return ServerTables.quiet(
+          QuietRun.commandsPerSecond(site, /* sizes= */ false),
+          QuietRun.commandsPerSecond(site, /* sizes= */ true));
+    }
+    List<Race> races = new ArrayList<>();
+    for (Workload workload : Contenders.of(measure, site)) {
+      races.add(racing.race(workload));
+    }
+    return BenchmarkReport.table(measure, races);
+  }
+
+  /** Returns the table of these runs, and writes their plot beside the report if that is a file. */
+  private String tableWithPlot(List<CrowdFigures> runs) throws IOException {
+    String table = ServerTables.workers(runs);
+    if (report == null) {
+      return table;
+    }
+    Files.writeString(report.resolveSibling(ThroughputPlot.FILE), ThroughputPlot.of(runs));
+    return table + "\n\n![Throughput against workers](" + ThroughputPlot.FILE + ")";
   }
 
   /** Archives a version's classes, as an installation does, so that it starts as fast as there. */
@@ -128,13 +163,15 @@ final class BenchmarkCommand implements Callable<Integer> {
                 measure.name().toLowerCase(Locale.ROOT),
                 measure == Measure.UNEVEN ? Measure.UNEVEN_SEEDS : repetitions(),
                 site.quick() ? " --quick`: a tenth of the sizes" : "`");
-    // SSH hosts may be containers on this machine, whose work cannot be told from other load.
+    // The work of servers, and of SSH hosts on this machine, cannot be told from other load.
     List<String> facts =
         new ArrayList<>(
             Facts.now(
                 how,
-                versions,
-                measure == Measure.SSH || measure == Measure.UNEVEN ? MachineLoad.NONE : load));
+                measure.usesServers() ? serverVersions : versions,
+                measure == Measure.SSH || measure == Measure.UNEVEN || measure.usesServers()
+                    ? MachineLoad.NONE
+                    : load));
     Contenders.note(measure, site).ifPresent(facts::add);
     return facts;
   }

@@ -21,6 +21,10 @@ public final class Contenders {
       case REFRESH -> List.of(new Refreshes(site).workload());
       case SSH -> new SshRuns(site).all();
       case UNEVEN -> new UnevenRuns(site).all();
+      case MEMORY -> List.of(new WholeRuns(site).withMemory());
+      case FILL -> List.of(new QueueRates(site).fill());
+      case DRAIN -> List.of(new QueueRates(site).drain());
+      case WORKERS, QUIET -> throw new IllegalArgumentException(measure + " has no peers");
     };
   }
 
@@ -30,7 +34,7 @@ public final class Contenders {
       case PYTHON, LATENCY, JOBLIB -> new PythonCalls(site).versions();
       case REFRESH -> Refreshes.versions();
       case SSH, UNEVEN -> site.sshNote();
-      case WHOLE, RUN, OUTPUT -> Optional.empty();
+      case WHOLE, RUN, OUTPUT, MEMORY, FILL, DRAIN, WORKERS, QUIET -> Optional.empty();
     };
   }
 }

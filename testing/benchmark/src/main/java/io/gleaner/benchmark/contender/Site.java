@@ -21,10 +21,11 @@ import picocli.CommandLine.Option;
 /** The setup of a benchmark: the versions of Gleaner, the hosts, the sizes and the work folder. */
 public final class Site {
   private static final int QUICK_DIVISOR = 10;
+  private static final int MIN_WORKERS = 10;
 
   /** Times one run of a version of Gleaner. */
   interface GleanerRun {
-    Timing time(Checkout checkout) throws IOException, InterruptedException;
+    Timing time(Checkout checkout) throws Exception;
   }
 
   @Option(
@@ -91,6 +92,21 @@ public final class Site {
       description = "The Python that has cloudpickle and the peers' libraries (${DEFAULT-VALUE}).")
   private String python = "";
 
+  @Option(
+      names = "--workers",
+      split = ",",
+      defaultValue = "100,400,1000",
+      paramLabel = "N",
+      description =
+          "The numbers of workers of the measure workers, each at least 10 (${DEFAULT-VALUE}).")
+  private List<Integer> workerCounts = List.of();
+
+  @Option(names = "--broker", hidden = true)
+  private String broker = "";
+
+  @Option(names = "--ledger", hidden = true)
+  private String ledger = "";
+
   @Option(names = "--root", required = true, hidden = true)
   private Path root = Path.of("");
 
@@ -156,6 +172,32 @@ public final class Site {
     return Objects.requireNonNullElse(refreshFolder, folder).toAbsolutePath();
   }
 
+  List<Integer> workerCounts() {
+    return workerCounts.stream()
+        .map(count -> Math.max(MIN_WORKERS, size(count)))
+        .sorted()
+        .distinct()
+        .toList();
+  }
+
+  /** Returns a message if the benchmark has no RabbitMQ and Redis of its own. */
+  public Optional<String> missingServers() {
+    return broker.isEmpty() ? Optional.of("RabbitMQ is not installed") : Optional.empty();
+  }
+
+  String broker() {
+    return broker;
+  }
+
+  String ledger() {
+    return ledger;
+  }
+
+  /** Returns a folder that was built or fetched for the benchmark. */
+  Path built(String name) {
+    return root.resolve("testing/benchmark/target").resolve(name);
+  }
+
   String python() {
     return python;
   }
@@ -180,6 +222,14 @@ public final class Site {
             "PYTHONPATH", checkout.pythonSources().toString(),
             "XDG_STATE_HOME", folder.resolve("state").toString());
     return Running.start(command, variables, input, folder);
+  }
+
+  /** Like {@link #start}, but with the variables that name the benchmark's servers. */
+  Running startOnServers(Checkout checkout, String line) throws IOException {
+    return start(
+        checkout,
+        "export GLEANER_BROKER='%s' GLEANER_LEDGER='%s'; %s".formatted(broker, ledger, line),
+        Script.NO_INPUT);
   }
 
   /** Copies a resource of this package into the work folder, and returns the copy. */

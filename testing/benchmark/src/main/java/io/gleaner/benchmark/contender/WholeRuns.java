@@ -12,6 +12,7 @@ import java.util.Collections;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
+import java.util.Random;
 import java.util.stream.Stream;
 
 /** Workloads that run a command for each line of a list, beside xargs and GNU parallel. */
@@ -37,6 +38,21 @@ final class WholeRuns {
   Workload shortRun() throws IOException {
     List<String> lines = Collections.nCopies(SHORT_LIST, "item");
     return workload("`echo`", "echo", 2, new Items(lines, lines), Peer.XARGS, Peer.PARALLEL);
+  }
+
+  Workload withMemory() throws IOException {
+    Random random = new Random(1);
+    List<String> rows =
+        Stream.generate(() -> (100 + random.nextInt(901)) + "M").limit(site.size(5_000)).toList();
+    Path list = Files.write(site.folder().resolve("memories"), rows);
+    Script own =
+        new Script("cat | \"$GLEANER_PROGRAM\" run -p 2 --item-memory {} -- true", list, List.of());
+    Script xargs = new Script("cat | xargs -n 1 -P 2 true", list, List.of());
+    return Workload.of(
+        rows.size(),
+        "× `true` with a memory for each, 2 at once",
+        site.gleaners(Optional.empty(), each -> own.time(site, each)),
+        site.peer(Peer.XARGS.title, InstalledPrograms.missing("xargs"), xargs));
   }
 
   private Workload workload(String what, String command, int slots, Items items, Peer... peers)

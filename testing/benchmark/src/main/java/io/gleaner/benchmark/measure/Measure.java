@@ -43,7 +43,40 @@ Gleaner's first run is not timed. The peers' outputs are created directly, so Sn
 Each item sleeps for 1 to 25 s, drawn from a Pareto distribution, and needs 1 to 4 CPUs and 1 to 16 GiB. Gleaner gets those needs and `--longest-first`. \
 The capacities are stated: 16 CPUs and 64 GiB on one machine, or hosts with 12 CPUs and 48 GiB and with 4 CPUs and 8 GiB. The small host cannot hold the largest item. \
 The simulation starts the longest item that fits anywhere, at no cost. \
-The five repetitions are the lists of the seeds 1 to 5. Their runs overlap, because the items only sleep.""");
+The five repetitions are the lists of the seeds 1 to 5. Their runs overlap, because the items only sleep."""),
+  MEMORY(
+      "Short items with sizes",
+"""
+Each row states a memory between 100 and 1,000 MB, as in `cat items | gleaner run -p 2 --item-memory {} -- true`. \
+Gleaner reserves that memory for each item, and `xargs` ignores it. The target is a ratio of at least 0.35."""),
+  FILL(
+      "Filling a RabbitMQ queue",
+"""
+`gleaner fill` publishes 5,000,000 items of 64 bytes to a quorum queue, with confirms. RabbitMQ's load generator PerfTest publishes 300,000. \
+Only the second half is timed, which leaves out the start of the JVM, and that time is scaled to a million items. \
+[Chunks](scaling.md#short-items) are the reason for the ratio: Gleaner puts 512 items into a message, and PerfTest sends a message for each. \
+The target is a ratio of at least 20."""),
+  DRAIN(
+      "Draining a RabbitMQ queue",
+"""
+Two workers with an empty Java handler, or two consumers of PerfTest, drain the queues of the previous section, and are timed in the same way. \
+Gleaner also commits each result to Redis, but again gets 512 items in a message. The target is a ratio of at least 3."""),
+  WORKERS(
+      "Many workers on RabbitMQ",
+"""
+Each worker has one slot, its own host name and its own connections to RabbitMQ and Redis. \
+The workers run Gleaner's own code, but share four JVMs, have no guard processes, and sleep instead of starting commands. \
+Once all have joined, `gleaner fill --follow` publishes four items for each worker and collects the results. \
+An item takes 20 s, except that the first ones are shorter so that the workers do not run in step. \
+With sizes, an item needs 1 to 16 CPUs and 0.5 to 64 GiB, and any worker can hold it.
+
+Each row is one run, measured from 20 to 50 s after its first result. In the largest runs, a tenth of the workers then gets SIGKILL, and the others finish the Job. \
+The targets for 1,000 workers are slots that are 90 % busy, at most twice the CPU time of Redis for an item as with 100 workers, and every result once."""),
+  QUIET(
+      "A quiet run",
+"""
+`gleaner run` has one worker and 5,000 long items on RabbitMQ. Redis' commands, including those inside scripts, are counted once, for 10 s in which no item starts or ends. \
+Without sizes, eight items run. With the sizes of the previous section, as many run as fit into 32 CPUs and 256 GB. The target is a ratio of at most 3.""");
 
   /** The number of lists of {@link #UNEVEN}. */
   public static final int UNEVEN_SEEDS = 5;
@@ -71,6 +104,11 @@ The five repetitions are the lists of the seeds 1 to 5. Their runs overlap, beca
   /** Returns true if the report shows milliseconds instead of seconds. */
   public boolean inMilliseconds() {
     return this == LATENCY;
+  }
+
+  /** Returns true if the measure runs on a RabbitMQ and a Redis that the benchmark has started. */
+  public boolean usesServers() {
+    return this == FILL || this == DRAIN || this == WORKERS || this == QUIET;
   }
 
   /** Returns how often each program runs, given the value of {@code --repetitions}. */

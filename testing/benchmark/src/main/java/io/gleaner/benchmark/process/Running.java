@@ -75,6 +75,11 @@ public final class Running implements AutoCloseable {
     return new IllegalStateException(why + "\n" + tail);
   }
 
+  /** Sends the program SIGKILL. */
+  public void kill() {
+    process.destroyForcibly();
+  }
+
   @Override
   public void close() {
     List<ProcessHandle> tree =

@@ -32,10 +32,9 @@ A figure after > is a lower bound, from a run that was stopped at its time limit
    * measures. The rest of the page stays as it is.
    *
    * @param page an earlier report, or an empty string to begin a new one
-   * @param facts when, how and on which machine the races were run
+   * @param facts when, how and on which machine the measure was run
    */
-  public static String withSection(
-      String page, Measure measure, List<Race> races, List<String> facts) {
+  public static String withSection(String page, Measure measure, String table, List<String> facts) {
     List<String> parts =
         new ArrayList<>(List.of((page.isBlank() ? HEAD : page).split("(?m)^(?=## )", -1)));
     parts.removeIf(part -> part.startsWith(heading(measure)));
@@ -46,7 +45,16 @@ A figure after > is a lower bound, from a run that was stopped at its time limit
             .toList();
     long position =
         parts.stream().takeWhile(part -> later.stream().noneMatch(part::startsWith)).count();
-    parts.add((int) position, section(measure, races, facts));
+    parts.add(
+        (int) position,
+        String.join(
+            "\n",
+            heading(measure),
+            measure.method(),
+            "",
+            table,
+            "",
+            "- " + String.join("\n- ", facts)));
     return parts.stream().map(String::strip).collect(Collectors.joining("\n\n", "", "\n"));
   }
 
@@ -54,8 +62,9 @@ A figure after > is a lower bound, from a run that was stopped at its time limit
     return "## " + measure.title() + "\n";
   }
 
-  private static String section(Measure measure, List<Race> races, List<String> facts) {
-    List<String> lines = new ArrayList<>(List.of(heading(measure), measure.method(), ""));
+  /** Returns the table that compares Gleaner's times with those of its peers. */
+  public static String table(Measure measure, List<Race> races) {
+    List<String> lines = new ArrayList<>();
     String unit = measure.inMilliseconds() ? "ms" : "s";
     int unitsPerSecond = measure.inMilliseconds() ? 1_000 : 1;
     lines.add(row("Work", "Peer", "Gleaner, " + unit, "Peer, " + unit, "Peer's time ÷ Gleaner's"));
@@ -70,8 +79,7 @@ A figure after > is a lower bound, from a run that was stopped at its time limit
         lines.add(row(race.work(), peer.name(), gleaner, time(peer, unitsPerSecond), ratio));
       }
     }
-    lines.add("");
-    facts.forEach(fact -> lines.add("- " + fact));
+
     return String.join("\n", lines);
   }
 

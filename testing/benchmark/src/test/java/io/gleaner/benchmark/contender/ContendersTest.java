@@ -19,7 +19,9 @@ class ContendersTest {
   @TempDir Path folder;
 
   @ParameterizedTest
-  @EnumSource
+  @EnumSource(
+      mode = EnumSource.Mode.EXCLUDE,
+      names = {"WORKERS", "QUIET"})
   void everyWorkloadComparesGleanerWithTheOtherVersionFirst(Measure measure) throws Exception {
     List<Workload> workloads = Contenders.of(measure, site());
 

@@ -21,4 +21,11 @@ class FiguresTest {
     assertThat(busy.plus(new MachineLoad(0, 180)).quiet()).isTrue();
     assertThat(MachineLoad.NONE.quiet()).isTrue();
   }
+
+  @Test
+  void aHandlerCountsOnlyForItsTimeWithinThePeriod() {
+    String log = "began 0\nended 50\nbegan 60\nended 125\na warning\nbegan 150\nbegan 210\nended 2";
+
+    assertThat(SlotUse.meanRunning(log, 100, 200)).isEqualTo(0.75);
+  }
 }

@@ -77,6 +77,7 @@ class BenchmarkReportTest {
 
   private static String withSection(String page, Measure measure, Entry... entries) {
     List<Race> races = List.of(new Race("work", List.of(entries)));
-    return BenchmarkReport.withSection(page, measure, races, List.of("a fact"));
+    return BenchmarkReport.withSection(
+        page, measure, BenchmarkReport.table(measure, races), List.of("a fact"));
   }
 }

@@ -1,0 +1,104 @@
+package io.gleaner.benchmark.contender;
+
+import static io.gleaner.benchmark.contender.ServerPrograms.JOB;
+
+import io.gleaner.benchmark.measure.Timing;
+import io.gleaner.benchmark.process.Running;
+import io.gleaner.benchmark.servers.QuorumQueue;
+import io.gleaner.benchmark.servers.RedisServer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Collections;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+
+/** Fills and drains a queue in RabbitMQ, beside RabbitMQ's own load generator PerfTest. */
+final class QueueRates {
+  private static final int GLEANER_ITEMS = 5_000_000;
+  private static final int PERF_TEST_ITEMS = 300_000;
+  private static final int REPORTED_ITEMS = 1_000_000;
+  private static final int ITEM_BYTES = 64;
+  private static final String QUEUE = "benchmark.perftest";
+
+  private final Site site;
+
+  QueueRates(Site site) {
+    this.site = site;
+  }
+
+  Workload fill() {
+    return workload("items published", "PerfTest, at most 4,000 unconfirmed", /* drain= */ false);
+  }
+
+  Workload drain() {
+    return workload(
+        "items consumed", "PerfTest, prefetch 500, one acknowledgement for 100", /* drain= */ true);
+  }
+
+  private Workload workload(String what, String peer, boolean drain) {
+    Optional<String> missing =
+        Files.isDirectory(site.built("perftest"))
+            ? site.missingServers()
+            : Optional.of("PerfTest has not been fetched");
+    return Workload.of(
+        REPORTED_ITEMS,
+        what,
+        site.gleaners(site.missingServers(), each -> gleaner(each, drain)),
+        new Contender(peer, missing, () -> perfTest(drain)));
+  }
+
+  private Timing gleaner(Checkout checkout, boolean drain) throws Exception {
+    int items = site.size(GLEANER_ITEMS);
+    Path list = site.folder().resolve("equal-items");
+    if (!Files.exists(list)) {
+      Files.write(list, Collections.nCopies(items, "x".repeat(ITEM_BYTES)));
+    }
+    try (ServerPrograms programs = new ServerPrograms(site, checkout);
+        RedisServer redis = new RedisServer(site.ledger())) {
+      Running fill = programs.gleaner("fill", "-a equal-items --max-waiting-results 16GiB");
+      if (!drain) {
+        return secondHalf(programs, () -> redis.published(JOB), items);
+      }
+      fill.await();
+      String handler = "--handler-classpath '%s'".formatted(site.built("classes"));
+      programs.gleaner("worker", handler);
+      programs.gleaner("worker", handler);
+      return secondHalf(programs, () -> redis.done(JOB), items);
+    }
+  }
+
+  private Timing perfTest(boolean drain) throws Exception {
+    int items = site.size(PERF_TEST_ITEMS);
+    String perfTest =
+        "java -cp '%s/*' com.rabbitmq.perf.PerfTest -h \"$GLEANER_BROKER\" -p -u %s "
+            .formatted(site.built("perftest"), QUEUE);
+    try (QuorumQueue queue = new QuorumQueue(site.broker(), QUEUE);
+        ServerPrograms programs = new ServerPrograms(site, site.current())) {
+      Running fill =
+          programs.start(
+              perfTest
+                  + "-x 1 -y 0 -f persistent --confirm 4000 -s %s -C %s"
+                      .formatted(ITEM_BYTES, items));
+      if (!drain) {
+        return secondHalf(programs, queue::ready, items);
+      }
+      fill.await();
+      programs.await(queue::ready, items);
+      programs.start(perfTest + "-x 0 -y 2 --qos 500 --multi-ack-every 100");
+      return secondHalf(programs, () -> items - queue.ready(), items);
+    }
+  }
+
+  /** Times the second half of the items, and scales that time to {@link #REPORTED_ITEMS}. */
+  private static Timing secondHalf(ServerPrograms programs, Callable<Long> moved, int items)
+      throws Exception {
+    ServerPrograms.Reading half = programs.await(moved, items / 2);
+    ServerPrograms.Reading all = programs.await(moved, items);
+    if (all.count() == half.count()) {
+      throw new IllegalStateException(items + " items are too few to be timed on this machine");
+    }
+    double seconds = (all.nanos() - half.nanos()) / 1e9;
+    return new Timing(
+        seconds * REPORTED_ITEMS / (all.count() - half.count()), /* stopped= */ false);
+  }
+}

@@ -1,0 +1,132 @@
+package io.gleaner.benchmark.crowd;
+
+import io.gleaner.benchmark.measure.SizedItem;
+import io.gleaner.config.Endpoints;
+import io.gleaner.config.JobName;
+import io.gleaner.failure.ExitCode;
+import io.gleaner.item.Needs;
+import io.gleaner.item.Size;
+import io.gleaner.item.WorkItem;
+import io.gleaner.itemlog.FeedSink;
+import io.gleaner.ledger.LedgerSpec;
+import io.gleaner.ledger.redis.RedisLedger;
+import io.gleaner.ledger.redis.RedisLedgers;
+import io.gleaner.ledger.redis.RedisOptions;
+import io.gleaner.process.DaemonThreads;
+import io.gleaner.process.ProgramLogging;
+import io.gleaner.queue.amqp.AmqpConnections;
+import io.gleaner.queue.amqp.AmqpItemConsumer;
+import io.gleaner.worker.itemlog.LogShipper;
+import io.gleaner.worker.runtime.Worker;
+import io.gleaner.worker.state.LeaseTerms;
+import io.gleaner.worker.state.WorkerSettings;
+import io.gleaner.worker.state.WorkerSize;
+import java.time.Duration;
+import java.util.concurrent.CompletionService;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorCompletionService;
+
+/**
+ * Runs many workers in one JVM. Each has one slot, its own host name and its own connections. They
+ * share the threads of the Redis client, and have no guard processes.
+ */
+public final class Crowd {
+  private static final long GRACE_MILLIS = 2_000;
+
+  private final JobName job;
+  private final Endpoints servers;
+  private final boolean sizes;
+
+  private Crowd(JobName job, Endpoints servers, boolean sizes) {
+    this.job = job;
+    this.servers = servers;
+    this.sizes = sizes;
+  }
+
+  /**
+   * Takes the Job's name, the number of workers, and whether they use the items' sizes. Exits with
+   * 0 if all of them have seen the Job complete.
+   */
+  public static void main(String[] arguments) throws InterruptedException, ExecutionException {
+    ProgramLogging.install();
+    Endpoints servers =
+        Endpoints.of(
+            System.getenv().getOrDefault(Endpoints.BROKER_VARIABLE, ""),
+            System.getenv().getOrDefault(Endpoints.LEDGER_VARIABLE, ""));
+    Crowd crowd = new Crowd(new JobName(arguments[0]), servers, Boolean.parseBoolean(arguments[2]));
+    System.exit(crowd.run(Integer.parseInt(arguments[1])) ? 0 : 1);
+  }
+
+  private boolean run(int count) throws InterruptedException, ExecutionException {
+    CompletionService<ExitCode> ends =
+        new ExecutorCompletionService<>(task -> DaemonThreads.start("worker", task));
+    try (RedisLedgers ledgers =
+        new RedisLedgers(RedisOptions.of(servers.ledger(), "gleaner-crowd"))) {
+      for (int i = 0; i < count; i++) {
+        String id = "crowd-" + ProcessHandle.current().pid() + "-" + i;
+        RedisLedger ledger = ledgers.connect(job.value());
+        var unused = ends.submit(() -> work(id, ledger));
+      }
+      for (int i = 0; i < count; i++) {
+        if (ends.take().get() != ExitCode.COMPLETE) {
+          return false;
+        }
+      }
+      return true;
+    }
+  }
+
+  private ExitCode work(String id, RedisLedger ledger) throws InterruptedException {
+    try (ledger;
+        Sleeper handler = new Sleeper();
+        LogShipper logs = LogShipper.start(id, new FeedSink(ledger.streams()))) {
+      handler.logTo(logs);
+      Worker worker =
+          new Worker(
+              job.value(),
+              settings(id),
+              1,
+              ledger,
+              spec -> consumer(id, spec),
+              handler,
+              deadline -> {});
+      if (sizes) {
+        worker.size(
+            new WorkerSize(size(SizedItem.MAX_CPUS, SizedItem.MAX_MIB), Size.NONE, Crowd::needs));
+      }
+      return worker.run().code();
+    }
+  }
+
+  private static WorkerSettings settings(String id) {
+    return new WorkerSettings(
+        id,
+        /* host= */ id,
+        ProcessHandle.current().pid(),
+        /* uid= */ "",
+        /* slots= */ 1,
+        GRACE_MILLIS,
+        WorkerSettings.DEFAULT_MAX_PARKED,
+        WorkerSettings.UNLIMITED,
+        WorkerSettings.DEFAULT_POLL_MILLIS,
+        WorkerSettings.DEFAULT_MAX_AHEAD,
+        WorkerSettings.DEFAULT_BATCH_MILLIS,
+        LeaseTerms.FIXED,
+        /* keepsItems= */ false);
+  }
+
+  private AmqpItemConsumer consumer(String id, LedgerSpec spec) {
+    Duration heartbeat = AmqpConnections.heartbeat(Duration.ofMillis(spec.shortLeaseMillis()));
+    return new AmqpItemConsumer(
+        AmqpConnections.to(servers.broker(), heartbeat).of(servers.queueOf(job), id));
+  }
+
+  private static Needs needs(WorkItem work) {
+    SizedItem item = SizedItem.parse(work.body().text());
+    return new Needs(size(item.cpus(), item.mib()), 0);
+  }
+
+  private static Size size(long cpus, long mib) {
+    return new Size(cpus * 1_000, mib << 20, 0);
+  }
+}
