@@ -41,7 +41,8 @@ final class Exchanges {
       List<InFlightItem> waiting = inClaimOrder(draft);
       // Do not prefetch while claiming a suspect item, which may crash this worker.
       boolean suspect = !waiting.isEmpty() && waiting.get(0).suspect;
-      boolean batch = !suspect && draft.workload.prefetch().ahead() > 0;
+      boolean batch =
+          !suspect && draft.workload.prefetch().ahead() > 0 && !Reservations.allHaveSlots(draft);
       int room = Math.min(suspect ? draft.freeSlots() : draft.room(), maxClaimsUnderRate(draft));
       if (!waiting.isEmpty() && waiting.get(0).isolated && Isolation.isClear(draft)) {
         room = 1;

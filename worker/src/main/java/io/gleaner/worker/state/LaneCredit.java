@@ -43,7 +43,7 @@ final class LaneCredit {
       cancel(draft, unused, lane.getKey());
     }
     int missing = wanted - free;
-    if (draft.lanes.queueUp() && missing >= minLaneCredit(draft)) {
+    if (draft.lanes.queueUp() && missing >= (draft.usesBacklog() ? 1 : minLaneCredit(draft))) {
       if (draft.workload.prefetch().slowBarrier() && !draft.usesBacklog()) {
         // With slow barriers, many deliveries are acknowledged at once, and their lanes would then
         // receive as many new ones. Prevent that by cancelling each lane whose credit is used up.

@@ -79,8 +79,17 @@ final class Reservations {
     };
   }
 
+  /**
+   * Returns true if the worker uses the backlog and has a slot for every item that it has reserved.
+   */
+  static boolean allHaveSlots(WorkerDraft draft) {
+    return draft.usesBacklog() && draft.assignments.reserved().size() <= draft.slots();
+  }
+
+  /** Returns how many items may have reservations. Prefetched items need them too. */
   private static long usableSlots(WorkerDraft draft) {
-    return draft.takesNothing() ? 0 : Math.min(draft.slots(), draft.remainingItems());
+    int wanted = draft.slots() + draft.workload.prefetch().ahead();
+    return draft.takesNothing() ? 0 : Math.min(wanted, draft.remainingItems());
   }
 
   /**

@@ -140,11 +140,11 @@ final class WorkerDraft {
     boolean oneByOne =
         session.spec() != null
             && (session.spec().paced() || (early && session.spec().sortsItems()));
-    if (!usesBacklog() && !oneByOne) {
+    if (!oneByOne) {
+      // A worker that uses the backlog runs no chunks.
+      int perMessage = chunks && !usesBacklog() ? spec().chunk() : 1;
       workload.updatePrefetch(
-          workload
-              .prefetch()
-              .fitted(chunks ? spec().chunk() : 1, items.size(), settings.withSlots(slots())));
+          workload.prefetch().fitted(perMessage, items.size(), settings.withSlots(slots())));
     }
   }
 

@@ -171,6 +171,7 @@ class ProtocolModelFaultIT {
             Setup.of(2, REDELIVERY).needing(2, 1),
             Setup.of(1, REDELIVERY, CUT).needing(2),
             Setup.of(2, SCALE).workers(1).slots(2).relaunching().needing(1, 1),
+            Setup.of(2, RUN_KILLED).workers(1).ahead(1).attempts(1).needing(1, 1),
             Setup.of(1, FEED, ROLLBACK).needing(2),
             Setup.of(1, MISJUDGE, EARLY_EXPIRY).needing(1),
             Setup.of(1, CRASH, GROW).needing(1),

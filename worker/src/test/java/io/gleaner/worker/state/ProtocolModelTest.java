@@ -156,6 +156,7 @@ class ProtocolModelTest {
             Setup.of(1, FEED, CRASH).needing(2),
             Setup.of(1, FEED, RESTART).workers(1).attempts(1).needing(1),
             Setup.of(2, FEED, STOP).workers(1).relaunching().needing(3, 1),
+            Setup.of(2, FEED).workers(1).ahead(1).needing(1, 1),
             Setup.of(3, FEED).workers(1).slots(2).needing(1, 2, 1),
             Setup.of(1, FEED).workers(1).overlapping().finding(1).needing(2, 1),
             Setup.of(1, MISJUDGE, RETRY).workers(1).relaunching().needing(1))

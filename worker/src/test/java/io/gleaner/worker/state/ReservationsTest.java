@@ -146,6 +146,32 @@ class ReservationsTest extends MachineCase {
     assertThat(sent(TakeItems.class)).hasSize(1);
   }
 
+  @Test
+  void shortItemsArePrefetchedInABatch() {
+    TakeItems request = afterAShortItem();
+    assign(request, 1, 2, 3);
+
+    assertThat(request.room().freeSlots()).isGreaterThan(2);
+    assertThat(exchange().claims()).hasSize(3).allMatch(Claim::batch);
+  }
+
+  @Test
+  void shortItemsThatAllHaveASlotAreNoBatchSoThatTheirLossCounts() {
+    assign(afterAShortItem(), 1, 2);
+
+    assertThat(exchange().claims()).hasSize(2).noneMatch(Claim::batch);
+  }
+
+  private TakeItems afterAShortItem() {
+    assign(start(), 0);
+    answer(exchange(), granted(1));
+    step(ended(0, 1, 1_000));
+    answer(
+        exchange(),
+        new LedgerReply.Exchanged(List.of(new CommitOutcome.Committed()), List.of(), ACTIVE));
+    return only(TakeItems.class);
+  }
+
   private void limit(long timeMillis, long idleMillis) {
     step(new WorkerEvent.Limited(new AllocationLimits(timeMillis, idleMillis, false, false)));
   }
@@ -168,7 +194,7 @@ class ReservationsTest extends MachineCase {
     AttemptOutcome outcome =
         new AttemptOutcome(
             kind, 0, Bytes.EMPTY, "", "", 0, 10 * MINUTE, List.of(), OutputFile.NONE);
-    step(new WorkerEvent.HandlerEnded(new Grant(0, 1), outcome, 0));
+    step(new WorkerEvent.HandlerEnded(new Grant(0, 1), outcome, 10 * MINUTE * 1_000));
     answer(exchange(), new LedgerReply.Exchanged(List.of(committed), List.of(), ACTIVE));
     assign(only(TakeItems.class));
   }
