@@ -236,7 +236,7 @@ while bytes < MAX_BYTES do
     end
     local body = Backlog.bodyOf(entry.index)
     assigned[#assigned + 1] = {tonumber(entry.index), body, entry.rank, unpack(size)}
-    reserved[#reserved + 1] = {rank = entry.rank, size = size}
+    reserved[#reserved + 1], isReserved[entry.index] = {rank = entry.rank, size = size}, true
     slots, bytes = slots - 1, bytes + #body
     subtract(free, size)
     Backlog.hold(entry.index)

@@ -119,6 +119,9 @@ class BacklogCostTest {
   private void poll(int worker) {
     long index = (long) ITEMS + worker;
     assertThat(take(worker, List.of(new Backlog.Reservation(index, index, CAPACITY)))).isEmpty();
+    // The counts must not depend on how long the test takes.
+    redis.persist(KEY + "firsts");
+    redis.persist(KEY + "largest");
   }
 
   private List<Long> take(int worker, List<Backlog.Reservation> reserved) {
@@ -129,10 +132,8 @@ class BacklogCostTest {
     return ((Assigned) reply).items().stream().map(item -> item.work().index()).toList();
   }
 
-  /** Returns how often an action calls each command, while no cache can expire. */
+  /** Returns how often an action calls each command. */
   private Map<String, Integer> commandsOf(Runnable action) {
-    redis.persist(KEY + "firsts");
-    redis.persist(KEY + "largest");
     redis.configResetstat();
     action.run();
     return CALLS
