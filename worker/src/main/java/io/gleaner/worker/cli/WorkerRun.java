@@ -249,7 +249,19 @@ public record WorkerRun(
         batchMillis,
         leaseTerms(),
         handling.values().get(JobSettings.LOCAL_CHECKPOINTS),
-        itemNames());
+        itemNames(),
+        memoryShares());
+  }
+
+  /** The backlog reserves doubled memory itself, and that of a Java handler never doubles. */
+  private int memoryShares() {
+    if (handling.resources().memoryBytes() == 0
+        || handling.usesBacklog()
+        || handling.classpath() != null) {
+      return 0;
+    }
+    long items = Capacity.of(handling.resources(), System.getenv()).itemsByMemory();
+    return (int) Math.min(items, Integer.MAX_VALUE);
   }
 
   private ItemNames itemNames() {

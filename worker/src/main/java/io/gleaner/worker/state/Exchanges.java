@@ -99,9 +99,10 @@ final class Exchanges {
   }
 
   /**
-   * Returns the waiting items in the order in which to claim them: isolated, then suspect, then
-   * offered, then the rest. While the Job drains, and until the rate limit gives this worker its
-   * next turn, only items that already have an outcome are returned, since they need no new start.
+   * Returns the waiting items in the order in which to claim them: isolated, then those that need
+   * more memory, then suspect, then offered, then the rest. While the Job drains, and until the
+   * rate limit gives this worker its next turn, only items that already have an outcome are
+   * returned, since they need no new start.
    */
   private static List<InFlightItem> inClaimOrder(WorkerDraft draft) {
     List<InFlightItem> waiting = new ArrayList<>(draft.items.inStep(Step.WAITING));
@@ -110,7 +111,10 @@ final class Exchanges {
     waiting.removeIf(item -> item.outcome == null && !Reservations.mayRun(draft, item));
     waiting.sort(
         Comparator.<InFlightItem>comparingInt(
-                item -> item.isolated ? 0 : item.suspect ? 1 : item.offered ? 2 : 3)
+                item ->
+                    item.isolated
+                        ? 0
+                        : item.extraShares > 0 ? 1 : item.suspect ? 2 : item.offered ? 3 : 4)
             .thenComparingLong(item -> Reservations.rank(draft, item)));
     return waiting;
   }
@@ -257,6 +261,12 @@ final class Exchanges {
       // The --max-items limit could be reached in the middle of the chunk, so unpack the chunk
       // without running it.
       Unpacking.ended(draft, running, List.of(), false);
+      return;
+    }
+    running.extraShares = MemoryShares.extra(draft, granted.outOfMemory());
+    if (!MemoryShares.fits(draft, running)) {
+      running.offered = item.offered && running.extraShares > 0;
+      Shutdown.release(draft, running, false);
       return;
     }
     long startBy = until - Leases.marginMillis(draft.shortLeaseMillis());

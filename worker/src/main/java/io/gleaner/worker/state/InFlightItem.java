@@ -71,6 +71,12 @@ final class InFlightItem implements Cloneable {
    */
   boolean isolated;
 
+  /**
+   * The {@link MemoryShares} beyond the first that its last grant asked for. Reset when the item is
+   * parked.
+   */
+  int extraShares;
+
   /** True while an item that the ledger has offered waits for its grant. It needs no delivery. */
   boolean offered;
 
@@ -155,7 +161,7 @@ final class InFlightItem implements Cloneable {
 
   /**
    * Returns a copy of this item in step {@code next}, without its grant and outcome. Only the
-   * deliveries and the suspect, isolated and offered flags are kept.
+   * deliveries, the extra shares and the suspect, isolated and offered flags are kept.
    */
   InFlightItem resetTo(Step next, long nextDue) {
     InFlightItem bare = new InFlightItem(work, deliveries);
@@ -163,6 +169,7 @@ final class InFlightItem implements Cloneable {
     bare.suspect = suspect;
     bare.isolated = isolated && next != Step.PARKED;
     bare.offered = offered && (next == Step.WAITING || next == Step.CLAIMING);
+    bare.extraShares = next == Step.PARKED ? 0 : extraShares;
     bare.due = nextDue;
     return bare;
   }

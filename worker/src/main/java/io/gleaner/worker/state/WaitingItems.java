@@ -64,7 +64,8 @@ final class WaitingItems {
       return;
     }
     int room = draft.room();
-    InFlightItem next = Isolation.next(draft);
+    InFlightItem next =
+        draft.items.hasExclusive() ? Isolation.next(draft) : MemoryShares.next(draft);
     for (InFlightItem item : draft.items.inStep(Step.WAITING)) {
       // An offered item keeps no other worker waiting, because it is offered again.
       boolean kept = item.equals(next) || (item.offered && item.deliveries.isEmpty());

@@ -167,7 +167,8 @@ final class WorkerDraft {
     }
     int taken = items.count(Step.RUNNING) + items.count(Step.CLAIMING);
     long share = remainingItems() - taken - items.count(Step.ENDED) - items.count(Step.COMMITTING);
-    return (int) Math.max(0, Math.min(capacity - taken, share));
+    int free = Math.min(capacity, MemoryShares.maxItems(this)) - taken;
+    return (int) Math.max(0, Math.min(free, share));
   }
 
   /** Returns how many more items the worker may finish before it reaches --max-items. */

@@ -16,6 +16,8 @@ import io.gleaner.item.ItemNames;
  * @param maxAhead the maximum number of items to prefetch in addition to the running ones
  * @param batchMillis the maximum time that the prefetched items may take together, estimated from
  *     earlier items
+ * @param memoryShares how many items fit into the memory if all state the same amount, and
+ *     otherwise 0
  */
 public record WorkerSettings(
     String id,
@@ -31,7 +33,8 @@ public record WorkerSettings(
     long batchMillis,
     LeaseTerms leases,
     boolean keepsItems,
-    ItemNames names) {
+    ItemNames names,
+    int memoryShares) {
   /** The {@link #maxItems} of a worker that stays until the Job's end. */
   public static final long UNLIMITED = Long.MAX_VALUE;
 
@@ -41,7 +44,7 @@ public record WorkerSettings(
   public static final long DEFAULT_BATCH_MILLIS = 250;
   public static final long DEFAULT_POLL_MILLIS = 500;
 
-  /** Creates the settings for a Job that has no key. */
+  /** Creates the settings for a Job that has no key and states no memory. */
   public WorkerSettings(
       String id,
       String host,
@@ -70,7 +73,8 @@ public record WorkerSettings(
         batchMillis,
         leases,
         keepsItems,
-        ItemNames.WITHOUT_KEY);
+        ItemNames.WITHOUT_KEY,
+        0);
   }
 
   /** Returns how long a chunk may run before its remaining items are handed to other workers. */
@@ -98,6 +102,7 @@ public record WorkerSettings(
             batchMillis,
             leases,
             keepsItems,
-            names);
+            names,
+            memoryShares);
   }
 }

@@ -1,6 +1,7 @@
 package io.gleaner.worker.state;
 
 import io.gleaner.item.Bytes;
+import io.gleaner.item.ItemNames;
 import io.gleaner.item.OutputFile;
 import io.gleaner.item.WorkItem;
 import io.gleaner.ledger.AttemptOutcome;
@@ -53,6 +54,10 @@ abstract class MachineCase {
 
   /** Returns default settings with the given number of slots. */
   static WorkerSettings settings(int slots) {
+    return settings(slots, 0);
+  }
+
+  static WorkerSettings settings(int slots, int memoryShares) {
     return new WorkerSettings(
         "a",
         "host",
@@ -66,7 +71,9 @@ abstract class MachineCase {
         WorkerSettings.DEFAULT_MAX_AHEAD,
         WorkerSettings.DEFAULT_BATCH_MILLIS,
         LeaseTerms.FIXED,
-        /* keepsItems= */ false);
+        /* keepsItems= */ false,
+        ItemNames.WITHOUT_KEY,
+        memoryShares);
   }
 
   /** Registers the worker, and connects it to the queue. */
