@@ -1,0 +1,59 @@
+package io.gleaner.coordinator.combination;
+
+import static io.gleaner.coordinator.combination.Check.require;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+
+/** Checks the rate of the commands' starts, and each host's slots, CPUs, memory and GPUs. */
+record LimitCheck(Observations seen) implements Check {
+
+  static final long STEP_MICROS = 1_000_000 / DrawnOptions.STARTS_PER_SECOND;
+
+  /** How long a busy machine may need to start a process. */
+  private static final long SPAWN_MICROS = 1_500_000;
+
+  @Override
+  public void started(Attempt attempt) {
+    Host host = attempt.host;
+    List<Attempt> others = new ArrayList<>(seen.runningOn(host));
+    if (others.remove(attempt)) {
+      require(
+          host.fits(attempt.row, attempt.mebibytes, others),
+          "Capacity: %s does not fit beside %s.",
+          attempt,
+          others);
+      // A worker has its old slots until it has confirmed the new number.
+      int slots = Math.max(seen.wantedSlots(host), seen.reportedSlots(host));
+      require(others.size() < slots, "Capacity: %s has no slot beside %s.", attempt, others);
+    }
+  }
+
+  @Override
+  public void ended(Coordinator.Ending end) {
+    if (!seen.draw.has(Feature.RATE)) {
+      return;
+    }
+    List<Attempt> starts =
+        seen.attempts.stream().sorted(Comparator.comparingLong(this::startOf)).toList();
+    for (int first = 0; first < starts.size(); first++) {
+      for (int last = first + 2; last < starts.size(); last++) {
+        long micros = startOf(starts.get(last)) - startOf(starts.get(first));
+        // The manual allows one start above the rate.
+        require(
+            micros >= (last - first - 1) * STEP_MICROS,
+            "Rate: these started within %s ms: %s",
+            micros / 1_000,
+            starts.subList(first, last + 1));
+      }
+    }
+  }
+
+  /** Returns the time of a command's start, without a delay that a busy machine explains. */
+  private long startOf(Attempt attempt) {
+    boolean explained =
+        attempt.startMicros - attempt.token < SPAWN_MICROS || seen.disturbed.contains(attempt);
+    return explained ? attempt.token : attempt.startMicros;
+  }
+}

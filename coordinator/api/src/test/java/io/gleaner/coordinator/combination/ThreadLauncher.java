@@ -1,0 +1,166 @@
+package io.gleaner.coordinator.combination;
+
+import io.gleaner.config.Endpoints;
+import io.gleaner.coordinator.backend.OpenJob;
+import io.gleaner.coordinator.backend.SlotRange;
+import io.gleaner.coordinator.backend.WorkerLauncher;
+import io.gleaner.coordinator.backend.WorkerListener;
+import io.gleaner.coordinator.backend.WorkerOrder;
+import io.gleaner.coordinator.concurrent.Background;
+import io.gleaner.coordinator.job.description.JobDescription;
+import io.gleaner.failure.ExitCode;
+import io.gleaner.process.DaemonThreads;
+import io.gleaner.reconnect.ServerWait;
+import io.gleaner.resources.ControlGroups;
+import io.gleaner.settings.HandlerSettings;
+import io.gleaner.settings.OutputSettings;
+import io.gleaner.settings.Settings;
+import io.gleaner.worker.cli.HandlerChoice;
+import io.gleaner.worker.cli.WorkerRun;
+import io.gleaner.worker.handler.exec.CommandHandler;
+import io.gleaner.worker.handler.exec.CommandLine;
+import io.gleaner.worker.handler.exec.ExecSettings;
+import io.gleaner.worker.handler.exec.OutputFiles;
+import io.gleaner.worker.handler.exec.Provisions;
+import io.gleaner.worker.runtime.Worker;
+import io.gleaner.worker.state.WorkerSettings;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+
+/** Runs the real workers of a draw's hosts on threads of this process. */
+final class ThreadLauncher implements WorkerLauncher {
+
+  private final DrawnOptions options;
+  private final JobDescription description;
+  private final OpenJob job;
+  private final WorkerListener listener;
+  private final Observations seen;
+  private final Map<String, CompletableFuture<Worker>> workers = new ConcurrentHashMap<>();
+  private final List<Thread> threads = new ArrayList<>();
+
+  ThreadLauncher(
+      DrawnOptions options,
+      JobDescription description,
+      OpenJob job,
+      WorkerListener listener,
+      Observations seen) {
+    this.options = options;
+    this.description = description;
+    this.job = job;
+    this.listener = listener;
+    this.seen = seen;
+  }
+
+  /** Returns an order whose options are the host's name and its number of slots. */
+  WorkerOrder order(SlotRange slots) {
+    return new WorkerOrder(
+        job.name(),
+        job.uid(),
+        job.endpoints(),
+        List.of(
+            List.of(Host.values()).get(slots.position()).name(), Integer.toString(slots.size())),
+        null);
+  }
+
+  /** Returns the ids of the workers that have not exited. */
+  Set<String> alive() {
+    return workers.keySet();
+  }
+
+  @Override
+  public String launch(WorkerOrder order) {
+    Host host = Host.valueOf(order.options().get(0));
+    Settings own =
+        DrawnOptions.parse(options.ofWorker(host, Integer.parseInt(order.options().get(1))));
+    HandlerSettings settings = new HandlerSettings(description.handler().values().withAll(own));
+    String id = host + "-" + UUID.randomUUID();
+    WorkerRun run =
+        new WorkerRun(
+            job.name(),
+            job.uid(),
+            id,
+            job.endpoints(),
+            settings,
+            description.command(),
+            handler(host, settings),
+            WorkerSettings.UNLIMITED,
+            WorkerSettings.DEFAULT_BATCH_MILLIS,
+            1,
+            true,
+            null,
+            host.name(),
+            null);
+    CompletableFuture<Worker> ready = new CompletableFuture<>();
+    workers.put(id, ready);
+    listener.mayVanish(id, "its host was lost");
+    threads.add(DaemonThreads.start(id, () -> work(run, ready)));
+    return id;
+  }
+
+  /** The workers of one machine share its resources, unless they are in different Slurm jobs. */
+  private HandlerChoice handler(Host host, HandlerSettings settings) {
+    OutputSettings output = settings.output();
+    return (id, guard, err, streams, outputs) ->
+        new CommandHandler(
+            CommandLine.resolve(settings.words(description.command()), false, System.getenv()),
+            new ExecSettings(
+                id,
+                settings.itemTimeout(),
+                settings.grace(),
+                outputs,
+                Endpoints.VARIABLES,
+                settings.linger(),
+                settings.warnSignal()),
+            Provisions.of(settings, Map.of("SLURM_JOB_ID", host.name()), ControlGroups.OWN),
+            output == null ? null : new OutputFiles(output, outputs),
+            guard,
+            (attempt, line) -> seen.note(line),
+            /* onlyOldCalls= */ false);
+  }
+
+  private void work(WorkerRun run, CompletableFuture<Worker> ready) {
+    ExitCode code = ExitCode.ERROR;
+    try {
+      code =
+          run.run(
+              new ServerWait(Duration.ZERO, seen::note),
+              System.err,
+              (worker, handler, ledger) -> {
+                ready.complete(worker);
+                return worker.run().code();
+              });
+    } catch (InterruptedException | RuntimeException e) {
+      seen.note(run.id() + " has failed: " + e);
+    } finally {
+      seen.note(run.id() + " exits with " + code);
+      seen.exits.add(code);
+      workers.remove(run.id());
+      listener.exited(run.id(), code.code());
+    }
+  }
+
+  @Override
+  public void stop(String id) {
+    CompletableFuture<Worker> ready = workers.get(id);
+    if (ready != null) {
+      var unused = ready.thenAccept(worker -> worker.stop(0));
+    }
+  }
+
+  @Override
+  public void killAll() {
+    workers.keySet().forEach(this::stop);
+  }
+
+  @Override
+  public void close() {
+    killAll();
+    threads.forEach(thread -> Background.join(thread, Duration.ofSeconds(20)));
+  }
+}
