@@ -26,7 +26,7 @@ public final class Child {
   public static final int TERM = 15;
 
   private static final int P_PID = 1;
-  private static final int WNOHANG = 1;
+  static final int WNOHANG = 1;
   private static final int WEXITED = 4;
   private static final int SIGINFO_SIZE = 256;
   private static final int PIDFD_OPEN = 434;
@@ -126,7 +126,7 @@ public final class Child {
    */
   public synchronized boolean hasSurvivors() {
     ExitStatus unused = reap();
-    gone = gone || !groupExists() || onlyZombies();
+    gone = gone || !groupExists() || reapIfAllEnded();
     return !gone;
   }
 
@@ -173,6 +173,7 @@ public final class Child {
       do {
         result = Libc.wait4(pid, word, 0, used);
       } while (result < 0 && Native.getLastError() == Libc.EINTR);
+      OrphanReaper.forget(pid);
       known = ExitStatus.of(word.getInt(0));
       usage = result < 0 ? ResourceUsage.UNKNOWN : Rusage.ofChild(used);
       status = known;
@@ -211,7 +212,7 @@ public final class Child {
     while (groupExists()) {
       // The remaining processes may be zombies, which stay forever in a container whose init
       // process does not reap them. Only /proc shows that.
-      if (pause > 1 && onlyZombies()) {
+      if (pause > 1 && reapIfAllEnded()) {
         return;
       }
       LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(pause));
@@ -223,14 +224,25 @@ public final class Child {
     if (Libc.kill(-pid, 0) != 0) {
       return Native.getLastError() != Libc.ESRCH;
     }
-    // If this process is PID 1 of its container, it inherits the group's orphans and must reap
-    // them.
-    try (Memory word = new Memory(Integer.BYTES)) {
-      while (Libc.waitpid(-pid, word, WNOHANG) > 0) {
-        // Each call reaps one process.
-      }
-    }
+    reapGroup();
     return Libc.kill(-pid, 0) == 0 || Native.getLastError() != Libc.ESRCH;
+  }
+
+  /** Returns true if the group has no live process, and then reaps those that it can. */
+  private boolean reapIfAllEnded() {
+    if (!onlyZombies()) {
+      return false;
+    }
+    // A process may have ended since groupExists reaped the group.
+    reapGroup();
+    return true;
+  }
+
+  /** As process 1 of a container, the worker inherits the group's orphans and must reap them. */
+  private void reapGroup() {
+    while (Libc.waitpid(-pid, Pointer.NULL, WNOHANG) > 0) {
+      // Each call reaps one process.
+    }
   }
 
   private boolean onlyZombies() {
