@@ -67,11 +67,11 @@ public interface Cluster extends AutoCloseable {
   List<ClusterWorker> workers();
 
   /**
-   * Starts reporting the terminated pods that Gleaner has created for the Job with this uid. The
-   * listener may be called from any thread, and more than once for a pod. Errors are retried in the
-   * background.
+   * Starts reporting the terminated pods of a Job's workers, whether Gleaner or a manifest has
+   * created them. The listener may be called from any thread, and more than once for a pod. Errors
+   * are retried in the background.
    */
-  Subscription watchTerminations(String uid, Consumer<TerminatedPod> listener);
+  Subscription watchTerminations(JobName job, String uid, Consumer<TerminatedPod> listener);
 
   /** Closes the connections. The workers keep running. */
   @Override

@@ -5,7 +5,7 @@ import io.gleaner.ledger.JobSummary;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** Frees the items of an applied Job's terminated pods, for a command that is no run. */
+/** Frees the items of a Job's terminated pods, for a command that is no run. */
 public final class DeadPods implements AutoCloseable {
   private final Map<String, TerminatedPod> terminated = new ConcurrentHashMap<>();
   private final JobSession session;
@@ -15,16 +15,18 @@ public final class DeadPods implements AutoCloseable {
   public DeadPods(Cluster cluster, JobSession session) {
     this.session = session;
     this.subscription =
-        cluster.watchTerminations(session.uid(), pod -> terminated.putIfAbsent(pod.name(), pod));
+        cluster.watchTerminations(
+            session.job(), session.uid(), pod -> terminated.putIfAbsent(pod.name(), pod));
   }
 
   /** Ends the leases of the Job's workers whose pods are known to have terminated. */
   public void freeItems(JobSummary job) {
     for (JobSummary.RegisteredWorker worker : job.workers()) {
-      TerminatedPod pod = terminated.get(worker.info().id());
+      // A worker from a manifest chooses its own id, but has its pod's name as its host name.
+      String id = worker.info().id();
+      TerminatedPod pod = terminated.get(terminated.containsKey(id) ? id : worker.info().host());
       if (pod != null) {
-        session.revoke(
-            pod.name(), pod.deleted() ? TerminatedPod.DELETED : "", /* refund= */ pod.deleted());
+        session.revoke(id, pod.deleted() ? TerminatedPod.DELETED : "", /* refund= */ pod.deleted());
       }
     }
   }

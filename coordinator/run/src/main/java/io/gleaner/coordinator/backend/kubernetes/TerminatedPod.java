@@ -4,7 +4,7 @@ package io.gleaner.coordinator.backend.kubernetes;
  * A pod whose node has reported the end of its worker's container. That proves that the worker and
  * its commands are dead, which a pod's disappearance does not.
  *
- * @param name the name of the pod, which is also its worker's id
+ * @param name the name of the pod, which is also its worker's id or host name
  * @param deleted whether the pod was deleted, for which its items are not to blame
  */
 public record TerminatedPod(String name, boolean deleted) {

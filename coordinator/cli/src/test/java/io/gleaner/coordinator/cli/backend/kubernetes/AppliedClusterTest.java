@@ -137,7 +137,8 @@ class AppliedClusterTest {
     }
 
     @Override
-    public Subscription watchTerminations(String uid, Consumer<TerminatedPod> listener) {
+    public Subscription watchTerminations(
+        JobName job, String uid, Consumer<TerminatedPod> listener) {
       throw new UnsupportedOperationException();
     }
 

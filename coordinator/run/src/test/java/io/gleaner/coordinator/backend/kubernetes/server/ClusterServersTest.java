@@ -324,7 +324,8 @@ class ClusterServersTest {
     }
 
     @Override
-    public Subscription watchTerminations(String uid, Consumer<TerminatedPod> listener) {
+    public Subscription watchTerminations(
+        JobName job, String uid, Consumer<TerminatedPod> listener) {
       throw new UnsupportedOperationException();
     }
 

@@ -297,8 +297,21 @@ public record KubernetesCluster(
   }
 
   @Override
+  public TerminationWatch watchTerminations(
+      JobName job, String uid, Consumer<TerminatedPod> listener) {
+    return TerminationWatch.start(
+        this, Map.of(Labels.JOB, job.value()), pod -> provesDeath(pod, uid), listener);
+  }
+
+  /** A pod from a manifest has no uid, and may restart its worker or hold several of them. */
+  private static boolean provesDeath(Pod pod, String uid) {
+    String label = pod.getMetadata().getLabels().get(Labels.UID);
+    return label == null ? new PodState(pod).terminatedForGood() : label.equals(uid);
+  }
+
+  /** Starts reporting only the terminated pods that Gleaner has created for this uid. */
   public TerminationWatch watchTerminations(String uid, Consumer<TerminatedPod> listener) {
-    return TerminationWatch.start(this, uid, listener);
+    return TerminationWatch.start(this, Map.of(Labels.UID, uid), pod -> true, listener);
   }
 
   private static ClusterWorker worker(Pod pod) {

@@ -7,7 +7,6 @@ import io.fabric8.kubernetes.client.Watcher;
 import io.fabric8.kubernetes.client.WatcherException;
 import io.gleaner.coordinator.backend.kubernetes.Cluster;
 import io.gleaner.coordinator.backend.kubernetes.TerminatedPod;
-import io.gleaner.coordinator.backend.kubernetes.client.spec.Labels;
 import io.gleaner.coordinator.backend.kubernetes.client.status.PodState;
 import io.gleaner.coordinator.concurrent.Background;
 import io.gleaner.coordinator.concurrent.StopSignal;
@@ -15,9 +14,11 @@ import io.gleaner.failure.ErrorKind;
 import io.gleaner.failure.GleanerException;
 import java.time.Duration;
 import java.util.HashSet;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,7 +35,8 @@ public final class TerminationWatch implements Cluster.Subscription {
   private static final Duration WATCH_LIFETIME = Duration.ofMinutes(1);
 
   private final KubernetesCluster cluster;
-  private final String uid;
+  private final Map<String, String> labels;
+  private final Predicate<Pod> wanted;
   private final Consumer<TerminatedPod> listener;
   private final StopSignal closed = new StopSignal();
   private final Set<TerminatedPod> reported = ConcurrentHashMap.newKeySet();
@@ -43,21 +45,32 @@ public final class TerminationWatch implements Cluster.Subscription {
   private volatile long renewAtNanos = System.nanoTime();
 
   private TerminationWatch(
-      KubernetesCluster cluster, String uid, Consumer<TerminatedPod> listener) {
+      KubernetesCluster cluster,
+      Map<String, String> labels,
+      Predicate<Pod> wanted,
+      Consumer<TerminatedPod> listener) {
     this.cluster = cluster;
-    this.uid = uid;
+    this.labels = labels;
+    this.wanted = wanted;
     this.listener = listener;
   }
 
   /** Reports the pods that have terminated already, and then goes on in the background. */
   static TerminationWatch start(
-      KubernetesCluster cluster, String uid, Consumer<TerminatedPod> listener) {
-    return start(cluster, uid, listener, POLL_INTERVAL);
+      KubernetesCluster cluster,
+      Map<String, String> labels,
+      Predicate<Pod> wanted,
+      Consumer<TerminatedPod> listener) {
+    return start(cluster, labels, wanted, listener, POLL_INTERVAL);
   }
 
   static TerminationWatch start(
-      KubernetesCluster cluster, String uid, Consumer<TerminatedPod> listener, Duration interval) {
-    TerminationWatch started = new TerminationWatch(cluster, uid, listener);
+      KubernetesCluster cluster,
+      Map<String, String> labels,
+      Predicate<Pod> wanted,
+      Consumer<TerminatedPod> listener,
+      Duration interval) {
+    TerminationWatch started = new TerminationWatch(cluster, labels, wanted, listener);
     started.refresh();
     Background.repeat("gleaner-terminations", interval, started.closed, started::refresh);
     return started;
@@ -73,7 +86,7 @@ public final class TerminationWatch implements Cluster.Subscription {
     if (watching && !due) {
       return;
     }
-    var pods = cluster.client().resources(Pod.class).withLabel(Labels.UID, uid);
+    var pods = cluster.client().resources(Pod.class).withLabels(labels);
     try {
       Set<String> missing = new HashSet<>();
       reported.forEach(pod -> missing.add(pod.name()));
@@ -110,7 +123,7 @@ public final class TerminationWatch implements Cluster.Subscription {
 
   private void inspect(Pod pod, boolean removed) {
     PodState state = new PodState(pod);
-    if (state.terminated().isPresent()) {
+    if (state.terminated().isPresent() && wanted.test(pod)) {
       report(new TerminatedPod(state.name(), removed || state.deleted()));
     }
   }

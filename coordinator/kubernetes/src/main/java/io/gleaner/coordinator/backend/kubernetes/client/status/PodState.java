@@ -81,6 +81,18 @@ public record PodState(Pod pod, PodStatus status) {
   }
 
   /**
+   * Returns true if nothing runs under this pod's name, now or later. That requires a pod of a
+   * Kubernetes Job, because its replacement gets another name.
+   */
+  public boolean terminatedForGood() {
+    return job().isPresent()
+        && Objects.equals(pod.getSpec().getRestartPolicy(), "Never")
+        && terminated().isPresent()
+        && status.getContainerStatuses().stream()
+            .allMatch(it -> it.getState() != null && it.getState().getTerminated() != null);
+  }
+
+  /**
    * Returns true if the kernel has killed the worker for lack of memory. The reason OOMKilled alone
    * does not prove that, because a worker that has outlived a killed command gets it too.
    */

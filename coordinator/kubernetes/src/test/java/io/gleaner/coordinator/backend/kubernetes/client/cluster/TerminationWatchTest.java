@@ -3,6 +3,7 @@ package io.gleaner.coordinator.backend.kubernetes.client.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.gleaner.config.JobName;
 import io.gleaner.coordinator.backend.kubernetes.Cluster;
 import io.gleaner.coordinator.backend.kubernetes.TerminatedPod;
 import io.gleaner.coordinator.backend.kubernetes.client.FakeApiServer;
@@ -10,6 +11,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -22,12 +24,12 @@ class TerminationWatchTest {
 
   private final List<TerminatedPod> reported = new CopyOnWriteArrayList<>();
   private FakeApiServer server;
-  private Cluster cluster;
+  private KubernetesCluster cluster;
 
   @BeforeEach
   void connect(@TempDir Path folder) throws IOException {
     server = new FakeApiServer(null, true);
-    cluster = server.connect(folder, notice -> {});
+    cluster = (KubernetesCluster) server.connect(folder, notice -> {});
   }
 
   @AfterEach
@@ -57,12 +59,34 @@ class TerminationWatchTest {
 
     try (Cluster.Subscription watch =
         TerminationWatch.start(
-            (KubernetesCluster) cluster, "u1", reported::add, Duration.ofMillis(50))) {
+            cluster, Map.of(), pod -> true, reported::add, Duration.ofMillis(50))) {
       assertThat(reported).containsExactly(killed);
       server.show(List.of(), List.of());
       awaitReports(killed, new TerminatedPod("killed", /* deleted= */ true));
     }
     assertThat(server.asked("WATCH pods")).isEqualTo(1);
+  }
+
+  @Test
+  void aPodFromAManifestIsReportedOnlyIfNothingCanRunUnderItsNameAgain() {
+    server.show(
+        List.of(
+            killedPod("of-a-job", "job-name", "Never"),
+            killedPod("restarts", "job-name", "OnFailure"),
+            killedPod("bare", "app", "Never"),
+            killedPod("of-another-uid", "gleaner.io/uid", "Never")),
+        List.of());
+
+    try (Cluster.Subscription watch =
+        cluster.watchTerminations(new JobName("sample"), "u1", reported::add)) {
+      assertThat(reported).containsExactly(new TerminatedPod("of-a-job", /* deleted= */ false));
+    }
+  }
+
+  private static String killedPod(String name, String label, String restartPolicy) {
+    return pod(name, "Failed", KILLED)
+        .replace("\"metadata\": {", "\"metadata\": {\"labels\": {\"%s\": \"x\"}, ".formatted(label))
+        .replace("\"spec\": {", "\"spec\": {\"restartPolicy\": \"%s\", ".formatted(restartPolicy));
   }
 
   private void awaitReports(TerminatedPod... pods) {
