@@ -96,6 +96,14 @@ public record JobSummary(
     return Math.max(0, filled() - done - failed - running());
   }
 
+  /** Returns true if items could start, but there is no live worker. */
+  public boolean lacksWorkers() {
+    return waiting() > 0
+        && !view.suspended()
+        && !ended()
+        && workers.stream().noneMatch(this::isLive);
+  }
+
   /**
    * A worker with the times of its registration and of its last heartbeat, in milliseconds on the
    * Redis clock.

@@ -1,5 +1,6 @@
 package io.gleaner.worker.cli;
 
+import io.gleaner.config.ComposeEnvironment;
 import io.gleaner.config.Endpoints;
 import io.gleaner.config.JobName;
 import io.gleaner.config.LocalWorkers;
@@ -35,12 +36,14 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -67,6 +70,11 @@ import picocli.CommandLine.Option;
       "  3 the Job failed, 75 stopped gracefully before the Job ended, 143 ended by a signal."
     })
 final class WorkerCommand implements Callable<Integer> {
+  private static final String MAX_LEASE_VARIABLE = "GLEANER_MAX_LEASE";
+
+  /** How long a worker that cannot start waits at most for a Job to report that to. */
+  private static final Duration REPORT_TIMEOUT = Duration.ofSeconds(15);
+
   private final Map<String, String> env;
   private final TerminationLog terminationLog;
 
@@ -182,6 +190,7 @@ final class WorkerCommand implements Callable<Integer> {
     handlerOptions.checkCommand(words, "Give a command after --, or --handler-classpath.");
     SettingsCheck.run(handlerOptions.values(), words, Naming.FLAG, SettingOptions::refuse);
     timeout.applyTo(handlerOptions);
+    applyDefaultMaxLease();
     share.check();
     allocation.check();
     GleanerException.refuseIf(firstSlot < 1, "--first-slot must be at least 1.");
@@ -224,6 +233,9 @@ final class WorkerCommand implements Callable<Integer> {
                                 "gleaner-files-" + worker)));
     long batch = batchTime == null ? WorkerSettings.DEFAULT_BATCH_MILLIS : batchTime.toMillis();
     Endpoints endpoints = endpoints(name);
+    if (new ComposeEnvironment(env).updatesList()) {
+      new JobContact(endpoints.ledger(), name, servers.awaitServers()).awaitReplacement();
+    }
     StateFolder joined = servers.endpoints(env).isEmpty() ? StateFolder.of(name, env) : null;
     Optional<OrphanDetector> detector =
         OrphanDetector.of(orphanTimeout, endpoints, joined, launched || !uid.isEmpty());
@@ -251,6 +263,38 @@ final class WorkerCommand implements Callable<Integer> {
             System.err,
             (running, handler, ledger) -> work(running, handling, handler, ledger, detector))
         .code();
+  }
+
+  /** The workers of a run ignore the variable, because the run chooses their leases. */
+  private void applyDefaultMaxLease() {
+    String value = env.getOrDefault(MAX_LEASE_VARIABLE, "");
+    if (uid.isEmpty() && !value.isEmpty()) {
+      GleanerException.refuseIf(
+          !Quantities.isDuration(value),
+          "%s must be a duration such as 3m, not '%s'.".formatted(MAX_LEASE_VARIABLE, value));
+      handlerOptions.setIfAbsent(JobSettings.MAX_LEASE, Quantities.duration(value));
+    }
+  }
+
+  /**
+   * Tells whoever follows the Job about a usage error, unless a run or a cluster shows it. The
+   * options may have been parsed only in part.
+   */
+  void reportMisconfiguration(String sentence) {
+    if (job.isEmpty() || !uid.isEmpty() || env.containsKey(TerminationLog.VARIABLE)) {
+      return;
+    }
+    Duration timeout = Collections.min(List.of(servers.awaitServers(), REPORT_TIMEOUT));
+    try {
+      servers
+          .endpoints(env)
+          .ifPresent(
+              it ->
+                  new JobContact(it.ledger(), new JobName(job), timeout)
+                      .reportMisconfiguration(sentence));
+    } catch (GleanerException | CompletionException e) {
+      // The error has been printed, and a second one would only distract from it.
+    }
   }
 
   private List<Bytes> command() {

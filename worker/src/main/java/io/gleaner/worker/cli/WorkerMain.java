@@ -61,6 +61,9 @@ public final class WorkerMain {
               if (command.verbose) {
                 error.printStackTrace(line.getErr());
               }
+              if (ExitCode.of(error) == ExitCode.USAGE) {
+                command.reportMisconfiguration(WorkerRun.sentence(error));
+              }
               return ExitCode.of(error).code();
             })
         .setParameterExceptionHandler(
@@ -69,6 +72,7 @@ public final class WorkerMain {
               line.getErr().println("gleaner worker: " + error.getMessage());
               terminationLog.write(String.valueOf(error.getMessage()));
               line.getErr().println("Try 'gleaner worker --help'.");
+              command.reportMisconfiguration(String.valueOf(error.getMessage()));
               return ExitCode.USAGE.code();
             });
   }

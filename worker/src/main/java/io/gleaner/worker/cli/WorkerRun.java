@@ -173,6 +173,12 @@ public record WorkerRun(
               guard::deadlineIn);
       worker.limitSlots(limit);
       worker.replenish(memory);
+      if (!launched) {
+        // A launcher shows this worker's standard error, and reports discarded work itself.
+        DiscardReporter discards = new DiscardReporter(id, itemNames(), ledger.streams(), err);
+        ledger.subscribe(discards);
+        worker.reportDiscardsTo(discards::report);
+      }
       if (handling.usesBacklog()) {
         Size capacity = Capacity.of(handling.resources(), System.getenv()).size();
         // A worker with a uid was started by a run, which reports items that are too large itself.

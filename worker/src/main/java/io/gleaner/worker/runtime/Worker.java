@@ -58,6 +58,7 @@ public final class Worker {
 
   private ResultMemory memory = new ResultMemory();
   private JobListener listener = JobListener.NONE;
+  private Consumer<WorkerEffect.Discarded> discards = attempt -> {};
   private long wakeAt = Mailbox.now();
 
   /**
@@ -117,6 +118,11 @@ public final class Worker {
   /** Sets who is told when the worker joins and leaves its Job. Call it before {@link #run}. */
   public void tell(JobListener told) {
     listener = told;
+  }
+
+  /** Sets who is told of attempts that end without an outcome. Call it before {@link #run}. */
+  public void reportDiscardsTo(Consumer<WorkerEffect.Discarded> reporter) {
+    discards = reporter;
   }
 
   /** Makes the worker keep the limits of its allocation. Call it before {@link #run}. */
@@ -266,6 +272,8 @@ public final class Worker {
       slots.split(split.chunk());
     } else if (effect instanceof WorkerEffect.StopHandler stop) {
       slots.stop(stop.grant(), stop.hard());
+    } else if (effect instanceof WorkerEffect.Discarded attempt) {
+      discards.accept(attempt);
     } else if (effect instanceof WorkerEffect.ResultsWait waiting) {
       warnOfUncollectedResults(waiting.bytes());
     } else if (effect instanceof WorkerEffect.HostLeftOut) {

@@ -198,8 +198,23 @@ final class Exchanges {
     Acknowledgements.settle(draft, item);
   }
 
+  /** Returns whether a claim's outcome shows that the item's finished attempt no longer counts. */
+  private static boolean supersedesResult(InFlightItem item, ClaimOutcome outcome) {
+    if (item.outcome == null || item.outcome.kind() != AttemptOutcome.Kind.DONE) {
+      return false;
+    }
+    return outcome instanceof ClaimOutcome.Granted granted
+        ? !new Grant(item.index(), granted.token()).equals(item.grant)
+        : outcome instanceof ClaimOutcome.HeldByAnother || outcome instanceof ClaimOutcome.NotYet;
+  }
+
   private static void claimed(
       WorkerDraft draft, InFlightItem item, ClaimOutcome outcome, long sentAt) {
+    if (supersedesResult(item, outcome)) {
+      draft.effect(
+          new WorkerEffect.Discarded(
+              item.work, draft.now - item.grantedAt, /* leaseEnded= */ true));
+    }
     if (outcome instanceof ClaimOutcome.Granted granted) {
       granted(draft, item, granted, sentAt);
     } else if (outcome instanceof ClaimOutcome.HeldByAnother held) {

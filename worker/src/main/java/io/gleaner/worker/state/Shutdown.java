@@ -122,6 +122,11 @@ final class Shutdown {
     List<Grant> kind =
         !started ? draft.unstarted : item.stop == Stop.LEASE ? draft.lapsed : draft.unfinished;
     kind.add(Objects.requireNonNull(item.grant));
+    if (started) {
+      draft.effect(
+          new WorkerEffect.Discarded(
+              item.work, draft.now - item.grantedAt, item.stop == Stop.LEASE));
+    }
   }
 
   /**

@@ -78,6 +78,13 @@ public sealed interface WorkerEffect {
   /** Reports that the worker's host is left out, so that the worker stays idle. */
   record HostLeftOut() implements WorkerEffect {}
 
+  /**
+   * Reports that an attempt, which was granted {@code ageMillis} ago, will have no outcome.
+   *
+   * @param leaseEnded false if the attempt was given up because the worker or its Job stops
+   */
+  record Discarded(WorkItem item, long ageMillis, boolean leaseEnded) implements WorkerEffect {}
+
   /** Ends the worker with an exit code and a message that explains it. */
   record Exit(ExitCode code, String sentence) implements WorkerEffect {}
 }

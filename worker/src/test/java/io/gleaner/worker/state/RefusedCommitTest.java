@@ -34,6 +34,7 @@ class RefusedCommitTest extends MachineCase {
   void whatCameOfItIsCommittedUnderTheGrantThatHoldsAfterAll() {
     answer(exchange(), granted(7));
     assertThat(starts()).isEmpty();
+    assertThat(effects()).noneMatch(WorkerEffect.Discarded.class::isInstance);
     assertThat(exchange().commits())
         .containsExactly(
             new Commit(
@@ -48,5 +49,6 @@ class RefusedCommitTest extends MachineCase {
   void underANewGrantItRunsAnew() {
     answer(exchange(), granted(8));
     assertThat(starts()).containsExactly(new Grant(0, 8));
+    assertThat(effects()).anyMatch(WorkerEffect.Discarded.class::isInstance);
   }
 }

@@ -57,11 +57,7 @@ public final class WorkersElsewhere implements WorkerPool {
     boolean ended = job.ended();
     status =
         new Status(0, job.view().isOver(), ended ? Optional.empty() : failureReason.apply(job));
-    boolean served =
-        job.waiting() == 0
-            || job.view().suspended()
-            || ended
-            || job.workers().stream().anyMatch(job::isLive);
+    boolean served = !job.lacksWorkers();
     if (served || unservedSince == null) {
       unservedSince = served ? null : now;
     } else if (unservedSince.plus(WARN_AFTER).isBefore(now)) {

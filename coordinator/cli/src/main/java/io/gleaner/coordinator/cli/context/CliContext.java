@@ -1,5 +1,6 @@
 package io.gleaner.coordinator.cli.context;
 
+import io.gleaner.config.ComposeEnvironment;
 import io.gleaner.coordinator.concurrent.StoppedException;
 import io.gleaner.coordinator.control.Caller;
 import io.gleaner.coordinator.control.ControlPlane;
@@ -121,7 +122,8 @@ public record CliContext(
   /** Prints a message for the user on standard error. It is thread-safe. */
   @Override
   public void say(String sentence) {
-    sayVerbatim(callable(sentence, PROGRAM));
+    boolean compose = new ComposeEnvironment(env).isPresent();
+    sayVerbatim(compose ? ComposeAdvice.adapt(sentence) : callable(sentence, PROGRAM));
   }
 
   /** Prints a message like {@link #say}, but leaves any commands in it unchanged. */

@@ -1,5 +1,6 @@
 package io.gleaner.coordinator.cli.run;
 
+import io.gleaner.config.ComposeEnvironment;
 import io.gleaner.config.JobName;
 import io.gleaner.coordinator.cli.backend.kubernetes.ClusterOptions;
 import io.gleaner.coordinator.cli.context.CommonOptions;
@@ -44,6 +45,9 @@ import picocli.CommandLine.Parameters;
 public final class FillCommand extends CommonOptions implements Callable<Integer> {
   private static final Duration LONGEST_STOP = Duration.ofSeconds(5);
 
+  /** The default of --chunk under compose, whose workers start a command for each item. */
+  private static final int COMPOSE_CHUNK = 32;
+
   @Option(names = "--job", required = true, paramLabel = "NAME", description = "The job's name.")
   private JobName job;
 
@@ -87,7 +91,7 @@ public final class FillCommand extends CommonOptions implements Callable<Integer
     options.job.check();
     require(
         !items.refresh,
-        "--refresh must know the command and its files, and gleaner fill does not. Use gleaner run --refresh with the same servers, or --update.");
+        "--refresh must know the command and its files, and fill does not. Use gleaner run --refresh with the same servers, or --update.");
     require(
         !(follow && noSeal),
         "--follow waits for the job's end, and with --no-seal it has none: leave one out.");
@@ -119,13 +123,14 @@ public final class FillCommand extends CommonOptions implements Callable<Integer
   }
 
   private ExitCode run(Interruption interruption) {
+    boolean compose = new ComposeEnvironment(context.env()).isPresent();
     LedgerSpec spec =
         options
             .job
             .policy()
             .ledgerSpec(
                 JobParameters.text(options.items.format()),
-                Chunk.SIZE,
+                compose ? COMPOSE_CHUNK : Chunk.SIZE,
                 options.items.haveColumns());
     JobServers servers = locator().shared(job);
     Work unknown = new Work(HandlerSettings.DEFAULT, List.of(), options.items.key, List.of());

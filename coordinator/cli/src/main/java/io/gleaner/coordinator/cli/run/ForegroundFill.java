@@ -1,7 +1,9 @@
 package io.gleaner.coordinator.cli.run;
 
+import io.gleaner.config.ComposeEnvironment;
 import io.gleaner.coordinator.backend.WorkerBackend;
 import io.gleaner.coordinator.cli.context.CliContext;
+import io.gleaner.coordinator.cli.context.ComposeAdvice;
 import io.gleaner.coordinator.cli.context.Interruption;
 import io.gleaner.coordinator.cli.options.FillOptions;
 import io.gleaner.coordinator.cli.options.ResultOptions;
@@ -13,11 +15,25 @@ import io.gleaner.coordinator.lifecycle.RunEnd;
 import io.gleaner.coordinator.results.output.Results;
 import io.gleaner.coordinator.terminal.Texts;
 import io.gleaner.failure.ExitCode;
+import io.gleaner.failure.GleanerException;
+import io.gleaner.ledger.ByteStreams;
+import io.gleaner.ledger.JobSummary;
+import io.gleaner.ledger.Phase;
+import io.gleaner.ledger.WorkerReport;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /** Shows the filling of a Job whose workers others start, and works out the exit code. */
 final class ForegroundFill extends Foreground {
+  private final ComposeEnvironment compose;
+  private @Nullable FollowedWorkers followed;
+  private long reportsReadTo;
+  private long nextCheckNanos = System.nanoTime();
+
   ForegroundFill(FillOptions options, CliContext context, JobRun run, Interruption interruption) {
     super(options, context, run, interruption);
+    this.compose = new ComposeEnvironment(context.env());
   }
 
   /**
@@ -48,8 +64,56 @@ final class ForegroundFill extends Foreground {
 
   /** Publishes the items, and shows the results until the Job has ended. */
   ExitCode follow(WorkerBackend workers) {
+    boolean created = run.session().opened().created();
+    Optional<String> earlier = created ? Optional.empty() : earlierResults(run.session().summary());
+    FollowedWorkers reports = new FollowedWorkers(created ? List.of() : newReports(), context::say);
+    followed = reports;
     Filler unused = start();
-    return end(verdict(run.follow(this, workers)), () -> "the same command.");
+    RunEnd end = run.follow(this, workers);
+    if (end.job().view().isOver() && !interruption.stop.requested()) {
+      reports.show(newReports());
+    }
+    earlier.ifPresent(context::say);
+    return end(verdict(end), () -> "the same command.");
+  }
+
+  /** Says which results are older than this command, which cannot know what has made them. */
+  private static Optional<String> earlierResults(JobSummary job) {
+    // Uncollected results may be those of workers that were started together with this command.
+    boolean nothingRuns = job.ended() && job.waitingResults() == 0;
+    if (job.done() == 0 && (!nothingRuns || job.total() == 0)) {
+      return Optional.empty();
+    }
+    String fact =
+        nothingRuns
+            ? "nothing ran, because job %s had already ended.".formatted(job.job())
+            : "job %s already had the results of %s when this command began."
+                .formatted(job.job(), Texts.count(job.done(), "item"));
+    return Optional.of(
+        fact
+            + " Finished items do not run again, even if the workers' command has changed. To run them all again, use another --job.");
+  }
+
+  @Override
+  void observe(JobSummary job) {
+    if (followed == null
+        || interruption.stop.requested()
+        || System.nanoTime() - nextCheckNanos < 0) {
+      return;
+    }
+    nextCheckNanos = System.nanoTime() + FollowedWorkers.INTERVAL.toNanos();
+    followed.show(newReports());
+    followed.check(job.lacksWorkers());
+    if (compose.startsWorkers() && followed.areGone()) {
+      throw GleanerException.configuration(ComposeAdvice.noWorkers(job.job()));
+    }
+  }
+
+  private List<WorkerReport> newReports() {
+    ByteStreams.Slice slice =
+        run.session().calls().streams(streams -> WorkerReport.read(streams, reportsReadTo));
+    reportsReadTo = slice.end();
+    return WorkerReport.parse(slice);
   }
 
   private Filler start() {
@@ -65,6 +129,9 @@ final class ForegroundFill extends Foreground {
     }
     failures.summary(end.job().failed()).ifPresent(context::say);
     context.say(Verdict.sentence(end.job()));
+    if (compose.isPresent() && end.job().view().phase() == Phase.FAILED) {
+      context.sayVerbatim(ComposeAdvice.retry(end.job().job()));
+    }
     return Verdict.exitCode(end.job());
   }
 
@@ -77,7 +144,9 @@ final class ForegroundFill extends Foreground {
         : options.results.openForFill(shown);
   }
 
-  /** Ignores the notice, because each worker prints its own notices where it was started. */
+  /** These notices are never a worker's own lines, so the commands in them can be adapted. */
   @Override
-  public void workerNotice(String sentence) {}
+  public void workerNotice(String sentence) {
+    context.say(sentence);
+  }
 }

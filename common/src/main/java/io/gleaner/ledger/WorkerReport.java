@@ -1,0 +1,52 @@
+package io.gleaner.ledger;
+
+import io.gleaner.item.Bytes;
+import io.gleaner.item.OneLine;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * A sentence for {@code fill --follow} from a worker whose standard error it cannot see. Reports
+ * travel as lines of one of the Job's {@link ByteStreams}, so a reader that was disconnected still
+ * gets them.
+ */
+public record WorkerReport(Kind kind, String worker, String sentence) {
+  private static final String STREAM = "reports/workers";
+  private static final int CAPACITY = 256 << 10;
+  private static final int MAX_SENTENCE_LENGTH = 1_000;
+
+  /** What has happened to the worker. */
+  public enum Kind {
+    /** It exits because its command or its options are wrong. */
+    MISCONFIGURED,
+    /** It has discarded an attempt whose lease had ended. */
+    DISCARDED
+  }
+
+  /** Adds this report to the Job's stream, from which the oldest ones may then be dropped. */
+  public CompletionStage<ByteStreams.State> sendTo(ByteStreams streams) {
+    // A usage error may quote a URI from the command line.
+    String text = OneLine.of(sentence.replaceAll("://\\S*@", "://"), MAX_SENTENCE_LENGTH);
+    return streams.feed(STREAM, Bytes.utf8(kind + " " + worker + " " + text + "\n"), CAPACITY);
+  }
+
+  /** Reads the stream from 0, or from the end of an earlier slice. */
+  public static CompletionStage<ByteStreams.Slice> read(ByteStreams streams, long from) {
+    return streams.read(STREAM, from, CAPACITY);
+  }
+
+  /** Returns the reports in a slice, without those of an unknown kind. */
+  public static List<WorkerReport> parse(ByteStreams.Slice slice) {
+    List<WorkerReport> reports = new ArrayList<>();
+    for (String line : slice.bytes().text().lines().toList()) {
+      String[] fields = line.split(" ", 3);
+      for (Kind kind : Kind.values()) {
+        if (fields.length == 3 && fields[0].equals(kind.name())) {
+          reports.add(new WorkerReport(kind, fields[1], fields[2]));
+        }
+      }
+    }
+    return reports;
+  }
+}

@@ -1,0 +1,79 @@
+package io.gleaner.coordinator.cli.run;
+
+import io.gleaner.coordinator.terminal.Texts;
+import io.gleaner.ledger.WorkerReport;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+
+/**
+ * Shows the reports of the workers that others have started for {@code fill --follow}, and decides
+ * when waiting for a worker is pointless. It counts time in calls of {@link #check}, so an outage
+ * of the ledger does not count.
+ */
+final class FollowedWorkers {
+  /** How often {@link #check} is to be called. */
+  static final Duration INTERVAL = Duration.ofSeconds(1);
+
+  private static final int CHECKS_AFTER_ERROR = 10;
+  private static final int CHECKS_WITHOUT_ERROR = 40;
+  private static final int MAX_DISCARDS_SHOWN = 5;
+
+  private final Consumer<String> notices;
+  private final Set<String> shownErrors = new HashSet<>();
+  private final Optional<WorkerReport> earlierError;
+  private int checksWithoutWorker;
+  private int checksSinceError = CHECKS_WITHOUT_ERROR;
+
+  /** Takes the reports from before this command, whose causes may have been corrected since. */
+  FollowedWorkers(List<WorkerReport> earlier, Consumer<String> notices) {
+    this.notices = notices;
+    this.earlierError =
+        earlier.stream()
+            .filter(report -> report.kind() == WorkerReport.Kind.MISCONFIGURED)
+            .reduce((first, second) -> second);
+  }
+
+  /** Shows new reports. An error that several workers report is shown once. */
+  void show(List<WorkerReport> reports) {
+    int discards = 0;
+    for (WorkerReport report : reports) {
+      if (report.kind() == WorkerReport.Kind.MISCONFIGURED) {
+        checksSinceError = 0;
+        if (shownErrors.add(report.sentence())) {
+          notices.accept(
+              "a worker on %s has given up: %s".formatted(report.worker(), report.sentence()));
+        }
+      } else if (++discards <= MAX_DISCARDS_SHOWN) {
+        notices.accept("worker %s %s".formatted(report.worker(), report.sentence()));
+      }
+    }
+    if (discards > MAX_DISCARDS_SHOWN) {
+      notices.accept(
+          "workers discarded the work on %s for the same reason."
+              .formatted(Texts.count(discards - MAX_DISCARDS_SHOWN, "more item")));
+    }
+  }
+
+  /** Notes whether items are waiting without any worker. */
+  void check(boolean lacksWorkers) {
+    checksSinceError++;
+    checksWithoutWorker = lacksWorkers ? checksWithoutWorker + 1 : 0;
+    if (checksWithoutWorker == CHECKS_AFTER_ERROR && shownErrors.isEmpty()) {
+      earlierError.ifPresent(
+          report ->
+              notices.accept(
+                  "before this command began, a worker on %s gave up: %s"
+                      .formatted(report.worker(), report.sentence())));
+    }
+  }
+
+  /** Returns true if workers that were starting or restarting would have joined by now. */
+  boolean areGone() {
+    boolean recentError = checksSinceError < CHECKS_WITHOUT_ERROR;
+    return checksWithoutWorker >= (recentError ? CHECKS_AFTER_ERROR : CHECKS_WITHOUT_ERROR);
+  }
+}

@@ -1,0 +1,48 @@
+package io.gleaner.coordinator.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.gleaner.coordinator.cli.context.CliContext;
+import io.gleaner.coordinator.input.ItemDigest;
+import java.io.ByteArrayOutputStream;
+import java.io.InputStream;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+class ComposeAdviceTest {
+  private final ByteArrayOutputStream err = new ByteArrayOutputStream();
+  private final CliContext context =
+      new CliContext(
+          Map.of("GLEANER_COMPOSE_WORKERS", "4"),
+          InputStream.nullInputStream(),
+          new ByteArrayOutputStream(),
+          new PrintStream(err, true, StandardCharsets.UTF_8));
+
+  @Test
+  void anotherListIsAnsweredWithVariables() {
+    context.say(String.valueOf(ItemDigest.HighWaterMark.otherInput("it is longer.").getMessage()));
+
+    assertThat(said()).contains("FILL_OPTIONS=--update", "another JOB").doesNotContain("--refresh");
+  }
+
+  @Test
+  void theRefusalOfRefreshDoesNotSuggestARun() {
+    assertThat(GleanerMain.run(new String[] {"fill", "--job=x", "--refresh"}, context))
+        .isEqualTo(2);
+
+    assertThat(said()).contains("FILL_OPTIONS=--update").doesNotContain("gleaner run");
+  }
+
+  @Test
+  void aSuggestedCommandRunsInTheCoordinatorsContainer() {
+    context.say("Run gleaner status x.");
+
+    assertThat(said()).contains("docker compose run --rm --no-deps coordinator status x");
+  }
+
+  private String said() {
+    return err.toString(StandardCharsets.UTF_8);
+  }
+}
