@@ -8,7 +8,7 @@
 #
 #   JOB=mine FOLDER=$PWD ITEMS=names.txt COMMAND='./process {}' docker compose run --rm coordinator
 #
-# Where the command writes files there, RUN_AS=$(id -u):$(id -g) makes them yours.
+# Where the command writes files there, RUN_AS=$(id -u):$(id -g) makes them yours. COMMAND_IMAGE=python:3.13 runs it in that image.
 #
 # docs/guides/containers.md says what else can be set.
 name: gleaner
@@ -20,24 +20,31 @@ x-gleaner: &gleaner
   security_opt: [no-new-privileges:true]
   # Reaps what a handler leaves behind; the signal to stop goes through.
   init: true
-  # Built where it is missing, from the sources; no registry is asked for it.
-  pull_policy: never
+  # The coordinator moves the workers' --output files into place, so both run as the same user.
+  user: ${RUN_AS:-65532:65532}
   environment:
     GLEANER_BROKER_FILE: /run/secrets/broker-uri
     GLEANER_LEDGER_FILE: /run/secrets/ledger-uri
+    # Long items survive an outage of Redis. Nobody reports a worker's death here, so its items may wait this long.
+    GLEANER_MAX_LEASE: ${MAX_LEASE:-3m}
+    # From these two, the coordinator and the workers know whether to wait for each other.
+    GLEANER_COMPOSE_WORKERS: ${PARALLELISM:-4}
+    GLEANER_COMPOSE_FILL_OPTIONS: ${FILL_OPTIONS:-}
 
 services:
   coordinator:
     <<: *gleaner
     image: ${GLEANER_COORDINATOR_IMAGE:-gleaner-coordinator}
     build: {context: .., dockerfile: packaging/images/Dockerfile, target: coordinator}
-    command: [fill, --job, "${JOB:-sample}", --items, "${ITEMS:-sample.txt}", --chunk=32, --follow, --await-servers, 1m, --ui-address, "0.0.0.0:${PAGE_PORT:-4577}"]
+    # Built where it is missing, from the sources; no registry is asked for it.
+    pull_policy: never
+    command: fill --job ${JOB:-sample} --items "${ITEMS:-sample.txt}" --follow --await-servers 1m --ui-address 0.0.0.0:${PAGE_PORT:-4577} ${FILL_OPTIONS:---chunk=32}
     working_dir: /work
     depends_on:
       worker: {condition: service_started}
     volumes:
       - gleaner-secrets:/run/secrets:ro
-      - "${FOLDER:-.}:/work:ro"
+      - "${FOLDER:-.}:/work"
       - coordinator:/var/lib/gleaner
     # Of the page. The same on both sides, or the link that it prints would name another one.
     ports: ["127.0.0.1:${PAGE_PORT:-4577}:${PAGE_PORT:-4577}"]
@@ -46,12 +53,12 @@ services:
 
   worker:
     <<: *gleaner
-    image: ${GLEANER_WORKER_IMAGE:-gleaner-worker}
-    build: {context: .., dockerfile: packaging/images/Dockerfile, target: worker}
-    user: ${RUN_AS:-65532:65532}
-    command: --job ${JOB:-sample} --await-servers 1m -- ${COMMAND:-factor}
+    extends: {file: "worker${COMMAND_IMAGE:+.any-image}.yaml", service: worker}
+    image: ${COMMAND_IMAGE:-${GLEANER_WORKER_IMAGE:-gleaner-worker}}
+    command: --job ${JOB:-sample} --await-servers 1m ${WORKER_OPTIONS:-} -- ${COMMAND:-factor}
     working_dir: /work
     depends_on:
+      prepare: {condition: service_completed_successfully}
       rabbitmq: {condition: service_healthy}
       redis: {condition: service_healthy}
     volumes:
@@ -59,7 +66,7 @@ services:
       - "${FOLDER:-.}:/work"
     deploy:
       replicas: ${PARALLELISM:-4}
-      resources: {limits: {memory: 512M, pids: 256}}
+      resources: {limits: {memory: "${WORKER_MEMORY:-512M}", pids: 256}}
     # 0, the Job is complete, stays out. 1 is worth a new start. 2 and 3 are not: they cannot be told apart here, and end after six.
     restart: on-failure:6
     # The time to drain, 20 s, and to give back what is not finished.
@@ -129,8 +136,28 @@ services:
       - redis-secrets:/secrets/redis
     restart: "no"
 
+  # Prepares the volumes for RUN_AS and COMMAND_IMAGE.
+  prepare:
+    extends: {file: "worker${COMMAND_IMAGE:+.any-image}.yaml", service: prepare}
+    image: ${GLEANER_WORKER_IMAGE:-gleaner-worker}
+    pull_policy: never
+    user: root
+    read_only: true
+    cap_drop: [ALL]
+    cap_add: [CHOWN, DAC_OVERRIDE]
+    security_opt: [no-new-privileges:true]
+    network_mode: none
+    entrypoint: [/prepare-volumes]
+    environment:
+      RUN_AS: ${RUN_AS:-65532:65532}
+    volumes:
+      - ./prepare-volumes:/prepare-volumes:ro
+      - coordinator:/state
+    restart: "no"
+
 volumes:
   coordinator:
+  program:
   rabbitmq:
   redis:
   gleaner-secrets:

@@ -10,6 +10,10 @@ rules:
 - apiGroups: [""]
   resources: [pods, events]
   verbs: [list]
+# With this rule, the coordinator sees that a deleted pod has terminated, and frees its items at once.
+- apiGroups: [""]
+  resources: [pods]
+  verbs: [watch]
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding

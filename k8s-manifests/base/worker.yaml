@@ -58,7 +58,7 @@ spec:
       - name: worker
         image: gleaner-worker
         imagePullPolicy: IfNotPresent
-        # What runs for each item stands behind the --. A handler of your own: an image FROM gleaner-worker, and these words.
+        # What runs for each item stands behind the --. A handler of your own: an image FROM gleaner-worker or components/any-image.
         args:
         - --job=$(JOB)
         - --drain=30s
@@ -77,6 +77,9 @@ spec:
           value: /run/secrets/gleaner/broker
         - name: GLEANER_LEDGER_FILE
           value: /run/secrets/gleaner/ledger
+        # Long items survive an outage of Redis. Unlike --max-lease, the variable is ignored by an older worker image.
+        - name: GLEANER_MAX_LEASE
+          value: 1h
         - name: GLEANER_TERMINATION_LOG
           value: /dev/termination-log
         - name: XDG_STATE_HOME

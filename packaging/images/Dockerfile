@@ -30,7 +30,7 @@ FROM java AS assembled
 RUN apt-get -q update && apt-get -q -y --no-install-recommends install redis-server
 ARG SOURCE_DATE_EPOCH=1767225600
 COPY --from=distribution /distribution /distribution
-COPY packaging/images/java.flags /opt/gleaner/
+COPY packaging/images/java.flags packaging/images/worker-in-any-image /opt/gleaner/
 COPY packaging/images/assemble /
 RUN /assemble
 

@@ -72,6 +72,32 @@ class ManifestsTest {
   }
 
   @Test
+  void theAnyImageComponentCopiesTheWorkerOfTheSameVersion(@TempDir Path own) throws IOException {
+    Optional<Kustomize> kustomize = Kustomize.installed();
+    assumeTrue(kustomize.isPresent(), "neither kubectl nor kustomize is on the PATH");
+    Files.writeString(
+        own.resolve("kustomization.yaml"),
+        """
+        resources: [%s/overlays/existing]
+        components: [%1$s/components/any-image]
+        images: [{name: command-image, newName: python, newTag: "3.13"}]
+        """
+            .formatted(own.toRealPath().relativize(Kustomize.SOURCES.toRealPath())));
+    List<String> shipped = images(kept("existing"));
+
+    Manifests rendered = Manifests.parse(kustomize.orElseThrow().render(own.toString()));
+
+    assertThat(images(rendered)).containsAll(shipped).contains("python:3.13");
+    assertThat(rendered.objects()).allSatisfy(it -> assertThat(schema.problems(it)).isEmpty());
+  }
+
+  private static List<String> images(Manifests manifests) {
+    return manifests.objects().stream()
+        .flatMap(it -> it.findValuesAsText("image").stream())
+        .toList();
+  }
+
+  @Test
   void theTopFolderIsTheSingleNode() throws IOException {
     Optional<Kustomize> kustomize = Kustomize.installed();
     assumeTrue(kustomize.isPresent(), "neither kubectl nor kustomize is on the PATH");

@@ -103,6 +103,95 @@ class ComposeE2E {
   }
 
   @Test
+  void theAdviceLeadsFromAMistypedCommandToResultsThatAreNeverPassedOffAsNew() throws IOException {
+    try (ComposeProject project = new ComposeProject(folder, TAG).prepareSample(1, "ecko")) {
+      project.set("PARALLELISM", "1").set("FILL_OPTIONS", "--max-attempts 1");
+      assertThat(project.runJob()).contains("there is no command ecko").endsWith("exit 2");
+
+      String failed = project.set("COMMAND", "false").runJob();
+      assertThat(failed).doesNotContain("given up").endsWith("exit 3");
+      project.paste(
+          failed.substring(failed.indexOf("docker compose stop"), failed.lastIndexOf('\n')));
+      assertThat(project.set("COMMAND", "echo first").runJob())
+          .contains("first item-0")
+          .doesNotContain("nothing ran")
+          .endsWith("exit 0");
+
+      assertThat(project.set("COMMAND", "echo second").runJob())
+          .contains("first item-0", "nothing ran", "another JOB")
+          .endsWith("exit 0");
+
+      project.prepareSample(2, "echo second");
+      assertThat(project.runJob()).contains("FILL_OPTIONS=--update").doesNotContain("--refresh");
+      assertThat(project.set("FILL_OPTIONS", "--update").runJob())
+          .contains("second item-1")
+          .endsWith("exit 0");
+    }
+  }
+
+  @Test
+  void aCommandInAnotherImageWritesOutputFilesAndSurvivesAnOutageOfRedis() throws IOException {
+    Files.writeString(
+        folder.resolve("script"),
+        """
+        echo started >>starts
+        until [ -e finish ]; do sleep 1; printf . >>seconds; done
+        perl -Mbigint -e 'print 2**70' >"$GLEANER_OUTPUT"
+        """);
+    try (ComposeProject project = new ComposeProject(folder, TAG).prepareSample(1, "sh script")) {
+      project
+          .set("PARALLELISM", "1")
+          .set("COMMAND_IMAGE", "perl:latest")
+          .set("RUN_AS", project.paste("echo $(id -u):$(id -g)").strip())
+          .set("FILL_OPTIONS", "--lease 6s")
+          .set("WORKER_OPTIONS", "--output out/{}.txt")
+          .set("WORKER_MEMORY", "1G")
+          .up();
+      awaitSecondsOfWork(14);
+      project.compose("pause", "redis");
+      try {
+        awaitSecondsOfWork(24);
+      } finally {
+        project.compose("unpause", "redis");
+      }
+      Files.createFile(folder.resolve("finish"));
+
+      assertThat(project.outcome()).as(() -> project.logs("coordinator")).isZero();
+      assertThat(folder.resolve("starts")).hasContent("started");
+      assertThat(folder.resolve("out/item-0.txt")).hasContent("1180591620717411303424");
+      assertThat(
+              project.docker(
+                  "inspect", "--format={{.HostConfig.Memory}}", project.container("worker", 1)))
+          .contains(String.valueOf(1 << 30));
+    }
+  }
+
+  @Test
+  void aWorkerThatIsProcessOneLeavesNoZombies() throws IOException {
+    Files.writeString(
+        folder.resolve("script"),
+        """
+        exec 2> >(cat >&2)
+        (setsid true &)
+        while [ "$1" = item-99 ] && grep -qs ') Z 1 ' /proc/[0-9]*/stat; do sleep 1; done
+        """);
+    Path overlay =
+        Files.writeString(folder.resolve("init.yaml"), "services: {worker: {init: false}}");
+    try (ComposeProject project =
+        new ComposeProject(folder, TAG, overlay.toString()).prepareSample(100, "bash script")) {
+      project.set("PARALLELISM", "1").set("WORKER_OPTIONS", "--item-timeout 20s");
+
+      assertThat(project.runJob()).contains("100 done").endsWith("exit 0");
+    }
+  }
+
+  private void awaitSecondsOfWork(int seconds) {
+    Awaitility.await()
+        .atMost(Duration.ofMinutes(2))
+        .until(() -> folder.resolve("seconds").toFile().length() >= seconds);
+  }
+
+  @Test
   void theOutcomeOfAFailingJobIsThree() throws IOException {
     try (ComposeProject project =
         new ComposeProject(folder, TAG)

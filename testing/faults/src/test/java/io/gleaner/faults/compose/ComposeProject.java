@@ -104,6 +104,25 @@ final class ComposeProject implements AutoCloseable {
     return this;
   }
 
+  /** Sets one of the compose file's variables for the following commands. */
+  ComposeProject set(String variable, String value) {
+    env.put(variable, value);
+    return this;
+  }
+
+  /** Runs the Job as the guide does, and returns the output with a last line "exit CODE". */
+  String runJob() {
+    return paste("docker compose run --rm coordinator; echo exit $?").strip();
+  }
+
+  /** Runs a line in a shell in which {@code docker compose} means this project. */
+  String paste(String line) {
+    Map<String, String> all = new HashMap<>(env);
+    all.put("COMPOSE_PROJECT_NAME", name);
+    all.put("COMPOSE_FILE", String.join(":", files));
+    return output(List.of("sh", "-c", "exec </dev/null; " + line), all, folder);
+  }
+
   void up() {
     compose("up", "--detach", "--quiet-pull");
   }

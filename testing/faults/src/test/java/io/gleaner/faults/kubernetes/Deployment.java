@@ -39,6 +39,25 @@ final class Deployment implements AutoCloseable {
 
   /** Deletes the previous run's Jobs, and applies the manifests with this run's settings. */
   void apply(String job, String fillOption, List<String> handler, int backoffLimit) {
+    apply(job, fillOption, handler, backoffLimit, "");
+  }
+
+  /** Applies the manifests with the component any-image, one item, and the image of Perl. */
+  void applyInPerlImage(String job, String fillOption, List<String> handler) throws IOException {
+    Path component = Overlay.MANIFESTS.resolve("components/any-image").toRealPath();
+    String more =
+        """
+        - {name: command-image, newName: perl, newTag: latest}
+        components: [%s]
+        configMapGenerator:
+        - {name: gleaner-items, namespace: gleaner, behavior: replace, literals: [items.txt=only]}
+        """
+            .formatted(folder.toRealPath().resolve(job).relativize(component));
+    apply(job, fillOption, handler, 6, more);
+  }
+
+  private void apply(
+      String job, String fillOption, List<String> handler, int backoffLimit, String afterImages) {
     // Wait for their pods to be deleted too, or the next test would mistake them for its own.
     cluster.kubectl("delete", "jobs", "--all", "--ignore-not-found", "--cascade=foreground");
     StringBuilder words = new StringBuilder();
@@ -51,7 +70,8 @@ final class Deployment implements AutoCloseable {
             .write(
                 cluster.namespace(),
                 List.of("gleaner-worker", "gleaner-coordinator"),
-                """
+                afterImages
+                    + """
                 patches:
                 # A server that is process 1 could not be killed from inside its pod.
                 - target: {kind: StatefulSet}
@@ -70,7 +90,7 @@ final class Deployment implements AutoCloseable {
                       path: /spec/template/spec/containers/0/args
                       value:%s
                 """
-                    .formatted(job, fillOption, backoffLimit, words));
+                        .formatted(job, fillOption, backoffLimit, words));
     cluster.apply(overlay);
     if (cluster.get("pods", "-l", "app.kubernetes.io/component=reader").isEmpty()) {
       read();

@@ -48,7 +48,8 @@ final class ComposeRules {
       for (String volume : ComposeFile.texts(service.get("volumes"))) {
         boolean named = volume.matches("[a-z-]+:/.*");
         // What a command makes of the items is the user's, in the folder that the user has named.
-        boolean given = name.equals("worker") && volume.equals("${FOLDER:-.}:/work");
+        boolean given =
+            List.of("worker", "coordinator").contains(name) && volume.equals("${FOLDER:-.}:/work");
         require(
             named || given || volume.endsWith(":ro"), "host folder that is writable: " + volume);
         require(!volume.contains("docker.sock"), "the engine's socket");

@@ -55,6 +55,12 @@ rules:
   - events
   verbs:
   - list
+- apiGroups:
+  - ""
+  resources:
+  - pods
+  verbs:
+  - watch
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding
@@ -1057,6 +1063,8 @@ spec:
           value: /run/secrets/gleaner/broker
         - name: GLEANER_LEDGER_FILE
           value: /run/secrets/gleaner/ledger
+        - name: GLEANER_MAX_LEASE
+          value: 1h
         - name: GLEANER_TERMINATION_LOG
           value: /dev/termination-log
         - name: XDG_STATE_HOME

@@ -28,7 +28,8 @@ fi
 # Many programs fail for a user without a name, unless these variables give one.
 id -un >/dev/null 2>&1 || export USER="${USER:-gleaner}" LOGNAME="${LOGNAME:-gleaner}"
 
-if [ "$PWD" = / ] || [ ! -w . ]; then
+# Under compose, the working folder is the user's own, and files written elsewhere would be lost.
+if [ -z "${GLEANER_COMPOSE_WORKERS-}" ] && { [ "$PWD" = / ] || [ ! -w . ]; }; then
   mkdir -p "$gleaner_scratch/work" || exit 2
   # Links keep relative paths to the files in the image's working folder valid.
   if [ "$PWD" != / ]; then
