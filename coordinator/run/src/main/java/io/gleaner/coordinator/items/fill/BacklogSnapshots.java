@@ -8,7 +8,7 @@ import java.util.function.Supplier;
 /**
  * Reads the backlog when the Job's summary shows an event, because a snapshot costs Redis work for
  * every size class. Some changes do not show in a summary, such as the end of a retry delay. So it
- * also reads at growing intervals after each change, and at least three times per short lease.
+ * also reads at growing intervals after each change, up to two heartbeat intervals.
  */
 final class BacklogSnapshots {
   private final Supplier<Backlog> reader;
@@ -32,7 +32,7 @@ final class BacklogSnapshots {
       }
       latest = next;
       lastSigns = signs;
-      dueAt = job.now() + Math.min(job.now() - changedAt, job.spec().shortLeaseMillis() / 3);
+      dueAt = job.now() + Math.min(job.now() - changedAt, 2 * job.spec().shortLeaseMillis() / 3);
     }
     return latest;
   }

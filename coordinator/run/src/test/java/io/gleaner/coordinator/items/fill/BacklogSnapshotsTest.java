@@ -18,10 +18,10 @@ class BacklogSnapshotsTest {
   private long done;
 
   @Test
-  void aQuietJobIsReadAtIntervalsThatGrowToAHeartbeat() {
-    pollUntil(20_000);
+  void aQuietJobIsReadAtIntervalsThatGrowToTwoHeartbeats() {
+    pollUntil(30_000);
 
-    assertThat(reads).containsExactly(0L, 500L, 1_000L, 2_000L, 4_000L, 8_000L, 13_000L, 18_000L);
+    assertThat(reads).containsExactly(0L, 500L, 1_000L, 2_000L, 4_000L, 8_000L, 16_000L, 26_000L);
   }
 
   @Test
