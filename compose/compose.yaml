@@ -153,6 +153,7 @@ services:
     volumes:
       - ./prepare-volumes:/prepare-volumes:ro
       - coordinator:/state
+      - program:/program
     restart: "no"
 
 volumes:

@@ -8,5 +8,3 @@ services:
   prepare:
     build: {context: .., dockerfile: packaging/images/Dockerfile, target: worker}
     command: [state, program]
-    volumes:
-      - program:/program

@@ -19,7 +19,7 @@ final class FollowedWorkers {
   static final Duration INTERVAL = Duration.ofSeconds(1);
 
   private static final int CHECKS_AFTER_ERROR = 10;
-  private static final int CHECKS_WITHOUT_ERROR = 40;
+  private static final int CHECKS_WITHOUT_ERROR = 30;
   private static final int MAX_DISCARDS_SHOWN = 5;
 
   private final Consumer<String> notices;

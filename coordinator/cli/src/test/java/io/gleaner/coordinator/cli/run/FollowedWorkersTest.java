@@ -25,7 +25,7 @@ class FollowedWorkersTest {
 
   @Test
   void anEarlierErrorIsMarkedAsSuchAndLeavesTimeForCorrectedWorkers() {
-    assertThat(checksUntilGone()).isEqualTo(40);
+    assertThat(checksUntilGone()).isEqualTo(30);
     assertThat(said).singleElement().asString().startsWith("before this command began");
   }
 
@@ -34,7 +34,7 @@ class FollowedWorkersTest {
     workers.check(true);
     workers.check(false);
 
-    assertThat(checksUntilGone()).isEqualTo(40);
+    assertThat(checksUntilGone()).isEqualTo(30);
   }
 
   @Test
