@@ -15,7 +15,7 @@ final class ServerPrograms implements AutoCloseable {
   static final String JOB = "benchmark";
 
   private static final long POLL_MILLIS = 20;
-  private static final Duration TIME_LIMIT = Duration.ofMinutes(3);
+  private static final Duration TIME_LIMIT = Duration.ofMinutes(5);
 
   private final Site site;
   private final Checkout checkout;

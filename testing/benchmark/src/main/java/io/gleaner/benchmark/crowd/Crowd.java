@@ -16,6 +16,7 @@ import io.gleaner.process.DaemonThreads;
 import io.gleaner.process.ProgramLogging;
 import io.gleaner.queue.amqp.AmqpConnections;
 import io.gleaner.queue.amqp.AmqpItemConsumer;
+import io.gleaner.reconnect.ServerWait;
 import io.gleaner.worker.itemlog.LogShipper;
 import io.gleaner.worker.runtime.Worker;
 import io.gleaner.worker.state.LeaseTerms;
@@ -25,17 +26,22 @@ import java.time.Duration;
 import java.util.concurrent.CompletionService;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorCompletionService;
+import java.util.concurrent.Semaphore;
 
 /**
  * Runs many workers in one JVM. Each has one slot, its own host name and its own connections. They
- * share the threads of the Redis client, and have no guard processes.
+ * share the threads of the Redis client and the one that sends the items' logs, and have no guard
+ * processes.
  */
 public final class Crowd {
   private static final long GRACE_MILLIS = 2_000;
+  private static final int CONNECTING_AT_ONCE = 4;
+  private static final Duration SERVER_WAIT = Duration.ofMinutes(2);
 
   private final JobName job;
   private final Endpoints servers;
   private final boolean sizes;
+  private final Semaphore connecting = new Semaphore(CONNECTING_AT_ONCE);
 
   private Crowd(JobName job, Endpoints servers, boolean sizes) {
     this.job = job;
@@ -60,12 +66,12 @@ public final class Crowd {
   private boolean run(int count) throws InterruptedException, ExecutionException {
     CompletionService<ExitCode> ends =
         new ExecutorCompletionService<>(task -> DaemonThreads.start("worker", task));
-    try (RedisLedgers ledgers =
-        new RedisLedgers(RedisOptions.of(servers.ledger(), "gleaner-crowd"))) {
+    String name = "crowd-" + ProcessHandle.current().pid();
+    try (RedisLedgers ledgers = new RedisLedgers(RedisOptions.of(servers.ledger(), name));
+        LogShipper logs = LogShipper.start(name, new FeedSink(connect(ledgers).streams()))) {
       for (int i = 0; i < count; i++) {
-        String id = "crowd-" + ProcessHandle.current().pid() + "-" + i;
-        RedisLedger ledger = ledgers.connect(job.value());
-        var unused = ends.submit(() -> work(id, ledger));
+        String id = name + "-" + i;
+        var unused = ends.submit(() -> work(id, connect(ledgers), logs));
       }
       for (int i = 0; i < count; i++) {
         if (ends.take().get() != ExitCode.COMPLETE) {
@@ -76,10 +82,20 @@ public final class Crowd {
     }
   }
 
-  private ExitCode work(String id, RedisLedger ledger) throws InterruptedException {
+  private RedisLedger connect(RedisLedgers ledgers) throws InterruptedException {
+    connecting.acquire();
+    try {
+      return new ServerWait(SERVER_WAIT, System.err::println)
+          .connect(() -> ledgers.connect(job.value()));
+    } finally {
+      connecting.release();
+    }
+  }
+
+  private ExitCode work(String id, RedisLedger ledger, LogShipper logs)
+      throws InterruptedException {
     try (ledger;
-        Sleeper handler = new Sleeper();
-        LogShipper logs = LogShipper.start(id, new FeedSink(ledger.streams()))) {
+        Sleeper handler = new Sleeper()) {
       handler.logTo(logs);
       Worker worker =
           new Worker(
