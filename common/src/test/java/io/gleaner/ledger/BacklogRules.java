@@ -180,6 +180,32 @@ abstract class BacklogRules extends ExtendedLeaseRules {
   }
 
   @Test
+  void anItemThatHasFailedDoesNotWaitForAPausedHost() {
+    Ledger ledger = on(3, "a", "b", "c");
+    take(ledger, "b", 8);
+    take(ledger, "c", 2);
+    fail(ledger, "b", 1, 6);
+    fail(ledger, "a", 0, 1);
+    assertThat(take(feed(ledger, 4), "a", 8)).containsExactly(room(0, 4));
+  }
+
+  @Test
+  void anItemDoesNotWaitForAHomeThatItHasOutgrown() {
+    Ledger ledger = on(3, "a", "b", "c");
+    take(ledger, "a", 4);
+    take(ledger, "b", 8);
+    take(ledger, "c", 8);
+    LedgerRequest claim =
+        new LedgerRequest.Exchange("a", List.of(), List.of(Samples.claim(0))).on("a", true);
+    ask(ledger, claim);
+    ask(ledger, new LedgerRequest.Revoke(0, "a", FailedAttempt.OUT_OF_MEMORY, false));
+    passWith(ledger, 0, "a");
+    assertThat(take(feed(ledger, 4), "a", 4)).isEmpty();
+    assertThat(take(ledger, "b", 8)).containsExactly(room(0, 8));
+    granted(ledger, "b", 0);
+  }
+
+  @Test
   void aPausedHostRunsAnItemThatNoOtherCanHoldAndStaysPaused() {
     Ledger ledger = on(3, "a", "b");
     take(ledger, "b", 2);

@@ -141,19 +141,21 @@ final class Packing {
     String host = hosts.of(request.worker());
     if (reserved.stream().anyMatch(it -> it.index() == entry.index())
         || !range.holds(entry)
-        || !hasTimeFor(entry.needs().millis())
-        || (host != null && !suitsHost(candidate, host))) {
+        || !hasTimeFor(entry.needs().millis())) {
       return null;
     }
     Size size = backlog.sizeOf(entry, room.capacity());
-    return size.fitsIn(room.capacity()) ? size : null;
+    return size.fitsIn(room.capacity()) && (host == null || suitsHost(candidate, size, host))
+        ? size
+        : null;
   }
 
   private boolean suitsHeldBackHost(BacklogEntry entry, String host) {
     long index = entry.index();
     boolean leftOut = !hosts.isUsable(host);
     if (!draft.has(LedgerRule.THE_ONLY_LARGE_HOST_WORKS)
-        || hasOtherHost(entry, host, leftOut ? hosts::isUsable : hosts::isHealthy)) {
+        || hasOtherHost(
+            entry, entry.needs().size(), host, leftOut ? hosts::isUsable : hosts::isHealthy)) {
       return !draft.state.placements.containsKey(index);
     }
     new Placements(draft).beginWait(index);
@@ -164,7 +166,7 @@ final class Packing {
     return true;
   }
 
-  private boolean suitsHost(Candidate candidate, String host) {
+  private boolean suitsHost(Candidate candidate, Size size, String host) {
     BacklogEntry entry = candidate.entry();
     Placements placements = new Placements(draft);
     if (hosts.isHeldBack(host)) {
@@ -173,24 +175,26 @@ final class Packing {
       return true;
     }
     Placement place = draft.placement(entry.index());
+    boolean failedHere = place.failedOn().containsKey(host);
     Predicate<String> better =
         other ->
-            hosts.isUsable(other)
-                && (other.equals(place.home()) || !place.failedOn().containsKey(other));
+            (hosts.isHealthy(host) ? hosts.isHealthy(other) : hosts.isUsable(other))
+                && (other.equals(place.home())
+                    || (failedHere && !place.failedOn().containsKey(other)));
     if ((!place.home().isEmpty() || candidate.skipped() < Placements.MAX_OFFERS)
-        && hasOtherHost(entry, host, better)) {
+        && hasOtherHost(entry, size, host, better)) {
       placements.beginWait(entry.index());
       return false;
     }
-    draft.place(entry.index(), place.waitingUntil(draft.now));
+    draft.place(entry.index(), failedHere ? place.waitingUntil(draft.now) : place.withHome("", 0));
     return true;
   }
 
-  private boolean hasOtherHost(BacklogEntry entry, String host, Predicate<String> test) {
+  private boolean hasOtherHost(BacklogEntry entry, Size size, String host, Predicate<String> test) {
     Predicate<String> mayHold =
         other ->
             backlog.workers(other::equals).isEmpty()
-                || backlog.capacitiesFor(entry, other::equals).findAny().isPresent();
+                || backlog.capacitiesFor(entry, other::equals).anyMatch(size::fitsIn);
     if (hosts.anyUp(test.and(mayHold).and(other -> !other.equals(host)))) {
       return true;
     }

@@ -85,13 +85,13 @@ local function mayHoldSome(member, room)
     and fits(me.least, {cpus * 1.25, grown == '+' and math.huge or memory * 1.25, gpus * 1.25})
 end
 
--- Returns true if another host that passes the test can hold an item or has yet to report its size, or if more hosts
--- are starting.
-local function hasOtherHost(entry, test)
+-- Returns true if another host that passes the test can hold an item with this much memory or has yet to report its
+-- size, or if more hosts are starting.
+local function hasOtherHost(entry, memory, test)
   local function isOther(other)
     return other ~= host and test(other)
   end
-  if WorkerSizes.mostMemoryAbove(entry.size[2] - 1, function(range) return canHold(range, entry) end, isOther) then
+  if WorkerSizes.mostMemoryAbove(memory - 1, function(range) return canHold(range, entry) end, isOther) then
     return true
   end
   local hasSize = {}
@@ -108,7 +108,7 @@ end
 -- Returns true if an item may be assigned although this host is held back. A new item may serve as a probe, which its
 -- claim decides. An item that no other host can hold runs here, but first waits for one if this host is left out.
 local function suitsHeldBackHost(entry, place)
-  if hasOtherHost(entry, host.leftOut and Hosts.isUsable or Hosts.isHealthy) then
+  if hasOtherHost(entry, entry.size[2], host.leftOut and Hosts.isUsable or Hosts.isHealthy) then
     return not place
   end
   place = place or Placements.new()
@@ -123,33 +123,38 @@ local function suitsHeldBackHost(entry, place)
 end
 
 -- Returns false if an item should wait for another host. If no other can hold it, that wait ends.
-local function suitsHost(entry)
+local function suitsHost(entry, size)
   local place = Placements.of(entry.index)
   if Hosts.isHeldBack(host) then
     return suitsHeldBackHost(entry, place)
   elseif not place or not Placements.belongsElsewhere(entry.index, place, host) then
     return true
   end
+  local hasFailedHere = place.failedOn[host.name]
+  local isFit = Hosts.isHealthy(host) and Hosts.isHealthy or Hosts.isUsable
   local function isBetter(other)
-    return Hosts.isUsable(other) and (other.name == place.home or not place.failedOn[other.name])
+    return isFit(other) and (other.name == place.home or hasFailedHere and not place.failedOn[other.name])
   end
-  if (place.home ~= '' or entry.skipped < Placements.MAX_OFFERS) and hasOtherHost(entry, isBetter) then
+  if (place.home ~= '' or entry.skipped < Placements.MAX_OFFERS) and hasOtherHost(entry, size[2], isBetter) then
     Placements.beginWait(entry.index, place)
     return false
+  elseif hasFailedHere then
+    place.waitUntil = Clock.now
+  else
+    -- The item has outgrown its home, but still avoids the hosts on which it has failed.
+    place.home, place.homeSince = '', 0
   end
-  place.waitUntil = Clock.now
   Placements.put(entry.index, place)
   return true
 end
 
 -- Returns the room to reserve for an item, or nil if it is not for this worker.
 local function sizeHere(entry)
-  if isReserved[entry.index] or not canHold(me, entry) or not hasTimeFor(entry.millis)
-    or host and not suitsHost(entry) then
+  if isReserved[entry.index] or not canHold(me, entry) or not hasTimeFor(entry.millis) then
     return nil
   end
   local size = Backlog.sizeOf(entry, me.capacity[2])
-  return fits(size, me.capacity) and size or nil
+  return fits(size, me.capacity) and (not host or suitsHost(entry, size)) and size or nil
 end
 
 local function subtract(room, size)
