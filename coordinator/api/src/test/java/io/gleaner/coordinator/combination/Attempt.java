@@ -43,7 +43,9 @@ final class Attempt {
 
   /** Returns whether the attempt has failed in a way that Gleaner holds against its host. */
   boolean failed() {
-    return exitCode == 1 || exitCode == DrawnOptions.FAIL_INDEX_CODE;
+    return exitCode == 1
+        || exitCode == DrawnOptions.COUNT_CODE
+        || exitCode == DrawnOptions.FAIL_INDEX_CODE;
   }
 
   boolean lacksMemory() {

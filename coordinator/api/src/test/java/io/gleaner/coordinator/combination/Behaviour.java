@@ -61,6 +61,7 @@ final class Behaviour {
 
   private void end(Attempt attempt) {
     switch (attempt.row.kind()) {
+      case FLAKY -> succeedAfter(attempt, DrawnOptions.COUNT_CODE, 1);
       case FAILS -> exit(attempt, DrawnOptions.FAIL_INDEX_CODE);
       case IGNORED -> succeedAfter(attempt, DrawnOptions.IGNORE_CODE, seen.draw.maxAttempts());
       case WAITS -> succeedAfter(attempt, DrawnOptions.WAIT_CODE, 1);

@@ -17,6 +17,7 @@ record DrawnOptions(Draw draw, Path folder) {
 
   static final long LEASE_MILLIS = 3_000;
   static final int STARTS_PER_SECOND = 10;
+  static final int COUNT_CODE = 63;
   static final int FAIL_INDEX_CODE = 64;
   static final int IGNORE_CODE = 65;
   static final int WAIT_CODE = 66;

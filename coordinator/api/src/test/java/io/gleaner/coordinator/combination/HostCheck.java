@@ -5,6 +5,7 @@ import static io.gleaner.coordinator.combination.Check.require;
 import io.gleaner.ledger.FailingHost;
 import io.gleaner.ledger.ItemResult;
 import java.util.function.Predicate;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -14,8 +15,8 @@ record HostCheck(Observations seen) implements Check {
 
   private static final int FAILURES_BEFORE_PAUSE = 5;
 
-  /** The pauses between a bad host's probes double, so a draw has no time for more. */
-  private static final int MAX_PROBES = 10;
+  /** A paused host gets at most one probe in this time, and one more when it is accused. */
+  private static final long PROBE_MICROS = (DrawnOptions.LEASE_MILLIS / 3 - 1) * 1_000;
 
   @Override
   public void step() {
@@ -36,20 +37,23 @@ record HostCheck(Observations seen) implements Check {
       return;
     }
     long elsewhere = failures().filter(it -> it.host != attempt.host).count();
-    long avoidable =
+    long[] grants =
         failures()
             .filter(
                 it ->
                     it.host == attempt.host && hasSoundHost(it.row) && !seen.disturbed.contains(it))
+            .mapToLong(it -> it.token)
+            .sorted()
+            .toArray();
+    long avoidable =
+        IntStream.range(1, grants.length)
+            .filter(i -> grants[i] - grants[i - 1] < PROBE_MICROS)
             .count();
+    int slots = seen.draw.slots();
     // Each failure on a sound host may raise the limit by three, and may end the pause.
     require(
-        avoidable
-            <= FAILURES_BEFORE_PAUSE
-                + seen.draw.slots()
-                + MAX_PROBES
-                + (3 + seen.draw.slots()) * elsewhere,
-        "The bad host has failed %s attempts that a sound host could have run.",
+        avoidable <= FAILURES_BEFORE_PAUSE + slots + (3 + slots) * elsewhere,
+        "Apart from probes, the bad host has failed %s attempts that a sound host could have run.",
         avoidable);
   }
 

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Random;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /** Generates the items with which a draw's features take effect. */
@@ -20,6 +21,7 @@ final class ItemList {
   static final int FOUND_RANK = 1_000;
 
   private static final int LENGTH = 56;
+  private static final Set<Integer> EARLY_LARGEST_RANKS = Set.of(12, 18, 24);
 
   private final Draw draw;
   private final Random random;
@@ -37,12 +39,14 @@ final class ItemList {
     if (draw.has(Feature.SPECULATION)) {
       addSmall(Kind.STRAGGLES, 0);
     }
-    kinds().forEach(this::add);
-    if (draw.has(Feature.SIZES)) {
-      rows.add(
-          new Row(
-              nextName(), rows.size(), Kind.PLAIN, Host.LARGE.cpus, LEAST_MEBIBYTES, 0, List.of()));
+    for (Kind kind : kinds()) {
+      add(kind);
+      if (EARLY_LARGEST_RANKS.contains(rows.size())) {
+        addLargest();
+      }
     }
+    addRetriedItems();
+    addLargest();
     addSmall(Kind.LAST, 1);
     addSmall(Kind.LAST, 1);
     if (draw.has(Feature.SORTING)) {
@@ -83,6 +87,8 @@ final class ItemList {
             case CHECKPOINTS -> Collections.nCopies(3, Kind.SAVES);
             case EXIT_RULES ->
                 List.of(
+                    Kind.FLAKY,
+                    Kind.FLAKY,
                     Kind.FAILS,
                     Kind.FAILS,
                     Kind.IGNORED,
@@ -110,6 +116,31 @@ final class ItemList {
               found(nextName(), generations)));
     } else {
       addSmall(kind, generations);
+    }
+  }
+
+  /** Adds an item that takes all CPUs of the largest host, if items have sizes. */
+  private void addLargest() {
+    if (draw.has(Feature.SIZES)) {
+      rows.add(
+          new Row(
+              nextName(), rows.size(), Kind.PLAIN, Host.LARGE.cpus, LEAST_MEBIBYTES, 0, List.of()));
+    }
+  }
+
+  /** A needless wait for a retry shows best near the end, when workers have nothing else to do. */
+  private void addRetriedItems() {
+    boolean sized = draw.has(Feature.SIZES);
+    if (sized && draw.has(Feature.MEMORY_DOUBLING)) {
+      // These outgrow the smaller hosts.
+      for (int shares : List.of(2, 3, 2, 3)) {
+        rows.add(
+            new Row(
+                nextName(), rows.size(), Kind.GROWS, 1, shares * LEAST_MEBIBYTES, 0, List.of()));
+      }
+    }
+    if (draw.has(Feature.EXIT_RULES)) {
+      add(Kind.FLAKY);
     }
   }
 

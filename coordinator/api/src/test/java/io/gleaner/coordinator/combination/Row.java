@@ -29,6 +29,8 @@ record Row(String name, int rank, Kind kind, int cpus, int mebibytes, int gpus, 
     STRAGGLES,
     /** Runs until the late failover. */
     LAST,
+    /** Fails once on a sound host, which counts as an attempt. */
+    FLAKY,
     /** Exits with a code that forbids a retry. */
     FAILS,
     /** Exits with an ignored code as often as it has attempts. */

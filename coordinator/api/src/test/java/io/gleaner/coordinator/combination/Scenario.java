@@ -42,6 +42,10 @@ record Scenario(
         LEASE_MILLIS,
         this::isOrdinary,
         () -> seen.waiting().stream().noneMatch(row -> row.kind() == Row.Kind.PADDING));
+    if (seen.draw.has(Feature.BAD_HOST)) {
+      // While the sound hosts are busy with long items, only the pause protects the list.
+      steps.untilOrQuiet("the bad host's failures", LEASE_MILLIS, NONE, () -> false);
+    }
     List<Runnable> events = events();
     for (Runnable event : events) {
       steps.fillWorkers();
@@ -63,6 +67,8 @@ record Scenario(
       record(Feature.SPECULATION, hasBackup());
     }
     if (seen.draw.failsOverLate()) {
+      steps.untilOrQuiet(
+          "an empty queue", LEASE_MILLIS, this::isOrdinary, () -> seen.waiting().isEmpty());
       failOver();
     }
     return steps.finish();
@@ -199,8 +205,14 @@ record Scenario(
     seen.note("the replica lags");
     seen.redisIsImpaired = true;
     servers.freezeReplica();
-    steps.pass(LEASE_MILLIS / 2, lost::contains);
+    steps.pass(LEASE_MILLIS, lost::contains);
     for (Attempt attempt : lost) {
+      // The failover gives the index of such an item to another, which is then lost.
+      require(
+          seen.attemptsAt(attempt.row).count() > 1
+              || attempt.row.finds().stream().flatMap(seen::attemptsAt).findAny().isEmpty(),
+          "No loss: an item that %s found has started before it was durable.",
+          attempt);
       ItemResult result = seen.results.get(attempt.row);
       require(
           result == null || !result.output().text().equals(attempt.output()),
