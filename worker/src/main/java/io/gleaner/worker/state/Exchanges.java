@@ -46,6 +46,10 @@ final class Exchanges {
       int room = Math.min(suspect ? draft.freeSlots() : draft.room(), maxClaimsUnderRate(draft));
       if (!waiting.isEmpty() && waiting.get(0).isolated && Isolation.isClear(draft)) {
         room = 1;
+      } else if (room == 0
+          && !waiting.isEmpty()
+          && MemoryShares.isCheckDue(draft, waiting.get(0))) {
+        room = 1;
       }
       // The claim of an item that is over starts nothing, so it needs no room.
       waiting.addAll(Reservations.over(draft));

@@ -11,6 +11,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class MemoryShares {
 
+  /** A claim that only checks on an item uses up a start of a rate limit, so it must be rare. */
+  private static final int STARTS_PER_CHECK = 20;
+
   private MemoryShares() {}
 
   /**
@@ -47,6 +50,21 @@ final class MemoryShares {
         .filter(item -> item.extraShares > 0)
         .findFirst()
         .orElse(null);
+  }
+
+  /**
+   * Returns when to claim a released item even without room, because it may have ended elsewhere.
+   */
+  static long checkAt(WorkerDraft draft, InFlightItem item) {
+    long underRate = STARTS_PER_CHECK * draft.spec().stepMicros() / 1_000;
+    return item.extraShares == 0 ? 0 : draft.now + Math.max(draft.shortLeaseMillis(), underRate);
+  }
+
+  /** Returns whether an item is the {@link #next} one, and its {@link #checkAt} has come. */
+  static boolean isCheckDue(WorkerDraft draft, InFlightItem item) {
+    return item.equals(next(draft))
+        && draft.items.count(Step.RUNNING) < draft.slots()
+        && draft.due(item.due);
   }
 
   private static int extraIn(WorkerDraft draft, Step step) {

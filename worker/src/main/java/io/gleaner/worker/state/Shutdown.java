@@ -152,7 +152,7 @@ final class Shutdown {
     for (Grant grant : request.grants()) {
       InFlightItem item = draft.items.get(grant, Step.RELEASING);
       if (item != null) {
-        draft.putOrDrop(item.resetTo(Step.WAITING, 0));
+        draft.putOrDrop(item.resetTo(Step.WAITING, MemoryShares.checkAt(draft, item)));
       }
     }
   }

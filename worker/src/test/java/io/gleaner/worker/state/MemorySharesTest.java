@@ -42,6 +42,21 @@ class MemorySharesTest extends MachineCase {
   }
 
   @Test
+  void aDoubledItemThatHasGoneToAnotherWorkerStopsBlockingTheSlot() {
+    grantAfterRunningOutOfMemory(0, 0, 1);
+    confirmRelease();
+    now += 15_000;
+    step(new WorkerEvent.Tick());
+    assertThat(exchange().claims()).extracting(Claim::index).containsExactly(2L);
+
+    answer(
+        exchange(),
+        new LedgerReply.Exchanged(
+            List.of(), List.of(new ClaimOutcome.HeldByAnother(15_000)), ACTIVE));
+    assertThat(effects()).hasAtLeastOneElementOfType(WorkerEffect.OpenLane.class);
+  }
+
+  @Test
   void anItemThatWantsMoreThanTheWorkerHasRunsAlone() {
     grantAfterRunningOutOfMemory(40, 0, 0);
 
