@@ -97,7 +97,9 @@ final class ItemList {
             default -> List.of();
           });
     }
-    kinds.addAll(Collections.nCopies(LENGTH - kinds.size(), Kind.PLAIN));
+    // Some chunks must still be in the queue when the workers are full.
+int length = draw.uses(Feature.CHUNKS) ? 3 * LENGTH : LENGTH;
+kinds.addAll(Collections.nCopies(length - kinds.size(), Kind.PLAIN));
     Collections.shuffle(kinds, random);
     return kinds;
   }
