@@ -101,8 +101,9 @@ public final class ManyWorkers {
 
   private static Running startJvm(ServerPrograms programs, int workers, boolean sizes)
       throws IOException {
+    // At equal priority, Redis would get no more CPU time than any one of the workers' threads.
     return programs.start(
-        "java -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -Xms512m -Xmx2g -cp '%s' %s %s %s %s"
+        "nice -n 5 java -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -Xms512m -Xmx2g -cp '%s' %s %s %s %s"
             .formatted(
                 System.getProperty("java.class.path"), Crowd.class.getName(), JOB, workers, sizes));
   }

@@ -23,20 +23,27 @@ import io.gleaner.worker.state.LeaseTerms;
 import io.gleaner.worker.state.WorkerSettings;
 import io.gleaner.worker.state.WorkerSize;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletionService;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorCompletionService;
 import java.util.concurrent.Semaphore;
+import java.util.stream.Stream;
 
 /**
  * Runs many workers in one JVM. Each has one slot, its own host name and its own connections. They
- * share the threads of the Redis client and the one that sends the items' logs, and have no guard
- * processes.
+ * share one thread that sends the items' logs, and have no guard processes.
  */
 public final class Crowd {
   private static final long GRACE_MILLIS = 2_000;
   private static final int CONNECTING_AT_ONCE = 4;
   private static final Duration SERVER_WAIT = Duration.ofMinutes(2);
+
+  /**
+   * A Redis client has one I/O thread, which would get too little CPU time beside hundreds of
+   * workers.
+   */
+  private static final int WORKERS_PER_CLIENT = 10;
 
   private final JobName job;
   private final Endpoints servers;
@@ -67,10 +74,17 @@ public final class Crowd {
     CompletionService<ExitCode> ends =
         new ExecutorCompletionService<>(task -> DaemonThreads.start("worker", task));
     String name = "crowd-" + ProcessHandle.current().pid();
-    try (RedisLedgers ledgers = new RedisLedgers(RedisOptions.of(servers.ledger(), name));
-        LogShipper logs = LogShipper.start(name, new FeedSink(connect(ledgers).streams()))) {
+    RedisOptions options = RedisOptions.of(servers.ledger(), name);
+    // The clients last until the JVM exits.
+    List<RedisLedgers> clients =
+        Stream.generate(() -> new RedisLedgers(options))
+            .limit(1 + count / WORKERS_PER_CLIENT)
+            .toList();
+    try (LogShipper logs =
+        LogShipper.start(name, new FeedSink(connect(clients.get(0)).streams()))) {
       for (int i = 0; i < count; i++) {
         String id = name + "-" + i;
+        RedisLedgers ledgers = clients.get(i / WORKERS_PER_CLIENT);
         var unused = ends.submit(() -> work(id, connect(ledgers), logs));
       }
       for (int i = 0; i < count; i++) {

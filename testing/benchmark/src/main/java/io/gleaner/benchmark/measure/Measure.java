@@ -65,7 +65,7 @@ Gleaner also commits each result to Redis, but again gets 512 items in a message
       "Many workers on RabbitMQ",
 """
 Each worker has one slot, its own host name and its own connections to RabbitMQ and Redis. \
-The workers run Gleaner's own code, but share four JVMs, each of which sends their logs together. They have no guard processes, and sleep instead of starting commands. \
+The workers run Gleaner's own code, but share four JVMs, each of which sends their logs together. They have a lower priority than the servers and no guard processes, and sleep instead of starting commands. \
 Once all have joined, `gleaner fill --follow` publishes four items for each worker and collects the results. \
 An item takes 20 s, except that the first ones are shorter so that the workers do not run in step. \
 With sizes, an item needs 1 to 16 CPUs and 0.5 to 64 GiB, and any worker can hold it.
