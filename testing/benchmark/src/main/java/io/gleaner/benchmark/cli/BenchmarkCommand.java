@@ -76,6 +76,8 @@ final class BenchmarkCommand implements Callable<Integer> {
 
   @Spec private CommandSpec spec;
 
+  private boolean failed;
+
   @Override
   public Integer call() throws Exception {
     if (repetitions() < 1) {
@@ -85,7 +87,7 @@ final class BenchmarkCommand implements Callable<Integer> {
       prepare(checkout);
     }
     String page = report != null && Files.exists(report) ? Files.readString(report) : "";
-    boolean failed = false;
+
     for (Measure measure : measures) {
       Racing racing = new Racing(measure.repetitions(repetitions()));
       String table = table(measure, racing);
@@ -109,7 +111,9 @@ final class BenchmarkCommand implements Callable<Integer> {
       return "Skipped: " + site.missingServers().orElseThrow() + ".";
     }
     if (measure == Measure.WORKERS) {
-      return tableWithPlot(new ManyWorkers(site).all());
+      List<CrowdFigures> runs = new ManyWorkers(site).all();
+      failed |= runs.stream().anyMatch(run -> run.afterKill().startsWith(CrowdFigures.FAILED));
+      return tableWithPlot(runs);
     }
     if (measure == Measure.QUIET) {
       return ServerTables.quiet(

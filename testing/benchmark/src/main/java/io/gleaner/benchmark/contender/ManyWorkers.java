@@ -110,12 +110,15 @@ public final class ManyWorkers {
 
   private String finishWithout(Running victim, ServerPrograms programs, List<String> items)
       throws IOException, InterruptedException {
-    programs.finishWithout(victim);
+    try {
+      programs.finishWithout(victim);
+    } catch (IllegalStateException e) {
+      System.err.println(e.getMessage());
+      return CrowdFigures.FAILED + "the Job did not complete";
+    }
     List<String> results = Files.readAllLines(site.folder().resolve("long-results"));
     if (results.size() != items.size() || !Set.copyOf(results).containsAll(items)) {
-      throw new IllegalStateException(
-          "%s items gave %s results, and not each of them once"
-              .formatted(items.size(), results.size()));
+      return CrowdFigures.FAILED + "results are missing or repeated";
     }
     return String.format(Locale.ROOT, "each of %,d results once", items.size());
   }

@@ -16,4 +16,7 @@ public record CrowdFigures(
     double redisMillis,
     String afterKill) {
   public static final int ITEM_SECONDS = 20;
+
+  /** The beginning of {@code afterKill} if the Job went wrong. */
+  public static final String FAILED = "failed: ";
 }
