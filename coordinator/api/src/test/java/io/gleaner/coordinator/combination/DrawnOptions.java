@@ -4,13 +4,12 @@ import io.gleaner.coordinator.input.ItemFormat;
 import io.gleaner.coordinator.job.description.JobDescription;
 import io.gleaner.item.Bytes;
 import io.gleaner.settings.Naming;
+import io.gleaner.settings.SettingFlags;
 import io.gleaner.settings.SettingOptions;
-import io.gleaner.settings.Settings;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
-import picocli.CommandLine;
 
 /** Turns a draw into the options of a Job whose files are in one folder. */
 record DrawnOptions(Draw draw, Path folder) {
@@ -40,7 +39,9 @@ record DrawnOptions(Draw draw, Path folder) {
     }
     JobDescription job =
         JobDescription.of(
-            ItemFormat.JSONL, command.stream().map(Bytes::utf8).toList(), parse(ofRun()));
+            ItemFormat.JSONL,
+            command.stream().map(Bytes::utf8).toList(),
+            SettingFlags.parse(ofRun()));
     job.check(Naming.FLAG, SettingOptions::refuse);
     return job;
   }
@@ -105,15 +106,5 @@ record DrawnOptions(Draw draw, Path folder) {
           List.of("--local-checkpoints", "--checkpoint-dir=" + folder.resolve(host.name())));
     }
     return options;
-  }
-
-  static Settings parse(List<String> options) {
-    return CommandLine.populateCommand(new AllOptions(), options.toArray(String[]::new)).values();
-  }
-
-  private static final class AllOptions extends SettingOptions {
-    AllOptions() {
-      super(setting -> true);
-    }
   }
 }

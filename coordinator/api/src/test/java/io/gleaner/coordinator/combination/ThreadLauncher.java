@@ -14,6 +14,7 @@ import io.gleaner.reconnect.ServerWait;
 import io.gleaner.resources.ControlGroups;
 import io.gleaner.settings.HandlerSettings;
 import io.gleaner.settings.OutputSettings;
+import io.gleaner.settings.SettingFlags;
 import io.gleaner.settings.Settings;
 import io.gleaner.worker.cli.HandlerChoice;
 import io.gleaner.worker.cli.WorkerRun;
@@ -77,7 +78,7 @@ final class ThreadLauncher implements WorkerLauncher {
   public String launch(WorkerOrder order) {
     Host host = Host.valueOf(order.options().get(0));
     Settings own =
-        DrawnOptions.parse(options.ofWorker(host, Integer.parseInt(order.options().get(1))));
+        SettingFlags.parse(options.ofWorker(host, Integer.parseInt(order.options().get(1))));
     HandlerSettings settings = new HandlerSettings(description.handler().values().withAll(own));
     String id = host + "-" + UUID.randomUUID();
     WorkerRun run =
