@@ -155,18 +155,26 @@ final class DoctorCommand extends CommonOptions implements Callable<Integer> {
       try (OutputStream items = run.getOutputStream()) {
         items.write(new byte[] {'1', '\n'});
       }
-      if (!run.waitFor(PATIENCE.toSeconds(), TimeUnit.SECONDS)) {
+      String log;
+      boolean ended = run.waitFor(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+      try {
+        // The log is read first, so that the notice about stopping is not taken for the cause.
+        log = Files.readString(said.toPath());
+      } finally {
         run.destroy();
         run.waitFor();
-      } else if (run.exitValue() == 0) {
+      }
+      if (ended && run.exitValue() == 0) {
         return List.of();
       }
       String why =
-          Files.readString(said.toPath())
-              .lines()
+          log.lines()
               .filter(line -> !PROGRESS.matcher(line).find())
               .findFirst()
-              .orElse("it did not end");
+              .orElse(
+                  ended
+                      ? "it exited with " + run.exitValue()
+                      : "it did not end within %s s".formatted(PATIENCE.toSeconds()));
       return List.of(new Finding(why.replaceFirst("^gleaner( worker)?: ", ""), ""));
     } catch (IOException e) {
       throw GleanerException.configuration("it cannot be tried out: " + e.getMessage());
