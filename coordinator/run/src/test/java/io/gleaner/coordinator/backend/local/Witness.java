@@ -4,12 +4,13 @@ import static org.awaitility.Awaitility.await;
 
 import io.gleaner.coordinator.backend.WorkerListener;
 import java.util.List;
-import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Consumer;
 
 /** Remembers all that a launcher tells, in order. */
 final class Witness implements WorkerListener {
-  private final List<Told> told = new CopyOnWriteArrayList<>();
+  private final Queue<Told> told = new ConcurrentLinkedQueue<>();
   private final Consumer<String> atEnd;
 
   Witness() {
