@@ -98,8 +98,8 @@ final class ItemList {
           });
     }
     // Some chunks must still be in the queue when the workers are full.
-int length = draw.uses(Feature.CHUNKS) ? 3 * LENGTH : LENGTH;
-kinds.addAll(Collections.nCopies(length - kinds.size(), Kind.PLAIN));
+    int length = draw.uses(Feature.CHUNKS) ? 3 * LENGTH : LENGTH;
+    kinds.addAll(Collections.nCopies(length - kinds.size(), Kind.PLAIN));
     Collections.shuffle(kinds, random);
     return kinds;
   }
