@@ -118,8 +118,15 @@ public final class FillCommand extends CommonOptions implements Callable<Integer
   }
 
   private String exitMessage() {
-    return "interrupted; what is published is kept%s. Resume with the same command and the same input."
-        .formatted(follow ? ", and the workers continue" : "");
+    String workers =
+        new ComposeEnvironment(context.env()).isPresent()
+            ? "The workers continue until you run docker compose stop worker"
+            : "The workers continue";
+    return "interrupted; the items in the queue are kept. %sResume with the same command and the same input."
+        .formatted(
+            follow
+                ? workers + ", and their results and --output files appear when you resume. "
+                : "");
   }
 
   private ExitCode run(Interruption interruption) {

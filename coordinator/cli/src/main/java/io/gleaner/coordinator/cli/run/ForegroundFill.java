@@ -17,6 +17,7 @@ import io.gleaner.coordinator.terminal.Texts;
 import io.gleaner.failure.ExitCode;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.ledger.ByteStreams;
+import io.gleaner.ledger.ItemResult;
 import io.gleaner.ledger.JobSummary;
 import io.gleaner.ledger.Phase;
 import io.gleaner.ledger.WorkerReport;
@@ -77,7 +78,7 @@ final class ForegroundFill extends Foreground {
     return end(verdict(end), () -> "the same command.");
   }
 
-  /** Says which results are older than this command, which cannot know what has made them. */
+  /** Says that results may be older than this command, which cannot know what has made them. */
   private static Optional<String> earlierResults(JobSummary job) {
     // Uncollected results may be those of workers that were started together with this command.
     boolean nothingRuns = job.ended() && job.waitingResults() == 0;
@@ -87,8 +88,7 @@ final class ForegroundFill extends Foreground {
     String fact =
         nothingRuns
             ? "nothing ran, because job %s had already ended.".formatted(job.job())
-            : "job %s already had the results of %s when this command began."
-                .formatted(job.job(), Texts.count(job.done(), "item"));
+            : "job %s was begun earlier, so only its unfinished items ran.".formatted(job.job());
     return Optional.of(
         fact
             + " Finished items do not run again, even if the workers' command has changed. To run them all again, use another --job.");
@@ -137,7 +137,9 @@ final class ForegroundFill extends Foreground {
 
   @Override
   Results openDestinations(JobFiles files) {
-    ResultOptions.ShownJob shown = ResultOptions.ShownJob.of(files, context);
+    ResultOptions.ShownJob shown =
+        new ResultOptions.ShownJob(
+            files, context, options.results.screen(progress), ItemResult::item);
     // The next --update needs this machine's own log of what was done.
     return options.items.update
         ? options.results.openForRun(shown)
