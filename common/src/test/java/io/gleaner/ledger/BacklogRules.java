@@ -36,6 +36,17 @@ abstract class BacklogRules extends ExtendedLeaseRules {
   }
 
   @Test
+  void noWorkerMakesRoomForAnItemThatWasClaimedAfterItsHoldHadEnded() {
+    Ledger ledger = feed(on(3, "a", "b"), 8, 1);
+    assertThat(take(ledger, "a", 8)).containsExactly(room(0, 8));
+    pass(HOLD);
+    assertThat(take(ledger, "b", 8, room(10, 1))).isEmpty();
+    granted(ledger, "a", 0);
+
+    assertThat(take(ledger, "b", 8, room(10, 1))).containsExactly(room(1, 1));
+  }
+
+  @Test
   void aWorkerGetsNothingThatIsTooSmallTooLargeOrTooLongForIt() {
     Ledger ledger = feed(on(3, "a"), 16, 17, 41);
     List<Backlog.Entry> timed = List.of(entry(3, 17, 1_001), entry(4, 17, 1_000));

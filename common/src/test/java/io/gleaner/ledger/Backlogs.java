@@ -148,6 +148,16 @@ record Backlogs(LedgerDraft draft, LedgerState state) {
     }
   }
 
+  /** Holds a ready item that has been claimed since its hold ended, and returns true if it did. */
+  boolean holdIfRunning(long index) {
+    Lease lease = state.leases.get(index);
+    if (lease == null || draft.now >= lease.expiresAt()) {
+      return false;
+    }
+    hold(index);
+    return true;
+  }
+
   /** Removes an item that has ended, holds one that cannot start now, and makes any other ready. */
   void review(long index) {
     BacklogEntry entry = state.backlog.get(index);

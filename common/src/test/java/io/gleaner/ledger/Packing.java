@@ -102,14 +102,16 @@ final class Packing {
           || awaited == MAX_AWAITED
           || !size.fitsIn(roomBeside(rank -> rank <= entry.rank()))) {
         overtaking = true;
-      } else if (backlog.await(entry.index(), request.worker())) {
+      } else if (!backlog.await(entry.index(), request.worker())) {
+        awaited++;
+        advance(entry, next.skipped() + 1);
+      } else if (backlog.holdIfRunning(entry.index())) {
+        advance(entry, next.skipped());
+      } else {
         overtaking = true;
         Size spare = minus(roomBeside(rank -> rank > entry.rank()), size);
         Size excess = minus(free, spare);
         free = minus(free, excess);
-      } else {
-        awaited++;
-        advance(entry, next.skipped() + 1);
       }
     }
     return chosen;

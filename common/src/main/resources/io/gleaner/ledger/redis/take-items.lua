@@ -248,14 +248,16 @@ while bytes < MAX_BYTES do
     advance(entry, skipped)
   elseif isOvertaking or awaited == MAX_AWAITED or not fits(size, roomBeside(0, entry.rank)) then
     isOvertaking = true
-  elseif Backlog.await(entry.index, worker) then
+  elseif not Backlog.await(entry.index, worker) then
+    awaited = awaited + 1
+    advance(entry, skipped + 1)
+  elseif Backlog.holdIfRunning(entry.index) then
+    advance(entry, skipped)
+  else
     isOvertaking = true
     for i, spare in ipairs(subtract(roomBeside(entry.rank + 1, math.huge), size)) do
       free[i] = math.min(free[i], spare)
     end
-  else
-    awaited = awaited + 1
-    advance(entry, skipped + 1)
   end
 end
 return Request.reply('assigned', assigned, over, unknown, redis.call('HLEN', Keys.WORKERS))

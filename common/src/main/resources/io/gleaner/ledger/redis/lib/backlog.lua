@@ -74,6 +74,16 @@ function Backlog.hold(index, time)
   end
 end
 
+-- Holds a ready item that has been claimed since its hold ended, as under a rate limit, and returns true if it did.
+function Backlog.holdIfRunning(index)
+  local lease = Leases.of(index)
+  local isRunning = lease and Clock.now < lease.expiresAt
+  if isRunning then
+    Backlog.hold(index)
+  end
+  return isRunning
+end
+
 -- Removes an item that has ended, holds one that cannot start now, and makes any other ready.
 function Backlog.review(index)
   local member = redis.call('HGET', BACKLOG, index)
