@@ -44,6 +44,9 @@ class StandInSshIT {
     here.write("arm.rc", "unset JAVA_HOME; PATH=$here/arm:$PATH");
     here.write("arm/java", "#!/bin/sh\necho 'openjdk version \"11.0.2\"' >&2");
     here.write("arm/uname", "#!/bin/sh\n[ $1 = -s ] && echo Linux || echo riscv32");
+    here.write("old.rc", "unset JAVA_HOME; PATH=$here/old:$PATH");
+    here.write("old/java", "#!/bin/sh\nexit 1");
+    here.write("old/getconf", "#!/bin/sh\necho glibc 2.1");
     here.write(
         "tools/tool",
         "#!/bin/sh\nuntil [ -e go ]; do sleep 0.1; done; echo $1 $THERE $GLEANER_ATTEMPT $A $EXPORTED");
@@ -51,9 +54,9 @@ class StandInSshIT {
 
     Process run =
         here.begin(
-            "--ssh down,locked,bare,arm,good --max-attempts 1 -k --env EXPORTED"
+            "--ssh down,locked,bare,arm,old,good --max-attempts 1 -k --env EXPORTED"
                 + " --setup \"export A='b c'\" -- 'tool {} | cat' ::: 1 2");
-    here.await(() -> here.lines("err").stream().filter(it -> it.contains("left out")).count() == 3);
+    here.await(() -> here.lines("err").stream().filter(it -> it.contains("left out")).count() == 4);
     here.write("go", "");
     here.awaitExit(run, 0);
 
@@ -62,8 +65,9 @@ class StandInSshIT {
         .containsOnlyOnce("down is not available, and will be tried again: " + REFUSED)
         .contains("locked is left out of this run: me@locked: Permission denied (publickey).")
         .contains("bare is left out of this run: there is no command tool in PATH")
+        .containsPattern("arm is left out of this run: it has no Java 17 .* Linux-riscv32. Install")
         .containsPattern(
-            "arm is left out of this run: it has no Java 17 .* Linux-riscv32. Install");
+            "old is left out .* needs glibc 2.[0-9]+ or newer, not glibc 2.1. Install");
     assertThat(here.sh("ls -A home/.cache/gleaner"))
         .matches("classes-[0-9]+\nprogram-[0-9a-f]{16}");
     assertThat(here.sh("ls -A")).doesNotContain("probe");

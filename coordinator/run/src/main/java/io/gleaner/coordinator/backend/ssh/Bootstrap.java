@@ -6,6 +6,7 @@ import io.gleaner.agent.HostAgent;
 import io.gleaner.agent.HostCapacity;
 import io.gleaner.config.PackagedFile;
 import io.gleaner.coordinator.backend.bundle.Bundle;
+import io.gleaner.coordinator.backend.bundle.GlibcRequirement;
 import io.gleaner.coordinator.backend.bundle.JavaRuntime;
 import io.gleaner.coordinator.backend.bundle.ProgramBundle;
 import io.gleaner.coordinator.backend.ssh.HostFailure.Kind;
@@ -15,6 +16,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
@@ -113,19 +115,19 @@ final class Bootstrap {
     return "program-" + program.files().hash();
   }
 
-  private String offerRuntime(String uname) throws HostFailure {
-    String[] words = uname.split(" ", 2);
-    String platform = JavaRuntime.platform(words[0], words[words.length - 1]);
-    if (!platform.equals(JavaRuntime.platform())) {
+  /** Names the runtime for a host, given its system, architecture and C library. */
+  private String offerRuntime(String host) throws HostFailure {
+    String[] words = host.split(" ", 3);
+    String platform = JavaRuntime.platform(words[0], words[1]);
+    Optional<String> obstacle =
+        platform.equals(JavaRuntime.platform())
+            ? GlibcRequirement.ofThisJava().unmetBy(words[2])
+            : Optional.of("is for %s, not %s".formatted(JavaRuntime.platform(), platform));
+    if (obstacle.isPresent()) {
       throw new HostFailure(
           Kind.UNFIT,
-          "it has no Java %s or newer, and this machine's is for %s, not %s. Install Java there (the package openjdk-%s-jre-headless or java-%s-openjdk-headless), or load it with --setup"
-              .formatted(
-                  terms.minJava(),
-                  JavaRuntime.platform(),
-                  platform,
-                  terms.minJava(),
-                  terms.minJava()));
+          "it has no Java %1$s or newer, and this machine's %2$s. Install Java there (the package openjdk-%1$s-jre-headless, java-%1$s-openjdk-headless or openjdk%1$s-jre-headless), or load it with --setup"
+              .formatted(terms.minJava(), obstacle.get()));
     }
     return "java-" + platform + "-" + runtime.files().hash();
   }

@@ -50,7 +50,8 @@ find_java() {
   for _java in "${JAVA_HOME:-/nonexistent}/bin/java" "$(command -v java)"; do
     [ -x "$_java" ] && [ "$(java_version "$_java")" -ge "$_min_java" ] 2>/dev/null && return
   done
-  ask runtime "$(uname -s) $(uname -m)"
+  _library=$(getconf GNU_LIBC_VERSION 2>/dev/null || ldd --version 2>&1 | sed -n '1s/^musl.*/musl/p')
+  ask runtime "$(uname -s) $(uname -m) $_library"
   _runtime=$_answer
 }
 

@@ -3,7 +3,11 @@
 # Arguments: the file for the report, and the name of a user to look up (may be empty).
 exec >"$1"
 
-[ ! -e /opt/gleaner/lib/gleaner-worker.jar ] || echo worker=yes
+if [ -e /opt/gleaner/lib/gleaner-worker.jar ]; then
+  echo worker=yes
+else
+  echo "libc=$(getconf GNU_LIBC_VERSION 2>/dev/null)"
+fi
 for loader in /lib*/ld-linux*.so* /lib/*/ld-linux*.so*; do
   [ ! -e "$loader" ] || { echo glibc=yes; break; }
 done

@@ -66,6 +66,11 @@ public record ImageFacts(SortedMap<String, String> values) {
     return values.containsKey("glibc");
   }
 
+  /** Returns the name and version of the C library, or an empty text if they are unknown. */
+  String libc() {
+    return values.getOrDefault("libc", "");
+  }
+
   /** Returns the names of the standard programs that the image lacks, separated by spaces. */
   public String missingPrograms() {
     return values.getOrDefault("missing", "");

@@ -10,6 +10,7 @@ import io.fabric8.kubernetes.api.model.VolumeMount;
 import io.fabric8.kubernetes.api.model.VolumeMountBuilder;
 import io.gleaner.config.PackagedFile;
 import io.gleaner.coordinator.backend.bundle.Bundle;
+import io.gleaner.coordinator.backend.bundle.GlibcRequirement;
 import io.gleaner.coordinator.backend.bundle.JavaRuntime;
 import io.gleaner.coordinator.backend.bundle.ProgramBundle;
 import io.gleaner.coordinator.backend.kubernetes.PodProgram;
@@ -110,7 +111,12 @@ public final class ProgramDelivery {
           "%s runs on %s, but this machine's Java is for %s and cannot be sent there. Use an image with Java %s or newer on its PATH, or run Gleaner on a machine like the nodes."
               .formatted(subject, platform, JavaRuntime.platform(), javaNeededBy(program)));
     }
-    return Optional.empty();
+    return GlibcRequirement.ofThisJava()
+        .unmetBy(image.libc())
+        .map(
+            reason ->
+                "%s has no Java %s or newer, and this machine's %s. Use a newer image or one with Java, or run Gleaner with Eclipse Temurin."
+                    .formatted(subject, javaNeededBy(program), reason));
   }
 
   public Bundle files() {
