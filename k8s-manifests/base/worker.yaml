@@ -32,7 +32,14 @@ spec:
         prometheus.io/scrape: "true"
         prometheus.io/port: "9464"
         kubectl.kubernetes.io/default-container: worker
+        # Autoscalers would otherwise evict a busy worker from a node whose pods request little.
+        karpenter.sh/do-not-disrupt: "true"
+        cluster-autoscaler.kubernetes.io/safe-to-evict: "false"
     spec:
+      # A worker stays on a node that is cut off for as long as its leases can last (GLEANER_MAX_LEASE).
+      tolerations:
+      - {key: node.kubernetes.io/not-ready, operator: Exists, effect: NoExecute, tolerationSeconds: 3600}
+      - {key: node.kubernetes.io/unreachable, operator: Exists, effect: NoExecute, tolerationSeconds: 3600}
       restartPolicy: Never
       serviceAccountName: gleaner-worker
       automountServiceAccountToken: false

@@ -766,6 +766,8 @@ spec:
   template:
     metadata:
       annotations:
+        cluster-autoscaler.kubernetes.io/safe-to-evict: "false"
+        karpenter.sh/do-not-disrupt: "true"
         kubectl.kubernetes.io/default-container: worker
         prometheus.io/port: "9464"
         prometheus.io/scrape: "true"
@@ -837,6 +839,15 @@ spec:
           type: RuntimeDefault
       serviceAccountName: gleaner-worker
       terminationGracePeriodSeconds: 75
+      tolerations:
+      - effect: NoExecute
+        key: node.kubernetes.io/not-ready
+        operator: Exists
+        tolerationSeconds: 3600
+      - effect: NoExecute
+        key: node.kubernetes.io/unreachable
+        operator: Exists
+        tolerationSeconds: 3600
       topologySpreadConstraints:
       - labelSelector:
           matchLabels:

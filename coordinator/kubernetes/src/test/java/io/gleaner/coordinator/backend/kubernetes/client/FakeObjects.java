@@ -68,6 +68,11 @@ public final class FakeObjects {
     return requireNonNull(stored.get(key), key).deepCopy();
   }
 
+  /** Replaces an object, as another client might. */
+  public synchronized void put(String key, JsonNode object) {
+    stored.put(key, object.deepCopy());
+  }
+
   /** Answers a request, or returns nothing if it is about another object. */
   synchronized Optional<Answer> answer(String method, String path, String query, String body)
       throws IOException {

@@ -34,6 +34,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -78,7 +79,14 @@ public record RedisServer(KubernetesCluster cluster, JobName job, String name, L
     }
     apply(resources.secret(owner));
     apply(resources.service(owner));
-    apply(resources.statefulSet(1, claim, List.of()));
+    StatefulSet started = resources.statefulSet(1, claim, List.of());
+    // A new annotation would replace the pod of an earlier release, which may hold the only data.
+    podAnnotations(started).retainAll(podAnnotations(server));
+    apply(started);
+  }
+
+  private static Set<String> podAnnotations(StatefulSet server) {
+    return server.getSpec().getTemplate().getMetadata().getAnnotations().keySet();
   }
 
   private ServerResources resources(RunPods workers, Consumer<String> notices) {

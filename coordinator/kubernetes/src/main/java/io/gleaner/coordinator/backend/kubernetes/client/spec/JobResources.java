@@ -103,14 +103,16 @@ public final class JobResources {
       liftMetadata(result);
     }
     result.getMetadata().getAnnotations().put(Labels.DIGEST, digest(result));
-    addSettingsForNewPods(job, result.getSpec().getTemplate().getSpec().getContainers().get(0));
+    addSettingsForNewPods(job, result.getSpec().getTemplate());
     return result;
   }
 
   /**
    * Adds the settings that are left out of the digest, because they must not replace running pods.
    */
-  private static void addSettingsForNewPods(ClusterJob job, Container worker) {
+  private static void addSettingsForNewPods(ClusterJob job, PodTemplateSpec template) {
+    EvictionProtection.addTo(template, job.pod().maxLease());
+    Container worker = template.getSpec().getContainers().get(0);
     worker
         .getEnv()
         .add(

@@ -104,7 +104,7 @@ public record ServerResources(String name, Login login, RunPods workers, PodSpec
         .withNewMetadata()
         .withLabels(labels())
         .addToAnnotations(ID, login.id())
-        .addToAnnotations("cluster-autoscaler.kubernetes.io/safe-to-evict", "false")
+        .addToAnnotations(EvictionProtection.ANNOTATIONS)
         .endMetadata()
         .withSpec(pod(claim))
         .endTemplate()

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.gleaner.config.JobName;
 import io.gleaner.coordinator.backend.kubernetes.Cluster;
 import io.gleaner.coordinator.backend.kubernetes.ClusterJob;
@@ -87,6 +88,21 @@ class RedisServerTest {
     assertThat(notices).singleElement().asString().contains("warning", "gets no volume");
     assertThat(api.objects.keys()).noneMatch(key -> key.startsWith("persistentvolumeclaims"));
     assertThat(replicas()).isEqualTo(1);
+  }
+
+  @Test
+  void theServerOfAnEarlierReleaseKeepsItsPod() {
+    server.deploy(JOB, SETTINGS, notices::add);
+    JsonNode released = api.objects.get(SET);
+    JsonNode template = released.at("/spec/template");
+    JsonNode added =
+        ((ObjectNode) template.at("/metadata/annotations")).remove("karpenter.sh/do-not-disrupt");
+    assertThat(added.asText()).isEqualTo("true");
+    api.objects.put(SET, released);
+
+    server.deploy(JOB, SETTINGS, notices::add);
+
+    assertThat(api.objects.get(SET).at("/spec/template")).isEqualTo(template);
   }
 
   @Test

@@ -101,12 +101,37 @@ class JobResourcesTest {
   }
 
   @Test
-  void anotherMaxLeaseChangesOnlyTheSecret() {
+  void anotherMaxLeaseReplacesNoPod() {
     ClusterJob longer = Jobs.of(COMMAND, null, Duration.ofHours(8));
 
-    assertThat(JobResources.of(longer)).isEqualTo(job);
+    assertThat(digest(JobResources.of(longer))).isEqualTo(digest(job));
     assertThat(JobResources.secret(longer, job).getData())
         .containsEntry("max-lease", JobResources.encoded("28800s"));
+  }
+
+  @Test
+  void podsAreProtectedFromEvictionUnlessTheTemplateSaysOtherwise() {
+    String template =
+        """
+        {"metadata": {"annotations": {"karpenter.sh/do-not-disrupt": "false"}},
+         "spec": {"tolerations": [{"key": "node.kubernetes.io/not-ready", "tolerationSeconds": 9}]}}
+        """;
+    Job own = JobResources.of(Jobs.of(COMMAND, template, Duration.ofHours(2)));
+
+    assertThat(job.getSpec().getTemplate().getMetadata().getAnnotations())
+        .containsEntry("karpenter.sh/do-not-disrupt", "true");
+    assertThat(own.getSpec().getTemplate().getMetadata().getAnnotations())
+        .containsEntry("karpenter.sh/do-not-disrupt", "false")
+        .containsEntry("cluster-autoscaler.kubernetes.io/safe-to-evict", "false");
+    assertThat(pod(own).getTolerations())
+        .extracting(it -> it.getKey() + " " + it.getTolerationSeconds())
+        .containsExactly("node.kubernetes.io/not-ready 9", "node.kubernetes.io/unreachable 7200");
+  }
+
+  @Test
+  void shortLeasesDoNotShortenTheTimeOnALostNode() {
+    assertThat(pod(JobResources.of(Jobs.of(COMMAND, null, Duration.ofMinutes(1)))).getTolerations())
+        .isEmpty();
   }
 
   @Test
