@@ -166,7 +166,9 @@ final class Logins {
     } else if (DENIED.matcher(end.lastWords()).find()) {
       throw new HostFailure(ifDenied, end.reason());
     }
-    boolean misconfigured = MISCONFIGURED.matcher(end.lastWords()).find();
-    throw new HostFailure(misconfigured ? Kind.UNFIT : Kind.UNREACHABLE, end.reason());
+    boolean unfit =
+        MISCONFIGURED.matcher(end.lastWords()).find()
+            || SshProcess.ACCOUNT_REFUSED.matcher(end.lastWords()).find();
+    throw new HostFailure(unfit ? Kind.UNFIT : Kind.UNREACHABLE, end.reason());
   }
 }

@@ -49,6 +49,13 @@ final class SshProcess {
   /** Begins a report whose first paragraph explains the failure. The others are general advice. */
   private static final String LMOD_ERROR = "Lmod has detected the following error:";
 
+  /**
+   * Matches the message with which a host turns away a user who has authenticated, as
+   * pam_slurm_adopt does. After it, ssh only says that the connection was closed.
+   */
+  static final Pattern ACCOUNT_REFUSED =
+      Pattern.compile("^(Access denied( by pam_|: user )|Your account has expired)");
+
   private static final int MAX_LINE_BYTES = 16 * 1024;
   private static final Duration EXIT_TIMEOUT = Duration.ofSeconds(2);
 
@@ -211,6 +218,7 @@ final class SshProcess {
         lastError = readParagraph(text, errors);
       } else if (!explained && !UNINFORMATIVE.matcher(text).matches()) {
         lastError = text;
+        explained = !loggedIn && ACCOUNT_REFUSED.matcher(text).find();
         if (!loggedIn) {
           errorListener.accept(text);
         }

@@ -1,6 +1,7 @@
 package io.gleaner.coordinator.backend.ssh;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -9,6 +10,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Logins through a stand-in for ssh that delivers the host's two streams in a given order. */
@@ -37,6 +39,22 @@ class LoginsTest {
         "printf 'Lmod has detected the following error: unknown:\\nfoo\\n\\nAdvice\\n' >&2; false";
 
     assertThat(lastWords(ERRORS_FIRST, setup)).endsWith("error: unknown: foo");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "Access denied by pam_slurm_adopt: you have no active jobs on this node, UNFIT, no active jobs",
+    "Welcome to the cluster, UNREACHABLE, Connection closed"
+  })
+  void onlyARefusalExplainsAClosedConnection(String line, HostFailure.Kind kind, String reason) {
+    String delivery =
+        "echo '%s' >&2; echo 'Connection closed by 192.0.2.1 port 22' >&2; exit 255"
+            .formatted(line);
+
+    assertThatThrownBy(() -> lastWords(delivery, ""))
+        .hasMessageContaining(reason)
+        .isInstanceOfSatisfying(
+            HostFailure.class, failure -> assertThat(failure.kind).isEqualTo(kind));
   }
 
   private String lastWords(String delivery, String setup) throws Exception {
