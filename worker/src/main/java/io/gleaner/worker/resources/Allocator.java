@@ -5,6 +5,7 @@ import io.gleaner.process.ThisHost;
 import io.gleaner.resources.Capacity;
 import io.gleaner.resources.ControlGroups;
 import io.gleaner.resources.ItemResources;
+import io.gleaner.resources.SchedulerJob;
 import io.gleaner.settings.ItemSetup;
 import io.gleaner.worker.handler.Assignment;
 import java.util.ArrayDeque;
@@ -47,9 +48,8 @@ public final class Allocator implements AutoCloseable {
     this.env = env;
     this.commonSize = needs.size();
     this.demandedGpuVariables = setup.demandedGpuVariables();
-    // Slurm gives each allocation on a node its own resources, and may call every first GPU 0.
-    this.machine =
-        capacity == null ? "" : ThisHost.name() + " " + env.getOrDefault("SLURM_JOB_ID", "");
+    // A scheduler gives each job on a node its own resources, and may call every first GPU 0.
+    this.machine = capacity == null ? "" : ThisHost.name() + " " + SchedulerJob.id(env);
     this.monitor = new MemoryMonitor(groups);
   }
 

@@ -31,6 +31,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Workers on a made-up machine that has 400 MiB for items. */
 @Timeout(60)
@@ -64,6 +66,26 @@ class AllocatorTest {
     assertThat(tryToTake(other, 0)).isNull();
     taken.get(3).close();
     assertThat(devices(take(other, 0))).isEqualTo("5");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "SLURM_JOB_ID, USER, true",
+    "PBS_JOBID, USER, true",
+    "LSB_JOBID, USER, true",
+    "LSB_JOBINDEX, LSB_JOBID, true",
+    "JOB_ID, SGE_TASK_ID, true",
+    "SGE_TASK_ID, JOB_ID, true",
+    "JOB_ID, USER, false"
+  })
+  void eachJobOfASchedulerHasItsOwnFirstGpu(String differing, String equal, boolean separate) {
+    ItemSetup setup =
+        new ItemSetup(new ItemResources(0, 0, 1, List.of("0")), List.of(), List.of(), false);
+    take(new Allocator(setup, Map.of(differing, "1", equal, "7"), new ControlGroups(root)), 0);
+    Allocator other =
+        new Allocator(setup, Map.of(differing, "2", equal, "7"), new ControlGroups(root));
+
+    assertThat(tryToTake(other, 0) != null).isEqualTo(separate);
   }
 
   @Test
