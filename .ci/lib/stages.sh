@@ -58,6 +58,7 @@ stage_examples() {
 stage_runs() {
   command -v chromium >/dev/null || .ci/install chromium
   require browser
+  check testing/smoke "$GLEANER_PROGRAM"
   start_servers
   check junit_named '*E2E' ''
 }

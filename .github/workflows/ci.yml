@@ -86,6 +86,21 @@ jobs:
       - run: sudo .ci/install
       - run: .ci/run ${SOAK:+"$SOAK"} ${{ matrix.stage }}
 
+  macos:
+    runs-on: macos-latest
+    timeout-minutes: 30
+    steps:
+      - uses: actions/checkout@v4
+        with:
+          persist-credentials: false
+      - uses: actions/setup-java@v4
+        with:
+          distribution: temurin
+          java-version: 17
+          cache: maven
+      - run: brew install valkey
+      - run: testing/smoke ./gleaner
+
   soak:
     name: soak (${{ matrix.name }})
     if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'

@@ -26,6 +26,17 @@ def python_version() -> str:
     return f"{sys.implementation.name} {sys.version_info.major}.{sys.version_info.minor}"
 
 
+def shared_file(processes: Path = Path("/proc")) -> tuple[IO[bytes], str]:
+    """Returns a temporary file, and the path at which other processes can read it."""
+    descriptors = processes / str(os.getpid()) / "fd"
+    if descriptors.is_dir():
+        # A file without a name is not left behind when this process is killed.
+        unnamed = tempfile.TemporaryFile()  # noqa: SIM115
+        return unnamed, str(descriptors / str(unnamed.fileno()))
+    named = tempfile.NamedTemporaryFile(prefix="gleaner-item-")  # noqa: SIM115
+    return named, named.name
+
+
 class Script:
     """Makes this process like the caller's, and loads what ``Task.write`` has stored."""
 
@@ -57,8 +68,7 @@ class Script:
         # A fork server keeps the environment that it starts with, so this cannot wait for an item.
         if self._variable not in os.environ:
             with contextlib.suppress(OSError):  # There is no folder for temporary files.
-                self._item_file = tempfile.TemporaryFile()  # noqa: SIM115
-                os.environ[self._variable] = f"/proc/{os.getpid()}/fd/{self._item_file.fileno()}"
+                self._item_file, os.environ[self._variable] = shared_file()
 
     def announce(self, line: bytes, files: Files) -> None:
         """Lets spawned processes find the running item, which may bring further definitions."""

@@ -1,10 +1,12 @@
 package io.gleaner.resources;
 
-import static io.gleaner.resources.KernelFiles.field;
-import static io.gleaner.resources.KernelFiles.number;
-import static io.gleaner.resources.KernelFiles.read;
-import static io.gleaner.resources.KernelFiles.value;
+import static io.gleaner.platform.KernelFiles.field;
+import static io.gleaner.platform.KernelFiles.number;
+import static io.gleaner.platform.KernelFiles.read;
+import static io.gleaner.platform.KernelFiles.value;
 
+import io.gleaner.platform.Linux;
+import io.gleaner.platform.OperatingSystem;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -15,10 +17,16 @@ import java.util.OptionalLong;
  * system without control groups has no limits.
  *
  * @param root the folder that contains {@code proc} and {@code sys}
+ * @param system tells the size of the machine
  */
-public record ControlGroups(Path root) {
+public record ControlGroups(Path root, OperatingSystem system) {
   /** The control groups of this process. */
-  public static final ControlGroups OWN = new ControlGroups(Path.of("/"));
+  public static final ControlGroups OWN = new ControlGroups(Path.of("/"), OperatingSystem.CURRENT);
+
+  /** Describes a Linux machine by the files below a folder. */
+  public ControlGroups(Path root) {
+    this(root, new Linux(root));
+  }
 
   /** An amount of a resource, and the name of whatever limits it to that amount. */
   public record Limit(long amount, String scope) {
@@ -29,8 +37,7 @@ public record ControlGroups(Path root) {
 
   /** Returns the bytes of memory that the machine and the control groups allow. */
   Limit memory() {
-    OptionalLong kib = field(read(root.resolve("proc/meminfo")), "MemTotal:");
-    Limit limit = new Limit(kib.isPresent() ? kib.getAsLong() << 10 : Long.MAX_VALUE, "");
+    Limit limit = new Limit(system.memoryBytes().orElse(Long.MAX_VALUE), "");
     for (Path group : groups("memory")) {
       for (String file : List.of("memory.max", "memory.high", "memory.limit_in_bytes")) {
         limit = limit.orLess(number(read(group.resolve(file))).orElse(Long.MAX_VALUE), group);

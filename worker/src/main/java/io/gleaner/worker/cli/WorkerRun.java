@@ -21,6 +21,7 @@ import io.gleaner.ledger.Ledger;
 import io.gleaner.ledger.LedgerSpec;
 import io.gleaner.ledger.redis.RedisLedger;
 import io.gleaner.ledger.redis.RedisLedgers;
+import io.gleaner.platform.OperatingSystem;
 import io.gleaner.process.LogLevels;
 import io.gleaner.process.ThisHost;
 import io.gleaner.queue.ItemConsumer;
@@ -148,6 +149,7 @@ public record WorkerRun(
     Outputs outputs =
         new Outputs(handling.maxResult(), handling.inlineBytes(), streams, memory, err::println);
     try (LocalWorkers.Presence presence = local == null ? null : local.enter(id);
+        OperatingSystem.WakeLock awake = OperatingSystem.CURRENT.keepAwake();
         HandlerGuard guard = HandlerGuard.start(id);
         Handler opened = handler.open(id, guard, err, streams, outputs);
         RedisLedger ledger =

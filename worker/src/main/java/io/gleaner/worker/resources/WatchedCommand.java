@@ -1,9 +1,9 @@
 package io.gleaner.worker.resources;
 
-import static io.gleaner.resources.KernelFiles.field;
+import static io.gleaner.platform.KernelFiles.field;
 
 import io.gleaner.ledger.ResourceUsage;
-import io.gleaner.resources.KernelFiles;
+import io.gleaner.platform.KernelFiles;
 import io.gleaner.worker.handler.posix.Child;
 import java.nio.file.Path;
 import java.util.List;

@@ -127,6 +127,40 @@ class ScriptsTest {
     assertThat(all).hasSizeGreaterThan(2);
   }
 
+  /** Once the script is deleted, -ef does not recognize its descriptor, just as on macOS. */
+  @Test
+  void onlyDescriptorsThatTheProgramInheritsAreListed() throws Exception {
+    Files.copy(
+        Path.of("../../packaging/distribution/src/main/bin/gleaner"), folder.resolve("start"));
+    String line =
+        """
+        mkdir bin lib && touch lib/gleaner-coordinator-1.jar && echo 'JAVA_VERSION="17"' >release
+        printf '#!/bin/sh\\necho "${GLEANER_CALLER_DESCRIPTORS#* }"\\n' >bin/java && chmod +x bin/java
+        echo 'rm "$0"; . ./start' >bin/gleaner
+        JAVA_HOME=$PWD bash bin/gleaner 7>log
+        """;
+    Process shell = new ProcessBuilder("sh", "-c", line).directory(folder.toFile()).start();
+
+    assertThat(shell.getInputStream()).hasContent("7\n");
+  }
+
+  @Test
+  void aReleaseForANewerGlibcIsNotInstalled() throws Exception {
+    Files.writeString(
+        Files.createDirectory(folder.resolve("release")).resolve("glibc-version"), "2.999\n");
+    Process tar =
+        new ProcessBuilder("tar", "-czf", "new.tar.gz", "release")
+            .directory(folder.toFile())
+            .start();
+    assertThat(tar.waitFor()).isZero();
+
+    Ended ended = run("packaging/distribution/install", "--prefix", "prefix", "new.tar.gz");
+
+    assertThat(ended.code()).isEqualTo(2);
+    assertThat(ended.err()).contains("needs glibc 2.999 or newer, and this machine has ");
+    assertThat(folder.resolve("prefix/lib")).isEmptyDirectory();
+  }
+
   /** With a Maven that only talks. */
   @Test
   void theFirstBuildTellsHowFarItIsAndLaterStartsAreSilent() throws Exception {

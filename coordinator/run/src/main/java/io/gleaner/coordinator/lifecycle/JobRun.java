@@ -31,6 +31,7 @@ import io.gleaner.failure.ErrorKind;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.ledger.JobSummary;
 import io.gleaner.ledger.LedgerRequest;
+import io.gleaner.platform.OperatingSystem;
 import io.gleaner.settings.HandlerSettings;
 import java.time.Duration;
 import java.util.List;
@@ -494,8 +495,10 @@ public final class JobRun implements AutoCloseable {
   }
 
   private RunEnd work(RunOwner owner, WorkerBackend workers) {
-    return owner.whileWorking(
-        input(), results(), () -> pipeline.execute(input(), results(), workers, owner));
+    try (OperatingSystem.WakeLock awake = OperatingSystem.CURRENT.keepAwake()) {
+      return owner.whileWorking(
+          input(), results(), () -> pipeline.execute(input(), results(), workers, owner));
+    }
   }
 
   /** Deletes a discarded Job from the servers, or else notes its state in its folder. */

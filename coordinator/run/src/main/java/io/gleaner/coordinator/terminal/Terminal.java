@@ -1,5 +1,6 @@
 package io.gleaner.coordinator.terminal;
 
+import io.gleaner.platform.OperatingSystem;
 import io.gleaner.process.ProcessStat;
 import java.io.File;
 import java.io.IOException;
@@ -74,13 +75,8 @@ public final class Terminal {
         .toList();
   }
 
-  /** Returns the path of a standard stream, on systems that have {@code /proc}. */
   private static Optional<Path> file(int stream) {
-    try {
-      return Optional.of(Files.readSymbolicLink(Path.of("/proc/self/fd/" + stream)));
-    } catch (IOException e) {
-      return Optional.empty();
-    }
+    return OperatingSystem.CURRENT.nameOf(stream);
   }
 
   /** Decides by the stream's path where possible, because starting {@code test} is slower. */

@@ -33,6 +33,7 @@ public final class Child {
   private static final int MAX_POLL_MILLIS = 16;
   private static final int SI_CODE = 8;
   private static final int CLD_EXITED = 1;
+  private static final int CLD_DUMPED = 3;
 
   /**
    * The signals that terminals and supervisors send to a whole process group: HUP, INT, QUIT and
@@ -116,7 +117,8 @@ public final class Child {
   /** Waits until the process has exited, without reaping it. */
   public void awaitEnd() {
     while (!waitUnreaped(0)) {
-      Thread.onSpinWait();
+      // On macOS, the wait returns at once for as long as the child is paused.
+      LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(MAX_POLL_MILLIS));
     }
   }
 
@@ -181,6 +183,14 @@ public final class Child {
     }
   }
 
+  /**
+   * Returns whether the si_code from waitid means that the child has exited or was killed. It is 0
+   * while the child runs. macOS also reports a paused child, although it is not asked to.
+   */
+  static boolean isEnd(int code) {
+    return code >= CLD_EXITED && code <= CLD_DUMPED;
+  }
+
   private boolean waitUnreaped(int options) {
     if (status != null) {
       return true;
@@ -193,8 +203,7 @@ public final class Child {
         // exists.
         return Native.getLastError() != Libc.EINTR;
       }
-      // The first field (si_signo) is still 0 if the child has not exited yet.
-      boolean ended = info.getInt(0) != 0;
+      boolean ended = isEnd(info.getInt(SI_CODE));
       unexecuted =
           ended
               && info.getInt(SI_CODE) != CLD_EXITED

@@ -5,6 +5,7 @@ import io.gleaner.coordinator.terminal.Terminal;
 import io.gleaner.disk.DiskSpace;
 import io.gleaner.disk.FileErrors;
 import io.gleaner.failure.GleanerException;
+import io.gleaner.platform.OperatingSystem;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.IOException;
@@ -18,6 +19,7 @@ import java.nio.file.attribute.BasicFileAttributes;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.function.Function;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
@@ -104,13 +106,13 @@ public final class OutputPlace implements AutoCloseable {
    * @param again whether a terminal should show results that it has shown before
    */
   public static OutputPlace ofStandardOutput(Function<String, Path> notes, boolean again) {
-    Path output = Path.of("/dev/fd/1");
+    Optional<Path> output = OperatingSystem.CURRENT.pathToReopen(1).filter(Files::isRegularFile);
     try {
-      BasicFileAttributes attributes = Files.readAttributes(output, BasicFileAttributes.class);
-      if (attributes.isRegularFile() && attributes.fileKey() != null) {
-        String name = attributes.fileKey().toString().replaceAll("[^0-9A-Za-z]+", "-");
+      if (output.isPresent()) {
+        Object key = Files.readAttributes(output.get(), BasicFileAttributes.class).fileKey();
+        String name = String.valueOf(key).replaceAll("[^0-9A-Za-z]+", "-");
         FileChannel writer = new FileOutputStream(FileDescriptor.out).getChannel();
-        return file(output, writer, notes.apply("file" + name));
+        return file(output.get(), writer, notes.apply("file" + name));
       }
       return !again && Terminal.isStandardOutput() ? terminal(notes.apply("terminal")) : UNKNOWN;
     } catch (IOException e) {

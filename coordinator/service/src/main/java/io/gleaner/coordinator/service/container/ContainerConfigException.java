@@ -2,7 +2,6 @@ package io.gleaner.coordinator.service.container;
 
 import io.gleaner.failure.ErrorKind;
 import io.gleaner.failure.GleanerException;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Thrown when a worker cannot start until a ConfigMap or Secret changes. The message never includes
@@ -12,10 +11,6 @@ public final class ContainerConfigException extends GleanerException {
   private static final long serialVersionUID = 1L;
 
   ContainerConfigException(String message) {
-    this(message, null);
-  }
-
-  ContainerConfigException(String message, @Nullable Throwable cause) {
-    super(ErrorKind.CONFIGURATION, message, cause);
+    super(ErrorKind.CONFIGURATION, message, null);
   }
 }

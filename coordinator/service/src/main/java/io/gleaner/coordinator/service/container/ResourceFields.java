@@ -1,12 +1,10 @@
 package io.gleaner.coordinator.service.container;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.gleaner.platform.OperatingSystem;
 import java.io.File;
-import java.io.IOException;
 import java.math.BigDecimal;
 import java.math.RoundingMode;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -15,7 +13,6 @@ public final class ResourceFields {
   private static final Pattern FIELD =
       Pattern.compile("(limits|requests)\\.(cpu|memory|ephemeral-storage)");
   private static final Pattern SUFFIXED = Pattern.compile("(.*?)([KMGTPE]i|[numkMGTPE])");
-  private static final Pattern MEM_TOTAL = Pattern.compile("MemTotal:\\s*(\\d+) kB");
 
   private ResourceFields() {}
 
@@ -69,15 +66,8 @@ public final class ResourceFields {
 
   private static long totalMemory() {
     String unknown = "the size of this machine's memory is unknown: set resources.limits.memory";
-    try {
-      return MEM_TOTAL
-          .matcher(Files.readString(Path.of("/proc/meminfo")))
-          .results()
-          .map(total -> Long.parseLong(total.group(1)) * 1024)
-          .findFirst()
-          .orElseThrow(() -> new ContainerConfigException(unknown));
-    } catch (IOException e) {
-      throw new ContainerConfigException(unknown, e);
-    }
+    return OperatingSystem.CURRENT
+        .memoryBytes()
+        .orElseThrow(() -> new ContainerConfigException(unknown));
   }
 }

@@ -1,4 +1,4 @@
-package io.gleaner.resources;
+package io.gleaner.platform;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -15,7 +15,8 @@ public final class KernelFiles {
     return number(value(text, label));
   }
 
-  static String value(String text, String label) {
+  /** Returns the rest of the line that begins with a label, or an empty text. */
+  public static String value(String text, String label) {
     int at = text.startsWith(label) ? 0 : text.indexOf("\n" + label) + 1;
     if (!text.startsWith(label, at)) {
       return "";
@@ -25,7 +26,7 @@ public final class KernelFiles {
   }
 
   /** Returns the number that a text begins with. */
-  static OptionalLong number(String text) {
+  public static OptionalLong number(String text) {
     int end = 0;
     while (end < text.length() && Character.isDigit(text.charAt(end))) {
       end++;
