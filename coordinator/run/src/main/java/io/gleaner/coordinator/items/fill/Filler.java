@@ -41,8 +41,8 @@ import java.util.function.LongConsumer;
  * mark. An item may then be published twice, which is harmless, but is never skipped.
  *
  * <p>A Job that sorts its items does not publish them by ascending index. Its mark therefore covers
- * the whole list from the start, and only the seal shows that all items are published. So does the
- * mark of a refreshed Job, whose kept items count as done wherever they are in the list.
+ * the whole list from the start, and only the seal shows that all items are published. The same
+ * holds for a refreshed Job, whose kept items count as done wherever they are in the list.
  */
 public final class Filler {
   private static final Duration AUDIT_INTERVAL = Duration.ofSeconds(1);
@@ -174,7 +174,7 @@ public final class Filler {
     if (input instanceof SortedItems sorted) {
       sort(sorted);
     }
-    planned.ifPresent(this::markAhead);
+    planned.ifPresent(this::markWholeList);
     declare();
     Thread unused = Background.run("proof", returnCheck, error -> {});
     try {
@@ -222,10 +222,10 @@ public final class Filler {
             files.earlier().rewritten() == null ? 0 : files.earlier().standing().length());
     HighWaterMark all = sorted.sort(accepted, retry.stopToken(), this::count);
     checked = -1;
-    markAhead(all);
+    markWholeList(all);
   }
 
-  private void markAhead(HighWaterMark all) {
+  private void markWholeList(HighWaterMark all) {
     itemsRead = all.items();
     if (all.items() > mark.items()) {
       advance(all);
@@ -233,11 +233,11 @@ public final class Filler {
   }
 
   /** Returns whether items below the mark may still have to be published for the first time. */
-  private boolean isMarkAhead() {
-    return marksAhead() && session.summary().total() < 0;
+  private boolean hasUnpublishedBelowMark() {
+    return knowsListInAdvance() && session.summary().total() < 0;
   }
 
-  private boolean marksAhead() {
+  private boolean knowsListInAdvance() {
     return input instanceof SortedItems || planned.isPresent();
   }
 
@@ -278,7 +278,7 @@ public final class Filler {
     recreateQueueIfLost();
     if (files.mayMissItems() && !session.summary().ended()) {
       // While the mark is ahead, each pass publishes all unfinished items anyway.
-      if (!isMarkAhead()) {
+      if (!hasUnpublishedBelowMark()) {
         publishMissing(sentence);
       }
       files.mayMissItems(false);
@@ -362,7 +362,7 @@ public final class Filler {
     if (passes++ > 0) {
       restore(QUEUE_RECREATED);
     }
-    if (marksAhead()) {
+    if (knowsListInAdvance()) {
       long unused = publishMarked(session.read(LedgerReading::settled));
       return new FillResult(mark.items(), true);
     }
