@@ -92,6 +92,8 @@ public record EarlierResults(
               : null);
     } catch (IOException e) {
       throw FileErrors.reading(file, e);
+    } catch (IllegalArgumentException e) {
+      throw FileErrors.reading(file, new IOException("it is damaged", e));
     }
   }
 
