@@ -4,6 +4,7 @@ import io.gleaner.config.JobName;
 import io.gleaner.coordinator.backend.WorkerPool;
 import io.gleaner.coordinator.backend.WorkersElsewhere;
 import io.gleaner.coordinator.concurrent.StopSignal;
+import io.gleaner.coordinator.concurrent.StoppedException;
 import io.gleaner.coordinator.control.ItemCancellation;
 import io.gleaner.coordinator.control.JobAttachment;
 import io.gleaner.coordinator.control.JobLocator;
@@ -134,14 +135,14 @@ final class AttachedJob implements Job {
     StopSignal stop = new StopSignal(timeout);
     waits.add(stop);
     try {
-      var end =
+      Optional<JobSummary> end =
           ask(
               job -> {
                 job.servers().requireRun(job.session().summary());
-                return job.watch(workers(), stop, (state, total) -> {});
+                return awaitEnd(job, stop);
               });
-      if (end.view().isOver()) {
-        return Optional.of(new JobSummary(end));
+      if (end.isPresent()) {
+        return end;
       }
     } catch (JobException e) {
       if (!Thread.currentThread().isInterrupted()) {
@@ -156,6 +157,19 @@ final class AttachedJob implements Job {
     }
     requireOpen();
     return Optional.empty();
+  }
+
+  private Optional<JobSummary> awaitEnd(JobAttachment job, StopSignal stop) {
+    var end = job.watch(workers(), stop, (state, total) -> {});
+    if (!end.view().isOver()) {
+      return Optional.empty();
+    }
+    try {
+      job.awaitFiles(stop);
+      return Optional.of(new JobSummary(end));
+    } catch (StoppedException e) {
+      return Optional.empty();
+    }
   }
 
   @Override

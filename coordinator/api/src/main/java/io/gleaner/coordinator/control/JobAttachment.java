@@ -2,6 +2,7 @@ package io.gleaner.coordinator.control;
 
 import io.gleaner.coordinator.backend.WorkerPool;
 import io.gleaner.coordinator.concurrent.StopSignal;
+import io.gleaner.coordinator.concurrent.StopToken;
 import io.gleaner.coordinator.concurrent.StoppedException;
 import io.gleaner.coordinator.job.session.JobSession;
 import io.gleaner.coordinator.job.session.LastSeen;
@@ -39,6 +40,15 @@ public record JobAttachment(JobServers servers, JobSession session) implements A
   public JobSummary awaitEnd(
       WorkerPool workers, StopSignal stop, BiConsumer<JobSummary, OptionalLong> progress) {
     return new PollingLoop(session, stop, progress, line -> {}).awaitEnd(workers);
+  }
+
+  /**
+   * Waits for the tables and output files that a live run is still writing for a Job that has
+   * ended, but not for its end notification. Call it last, because the run may take its servers
+   * with it. Throws {@link StoppedException} if {@code stop} fires first.
+   */
+  public void awaitFiles(StopToken stop) {
+    new RunWatch(servers, session).awaitFiles(stop);
   }
 
   /** Suspends the Job at once, which interrupts its running items. */

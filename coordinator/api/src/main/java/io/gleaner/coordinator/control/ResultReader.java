@@ -130,9 +130,10 @@ public final class ResultReader implements AutoCloseable {
     try (JobAttachment attached = servers.attach("results", stop)) {
       JobSession session = attached.session();
       Results results = open(servers.files(session.uid()).takeOver());
+      RunWatch run = new RunWatch(servers, session);
       JobSummary summary =
-          follow && !servers.own() ? awaitEnd(attached, stop, results) : session.summary();
-      lead(session, results);
+          follow && !servers.own() ? awaitEnd(attached, run, stop, results) : session.summary();
+      lead(session, run, results);
       if (summary.ended() && summary.view().quiescent()) {
         Collector.showAll(session, results);
       } else {
@@ -150,21 +151,23 @@ public final class ResultReader implements AutoCloseable {
         return ExitCode.COMPLETE;
       }
       servers.requireRun(summary);
+      run.awaitFiles(stop);
       return Verdict.exitCode(summary);
     }
   }
 
-  private JobSummary awaitEnd(JobAttachment attached, StopSignal stop, Results results) {
+  private JobSummary awaitEnd(
+      JobAttachment attached, RunWatch run, StopSignal stop, Results results) {
     JobSession session = attached.session();
     BiConsumer<JobSummary, OptionalLong> onPoll =
         (seen, total) -> {
-          lead(session, results);
+          lead(session, run, results);
           Collector.showNow(session, results);
         };
     try (WorkerPool pool = workers.apply(attached.servers(), session)) {
       JobSummary end = attached.awaitEnd(pool, stop, onPoll);
-      while (!results.claim() && session.summary().waitingResults() > 0) {
-        // Another process on this machine is collecting, and has not reached the last results yet.
+      while (!claim(run, results) && session.summary().waitingResults() > 0) {
+        // Another process is collecting, and has not reached the last results yet.
         stop.goOnOrThrow(POLL_INTERVAL);
       }
       return end;
@@ -175,10 +178,19 @@ public final class ResultReader implements AutoCloseable {
    * Becomes the Job's leader if this process is the one that collects. That may mean waiting for
    * another run to end.
    */
-  private void lead(JobSession session, Results results) {
-    if (results.claim()) {
+  private static void lead(JobSession session, RunWatch run, Results results) {
+    if (claim(run, results)) {
       session.lead();
     }
+  }
+
+  /**
+   * Tries to become the log's writer, unless the log is that of a live run. Its lock does not tell:
+   * it may be local to the run's node, and is released before the end notification.
+   */
+  private static boolean claim(RunWatch run, Results results) {
+    results.followOnly(Files.exists(results.log().file()) && run.isCollecting());
+    return results.claim();
   }
 
   @Override

@@ -12,6 +12,7 @@ import io.gleaner.coordinator.items.fill.Filler;
 import io.gleaner.coordinator.job.description.CommandSources;
 import io.gleaner.coordinator.job.description.JobDescription;
 import io.gleaner.coordinator.job.session.CheckpointPlaces;
+import io.gleaner.coordinator.job.session.CollectingRun;
 import io.gleaner.coordinator.job.session.JobFiles;
 import io.gleaner.coordinator.job.session.JobSession;
 import io.gleaner.coordinator.job.session.LastSeen;
@@ -295,6 +296,7 @@ public final class JobRun implements AutoCloseable {
    */
   public boolean tellEnd(EndListener listener, StopToken stop, Consumer<String> notices) {
     finish();
+    CollectingRun.announce(session(), /* hasOpenFiles= */ false);
     return new EndNotice(listener, stop, notices).tell(session());
   }
 
@@ -467,6 +469,7 @@ public final class JobRun implements AutoCloseable {
   }
 
   private Results openResults(RunOwner owner) {
+    CollectingRun.announce(session(), owner.completesFilesAtEnd());
     Results opened = owner.openResults(files());
     inputAndResults.add(opened::close);
     results = opened;

@@ -43,6 +43,14 @@ public interface RunOwner {
     return List.of();
   }
 
+  /**
+   * Returns whether those who wait for the Job must also wait until the run has closed its results.
+   * It is false if they only go to a reader, who may be the one that waits.
+   */
+  default boolean completesFilesAtEnd() {
+    return false;
+  }
+
   /** Returns whether the input may have further items after all those of the earlier runs. */
   default boolean extendsInput() {
     return false;

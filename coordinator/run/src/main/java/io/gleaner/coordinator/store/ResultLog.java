@@ -11,6 +11,7 @@ import io.gleaner.ledger.ItemResult;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
@@ -206,6 +207,21 @@ public final class ResultLog implements ResultSink {
         throw e;
       }
       return false;
+    }
+  }
+
+  /**
+   * Makes NFS show what another machine has added, which it promises only when a file is opened.
+   */
+  public synchronized void revalidate() {
+    try {
+      if (written == null) {
+        FileChannel.open(file).close();
+      }
+    } catch (NoSuchFileException e) {
+      // The run of an unnamed Job deletes its log at the end.
+    } catch (IOException e) {
+      throw FileErrors.reading(file, e);
     }
   }
 

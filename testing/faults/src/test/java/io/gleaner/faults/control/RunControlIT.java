@@ -13,6 +13,7 @@ import java.util.concurrent.TimeUnit;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -83,6 +84,45 @@ class RunControlIT extends ShellLines {
         .noneMatch(line -> line.contains("has failed"));
     assertThat(lines("all")).containsExactlyInAnyOrder("done 1", "done 2", "done 3", "done 4");
     assertThat(exit(shell(gleaner("delete " + job) + " --force"))).isZero();
+  }
+
+  @Test
+  void waitAndAttachWaitForTheTableButNotForTheNotification() {
+    // The run cannot write its table before somebody has read its output.
+    Process run =
+        shell(
+            gleaner("run --job " + job)
+                + " --results t.csv --line-buffer --on-end 'until [ -e go ]; do sleep 0.1; done' -- sh -c ': >began; seq $0' ::: 30000 | { until [ -e read ] || [ -e go ]; do sleep 0.1; done; cat >/dev/null; }");
+    eventually(() -> Files.exists(folder.resolve("began")));
+    Process waiting = shell(gleaner("wait " + job) + " 2>waited && test -s t.csv");
+    Process attached = shell(gleaner("attach " + job) + " >shown && test -s t.csv");
+    eventually(
+        () -> lines("waited").toString().contains("complete") && lines("shown").size() == 30_000);
+    await(attached, 1_000);
+    assertThat(List.of(waiting, attached)).allMatch(Process::isAlive);
+
+    write("read", "");
+
+    assertThat(exit(waiting)).isZero();
+    assertThat(exit(attached)).isZero();
+    assertThat(exit(shell(gleaner("retry " + job) + " --run >/dev/null"))).isZero();
+    assertThat(run.isAlive()).isTrue();
+    write("go", "");
+    assertThat(exit(run)).isZero();
+    assertThat(exit(shell(gleaner("delete " + job)))).isZero();
+  }
+
+  @Test
+  @Tag("queue-independent")
+  void theReaderOfARunMayWaitForItsJob() {
+    Process line =
+        shell(
+            "%s -- seq ::: 30000 | { read -r first; %s && wc -l >count; }"
+                .formatted(gleaner("run --job " + job), gleaner("wait " + job)));
+
+    assertThat(exit(line)).isZero();
+    assertThat(lines("count")).containsExactly("29999");
+    assertThat(exit(shell(gleaner("delete " + job)))).isZero();
   }
 
   String gleaner(String command) {

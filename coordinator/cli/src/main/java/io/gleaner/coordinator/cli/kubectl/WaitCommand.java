@@ -168,9 +168,21 @@ public final class WaitCommand extends CommonOptions implements Callable<Integer
                 .formatted(LostItemsCheck.ranges(missing), end.job(), end.job()));
       }
       verdict = Verdict.exitCode(end);
+      awaitFiles(attached, stop);
     } catch (StoppedException e) {
       throw GleanerException.unreachable(
           "Job %s has not ended in the given time.".formatted(servers.job()), e);
+    }
+  }
+
+  private static void awaitFiles(JobAttachment attached, StopSignal stop) {
+    try {
+      attached.awaitFiles(stop);
+    } catch (StoppedException e) {
+      throw GleanerException.unreachable(
+          "The run of job %s has not written all its results in the given time."
+              .formatted(attached.servers().job()),
+          e);
     }
   }
 }

@@ -134,6 +134,7 @@ public final class AttachCommand extends CommonOptions implements Callable<Integ
           try (WorkerPool workers = watch(servers, other.session())) {
             last = other.awaitEnd(workers, stop, (state, total) -> {});
           }
+          other.awaitFiles(stop);
         }
       }
     }

@@ -201,6 +201,13 @@ public final class ResultOptions {
     return results == null || isLive();
   }
 
+  /**
+   * Returns whether the results may go to a file, rather than only to a program that reads them.
+   */
+  public boolean endInFiles() {
+    return results != null || !(hasClient() || toPipe());
+  }
+
   private boolean isLive() {
     return lineBuffer || lineBufferAliases.length > 0;
   }

@@ -85,6 +85,11 @@ abstract class Foreground implements RunOwner {
   }
 
   @Override
+  public final boolean completesFilesAtEnd() {
+    return options.results.endInFiles();
+  }
+
+  @Override
   public final RunEnd whileWorking(ItemSource input, Results results, Supplier<RunEnd> work) {
     JobMetrics text = new JobMetrics();
     try (RunPage page =

@@ -56,6 +56,7 @@ public final class Results implements AutoCloseable {
   private @Nullable PrintedResults printed;
   private @Nullable ResultTable table;
   private boolean current;
+  private boolean followOnly;
   private Consumer<ItemResult> listener = outcome -> {};
   private long recalled;
   private volatile LogFeed feed = LogFeed.NONE;
@@ -298,7 +299,16 @@ public final class Results implements AutoCloseable {
 
   /** Tries to become the log's writer, and returns false while another process is. */
   public boolean claim() {
+    if (followOnly) {
+      log.revalidate();
+      return false;
+    }
     return log.claim();
+  }
+
+  /** Sets whether {@link #claim} leaves the log to another process even if it seems to be free. */
+  public void followOnly(boolean wanted) {
+    followOnly = wanted;
   }
 
   /** Reads what another process has added, and updates the user's files. */

@@ -1,0 +1,33 @@
+package io.gleaner.coordinator.job.session;
+
+import io.gleaner.item.Bytes;
+import java.util.Optional;
+
+/**
+ * The note by which a run tells other processes that it collects its Job's results. It is kept in
+ * the ledger, because file locks need not reach other machines. It is never removed, and counts
+ * only while its holder leads the Job.
+ *
+ * @param holder the run's name as the Job's leader
+ * @param hasOpenFiles whether the run has files that are complete only when it closes them, such as
+ *     a table
+ */
+public record CollectingRun(String holder, boolean hasOpenFiles) {
+  private static final String STREAM = "run/collector";
+  private static final String OPEN = "open";
+
+  /** Notes that this process, which must lead the Job, collects its results. */
+  public static void announce(JobSession session, boolean hasOpenFiles) {
+    String note = (hasOpenFiles ? OPEN : "closed") + " " + session.leadership().holder;
+    var unused =
+        session.calls().streams(it -> it.append(STREAM, 0, Bytes.EMPTY, note, Integer.MAX_VALUE));
+  }
+
+  /** Returns the note of the Job's latest run, if it has left one. */
+  public static Optional<CollectingRun> read(JobSession session) {
+    String[] words = session.calls().streams(it -> it.drop(STREAM, 0)).note().split(" ", 2);
+    return words.length < 2
+        ? Optional.empty()
+        : Optional.of(new CollectingRun(words[1], words[0].equals(OPEN)));
+  }
+}
