@@ -82,6 +82,7 @@ public record LogCarrier(LongFunction<LogFolder> destination) {
         new LoggedAttempt(
             index, old.token(), old.number(), old.worker(), old.startedAt(), old.item()),
         record.pieces(),
-        record.ending());
+        record.ending(),
+        record.note());
   }
 }

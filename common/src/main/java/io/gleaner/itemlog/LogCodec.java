@@ -2,6 +2,7 @@ package io.gleaner.itemlog;
 
 import io.gleaner.item.Bytes;
 import io.gleaner.itemlog.LogRecord.Ending;
+import io.gleaner.itemlog.LogRecord.Note;
 import io.gleaner.itemlog.LogRecord.Piece;
 import io.gleaner.itemlog.LogRecord.Status;
 import java.io.ByteArrayOutputStream;
@@ -13,9 +14,13 @@ import java.util.List;
 /**
  * Converts batches of log records to bytes and back. A batch is a version byte followed by its
  * records. Numbers are unsigned varints, and byte strings follow their length.
+ *
+ * <p>Notes have batches of their own, with another version byte. A release that does not know them
+ * skips those batches and reads all the rest.
  */
 public final class LogCodec {
   private static final int VERSION = 1;
+  private static final int NOTES_VERSION = 2;
 
   /** A batch is closed once it has this size, so it exceeds it by at most one record. */
   private static final int BATCH_BYTES = 128 << 10;
@@ -29,22 +34,32 @@ public final class LogCodec {
   public static List<byte[]> encode(List<LogRecord> records) {
     List<byte[]> batches = new ArrayList<>();
     ByteArrayOutputStream out = new ByteArrayOutputStream();
+    int version = VERSION;
     for (LogRecord record : records) {
+      int needed = record.note() == null ? VERSION : NOTES_VERSION;
+      if (needed != version) {
+        closeBatch(out, batches);
+        version = needed;
+      }
       for (LogRecord part : split(record)) {
         if (out.size() == 0) {
-          out.write(VERSION);
+          out.write(version);
         }
         write(out, part);
         if (out.size() >= BATCH_BYTES) {
-          batches.add(out.toByteArray());
-          out.reset();
+          closeBatch(out, batches);
         }
       }
     }
+    closeBatch(out, batches);
+    return batches;
+  }
+
+  private static void closeBatch(ByteArrayOutputStream out, List<byte[]> batches) {
     if (out.size() > 0) {
       batches.add(out.toByteArray());
+      out.reset();
     }
-    return batches;
   }
 
   /** Splits a record into records that have at most {@link #BATCH_BYTES} of output each. */
@@ -66,7 +81,7 @@ public final class LogCodec {
         from = to;
       } while (from < piece.bytes().size());
     }
-    parts.add(new LogRecord(record.attempt(), pieces, record.ending()));
+    parts.add(new LogRecord(record.attempt(), pieces, record.ending(), record.note()));
     return parts;
   }
 
@@ -75,9 +90,10 @@ public final class LogCodec {
     List<LogRecord> records = new ArrayList<>();
     ByteBuffer in = ByteBuffer.wrap(batch);
     try {
-      if (in.get() == VERSION) {
+      int version = in.get();
+      if (version == VERSION || version == NOTES_VERSION) {
         while (in.hasRemaining()) {
-          records.add(read(in));
+          records.add(read(in, version));
         }
       }
       return records;
@@ -94,6 +110,11 @@ public final class LogCodec {
     writeBytes(out, Bytes.utf8(attempt.worker()));
     writeNumber(out, attempt.startedAt());
     writeBytes(out, attempt.item());
+    if (record.note() != null) {
+      writeNumber(out, record.note().afterMillis());
+      writeBytes(out, Bytes.utf8(record.note().event()));
+      return;
+    }
     writeNumber(out, record.pieces().size());
     for (Piece piece : record.pieces()) {
       out.write(STREAMS.indexOf(piece.stream()));
@@ -110,7 +131,7 @@ public final class LogCodec {
     }
   }
 
-  private static LogRecord read(ByteBuffer in) {
+  private static LogRecord read(ByteBuffer in, int version) {
     LoggedAttempt attempt =
         new LoggedAttempt(
             readNumber(in),
@@ -119,6 +140,9 @@ public final class LogCodec {
             readBytes(in).text(),
             readNumber(in),
             readBytes(in));
+    if (version == NOTES_VERSION) {
+      return new LogRecord(attempt, new Note(readNumber(in), readBytes(in).text()));
+    }
     List<Piece> pieces = new ArrayList<>();
     for (long left = readNumber(in); left > 0; left--) {
       pieces.add(new Piece(STREAMS.get(in.get()), readNumber(in), readBytes(in)));

@@ -6,14 +6,17 @@ import io.gleaner.disk.DiskSpace;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.itemlog.LogFeed.Batch;
 import io.gleaner.itemlog.LogRecord.Ending;
+import io.gleaner.itemlog.LogRecord.Note;
 import io.gleaner.itemlog.LogRecord.Piece;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.EnumMap;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -77,6 +80,9 @@ public final class LogReader {
         open.put(record.attempt(), attempt);
       }
       record.pieces().forEach(attempt::accept);
+      if (record.note() != null && attempt.notes.add(record.note())) {
+        attempt.listener.noted(record.note());
+      }
       if (record.ending() != null) {
         open.remove(record.attempt());
         attempt.end(record.ending());
@@ -113,6 +119,9 @@ public final class LogReader {
   private final class OpenAttempt {
     private final LoggedAttempt attempt;
     private final LogListener listener;
+
+    /** The notes that were passed on. The feed may repeat one. */
+    private final Set<Note> notes = new HashSet<>();
 
     /** The offset of the next byte that the listener expects from each stream. */
     private final Map<LogStream, Long> next = new EnumMap<>(LogStream.class);

@@ -10,8 +10,28 @@ import org.jspecify.annotations.Nullable;
  * of them may be dropped. A record with neither pieces nor an ending says that the attempt runs.
  *
  * @param ending how the attempt ended, or null if it is still running
+ * @param note what the worker has to say, or null. A record with a note has nothing else.
  */
-public record LogRecord(LoggedAttempt attempt, List<Piece> pieces, @Nullable Ending ending) {
+public record LogRecord(
+    LoggedAttempt attempt, List<Piece> pieces, @Nullable Ending ending, @Nullable Note note) {
+  /** Creates a record without a note. */
+  public LogRecord(LoggedAttempt attempt, List<Piece> pieces, @Nullable Ending ending) {
+    this(attempt, pieces, ending, null);
+  }
+
+  /** Creates the record of a note. */
+  public LogRecord(LoggedAttempt attempt, Note note) {
+    this(attempt, List.of(), null, note);
+  }
+
+  /**
+   * Something that the worker did to an attempt. It is no part of the attempt's output.
+   *
+   * @param afterMillis how long the attempt had run by then
+   * @param event completes a sentence that begins with "The attempt"
+   */
+  public record Note(long afterMillis, String event) {}
+
   /**
    * Consecutive bytes of one stream. A piece lies entirely before or entirely after {@link
    * LogStream#HEAD_BYTES}.

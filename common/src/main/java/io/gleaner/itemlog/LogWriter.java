@@ -65,7 +65,7 @@ public final class LogWriter implements LogSink {
         }
       }
       if (!pieces.isEmpty() || record.pieces().isEmpty() || record.ending() != null) {
-        heads.add(new LogRecord(record.attempt(), pieces, record.ending()));
+        heads.add(new LogRecord(record.attempt(), pieces, record.ending(), record.note()));
       }
     }
     if (!heads.isEmpty()) {

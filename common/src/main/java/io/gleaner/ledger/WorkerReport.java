@@ -7,9 +7,8 @@ import java.util.List;
 import java.util.concurrent.CompletionStage;
 
 /**
- * A sentence for {@code fill --follow} from a worker whose standard error it cannot see. Reports
- * travel as lines of one of the Job's {@link ByteStreams}, so a reader that was disconnected still
- * gets them.
+ * A sentence from a worker for its run, which may not see its standard error. Reports travel as
+ * lines of one of the Job's {@link ByteStreams}, so a reader that was disconnected still gets them.
  */
 public record WorkerReport(Kind kind, String worker, String sentence) {
   private static final String STREAM = "reports/workers";
@@ -21,7 +20,9 @@ public record WorkerReport(Kind kind, String worker, String sentence) {
     /** It exits because its command or its options are wrong. */
     MISCONFIGURED,
     /** It has discarded an attempt whose lease had ended. */
-    DISCARDED
+    DISCARDED,
+    /** One of its attempts has succeeded after a warning. It reports only the first. */
+    DONE_AFTER_WARNING
   }
 
   /** Adds this report to the Job's stream, from which the oldest ones may then be dropped. */

@@ -10,6 +10,7 @@ import io.gleaner.disk.AttemptFolder;
 import io.gleaner.item.Bytes;
 import io.gleaner.itemlog.LogFeed.Batch;
 import io.gleaner.itemlog.LogRecord.Ending;
+import io.gleaner.itemlog.LogRecord.Note;
 import io.gleaner.itemlog.LogRecord.Piece;
 import io.gleaner.itemlog.LogRecord.Status;
 import java.io.IOException;
@@ -151,6 +152,26 @@ class LogStoreTest {
     }
   }
 
+  @Test
+  void aNoteKeepsItsPlaceAndIsReadOnceFromACopyOfTheFeed() {
+    LogRecord note = new LogRecord(attempt(0), new Note(3, "was warned"));
+    publish(output(STDOUT, 0, "a"), note, note, output(STDOUT, 1, "b"), end(0, 2, 0));
+    assertThat(new LogCopier(folder).copy(feed)).isTrue();
+    batches.clear();
+
+    assertThat(poll()).isEqualTo("a<was warned>b<SUCCEEDED>");
+  }
+
+  @Test
+  void aReleaseThatKnowsOnlyTheFirstVersionMissesNothingButNotes() {
+    LogRecord note = new LogRecord(attempt(0), new Note(3, "was warned"));
+
+    List<byte[]> all = LogCodec.encode(List.of(output(STDOUT, 0, "a"), note, end(0, 1, 0)));
+
+    assertThat(all.stream().filter(batch -> batch[0] == 1).map(LogCodec::decode))
+        .containsExactly(List.of(output(STDOUT, 0, "a")), List.of(end(0, 1, 0)));
+  }
+
   private String poll() {
     reader.poll(feed);
     return seen.toString();
@@ -190,6 +211,11 @@ class LogStoreTest {
     @Override
     public void skipped(LogStream stream, long count) {
       seen.append("<skipped ").append(count).append('>');
+    }
+
+    @Override
+    public void noted(Note note) {
+      seen.append('<').append(note.event()).append('>');
     }
 
     @Override

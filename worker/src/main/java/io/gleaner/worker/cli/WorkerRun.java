@@ -175,11 +175,12 @@ public record WorkerRun(
               guard::deadlineIn);
       worker.limitSlots(limit);
       worker.replenish(memory);
+      AttemptReporter reporter = new AttemptReporter(id, itemNames(), ledger.streams(), err);
+      ledger.subscribe(reporter);
+      opened.whenDoneAfterWarning(reporter::doneAfterWarning);
       if (!launched) {
         // A launcher shows this worker's standard error, and reports discarded work itself.
-        DiscardReporter discards = new DiscardReporter(id, itemNames(), ledger.streams(), err);
-        ledger.subscribe(discards);
-        worker.reportDiscardsTo(discards::report);
+        worker.reportDiscardsTo(reporter::discarded);
       }
       if (handling.usesBacklog()) {
         Size capacity = Capacity.of(handling.resources(), System.getenv()).size();

@@ -4,8 +4,8 @@ import io.gleaner.itemlog.LogStream;
 import io.gleaner.ledger.AttemptOutcome;
 
 /**
- * Receives what attempts print, and when they begin and end. All calls for one attempt come from
- * the thread that runs it. They never block, and no call fails.
+ * Receives what attempts print, and when they begin and end. Except for notes, all calls for one
+ * attempt come from the thread that runs it. They never block, and no call fails.
  */
 public interface AttemptLogs {
   /** Discards everything. */
@@ -16,6 +16,9 @@ public interface AttemptLogs {
 
   /** Copies the first {@code count} bytes of the array. Does nothing once the attempt has ended. */
   default void write(Assignment assignment, LogStream stream, byte[] bytes, int count) {}
+
+  /** Logs an event of a running attempt, in words that follow "The attempt". */
+  default void note(Assignment assignment, String event) {}
 
   /** Reports an attempt's end. */
   default void ended(Assignment assignment, AttemptOutcome outcome, RunningAttempt attempt) {}

@@ -46,6 +46,7 @@ public record Checkpoints(Places places, LongConsumer attempted, Consumer<String
       Assignment assignment,
       RunningAttempt attempt,
       Stopwatch watch,
+      AttemptLogs logs,
       Function<Assignment, AttemptOutcome> handler) {
     try {
       Path own;
@@ -59,6 +60,9 @@ public record Checkpoints(Places places, LongConsumer attempted, Consumer<String
         return watch.failed(String.valueOf(e.getMessage()));
       }
       Set<String> before = versions(own);
+      if (!before.isEmpty()) {
+        logs.note(assignment, "continued from a checkpoint");
+      }
       AttemptOutcome outcome = handler.apply(assignment.withCheckpoint(own));
       if (outcome.kind() == Kind.DONE) {
         places.finished(assignment.index());

@@ -47,6 +47,9 @@ public interface Handler extends AutoCloseable {
   /** Gives all later attempts a checkpoint folder. Call it before the first attempt starts. */
   default void keep(Checkpoints checkpoints) {}
 
+  /** Reports each later attempt that succeeds after a warning, before its outcome. */
+  default void whenDoneAfterWarning(Consumer<Assignment> listener) {}
+
   /** Makes every later attempt that adds found items fail for good. */
   default void refuseFoundItems() {}
 

@@ -24,6 +24,11 @@ public interface RunningAttempt {
   /** Tells the attempt, with the signal of --warn-signal, that the worker will stop it soon. */
   default void warn() {}
 
+  /** Returns true if a warning has reached the attempt, for whatever reason. */
+  default boolean warned() {
+    return false;
+  }
+
   /** Returns true if the attempt has reached its timeout, or has been warned of it. */
   default boolean ranOutOfTime() {
     return false;

@@ -58,6 +58,7 @@ public abstract class ThreadedHandler<R extends RunningAttempt> implements Handl
   private volatile @Nullable Checkpoints checkpoints;
   private volatile @Nullable ItemNeeds needs;
   private volatile boolean refusesFoundItems;
+  private volatile Consumer<Assignment> doneAfterWarning = assignment -> {};
 
   /**
    * Creates the handler without starting any thread.
@@ -89,6 +90,11 @@ public abstract class ThreadedHandler<R extends RunningAttempt> implements Handl
   @Override
   public final void keep(Checkpoints kept) {
     checkpoints = kept;
+  }
+
+  @Override
+  public final void whenDoneAfterWarning(Consumer<Assignment> listener) {
+    doneAfterWarning = listener;
   }
 
   @Override
@@ -197,6 +203,9 @@ public abstract class ThreadedHandler<R extends RunningAttempt> implements Handl
     logs.began(assignment, watch);
     AttemptOutcome outcome = outcomeWithinLimits(run, assignment, watch);
     logs.ended(assignment, outcome, run);
+    if (outcome.kind() == Kind.DONE && run.warned()) {
+      doneAfterWarning.accept(assignment);
+    }
     running.remove(run);
     HandlerThread current = (HandlerThread) Thread.currentThread();
     current.inCallback = true;
@@ -227,7 +236,7 @@ public abstract class ThreadedHandler<R extends RunningAttempt> implements Handl
       AttemptOutcome outcome =
           kept == null
               ? run(run, assignment, watch)
-              : kept.run(assignment, run, watch, here -> run(run, here, watch));
+              : kept.run(assignment, run, watch, logs, here -> run(run, here, watch));
       List<Bytes> found = outcome.found();
       if (!found.isEmpty() && refusesFoundItems) {
         return watch

@@ -3,6 +3,7 @@ package io.gleaner.worker.itemlog;
 import io.gleaner.item.Bytes;
 import io.gleaner.itemlog.LogRecord;
 import io.gleaner.itemlog.LogRecord.Ending;
+import io.gleaner.itemlog.LogRecord.Note;
 import io.gleaner.itemlog.LogRecord.Piece;
 import io.gleaner.itemlog.LogRecord.Status;
 import io.gleaner.itemlog.LogStream;
@@ -13,6 +14,7 @@ import io.gleaner.worker.handler.Stopwatch;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -58,6 +60,10 @@ final class LogRecorder {
     }
   }
 
+  void note(Assignment assignment, String event) {
+    slot(assignment).note(assignment, event);
+  }
+
   void ended(Assignment assignment, AttemptOutcome outcome, boolean stopped) {
     slot(assignment).end(outcome, stopped);
   }
@@ -94,9 +100,9 @@ final class LogRecorder {
     return true;
   }
 
-  /** The attempt that runs in one slot, and the records of those that have ended there. */
+  /** The attempt that runs in one slot, and the slot's complete records. */
   private final class Slot {
-    private final List<LogRecord> ended = new ArrayList<>();
+    private final List<LogRecord> complete = new ArrayList<>();
     private @Nullable Assignment running;
     private Stopwatch watch = new Stopwatch(0, 0);
 
@@ -109,11 +115,27 @@ final class LogRecorder {
     }
 
     synchronized void write(Assignment assignment, LogStream stream, byte[] bytes, int count) {
-      if (running != null
-          && running.index() == assignment.index()
-          && running.token() == assignment.token()) {
+      if (isRunning(assignment)) {
         output().write(stream, bytes, count, LogRecorder.this::reserveForOutput);
       }
+    }
+
+    synchronized void note(Assignment assignment, String event) {
+      if (isRunning(assignment)) {
+        // The handler may have replaced the item by the path of its local copy.
+        LoggedAttempt attempt = attempt(Objects.requireNonNull(running));
+        if (reserveForOutput(2 * RECORD_OVERHEAD + attempt.item().size())) {
+          long millis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - watch.startedNanos());
+          complete.add(new LogRecord(attempt, output().take(), null));
+          complete.add(new LogRecord(attempt, new Note(millis, event)));
+        }
+      }
+    }
+
+    private boolean isRunning(Assignment assignment) {
+      return running != null
+          && running.index() == assignment.index()
+          && running.token() == assignment.token();
     }
 
     synchronized void end(AttemptOutcome outcome, boolean stopped) {
@@ -143,14 +165,14 @@ final class LogRecorder {
                 outcome.durationMillis(),
                 last.written(LogStream.STDOUT),
                 last.written(LogStream.STDERR));
-        ended.add(new LogRecord(attempt, last.take(), ending));
+        complete.add(new LogRecord(attempt, last.take(), ending));
         endings.incrementAndGet();
       }
     }
 
     synchronized void moveTo(List<LogRecord> records, long now) {
-      records.addAll(ended);
-      ended.clear();
+      records.addAll(complete);
+      complete.clear();
       if (running == null) {
         return;
       }

@@ -64,6 +64,11 @@ public final class LogShipper implements AttemptLogs, AutoCloseable {
   }
 
   @Override
+  public void note(Assignment assignment, String event) {
+    recorder.note(assignment, event);
+  }
+
+  @Override
   public void ended(Assignment assignment, AttemptOutcome outcome, RunningAttempt attempt) {
     boolean stopped =
         outcome.kind() == AttemptOutcome.Kind.CHECKPOINTED

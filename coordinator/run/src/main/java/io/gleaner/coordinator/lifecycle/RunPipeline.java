@@ -194,9 +194,11 @@ final class RunPipeline {
   private <T> T withWorkers(
       WorkerBackend backend, RunOwner owner, BiFunction<PollingLoop, WorkerPool, T> work) {
     EarlierLocalWorkers earlier = new EarlierLocalWorkers(job.files().folder());
+    WarnedItems warned = new WarnedItems(session, owner::notice);
     BiConsumer<JobSummary, OptionalLong> polled =
         (state, total) -> {
           earlier.freeItems(session, state);
+          warned.check(state);
           owner.progress(state, total);
         };
     PollingLoop running =

@@ -59,11 +59,35 @@ class CheckpointsIT {
             "exits continued in attempt 1",
             "dies continued in attempt 1",
             "stays continued in attempt 1")
-        .doesNotContain("fails continued", "stuck continued");
+        .doesNotContain("fails continued", "stuck continued", "count as done");
+    assertThat(here.gleaner("logs", job, "--item=1"))
+        .containsSubsequence(
+            "was sent the warning signal SIGUSR1",
+            "was interrupted",
+            "continued from a checkpoint",
+            "exits continued")
+        .containsOnlyOnce("from a checkpoint");
     assertThat(folder.resolve(jobFolders().get(0)).toFile().list()).containsOnly("3", "4");
 
     here.gleaner("delete", job);
     assertThat(jobFolders()).isEmpty();
+  }
+
+  @Test
+  @Tag("queue-independent")
+  void aRunWithSeveralWorkersSaysOnceThatItemsWhichSucceedAfterAWarningAreDone() {
+    here.write("program", "trap 'echo after; exit 0' USR1; echo before; sleep 600 & wait");
+
+    assertThat(
+            run(
+                0,
+                "-p2 --concurrency=1 --item-timeout=60s --warn-signal=USR1@58s -- sh program ::: a b"))
+        .containsOnlyOnce("count as done");
+
+    assertThat(here.gleaner("logs", job))
+        .containsSubsequence(
+            "before", "[the attempt was sent the warning signal SIGUSR1", "after\n");
+    here.gleaner("delete", job);
   }
 
   @Test

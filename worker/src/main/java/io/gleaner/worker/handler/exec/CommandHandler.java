@@ -76,7 +76,7 @@ public final class CommandHandler extends ThreadedHandler<ProcessAttempt> {
 
   @Override
   protected ProcessAttempt attempt(Assignment assignment) {
-    return new ProcessAttempt(settings.warning());
+    return new ProcessAttempt(settings.warning(), assignment, logs());
   }
 
   @Override
@@ -226,6 +226,7 @@ public final class CommandHandler extends ThreadedHandler<ProcessAttempt> {
           awaitSurvivors(attempt, alarm);
         }
       } finally {
+        attempt.detach();
         status = program.finish();
       }
       if (program.process.killedBeforeExec(status)) {

@@ -1,6 +1,8 @@
 package io.gleaner.worker.handler.exec;
 
 import io.gleaner.settings.WarnSignal;
+import io.gleaner.worker.handler.Assignment;
+import io.gleaner.worker.handler.AttemptLogs;
 import io.gleaner.worker.handler.RunningAttempt;
 import io.gleaner.worker.handler.posix.Child;
 import java.time.Duration;
@@ -12,14 +14,19 @@ import org.jspecify.annotations.Nullable;
  */
 final class ProcessAttempt implements RunningAttempt {
   private final @Nullable WarnSignal warning;
+  private final Assignment assignment;
+  private final AttemptLogs logs;
   private @Nullable Child child;
   private int requested;
-  private boolean warned;
+  private boolean warningDue;
+  private volatile boolean warned;
   private volatile boolean addedItems;
   private volatile boolean ranOutOfTime;
 
-  ProcessAttempt(@Nullable WarnSignal warning) {
+  ProcessAttempt(@Nullable WarnSignal warning, Assignment assignment, AttemptLogs logs) {
     this.warning = warning;
+    this.assignment = assignment;
+    this.logs = logs;
   }
 
   /**
@@ -27,10 +34,15 @@ final class ProcessAttempt implements RunningAttempt {
    */
   @Override
   public synchronized void warn() {
-    if (!warned) {
-      warned = true;
+    if (!warningDue) {
+      warningDue = true;
       sendWarning();
     }
+  }
+
+  @Override
+  public boolean warned() {
+    return warned;
   }
 
   /** Returns how long the warning has given the attempt, or zero if it has not been warned. */
@@ -72,7 +84,7 @@ final class ProcessAttempt implements RunningAttempt {
     child = working;
     if (requested != 0) {
       working.signalGroup(requested);
-    } else if (warned) {
+    } else if (warningDue) {
       sendWarning();
     }
   }
@@ -91,6 +103,8 @@ final class ProcessAttempt implements RunningAttempt {
 
   private void sendWarning() {
     if (child != null && warning != null) {
+      warned = true;
+      logs.note(assignment, "was sent the warning signal SIG" + warning.name());
       child.signalGroup(Child.number(warning.name()));
     }
   }

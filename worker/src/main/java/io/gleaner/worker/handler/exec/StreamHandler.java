@@ -95,7 +95,7 @@ public final class StreamHandler extends ThreadedHandler<ProcessAttempt> {
 
   @Override
   protected ProcessAttempt attempt(Assignment assignment) {
-    return new ProcessAttempt(settings.warning());
+    return new ProcessAttempt(settings.warning(), assignment, logs());
   }
 
   @Override

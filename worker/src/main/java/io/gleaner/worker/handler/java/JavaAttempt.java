@@ -58,12 +58,16 @@ final class JavaAttempt implements RunningAttempt, WorkContext {
   }
 
   @Override
-  public void warn() {
-    warned = true;
+  public synchronized void warn() {
+    if (!warned && !ended) {
+      handler.logs().note(assignment, "was warned");
+      warned = true;
+    }
   }
 
   void warnOfTimeout() {
     warnedOfTimeout = true;
+    warn();
   }
 
   @Override
@@ -154,6 +158,6 @@ final class JavaAttempt implements RunningAttempt, WorkContext {
 
   @Override
   public boolean warned() {
-    return warned || warnedOfTimeout;
+    return warned;
   }
 }

@@ -6,6 +6,7 @@ import io.gleaner.item.Bytes;
 import io.gleaner.ledger.AttemptOutcome;
 import io.gleaner.settings.WarnSignal;
 import io.gleaner.worker.handler.Assignment;
+import io.gleaner.worker.handler.AttemptLogs;
 import io.gleaner.worker.handler.output.Outputs;
 import io.gleaner.worker.handler.posix.Child;
 import io.gleaner.worker.handler.posix.ProcessGuard;
@@ -22,7 +23,9 @@ class ItemTimeoutTest {
   @Test
   void theWarningComesItsLeadBeforeSigterm() {
     WarnSignal warning = WarnSignal.parse("sigusr1@3s");
-    ProcessAttempt attempt = new ProcessAttempt(warning);
+    ProcessAttempt attempt =
+        new ProcessAttempt(
+            warning, new Assignment("job", 0, 1, 1, 1, Bytes.EMPTY, List::of), AttemptLogs.NONE);
     ExecSettings settings =
         new ExecSettings(
             "w",

@@ -3,6 +3,9 @@ package io.gleaner.worker.handler.exec;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.gleaner.item.Bytes;
+import io.gleaner.worker.handler.Assignment;
+import io.gleaner.worker.handler.AttemptLogs;
 import io.gleaner.worker.handler.posix.SpawnException;
 import io.gleaner.worker.handler.posix.SpawnFailures;
 import java.util.ArrayList;
@@ -16,7 +19,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Timeout(30)
 class ShortageTest {
   private final Shortage shortage = new Shortage();
-  private final ProcessAttempt attempt = new ProcessAttempt(null);
+  private final ProcessAttempt attempt =
+      new ProcessAttempt(
+          null, new Assignment("job", 0, 1, 1, 1, Bytes.EMPTY, List::of), AttemptLogs.NONE);
   private final List<String> warnings = new ArrayList<>();
   private final AtomicInteger starts = new AtomicInteger();
 

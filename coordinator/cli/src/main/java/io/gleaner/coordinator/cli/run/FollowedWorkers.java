@@ -47,7 +47,7 @@ final class FollowedWorkers {
           notices.accept(
               "a worker on %s has given up: %s".formatted(report.worker(), report.sentence()));
         }
-      } else if (++discards <= MAX_DISCARDS_SHOWN) {
+      } else if (report.kind() == WorkerReport.Kind.DISCARDED && ++discards <= MAX_DISCARDS_SHOWN) {
         notices.accept("worker %s %s".formatted(report.worker(), report.sentence()));
       }
     }

@@ -7,6 +7,7 @@ import io.gleaner.item.TerminalText;
 import io.gleaner.itemlog.LogLines;
 import io.gleaner.itemlog.LogListener;
 import io.gleaner.itemlog.LogRecord.Ending;
+import io.gleaner.itemlog.LogRecord.Note;
 import io.gleaner.itemlog.LogRecord.Status;
 import io.gleaner.itemlog.LogStream;
 import io.gleaner.itemlog.LoggedAttempt;
@@ -51,6 +52,10 @@ abstract class AttemptText implements LogListener {
     };
   }
 
+  private static String event(Note note) {
+    return note.event() + " after " + Texts.duration(note.afterMillis());
+  }
+
   private static String omission(LogStream stream, long count) {
     return "[%s of standard %s omitted]"
         .formatted(Texts.count(count, "byte"), stream == LogStream.STDOUT ? "output" : "error");
@@ -73,6 +78,12 @@ abstract class AttemptText implements LogListener {
     public void skipped(LogStream stream, long count) {
       endLine();
       out.write(Bytes.utf8(omission(stream, count) + "\n"));
+    }
+
+    /** Adds no line end, so that the attempt's bytes stay unchanged. */
+    @Override
+    public void noted(Note note) {
+      out.notice("attempt %s %s.".formatted(attempt.number(), event(note)));
     }
 
     @Override
@@ -118,6 +129,11 @@ abstract class AttemptText implements LogListener {
     public void skipped(LogStream stream, long count) {
       lines(stream).finish();
       print(omission(stream, count));
+    }
+
+    @Override
+    public void noted(Note note) {
+      print("[the attempt " + event(note) + "]");
     }
 
     @Override

@@ -6,6 +6,7 @@ import io.gleaner.itemlog.LogFeed;
 import io.gleaner.itemlog.LogListener;
 import io.gleaner.itemlog.LogReader;
 import io.gleaner.itemlog.LogRecord.Ending;
+import io.gleaner.itemlog.LogRecord.Note;
 import io.gleaner.itemlog.LogRecord.Status;
 import io.gleaner.itemlog.LogStream;
 import io.gleaner.itemlog.LoggedAttempt;
@@ -199,6 +200,13 @@ public final class LogView {
     public void skipped(LogStream stream, long count) {
       if (next != null) {
         next.skipped(stream, count);
+      }
+    }
+
+    @Override
+    public void noted(Note note) {
+      if (next != null) {
+        next.noted(note);
       }
     }
 

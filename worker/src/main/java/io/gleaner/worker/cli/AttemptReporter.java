@@ -4,33 +4,46 @@ import io.gleaner.item.ItemNames;
 import io.gleaner.ledger.ByteStreams;
 import io.gleaner.ledger.Ledger;
 import io.gleaner.ledger.WorkerReport;
+import io.gleaner.worker.handler.Assignment;
 import io.gleaner.worker.state.WorkerEffect;
 import java.io.PrintStream;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.atomic.AtomicBoolean;
 
-/**
- * Prints the work that a worker discards. The end of a lease is also sent as a {@link
- * WorkerReport}, because the outage that caused it may make the coordinator miss the ledger's own
- * announcement.
- */
-final class DiscardReporter implements Ledger.Hints {
+/** Tells the user about unusual ends of attempts, and sends a report again after an outage. */
+final class AttemptReporter implements Ledger.Hints {
   private final String worker;
   private final ItemNames names;
   private final ByteStreams streams;
   private final PrintStream err;
   private final BlockingQueue<WorkerReport> unsent = new LinkedBlockingQueue<>();
+  private final AtomicBoolean reportedWarning = new AtomicBoolean();
 
-  DiscardReporter(String worker, ItemNames names, ByteStreams streams, PrintStream err) {
+  AttemptReporter(String worker, ItemNames names, ByteStreams streams, PrintStream err) {
     this.worker = worker;
     this.names = names;
     this.streams = streams;
     this.err = err;
   }
 
-  void report(WorkerEffect.Discarded attempt) {
+  /** Reports the first item that has succeeded after a warning, which may have cut it short. */
+  void doneAfterWarning(Assignment attempt) {
+    if (!reportedWarning.getAndSet(true)) {
+      String sentence =
+          "%s succeeded after the warning of --warn-signal. Such items count as done, even if the warning has cut their work short. An item that stops early must fail, for example with exit code 1."
+              .formatted(names.describe(attempt.index(), attempt.item()));
+      send(new WorkerReport(WorkerReport.Kind.DONE_AFTER_WARNING, worker, sentence));
+    }
+  }
+
+  /**
+   * Prints work that was discarded. The end of a lease is also sent as a {@link WorkerReport},
+   * because the outage that caused it may make the coordinator miss the ledger's own announcement.
+   */
+  void discarded(WorkerEffect.Discarded attempt) {
     String sentence =
         "discarded the work on %s, which began %s s earlier: %s."
             .formatted(
