@@ -109,6 +109,7 @@ public record StateFolder(JobName job, Path path) {
    * there is space.
    */
   public void write(String name, String content) {
+    requireNotReplaced();
     Path target = file(name);
     try {
       DiskSpace.insist(target, () -> replace(target, content));
@@ -137,8 +138,26 @@ public record StateFolder(JobName job, Path path) {
     }
   }
 
-  /** Deletes a file, or a subfolder with everything in it, if it exists. */
+  /** Returns whether this process took the folder, and has lost it to another since. */
+  public boolean isReplaced() {
+    return FolderFence.excludesThisProcess(this);
+  }
+
+  /** Throws a permanent error if this process took the folder, and has lost it to another since. */
+  public void requireNotReplaced() {
+    if (isReplaced()) {
+      throw GleanerException.permanent(FolderFence.explanation(this));
+    }
+  }
+
+  /**
+   * Deletes a file, or a subfolder with everything in it, if it exists. A process that was replaced
+   * deletes nothing, because the file is its successor's.
+   */
   public void delete(String name) {
+    if (isReplaced()) {
+      return;
+    }
     try {
       FolderRemoval.delete(file(name));
     } catch (IOException e) {

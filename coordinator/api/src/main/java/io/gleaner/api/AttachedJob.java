@@ -116,12 +116,14 @@ final class AttachedJob implements Job {
     ExitCode unused = reader.read(closed);
     ResultLog log = reader.log();
     if (log != null) {
-      locator.use(
-          name,
-          servers ->
-              servers
-                  .summary("results", closed)
-                  .ifPresent(job -> StartedJob.requireAllResults(log, job)));
+      locator
+          .reading()
+          .use(
+              name,
+              servers ->
+                  servers
+                      .summary("results", closed)
+                      .ifPresent(job -> StartedJob.requireAllResults(log, job)));
     }
   }
 
@@ -195,12 +197,12 @@ final class AttachedJob implements Job {
   @Override
   public void cancelItems(long... indexes) {
     List<Long> checked = StartedJob.checked(indexes);
-    ItemCancellation unused = ask(job -> ItemCancellation.of(job.session(), checked));
+    ItemCancellation unused = ask(locator, job -> ItemCancellation.of(job.session(), checked));
   }
 
   @Override
   public void scale(int parallelism) {
-    String unused = ask(job -> job.scale(parallelism));
+    String unused = ask(locator, job -> job.scale(parallelism));
   }
 
   @Override
@@ -233,8 +235,14 @@ final class AttachedJob implements Job {
   }
 
   private <T> T ask(Function<JobAttachment, T> question) {
+    return ask(locator.reading(), question);
+  }
+
+  private <T> T ask(JobLocator through, Function<JobAttachment, T> question) {
+    requireOpen();
     List<T> answers = new ArrayList<>();
-    control(job -> answers.add(question.apply(job)));
+    JobException.translating(
+        () -> through.attach(name, "attach", closed, job -> answers.add(question.apply(job))));
     return answers.get(answers.size() - 1);
   }
 

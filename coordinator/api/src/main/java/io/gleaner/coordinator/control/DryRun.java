@@ -18,6 +18,7 @@ import io.gleaner.coordinator.revision.PlanReport;
 import io.gleaner.coordinator.revision.Revision;
 import io.gleaner.coordinator.terminal.Texts;
 import io.gleaner.disk.FileErrors;
+import io.gleaner.failure.GleanerException;
 import io.gleaner.item.WorkItem;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -43,7 +44,7 @@ public record DryRun(
       if ((!job.isGenerated() || locator.folder(job).exists())
           && (locator.configured().isPresent()
               || JobLocator.hasEmbeddedData(locator.folder(job)))) {
-        locator.use(job, servers -> showStored(servers, scratch));
+        locator.reading().use(job, servers -> showStored(servers, scratch));
       } else {
         compare(null, new JobFiles(scratch, Comparison.NO_JOB), scratch);
       }
@@ -61,6 +62,10 @@ public record DryRun(
   }
 
   private void showStored(JobServers servers, StateFolder scratch) {
+    GleanerException.refuseIf(
+        servers.areCopied() && JobFiles.left(servers.folder()).isPresent(),
+        "Job %s was being updated when its run fell silent. Repeat that run first."
+            .formatted(servers.job()));
     StopSignal never = new StopSignal();
     if (servers.summary(ROLE, never).isEmpty()) {
       try (QueueAccess queue = servers.queue(ROLE)) {

@@ -8,8 +8,14 @@ import io.gleaner.coordinator.backend.WorkerBackend;
 import io.gleaner.coordinator.backend.kubernetes.server.ClusterServers;
 import io.gleaner.coordinator.concurrent.StopSignal;
 import io.gleaner.coordinator.concurrent.StopToken;
+import io.gleaner.coordinator.embedded.CopiedServers;
 import io.gleaner.coordinator.embedded.EmbeddedServers;
 import io.gleaner.coordinator.embedded.PrivateServers;
+import io.gleaner.coordinator.owner.FolderInUseException;
+import io.gleaner.coordinator.owner.Owner;
+import io.gleaner.coordinator.owner.Ownership;
+import io.gleaner.coordinator.owner.RedisData;
+import io.gleaner.coordinator.owner.StateLock;
 import io.gleaner.failure.ErrorKind;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.ledger.redis.RedisLedgers;
@@ -25,21 +31,37 @@ import java.util.function.Supplier;
  *
  * @param configured the servers that the user named; empty for embedded ones
  * @param awaitServers how long to wait for configured servers that do not answer yet
+ * @param onlyReads whether the caller leaves the Job as it is, and so must not replace a silent
+ *     owner
  */
-public record JobLocator(Caller caller, Optional<Endpoints> configured, Duration awaitServers) {
+public record JobLocator(
+    Caller caller, Optional<Endpoints> configured, Duration awaitServers, boolean onlyReads) {
   private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
 
   /**
-   * How often a command tries to get at a Job's servers. A run that is starting or ending locks its
+   * How long a command tries to get at a Job's servers. A run that is starting or ending locks its
    * folder for some seconds while its server does not answer.
    */
-  private static final int COMMAND_LOCK_ATTEMPTS = 100;
+  private static final Duration COMMAND_LOCK_TIMEOUT = Duration.ofSeconds(10);
 
   /**
-   * How often a run tries to lock its state folder. That outlasts a command that inspects the Job
+   * How long a run tries to lock its state folder. That outlasts a command that inspects the Job
    * for a second or two, but not another run.
    */
-  private static final int RUN_LOCK_ATTEMPTS = 30;
+  private static final Duration RUN_LOCK_TIMEOUT = Duration.ofSeconds(3);
+
+  /** Creates a locator for a caller that may run or change Jobs. */
+  public JobLocator(Caller caller, Optional<Endpoints> configured, Duration awaitServers) {
+    this(caller, configured, awaitServers, /* onlyReads= */ false);
+  }
+
+  /**
+   * Returns a locator for a caller that changes nothing. If a Job's owner is silent, it gets
+   * servers on a copy of the data.
+   */
+  public JobLocator reading() {
+    return new JobLocator(caller, configured, awaitServers, /* onlyReads= */ true);
+  }
 
   /**
    * Does some work with the servers of an existing Job. If they belong to a run that ends
@@ -47,7 +69,7 @@ public record JobLocator(Caller caller, Optional<Endpoints> configured, Duration
    */
   public void use(JobName job, Consumer<JobServers> work) {
     while (true) {
-      try (JobServers servers = retryWhileLocked(COMMAND_LOCK_ATTEMPTS, () -> find(job))) {
+      try (JobServers servers = retryWhileLocked(COMMAND_LOCK_TIMEOUT, () -> find(job))) {
         try {
           work.accept(servers);
           return;
@@ -93,7 +115,7 @@ public record JobLocator(Caller caller, Optional<Endpoints> configured, Duration
       return shared(job);
     }
     return retryWhileLocked(
-        RUN_LOCK_ATTEMPTS,
+        RUN_LOCK_TIMEOUT,
         () -> ClusterServers.areNeededBy(backend) ? deploy(job, backend, stop) : start(job, stop));
   }
 
@@ -148,15 +170,19 @@ public record JobLocator(Caller caller, Optional<Endpoints> configured, Duration
   }
 
   private static boolean hasLocalData(StateFolder folder) {
-    return folder.file("redis").toFile().isDirectory();
+    return new RedisData(folder).exists();
   }
 
-  private static JobServers retryWhileLocked(int maxTries, Supplier<JobServers> open) {
-    for (int tries = 1; ; tries++) {
+  private static JobServers retryWhileLocked(Duration timeout, Supplier<JobServers> open) {
+    StopSignal deadline = null;
+    while (true) {
       try {
         return open.get();
-      } catch (EmbeddedServers.FolderInUseException e) {
-        if (tries == maxTries) {
+      } catch (FolderInUseException e) {
+        if (deadline == null) {
+          // The first try does not count, because it may have waited for a silent owner.
+          deadline = new StopSignal(timeout);
+        } else if (deadline.requested()) {
           throw e;
         }
         new StopSignal().goOnOrThrow(POLL_INTERVAL);
@@ -219,6 +245,14 @@ public record JobLocator(Caller caller, Optional<Endpoints> configured, Duration
 
   private JobServers start(JobName job, StopToken stop) {
     StateFolder folder = folder(job);
+    if (onlyReads) {
+      Optional<Owner> silent = Ownership.silent(folder);
+      if (silent.isPresent()) {
+        return opened(job, readBeside(silent.get(), folder, stop));
+      }
+    } else {
+      StateLock.evictSilentOwner(folder, stop, caller::say);
+    }
     return opened(
         job,
         ClusterServers.areNotedIn(folder)
@@ -226,11 +260,21 @@ public record JobLocator(Caller caller, Optional<Endpoints> configured, Duration
             : EmbeddedServers.start(folder, caller.env()));
   }
 
+  private PrivateServers readBeside(Owner silent, StateFolder folder, StopToken stop) {
+    caller.say(
+        "job %s belongs to %s, which is silent: it has died or is paused."
+            .formatted(folder.job(), silent.describe()));
+    return ClusterServers.areNotedIn(folder)
+        ? ClusterServers.visit(folder, clusters(), stop, caller::say)
+        : CopiedServers.start(folder, caller.env());
+  }
+
   private JobServers deploy(JobName job, WorkerBackend backend, StopToken stop) {
     GleanerException.refuseIf(
         hasLocalData(folder(job)),
         "Job %s keeps its data on this machine, which pods cannot reach. Continue it without Kubernetes, or choose another name."
             .formatted(job));
+    StateLock.evictSilentOwner(folder(job), stop, caller::say);
     return opened(job, ClusterServers.deploy(folder(job), backend, clusters(), stop, caller::say));
   }
 

@@ -5,6 +5,7 @@ import io.gleaner.config.JobName;
 import io.gleaner.config.StateFolder;
 import io.gleaner.coordinator.concurrent.StopSignal;
 import io.gleaner.coordinator.concurrent.StopToken;
+import io.gleaner.coordinator.embedded.CopiedServers;
 import io.gleaner.coordinator.embedded.PrivateServers;
 import io.gleaner.coordinator.job.session.JobFiles;
 import io.gleaner.coordinator.job.session.JobSession;
@@ -12,6 +13,7 @@ import io.gleaner.coordinator.job.session.LastSeen;
 import io.gleaner.coordinator.job.session.LedgerCalls;
 import io.gleaner.coordinator.job.session.QueueAccess;
 import io.gleaner.coordinator.lifecycle.EarlierLocalWorkers;
+import io.gleaner.coordinator.owner.Ownership;
 import io.gleaner.coordinator.service.objects.Kind;
 import io.gleaner.coordinator.service.objects.ObjectKey;
 import io.gleaner.failure.GleanerException;
@@ -54,6 +56,14 @@ public record JobServers(
   /** Returns whether this process started the servers, so that no run is using them. */
   public boolean own() {
     return started != null && started.openedAlone();
+  }
+
+  /**
+   * Returns whether the servers have only a temporary copy of the data, because the Job's owner is
+   * silent.
+   */
+  public boolean areCopied() {
+    return started instanceof CopiedServers;
   }
 
   /**
@@ -165,13 +175,16 @@ public record JobServers(
           }
         };
     LedgerCalls calls = caller.connector().ledger(this, name, whileUp, listener);
-    return calls.aloneOnlyIf(found -> new EarlierLocalWorkers(folder()).areTheOnlyOnes(found));
+    return calls.aloneOnlyIf(
+        found ->
+            (started == null || !started.mayHaveTwin())
+                && new EarlierLocalWorkers(folder()).areTheOnlyOnes(found));
   }
 
   private void afterUpgrade(StoredJob upgraded) {
     caller.say(
         "job %s was stored by an older version of Gleaner, and is now upgraded.".formatted(job));
-    if (own()) {
+    if (own() && !areCopied()) {
       JobFiles files = files(upgraded.uid());
       // The older embedded queue was kept in memory.
       files.mayMissItems(true);
@@ -207,7 +220,7 @@ public record JobServers(
   JobSession clearKilledRun(JobSession session) {
     EarlierLocalWorkers earlier = new EarlierLocalWorkers(folder());
     JobSummary found = session.summary();
-    if (!hasRun(found)) {
+    if (!hasRun(found) && !areCopied() && Ownership.elsewhere(folder()).isEmpty()) {
       boolean killedHere = Caller.hasExited(found.leader()) && earlier.anyHasExited();
       earlier.freeItems(session, found);
       if (killedHere) {

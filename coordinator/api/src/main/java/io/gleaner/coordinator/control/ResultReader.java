@@ -6,6 +6,7 @@ import io.gleaner.coordinator.concurrent.StopSignal;
 import io.gleaner.coordinator.controller.job.JobCondition.ConditionType;
 import io.gleaner.coordinator.job.session.JobFiles;
 import io.gleaner.coordinator.job.session.JobSession;
+import io.gleaner.coordinator.owner.Ownership;
 import io.gleaner.coordinator.results.collect.Collector;
 import io.gleaner.coordinator.results.output.Results;
 import io.gleaner.coordinator.service.objects.StoredObject;
@@ -60,7 +61,7 @@ public final class ResultReader implements AutoCloseable {
       boolean follow,
       Function<JobFiles, Results> opener,
       BiFunction<JobServers, JobSession, WorkerPool> workers) {
-    this.locator = locator;
+    this.locator = locator.reading();
     this.job = job;
     this.follow = follow;
     this.opener = opener;
@@ -133,7 +134,12 @@ public final class ResultReader implements AutoCloseable {
       RunWatch run = new RunWatch(servers, session);
       JobSummary summary =
           follow && !servers.own() ? awaitEnd(attached, run, stop, results) : session.summary();
-      lead(session, run, results);
+      if (summary.waitingResults() > 0
+          && (summary.ended() || !follow)
+          && hasSilentOwner(attached)) {
+        preview(session, results);
+      }
+      lead(attached, run, results);
       if (summary.ended() && summary.view().quiescent()) {
         Collector.showAll(session, results);
       } else {
@@ -156,17 +162,40 @@ public final class ResultReader implements AutoCloseable {
     }
   }
 
+  private static boolean hasSilentOwner(JobAttachment attached) {
+    JobServers servers = attached.servers();
+    return servers.areCopied()
+        || (!servers.hasRun(attached.session().summary())
+            && Ownership.silent(servers.folder()).isPresent());
+  }
+
+  /** Adds the results that a silent owner has left in the ledger, without collecting them. */
+  private void preview(JobSession session, Results results) {
+    if (Collector.preview(session, results)) {
+      return;
+    }
+    String sentence =
+        "The last results of job %1$s cannot be shown, because its silent owner has not put their files in place. To take the Job over, run: gleaner resume %1$s"
+            .formatted(job);
+    if (follow) {
+      throw GleanerException.permanent(sentence);
+    }
+    locator.caller().say(sentence);
+  }
+
   private JobSummary awaitEnd(
       JobAttachment attached, RunWatch run, StopSignal stop, Results results) {
     JobSession session = attached.session();
     BiConsumer<JobSummary, OptionalLong> onPoll =
         (seen, total) -> {
-          lead(session, run, results);
+          lead(attached, run, results);
           Collector.showNow(session, results);
         };
     try (WorkerPool pool = workers.apply(attached.servers(), session)) {
       JobSummary end = attached.awaitEnd(pool, stop, onPoll);
-      while (!claim(run, results) && session.summary().waitingResults() > 0) {
+      while (!claim(attached, run, results)
+          && session.summary().waitingResults() > 0
+          && !hasSilentOwner(attached)) {
         // Another process is collecting, and has not reached the last results yet.
         stop.goOnOrThrow(POLL_INTERVAL);
       }
@@ -178,9 +207,9 @@ public final class ResultReader implements AutoCloseable {
    * Becomes the Job's leader if this process is the one that collects. That may mean waiting for
    * another run to end.
    */
-  private static void lead(JobSession session, RunWatch run, Results results) {
-    if (claim(run, results)) {
-      session.lead();
+  private static void lead(JobAttachment attached, RunWatch run, Results results) {
+    if (claim(attached, run, results)) {
+      attached.session().lead();
     }
   }
 
@@ -188,9 +217,11 @@ public final class ResultReader implements AutoCloseable {
    * Tries to become the log's writer, unless the log is that of a live run. Its lock does not tell:
    * it may be local to the run's node, and is released before the end notification.
    */
-  private static boolean claim(RunWatch run, Results results) {
-    results.followOnly(Files.exists(results.log().file()) && run.isCollecting());
-    return results.claim();
+  private static boolean claim(JobAttachment attached, RunWatch run, Results results) {
+    results.followOnly(
+        attached.servers().areCopied()
+            || (Files.exists(results.log().file()) && run.isCollecting()));
+    return results.claim(attached.session());
   }
 
   @Override

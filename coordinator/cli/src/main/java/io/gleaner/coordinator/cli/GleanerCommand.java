@@ -126,6 +126,7 @@ final class GleanerCommand {
           Path file) {
     common
         .locator()
+        .reading()
         .use(
             job,
             servers -> {

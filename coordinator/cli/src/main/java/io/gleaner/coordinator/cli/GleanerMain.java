@@ -1,7 +1,9 @@
 package io.gleaner.coordinator.cli;
 
+import io.gleaner.config.FolderFence;
 import io.gleaner.config.JobName;
 import io.gleaner.config.PackagedFile;
+import io.gleaner.config.StateFolder;
 import io.gleaner.coordinator.cli.context.CliContext;
 import io.gleaner.coordinator.cli.context.CommonOptions;
 import io.gleaner.coordinator.cli.context.Interruption;
@@ -26,6 +28,7 @@ import io.gleaner.coordinator.cli.manage.TopCommand;
 import io.gleaner.coordinator.cli.run.FillCommand;
 import io.gleaner.coordinator.cli.run.RunCommand;
 import io.gleaner.coordinator.input.KeyColumn;
+import io.gleaner.coordinator.owner.StateLock;
 import io.gleaner.coordinator.service.manifest.Spelling;
 import io.gleaner.failure.ExitCode;
 import io.gleaner.process.CallerEnvironment;
@@ -64,8 +67,21 @@ public final class GleanerMain {
     ProgramLogging.install();
     CliContext context = CliContext.ofProcess();
     UncaughtErrors.onUncaughtErrors(context::say);
+    StateLock.whenReplaced(folder -> haltAsReplaced(folder, context));
     Interruption.exitAtCtrlC(() -> {});
     Interruption.exit(run(args, context));
+  }
+
+  /**
+   * Ends the program as if it had been killed, because cleaning up would stop workers that the
+   * successor has adopted.
+   */
+  private static synchronized void haltAsReplaced(StateFolder folder, CliContext context) {
+    try {
+      context.say(FolderFence.explanation(folder));
+    } finally {
+      Runtime.getRuntime().halt(ExitCode.ERROR.code());
+    }
   }
 
   /** Runs a command and returns its exit code. */

@@ -2,6 +2,7 @@ package io.gleaner.coordinator.embedded;
 
 import io.gleaner.config.StateFolder;
 import io.gleaner.coordinator.concurrent.StopSignal;
+import io.gleaner.coordinator.owner.RedisData;
 import java.io.File;
 import java.net.URI;
 import java.time.Duration;
@@ -40,7 +41,7 @@ record Compaction(List<File> replaced) {
   }
 
   private static List<File> files(StateFolder folder, String kind) {
-    File parent = folder.file(RedisConfiguration.DATA).resolve("appendonlydir").toFile();
+    File parent = folder.file(RedisData.NAME).resolve("appendonlydir").toFile();
     File[] files = parent.listFiles(file -> file.getName().contains(kind));
     return files == null ? List.of() : List.of(files);
   }

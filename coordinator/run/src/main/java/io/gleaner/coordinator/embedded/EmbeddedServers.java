@@ -3,10 +3,13 @@ package io.gleaner.coordinator.embedded;
 import io.gleaner.config.Endpoints;
 import io.gleaner.config.StateFolder;
 import io.gleaner.coordinator.concurrent.StopSignal;
+import io.gleaner.coordinator.owner.Ownership;
+import io.gleaner.coordinator.owner.RedisData;
+import io.gleaner.coordinator.owner.StateLock;
 import io.gleaner.disk.DiskSpace;
-import io.gleaner.failure.ErrorKind;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.process.DaemonThreads;
+import io.gleaner.process.ThisHost;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -67,14 +70,13 @@ public final class EmbeddedServers implements PrivateServers {
    *
    * @param folder the Job's state folder, which is created if necessary
    * @param env the environment, used for its PATH
-   * @throws FolderInUseException if the Job is already running on this machine
+   * @throws FolderInUseException if another process owns the folder
    * @throws GleanerException a configuration error if the folder or its data cannot be used or no
    *     Redis is installed; a transient error if the process cannot be started or finds no free
    *     port
    */
   public static EmbeddedServers start(StateFolder folder, Map<String, String> env) {
-    folder.create();
-    StateLock lock = StateLock.take(folder);
+    StateLock lock = StateLock.take(folder.create());
     try {
       EmbeddedServers servers = new EmbeddedServers(folder, lock, env);
       servers.startFirst();
@@ -91,7 +93,7 @@ public final class EmbeddedServers implements PrivateServers {
 
   private void startFirst() {
     RedisProcess.stopLeftOver(folder);
-    folder.createFolder(RedisConfiguration.DATA);
+    folder.createFolder(RedisData.NAME);
     rotateLog();
     for (int attempt = 1; attempt <= MAX_START_ATTEMPTS; attempt++) {
       configuration.write(folder);
@@ -118,15 +120,20 @@ public final class EmbeddedServers implements PrivateServers {
     // Only the recorded server accepts the random password, so another program on the same port is
     // not mistaken for it.
     return Endpoints.embedded(folder)
+        .filter(found -> !isOwnedByAnotherHost(folder))
         .filter(found -> RedisAnswer.of(found.ledger()) == RedisAnswer.READY);
+  }
+
+  /** The password of another host's server must not be sent to whatever has its port here. */
+  private static boolean isOwnedByAnotherHost(StateFolder folder) {
+    return Ownership.elsewhere(folder).filter(it -> !it.node().equals(ThisHost.name())).isPresent();
   }
 
   /** Removes a state folder that is no longer needed, unless a coordinator is using it. */
   public static void forget(StateFolder folder) {
     if (folder.exists()) {
-      try {
-        StateLock lock = StateLock.take(folder);
-        folder.remove(lock::close);
+      try (StateLock lock = StateLock.take(folder)) {
+        lock.removeFolder();
       } catch (GleanerException e) {
         LOG.debug("Could not remove the folder {}", folder.path(), e);
       }
@@ -156,6 +163,11 @@ public final class EmbeddedServers implements PrivateServers {
     return true;
   }
 
+  @Override
+  public boolean mayHaveTwin() {
+    return new RedisData(folder).isFreshCopy();
+  }
+
   /** Stops the server. Its data stays on disk for the next start. */
   @Override
   public void close() {
@@ -170,7 +182,9 @@ public final class EmbeddedServers implements PrivateServers {
     if (!process.stop()) {
       LOG.warn("The embedded Redis (pid {}) did not stop in time and was killed", process.pid());
     }
-    lock.close();
+    try (lock) {
+      new RedisData(folder).markUsed();
+    }
   }
 
   private void supervise() {
@@ -200,6 +214,7 @@ public final class EmbeddedServers implements PrivateServers {
    */
   private boolean restart() throws IOException {
     for (int attempt = 1; attempt <= MAX_START_ATTEMPTS; attempt++) {
+      folder.requireNotReplaced();
       // Check before every attempt, because the server may have run out of disk space again.
       DiskSpace.require(folder.path());
       RedisProcess.stopLeftOver(folder);
@@ -216,7 +231,7 @@ public final class EmbeddedServers implements PrivateServers {
    * answer in time.
    */
   private boolean startAndAwaitReady() {
-    process = RedisProcess.start(folder, program, env);
+    process = RedisProcess.start(lock, program, env);
     StopSignal timeout = new StopSignal(START_TIMEOUT);
     do {
       RedisAnswer answer = RedisAnswer.of(configuration.uri());
@@ -254,16 +269,5 @@ public final class EmbeddedServers implements PrivateServers {
     return GleanerException.configuration(
         "The embedded Redis of Job %s did not start; the end of its log %s:\n  %s"
             .formatted(folder.job(), folder.file(RedisConfiguration.LOG), last));
-  }
-
-  /**
-   * Thrown when another process is running, starting or stopping servers in a Job's state folder.
-   */
-  public static final class FolderInUseException extends GleanerException {
-    private static final long serialVersionUID = 1L;
-
-    FolderInUseException(String message) {
-      super(ErrorKind.CONFIGURATION, message);
-    }
   }
 }

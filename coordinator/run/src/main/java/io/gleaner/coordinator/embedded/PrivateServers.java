@@ -16,6 +16,14 @@ public interface PrivateServers extends AutoCloseable {
   /** Returns true if no worker of an earlier run was alive when the servers were opened. */
   boolean openedAlone();
 
+  /**
+   * Returns true if the data was copied from servers that may still be granting leases on another
+   * node.
+   */
+  default boolean mayHaveTwin() {
+    return false;
+  }
+
   /** Releases the servers and the lock. Their data is kept. */
   @Override
   void close();

@@ -1,6 +1,7 @@
 package io.gleaner.coordinator.embedded;
 
 import io.gleaner.config.StateFolder;
+import io.gleaner.coordinator.owner.RedisData;
 import io.gleaner.failure.ExitCode;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.process.Executables;
@@ -30,7 +31,7 @@ final class RedisBinary {
   private static final String BUNDLED_SERVER = "valkey/bin/valkey-server";
 
   /** The file in a state folder that records which server program wrote the Job's data. */
-  private static final String PROGRAM_FILE = "redis.program";
+  static final String PROGRAM_FILE = "redis.program";
 
   /**
    * The minimum Redis version. Older versions use another file layout, and would ignore the data
@@ -73,7 +74,7 @@ final class RedisBinary {
   }
 
   private static Stream<Path> lastUsed(StateFolder folder) {
-    boolean data = Files.exists(folder.file(RedisConfiguration.DATA));
+    boolean data = Files.exists(folder.file(RedisData.NAME));
     return data ? folder.note(PROGRAM_FILE).map(Path::of).stream() : Stream.empty();
   }
 

@@ -21,8 +21,6 @@ record RedisConfiguration(int port, String password) {
    */
   static final String FILE = "redis.conf";
 
-  static final String DATA = "redis";
-
   static final String LOG = "redis.log";
 
   /** The name of the file that holds the pid of the running server. */
@@ -69,7 +67,9 @@ record RedisConfiguration(int port, String password) {
             // Keep the original command line, because the process is recognized by this file's path
             // in it.
             "set-proc-title no",
-            "dir " + quoted(folder.file(DATA)),
+            // The data is in the working folder, which only the owner of the state folder can
+            // enter.
+            "dir ./",
             "logfile " + quoted(folder.file(LOG)),
             // Redis checks for SIGTERM only this many times a second, and every run waits for it to
             // exit.

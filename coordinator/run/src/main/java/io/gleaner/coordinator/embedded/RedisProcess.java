@@ -4,6 +4,8 @@ import io.gleaner.config.EmbeddedRun;
 import io.gleaner.config.PackagedFile;
 import io.gleaner.config.StateFolder;
 import io.gleaner.coordinator.concurrent.StopSignal;
+import io.gleaner.coordinator.owner.RedisData;
+import io.gleaner.coordinator.owner.StateLock;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.process.OwnSession;
 import java.io.IOException;
@@ -19,8 +21,8 @@ import java.util.function.Consumer;
 
 /**
  * A redis-server process and its guard. The guard is a small shell script that stops the server
- * when this process ends, even after kill -9. It runs in its own session, so Ctrl-C in the terminal
- * does not reach it.
+ * when this process ends, even after kill -9, or loses the state folder. It runs in its own
+ * session, so Ctrl-C in the terminal does not reach it.
  *
  * @param pid the process id of the server, not of the guard
  */
@@ -39,7 +41,9 @@ record RedisProcess(Process guard, long pid) {
    * @param env the environment, whose PATH is searched for setsid
    * @throws GleanerException a transient error if the process cannot be started
    */
-  static RedisProcess start(StateFolder folder, Path program, Map<String, String> env) {
+  static RedisProcess start(StateLock lock, Path program, Map<String, String> env) {
+    StateFolder folder = lock.folder();
+    Path data = lock.fenced(RedisData.NAME);
     List<String> command = new ArrayList<>(OwnSession.prefix(env));
     command.addAll(
         List.of(
@@ -50,10 +54,11 @@ record RedisProcess(Process guard, long pid) {
             program.toString(),
             folder.file(RedisConfiguration.FILE).toString(),
             folder.file(RedisConfiguration.PID).toString(),
-            folder.file(RedisConfiguration.LOG).toString()));
+            folder.file(RedisConfiguration.LOG).toString(),
+            data.toString()));
     ProcessBuilder builder =
         new ProcessBuilder(command)
-            .directory(folder.path().toFile())
+            .directory(data.toFile())
             .redirectError(ProcessBuilder.Redirect.DISCARD);
     // The coordinator's environment may hold secrets that Redis does not need.
     builder.environment().keySet().retainAll(List.of("PATH", "LANG", "LC_ALL", "TMPDIR"));
@@ -67,6 +72,7 @@ record RedisProcess(Process guard, long pid) {
       }
       return new RedisProcess(guard, Long.parseLong(pid));
     } catch (IOException e) {
+      folder.requireNotReplaced();
       throw GleanerException.unreachable(
           "The embedded Redis could not be started: " + e.getMessage(), e);
     }

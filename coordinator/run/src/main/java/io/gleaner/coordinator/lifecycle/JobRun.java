@@ -296,6 +296,7 @@ public final class JobRun implements AutoCloseable {
    */
   public boolean tellEnd(EndListener listener, StopToken stop, Consumer<String> notices) {
     finish();
+    files().folder().requireNotReplaced();
     CollectingRun.announce(session(), /* hasOpenFiles= */ false);
     return new EndNotice(listener, stop, notices).tell(session());
   }

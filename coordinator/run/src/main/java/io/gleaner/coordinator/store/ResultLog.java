@@ -9,11 +9,13 @@ import io.gleaner.failure.GleanerException;
 import io.gleaner.item.Bytes;
 import io.gleaner.ledger.ItemResult;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.BasicFileAttributes;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
@@ -47,10 +49,16 @@ public final class ResultLog implements ResultSink {
   private final RecentEntries recent = new RecentEntries();
   private final BitSet putBack = new BitSet();
   private final BitSet done = new BitSet();
+
+  /** Files that were followed earlier. They stay open, because another thread may be reading. */
+  private final List<FileChannel> replacedFiles = new ArrayList<>();
+
   private @Nullable AppendChannel written;
   private @Nullable FileChannel followed;
   private @Nullable LineReader anywhere;
   private @Nullable DeliveredResults delivered;
+  private @Nullable Object followedKey;
+  private boolean copied;
   private long lines;
   private long outcomes;
   private long highest;
@@ -201,7 +209,7 @@ public final class ResultLog implements ResultSink {
       if (written == null) {
         write();
       }
-      return true;
+      return !copied;
     } catch (GleanerException e) {
       if (e.kind() != ErrorKind.TRANSIENT) {
         throw e;
@@ -225,17 +233,67 @@ public final class ResultLog implements ResultSink {
     }
   }
 
+  /** Returns whether this process is the log's writer. */
+  public synchronized boolean isClaimed() {
+    return written != null && !copied;
+  }
+
+  /**
+   * Makes a follower continue in a temporary copy, to which it can add results. It no longer sees
+   * the file change, and cannot claim it.
+   */
+  public synchronized void continueInCopy() {
+    if (written != null) {
+      return;
+    }
+    refresh();
+    try {
+      Path temporary = Files.createTempFile("gleaner-results", "");
+      try (OutputStream out = Files.newOutputStream(temporary)) {
+        if (followed != null) {
+          Files.copy(file, out);
+        }
+        written = new AppendChannel(temporary);
+        copied = true;
+        anywhere = null;
+        written.truncate(Math.min(end, written.length()));
+      } finally {
+        Files.delete(temporary);
+      }
+    } catch (IOException e) {
+      throw FileErrors.writing("a temporary copy of " + file, e);
+    }
+  }
+
   /** Reads the lines that another process has added since the last call. */
   public synchronized void refresh() {
     try {
-      if (written == null && followed == null && Files.exists(file)) {
-        followed = openToFollow();
+      if (written == null) {
+        followCurrentFile();
       }
       if (written == null && followed != null) {
         var unused = note(followed);
       }
     } catch (IOException e) {
       throw FileErrors.reading(file, e);
+    }
+  }
+
+  /** Opens the file once it exists, and again when a takeover has replaced it with a copy. */
+  private void followCurrentFile() throws IOException {
+    try {
+      Object key = Files.readAttributes(file, BasicFileAttributes.class).fileKey();
+      if (followed == null || !Objects.equals(key, followedKey)) {
+        FileChannel current = openToFollow();
+        if (followed != null) {
+          replacedFiles.add(followed);
+        }
+        followed = current;
+        followedKey = key;
+        anywhere = null;
+      }
+    } catch (NoSuchFileException e) {
+      // Nothing has been collected yet, or the Job has been deleted.
     }
   }
 
@@ -418,7 +476,7 @@ public final class ResultLog implements ResultSink {
     return nextLine(readerAt(offset)).bytes().array();
   }
 
-  private LineReader readerAt(long offset) {
+  private synchronized LineReader readerAt(long offset) {
     if (anywhere == null) {
       anywhere = reader(offset);
     }
@@ -531,6 +589,9 @@ public final class ResultLog implements ResultSink {
     try (FileChannel reading = followed;
         AppendChannel writing = written) {
       anywhere = null;
+      for (FileChannel replaced : replacedFiles) {
+        replaced.close();
+      }
     } catch (IOException e) {
       throw FileErrors.reading(file, e);
     }

@@ -153,7 +153,7 @@ class EmbeddedServersIT {
     await().until(() -> ProcessHandle.of(redis).isEmpty());
     assertThat(sandbox.folder("primes").path().toFile().list())
         .containsExactlyInAnyOrder(
-            "lock", "redis", "redis.conf", "redis.log", "redis.pid", "redis.program");
+            "lock", "owners", "redis", "redis.conf", "redis.log", "redis.pid", "redis.program");
   }
 
   static long redisPid(StateFolder folder) throws IOException {

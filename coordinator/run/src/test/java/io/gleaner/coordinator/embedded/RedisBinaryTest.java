@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.gleaner.config.StateFolder;
+import io.gleaner.coordinator.owner.RedisData;
 import io.gleaner.failure.ErrorKind;
 import io.gleaner.failure.GleanerException;
 import java.io.IOException;
@@ -41,7 +42,7 @@ class RedisBinaryTest {
   void data_stay_with_the_server_that_wrote_them_as_long_as_it_is_there() throws IOException {
     Path first = install("bin/valkey-server", "Valkey server v=8.1.1 sha=00000000:0");
     assertThat(found()).isEqualTo(first);
-    job.createFolder(RedisConfiguration.DATA);
+    job.createFolder(RedisData.NAME);
     Path other = install("bin/redis-server", "Redis server v=7.0.15 sha=00000000:0");
     assertThat(found()).isEqualTo(first);
     Files.delete(first);

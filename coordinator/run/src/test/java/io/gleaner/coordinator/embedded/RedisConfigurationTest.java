@@ -49,7 +49,8 @@ class RedisConfigurationTest {
     StateFolder folder = folder("it's \"here\" \\ there");
     new RedisConfiguration(7777, "secret").write(folder);
     assertThat(Files.readAllLines(folder.file("redis.conf")))
-        .contains("dir \"%s/it's\\x20\\x22here\\x22\\x20\\x5c\\x20there/redis\"".formatted(home));
+        .contains(
+            "logfile \"%s/it's\\x20\\x22here\\x22\\x20\\x5c\\x20there/redis.log\"".formatted(home));
   }
 
   @Test

@@ -9,6 +9,7 @@ import io.gleaner.coordinator.cli.options.PageOptions;
 import io.gleaner.coordinator.concurrent.StopSignal;
 import io.gleaner.coordinator.control.ControlPlane;
 import io.gleaner.coordinator.embedded.EmbeddedServers;
+import io.gleaner.coordinator.owner.StateLock;
 import io.gleaner.coordinator.service.loop.CoordinatorService;
 import io.gleaner.coordinator.service.loop.WorkQueueContext;
 import io.gleaner.coordinator.service.loop.WorkQueueContext.QueueServers;
@@ -48,6 +49,9 @@ public final class CoordinatorCommand extends CommonOptions implements Runnable 
     require(
         configured.isPresent() || EmbeddedServers.find(folder).isEmpty(),
         "A coordinator runs on this machine already, and runs all that is applied.");
+    if (configured.isEmpty()) {
+      StateLock.evictSilentOwner(folder, new StopSignal(), context::say);
+    }
     try (EmbeddedServers own =
         configured.isPresent() ? null : EmbeddedServers.start(folder, context.env())) {
       run(own == null ? configured.orElseThrow() : own.endpoints(), own, stop);

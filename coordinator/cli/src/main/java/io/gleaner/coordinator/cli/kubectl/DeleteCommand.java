@@ -10,8 +10,9 @@ import io.gleaner.coordinator.control.JobAttachment;
 import io.gleaner.coordinator.control.JobLocator;
 import io.gleaner.coordinator.control.JobServers;
 import io.gleaner.coordinator.embedded.EmbeddedServers;
-import io.gleaner.coordinator.embedded.StateLock;
 import io.gleaner.coordinator.job.session.QueueAccess;
+import io.gleaner.coordinator.owner.Ownership;
+import io.gleaner.coordinator.owner.StateLock;
 import io.gleaner.coordinator.service.client.NamespaceRules;
 import io.gleaner.coordinator.service.client.ObjectNames;
 import io.gleaner.coordinator.service.client.WaitCondition;
@@ -59,7 +60,8 @@ public final class DeleteCommand extends CommonOptions implements Callable<Integ
 
   @Option(
       names = "--force",
-      description = "Delete a Job started by run or fill even if it still has registered workers.")
+      description =
+          "Delete a Job started by run or fill even if it still has registered workers, or belongs to a silent run on another node.")
   private boolean force;
 
   @Option(names = "--keep-client-files", hidden = true)
@@ -94,6 +96,7 @@ public final class DeleteCommand extends CommonOptions implements Callable<Integ
         continue;
       }
       try {
+        evictSilentOwner(folder(name));
         if (isOnNoServer(folder(name))) {
           context.say("job " + name + " is deleted.");
         } else if (!deletedFromCluster(name)) {
@@ -108,6 +111,25 @@ public final class DeleteCommand extends CommonOptions implements Callable<Integ
     return code.code();
   }
 
+  /** Refuses a Job that belongs to a process on another node, unless --force is given. */
+  private void evictSilentOwner(StateFolder folder) {
+    if (force) {
+      StateLock.evictSilentOwner(folder, new StopSignal(), context::say);
+      return;
+    }
+    Ownership ownership = Ownership.of(folder);
+    if (ownership instanceof Ownership.Silent silent) {
+      throw GleanerException.configuration(
+          "Job %s belongs to %s, which is silent but may only be paused. To delete the Job anyway, give --force."
+              .formatted(folder.job(), silent.owner().describe()));
+    }
+    if (ownership instanceof Ownership.LiveElsewhere live) {
+      throw GleanerException.configuration(
+          "Job %s is in use by %s: stop that process first."
+              .formatted(folder.job(), live.owner().describe()));
+    }
+  }
+
   /** Returns true for a Job of the Python package of which at most its files are left. */
   private boolean isOnNoServer(StateFolder folder) {
     return endpoints().isEmpty()
@@ -119,7 +141,7 @@ public final class DeleteCommand extends CommonOptions implements Callable<Integ
       EmbeddedServers.forget(folder);
     } else if (folder.exists()) {
       try (StateLock lock = StateLock.take(folder)) {
-        lock.folder().removeOwnFiles();
+        lock.removeOwnFiles();
       }
     }
   }

@@ -55,7 +55,9 @@ final class JobLogs {
 
   void print(JobLocator locator) {
     try {
-      locator.attach(job, "logs", attached -> print(attached.servers(), attached.session()));
+      locator
+          .reading()
+          .attach(job, "logs", attached -> print(attached.servers(), attached.session()));
     } catch (JobLocator.ServersEndedException e) {
       if (!job.isGenerated()) {
         throw e;

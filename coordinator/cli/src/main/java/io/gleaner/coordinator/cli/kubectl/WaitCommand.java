@@ -90,7 +90,7 @@ public final class WaitCommand extends CommonOptions implements Callable<Integer
       awaitObjects(WaitCondition.parse(wanted));
     } else {
       StopSignal stop = timeout == null ? new StopSignal() : new StopSignal(timeout);
-      locator().use(new JobName(words.get(0)), servers -> awaitRun(servers, stop));
+      locator().reading().use(new JobName(words.get(0)), servers -> awaitRun(servers, stop));
     }
     return verdict.code();
   }

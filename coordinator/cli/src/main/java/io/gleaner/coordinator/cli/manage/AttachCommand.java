@@ -103,7 +103,7 @@ public final class AttachCommand extends CommonOptions implements Callable<Integ
     }
 
     ExitCode follow() {
-      locator().use(job, this::followIfElsewhere);
+      locator().reading().use(job, this::followIfElsewhere);
       ExitCode code = collectedElsewhere && last != null ? Verdict.exitCode(last) : read();
       progress.end();
       if (last != null) {

@@ -39,6 +39,7 @@ public final class DeadLettersCommand extends CommonOptions implements Runnable 
   @Override
   public void run() {
     locator()
+        .reading()
         .attach(
             job,
             "dead-letters",

@@ -60,7 +60,7 @@ public final class StatusCommand extends CommonOptions implements Runnable {
   @Override
   public void run() {
     if (job != null) {
-      locator().use(job, this::show);
+      locator().reading().use(job, this::show);
       return;
     }
     require(format != Format.JSON, "-o json is for one job: give its name.");

@@ -55,7 +55,7 @@ public final class TopCommand extends CommonOptions implements Runnable {
   public void run() {
     JobName name = job != null ? job : only();
     try {
-      locator().use(name, this::watch);
+      locator().reading().use(name, this::watch);
     } catch (JobLocator.ServersEndedException e) {
       if (applied) {
         throw e;

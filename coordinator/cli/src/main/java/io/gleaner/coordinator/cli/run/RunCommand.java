@@ -33,6 +33,7 @@ import io.gleaner.coordinator.job.session.JobFiles;
 import io.gleaner.coordinator.lifecycle.JobHome;
 import io.gleaner.coordinator.lifecycle.JobRun;
 import io.gleaner.coordinator.lifecycle.leftovers.Leftovers;
+import io.gleaner.coordinator.owner.Ownership;
 import io.gleaner.coordinator.revision.Work;
 import io.gleaner.coordinator.transfer.FileSender;
 import io.gleaner.failure.ErrorKind;
@@ -264,7 +265,8 @@ public final class RunCommand extends CommonOptions implements Callable<Integer>
       context.say(UNFINISHED_RUN_NOTICE.formatted(twin));
     }
     try {
-      if (!Leftovers.in(folder(twin), context.env()).isEmpty()) {
+      if (Ownership.elsewhere(folder(twin)).isEmpty()
+          && !Leftovers.in(folder(twin), context.env()).isEmpty()) {
         locator().attach(twin, "run", it -> it.stopLeftovers("the same command runs as a new Job"));
       }
     } catch (GleanerException e) {

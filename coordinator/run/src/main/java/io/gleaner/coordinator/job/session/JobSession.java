@@ -1,6 +1,9 @@
 package io.gleaner.coordinator.job.session;
 
 import io.gleaner.config.JobName;
+import io.gleaner.config.StateFolder;
+import io.gleaner.coordinator.owner.FolderInUseException;
+import io.gleaner.coordinator.owner.StateLock;
 import io.gleaner.failure.ErrorKind;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.itemlog.LogFeed;
@@ -154,13 +157,28 @@ public record JobSession(
 
   /**
    * Becomes the Job's leader in order to collect its results. A restart of Redis ends all
-   * leadership, so if another process still has the result log open, this one lets it become the
-   * leader again and waits for it.
+   * leadership, so if another process still has the state folder or the result log, this one lets
+   * it become the leader again and waits for it.
    */
   public void lead(JobFiles files) {
     do {
       lead();
-    } while (files.resultsAreInUse() && leadership.giveWay());
+      StateLock.evictSilentOwner(files.folder(), calls.retry().stopToken(), this::tell);
+    } while ((!tryToReserve(files.folder()) || files.resultsAreInUse()) && leadership.giveWay());
+    leadership.reserve(files.folder());
+  }
+
+  /**
+   * Keeps other nodes from writing to a state folder until the session is closed. Returns false if
+   * one of them owns it.
+   */
+  public boolean tryToReserve(StateFolder folder) {
+    try {
+      leadership.reserve(folder);
+      return true;
+    } catch (FolderInUseException e) {
+      return false;
+    }
   }
 
   /**

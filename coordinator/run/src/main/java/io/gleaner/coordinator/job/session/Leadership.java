@@ -1,8 +1,12 @@
 package io.gleaner.coordinator.job.session;
 
+import io.gleaner.config.FolderFence;
+import io.gleaner.config.StateFolder;
 import io.gleaner.coordinator.concurrent.Background;
 import io.gleaner.coordinator.concurrent.RetryLoop;
 import io.gleaner.coordinator.concurrent.StopSignal;
+import io.gleaner.coordinator.owner.FolderInUseException;
+import io.gleaner.coordinator.owner.StateLock;
 import io.gleaner.failure.ErrorKind;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.ledger.LedgerReading;
@@ -10,7 +14,9 @@ import io.gleaner.ledger.LedgerReply;
 import io.gleaner.ledger.LedgerRequest;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongFunction;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Manages this process's role as the leader of a Job, its only active coordinator. Leadership is
@@ -28,6 +34,7 @@ final class Leadership implements AutoCloseable {
   private final StopSignal closed = new StopSignal();
   private final AtomicLong token = new AtomicLong();
   private boolean renewing;
+  private final AtomicReference<@Nullable StateLock> folderLock = new AtomicReference<>();
 
   Leadership(LedgerCalls calls, String job, String holder) {
     this.calls = calls;
@@ -126,11 +133,35 @@ final class Leadership implements AutoCloseable {
     return calls.read(LedgerReading::summary).filter(it -> !it.leader().isEmpty()).isPresent();
   }
 
-  /** Releases the leadership. A failure is not retried, because leadership expires by itself. */
+  /**
+   * Keeps other nodes from writing to a state folder until this is closed. Nothing is needed if a
+   * process of this machine owns it, because the file locks then decide who writes.
+   *
+   * @throws FolderInUseException if a process on another node owns the folder
+   */
+  void reserve(StateFolder folder) {
+    if (folder.exists() && !FolderFence.isInstalled(folder)) {
+      try {
+        folderLock.set(StateLock.take(folder));
+      } catch (FolderInUseException e) {
+        if (e.elsewhere().isPresent()) {
+          throw e;
+        }
+      }
+    }
+  }
+
+  /**
+   * Releases the state folder and the leadership. A failure is not retried, because leadership
+   * expires by itself.
+   */
   @Override
   public synchronized void close() {
-    closed.request();
-    stepDown();
+    try (StateLock reserved = folderLock.getAndSet(null)) {
+      closed.request();
+    } finally {
+      stepDown();
+    }
   }
 
   private void stepDown() {

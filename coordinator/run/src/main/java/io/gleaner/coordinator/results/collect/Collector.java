@@ -15,6 +15,7 @@ import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
@@ -81,7 +82,7 @@ public final class Collector {
    * process is collecting, prints what that process has written to the log.
    */
   public static void showNow(JobSession session, Results results) {
-    if (results.claim()) {
+    if (results.claim(session)) {
       Collector collector = new Collector(session, results, error -> {});
       collector.receiver.receiveBriefly();
       collector.catchUp();
@@ -102,13 +103,41 @@ public final class Collector {
   public static boolean showAll(JobSession session, Results results) {
     try {
       showNow(session, results);
-      if (results.claim()) {
+      if (results.claim(session)) {
         new Collector(session, results, error -> {}).tidy(session.summary().view());
       }
       results.print(true);
       return true;
     } catch (OutputClosedException e) {
       return false;
+    }
+  }
+
+  /**
+   * Adds the results that a silent owner has not collected to a private copy of its log, and leaves
+   * them in the ledger. It stops at the first result with a file, which only the owner may move.
+   *
+   * @return whether all waiting results were added
+   */
+  public static boolean preview(JobSession session, Results results) {
+    results.log().continueInCopy();
+    try {
+      OptionalLong from = OptionalLong.of(0);
+      while (from.isPresent()) {
+        ResultPage page = read(session, from.getAsLong());
+        for (ItemResult result : page.stream().toList()) {
+          if (result.number() >= results.next()) {
+            if (result.file().isThere() || AttemptOutputs.areUsedBy(result)) {
+              return false;
+            }
+            results.add(result);
+          }
+        }
+        from = page.rest();
+      }
+      return true;
+    } finally {
+      results.sync();
     }
   }
 
@@ -173,13 +202,13 @@ public final class Collector {
    */
   private boolean collectOnce() {
     long before = discarded;
-    ResultPage page = read(before);
+    ResultPage page = read(session, before);
     Future<?> syncing = CompletableFuture.completedFuture(null);
     Runnable last;
     try {
       while (page.rest().isPresent()) {
         long rest = page.rest().getAsLong();
-        Future<ResultPage> ahead = Background.begin("collector's read", () -> read(rest));
+        Future<ResultPage> ahead = Background.begin("collector's read", () -> read(session, rest));
         Runnable syncAndDiscard = append(page);
         Background.result(syncing);
         syncing = Background.begin("collector's sync", Executors.callable(syncAndDiscard));
@@ -197,7 +226,7 @@ public final class Collector {
    * Reads a page of results durably. A result may be logged only when no crash of Redis can undo
    * it.
    */
-  private ResultPage read(long from) {
+  private static ResultPage read(JobSession session, long from) {
     return session.durably(() -> session.read(ledger -> ledger.results(from, PAGE_BYTES)));
   }
 
@@ -206,6 +235,8 @@ public final class Collector {
    * the ledger.
    */
   private Runnable append(ResultPage page) {
+    // The page is durable, so a successor that takes over after this check finds it in the ledger.
+    results.requireNotReplaced();
     // The page may begin with results that are already logged, by a collector that was killed
     // before it could discard them.
     long firstNew = results.next();
@@ -234,6 +265,8 @@ public final class Collector {
     return () -> {
       if (through > firstNew) {
         results.sync();
+        // A successor that takes over after this check finds the page in the log.
+        results.requireNotReplaced();
         resultsLogged.signal();
       }
       files.clean(withFiles);

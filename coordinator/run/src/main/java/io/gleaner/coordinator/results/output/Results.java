@@ -3,6 +3,8 @@ package io.gleaner.coordinator.results.output;
 import io.gleaner.config.JobName;
 import io.gleaner.config.OutputFolders;
 import io.gleaner.coordinator.job.session.JobFiles;
+import io.gleaner.coordinator.job.session.JobSession;
+import io.gleaner.coordinator.owner.Ownership;
 import io.gleaner.coordinator.results.joblog.ContinuedJobLog;
 import io.gleaner.coordinator.results.joblog.JobLog;
 import io.gleaner.coordinator.results.joblog.SkippedItems;
@@ -55,6 +57,7 @@ public final class Results implements AutoCloseable {
   private final List<Copy> copies = new ArrayList<>();
   private @Nullable PrintedResults printed;
   private @Nullable ResultTable table;
+  private @Nullable JobFiles files;
   private boolean current;
   private boolean followOnly;
   private Consumer<ItemResult> listener = outcome -> {};
@@ -96,6 +99,7 @@ public final class Results implements AutoCloseable {
 
   private static Results of(JobFiles files, ResultLog log) {
     Results results = new Results(log, files.attemptsOf(log), files.itemNames());
+    results.files = files;
     results.outputFolders = new OutputFolders(files.folder())::add;
     if (log.file().equals(files.results())
         && (!files.folder().job().isGenerated() || files.plan().isPresent())) {
@@ -298,12 +302,28 @@ public final class Results implements AutoCloseable {
   }
 
   /** Tries to become the log's writer, and returns false while another process is. */
-  public boolean claim() {
-    if (followOnly) {
+  public boolean claim(JobSession session) {
+    if (followOnly || !(log.isClaimed() || mayWriteFromThisNode(session))) {
       log.revalidate();
       return false;
     }
     return log.claim();
+  }
+
+  private boolean mayWriteFromThisNode(JobSession session) {
+    if (files == null) {
+      return true;
+    }
+    return log.file().equals(files.results())
+        ? session.tryToReserve(files.folder())
+        : Ownership.elsewhere(files.folder()).isEmpty();
+  }
+
+  /** Throws if this process has lost the Job's state folder to another. */
+  public void requireNotReplaced() {
+    if (files != null) {
+      files.folder().requireNotReplaced();
+    }
   }
 
   /** Sets whether {@link #claim} leaves the log to another process even if it seems to be free. */
@@ -361,6 +381,7 @@ public final class Results implements AutoCloseable {
         PrintedResults printing = printed) {
       copies.forEach(copy -> copy.file.close());
       if (table != null && current) {
+        requireNotReplaced();
         table.write(log);
       }
     }

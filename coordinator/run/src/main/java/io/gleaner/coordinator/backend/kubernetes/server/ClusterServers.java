@@ -17,10 +17,11 @@ import io.gleaner.coordinator.concurrent.Background;
 import io.gleaner.coordinator.concurrent.RetryLoop;
 import io.gleaner.coordinator.concurrent.StopSignal;
 import io.gleaner.coordinator.concurrent.StopToken;
-import io.gleaner.coordinator.embedded.EmbeddedServers;
 import io.gleaner.coordinator.embedded.PrivateServers;
 import io.gleaner.coordinator.embedded.RedisAnswer;
-import io.gleaner.coordinator.embedded.StateLock;
+import io.gleaner.coordinator.owner.FolderInUseException;
+import io.gleaner.coordinator.owner.Ownership;
+import io.gleaner.coordinator.owner.StateLock;
 import io.gleaner.failure.ErrorKind;
 import io.gleaner.failure.GleanerException;
 import java.net.URI;
@@ -60,7 +61,10 @@ public final class ClusterServers implements PrivateServers {
       "if this run is killed, its server and pods stay in namespace %2$s. Then add --job %1$s to the same command to reattach, or run gleaner delete --force %1$s to remove them.";
 
   private final StateFolder folder;
-  private final StateLock lock;
+
+  /** Null if the server is only visited. */
+  private final @Nullable StateLock lock;
+
   private final ClusterServerNote note;
   private final Cluster cluster;
   private final ClusterServer server;
@@ -77,7 +81,7 @@ public final class ClusterServers implements PrivateServers {
 
   private ClusterServers(
       StateFolder folder,
-      StateLock lock,
+      @Nullable StateLock lock,
       ClusterServerNote note,
       Cluster cluster,
       Consumer<String> notices) {
@@ -129,7 +133,7 @@ public final class ClusterServers implements PrivateServers {
    * Creates or restarts the server for a run on the backend's cluster, and waits until it answers.
    *
    * @param prepared a backend that has been prepared, and that {@link #areNeededBy} accepts
-   * @throws EmbeddedServers.FolderInUseException if the Job is already running on this machine
+   * @throws FolderInUseException if another process owns the folder
    */
   public static ClusterServers deploy(
       StateFolder folder,
@@ -175,7 +179,7 @@ public final class ClusterServers implements PrivateServers {
   /**
    * Restarts the server that an earlier run has left, and waits until it answers.
    *
-   * @throws EmbeddedServers.FolderInUseException if the Job is already running on this machine
+   * @throws FolderInUseException if another process owns the folder
    */
   public static ClusterServers reopen(
       StateFolder folder, Connector connector, StopToken stop, Consumer<String> notices) {
@@ -191,6 +195,32 @@ public final class ClusterServers implements PrivateServers {
           servers.server.start();
           servers.awaitReady(stop);
         });
+  }
+
+  /**
+   * Connects to the server that a silent owner has left running, without taking or changing the
+   * state folder.
+   */
+  public static ClusterServers visit(
+      StateFolder folder, Connector connector, StopToken stop, Consumer<String> notices) {
+    ClusterServerNote note = ClusterServerNote.read(folder);
+    ClusterServers servers =
+        new ClusterServers(folder, null, note, connector.connect(note.address()), notices);
+    try {
+      servers.look();
+      servers.requireUp();
+      GleanerException.refuseIf(
+          !servers.state.running(),
+          "The server of job %1$s is not running. To take the Job over, run: gleaner resume %1$s"
+              .formatted(folder.job()));
+      servers.awaitReady(stop);
+      Background.repeat("cluster-server", WATCH_INTERVAL, servers.closed, servers::watch);
+      return servers;
+    } catch (RuntimeException e) {
+      try (servers) {
+        throw e;
+      }
+    }
   }
 
   private static ClusterServers open(
@@ -233,7 +263,7 @@ public final class ClusterServers implements PrivateServers {
     try (Cluster cluster = connector.connect(note.address())) {
       ClusterServer server = cluster.runs().server(folder.job(), note.login());
       GleanerException.refuseIf(
-          !force && (EmbeddedRun.isAlive(folder) || server.workers() == Workers.ACTIVE),
+          !force && (hasOwner(folder) || server.workers() == Workers.ACTIVE),
           "Job %s is still running in %s: stop it first, or give --force."
               .formatted(folder.job(), note.place()));
       server.delete();
@@ -242,9 +272,13 @@ public final class ClusterServers implements PrivateServers {
 
   /** Deletes a Job's server if it has one, unless a run is using it. */
   public static void forget(StateFolder folder, Connector connector) {
-    if (areNotedIn(folder) && !EmbeddedRun.isAlive(folder)) {
+    if (areNotedIn(folder) && !hasOwner(folder)) {
       delete(folder, connector, /* force= */ true);
     }
+  }
+
+  private static boolean hasOwner(StateFolder folder) {
+    return EmbeddedRun.isAlive(folder) || Ownership.elsewhere(folder).isPresent();
   }
 
   private void awaitReady(StopToken stop) {
@@ -338,6 +372,9 @@ public final class ClusterServers implements PrivateServers {
     try (lock;
         cluster;
         Forward closing = forward) {
+      if (lock == null || folder.isReplaced()) {
+        return;
+      }
       folder.delete(Endpoints.EMBEDDED_FILE);
       if (started && server.workers() != Workers.ACTIVE) {
         server.stop();

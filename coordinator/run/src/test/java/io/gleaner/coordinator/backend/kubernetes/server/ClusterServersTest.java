@@ -27,6 +27,7 @@ import io.gleaner.coordinator.embedded.EmbeddedServers;
 import io.gleaner.coordinator.embedded.RedisAnswer;
 import io.gleaner.coordinator.input.ItemCursor;
 import io.gleaner.coordinator.job.session.JobFiles;
+import io.gleaner.coordinator.owner.FolderInUseException;
 import io.gleaner.process.DaemonThreads;
 import io.gleaner.settings.HandlerSettings;
 import io.gleaner.settings.JobSettings;
@@ -62,7 +63,7 @@ class ClusterServersTest {
     try (ClusterServers open = deploy(ADDRESS)) {
       assertThat(EmbeddedServers.find(folder())).contains(open.endpoints());
       assertThat(open.openedAlone()).isTrue();
-      assertThatThrownBy(this::reopen).isInstanceOf(EmbeddedServers.FolderInUseException.class);
+      assertThatThrownBy(this::reopen).isInstanceOf(FolderInUseException.class);
     }
 
     assertThat(server.running).isFalse();

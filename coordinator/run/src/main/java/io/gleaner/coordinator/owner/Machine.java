@@ -1,0 +1,62 @@
+package io.gleaner.coordinator.owner;
+
+import io.gleaner.process.ThisHost;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+
+/**
+ * The identity of a machine or a container. A fact that the system does not provide is empty.
+ *
+ * @param name the host name
+ * @param installation identifies the installed system across reboots
+ * @param boot identifies the running kernel, which the containers of a machine share
+ * @param pidNamespace identifies the processes that see each other, within one boot
+ */
+record Machine(String name, String installation, String boot, String pidNamespace) {
+  /** The namespace that Linux gives to the processes outside all containers. */
+  static final String INITIAL_NAMESPACE = "pid:[4026531836]";
+
+  static Machine current() {
+    return new Machine(
+        ThisHost.name(),
+        firstLine("/etc/machine-id"),
+        firstLine("/proc/sys/kernel/random/boot_id"),
+        currentNamespace());
+  }
+
+  boolean hasNameAndKernelOf(Machine other) {
+    return name.equals(other.name) && boot.equals(other.boot);
+  }
+
+  /**
+   * Returns whether both are one machine, which has rebooted in between. That is never assumed of
+   * containers, because their name and image can be the same on two machines at once.
+   */
+  boolean isAnotherBootOf(Machine other) {
+    return !boot.equals(other.boot)
+        && name.equals(other.name)
+        && !installation.isEmpty()
+        && installation.equals(other.installation)
+        && pidNamespace.equals(INITIAL_NAMESPACE)
+        && other.pidNamespace.equals(INITIAL_NAMESPACE);
+  }
+
+  private static String firstLine(String file) {
+    try {
+      List<String> lines = Files.readAllLines(Path.of(file));
+      return lines.isEmpty() ? "" : lines.get(0);
+    } catch (IOException e) {
+      return "";
+    }
+  }
+
+  private static String currentNamespace() {
+    try {
+      return Files.readSymbolicLink(Path.of("/proc/self/ns/pid")).toString();
+    } catch (IOException e) {
+      return "";
+    }
+  }
+}

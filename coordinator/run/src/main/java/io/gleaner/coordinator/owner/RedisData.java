@@ -1,0 +1,79 @@
+package io.gleaner.coordinator.owner;
+
+import io.gleaner.config.FolderRemoval;
+import io.gleaner.config.StateFolder;
+import io.gleaner.disk.BulkFile;
+import io.gleaner.disk.FileErrors;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.UUID;
+
+/** The working folder of a Job's embedded Redis, which passes from one owner to the next. */
+public record RedisData(StateFolder folder) {
+  /** The name of the working folder in the state folder. */
+  public static final String NAME = "redis";
+
+  /** The name that the working folder has for a moment, while it is replaced with its copy. */
+  private static final String REPLACED = "redis.replaced";
+
+  private static final String COPY_MARK = "copied";
+
+  public boolean exists() {
+    return Files.isDirectory(path());
+  }
+
+  /** Copies the data into another state folder, even while a Redis is writing it. */
+  public void copyTo(StateFolder other) {
+    try {
+      copy(other.file(NAME));
+    } catch (IOException e) {
+      throw FileErrors.writing(other.file(NAME), e);
+    }
+  }
+
+  /** Returns whether the data was copied from a Redis that may still be serving its workers. */
+  public boolean isFreshCopy() {
+    return Files.exists(path().resolve(COPY_MARK));
+  }
+
+  /** Records that a Redis has run on the data and has been stopped. */
+  public void markUsed() {
+    folder.delete(NAME + "/" + COPY_MARK);
+  }
+
+  /** Redis opens its data by relative paths, so one that is running stays in the removed folder. */
+  void replaceWithCopy(Generation successor) throws IOException {
+    if (!exists()) {
+      return;
+    }
+    Path draft = successor.workspace().resolve(NAME);
+    Path replaced = successor.fenced(REPLACED);
+    copy(draft);
+    if (Files.exists(folder.file(NAME))) {
+      discard(replaced, successor);
+      Files.move(folder.file(NAME), replaced, StandardCopyOption.ATOMIC_MOVE);
+    }
+    Files.move(draft, folder.file(NAME), StandardCopyOption.ATOMIC_MOVE);
+    BulkFile.syncFolder(folder.path());
+    discard(replaced, successor);
+  }
+
+  /** Moves the folder away first, because NFS may keep open files in it. */
+  private static void discard(Path replaced, Generation successor) throws IOException {
+    if (Files.exists(replaced)) {
+      Path away = successor.workspace().resolve(UUID.randomUUID().toString());
+      FolderRemoval.delete(Files.move(replaced, away, StandardCopyOption.ATOMIC_MOVE));
+    }
+  }
+
+  private void copy(Path to) throws IOException {
+    DurableCopy.ofFolder(path(), to);
+    Files.writeString(to.resolve(COPY_MARK), "");
+  }
+
+  private Path path() {
+    return folder.file(Files.exists(folder.file(NAME)) ? NAME : REPLACED);
+  }
+}

@@ -1,0 +1,4 @@
+@NullMarked
+package io.gleaner.coordinator.owner;
+
+import org.jspecify.annotations.NullMarked;
