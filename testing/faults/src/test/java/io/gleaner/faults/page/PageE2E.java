@@ -167,11 +167,13 @@ class PageE2E {
   }
 
   /**
-   * Returns the console's errors, except for the connection errors that the end of a run causes.
+   * Returns the console's errors, except for those that the end or the start of a run causes: a
+   * connection fails, or a poll finds the ledger busy and is repeated.
    */
   private static List<String> errors(Browser browser) {
     return browser.errors().stream()
         .filter(error -> !error.matches(".*ERR_(CONNECTION_(REFUSED|RESET)|EMPTY_RESPONSE).*"))
+        .filter(error -> !error.matches(".*status of 503.*/api/look.*"))
         .toList();
   }
 
