@@ -35,6 +35,7 @@ final class LedgerSender {
   private final Ledger ledger;
   private final Mailbox mailbox;
   private final ArrayDeque<LedgerRequest> unanswered = new ArrayDeque<>();
+  private final DistanceMeter distance = new DistanceMeter();
   private int round;
   private boolean waiting;
   private int failures;
@@ -73,13 +74,18 @@ final class LedgerSender {
     ledger
         .send(request)
         .whenComplete(
-            (reply, error) -> mailbox.run(() -> ended(request, sentIn, sentAt, reply, error)));
+            (reply, error) -> {
+              // The worker's thread may come to the reply much later.
+              long tookMillis = Mailbox.now() - sentAt;
+              mailbox.run(() -> ended(request, sentIn, sentAt, tookMillis, reply, error));
+            });
   }
 
   private void ended(
       LedgerRequest request,
       int sentIn,
       long sentAt,
+      long tookMillis,
       @Nullable LedgerReply reply,
       @Nullable Throwable error) {
     if (sentIn != round) {
@@ -92,6 +98,9 @@ final class LedgerSender {
         claimBackoff = new ClaimBackoff(registered.spec().shortLeaseMillis());
       }
       paceClaims(request, sentAt);
+      distance
+          .answeredAfter(tookMillis)
+          .ifPresent(millis -> mailbox.deliver(new WorkerEvent.DistanceMeasured(millis)));
       mailbox.deliver(new WorkerEvent.Answered(request, reply, sentAt));
     } else {
       failed(error);

@@ -56,14 +56,19 @@ final class Acknowledgements {
   static void detectSlowBarrier(WorkerDraft draft) {
     if (draft.barriers.isPending()
         && !draft.workload.prefetch().slowBarrier()
-        && draft.due(draft.barriers.pendingSince() + Prefetch.SLOW_BARRIER_MILLIS)) {
+        && draft.due(uncoveredSince(draft) + Prefetch.SLOW_BARRIER_MILLIS)) {
       draft.workload.updatePrefetch(draft.workload.prefetch().slow());
     }
   }
 
+  /** Returns the time from which the pending barrier may keep a slot from its next delivery. */
+  private static long uncoveredSince(WorkerDraft draft) {
+    return draft.barriers.pendingSince() + Spares.coveredBarrierMillis(draft);
+  }
+
   static void passed(WorkerDraft draft, long number) {
     draft.workload.updatePrefetch(
-        draft.workload.prefetch().barrier(draft.now - draft.barriers.pendingSince()));
+        draft.workload.prefetch().barrier(Math.max(0, draft.now - uncoveredSince(draft))));
     draft.barriers.passed();
     for (InFlightItem item : draft.items.inStep(Step.SETTLED)) {
       if (item.due <= number) {

@@ -19,11 +19,13 @@ import java.util.Objects;
 
 /**
  * Commits finished items and claims waiting ones. Both travel in one {@code Exchange} request to
- * the ledger, and only one such request is in flight at a time.
+ * the ledger. Only a distant worker has more than one such request in flight.
  */
 final class Exchanges {
   /** Limits the bytes of items and outputs in one request. The first item always fits. */
-  private static final long MAX_REQUEST_BYTES = 4L << 20;
+  static final long MAX_REQUEST_BYTES = 4L << 20;
+
+  private static final int MAX_IN_FLIGHT = 4;
 
   /**
    * In a Job with a high rate limit, the ledger grants at once the starts that were missed within
@@ -32,7 +34,8 @@ final class Exchanges {
   private static final long CATCH_UP_MICROS = 10_000;
 
   static void exchange(WorkerDraft draft) {
-    if (!draft.registered() || !draft.canSend(LedgerRequest.Exchange.class)) {
+    if (!draft.registered()
+        || !(draft.canSend(LedgerRequest.Exchange.class) || mayOverlap(draft))) {
       return;
     }
     List<Commit> commits = commits(draft);
@@ -64,10 +67,26 @@ final class Exchanges {
       }
     }
     if (!commits.isEmpty() || !claims.isEmpty()) {
+      draft.session.beginExchange();
       draft.send(
           new LedgerRequest.Exchange(draft.settings.id(), commits, claims)
               .on(draft.settings.host(), draft.settings.keepsItems()));
     }
+  }
+
+  /**
+   * Returns true if an exchange may follow others that have no reply yet. They concern different
+   * items, and the ledger handles them in order. Large commits do not overlap, and a rate limit
+   * needs each reply for the next turn.
+   */
+  private static boolean mayOverlap(WorkerDraft draft) {
+    return draft.distance.isFar()
+        && draft.session.exchanges() < MAX_IN_FLIGHT
+        && !draft.recoversOrLeaves()
+        && !draft.session.regaining()
+        && !draft.spec().paced()
+        && draft.now >= draft.admission.claimsPausedUntil()
+        && draft.state.uncommittedBytes() <= draft.distance.commitBytes();
   }
 
   /**
@@ -82,7 +101,8 @@ final class Exchanges {
 
   /**
    * Builds the commits for the next request and marks their items as COMMITTING. Large outputs are
-   * spread over several requests, because each is in memory several times while it is sent.
+   * spread over several requests, because each is in memory several times while it is sent, and
+   * delays the next heartbeat.
    */
   private static List<Commit> commits(WorkerDraft draft) {
     List<Commit> commits = new ArrayList<>();
@@ -92,8 +112,8 @@ final class Exchanges {
         continue;
       }
       Commit next = commit(draft, item);
-      bytes += next.item().size() + next.outcome().size();
-      if (bytes > MAX_REQUEST_BYTES && !commits.isEmpty()) {
+      bytes += sizeOf(next);
+      if (bytes > draft.distance.commitBytes() && !commits.isEmpty()) {
         return commits;
       }
       commits.add(next);
@@ -134,6 +154,10 @@ final class Exchanges {
     return new Commit(grant, item.attempt, item.work.body(), outcome, jitter, pause);
   }
 
+  private static long sizeOf(Commit commit) {
+    return (long) commit.item().size() + commit.outcome().size();
+  }
+
   private static Claim claim(InFlightItem item, boolean batch, boolean pausable) {
     long index = item.index();
     return new Claim(
@@ -155,6 +179,8 @@ final class Exchanges {
 
   static void exchanged(
       WorkerDraft draft, LedgerRequest.Exchange request, LedgerReply.Exchanged reply, long sentAt) {
+    draft.distance.committed(
+        request.commits().stream().mapToLong(Exchanges::sizeOf).sum(), draft.now - sentAt);
     for (int i = 0; i < request.commits().size(); i++) {
       InFlightItem item = draft.items.get(request.commits().get(i).grant(), Step.COMMITTING);
       if (item != null) {

@@ -130,7 +130,7 @@ final class InFlightItem implements Cloneable {
    * What the item waits for, which depends on its step. PARKED: the time at which to try again.
    * ENDED: the time before which a failure is not committed, or 0. SETTLED: the number of the
    * barrier that must pass. A RUNNING chunk: the time at which to split it. WAITING: see {@link
-   * MemoryShares#checkAt}.
+   * MemoryShares#checkAt} and {@link Spares#keep}.
    */
   long due;
 

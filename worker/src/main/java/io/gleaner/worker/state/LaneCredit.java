@@ -8,7 +8,7 @@ import java.util.Map;
 
 /**
  * Opens and cancels lanes (queue consumers) so that their unused credit (prefetch count) adds up to
- * the free slots plus the number of items to prefetch.
+ * the free slots plus the number of items to prefetch and of {@link Spares}.
  *
  * <p>A parked delivery uses up credit for as long as it is parked. So does another Job's message
  * until it has been moved aside, which cannot happen while the broker blocks publishers. A new lane
@@ -69,12 +69,14 @@ final class LaneCredit {
 
   /**
    * Returns the smallest credit for which it is worth opening a lane. That is 1, unless barriers
-   * are slow: then it is about half the prefetch, or less when the worker is close to its
-   * --max-items limit.
+   * are slow: then it is about half the prefetch and the spares, or less when the worker is close
+   * to its --max-items limit.
    */
   private static int minLaneCredit(WorkerDraft draft) {
     long ahead =
-        Math.min(draft.workload.prefetch().ahead(), draft.remainingItems() - draft.slots());
+        Math.min(
+            (long) draft.workload.prefetch().ahead() + Spares.allowed(draft),
+            draft.remainingItems() - draft.slots());
     return draft.workload.prefetch().slowBarrier() && ahead > 0 ? (int) (1 + ahead / 2) : 1;
   }
 
@@ -94,6 +96,7 @@ final class LaneCredit {
             : 0;
     int coming =
         draft.room()
+            + Spares.allowed(draft)
             - items.count(Step.WAITING)
             - items.count(Step.ENDED)
             - items.count(Step.COMMITTING)

@@ -29,6 +29,9 @@ final class LedgerSession {
    */
   private PSet<Class<?>> awaited = HashTreePSet.empty();
 
+  /** How many exchanges are waiting for a reply, including those that are held back. */
+  private int exchanges;
+
   /** The requests to send once the leases are regained. */
   private PVector<LedgerRequest.OfHolder> toResend = TreePVector.empty();
 
@@ -40,6 +43,7 @@ final class LedgerSession {
     copy.epoch = epoch;
     copy.regaining = regaining;
     copy.awaited = awaited;
+    copy.exchanges = exchanges;
     copy.toResend = toResend;
     return copy;
   }
@@ -66,6 +70,10 @@ final class LedgerSession {
 
   PSet<Class<?>> awaited() {
     return awaited;
+  }
+
+  int exchanges() {
+    return exchanges;
   }
 
   PVector<LedgerRequest.OfHolder> toResend() {
@@ -96,8 +104,14 @@ final class LedgerSession {
     awaited = awaited.plus(kind);
   }
 
+  void beginExchange() {
+    exchanges++;
+  }
+
   void answered(Class<? extends LedgerRequest> kind) {
-    awaited = awaited.minus(kind);
+    if (kind != LedgerRequest.Exchange.class || --exchanges == 0) {
+      awaited = awaited.minus(kind);
+    }
   }
 
   void restarted() {

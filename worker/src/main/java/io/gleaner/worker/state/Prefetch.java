@@ -111,7 +111,7 @@ record Prefetch(
    * while the servers sync to disk, but limited by memory, because the same credit may deliver that
    * many chunks.
    */
-  private int maxSingleItems(int slots) {
+  int maxSingleItems(int slots) {
     long chunksFitting = 2 * MAX_BYTES / Chunk.SIZE / Math.max(1, meanBytes);
     return (int)
         Math.max(2 * SINGLE_ITEMS_PER_SLOT, Math.min(SINGLE_ITEMS_PER_SLOT * slots, chunksFitting));

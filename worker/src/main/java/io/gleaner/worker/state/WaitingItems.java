@@ -57,19 +57,25 @@ final class WaitingItems {
 
   /**
    * Requeues the waiting items for which this worker has no room, because another worker may have a
-   * free slot.
+   * free slot. A distant worker keeps some of them as {@link Spares}.
    */
   static void giveBackSurplus(WorkerDraft draft) {
     if (!draft.working()) {
       return;
     }
     int room = draft.room();
+    int spares = Spares.allowed(draft);
     InFlightItem next =
         draft.items.hasExclusive() ? Isolation.next(draft) : MemoryShares.next(draft);
     for (InFlightItem item : draft.items.inStep(Step.WAITING)) {
       // An offered item keeps no other worker waiting, because it is offered again.
       boolean kept = item.equals(next) || (item.offered && item.deliveries.isEmpty());
-      if (room-- <= 0 && !kept) {
+      if (room-- > 0 || kept) {
+        continue;
+      }
+      if (item.extraShares == 0 && spares-- > 0) {
+        Spares.keep(draft, item);
+      } else {
         draft.giveBack(item);
       }
     }

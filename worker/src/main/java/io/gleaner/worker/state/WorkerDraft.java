@@ -40,6 +40,7 @@ final class WorkerDraft {
   final Workload workload;
   final Assignments assignments;
   final Lifetime lifetime;
+  final Distance distance;
 
   /** The grants of started items that are released to the ledger at the end of this step. */
   final List<Grant> unfinished = new ArrayList<>();
@@ -62,6 +63,7 @@ final class WorkerDraft {
     this.workload = state.workload;
     this.assignments = state.assignments;
     this.lifetime = state.lifetime;
+    this.distance = state.distance;
   }
 
   /**
@@ -97,9 +99,11 @@ final class WorkerDraft {
    * Returns false while a request of the same kind, a Recover or a Leave is waiting for its reply.
    */
   boolean canSend(Class<? extends LedgerRequest> kind) {
-    return !awaits(kind)
-        && !awaits(LedgerRequest.Recover.class)
-        && !awaits(LedgerRequest.Leave.class);
+    return !awaits(kind) && !recoversOrLeaves();
+  }
+
+  boolean recoversOrLeaves() {
+    return awaits(LedgerRequest.Recover.class) || awaits(LedgerRequest.Leave.class);
   }
 
   void drop(InFlightItem item) {
@@ -128,19 +132,23 @@ final class WorkerDraft {
   void ran(int count, long micros, long bytes) {
     workload.updatePrefetch(workload.prefetch().ended(count, micros, bytes, now));
     fitPrefetch(items.hasChunk());
+    Spares.fit(this);
   }
 
   /**
-   * Recalculates how much to prefetch. A Job with a rate limit or a {@code Wait} rule has no
-   * prefetch, because each start must be granted at the time it happens. Nor have the first items
-   * of a sorted Job.
+   * Returns true if the worker takes nothing ahead. In a Job with a rate limit or a {@code Wait}
+   * rule, each start must be granted at the time it happens. The first items of a sorted Job must
+   * start in their order.
    */
-  void fitPrefetch(boolean chunks) {
+  boolean takesItemsOneByOne() {
     boolean early = workload.finished() < Prefetch.SORTED_ITEMS_PER_SLOT * slots();
-    boolean oneByOne =
-        session.spec() != null
-            && (session.spec().paced() || (early && session.spec().sortsItems()));
-    if (!oneByOne) {
+    return session.spec() != null
+        && (session.spec().paced() || (early && session.spec().sortsItems()));
+  }
+
+  /** Recalculates how much to prefetch. */
+  void fitPrefetch(boolean chunks) {
+    if (!takesItemsOneByOne()) {
       // A worker that uses the backlog runs no chunks.
       int perMessage = chunks && !usesBacklog() ? spec().chunk() : 1;
       workload.updatePrefetch(

@@ -29,6 +29,9 @@ public sealed interface WorkerEvent {
    */
   record ClaimsPaused(long until) implements WorkerEvent {}
 
+  /** The shortest round trip to the ledger has changed. It is given as 0 if the ledger is near. */
+  record DistanceMeasured(long roundTripMillis) implements WorkerEvent {}
+
   /**
    * A barrier has passed: everything that the ledger answered before the barrier was requested is
    * durable.

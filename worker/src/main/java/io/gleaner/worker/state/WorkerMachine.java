@@ -66,6 +66,7 @@ public record WorkerMachine(WorkerSettings settings) {
     } else {
       HostSteering.takeOffers(draft);
       Exchanges.exchange(draft);
+      Spares.expire(draft);
       WaitingItems.giveBackSurplus(draft);
       Stragglers.seek(draft);
     }
@@ -135,7 +136,9 @@ public record WorkerMachine(WorkerSettings settings) {
       draft.heartbeats.scheduleAt(draft.now);
     } else if (event instanceof WorkerEvent.ClaimsPaused paused) {
       draft.admission.pauseClaims(paused.until());
-
+    } else if (event instanceof WorkerEvent.DistanceMeasured measured) {
+      draft.distance.measured(measured.roundTripMillis());
+      Spares.fit(draft);
     } else if (event instanceof WorkerEvent.Orphaned run) {
       draft.admission.setOrphaned(run.orphaned());
     } else if (event instanceof WorkerEvent.Resized resized) {

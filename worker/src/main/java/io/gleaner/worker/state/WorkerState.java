@@ -29,6 +29,7 @@ public final class WorkerState {
   final Workload workload;
   final Assignments assignments;
   final Lifetime lifetime;
+  final Distance distance;
 
   private WorkerState() {
     items = new InFlightItems();
@@ -40,6 +41,7 @@ public final class WorkerState {
     workload = new Workload();
     assignments = new Assignments();
     lifetime = new Lifetime();
+    distance = new Distance();
   }
 
   private WorkerState(WorkerState original) {
@@ -52,6 +54,7 @@ public final class WorkerState {
     workload = original.workload.copy();
     assignments = original.assignments.copy();
     lifetime = original.lifetime.copy();
+    distance = original.distance.copy();
   }
 
   /** Returns a copy that can be modified without affecting this state. */

@@ -61,9 +61,14 @@ record ModelWorker(
   }
 
   static ModelWorker named(String id, Setup setup) {
+    WorkerState start = PrefetchingWorkers.of(setup.ahead(), setup.slowDisk());
+    if (setup.distant()) {
+      start.distance.measured(1);
+      start.distance.wantSpares(1, Model.GRID);
+    }
     return new ModelWorker(
         id,
-        PrefetchingWorkers.of(setup.ahead(), setup.slowDisk()),
+        start,
         0,
         Life.ALIVE,
         TreePVector.empty(),

@@ -41,6 +41,28 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Explores what {@link ProtocolModelTest} leaves out, because it takes longer. */
 class ProtocolModelFaultIT {
+  static Stream<Setup> distantCases() {
+    Setup[] twoSlots = {
+      Setup.of(2, ROLLBACK),
+      Setup.of(2, CUT, FAILURE),
+      Setup.of(3, STOP),
+      Setup.of(2, CRASH, REVOKE).attempts(1).relaunching()
+    };
+    return Stream.concat(
+            Stream.of(twoSlots).map(setup -> setup.workers(1).slots(2)),
+            Stream.of(
+                Setup.of(2, BAD_HOST).attempts(1),
+                Setup.of(3, DRAIN, RESUME).workers(1).relaunching(),
+                Setup.of(3, CUT).workers(1).inChunksOf(2)))
+        .map(Setup::farAway);
+  }
+
+  @ParameterizedTest
+  @MethodSource("distantCases")
+  void everyInvariantHoldsForDistantWorkers(Setup setup) {
+    ProtocolModelTest.explore(setup);
+  }
+
   /** Returns the larger versions of the cases in {@link ProtocolModelTest}. */
   static Stream<Setup> mediumCases() {
     return Stream.of(

@@ -124,6 +124,10 @@ class ProtocolModelTest {
         // A slot takes its next item while the last one waits for the disk.
         Setup.of(2, ROLLBACK, REDELIVERY).workers(1).onSlowDisk(),
         Setup.of(2, CRASH).onSlowDisk(),
+        // A distant worker holds spares, and has several exchanges in flight.
+        Setup.of(2, CRASH).farAway(),
+        Setup.of(2, STOP, REDELIVERY).workers(1).farAway(),
+        Setup.of(2, RESTART).workers(1).slots(2).attempts(1).farAway(),
         // Items go to another host, with or without their deliveries.
         Setup.of(1, BAD_HOST).attempts(2),
         Setup.of(2, BAD_HOST).attempts(1),

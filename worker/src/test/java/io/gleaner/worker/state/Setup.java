@@ -22,6 +22,7 @@ import org.jspecify.annotations.Nullable;
  * @param depth the maximum number of moves in a trace, or 0 for no limit
  * @param ahead how many items a worker prefetches
  * @param slowDisk true if barriers are so slow that slots do not wait for them
+ * @param distant true if workers hold spares and overlap their exchanges
  * @param speculate true if idle workers start backup attempts
  * @param chunk the number of items in a chunk, or 0 for no chunks
  * @param step the minimum time between two starts, or 0 for no rate limit
@@ -43,6 +44,7 @@ record Setup(
     int depth,
     int ahead,
     boolean slowDisk,
+    boolean distant,
     boolean speculate,
     int chunk,
     long step,
@@ -69,6 +71,7 @@ record Setup(
         false,
         0,
         0,
+        false,
         false,
         false,
         0,
@@ -122,6 +125,10 @@ record Setup(
 
   Setup ahead(int number) {
     return with(it -> it.ahead = number);
+  }
+
+  Setup farAway() {
+    return with(it -> it.distant = true);
   }
 
   Setup onSlowDisk() {
@@ -193,6 +200,7 @@ record Setup(
     private int depth;
     private int ahead;
     private boolean slowDisk;
+    private boolean distant;
     private boolean speculate;
     private int chunk;
     private long step;
@@ -213,6 +221,7 @@ record Setup(
       depth = from.depth;
       ahead = from.ahead;
       slowDisk = from.slowDisk;
+      distant = from.distant;
       speculate = from.speculate;
       chunk = from.chunk;
       step = from.step;
@@ -236,6 +245,7 @@ record Setup(
           depth,
           ahead,
           slowDisk,
+          distant,
           speculate,
           chunk,
           step,
@@ -259,6 +269,7 @@ record Setup(
     text.append(slots == 1 ? "" : ", " + slots + " slots");
     text.append(ahead == 0 ? "" : ", " + ahead + " ahead");
     text.append(slowDisk ? ", slow disk" : "");
+    text.append(distant ? ", far away" : "");
     text.append(speculate ? ", speculating" : "");
     text.append(chunk == 0 ? "" : ", in chunks of " + chunk);
     text.append(step == 0 ? "" : ", a start in " + step);

@@ -89,6 +89,9 @@ final class WorkerPrint extends Print {
     workload(state.workload);
     assignments(state.assignments);
     lifetime(state.lifetime);
+    add(state.distance.roundTripMillis());
+    add(state.distance.spares());
+    pause(state.distance.sparesUntil());
   }
 
   private void session(LedgerSession session) {
@@ -105,6 +108,7 @@ final class WorkerPrint extends Print {
       }
     }
     add(awaited);
+    add(session.exchanges());
     add(session.toResend().size());
     session.toResend().forEach(this::request);
   }

@@ -49,6 +49,8 @@ class WorkerStateTest {
           "the model has no allocations",
           "Prefetch.meanBytes",
           "the model's items are far too small to reach a limit on bytes",
+          "Distance.commitBytes",
+          "the model's outputs are far too small to reach a limit on bytes",
           "InFlightItem.extraShares",
           "the model has no Job in which all items state the same memory",
           "InFlightItem.terminatedAt",
