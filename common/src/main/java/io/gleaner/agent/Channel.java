@@ -20,6 +20,12 @@ import org.jspecify.annotations.Nullable;
 public final class Channel extends InputStream {
   static final int WINDOW_BYTES = 1024 * 1024;
 
+  /**
+   * The window of a relayed connection, which carries files and must fill a long line. Transfers
+   * keep less in flight on a slow line by themselves.
+   */
+  private static final int RELAY_WINDOW_BYTES = 4 * WINDOW_BYTES;
+
   private final Tunnel tunnel;
   private final int id;
   private final Queue<ByteBuffer> incoming = new ArrayDeque<>();
@@ -97,6 +103,7 @@ public final class Channel extends InputStream {
    * blocks meanwhile.
    */
   public void relay(SocketChannel socket) {
+    credited(RELAY_WINDOW_BYTES - WINDOW_BYTES);
     DaemonThreads.start("relay-from-socket", () -> copyFrom(socket));
     byte[] buffer = new byte[Tunnel.MAX_FRAME_BYTES];
     try (socket) {

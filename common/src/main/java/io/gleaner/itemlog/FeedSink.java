@@ -4,6 +4,7 @@ import io.gleaner.failure.GleanerException;
 import io.gleaner.item.Bytes;
 import io.gleaner.ledger.ByteStreams;
 import io.gleaner.transfer.StreamReplies;
+import io.gleaner.transfer.TransferWindow;
 import java.io.InterruptedIOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -21,12 +22,13 @@ public final class FeedSink implements LogSink {
   /** The feed drops its oldest batches beyond this size. */
   private static final long CAPACITY = 32 << 20;
 
-  /** Heartbeats share the connection, so they must never queue behind more than this. */
+  /** Limits the pieces that are kept in case they must be repeated. */
   private static final int MAX_UNCONFIRMED_BYTES = 4 << 20;
 
   private static final Duration RETRY_PAUSE = Duration.ofMillis(50);
 
   private final ByteStreams streams;
+  private final TransferWindow window = new TransferWindow();
   private final Queue<Sent> unconfirmed = new ArrayDeque<>();
   private int unconfirmedBytes;
 
@@ -60,7 +62,12 @@ public final class FeedSink implements LogSink {
   }
 
   private Sent send(Bytes piece) {
-    return new Sent(piece, streams.feed(StreamFeed.NAME, piece, CAPACITY).toCompletableFuture());
+    try (TransferWindow.Turn turn = window.awaitTurn(piece.size(), () -> false)) {
+      return new Sent(
+          piece, turn.use(streams.feed(StreamFeed.NAME, piece, CAPACITY), state -> piece.size()));
+    } catch (InterruptedIOException e) {
+      return new Sent(piece, CompletableFuture.failedFuture(e));
+    }
   }
 
   /** Handles the replies that have come, and waits for more while too many bytes lack one. */

@@ -55,6 +55,13 @@ public interface ByteStreams {
    */
   CompletionStage<State> drop(String name, long through);
 
+  /**
+   * Drops pieces as {@link #drop} does, and then returns up to {@code count} bytes from any offset.
+   * A reader can therefore have several calls in flight without knowing where the pieces end. No
+   * bytes are returned if the one at {@code from} has been dropped.
+   */
+  CompletionStage<Portion> consume(String name, long dropThrough, long from, int count);
+
   /** Removes a stream with all its pieces, and returns the state that it had. */
   CompletionStage<State> remove(String name);
 
@@ -72,6 +79,9 @@ public interface ByteStreams {
    * @param end the offset after the last byte that was appended
    */
   record State(String name, long start, long end, String note) {}
+
+  /** The bytes that {@link #consume} has read, and the end of their stream at that moment. */
+  record Portion(long streamEnd, Bytes bytes) {}
 
   /** Consecutive bytes of a stream, the first of which is at {@code offset}. */
   record Slice(long offset, Bytes bytes) {

@@ -1,6 +1,7 @@
 package io.gleaner.transfer;
 
 import io.gleaner.item.Bytes;
+import io.gleaner.ledger.ByteStreams;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 
@@ -59,6 +60,15 @@ public record FileRecord(Kind kind, int mode, long modified, Bytes bytes) {
   /** Writes this record into a buffer that has room for it. */
   public void writeTo(ByteBuffer out) {
     out.put(kind.code).putInt(mode).putLong(modified).putInt(bytes.size()).put(bytes.array());
+  }
+
+  /** Returns whether a buffer holds only the beginning of a record that would fit in a piece. */
+  public static boolean isCutShort(ByteBuffer in) {
+    if (in.remaining() < HEADER_BYTES) {
+      return true;
+    }
+    int size = in.getInt(in.position() + HEADER_BYTES - Integer.BYTES);
+    return size > in.remaining() - HEADER_BYTES && size <= ByteStreams.MAX_PIECE_BYTES;
   }
 
   /** Reads the next record, and throws if the buffer does not begin with a whole one. */

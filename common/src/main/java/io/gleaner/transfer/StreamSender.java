@@ -10,8 +10,9 @@ import java.io.InterruptedIOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.time.Duration;
-import java.util.concurrent.Semaphore;
-import java.util.concurrent.TimeUnit;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -20,20 +21,12 @@ import org.jspecify.annotations.Nullable;
  * Sends files through {@link ByteStreams}, and waits until the reader has stored them. Whatever
  * Redis loses is sent again from the file.
  *
- * <p>This class is thread-safe. All of a process's transfers should share one sender, which keeps
- * few pieces in flight so that heartbeats on the same connection are not held up.
+ * <p>This class is thread-safe. All of a process's transfers should share one sender, and so one
+ * {@link TransferWindow}.
  */
 public final class StreamSender {
   /** The most bytes that the streams of one kind keep in Redis, give or take one piece. */
   public static final long MAX_WAITING_BYTES = 32L << 20;
-
-  private static final int PIECES_IN_FLIGHT = 2;
-
-  /** The size of the first piece, and of those that only find out whether there is room again. */
-  private static final int MIN_PIECE_BYTES = 16 << 10;
-
-  /** Pieces grow while they take less than this time, and shrink when they take longer. */
-  private static final long PIECE_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
 
   private static final long MAX_PAUSE_MILLIS = 200;
 
@@ -41,8 +34,7 @@ public final class StreamSender {
   private static final int MAX_READ_BYTES = 64 << 10;
 
   private final ByteStreams streams;
-  private final Semaphore inFlight = new Semaphore(PIECES_IN_FLIGHT, true);
-  private volatile int pieceBytes = MIN_PIECE_BYTES;
+  private final TransferWindow window = new TransferWindow();
 
   /** Creates a sender that uses these streams. */
   public StreamSender(ByteStreams streams) {
@@ -71,13 +63,19 @@ public final class StreamSender {
     }
   }
 
+  /** A piece in flight, and the offset at which it ends. */
+  private record Append(long end, CompletableFuture<State> reply) {}
+
   private final class Transfer {
     private final String name;
     private final FileChannel file;
     private final long size;
     private final BooleanSupplier stopped;
     private final Consumer<Duration> stalled;
+    private final Deque<Append> appends = new ArrayDeque<>();
     private State state;
+
+    /** True while single small pieces find out whether Redis takes any again. */
     private boolean refused;
 
     Transfer(String name, FileChannel file, BooleanSupplier stopped, Consumer<Duration> stalled)
@@ -114,34 +112,38 @@ public final class StreamSender {
       }
     }
 
-    private @Nullable State append() throws IOException, InterruptedException {
-      while (!inFlight.tryAcquire(MAX_PAUSE_MILLIS, TimeUnit.MILLISECONDS)) {
-        StreamReplies.requireWanted(stopped);
+    /** Sends pieces until the oldest one in flight has a reply, and returns that reply. */
+    private @Nullable State append() throws IOException {
+      if (appends.isEmpty()) {
+        sendPiece(state.end());
       }
-      try {
-        int wanted = refused ? MIN_PIECE_BYTES : pieceBytes;
-        Bytes piece = read((int) Math.min(wanted, size - state.end()));
-        long began = System.nanoTime();
-        State now =
-            StreamReplies.await(
-                streams.append(name, state.end(), piece, "", MAX_WAITING_BYTES), stopped);
-        if (now == null || System.nanoTime() - began > PIECE_NANOS) {
-          pieceBytes = Math.max(MIN_PIECE_BYTES, pieceBytes / 2);
-        } else if (piece.size() == pieceBytes) {
-          pieceBytes = Math.min(ByteStreams.MAX_PIECE_BYTES, 2 * piece.size());
-        }
-        refused = now == null || now.end() == state.end();
-        return now;
-      } finally {
-        inFlight.release();
+      while (!refused && !appends.getFirst().reply().isDone() && appends.getLast().end() < size) {
+        sendPiece(appends.getLast().end());
+      }
+      Append oldest = appends.removeFirst();
+      State now = StreamReplies.await(oldest.reply(), stopped);
+      refused = now == null || now.end() != oldest.end();
+      if (refused) {
+        // The next reply shows whether Redis has taken any of the later pieces.
+        appends.clear();
+      }
+      return now;
+    }
+
+    private void sendPiece(long offset) throws IOException {
+      int wanted = refused ? TransferWindow.MIN_PIECE_BYTES : window.pieceBytes();
+      int count = (int) Math.min(wanted, size - offset);
+      try (TransferWindow.Turn turn = window.awaitTurn(count, stopped)) {
+        var call = streams.append(name, offset, read(offset, count), "", MAX_WAITING_BYTES);
+        appends.add(new Append(offset + count, turn.use(call, reply -> count)));
       }
     }
 
-    private Bytes read(int count) throws IOException {
+    private Bytes read(long offset, int count) throws IOException {
       byte[] bytes = new byte[count];
       for (int at = 0; at < count; ) {
         ByteBuffer part = ByteBuffer.wrap(bytes, at, Math.min(MAX_READ_BYTES, count - at));
-        int read = file.read(part, state.end() + at);
+        int read = file.read(part, offset + at);
         if (read < 0) {
           throw new EOFException("the file became shorter while it was sent");
         }

@@ -3,6 +3,7 @@ package io.gleaner.ledger;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gleaner.item.Bytes;
+import io.gleaner.ledger.ByteStreams.Portion;
 import io.gleaner.ledger.ByteStreams.Slice;
 import io.gleaner.ledger.ByteStreams.State;
 import java.util.concurrent.CompletionStage;
@@ -43,6 +44,21 @@ public interface ByteStreamsContract {
     assertThat(done(streams().drop("a/1", 5))).isEqualTo(new State("a/1", 3, 6, "of two"));
     assertThat(done(streams().read("a/1", 0, 100))).isEqualTo(new Slice(3, Bytes.utf8("two")));
     assertThat(append("a/1", 6, "x", bound).end()).isEqualTo(7);
+  }
+
+  @Test
+  default void consumingReadsAnyRangeThatHasNotBeenDropped() {
+    append("a/1", 0, "one", ROOMY);
+    append("a/1", 3, "two", ROOMY);
+    append("a/1", 6, "six", ROOMY);
+
+    assertThat(done(streams().consume("a/1", 0, 1, 1))).isEqualTo(new Portion(9, Bytes.utf8("n")));
+    assertThat(done(streams().consume("a/1", 2, 2, 5)).bytes().text()).isEqualTo("etwos");
+    assertThat(done(streams().consume("a/1", 4, 7, 99)).bytes().text()).isEqualTo("ix");
+    assertThat(done(streams().consume("a/1", 4, 2, 5))).isEqualTo(new Portion(9, Bytes.EMPTY));
+    assertThat(done(streams().consume("a/1", 4, 9, 5))).isEqualTo(new Portion(9, Bytes.EMPTY));
+    assertThat(done(streams().consume("a/2", 4, 4, 5))).isEqualTo(new Portion(0, Bytes.EMPTY));
+    assertThat(done(streams().drop("a/1", 0)).start()).isEqualTo(3);
   }
 
   @Test

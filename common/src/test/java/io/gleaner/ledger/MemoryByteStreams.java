@@ -90,12 +90,29 @@ public final class MemoryByteStreams implements ByteStreams {
   public CompletionStage<State> drop(String name, long through) {
     return answer(
         () -> {
-          streams
-              .getOrDefault(name, new Stream())
-              .pieces
-              .entrySet()
-              .removeIf(piece -> piece.getKey() + piece.getValue().size() <= through);
+          streams.getOrDefault(name, new Stream()).drop(through);
           return state(name);
+        });
+  }
+
+  @Override
+  public CompletionStage<Portion> consume(String name, long dropThrough, long from, int count) {
+    return answer(
+        () -> {
+          Stream stream = streams.getOrDefault(name, new Stream());
+          stream.drop(dropThrough);
+          ByteArrayOutputStream all = new ByteArrayOutputStream();
+          if (from >= stream.start()) {
+            stream.pieces.forEach(
+                (at, piece) -> {
+                  long first = Math.max(from, at);
+                  long end = Math.min(from + count, at + piece.size());
+                  if (first < end) {
+                    all.write(piece.array(), (int) (first - at), (int) (end - first));
+                  }
+                });
+          }
+          return new Portion(stream.end, Bytes.wrap(all.toByteArray()));
         });
   }
 
@@ -147,6 +164,10 @@ public final class MemoryByteStreams implements ByteStreams {
     final NavigableMap<Long, Bytes> pieces = new TreeMap<>();
     long end;
     String note = "";
+
+    void drop(long through) {
+      pieces.entrySet().removeIf(piece -> piece.getKey() + piece.getValue().size() <= through);
+    }
 
     long start() {
       return pieces.isEmpty() ? end : pieces.firstKey();

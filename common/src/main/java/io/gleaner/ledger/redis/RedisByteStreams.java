@@ -45,6 +45,12 @@ final class RedisByteStreams implements ByteStreams {
   }
 
   @Override
+  public CompletionStage<Portion> consume(String name, long dropThrough, long from, int count) {
+    return send(call("consume", name).number(dropThrough).number(from).number(count))
+        .thenApply(in -> new Portion(in.number(), joined(in.all(ReplyFields::blob))));
+  }
+
+  @Override
   public CompletionStage<State> remove(String name) {
     return send(call("remove", name)).thenApply(RedisByteStreams::state);
   }

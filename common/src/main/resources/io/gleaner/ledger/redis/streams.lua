@@ -128,6 +128,25 @@ function commands.drop()
   return from == state[2] and state or putState(from, state[3], state[4])
 end
 
+-- ARGV: dropThrough, from, count. Returns the stream's end, and then the wanted part of each piece.
+function commands.consume()
+  local state, from = commands.drop(), tonumber(ARGV[5])
+  local reply, at, to = {state[3]}, state[2], math.min(from + tonumber(ARGV[6]), state[3])
+  if from < at or from >= to then
+    return reply
+  end
+  while at < to do
+    local size = sizeAt(at)
+    if at + size > from then
+      local piece = redis.call('HGET', PIECES, pieceAt(at))
+      local whole = from <= at and at + size <= to
+      reply[#reply + 1] = whole and piece or string.sub(piece, math.max(from - at, 0) + 1, to - at)
+    end
+    at = at + size
+  end
+  return reply
+end
+
 -- Returns the state that the stream had.
 function commands.remove()
   local state, exists = stateOf(NAME)

@@ -3,6 +3,7 @@ package io.gleaner.worker.cli;
 import io.gleaner.config.Endpoints;
 import io.gleaner.config.JobName;
 import io.gleaner.config.LocalWorkers;
+import io.gleaner.config.SizeLimits;
 import io.gleaner.disk.AttemptFolder;
 import io.gleaner.failure.ExitCode;
 import io.gleaner.failure.GleanerException;
@@ -146,8 +147,17 @@ public record WorkerRun(
     CompletableFuture<ByteStreams> connected = new CompletableFuture<>();
     AttemptStreams streams = new AttemptStreams(attempts, connected::join);
     ResultMemory memory = new ResultMemory();
+    // A commit cannot be split, so a large one delays heartbeats. A stream can, but it needs a
+    // collector, which only a launched worker can count on.
+    int inlineFileBytes = launched ? SizeLimits.DEFAULT : handling.inlineBytes();
     Outputs outputs =
-        new Outputs(handling.maxResult(), handling.inlineBytes(), streams, memory, err::println);
+        new Outputs(
+            handling.maxResult(),
+            handling.inlineBytes(),
+            inlineFileBytes,
+            streams,
+            memory,
+            err::println);
     try (LocalWorkers.Presence presence = local == null ? null : local.enter(id);
         OperatingSystem.WakeLock awake = OperatingSystem.CURRENT.keepAwake();
         HandlerGuard guard = HandlerGuard.start(id);

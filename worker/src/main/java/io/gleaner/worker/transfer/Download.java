@@ -1,21 +1,20 @@
 package io.gleaner.worker.transfer;
 
 import io.gleaner.failure.GleanerException;
+import io.gleaner.item.Bytes;
 import io.gleaner.ledger.ByteStreams;
 import io.gleaner.transfer.FileRecord;
 import io.gleaner.transfer.FileRequest;
 import io.gleaner.transfer.StreamReplies;
+import io.gleaner.transfer.TransferWindow;
 import java.io.IOException;
 import java.io.InterruptedIOException;
-import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Locale;
 import java.util.UUID;
-import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Predicate;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,7 +22,6 @@ import org.jspecify.annotations.Nullable;
  * answer is interrupted, because Redis or the coordinator has restarted, it begins again.
  */
 final class Download {
-  private static final long MAX_WAITING_REQUEST_BYTES = 16L << 20;
   private static final long MAX_PAUSE_MILLIS = 100;
 
   /** The coordinator cannot send the path. The message says why. */
@@ -36,6 +34,7 @@ final class Download {
   }
 
   private final ByteStreams streams;
+  private final TransferWindow window;
   private final Predicate<Duration> giveUp;
   private long lastProgress = System.nanoTime();
   private long pauseMillis;
@@ -43,9 +42,11 @@ final class Download {
   /**
    * Creates a download.
    *
+   * @param window is shared by the downloads that may run at the same time
    * @param giveUp is asked often whether to stop, and is given the time since anything arrived
    */
-  Download(ByteStreams streams, Predicate<Duration> giveUp) {
+  Download(ByteStreams streams, TransferWindow window, Predicate<Duration> giveUp) {
+    this.window = window;
     this.streams = streams;
     this.giveUp = giveUp;
   }
@@ -65,54 +66,30 @@ final class Download {
               "%019d-%s",
               request.item() == null ? 0 : request.item().index(),
               UUID.randomUUID());
-      try {
-        FileRecord last = ask(id, request) ? receive(id, receiver) : null;
+      try (AnswerReader answer = new AnswerReader(streams, window, id, request, this::isGivenUp)) {
+        FileRecord last = receive(answer, receiver);
         if (last != null && last.kind() == FileRecord.Kind.ERROR) {
           throw new RefusedException(last.bytes().text());
         }
         if (last != null) {
           return last.kind() == FileRecord.Kind.END;
         }
+      } catch (GleanerException e) {
+        throw new IOException(e.getMessage(), e);
       } finally {
         receiver.reset();
-        // The replies are not awaited: the coordinator removes the streams of a silent worker.
-        var unusedRequest = streams.remove(FileRequest.requestStream(id));
-        var unusedAnswer = streams.remove(FileRequest.answerStream(id));
       }
       pause();
     }
   }
 
-  private boolean ask(String id, FileRequest request) throws IOException {
-    String name = FileRequest.requestStream(id);
-    return call(() -> streams.append(name, 0, request.encode(), "", MAX_WAITING_REQUEST_BYTES))
-            .end()
-        > 0;
-  }
-
   /** Returns the last record of the answer, or null if the answer was interrupted. */
-  private @Nullable FileRecord receive(String id, FileRecord.Receiver receiver) throws IOException {
-    String name = FileRequest.answerStream(id);
-    long offset = 0;
-    while (true) {
-      long from = offset;
-      ByteStreams.Slice slice = call(() -> streams.read(name, from, ByteStreams.MAX_PIECE_BYTES));
-      if (slice.bytes().size() == 0) {
-        if (pauseMillis == MAX_PAUSE_MILLIS
-            && call(() -> streams.drop(FileRequest.requestStream(id), 0)).end() == 0) {
-          return null;
-        }
-        pause();
-        continue;
-      }
-      if (slice.offset() != offset) {
-        return null;
-      }
-      offset = slice.end();
-      // Dropping first lets the coordinator send more while this piece is written.
-      call(() -> streams.drop(name, slice.end()));
-      for (ByteBuffer in = ByteBuffer.wrap(slice.bytes().array()); in.hasRemaining(); ) {
-        FileRecord record = FileRecord.readFrom(in);
+  private @Nullable FileRecord receive(AnswerReader answer, FileRecord.Receiver receiver)
+      throws IOException {
+    RecordBuffer records = new RecordBuffer();
+    for (Bytes bytes = answer.next(); bytes != null; bytes = answer.next()) {
+      records.add(bytes);
+      for (FileRecord record = records.next(); record != null; record = records.next()) {
         if (record.kind() != FileRecord.Kind.ERROR) {
           receiver.accept(record);
         }
@@ -122,19 +99,7 @@ final class Download {
       }
       progress();
     }
-  }
-
-  /** Makes a call, and repeats it while the ledger cannot be reached. */
-  private <T> T call(Supplier<CompletionStage<T>> request) throws IOException {
-    try {
-      T reply;
-      while ((reply = StreamReplies.await(request.get(), this::isGivenUp)) == null) {
-        pause();
-      }
-      return reply;
-    } catch (GleanerException e) {
-      throw new IOException(e.getMessage(), e);
-    }
+    return null;
   }
 
   private void progress() {

@@ -9,6 +9,7 @@ import io.gleaner.settings.SendSettings;
 import io.gleaner.transfer.CopyWriter;
 import io.gleaner.transfer.FileRequest;
 import io.gleaner.transfer.FileTree;
+import io.gleaner.transfer.TransferWindow;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.nio.file.Files;
@@ -40,7 +41,9 @@ public record FileFetcher(SendSettings settings, Path folder, Path temporary) {
    * refer to the copies. Throws a configuration error if the coordinator cannot read one.
    */
   public UnaryOperator<Bytes> fetchCommonFiles(ByteStreams streams) {
-    Download download = new Download(streams, silence -> silence.compareTo(START_PATIENCE) > 0);
+    Download download =
+        new Download(
+            streams, new TransferWindow(), silence -> silence.compareTo(START_PATIENCE) > 0);
     Map<SentPath, Path> moved = new LinkedHashMap<>();
     for (int position = 0; position < settings.files().size(); position++) {
       SentPath path = new SentPath(Bytes.utf8(settings.files().get(position)));

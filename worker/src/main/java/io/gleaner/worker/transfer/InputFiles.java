@@ -14,6 +14,7 @@ import io.gleaner.ledger.ByteStreams;
 import io.gleaner.transfer.CopyWriter;
 import io.gleaner.transfer.FileRequest;
 import io.gleaner.transfer.FileTree;
+import io.gleaner.transfer.TransferWindow;
 import io.gleaner.worker.handler.Assignment;
 import io.gleaner.worker.handler.Stopwatch;
 import java.io.IOException;
@@ -43,6 +44,7 @@ public final class InputFiles {
   private final FileFetcher fetcher;
   private final Supplier<ByteStreams> streams;
   private final SharedFiles sharedFiles;
+  private final TransferWindow window = new TransferWindow();
 
   /** For each copy in the working folder, the number of running attempts that use it. */
   private final Map<Path, Integer> users = new HashMap<>();
@@ -77,7 +79,8 @@ public final class InputFiles {
       BooleanSupplier stopped,
       Function<Assignment, AttemptOutcome> handler) {
     Copies copies =
-        new Copies(assignment, new Download(streams.get(), silence -> stopped.getAsBoolean()));
+        new Copies(
+            assignment, new Download(streams.get(), window, silence -> stopped.getAsBoolean()));
     try {
       Bytes item;
       try {

@@ -7,6 +7,7 @@ import io.gleaner.ledger.ByteStreams;
 import io.gleaner.settings.SendSettings;
 import io.gleaner.transfer.FileRecord;
 import io.gleaner.transfer.FileRequest;
+import io.gleaner.transfer.TransferWindow;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
@@ -27,7 +28,7 @@ public record SentVersions(SendSettings settings, Supplier<ByteStreams> streams)
     }
     Reply reply = new Reply();
     try {
-      new Download(streams.get(), silence -> stopped.getAsBoolean())
+      new Download(streams.get(), new TransferWindow(), silence -> stopped.getAsBoolean())
           .fetch(new FileRequest(item, position, FileRequest.VERSION_WANTED, true), reply);
     } catch (Download.RefusedException e) {
       // The attempt reports it when it fetches the file.

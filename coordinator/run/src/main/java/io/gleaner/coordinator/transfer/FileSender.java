@@ -24,7 +24,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -36,8 +35,10 @@ public final class FileSender implements AutoCloseable {
   /** Limits the memory that all answers take in Redis. */
   private static final long MAX_WAITING_BYTES = 48L << 20;
 
-  /** Limits how far one answer is ahead of its reader. */
-  private static final long WINDOW_BYTES = 2L << 20;
+  // An answer is ahead of its reader by an equal share of half that memory, within these limits.
+  // The upper one is twice what a worker has in flight, because its drops arrive a round trip late.
+  private static final long MIN_AHEAD_BYTES = 2L << 20;
+  private static final long MAX_AHEAD_BYTES = 8L << 20;
 
   /** Limits the open files and the pieces in memory. Further requests wait. */
   private static final int MAX_ANSWERS = 64;
@@ -102,7 +103,7 @@ public final class FileSender implements AutoCloseable {
 
   /** Gives each request one turn, and returns whether anything was sent. */
   boolean serveOnce(long now) {
-    Set<String> requests = list(FileRequest.REQUESTS).keySet();
+    Map<String, State> requests = list(FileRequest.REQUESTS);
     if (requests.isEmpty() && transfers.isEmpty()) {
       return false;
     }
@@ -110,9 +111,9 @@ public final class FileSender implements AutoCloseable {
     // These are left over from an earlier coordinator, or from a worker that has given up.
     answers.keySet().stream().filter(id -> !transfers.containsKey(id)).forEach(this::abandon);
     List.copyOf(transfers.keySet()).stream()
-        .filter(id -> !requests.contains(id))
+        .filter(id -> !requests.containsKey(id))
         .forEach(this::abandon);
-    for (String id : requests) {
+    for (String id : requests.keySet()) {
       if (transfers.size() < MAX_ANSWERS
           && !transfers.containsKey(id)
           && !answers.containsKey(id)) {
@@ -121,7 +122,8 @@ public final class FileSender implements AutoCloseable {
     }
     boolean sent = false;
     for (String id : List.copyOf(transfers.keySet())) {
-      sent |= advance(id, answers.getOrDefault(id, new State(id, 0, 0, "")), now);
+      String report = Objects.requireNonNull(requests.get(id)).note();
+      sent |= advance(id, report, answers.getOrDefault(id, new State(id, 0, 0, "")), now);
     }
     return sent;
   }
@@ -183,11 +185,12 @@ public final class FileSender implements AutoCloseable {
   }
 
   /** Appends the next piece of an answer if there is room, and returns whether it did. */
-  private boolean advance(String id, State state, long now) {
+  private boolean advance(String id, String report, State state, long now) {
     Transfer transfer = Objects.requireNonNull(transfers.get(id));
     // A worker is not stalled while it waits for this sender.
     boolean waiting = state.start() == state.end() && transfer.piece.size() > 0;
-    if (state.start() != transfer.read || waiting) {
+    if (state.start() != transfer.read || !report.equals(transfer.report) || waiting) {
+      transfer.report = report;
       transfer.read = state.start();
       transfer.lastProgress = now;
     }
@@ -195,7 +198,8 @@ public final class FileSender implements AutoCloseable {
       abandon(id);
       return false;
     }
-    if (transfer.written - transfer.read >= WINDOW_BYTES) {
+    long share = Math.min(MAX_AHEAD_BYTES, MAX_WAITING_BYTES / 2 / transfers.size());
+    if (transfer.written - transfer.read >= Math.max(MIN_AHEAD_BYTES, share)) {
       return false;
     }
     if (transfer.piece.size() == 0) {
@@ -241,6 +245,9 @@ public final class FileSender implements AutoCloseable {
 
     /** The piece that is to be appended next, or empty if it has not been produced yet. */
     Bytes piece = Bytes.EMPTY;
+
+    /** The note of the request's stream, which the worker changes while bytes arrive. */
+    String report = "";
 
     long written;
     long read;

@@ -40,6 +40,7 @@ public final class Outputs {
 
   final ResultMemory memory;
   private final int inlineBytes;
+  private final int inlineFileBytes;
   private final long maxResult;
   private final AttemptStreams streams;
   private final Consumer<String> notices;
@@ -51,16 +52,19 @@ public final class Outputs {
    *
    * @param maxResult an attempt with more bytes than this fails for good
    * @param inlineBytes the most bytes that travel inside a result
+   * @param inlineFileBytes the most of those bytes that may be an --output file
    * @param notices is told when an output waits for a collector
    */
   public Outputs(
       long maxResult,
       int inlineBytes,
+      int inlineFileBytes,
       AttemptStreams streams,
       ResultMemory memory,
       Consumer<String> notices) {
     this.maxResult = maxResult;
     this.inlineBytes = inlineBytes;
+    this.inlineFileBytes = inlineFileBytes;
     this.streams = streams;
     this.memory = memory;
     this.notices = notices;
@@ -74,7 +78,7 @@ public final class Outputs {
             () -> {
               throw new IllegalStateException("no output is large enough for a stream");
             });
-    return new Outputs(maxResult, maxResult, none, new ResultMemory(), notice -> {});
+    return new Outputs(maxResult, maxResult, maxResult, none, new ResultMemory(), notice -> {});
   }
 
   /** Returns the maximum size of a result in bytes. */
@@ -161,7 +165,7 @@ public final class Outputs {
         error = String.format(Locale.ROOT, error, size + ran.outputSize(), maxResult);
         return watch.rejected(ran, Kind.FAILED_FOR_GOOD, error);
       }
-      if (size + ran.output().size() <= inlineBytes) {
+      if (size <= inlineFileBytes && size + ran.output().size() <= inlineBytes) {
         memory.admit(size, stopped);
         Bytes content = OutputBuffer.read(Channels.newInputStream(file), (int) size);
         return ran.with(new OutputFile(name, content));

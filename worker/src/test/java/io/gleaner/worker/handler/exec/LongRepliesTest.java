@@ -107,7 +107,8 @@ class LongRepliesTest {
 
   private ExecSettings settings(long maxResult) {
     AttemptStreams streams = new AttemptStreams(new AttemptFolder(folder), MemoryByteStreams::new);
-    Outputs outputs = new Outputs(maxResult, INLINE, streams, new ResultMemory(), notice -> {});
+    Outputs outputs =
+        new Outputs(maxResult, INLINE, INLINE, streams, new ResultMemory(), notice -> {});
     return new ExecSettings(
         Streams.WORKER, null, Duration.ofMillis(500), outputs, Set.of(), Duration.ZERO, null);
   }

@@ -127,7 +127,7 @@ class OutputsTest {
 
   private Outputs outputs(long limit, @Nullable AttemptFolder disk) {
     return new Outputs(
-        limit, INLINE, new AttemptStreams(disk, () -> streams), memory, notices::add);
+        limit, INLINE, INLINE, new AttemptStreams(disk, () -> streams), memory, notices::add);
   }
 
   private AttemptOutcome deliver(Outputs outputs, Bytes bytes) {

@@ -18,6 +18,7 @@ import io.gleaner.item.Columns;
 import io.gleaner.item.WorkItem;
 import io.gleaner.ledger.AttemptOutcome;
 import io.gleaner.ledger.AttemptOutcome.Kind;
+import io.gleaner.ledger.DistantStreams;
 import io.gleaner.ledger.MemoryLedgerServer;
 import io.gleaner.process.DaemonThreads;
 import io.gleaner.settings.SendSettings;
@@ -160,8 +161,28 @@ class SentFilesTest {
 
     assertThat(outcome.kind()).isEqualTo(Kind.DONE);
     assertThat(lost).isTrue();
-    assertThat(server.streams().mostWaiting()).isLessThan(4 << 20);
+    assertThat(server.streams().mostWaiting()).isLessThan(10 << 20);
     assertThat(filesInScratch()).isEmpty();
+  }
+
+  @Test
+  void aFolderArrivesWholeAlthoughReadsInFlightAreLost() throws IOException {
+    Random random = new Random(3);
+    List<String> names = List.of("0", "2000", "70000", "1500000");
+    for (String name : names) {
+      byte[] content = new byte[Integer.parseInt(name)];
+      random.nextBytes(content);
+      Files.write(write("data/" + name, ""), content);
+    }
+    DistantStreams line = new DistantStreams(server.streams());
+
+    common("data").fetchCommonFiles(line);
+
+    assertThat(line.losses()).isPositive();
+    for (String name : names) {
+      assertThat(Files.mismatch(scratch.resolve("data/" + name), run.resolve("data/" + name)))
+          .isEqualTo(-1);
+    }
   }
 
   @Test

@@ -7,6 +7,7 @@ import io.gleaner.coordinator.job.session.LedgerCalls;
 import io.gleaner.coordinator.job.session.MemoryServers;
 import io.gleaner.disk.AttemptFolder;
 import io.gleaner.ledger.ByteStreams;
+import io.gleaner.ledger.DistantStreams;
 import io.gleaner.ledger.MemoryByteStreams;
 import io.gleaner.transfer.StreamSender;
 import java.io.IOException;
@@ -100,6 +101,21 @@ class StreamTransferTest {
         .isBetween(
             StreamSender.MAX_WAITING_BYTES,
             StreamSender.MAX_WAITING_BYTES + ByteStreams.MAX_PIECE_BYTES);
+    assertThat(Files.mismatch(disk.file(STREAM), file)).isEqualTo(-1);
+  }
+
+  @Test
+  void aFileArrivesWholeAlthoughPiecesInFlightAreLost() throws IOException {
+    Path file = randomFile(2_000_000);
+    AttemptFolder disk = newDisk();
+    StreamReceiver receiver = new StreamReceiver(calls, disk);
+    DistantStreams line = new DistantStreams(streams);
+
+    try (FileChannel channel = FileChannel.open(file)) {
+      new StreamSender(line).send(STREAM, channel, () -> false, time -> receiver.receiveBriefly());
+    }
+
+    assertThat(line.losses()).isPositive();
     assertThat(Files.mismatch(disk.file(STREAM), file)).isEqualTo(-1);
   }
 
