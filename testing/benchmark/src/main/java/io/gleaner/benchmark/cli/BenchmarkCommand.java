@@ -173,9 +173,7 @@ final class BenchmarkCommand implements Callable<Integer> {
             Facts.now(
                 how,
                 measure.usesServers() ? serverVersions : versions,
-                measure == Measure.SSH || measure == Measure.UNEVEN || measure.usesServers()
-                    ? MachineLoad.NONE
-                    : load));
+                measure.usesHosts() || measure.usesServers() ? MachineLoad.NONE : load));
     Contenders.note(measure, site).ifPresent(facts::add);
     return facts;
   }

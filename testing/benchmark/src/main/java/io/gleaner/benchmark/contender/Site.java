@@ -46,7 +46,7 @@ public final class Site {
       split = ",",
       paramLabel = "HOST",
       description =
-          "Two hosts for the measure ssh, the first without Java and the second with it. To use"
+          "Two hosts for the measures on SSH, the first without Java and the second with it. To use"
               + " hosts on this machine instead, run as root with --test-hosts as the first option.")
   private List<String> sshHosts = List.of();
 
@@ -196,6 +196,10 @@ public final class Site {
   /** Returns a folder that was built or fetched for the benchmark. */
   Path built(String name) {
     return root.resolve("testing/benchmark/target").resolve(name);
+  }
+
+  Path rig(String name) {
+    return root.resolve("testing/rigs").resolve(name);
   }
 
   String python() {

@@ -37,6 +37,17 @@ Gleaner's first run is not timed. The peers' outputs are created directly, so Sn
   SSH(
       "SSH hosts",
       "The last rows run one item on one host, and are timed until the result is printed. A new host does not have Gleaner's files yet."),
+  DISTANCE(
+      "Idle slots on a distant host",
+"""
+`testing/rigs/line` adds 40 ms each way to the connection to one SSH host. \
+The figure is the mean time from one start in a slot to the next, less the item's 0.2 s, in round trips of 80 ms. It includes the time that starting the commands takes. \
+The targets are at most 1.5 without files, and 3 with them."""),
+  TRANSFER(
+      "Files to and from a distant host",
+"""
+One file of random bytes travels over the line of the previous section. Both times leave out the login. \
+Gleaner's is the time between two commands in one slot, and that of `scp` is what it needs beyond its time for a tiny file. The target is a ratio of at least 0.7."""),
   UNEVEN(
       "Uneven items",
 """
@@ -81,6 +92,9 @@ Without sizes, eight items run. With the sizes of the previous section, as many 
   /** The number of lists of {@link #UNEVEN}. */
   public static final int UNEVEN_SEEDS = 5;
 
+  /** The delay that {@link #DISTANCE} and {@link #TRANSFER} add, both ways together. */
+  public static final int ROUND_TRIP_MILLIS = 80;
+
   private static final int SHORT_RUN_FACTOR = 5;
 
   private final String title;
@@ -101,9 +115,27 @@ Without sizes, eight items run. With the sizes of the previous section, as many 
     return method;
   }
 
-  /** Returns true if the report shows milliseconds instead of seconds. */
-  public boolean inMilliseconds() {
-    return this == LATENCY;
+  /** Returns the unit in which the report shows times. */
+  public String unit() {
+    return switch (this) {
+      case LATENCY -> "ms";
+      case DISTANCE -> "round trips";
+      default -> "s";
+    };
+  }
+
+  /** Returns how many of the {@link #unit} make a second. */
+  public double unitsPerSecond() {
+    return switch (this) {
+      case LATENCY -> 1_000;
+      case DISTANCE -> 1_000.0 / ROUND_TRIP_MILLIS;
+      default -> 1;
+    };
+  }
+
+  /** Returns true if the measure runs items on SSH hosts. */
+  public boolean usesHosts() {
+    return this == SSH || this == DISTANCE || this == TRANSFER || this == UNEVEN;
   }
 
   /** Returns true if the measure runs on a RabbitMQ and a Redis that the benchmark has started. */

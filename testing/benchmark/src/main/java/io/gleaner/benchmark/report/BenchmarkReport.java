@@ -65,8 +65,8 @@ A figure after > is a lower bound, from a run that was stopped at its time limit
   /** Returns the table that compares Gleaner's times with those of its peers. */
   public static String table(Measure measure, List<Race> races) {
     List<String> lines = new ArrayList<>();
-    String unit = measure.inMilliseconds() ? "ms" : "s";
-    int unitsPerSecond = measure.inMilliseconds() ? 1_000 : 1;
+    String unit = measure.unit();
+    double unitsPerSecond = measure.unitsPerSecond();
     lines.add(row("Work", "Peer", "Gleaner, " + unit, "Peer, " + unit, "Peer's time ÷ Gleaner's"));
     lines.add("|---|---|---|---|---|");
     for (Race race : races) {
@@ -83,7 +83,7 @@ A figure after > is a lower bound, from a run that was stopped at its time limit
     return String.join("\n", lines);
   }
 
-  private static String time(Entry entry, int unitsPerSecond) {
+  private static String time(Entry entry, double unitsPerSecond) {
     return entry.absent() != null
         ? entry.absent()
         : show(
