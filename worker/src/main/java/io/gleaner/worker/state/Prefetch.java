@@ -65,7 +65,7 @@ record Prefetch(
   private static final long MAX_SUPPLIED_LINGER_MILLIS = 50;
 
   private static final long NANOS_PER_MICRO = 1_000;
-  private static final long NANOS_PER_MILLI = 1_000_000;
+  static final long NANOS_PER_MILLI = 1_000_000;
 
   /**
    * Returns a copy whose averages include {@code items} finished items, which took {@code micros}

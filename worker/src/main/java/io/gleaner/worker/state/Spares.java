@@ -1,7 +1,6 @@
 package io.gleaner.worker.state;
 
 import io.gleaner.worker.state.InFlightItem.Step;
-import java.util.concurrent.TimeUnit;
 
 /**
  * Lets a worker that is far from its servers hold spares, which are deliveries that it has not
@@ -49,7 +48,7 @@ final class Spares {
       return;
     }
     int current = draft.distance.spares();
-    long itemMillis = TimeUnit.NANOSECONDS.toMillis(prefetch.meanNanos());
+    long itemMillis = prefetch.meanNanos() / Prefetch.NANOS_PER_MILLI;
     // Two limits keep items of about this length from switching the spares on and off.
     if (itemMillis > maxWaitMillis(draft) / (current > 0 ? 2 : 3)) {
       draft.distance.wantNoSpares();
@@ -67,7 +66,7 @@ final class Spares {
     long perRound = (long) draft.slots() + prefetch.ahead();
     long roundTrip = draft.distance.roundTripMillis();
     long workNanos = prefetch.meanNanos() * perMessage * perRound / draft.slots();
-    long roundMillis = roundTrip + TimeUnit.NANOSECONDS.toMillis(workNanos);
+    long roundMillis = roundTrip + workNanos / Prefetch.NANOS_PER_MILLI;
     long rounds = (REFILL_ROUND_TRIPS * roundTrip + roundMillis - 1) / roundMillis;
     long fitting = Long.highestOneBit(Prefetch.MAX_BYTES / Math.max(1, prefetch.meanBytes()));
     long max = Math.min(fitting, Integer.highestOneBit(prefetch.maxSingleItems(draft.slots())));
