@@ -24,6 +24,7 @@ import io.gleaner.reconnect.ServerWait;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
@@ -69,7 +70,7 @@ public record JobLocator(
    */
   public void use(JobName job, Consumer<JobServers> work) {
     while (true) {
-      try (JobServers servers = retryWhileLocked(COMMAND_LOCK_TIMEOUT, () -> find(job))) {
+      try (JobServers servers = awaitAccess(job)) {
         try {
           work.accept(servers);
           return;
@@ -116,6 +117,7 @@ public record JobLocator(
     }
     return retryWhileLocked(
         RUN_LOCK_TIMEOUT,
+        owner -> false,
         () -> ClusterServers.areNeededBy(backend) ? deploy(job, backend, stop) : start(job, stop));
   }
 
@@ -173,12 +175,30 @@ public record JobLocator(
     return new RedisData(folder).exists();
   }
 
-  private static JobServers retryWhileLocked(Duration timeout, Supplier<JobServers> open) {
+  private JobServers awaitAccess(JobName job) {
+    try {
+      return retryWhileLocked(
+          COMMAND_LOCK_TIMEOUT,
+          owner -> new RemoteRun(folder(job)).staysOutOfReach(owner),
+          () -> find(job));
+    } catch (FolderInUseException e) {
+      throw new RunElsewhereException(folder(job), e.elsewhere().orElseThrow(() -> e), e);
+    }
+  }
+
+  /**
+   * Gives up after the timeout, or at once for an owner on another node that is {@code lasting}.
+   */
+  private static JobServers retryWhileLocked(
+      Duration timeout, Predicate<Owner> lasting, Supplier<JobServers> open) {
     StopSignal deadline = null;
     while (true) {
       try {
         return open.get();
       } catch (FolderInUseException e) {
+        if (e.elsewhere().filter(lasting).isPresent()) {
+          throw e;
+        }
         if (deadline == null) {
           // The first try does not count, because it may have waited for a silent owner.
           deadline = new StopSignal(timeout);
@@ -191,14 +211,16 @@ public record JobLocator(
   }
 
   /**
-   * Returns the first of: the configured servers, those of the Job's run on this machine, those of
-   * the local coordinator if the Job was applied to it, and new ones on an earlier run's data.
+   * Returns the first of: the configured servers, those of the Job's run here or on another node,
+   * those of the local coordinator if the Job was applied to it, and new ones on an earlier run's
+   * data.
    */
   private JobServers find(JobName job) {
     StateFolder folder = folder(job);
     return configured
         .map(endpoints -> remote(job, endpoints))
         .or(() -> running(job, folder))
+        .or(() -> new RemoteRun(folder).reach(caller))
         .or(
             () ->
                 running(job, ControlPlane.folder(caller.env()))

@@ -8,6 +8,7 @@ import io.gleaner.coordinator.cli.context.CliContext;
 import io.gleaner.coordinator.cli.context.CommonOptions;
 import io.gleaner.coordinator.cli.context.Interruption;
 import io.gleaner.coordinator.cli.context.Preloading;
+import io.gleaner.coordinator.cli.context.RemoteCommand;
 import io.gleaner.coordinator.cli.kubectl.ApplyCommand;
 import io.gleaner.coordinator.cli.kubectl.CoordinatorCommand;
 import io.gleaner.coordinator.cli.kubectl.DeleteCommand;
@@ -27,6 +28,7 @@ import io.gleaner.coordinator.cli.manage.SuspendCommand;
 import io.gleaner.coordinator.cli.manage.TopCommand;
 import io.gleaner.coordinator.cli.run.FillCommand;
 import io.gleaner.coordinator.cli.run.RunCommand;
+import io.gleaner.coordinator.control.RunElsewhereException;
 import io.gleaner.coordinator.input.KeyColumn;
 import io.gleaner.coordinator.owner.StateLock;
 import io.gleaner.coordinator.service.manifest.Spelling;
@@ -141,9 +143,18 @@ public final class GleanerMain {
         .setErr(new PrintWriter(context.err(), true, StandardCharsets.UTF_8))
         .setExecutionStrategy(parsed -> execute(parsed, context))
         .setParameterExceptionHandler((e, args) -> refuse(e, context))
-        .setExecutionExceptionHandler(
-            (e, command, parsed) ->
-                context.tell(e, command.getParseResult().hasMatchedOption("--verbose")).code());
+        .setExecutionExceptionHandler((e, command, parsed) -> fail(e, command, context));
+  }
+
+  private static int fail(Exception error, CommandLine command, CliContext context) {
+    ParseResult parsed = command.getParseResult();
+    ExitCode code = context.tell(error, parsed.hasMatchedOption("--verbose"));
+    // The arguments of a dry run may hold secrets.
+    if (error instanceof RunElsewhereException elsewhere
+        && !command.getCommandName().equals("run")) {
+      RemoteCommand.suggest(context, elsewhere, parsed.originalArgs());
+    }
+    return code.code();
   }
 
   private static int execute(ParseResult parsed, CliContext context) {

@@ -205,6 +205,7 @@ final class RunPipeline {
         new PollingLoop(session, stop, polled, owner::workerNotice).scaledBy(scaling);
     loop = running;
     try (LogCollector logs = LogCollector.start(session, job.files());
+        ProgressNotes notes = ProgressNotes.start(job.files(), running::seen);
         WorkerPool workers = backend.start(job, running)) {
       pool = workers;
       scaling.restore(workers);

@@ -95,6 +95,12 @@ final class TestCluster {
                 .formatted(preparation, arguments));
   }
 
+  /** Gives each host its own lock files in a Job's state folder. */
+  void useLocalLocks(String job) {
+    String unused =
+        here("\"$0\" local-locks \"$1\"", folder.resolve("state/gleaner/jobs/" + job).toString());
+  }
+
   /** Kills the run with SIGKILL, and waits until it is gone. */
   void kill() {
     String unused = sh("kill -9 $(cat pid)");

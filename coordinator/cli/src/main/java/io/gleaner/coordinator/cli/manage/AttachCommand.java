@@ -12,6 +12,7 @@ import io.gleaner.coordinator.concurrent.StopSignal;
 import io.gleaner.coordinator.control.JobAttachment;
 import io.gleaner.coordinator.control.JobServers;
 import io.gleaner.coordinator.control.ResultReader;
+import io.gleaner.coordinator.control.RunElsewhereException;
 import io.gleaner.coordinator.control.Verdict;
 import io.gleaner.coordinator.job.session.JobFiles;
 import io.gleaner.coordinator.job.session.JobSession;
@@ -72,6 +73,9 @@ public final class AttachCommand extends CommonOptions implements Callable<Integ
           .code();
     } catch (GleanerException e) {
       progress.end();
+      if (e instanceof RunElsewhereException && !options.hasClient()) {
+        throw e;
+      }
       ExitCode code = context.tell(e, verbose);
       Path log = folder(job).file(Handover.LOG);
       if (Files.exists(log) && !(e instanceof OutputClosedException)) {

@@ -4,12 +4,15 @@ import io.gleaner.config.Endpoints;
 import io.gleaner.config.JobName;
 import io.gleaner.config.StateFolder;
 import io.gleaner.coordinator.cli.context.ShellWords;
+import io.gleaner.coordinator.concurrent.Background;
 import io.gleaner.coordinator.control.JobLocator;
 import io.gleaner.coordinator.embedded.EmbeddedServers;
 import io.gleaner.coordinator.input.ItemDigest;
 import io.gleaner.coordinator.job.session.JobFiles;
+import io.gleaner.coordinator.job.session.LastProgress;
 import io.gleaner.coordinator.job.session.LastSeen;
 import io.gleaner.coordinator.owner.FolderInUseException;
+import io.gleaner.coordinator.owner.Ownership;
 import io.gleaner.coordinator.service.display.Ages;
 import io.gleaner.coordinator.service.display.Table;
 import io.gleaner.failure.GleanerException;
@@ -24,35 +27,88 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.Future;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Lists the Jobs that have a state folder on this machine. A running Job's state comes from its
- * servers, and any other's from the note that its last run left. Listing upgrades no Job, and
- * starts servers only for folders of release c732534, which left no note.
+ * servers, or from its noted progress if it runs on another node, and any other's from the note
+ * that its last run left. Listing upgrades no Job, and starts servers only for folders of release
+ * c732534, which left no note.
  */
 public record JobList(Map<String, String> env, Optional<Endpoints> configured) {
   private static final String CALL = "call";
   private static final String INTERRUPTED = LastSeen.INTERRUPTED;
   private static final String RUNNING = "Running";
   private static final LastSeen UNKNOWN = new LastSeen("Unknown", "-", 0);
+  private static final LastSeen STARTING = new LastSeen(RUNNING, "-", 0);
   private static final LastSeen KILLED = new LastSeen(INTERRUPTED, "-", 0);
 
-  Table table(long nowMillis) {
-    List<List<String>> rows = folders().stream().map(folder -> row(folder, nowMillis)).toList();
+  /**
+   * One Job of the list.
+   *
+   * @param whereabouts a sentence about the Job's owner, if that is on another node
+   */
+  record Entry(StateFolder folder, LastSeen seen, Optional<String> whereabouts) {}
+
+  List<Entry> entries() {
+    List<StateFolder> folders = folders();
+    // Each owner on another node may have to be watched for some seconds, so all are watched at
+    // once.
+    Map<StateFolder, Future<Ownership>> owners = new HashMap<>();
+    for (StateFolder folder : folders) {
+      if (Ownership.elsewhere(folder).isPresent()) {
+        owners.put(folder, Background.begin("owner", () -> Ownership.of(folder)));
+      }
+    }
+    return folders.stream().map(folder -> entry(folder, owners.get(folder))).toList();
+  }
+
+  private Entry entry(StateFolder folder, @Nullable Future<Ownership> elsewhere) {
+    Ownership ownership = elsewhere == null ? null : Background.result(elsewhere);
+    if (ownership instanceof Ownership.LiveElsewhere live) {
+      LastSeen seen =
+          LastProgress.read(folder, live.owner())
+              .map(LastProgress::listed)
+              .or(() -> known(folder))
+              .orElse(STARTING);
+      return new Entry(
+          folder,
+          seen,
+          Optional.of("job %s is in use by %s.".formatted(folder.job(), live.owner().describe())));
+    }
+    if (ownership instanceof Ownership.Silent silent) {
+      return new Entry(
+          folder,
+          known(folder).orElse(KILLED),
+          Optional.of(
+              "job %s belongs to %s, which is silent: it has died or is paused."
+                  .formatted(folder.job(), silent.owner().describe())));
+    }
+    return new Entry(
+        folder,
+        known(folder).orElseGet(() -> JobFiles.keepResults(folder) ? KILLED : withoutNotes(folder)),
+        Optional.empty());
+  }
+
+  static Table table(List<Entry> entries, long nowMillis) {
+    List<List<String>> rows =
+        entries.stream().map(it -> row(it.folder(), it.seen(), nowMillis)).toList();
     return new Table(List.of("NAME", "STATUS", "DONE", "AGE"), 0, rows);
   }
 
   /** Returns the names of the Jobs that are running or suspended. */
   List<String> running() {
-    return folders().stream()
-        .filter(folder -> Set.of(RUNNING, "Suspended").contains(seen(folder).status()))
-        .map(folder -> folder.job().value())
+    return entries().stream()
+        .filter(it -> Set.of(RUNNING, "Suspended").contains(it.seen().status()))
+        .map(it -> it.folder().job().value())
         .toList();
   }
 
@@ -90,12 +146,11 @@ public record JobList(Map<String, String> env, Optional<Endpoints> configured) {
     }
   }
 
-  private LastSeen seen(StateFolder folder) {
+  private Optional<LastSeen> known(StateFolder folder) {
     return EmbeddedServers.find(folder)
         .or(() -> JobLocator.hasEmbeddedData(folder) ? Optional.empty() : configured)
         .flatMap(servers -> ask(servers, folder))
-        .or(() -> LastSeen.read(folder))
-        .orElseGet(() -> JobFiles.keepResults(folder) ? KILLED : withoutNotes(folder));
+        .or(() -> LastSeen.read(folder));
   }
 
   /** Release c732534 left only the ledger's data, or nothing if the servers were configured. */
@@ -115,14 +170,13 @@ public record JobList(Map<String, String> env, Optional<Endpoints> configured) {
       }
       return seen;
     } catch (FolderInUseException e) {
-      return new LastSeen(RUNNING, "-", 0);
+      return STARTING;
     } catch (GleanerException e) {
       return UNKNOWN;
     }
   }
 
-  private List<String> row(StateFolder folder, long nowMillis) {
-    LastSeen seen = seen(folder);
+  private static List<String> row(StateFolder folder, LastSeen seen, long nowMillis) {
     Duration age = Duration.ofMillis(nowMillis - seen.openedAt());
     String shown = seen.openedAt() == 0 ? "-" : Ages.human(age);
     String done = seen.done() + (folder.remembersCalls() ? " (latest run)" : "");

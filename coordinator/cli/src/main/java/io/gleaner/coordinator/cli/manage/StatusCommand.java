@@ -1,19 +1,23 @@
 package io.gleaner.coordinator.cli.manage;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.gleaner.config.JobName;
 import io.gleaner.coordinator.backend.kubernetes.Cluster.ClusterJobState;
 import io.gleaner.coordinator.cli.backend.kubernetes.AppliedCluster;
 import io.gleaner.coordinator.cli.backend.kubernetes.ClusterOptions;
 import io.gleaner.coordinator.cli.context.CommonOptions;
+import io.gleaner.coordinator.cli.context.RemoteCommand;
 import io.gleaner.coordinator.concurrent.StopSignal;
 import io.gleaner.coordinator.control.JobServers;
+import io.gleaner.coordinator.control.RunElsewhereException;
 import io.gleaner.coordinator.job.session.JobFiles;
+import io.gleaner.coordinator.job.session.LastProgress;
 import io.gleaner.coordinator.job.session.QueueAccess;
 import io.gleaner.coordinator.lifecycle.LostHosts;
+import io.gleaner.coordinator.owner.Ownership;
 import io.gleaner.coordinator.plan.ListCounts;
 import io.gleaner.coordinator.service.display.Table;
 import io.gleaner.coordinator.service.objects.Kind;
@@ -60,12 +64,18 @@ public final class StatusCommand extends CommonOptions implements Runnable {
   @Override
   public void run() {
     if (job != null) {
-      locator().reading().use(job, this::show);
+      try {
+        locator().reading().use(job, this::show);
+      } catch (RunElsewhereException e) {
+        showLastProgress(job, e);
+      }
       return;
     }
     require(format != Format.JSON, "-o json is for one job: give its name.");
     JobList jobs = new JobList(context.env(), endpoints());
-    context.print(jobs.table(System.currentTimeMillis()).text(true, true, ""));
+    List<JobList.Entry> entries = jobs.entries();
+    context.print(JobList.table(entries, System.currentTimeMillis()).text(true, true, ""));
+    entries.forEach(entry -> entry.whereabouts().ifPresent(context::say));
   }
 
   private void show(JobServers servers) {
@@ -74,17 +84,15 @@ public final class StatusCommand extends CommonOptions implements Runnable {
       servers.requireNotApplied("get", Kind.JOB, Kind.CRON_JOB);
     }
     require(summary.isPresent(), "There is no job %s in this ledger.".formatted(job));
-    ObjectNode figures = figures(summary.get());
+    ObjectNode figures = new JsonMapper().valueToTree(LastProgress.figuresOf(summary.get()));
     addCluster(figures, servers);
     addQueue(figures, servers);
     addWorkers(figures, summary.get());
+    Ownership.elsewhere(servers.folder()).ifPresent(owner -> figures.put("node", owner.node()));
     ListCounts counts = new JobFiles(servers.folder(), summary.get().uid()).counts(summary.get());
-    boolean json = format == Format.JSON;
-    context.print(
-        json
-            ? figures.toPrettyString() + "\n"
-            : table(figures, counts, Texts.status(summary.get())));
-    if (!json) {
+    boolean silent = servers.areCopied() && !summary.get().ended();
+    print(figures, counts, silent ? "Silent" : Texts.status(summary.get()));
+    if (format != Format.JSON) {
       LostHosts.describe(summary.get()).forEach(context::say);
       if (servers.folder().remembersCalls()) {
         context.say(
@@ -93,18 +101,22 @@ public final class StatusCommand extends CommonOptions implements Runnable {
     }
   }
 
-  private static ObjectNode figures(JobSummary job) {
-    ObjectNode json = JsonNodeFactory.instance.objectNode();
-    json.put("job", job.job()).put("uid", job.uid());
-    json.put("phase", job.view().phase().text()).put("reason", job.view().reason());
-    json.put("total", job.total() < 0 ? null : job.total()).put("filled", job.filled());
-    json.put("done", job.done()).put("failed", job.failed()).put("running", job.running());
-    json.put("waiting", job.waiting()).put("retries", job.retries());
-    json.put("waitingResults", job.waitingResults());
-    json.put("waitingResultBytes", job.waitingResultBytes());
-    json.put("quiescent", job.view().quiescent()).put("suspended", job.view().suspended());
-    json.put("finishing", job.view().draining()).put("cancelled", job.cancelled());
-    return json.put("leader", job.leader());
+  /** Shows what a run that is out of reach has noted, which lacks its queue and its workers. */
+  private void showLastProgress(JobName name, RunElsewhereException run) {
+    LastProgress last = run.progress().orElseThrow(() -> run);
+    ObjectNode figures = new JsonMapper().valueToTree(last.figures());
+    figures.putNull("queue").putArray("workers");
+    figures.put("node", run.owner().node()).put("reachable", false);
+    print(figures, last.counts(), last.status());
+    if (format != Format.JSON) {
+      context.say(run.getMessage() + " This is the progress that it has last noted.");
+      RemoteCommand.suggest(context, run, List.of("status", name.value()));
+    }
+  }
+
+  private void print(ObjectNode figures, ListCounts counts, String status) {
+    context.print(
+        format == Format.JSON ? figures.toPrettyString() + "\n" : table(figures, counts, status));
   }
 
   private static void addWorkers(ObjectNode json, JobSummary job) {
@@ -161,8 +173,11 @@ public final class StatusCommand extends CommonOptions implements Runnable {
   private static String table(ObjectNode job, ListCounts counts, String status) {
     List<List<String>> rows = new ArrayList<>();
     rows.add(List.of("job", job.path("job").asText()));
+    if (job.has("node")) {
+      rows.add(List.of("node", job.path("node").asText()));
+    }
     String phase = job.path("phase").asText();
-    boolean stands = Set.of("Suspended", "Interrupted").contains(status);
+    boolean stands = Set.of("Suspended", "Interrupted", "Silent").contains(status);
     String reason = stands ? status.toLowerCase(Locale.ROOT) : job.path("reason").asText();
     if (job.path("finishing").asBoolean()) {
       reason = "finishing its running items, then suspended";
@@ -193,6 +208,11 @@ public final class StatusCommand extends CommonOptions implements Runnable {
     if (job.has("cluster")) {
       rows.add(List.of("cluster", job.path("cluster").asText()));
     }
+    String summary = new Table(List.of("", ""), 0, rows).text(false, true, "");
+    return job.path("reachable").asBoolean(true) ? summary + "\n" + workerTable(job) : summary;
+  }
+
+  private static String workerTable(ObjectNode job) {
     List<String> columns = List.of("id", "host", "pid", "state", "done", "running");
     List<List<String>> workers = new ArrayList<>();
     for (JsonNode worker : job.path("workers")) {
@@ -203,8 +223,6 @@ public final class StatusCommand extends CommonOptions implements Runnable {
       workers.add(columns.stream().map(column -> shown.path(column).asText()).toList());
     }
     List<String> heads = List.of("WORKER", "HOST", "PID", "STATE", "DONE", "RUNNING");
-    return new Table(List.of("", ""), 0, rows).text(false, true, "")
-        + "\n"
-        + new Table(heads, 0, workers).text(true, true, "");
+    return new Table(heads, 0, workers).text(true, true, "");
   }
 }

@@ -30,6 +30,7 @@ class JobListTest {
   }
 
   private static String list(Map<String, String> env) {
-    return new JobList(env, Optional.empty()).table(120_000).text(true, true, "");
+    return JobList.table(new JobList(env, Optional.empty()).entries(), 120_000)
+        .text(true, true, "");
   }
 }

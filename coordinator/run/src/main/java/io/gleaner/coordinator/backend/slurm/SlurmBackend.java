@@ -10,6 +10,7 @@ import io.gleaner.coordinator.backend.WorkerPool;
 import io.gleaner.coordinator.backend.bundle.ProgramBundle;
 import io.gleaner.coordinator.backend.slurm.command.SlurmCommands;
 import io.gleaner.coordinator.backend.slurm.folder.RunFolder;
+import io.gleaner.coordinator.backend.slurm.gateway.RunGateway;
 import io.gleaner.coordinator.backend.slurm.plan.Demand;
 import io.gleaner.coordinator.backend.slurm.plan.GroupPlanner;
 import io.gleaner.coordinator.backend.slurm.plan.NodePlanner;
@@ -66,6 +67,7 @@ public final class SlurmBackend implements WorkerBackend {
   private final SlurmCommands slurm;
   private final SbatchOptions options;
   private final Resources item;
+  private final RunGateway gateway = new RunGateway();
   private @Nullable SurroundingJob surrounding;
   private @Nullable Requeue requeue;
   private @Nullable String work;
@@ -203,6 +205,7 @@ public final class SlurmBackend implements WorkerBackend {
             job,
             new RunSetup.Worker(workersJob(), request.program(), workerOptions(), work(job)),
             settings,
+            gateway,
             slurm.env());
     Scheduler scheduler;
     Planner planner;
@@ -305,6 +308,7 @@ public final class SlurmBackend implements WorkerBackend {
 
   @Override
   public void close() {
+    gateway.close();
     if (requeue != null) {
       requeue.carryOut(notices);
     }

@@ -25,9 +25,12 @@ public record LastSeen(String status, String done, long openedAt) {
   private static final String FILE = "last-seen";
 
   public static LastSeen of(StateFolder folder, JobSummary job) {
-    ListCounts counts = new JobFiles(folder, job.uid()).counts(job);
+    return of(Texts.status(job), new JobFiles(folder, job.uid()).counts(job), job.openedAt());
+  }
+
+  static LastSeen of(String status, ListCounts counts, long openedAt) {
     String total = counts.total().isEmpty() ? "?" : Long.toString(counts.total().getAsLong());
-    return new LastSeen(Texts.status(job), counts.done() + "/" + total, job.openedAt());
+    return new LastSeen(status, counts.done() + "/" + total, openedAt);
   }
 
   public static LastSeen ofStopped(StoredJob job) {

@@ -33,8 +33,8 @@ import java.util.concurrent.TimeUnit;
  * key of this run before any of its bytes reach Redis.
  */
 public final class TlsGateway implements AutoCloseable {
-  private static final String KEY_FILE = "key.pem";
-  private static final String CERTIFICATE_FILE = "certificate.pem";
+  static final String KEY_FILE = "key.pem";
+  static final String CERTIFICATE_FILE = "certificate.pem";
   private static final int THREADS = 2;
 
   /**
@@ -73,16 +73,7 @@ public final class TlsGateway implements AutoCloseable {
       int port = listen(threads, address.toListenOn(), identity, target);
       List<Authority.Host> addresses =
           hosts.stream().map(host -> new Authority.Host(host, port)).toList();
-      String certificate = encoded(secrets.file(CERTIFICATE_FILE));
-      String uri =
-          "rediss://%s@%s?cacertfile=%s&certfile=%s&keyfile=%s"
-              .formatted(
-                  redis.getRawUserInfo(),
-                  Authority.place(addresses),
-                  certificate,
-                  certificate,
-                  encoded(secrets.file(KEY_FILE)));
-      return new TlsGateway(threads, addresses, URI.create(uri));
+      return new TlsGateway(threads, addresses, uriOf(redis, addresses, secrets));
     } catch (IOException | GeneralSecurityException e) {
       stop(threads);
       throw GleanerException.configuration(
@@ -129,6 +120,20 @@ public final class TlsGateway implements AutoCloseable {
       throw new IOException(bound.cause());
     }
     return ((InetSocketAddress) bound.channel().localAddress()).getPort();
+  }
+
+  /** Returns the URI by which a client with the key in this folder reaches Redis. */
+  static URI uriOf(URI redis, List<Authority.Host> addresses, StateFolder secrets) {
+    String certificate = encoded(secrets.file(CERTIFICATE_FILE));
+    String uri =
+        "rediss://%s@%s?cacertfile=%s&certfile=%s&keyfile=%s"
+            .formatted(
+                redis.getRawUserInfo(),
+                Authority.place(addresses),
+                certificate,
+                certificate,
+                encoded(secrets.file(KEY_FILE)));
+    return URI.create(uri);
   }
 
   private static String encoded(Path file) {

@@ -9,6 +9,7 @@ import io.gleaner.coordinator.backend.slurm.folder.LogFollower;
 import io.gleaner.coordinator.backend.slurm.folder.RunFolder;
 import io.gleaner.coordinator.backend.slurm.folder.ScriptReport;
 import io.gleaner.coordinator.backend.slurm.folder.WorkerRequest;
+import io.gleaner.coordinator.backend.slurm.gateway.RunGateway;
 import io.gleaner.coordinator.backend.slurm.gateway.TlsGateway;
 import io.gleaner.coordinator.backend.slurm.request.SbatchOptions;
 import io.gleaner.coordinator.backend.slurm.request.Shape;
@@ -69,21 +70,25 @@ public final class RunSetup {
 
   /** Opens the run's folder, and a gateway unless the user has configured servers. */
   public static RunSetup open(
-      OpenJob job, Worker worker, SlurmSettings settings, Map<String, String> env) {
+      OpenJob job,
+      Worker worker,
+      SlurmSettings settings,
+      RunGateway port,
+      Map<String, String> env) {
     RunFolder folder = RunFolder.open(job, worker.work(), settings.folder(), env);
     TlsGateway gateway = null;
     try {
       if (usesEmbeddedRedis(job)) {
-        gateway = TlsGateway.open(job.endpoints().ledger(), settings.address(), folder.files());
+        gateway =
+            port.open(
+                job.endpoints().ledger(), settings.address(), folder.files(), job.files().folder());
         folder.writeGateway(gateway.uri(), gateway.addresses());
       } else {
         folder.writeServers(job.endpoints());
       }
       return new RunSetup(job, worker, folder, gateway, settings.options());
     } catch (RuntimeException e) {
-      try (TlsGateway opened = gateway) {
-        folder.close(!folder.followsUnfinishedRun());
-      }
+      folder.close(!folder.followsUnfinishedRun());
       throw e;
     }
   }
@@ -173,13 +178,11 @@ public final class RunSetup {
   }
 
   /**
-   * Closes the gateway and the run's folder.
+   * Closes the run's folder.
    *
    * @param clean whether all allocations are known to be gone
    */
   void close(boolean clean) {
-    try (gateway) {
-      folder.close(clean);
-    }
+    folder.close(clean);
   }
 }

@@ -11,6 +11,7 @@ import io.gleaner.coordinator.backend.OpenJob;
 import io.gleaner.coordinator.backend.WorkerEnd;
 import io.gleaner.coordinator.backend.WorkerListener;
 import io.gleaner.coordinator.backend.slurm.TestJobs;
+import io.gleaner.coordinator.backend.slurm.gateway.RunGateway;
 import io.gleaner.coordinator.backend.slurm.plan.Demand;
 import io.gleaner.coordinator.backend.slurm.plan.Planner;
 import io.gleaner.coordinator.backend.slurm.pool.FakeScheduler.Job;
@@ -68,7 +69,7 @@ abstract class PoolFixture implements WorkerListener {
     Duration stopTime = Duration.ofSeconds(7);
     RunSetup.Worker worker =
         new RunSetup.Worker(TestJobs.stoppingWithin(stopTime), List.of("java"), List.of(), "work");
-    setup = RunSetup.open(job, worker, settings, Map.of());
+    setup = RunSetup.open(job, worker, settings, new RunGateway(), Map.of());
     if (setup.folder().workers().isEmpty()) {
       slurm = new FakeScheduler(setup.folder());
     }
