@@ -2,10 +2,10 @@ package io.gleaner.api;
 
 import io.gleaner.coordinator.backend.WorkerBackend;
 import io.gleaner.coordinator.backend.slurm.SlurmBackend;
-import io.gleaner.coordinator.backend.slurm.gateway.GatewayAddress;
 import io.gleaner.coordinator.backend.slurm.request.SbatchOptions;
 import io.gleaner.coordinator.backend.slurm.request.SlurmSettings;
 import io.gleaner.coordinator.controller.job.JobSpec;
+import io.gleaner.coordinator.gateway.GatewayAddress;
 import io.gleaner.worker.cli.WorkerMain;
 import java.io.File;
 import java.nio.file.Path;

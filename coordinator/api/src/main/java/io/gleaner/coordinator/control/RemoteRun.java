@@ -2,7 +2,7 @@ package io.gleaner.coordinator.control;
 
 import io.gleaner.config.Endpoints;
 import io.gleaner.config.StateFolder;
-import io.gleaner.coordinator.backend.slurm.gateway.GatewayNote;
+import io.gleaner.coordinator.gateway.GatewayNote;
 import io.gleaner.coordinator.job.session.LastProgress;
 import io.gleaner.coordinator.owner.Owner;
 import io.gleaner.coordinator.owner.Ownership;

@@ -1,7 +1,7 @@
 package io.gleaner.coordinator.backend.slurm;
 
-import io.gleaner.coordinator.backend.slurm.gateway.GatewayAddress;
 import io.gleaner.coordinator.backend.slurm.request.SlurmSettings;
+import io.gleaner.coordinator.gateway.GatewayAddress;
 import io.gleaner.coordinator.input.ItemFormat;
 import io.gleaner.coordinator.job.description.JobDescription;
 import io.gleaner.coordinator.job.description.JobPolicy;

@@ -1,6 +1,6 @@
 package io.gleaner.coordinator.backend.slurm.request;
 
-import io.gleaner.coordinator.backend.slurm.gateway.GatewayAddress;
+import io.gleaner.coordinator.gateway.GatewayAddress;
 import io.gleaner.failure.GleanerException;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -1,4 +1,4 @@
-package io.gleaner.coordinator.backend.slurm.gateway;
+package io.gleaner.coordinator.gateway;
 
 import io.netty.util.NetUtil;
 import java.io.ByteArrayInputStream;

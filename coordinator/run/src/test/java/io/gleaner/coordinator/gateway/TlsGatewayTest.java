@@ -1,4 +1,4 @@
-package io.gleaner.coordinator.backend.slurm.gateway;
+package io.gleaner.coordinator.gateway;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;

@@ -1,4 +1,4 @@
-package io.gleaner.coordinator.backend.slurm.gateway;
+package io.gleaner.coordinator.gateway;
 
 import io.gleaner.failure.GleanerException;
 import io.gleaner.process.ThisHost;
