@@ -6,6 +6,7 @@ import io.gleaner.settings.Converters;
 import io.gleaner.settings.WarnSignal;
 import io.gleaner.worker.runtime.Worker;
 import io.gleaner.worker.state.AllocationLimits;
+import java.nio.file.Path;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
@@ -43,6 +44,18 @@ final class AllocationOptions {
       description = "Fail an item for good if it runs for all of --time-limit without finishing.")
   private boolean failsOverlongItems;
 
+  @Option(
+      names = "--slurm-files",
+      hidden = true,
+      paramLabel = "PREFIX",
+      description =
+          "The path with which this worker's files begin in the folder of a run on Slurm.")
+  private @Nullable Path slurmFiles;
+
+  boolean isOnSlurm() {
+    return slurmFiles != null;
+  }
+
   void check() {
     refuseIf(
         timeLimit != null && timeLimit.isZero(),
@@ -64,6 +77,9 @@ final class AllocationOptions {
               preemptible,
               failsOverlongItems);
       worker.limit(warning == null ? limits : limits.warning(warning.lead()));
+    }
+    if (slurmFiles != null) {
+      new SlurmWatch(slurmFiles, timeLimit, worker::setTimeLeft, worker::setHandover).start();
     }
   }
 }

@@ -36,6 +36,9 @@ record OrphanDetector(
   private static final Duration FOREVER = Duration.ofNanos(Long.MAX_VALUE);
   private static final Duration PROBE_INTERVAL = Duration.ofSeconds(1);
 
+  /** The longest time between two probes of a worker that is running. */
+  private static final Duration MAX_ROUND = Duration.ofSeconds(10);
+
   /** The ledger answers a leader's request with this token by naming the real leader. */
   private static final long NOBODYS_TOKEN = -1;
 
@@ -88,6 +91,7 @@ record OrphanDetector(
     boolean wasAway = false;
     Duration leasesEnd = FOREVER;
     Future<LedgerReply> probe = null;
+    long lookedAt = seenAt;
     while (true) {
       Thread.sleep(intervalMillis);
       if (probe == null) {
@@ -95,13 +99,19 @@ record OrphanDetector(
       }
       Sight sight = look(probe);
       probe = sight == Sight.WAITING ? probe : null;
+      long now = System.nanoTime();
+      if (now - lookedAt > MAX_ROUND.toNanos()) {
+        // The worker itself was suspended, which says nothing about its run.
+        seenAt += now - lookedAt;
+      }
+      lookedAt = now;
       if (sight == Sight.LEADER || (sight == Sight.NO_LEADER && !needsLeader)) {
-        seenAt = System.nanoTime();
+        seenAt = now;
         leasesEnd = FOREVER;
       } else if (sight == Sight.NO_ANSWER && knownGone.getAsBoolean()) {
         return "The run that this worker joined is over, and its embedded servers have stopped.";
       }
-      Duration absence = Duration.ofNanos(System.nanoTime() - seenAt);
+      Duration absence = Duration.ofNanos(now - seenAt);
       boolean isAway = outlastsLeases && absence.toMillis() > PROBES_UNTIL_AWAY * intervalMillis;
       if (isAway != wasAway) {
         away.accept(isAway);

@@ -256,7 +256,8 @@ final class WorkerCommand implements Callable<Integer> {
             host != null
                 ? host
                 : PodEnvironment.read(PodEnvironment.NODE, worker, env).orElseGet(ThisHost::name),
-            localWorkers == null ? null : new LocalWorkers(localWorkers));
+            localWorkers == null ? null : new LocalWorkers(localWorkers),
+            allocation.isOnSlurm());
 
     return run.run(
             wait,

@@ -69,6 +69,7 @@ import org.jspecify.annotations.Nullable;
  * @param attempts see {@link AttemptStreams#folder}
  * @param local where the worker records itself if it runs beside its run and dies with it, or else
  *     null
+ * @param suspendable whether a batch system may suspend the worker together with its commands
  * @see WorkerSettings the other parameters
  */
 public record WorkerRun(
@@ -85,7 +86,8 @@ public record WorkerRun(
     boolean launched,
     @Nullable AttemptFolder attempts,
     String host,
-    @Nullable LocalWorkers local) {
+    @Nullable LocalWorkers local,
+    boolean suspendable) {
 
   /**
    * How long a launched worker tries to connect to an overloaded ledger. Its failure would count
@@ -127,7 +129,8 @@ public record WorkerRun(
         true,
         attempts,
         ThisHost.name(),
-        local);
+        local,
+        /* suspendable= */ false);
   }
 
   /**
@@ -289,10 +292,17 @@ public record WorkerRun(
 
   private LeaseTerms leaseTerms() {
     Duration max = handling.values().getOrNull(JobSettings.MAX_LEASE);
-    LeaseTerms.Expiry ofLocal =
-        handling.classpath() == null ? LeaseTerms.Expiry.PAUSE : LeaseTerms.Expiry.ASK_AFTER_PAUSE;
-    return new LeaseTerms(
-        max == null ? 0 : max.toMillis(), local == null ? LeaseTerms.Expiry.STOP : ofLocal);
+    return new LeaseTerms(max == null ? 0 : max.toMillis(), expiry());
+  }
+
+  private LeaseTerms.Expiry expiry() {
+    if (local == null && !suspendable) {
+      return LeaseTerms.Expiry.STOP;
+    }
+    if (handling.classpath() != null) {
+      return LeaseTerms.Expiry.ASK_AFTER_PAUSE;
+    }
+    return suspendable ? LeaseTerms.Expiry.PAUSE_AFTER_SUSPENSION : LeaseTerms.Expiry.PAUSE;
   }
 
   /** Prepares the guard and returns the queue's consumer, once the Job's spec is known. */

@@ -42,6 +42,9 @@ public final class Worker {
    */
   private static final int POLLS_BEFORE_WARNING = 10;
 
+  /** A step that is later than this shows that the worker was not running. */
+  private static final long MAX_LATENESS_MILLIS = 3_000;
+
   private final WorkerMachine machine;
   private final List<WorkerEvent> arrived = new ArrayList<>();
   private final Mailbox mailbox = new Mailbox(arrived::add);
@@ -148,6 +151,16 @@ public final class Worker {
     mailbox.post(new WorkerEvent.Orphaned(orphaned));
   }
 
+  /** Moves the end of the worker's allocation. May be called from any thread. */
+  public void setTimeLeft(Duration left) {
+    mailbox.post(new WorkerEvent.TimeLeft(left.toMillis()));
+  }
+
+  /** Begins or ends a planned absence of the worker's run. May be called from any thread. */
+  public void setHandover(boolean underWay) {
+    mailbox.post(new WorkerEvent.Handover(underWay));
+  }
+
   /** Returns the time until the worker's last lease ends. May be called from any thread. */
   public Duration leaseLeft() {
     return Duration.ofMillis(state.leaseLeftMillis(Mailbox.now()));
@@ -224,13 +237,17 @@ public final class Worker {
       task.run();
     }
 
+    LeaseClock.SYSTEM.catchUp();
+    long stepAt = Mailbox.now();
+    if (stepAt - MAX_LATENESS_MILLIS > wakeAt) {
+      arrived.add(0, new WorkerEvent.Overslept(stepAt - wakeAt));
+    }
     List<WorkerEvent> events =
         arrived.isEmpty() ? List.of(new WorkerEvent.Tick()) : List.copyOf(arrived);
     arrived.clear();
-    LeaseClock.SYSTEM.catchUp();
-    WorkerMachine.Next next = machine.next(state, events, Mailbox.now());
+    WorkerMachine.Next next = machine.next(state, events, stepAt);
     state = next.state();
-    wakeAt = next.wakeAt();
+    wakeAt = Math.max(stepAt, next.wakeAt());
     LedgerSpec spec = state.spec();
     if (spec != null) {
       if (consumer == null) {

@@ -7,7 +7,8 @@ import java.time.Duration;
  *
  * @param timeLimitMillis the time from now until the batch system ends the worker, or {@link #NONE}
  * @param idleMillis how long the worker stays without anything to run, or {@link #NONE}
- * @param preemptible whether the batch system may signal the worker's commands together with it
+ * @param preemptible whether the batch system may signal or suspend the worker's commands together
+ *     with it
  * @param failsOverlongItems whether an item that outlasts the whole time limit fails for good
  * @param warnMillis how long before they are stopped items are warned, or {@link #NONE}
  */
@@ -33,5 +34,9 @@ public record AllocationLimits(
   public AllocationLimits warning(Duration lead) {
     return new AllocationLimits(
         timeLimitMillis, idleMillis, preemptible, failsOverlongItems, lead.toMillis());
+  }
+
+  AllocationLimits sparingOverlongItems() {
+    return new AllocationLimits(timeLimitMillis, idleMillis, preemptible, false, warnMillis);
   }
 }

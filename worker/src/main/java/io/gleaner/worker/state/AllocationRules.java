@@ -9,6 +9,7 @@ import io.gleaner.retry.FailureAction;
 import io.gleaner.worker.state.AllocationState.Departure;
 import io.gleaner.worker.state.InFlightItem.Step;
 import io.gleaner.worker.state.InFlightItem.Stop;
+import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -40,13 +41,8 @@ final class AllocationRules {
     if (allocation.limits().preemptible() || allocation.warned()) {
       holdFailures(draft, allocation.warned() || allocation.departure() == Departure.SIGNAL);
     }
-    // A worker whose items wait for a retry delay or a rate limit is not idle, nor is one that
-    // waits for its run.
-    boolean hasNothing = draft.usesBacklog() ? Reservations.isIdle(draft) : draft.items.isEmpty();
     long idleSince =
-        hasNothing && !draft.admission.orphaned()
-            ? Math.min(allocation.idleSince(), draft.now)
-            : WorkerState.NEVER;
+        isIdle(draft) ? Math.min(allocation.idleSince(), draft.now) : WorkerState.NEVER;
     draft.lifetime.updateAllocation(allocation.idleSince(idleSince));
     long idleMillis = allocation.limits().idleMillis();
     if (allocation.stopAt() != WorkerState.NEVER
@@ -58,6 +54,72 @@ final class AllocationRules {
         && draft.due(idleSince + idleMillis)) {
       leave(draft, Departure.IDLE, draft.now);
     }
+  }
+
+  /**
+   * A worker whose items wait for a retry delay or a rate limit is not idle, nor is one whose run
+   * may be back at any moment. A handover takes long, so only a lease is a reason to wait it out.
+   */
+  private static boolean isIdle(WorkerDraft draft) {
+    if (draft.lifetime.inHandover()) {
+      return draft.items.values().stream().noneMatch(InFlightItem::held);
+    }
+    return !draft.admission.orphaned()
+        && (draft.usesBacklog() ? Reservations.isIdle(draft) : draft.items.isEmpty());
+  }
+
+  /** Begins or ends a handover. The leases must be extended while the ledger is still there. */
+  static void handover(WorkerDraft draft, boolean underWay) {
+    AllocationState allocation = draft.lifetime.allocation();
+    if (allocation != null) {
+      draft.lifetime.updateAllocation(allocation.withHandover(underWay));
+      draft.heartbeats.scheduleAtOnce();
+    }
+  }
+
+  /** Takes the batch system's word for how much time is left. */
+  static void timeLeft(WorkerDraft draft, long millis) {
+    AllocationState allocation = draft.lifetime.allocation();
+    if (allocation != null) {
+      long end = draft.now + millis;
+      long reserve =
+          AllocationState.reserveMillis(end - allocation.startedAt(), draft.settings.graceMillis());
+      moveStop(
+          draft, allocation, Math.max(Math.min(draft.now, allocation.stopAt()), end - reserve));
+    }
+  }
+
+  /**
+   * A suspension does not count towards the time limit. The worker assumes one until the batch
+   * system has answered, because it would otherwise stop its items as soon as it wakes.
+   */
+  static void overslept(WorkerDraft draft, long millis) {
+    AllocationState allocation = draft.lifetime.allocation();
+    if (allocation != null
+        && allocation.limits().preemptible()
+        && allocation.stopAt() != WorkerState.NEVER) {
+      moveStop(draft, allocation, allocation.stopAt() + millis);
+    }
+  }
+
+  private static void moveStop(WorkerDraft draft, AllocationState allocation, long stopAt) {
+    List<InFlightItem> running = draft.items.inStep(Step.RUNNING);
+    if (running.stream().anyMatch(item -> item.stop == Stop.LEAVING)) {
+      return;
+    }
+    AllocationState moved = allocation.stoppingAt(stopAt);
+    if (allocation.departure() == Departure.TIME_LIMIT
+        && draft.lifetime.stopAt() == allocation.stopAt()
+        && !running.isEmpty()) {
+      draft.lifetime.cancelStop();
+      if (allocation.warned()) {
+        // A worker warns only once, so it takes no further items.
+        draft.lifetime.stopBy(stopAt);
+      } else {
+        moved = moved.leaving(Departure.NONE);
+      }
+    }
+    draft.lifetime.updateAllocation(moved);
   }
 
   /**

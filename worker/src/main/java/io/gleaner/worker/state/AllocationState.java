@@ -12,6 +12,7 @@ import org.pcollections.TreePVector;
  * @param durations how long the latest items took, in milliseconds
  * @param expectedMillis the time within which nine of ten of those items have finished
  * @param warned whether the running items have been warned that they will be stopped
+ * @param handover whether the worker's run is being requeued
  */
 record AllocationState(
     AllocationLimits limits,
@@ -21,11 +22,15 @@ record AllocationState(
     PVector<Long> durations,
     long expectedMillis,
     Departure departure,
-    boolean warned) {
+    boolean warned,
+    boolean handover) {
   private static final int DURATIONS_KEPT = 32;
 
   /** The time for returning the items and exiting, after their grace period. */
   private static final long EXIT_MILLIS = 5_000;
+
+  /** An end that moves by less than this was only measured imprecisely. */
+  private static final long TOLERANCE_MILLIS = 10_000;
 
   /** Why the worker leaves before its Job has ended. */
   enum Departure {
@@ -40,26 +45,63 @@ record AllocationState(
     long stopAt =
         limit == AllocationLimits.NONE
             ? WorkerState.NEVER
-            : now + limit - Math.min(graceMillis + EXIT_MILLIS, limit / 4);
+            : now + limit - reserveMillis(limit, graceMillis);
     return new AllocationState(
-        limits, now, stopAt, now, TreePVector.empty(), 0, Departure.NONE, false);
+        limits, now, stopAt, now, TreePVector.empty(), 0, Departure.NONE, false, false);
+  }
+
+  /** Returns how long before the end of an allocation of this length its items are stopped. */
+  static long reserveMillis(long limitMillis, long graceMillis) {
+    return Math.min(graceMillis + EXIT_MILLIS, limitMillis / 4);
+  }
+
+  /**
+   * Returns a copy with another {@link #stopAt}. An item that outlasts an allocation which was cut
+   * short, as by a preemption, may still fit into the next.
+   */
+  AllocationState stoppingAt(long time) {
+    AllocationLimits kept =
+        time < stopAt - TOLERANCE_MILLIS ? limits.sparingOverlongItems() : limits;
+    return new AllocationState(
+        kept, startedAt, time, idleSince, durations, expectedMillis, departure, warned, handover);
+  }
+
+  AllocationState withHandover(boolean underWay) {
+    return new AllocationState(
+        limits,
+        startedAt,
+        stopAt,
+        idleSince,
+        durations,
+        expectedMillis,
+        departure,
+        warned,
+        underWay);
   }
 
   AllocationState idleSince(long time) {
     return time == idleSince
         ? this
         : new AllocationState(
-            limits, startedAt, stopAt, time, durations, expectedMillis, departure, warned);
+            limits,
+            startedAt,
+            stopAt,
+            time,
+            durations,
+            expectedMillis,
+            departure,
+            warned,
+            handover);
   }
 
   AllocationState leaving(Departure why) {
     return new AllocationState(
-        limits, startedAt, stopAt, idleSince, durations, expectedMillis, why, warned);
+        limits, startedAt, stopAt, idleSince, durations, expectedMillis, why, warned, handover);
   }
 
   AllocationState afterWarning() {
     return new AllocationState(
-        limits, startedAt, stopAt, idleSince, durations, expectedMillis, departure, true);
+        limits, startedAt, stopAt, idleSince, durations, expectedMillis, departure, true, handover);
   }
 
   /**
@@ -81,6 +123,6 @@ record AllocationState(
     long[] sorted = latest.stream().mapToLong(Long::longValue).sorted().toArray();
     long expected = sorted[sorted.length - 1 - sorted.length / 10];
     return new AllocationState(
-        limits, startedAt, stopAt, idleSince, latest, expected, departure, warned);
+        limits, startedAt, stopAt, idleSince, latest, expected, departure, warned, handover);
   }
 }

@@ -4,9 +4,9 @@ import io.gleaner.item.Chunk;
 import io.gleaner.ledger.LedgerSpec;
 
 /**
- * Extends leases beyond the short lease, as the Job's lease or the work invested demands. A
- * heartbeat asks for the extension, and the worker relies on it only after a barrier, because a
- * restart of Redis waits out only short leases.
+ * Extends leases beyond the short lease, as the Job's lease, the work invested or a handover of the
+ * run demands. A heartbeat asks for the extension, and the worker relies on it only after a
+ * barrier, because a restart of Redis waits out only short leases.
  */
 final class LeaseExtension {
   /** The shortest loss of contact that an attempt survives once its lease has grown. */
@@ -23,7 +23,9 @@ final class LeaseExtension {
     long brief = spec.shortLeaseMillis();
     long age = draft.now - item.grantedAt;
     long wanted = spec.leaseMillis();
-    if (age >= growthAgeMillis(brief)) {
+    if (draft.lifetime.inHandover()) {
+      wanted = Math.max(wanted, draft.settings.leases().maxMillis());
+    } else if (age >= growthAgeMillis(brief)) {
       // The added short lease covers the time since the last heartbeat, and that of stopping.
       long grown = Math.max(age, MIN_GROWN_MILLIS) + brief;
       wanted = Math.max(wanted, Math.min(grown, draft.settings.leases().maxMillis()));

@@ -4,7 +4,7 @@ import org.jspecify.annotations.Nullable;
 
 /** When and why a worker stops. {@link Shutdown} carries that out. */
 final class Lifetime {
-  /** The time at which running handlers are stopped. It can only be brought forward. */
+  /** The time at which running handlers are stopped. */
   private long stopAt = WorkerState.NEVER;
 
   /**
@@ -51,6 +51,11 @@ final class Lifetime {
     return allocation;
   }
 
+  /** Returns true while the worker's run is being requeued. */
+  boolean inHandover() {
+    return allocation != null && allocation.handover();
+  }
+
   boolean stopping() {
     return stopAt != WorkerState.NEVER;
   }
@@ -58,6 +63,11 @@ final class Lifetime {
   /** Makes the worker take no more items, and stop its handlers at this time at the latest. */
   void stopBy(long time) {
     stopAt = Math.min(stopAt, time);
+  }
+
+  /** Withdraws a stop whose only reason was a time limit that has moved. */
+  void cancelStop() {
+    stopAt = WorkerState.NEVER;
   }
 
   /**

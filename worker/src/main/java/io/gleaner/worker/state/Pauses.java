@@ -5,8 +5,8 @@ import io.gleaner.worker.state.InFlightItem.Stop;
 import io.gleaner.worker.state.LeaseTerms.Expiry;
 
 /**
- * Lets the items of a local worker survive a pause of its machine or its run, however long. An
- * expired lease can still be renewed as long as nobody has taken the item over.
+ * Lets items survive a pause of a local run or its machine, or the suspension of a Slurm job,
+ * however long. An expired lease can still be renewed as long as nobody has taken the item over.
  */
 final class Pauses {
   private Pauses() {}
@@ -33,8 +33,10 @@ final class Pauses {
     if (draft.settings.leases().expiry() == Expiry.PAUSE) {
       return true;
     }
+    // Commands are paused meanwhile, so their worker may take the time to reconnect.
+    long toReconnect = draft.settings.leases().pausesCommands() ? 2 * draft.shortLeaseMillis() : 0;
     if (item.reprievedUntil > stopAt) {
-      return !draft.due(item.reprievedUntil);
+      return !draft.due(item.reprievedUntil + toReconnect);
     }
     // A worker that was running would have come here on time.
     if (item.stop != Stop.NO
@@ -43,6 +45,6 @@ final class Pauses {
     }
     long until = draft.now + draft.shortLeaseMillis() / 5;
     draft.items.put(item.copyWith(each -> each.reprievedUntil = until));
-    return !draft.due(until);
+    return !draft.due(until + toReconnect);
   }
 }

@@ -196,7 +196,7 @@ final class Shutdown {
           draft.lifetime.stopAt() + draft.settings.graceMillis() + draft.shortLeaseMillis())) {
         exit(
             draft,
-            ExitCode.TERMINATED,
+            draft.lifetime.inHandover() ? ExitCode.STOPPED : ExitCode.TERMINATED,
             "Stopped without releasing items, because the ledger does not answer. Their leases will expire.");
       }
     }

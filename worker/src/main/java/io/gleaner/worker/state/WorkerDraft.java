@@ -191,7 +191,11 @@ final class WorkerDraft {
 
   /** Returns true if the worker must claim no further item, even if it has a free slot. */
   boolean takesNothing() {
-    return items.hasExclusive() || slots() == 0 || admission.orphaned() || hostPaused();
+    return items.hasExclusive()
+        || slots() == 0
+        || admission.orphaned()
+        || lifetime.inHandover()
+        || hostPaused();
   }
 
   boolean usesBacklog() {

@@ -99,6 +99,15 @@ public sealed interface WorkerEvent {
   /** The worker learns the limits of the allocation that it runs in. */
   record Limited(AllocationLimits limits) implements WorkerEvent {}
 
+  /** The batch system says how much time the allocation has left now. */
+  record TimeLeft(long millis) implements WorkerEvent {}
+
+  /** The worker has not run for at least this long, as when its allocation was suspended. */
+  record Overslept(long millis) implements WorkerEvent {}
+
+  /** The run has announced that it will be away until it is started again, or it is back. */
+  record Handover(boolean underWay) implements WorkerEvent {}
+
   /** The worker learns that its items differ in their needs. */
   record Sized(WorkerSize size) implements WorkerEvent {}
 

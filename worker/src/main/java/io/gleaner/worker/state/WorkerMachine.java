@@ -148,6 +148,12 @@ public record WorkerMachine(WorkerSettings settings) {
     } else if (event instanceof WorkerEvent.Limited limited) {
       draft.lifetime.updateAllocation(
           AllocationState.begin(limited.limits(), draft.settings.graceMillis(), draft.now));
+    } else if (event instanceof WorkerEvent.TimeLeft left) {
+      AllocationRules.timeLeft(draft, left.millis());
+    } else if (event instanceof WorkerEvent.Overslept overslept) {
+      AllocationRules.overslept(draft, overslept.millis());
+    } else if (event instanceof WorkerEvent.Handover handover) {
+      AllocationRules.handover(draft, handover.underWay());
     } else if (event instanceof WorkerEvent.StopAsked stop) {
       AllocationRules.stopAsked(draft);
       draft.lifetime.stopBy(draft.now + stop.drainMillis());

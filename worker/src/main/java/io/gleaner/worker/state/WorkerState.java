@@ -106,9 +106,7 @@ public final class WorkerState {
     // A worker that stops its own handlers uses the margin for that, and the guard only backs it
     // up.
     long margin =
-        spec != null && terms.expiry() == LeaseTerms.Expiry.PAUSE
-            ? Leases.marginMillis(spec.shortLeaseMillis())
-            : 0;
+        spec != null && terms.pausesCommands() ? Leases.marginMillis(spec.shortLeaseMillis()) : 0;
     return items.inStep(InFlightItem.Step.RUNNING).stream()
         .mapToLong(item -> item.leaseUntil - margin)
         .min()

@@ -14,6 +14,7 @@ import io.gleaner.ledger.Grant;
 import io.gleaner.ledger.LedgerReply;
 import io.gleaner.ledger.LedgerRequest;
 import io.gleaner.ledger.Specs;
+import io.gleaner.ledger.WorkerInfo;
 import io.gleaner.retry.FailurePolicy;
 import io.gleaner.retry.RetryPolicy;
 import java.util.Collections;
@@ -202,6 +203,60 @@ class AllocationRulesTest extends MachineCase {
     step(new WorkerEvent.StopAsked(5_000));
 
     assertThat(committedKind()).isEqualTo(Kind.CHECKPOINTED);
+  }
+
+  @Test
+  void aWorkerThatWasLeavingGoesOnWhenItsLimitIsExtended() {
+    begin(new AllocationLimits(LIMIT, NONE, true, true));
+    finish(0, 40_000);
+    start(1);
+    passUntil(() -> now > STOP_AT - 20_000);
+
+    advance(new WorkerEvent.TimeLeft(100_000));
+    long stopAt = now + 93_000;
+    passUntil(() -> heartbeat != null);
+    assertThat(only(LedgerRequest.Renew.class).worker().state()).isNotEqualTo(WorkerInfo.STOPPING);
+    passUntil(this::isStoppingHandler);
+    assertThat(now).isEqualTo(stopAt);
+  }
+
+  @Test
+  void anItemIsNotToBlameForALimitThatWasShortened() {
+    begin(new AllocationLimits(LIMIT, NONE, true, true));
+    start(0);
+    advance(new WorkerEvent.TimeLeft(60_000));
+    passUntil(this::isStoppingHandler);
+    assertThat(now).isEqualTo(53_001);
+
+    end(0, Kind.FAILED, 143, now - 1);
+    assertThat(only(LedgerRequest.Release.class).grants()).containsExactly(grant(0));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"true, 8000", "false, 0"})
+  void onlyTheLimitOfAWorkerThatMayBeSuspendedMovesWhenItOversleeps(boolean suspendable, long by) {
+    begin(new AllocationLimits(LIMIT, NONE, suspendable, true));
+    start(0);
+    now += 8_000;
+    advance(new WorkerEvent.Overslept(8_000));
+    passUntil(this::isStoppingHandler);
+    assertThat(now).isEqualTo(STOP_AT + by);
+  }
+
+  @Test
+  void duringAHandoverAnIdleWorkerClaimsNothingAndLeavesWith75WithoutItsLedger() {
+    begin(new AllocationLimits(NONE, 30_000, true, false));
+    step(new WorkerEvent.Handover(true), delivered(0, 1));
+    assertThat(sent(LedgerRequest.Exchange.class)).isEmpty();
+
+    step(new WorkerEvent.Orphaned(true));
+    now += 30_000;
+    step(new WorkerEvent.Tick());
+    assertThat(isLeaving()).isTrue();
+
+    now += 17_000;
+    step(new WorkerEvent.Tick());
+    assertThat(effects()).last().extracting("code").isEqualTo(ExitCode.STOPPED);
   }
 
   private Kind stoppedAtTheLimit(int exitCode, Checkpoint checkpoint) {

@@ -65,6 +65,37 @@ class LeaseExtensionTest {
     assertThat(worker.secondsUntilStopped()).isEqualTo(3);
   }
 
+  @Test
+  void a_command_goes_on_after_a_suspension_but_not_after_a_cut() {
+    OneItem worker = new OneItem(15, false, new LeaseTerms(0, Expiry.PAUSE_AFTER_SUSPENSION));
+
+    worker.pause(3600);
+    worker.runInContact(10, /* barriersPass= */ true);
+
+    assertThat(worker.secondsUntilStopped()).isBetween(7L, 15L);
+  }
+
+  @Test
+  void a_suspended_worker_gets_two_more_leases_to_reconnect() {
+    OneItem worker = new OneItem(15, false, new LeaseTerms(0, Expiry.PAUSE_AFTER_SUSPENSION));
+
+    worker.pause(3600);
+
+    assertThat(worker.secondsUntilStopped()).isEqualTo(33);
+  }
+
+  @Test
+  void a_handover_gives_even_a_new_item_the_longest_lease() {
+    OneItem worker = new OneItem(15, false, new LeaseTerms(3_600_000, Expiry.STOP));
+
+    worker.step(
+        new WorkerEvent.Limited(new AllocationLimits(AllocationLimits.NONE, 30_000, true, false)),
+        new WorkerEvent.Handover(true));
+    worker.runInContact(1, /* barriersPass= */ true);
+
+    assertThat(worker.secondsUntilStopped()).isBetween(3590L, 3600L);
+  }
+
   /** A worker that has just started its only item. */
   private static final class OneItem extends MachineCase {
     OneItem(long lease, boolean speculate, LeaseTerms terms) {

@@ -96,7 +96,8 @@ final class ThreadLauncher implements WorkerLauncher {
             true,
             null,
             host.name(),
-            null);
+            null,
+            /* suspendable= */ false);
     CompletableFuture<Worker> ready = new CompletableFuture<>();
     workers.put(id, ready);
     listener.mayVanish(id, "its host was lost");

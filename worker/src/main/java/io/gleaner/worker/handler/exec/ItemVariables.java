@@ -24,13 +24,16 @@ import org.jspecify.annotations.Nullable;
 /** The environment variables that come from --env and from an item's resources. */
 public final class ItemVariables {
   /** Sets no variables. */
-  static final ItemVariables NONE = new ItemVariables(Map.of(), List.of(), 0, Set.of());
+  static final ItemVariables NONE = new ItemVariables(Map.of(), List.of(), 0, 0, Set.of());
 
   /** The attempt's CPUs, as a whole number of threads. */
   static final String CPUS = "GLEANER_CPUS";
 
   /** The attempt's memory limit in whole mebibytes. */
   static final String MEMORY = "GLEANER_MEMORY_MB";
+
+  /** Job scripts take their number of threads from this variable. */
+  private static final String SLURM_CPUS = "SLURM_CPUS_PER_TASK";
 
   private static final String OPEN_MP = "OMP_NUM_THREADS";
 
@@ -54,6 +57,9 @@ public final class ItemVariables {
   /** The threads of an item whose CPUs are not stated. */
   private final int defaultThreads;
 
+  /** Such an item's part of its Slurm allocation's CPUs, or 0 to leave Slurm's variable alone. */
+  private final int slurmCpus;
+
   /** The inherited variables that these replace. */
   private final Set<String> replaced;
 
@@ -61,7 +67,9 @@ public final class ItemVariables {
       Map<String, Function<ReplacementValues, Bytes>> values,
       List<String> threadVariables,
       int defaultThreads,
+      int slurmCpus,
       Set<String> replaced) {
+    this.slurmCpus = slurmCpus;
     this.threadVariables = threadVariables;
     this.defaultThreads = defaultThreads;
     this.values = values;
@@ -90,7 +98,20 @@ public final class ItemVariables {
     if (resources.usesGpus()) {
       replaced.addAll(GpuDevices.VARIABLES);
     }
-    return new ItemVariables(values, threadVariables, defaultThreads, replaced);
+    int slurmCpus = values.containsKey(SLURM_CPUS) ? 0 : slurmCpus(settings.concurrency(), env);
+    if (slurmCpus > 0) {
+      replaced.add(SLURM_CPUS);
+    }
+    return new ItemVariables(values, threadVariables, defaultThreads, slurmCpus, replaced);
+  }
+
+  /** Returns the CPUs of each slot, or 0 unless a run on Slurm has started this worker. */
+  private static int slurmCpus(int slots, Map<String, String> env) {
+    String job = env.get("GLEANER_SLURM_JOB");
+    String cpus = env.getOrDefault(SLURM_CPUS, "");
+    return job != null && job.equals(env.get("SLURM_JOB_ID")) && cpus.matches("[0-9]{1,6}")
+        ? Math.max(1, Integer.parseInt(cpus) / slots)
+        : 0;
   }
 
   private static Function<ReplacementValues, Bytes> template(
@@ -122,6 +143,9 @@ public final class ItemVariables {
     }
     if (milliCpus > 0 && !values.containsKey(CPUS)) {
       entries.add(Bytes.utf8(CPUS + "=" + threads));
+    }
+    if (slurmCpus > 0) {
+      entries.add(Bytes.utf8(SLURM_CPUS + "=" + (milliCpus > 0 ? threads : slurmCpus)));
     }
     if (allocation.limitsMemory() && !values.containsKey(MEMORY)) {
       entries.add(Bytes.utf8(MEMORY + "=" + allocation.size().memoryBytes() / MemorySize.MIB));
