@@ -89,6 +89,18 @@ public final class SlurmWorkers extends Workers {
   }
 
   /**
+   * Makes allocations ask for enough CPUs to cover their items' memory, on a site that forbids
+   * {@code --mem}.
+   *
+   * @param bytes the memory that comes with each CPU, or 0 to ask for memory as usual
+   * @return a copy with this amount
+   * @throws IllegalArgumentException if it is less than 1 MiB, or the options ask for memory
+   */
+  public SlurmWorkers cpuMemory(long bytes) {
+    return with(it -> it.cpuMemory(bytes));
+  }
+
+  /**
    * Makes a program that is itself a batch job requeue that job at its time limit, until the Job
    * has ended. Waiting for the Job then throws a {@link JobException}, and closing it makes Slurm
    * end the program and later start its script again.

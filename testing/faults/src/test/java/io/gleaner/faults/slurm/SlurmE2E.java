@@ -34,7 +34,7 @@ class SlurmE2E {
    * This command appends its Slurm job and node to the file "started", and then waits for the file
    * "go".
    */
-  private static final String WAITING =
+  static final String WAITING =
       " -- sh -c 'echo $SLURM_JOB_ID $SLURMD_NODENAME >>started; until [ -e go ]; do sleep 0.2; done; echo $0'";
 
   private static final String ONE_RUNNING_ONE_PENDING = "-p 8 --slurm '-p long -w node1'";
@@ -186,7 +186,7 @@ class SlurmE2E {
   @Test
   void anAllocationThatIsCancelledCostsNoAttemptAndOrdinaryEndsAreCompleted() {
     cluster.begin(4, "-p 4 --max-attempts 1 --backoff-limit 0" + WAITING);
-    String first = awaitStarts(4)[0];
+    String first = cluster.awaitStarts(4)[0];
     String password = cluster.sh("sed 's/.*:\\(.*\\)@.*/\\1/' state/gleaner/jobs/*/redis.uri");
     assertThat(
             cluster.sh("scontrol show job %s; scontrol write batch_script %1$s -".formatted(first)))
@@ -194,7 +194,7 @@ class SlurmE2E {
         .doesNotContain(password);
 
     cluster.sh("scancel " + first);
-    String second = awaitStarts(8)[0];
+    String second = cluster.awaitStarts(8)[0];
     cluster.sh("touch go");
 
     cluster.awaitExit(0);
@@ -213,8 +213,9 @@ class SlurmE2E {
         END
         """);
     cluster.begin(
-        1, "--slurm '-p spot' --checkpoints --warn-signal USR1@30s --max-attempts 1 -- sh save");
-    awaitStarts(1);
+        1,
+        "--slurm '-p spot --export=NONE' --checkpoints --warn-signal USR1@30s --max-attempts 1 -- sh save");
+    cluster.awaitStarts(1);
 
     cluster.sh("sbatch -p long -w node1 -c 4 --wrap true");
 
@@ -326,7 +327,7 @@ class SlurmE2E {
           96,
           "-p 12 --max-attempts 1 --backoff-limit 0 --"
               + " sh -c 'echo $SLURM_JOB_ID $SLURMD_NODENAME >>started; sleep 15; echo $0'");
-      node = awaitStarts(12)[1];
+      node = cluster.awaitStarts(12)[1];
       TestCluster.hosts("crash", node);
 
       cluster.awaitExit(0);
@@ -366,7 +367,7 @@ class SlurmE2E {
   void aResumedRunAdoptsARunningAndAPendingAllocation() {
     String arguments = "--job killed --lease 2m " + ONE_RUNNING_ONE_PENDING + WAITING;
     cluster.begin(8, arguments);
-    String running = awaitStarts(4)[0];
+    String running = cluster.awaitStarts(4)[0];
     cluster.until(() -> cluster.read("err").contains("is pending"));
     List<String> allocations = cluster.queue();
 
@@ -387,13 +388,13 @@ class SlurmE2E {
     cluster.until(() -> cluster.queue().size() == 2);
     List<String> allocations = cluster.queue();
     cluster.sh("scontrol release " + allocations.get(0));
-    assertThat(awaitStarts(4)[0]).isEqualTo(allocations.get(0));
+    assertThat(cluster.awaitStarts(4)[0]).isEqualTo(allocations.get(0));
 
     // The leases grow once the items have run for half a minute.
     cluster.sh(
         "sleep 35; all=$(cat pid state/gleaner/jobs/*/redis.pid); kill -STOP $all; scontrol release %s; sleep 70; kill -CONT $all"
             .formatted(allocations.get(1)));
-    assertThat(awaitStarts(8)[0]).isEqualTo(allocations.get(1));
+    assertThat(cluster.awaitStarts(8)[0]).isEqualTo(allocations.get(1));
     cluster.sh("touch go");
 
     cluster.awaitExit(0);
@@ -405,11 +406,11 @@ class SlurmE2E {
   void whatAKilledRunLeftIsStoppedByAnotherCommandAndByDelete() {
     String options = "--job killed --lease 1h --max-attempts 1 " + ONE_RUNNING_ONE_PENDING;
     cluster.begin(8, options + WAITING);
-    String first = awaitStarts(4)[0];
+    String first = cluster.awaitStarts(4)[0];
 
     cluster.kill();
     cluster.begin(8, options + " --new-command" + WAITING + " {} changed");
-    assertThat(awaitStarts(8)[0]).isNotEqualTo(first);
+    assertThat(cluster.awaitStarts(8)[0]).isNotEqualTo(first);
     assertThat(cluster.queue()).doesNotContain(first);
 
     cluster.kill();
@@ -451,16 +452,6 @@ class SlurmE2E {
       TestCluster.hosts("root", "login", "nft", "delete table ip t");
     }
     assertThat(cluster.read("err")).contains("cannot reach this machine at", "--slurm-address");
-  }
-
-  /**
-   * Waits until this many attempts have started, and returns the Slurm job and node of the last.
-   */
-  private String[] awaitStarts(int count) {
-    cluster.until(
-        () -> cluster.lines("started").size() >= count || !cluster.read("code").isEmpty());
-    assertThat(cluster.lines("started")).as(cluster.read("err")).hasSizeGreaterThanOrEqualTo(count);
-    return cluster.lines("started").get(count - 1).split(" ", -1);
   }
 
   private void assertEachRanOnce(int items) {

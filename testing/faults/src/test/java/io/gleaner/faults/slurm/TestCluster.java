@@ -114,6 +114,21 @@ final class TestCluster {
     assertThat(queue()).as(read("err")).isEmpty();
   }
 
+  /**
+   * Waits until this many attempts have written a line to the file "started", and returns the words
+   * of the last.
+   */
+  String[] awaitStarts(int count) {
+    until(() -> lines("started").size() >= count || !read("code").isEmpty());
+    assertThat(lines("started")).as(read("err")).hasSizeGreaterThanOrEqualTo(count);
+    return lines("started").get(count - 1).split(" ", -1);
+  }
+
+  /** Runs the script that controls the cluster. */
+  static void rig(String... arguments) {
+    String unused = here("\"$0\" \"$@\"", arguments);
+  }
+
   List<String> queue() {
     return sh("squeue --noheader --format=%i").lines().toList();
   }

@@ -131,20 +131,22 @@ public final class LeftRun {
 
   private void forgetDead() {
     List<SlurmJob> jobs = jobs();
-    Map<String, String> nodes = new HashMap<>();
+    Map<String, DeathCheck.Trace> traces = new HashMap<>();
     for (String worker : List.copyOf(remaining)) {
       String id = folder.jobOf(worker).orElse("");
-      if (jobs.stream().anyMatch(job -> job.id().equals(id) && !job.hasLeftItsNode())) {
+      SlurmJob job = jobs.stream().filter(it -> it.id().equals(id)).findAny().orElse(null);
+      if (job != null && !job.hasEnded()) {
         continue;
       }
       ScriptReport report = folder.report(worker);
-      if (!report.hasStarted() || report.exitCode().isPresent()) {
+      boolean nodeFailed = job != null && job.hasLostItsNode();
+      if (!nodeFailed && (!report.hasStarted() || report.exitCode().isPresent())) {
         forget(worker);
-      } else {
-        nodes.put(worker, report.node());
+      } else if (report.hasStarted()) {
+        traces.put(worker, folder.traceOf(worker, job));
       }
     }
-    deaths.confirm(nodes).forEach(this::forget);
+    deaths.confirm(traces).forEach(this::forget);
   }
 
   private List<SlurmJob> jobs() {

@@ -93,7 +93,7 @@ public final class SlurmBackend implements WorkerBackend {
     this.request = request;
     this.settings = settings;
     this.slurm = new SlurmCommands(env);
-    this.options = settings.options().withDefaultsFrom(env);
+    this.options = settings.options().withDefaultsFrom(env).withCpuMemory(settings.cpuMemory());
     this.item = Resources.of(request.job().handler().resources());
   }
 
@@ -214,7 +214,7 @@ public final class SlurmBackend implements WorkerBackend {
       parallelism = request.parallelism().orElse(fittingInside());
       listener.line("", usingSentence(surrounding, parallelism));
       if (requeue != null) {
-        requeue.deadline().ifPresent(setup.folder()::writeDeadline);
+        setup.folder().writeMargin(requeue.margin());
       }
       StepScheduler steps =
           new StepScheduler(

@@ -8,6 +8,7 @@ import io.gleaner.config.JobName;
 import io.gleaner.config.StateFolder;
 import io.gleaner.coordinator.backend.OpenJob;
 import io.gleaner.coordinator.backend.SlotRange;
+import io.gleaner.coordinator.backend.slurm.command.SlurmJob;
 import io.gleaner.coordinator.backend.slurm.folder.RunFolder;
 import io.gleaner.coordinator.backend.slurm.folder.WorkerRequest;
 import io.gleaner.coordinator.backend.slurm.request.WorkerPlan;
@@ -27,17 +28,23 @@ class LeftRunTest {
 
   @ParameterizedTest
   @CsvSource({
-    "CANCELLED,idle,'',true",
-    "TIMEOUT,mixed-,'',true",
-    "forgotten,allocated,'',true",
-    "CANCELLED,idle*,'',false",
-    "forgotten,down,'',false",
-    "NODE_FAIL,idle,'',false",
-    "COMPLETING,completing,'',false",
-    "forgotten,mixed,gleaner-w|9.0,false"
+    "NODE_FAIL,idle,'',111,true",
+    "forgotten,down,'',111,true",
+    "NODE_FAIL,down*,'',105,false",
+    "NODE_FAIL,down*,'',None,false",
+    "RUNNING,mixed,'',111,false",
+    "CANCELLED,idle,'',50,true",
+    "TIMEOUT,mixed-,'',50,true",
+    "forgotten,allocated,'',50,true",
+    "CANCELLED,idle*,'',50,false",
+    "forgotten,down,'',50,false",
+    "NODE_FAIL,idle,'',50,false",
+    "COMPLETING,completing,'',50,false",
+    "forgotten,mixed,gleaner-w|9.0,50,false"
   })
-  void aWorkerIsGoneOnlyIfItsJobHasEndedOnANodeInService(
-      String jobState, String nodeState, String step, boolean gone) throws IOException {
+  void aWorkerIsGoneOnlyIfItsJobHasEndedOnANodeThatIsInServiceOrHasRebooted(
+      String jobState, String nodeState, String step, String bootTime, boolean gone)
+      throws IOException {
     StateFolder state = new StateFolder(JOB, cluster.resolve("state"));
     OpenJob job =
         new OpenJob(
@@ -53,13 +60,14 @@ class LeftRunTest {
         cluster,
         List.of("java"));
     folder.writeJob("w", "5");
-    folder.files().write("w.status", "started node1\n");
+    folder.files().write("w.status", "time 110\nstarted node1\n");
+    folder.writeTimes("w", new SlurmJob.Times(100, 200));
     // Nobody waits for a worker that was asked to stop before.
     folder.withdraw("w");
     String listed =
         jobState.equals("forgotten")
             ? ""
-            : "5|%s|None|main|%s".formatted(jobState, folder.scriptCall("w").get(0));
+            : "5|%s|None|main|100 N/A|%s".formatted(jobState, folder.scriptCall("w").get(0));
     Map<String, String> env =
         TestJobs.standIns(
             cluster,
@@ -68,6 +76,9 @@ class LeftRunTest {
                 "if [ $1 = --steps ]; then echo '%s'; else echo '%s'; fi".formatted(step, listed),
                 "sinfo",
                 "echo 'node1|%s'".formatted(nodeState),
+                "scontrol",
+                "echo 'NodeName=node1 Arch=x86_64 BootTime=%s SlurmdStartTime=999'"
+                    .formatted(bootTime),
                 "scancel",
                 "true"));
 

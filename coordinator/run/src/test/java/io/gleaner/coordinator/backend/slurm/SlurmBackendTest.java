@@ -47,6 +47,8 @@ class SlurmBackendTest extends WorkerBackendContract {
   /** Each job has files for its state, its pid and its script. All jobs start at once. */
   private static final Map<String, String> SLURM =
       Map.of(
+          "java",
+          "[ $1 = -fullversion ] || exec /bin/sh \"$@\"",
           "sinfo",
           "echo 'main*|4|2048|NO|(null)'; mkfifo \"$cluster/never\" 2>/dev/null || true",
           "scontrol",
@@ -67,7 +69,7 @@ class SlurmBackendTest extends WorkerBackendContract {
           """
           for file in "$cluster"/*.state; do
             job=${file%.state}
-            [ ! -f "$file" ] || echo "${job##*/}|$(cat "$job.state" "$job.ended" "$job.lost" 2>/dev/null | tail -n 1)|None|main|$(cat "$job.script")"
+            [ ! -f "$file" ] || echo "${job##*/}|$(cat "$job.state" "$job.ended" "$job.lost" 2>/dev/null | tail -n 1)|None|main|100 N/A|$(cat "$job.script")"
           done
           """,
           "scancel",
@@ -87,7 +89,8 @@ class SlurmBackendTest extends WorkerBackendContract {
     env.put("SQUEUE_STATES", "PENDING");
     env.put("SLURM_CONF", "/etc/other.conf");
     env.put("SBATCH_ACCOUNT", "physics");
-    List<String> worker = List.of("/bin/sh", "-c", WORKER, folder.toString());
+    List<String> worker =
+        List.of(folder.resolve("bin/java").toString(), "-c", WORKER, folder.toString());
     SlurmBackend.Request request =
         new SlurmBackend.Request(
             TestJobs.stoppingWithin(Duration.ofMinutes(10)),

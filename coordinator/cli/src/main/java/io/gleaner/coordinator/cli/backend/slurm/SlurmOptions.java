@@ -12,6 +12,7 @@ import io.gleaner.coordinator.cli.options.ParallelismOptions;
 import io.gleaner.coordinator.cli.options.WorkOptions;
 import io.gleaner.coordinator.gateway.GatewayAddress;
 import io.gleaner.coordinator.job.description.JobDescription;
+import io.gleaner.resources.MemorySize;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -44,6 +45,13 @@ public final class SlurmOptions implements BackendOptions {
       description =
           "The address at which nodes reach this machine, or only :PORT. Default: each of its addresses, and a free port.")
   private @Nullable String address;
+
+  @Option(
+      names = "--slurm-cpu-memory",
+      paramLabel = "SIZE",
+      description =
+          "The memory that comes with each CPU, on a site that forbids sbatch's --mem. Allocations then ask for enough CPUs to cover --item-memory.")
+  private @Nullable String cpuMemory;
 
   @Option(
       names = "--slurm-dir",
@@ -99,7 +107,8 @@ public final class SlurmOptions implements BackendOptions {
     CommonOptions.require(
         sbatch.isEmpty()
             && !requeue
-            && Stream.of(address, folder, idleTimeout, maxPending).allMatch(Objects::isNull),
+            && Stream.of(address, cpuMemory, folder, idleTimeout, maxPending)
+                .allMatch(Objects::isNull),
         "The --slurm options are for workers on a Slurm cluster: add --on slurm.");
   }
 
@@ -123,6 +132,7 @@ public final class SlurmOptions implements BackendOptions {
         .idleTimeout(Objects.requireNonNullElse(idleTimeout, SlurmSettings.IDLE_TIMEOUT))
         .maxPending(Objects.requireNonNullElse(maxPending, SlurmSettings.MAX_PENDING))
         .requeue(requeue)
+        .cpuMemory(cpuMemory == null ? 0 : MemorySize.parse(cpuMemory))
         .build();
   }
 

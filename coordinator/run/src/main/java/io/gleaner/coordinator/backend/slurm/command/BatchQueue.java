@@ -3,6 +3,7 @@ package io.gleaner.coordinator.backend.slurm.command;
 import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -22,6 +23,14 @@ public record BatchQueue(SlurmCommands slurm) {
                 "--me",
                 "--states=all",
                 "--format=" + SlurmJob.FORMAT)));
+  }
+
+  /** Returns the job with this plain id, unless Slurm does not know it or does not answer. */
+  public Optional<SlurmJob> find(String id) {
+    // Unlike %i, %A prints the plain id of an array's task.
+    String format = "--format=" + SlurmJob.FORMAT.replace("%i", "%A");
+    String listing = slurm.run(List.of("squeue", "--noheader", "--jobs=" + id, format)).text();
+    return SlurmJob.parse(listing).stream().filter(job -> job.id().equals(id)).findAny();
   }
 
   public void stop(List<String> ids) {

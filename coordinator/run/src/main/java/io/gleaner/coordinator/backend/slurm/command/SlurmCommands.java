@@ -74,7 +74,7 @@ public record SlurmCommands(Map<String, String> env) {
     variables
         .keySet()
         .removeIf(name -> Endpoints.VARIABLES.contains(name) || DISTURBING.matcher(name).matches());
-    if (command.get(0).equals("scontrol")) {
+    if (command.get(0).matches("scontrol|squeue")) {
       // Print times as seconds since the epoch.
       variables.put("SLURM_TIME_FORMAT", "%s");
     }

@@ -1,10 +1,13 @@
 package io.gleaner.coordinator.backend.slurm.folder;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.gleaner.config.Authority;
 import io.gleaner.config.Endpoints;
 import io.gleaner.config.PackagedFile;
 import io.gleaner.config.StateFolder;
 import io.gleaner.coordinator.backend.OpenJob;
+import io.gleaner.coordinator.backend.slurm.command.DeathCheck;
 import io.gleaner.coordinator.backend.slurm.command.SlurmJob;
 import io.gleaner.disk.DiskSpace;
 import io.gleaner.disk.FileErrors;
@@ -15,6 +18,7 @@ import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -41,6 +45,8 @@ public record RunFolder(StateFolder state, StateFolder files, boolean followsUnf
   private static final String NOTE_PREFIX = "slurm-run-";
   private static final String WORK = "work";
   private static final String REQUEST = ".request";
+  private static final String TIMES = ".times";
+  private static final String HANDOVER = "handover";
 
   /** The folders that each machine of a cluster usually has for itself. */
   private static final List<String> LOCAL_FOLDERS = List.of("/tmp", "/run", "/dev/shm");
@@ -68,10 +74,26 @@ public record RunFolder(StateFolder state, StateFolder files, boolean followsUnf
     }
     String token = newToken();
     StateFolder files = new StateFolder(job.name(), parent.create().createFolder(token));
-    files.write(SCRIPT, PackagedFile.text(RunFolder.class, SCRIPT));
+    writeScripts(files);
     files.write(WORK, work);
     state.write(NOTE_PREFIX + token, files.path().toString());
     return new RunFolder(state, files, existed);
+  }
+
+  private static void writeScripts(StateFolder files) {
+    for (String name : List.of(SCRIPT, "time-left.sh")) {
+      files.write(name, PackagedFile.text(RunFolder.class, name));
+    }
+    StateFolder programs = new StateFolder(files.job(), files.createFolder("bin"));
+    writeProgram(programs, "srun", "srun.sh");
+    writeProgram(programs, "gleaner-task-prolog", "task-prolog.sh");
+  }
+
+  private static void writeProgram(StateFolder programs, String name, String resource) {
+    programs.write(name, PackagedFile.text(RunFolder.class, resource));
+    if (!programs.file(name).toFile().setExecutable(true)) {
+      LOG.debug("{} cannot be made executable", programs.file(name));
+    }
   }
 
   /** Returns a random word that tells one run from the Job's others. */
@@ -140,9 +162,20 @@ public record RunFolder(StateFolder state, StateFolder files, boolean followsUnf
             .collect(Collectors.joining()));
   }
 
-  /** Makes workers leave by this time instead of their Slurm job's time limit. */
-  public void writeDeadline(Instant time) {
-    files.write("deadline", Long.toString(time.getEpochSecond()));
+  /** Makes workers leave this long before their Slurm job's time limit. */
+  public void writeMargin(Duration margin) {
+    files.write("margin", Long.toString(margin.toSeconds()));
+  }
+
+  /** Tells the allocations to wait for the run's batch job, at most until this time. */
+  public void announceHandover(String slurmJob, Instant until) {
+    Path unused =
+        overwrite(HANDOVER, (slurmJob + " " + until.getEpochSecond() + "\n").getBytes(UTF_8));
+  }
+
+  /** Tells the allocations that their run is there, and stays. */
+  public void endHandover() {
+    Path unused = overwrite(HANDOVER, new byte[0]);
   }
 
   /** Writes the command for each item, and returns its file, or null for a Java handler. */
@@ -158,7 +191,7 @@ public record RunFolder(StateFolder state, StateFolder files, boolean followsUnf
   public void writeWorker(
       String worker, WorkerRequest request, Path workingFolder, List<String> command) {
     // NFS remembers for a while that a file is missing, so those that nodes write are created here.
-    Stream.of(".status", ".message", ".log", ".job")
+    Stream.of(".status", ".message", ".log", ".job", TIMES)
         .forEach(suffix -> files.write(worker + suffix, ""));
     Path unused =
         writeWords(
@@ -195,15 +228,42 @@ public record RunFolder(StateFolder state, StateFolder files, boolean followsUnf
     return files.note(worker + ".job").filter(id -> id.matches("[0-9]+"));
   }
 
+  /** Notes the times of a worker's Slurm job. A change makes the worker ask for its new end. */
+  public void writeTimes(String worker, SlurmJob.Times times) {
+    Path unused = overwrite(worker + TIMES, times.text().getBytes(UTF_8));
+  }
+
+  /**
+   * Returns where and since when a worker has run.
+   *
+   * @param job what Slurm last said about its job, or null if Slurm has forgotten it
+   */
+  public DeathCheck.Trace traceOf(String worker, @Nullable SlurmJob job) {
+    ScriptReport report = report(worker);
+    long start =
+        (job != null ? job.times() : SlurmJob.Times.parse(files.note(worker + TIMES).orElse("")))
+            .start();
+    // A node that is powered up for a job boots after the job's start, but before its script runs.
+    return new DeathCheck.Trace(
+        report.node(),
+        start == 0 ? 0 : Math.max(start, report.startedAt()),
+        job != null && job.hasLostItsNode());
+  }
+
   /** Keeps a worker from starting, but leaves the files that say what has become of it. */
   public void withdraw(String worker) {
     files.delete(worker + ".command");
   }
 
   private Path writeWords(String name, List<Bytes> words) {
+    return overwrite(name, RawArguments.join(words));
+  }
+
+  /** Writes a file in place. NFS may go on showing the old content of one that is replaced. */
+  private Path overwrite(String name, byte[] content) {
     Path file = files.file(name);
     try {
-      return DiskSpace.insist(file, () -> Files.write(file, RawArguments.join(words)));
+      return DiskSpace.insist(file, () -> Files.write(file, content));
     } catch (IOException e) {
       throw FileErrors.writing(file, e);
     }
@@ -211,7 +271,7 @@ public record RunFolder(StateFolder state, StateFolder files, boolean followsUnf
 
   /** Removes a worker's files. An allocation that starts afterwards ends at once. */
   public void removeWorker(String worker) {
-    Stream.of(".command", REQUEST, ".job", ".no-gpus", ".status", ".message", ".log")
+    Stream.of(".command", REQUEST, ".job", TIMES, ".no-gpus", ".status", ".message", ".log")
         .forEach(suffix -> files.delete(worker + suffix));
   }
 

@@ -5,6 +5,8 @@ import io.gleaner.ledger.JobSummary;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
  * Hands out the slots of a run. Allocations never share a slot number, so the run never has more
@@ -41,7 +43,17 @@ public record Demand(int parallelism, int workerSlots, int attemptsPerItem) {
   public long shortage(JobSummary job, List<AllocationView> allocations) {
     long unfinished = job.filled() - job.done() - job.failed();
     return unfinished * attemptsPerItem
+        - leasedElsewhere(job, allocations)
         - allocations.stream().mapToLong(it -> it.usableSlots() + it.lastItems()).sum();
+  }
+
+  /** Counts the items of workers without an allocation, such as those on a node that has failed. */
+  private static long leasedElsewhere(JobSummary job, List<AllocationView> allocations) {
+    Set<String> own = allocations.stream().map(AllocationView::worker).collect(Collectors.toSet());
+    return job.workers().stream()
+        .filter(it -> !own.contains(it.info().id()))
+        .mapToLong(it -> job.isSilent(it) ? it.heldItems() : it.info().running())
+        .sum();
   }
 
   /**

@@ -57,6 +57,9 @@ final class Allocation implements AllocationView {
   /** Whether the worker should finish its items and exit, to free its slot numbers. */
   boolean retired;
 
+  /** Whether Slurm has ever been seen to suspend the job. */
+  boolean wasSuspended;
+
   /** Whether an earlier run has submitted the allocation. */
   boolean adopted;
 
@@ -70,6 +73,7 @@ final class Allocation implements AllocationView {
   private long heldUntil;
 
   private @Nullable Instant registeredAt;
+  private boolean heard;
   private boolean leaving;
   private int running;
 
@@ -91,15 +95,21 @@ final class Allocation implements AllocationView {
       registered = true;
       registeredAt = now;
     }
+    heard = record.filter(it -> !job.isSilent(it)).isPresent();
     declaredDead |= record.isEmpty() && job.now() < heldUntil;
     heldUntil = record.filter(job::isSilent).map(JobSummary.RegisteredWorker::heldUntil).orElse(0L);
     leaving = live.filter(info -> info.state().equals(WorkerInfo.STOPPING)).isPresent();
     running = live.map(WorkerInfo::running).orElse(0);
-    if (live.isPresent() || !registered) {
+    if (live.isPresent() || !registered || isSuspended()) {
       silentSince = null;
     } else if (silentSince == null) {
       silentSince = now;
     }
+  }
+
+  /** Returns true if Slurm last called the job suspended, and no heartbeat contradicts that. */
+  private boolean isSuspended() {
+    return !heard && listed != null && listed.isSuspended();
   }
 
   /** Asks for the worker to be stopped at this time, unless that is due earlier. */
@@ -111,7 +121,7 @@ final class Allocation implements AllocationView {
 
   @Override
   public int usableSlots() {
-    if (stopAt != null || leaving || silentSince != null) {
+    if (stopAt != null || leaving || silentSince != null || isSuspended()) {
       return 0;
     }
     return scaledSlots == null ? range.size() : scaledSlots;
@@ -119,7 +129,7 @@ final class Allocation implements AllocationView {
 
   /** Returns true if the worker is silent, and no request to stop has reached its script. */
   boolean isOutOfReach() {
-    return (heldUntil > 0 || silentSince != null) && !report.signalled();
+    return (heldUntil > 0 || silentSince != null || isSuspended()) && !report.signalled();
   }
 
   @Override

@@ -38,8 +38,9 @@ final class QueueWatch {
    * Returns true if it is time to ask. The interval is short after something has happened that only
    * Slurm can explain, and doubles from then on.
    */
-  boolean isDue(List<Allocation> allocations, Instant now) {
-    return allocations.stream().anyMatch(allocation -> isDue(allocation, now));
+  boolean isDue(List<Allocation> allocations, LostWorkers lost, Instant now) {
+    return (!lost.traces().isEmpty() && hasPassed(askedAt, LONGEST_INTERVAL, now))
+        || allocations.stream().anyMatch(allocation -> isDue(allocation, now));
   }
 
   private boolean isDue(Allocation allocation, Instant now) {
@@ -92,6 +93,13 @@ final class QueueWatch {
    */
   void update(Allocation allocation, SlurmJob job, Instant now) {
     boolean repeated = allocation.listed != null && allocation.listed.reason().equals(job.reason());
+    if (job.isSuspended() && !allocation.wasSuspended) {
+      // A cluster that slices time suspends a job again and again.
+      allocation.wasSuspended = true;
+      notices.accept(
+          "%s is suspended. When Slurm resumes it, it goes on with the items that no other allocation has taken over."
+              .formatted(allocation.describe()));
+    }
     allocation.listed = job;
     allocation.reasonSince = repeated ? allocation.reasonSince : now;
     boolean exceedsAlone =

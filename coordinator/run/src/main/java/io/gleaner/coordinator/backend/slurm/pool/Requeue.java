@@ -6,13 +6,14 @@ import io.gleaner.coordinator.backend.NoWorkersLeftException;
 import io.gleaner.coordinator.backend.slurm.command.SlurmCommands;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.ledger.JobSummary;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Puts the batch job in which a run was started back into Slurm's queue when its time is up, so
@@ -30,19 +31,29 @@ public final class Requeue {
    */
   private static final long MAX_MARGIN_SECONDS = 30;
 
+  /** How long before its end a run announces the handover, so that workers extend their leases. */
+  private static final Duration NOTICE = Duration.ofSeconds(10);
+
+  /** The notice that workers get even if the end comes as a surprise. */
+  private static final Duration LEAST_NOTICE = Duration.ofSeconds(3);
+
   private static final Pattern END_TIME = Pattern.compile("\\sEndTime=([0-9]{1,15})\\s");
   private static final Pattern NOT_CANCELLED =
       Pattern.compile("\\sJobState=(RUNNING|TIMEOUT|COMPLETING Reason=TimeLimit)\\s");
 
   private final SlurmCommands slurm;
   private final String id;
-  private final Instant dueAt;
+  private final Duration margin;
+  private volatile Instant endsAt;
   private volatile boolean decided;
+  private @Nullable Instant announcedAt;
 
-  Requeue(SlurmCommands slurm, String id, Instant dueAt) {
+  private Requeue(SlurmCommands slurm, String id, Instant endsAt, Instant now) {
     this.slurm = slurm;
     this.id = id;
-    this.dueAt = dueAt;
+    this.endsAt = endsAt;
+    long secondsLeft = Math.max(0, endsAt.getEpochSecond() - now.getEpochSecond());
+    this.margin = Duration.ofSeconds(Math.min(MAX_MARGIN_SECONDS, secondsLeft / 10));
   }
 
   /** Finds the run's batch job, and throws a configuration error if requeuing it cannot work. */
@@ -64,26 +75,61 @@ public final class Requeue {
         shown.contains(" Requeue=0 "),
         "Slurm does not allow job %s to be requeued, as --slurm-requeue asks: submit it with sbatch --requeue."
             .formatted(id));
+    return new Requeue(slurm, id, endIn(shown), now);
+  }
+
+  private static Instant endIn(String shown) {
     Matcher end = END_TIME.matcher(shown);
-    if (!end.find()) {
-      return new Requeue(slurm, id, Instant.MAX);
-    }
-    long limit = Long.parseLong(end.group(1));
-    long margin = Math.min(MAX_MARGIN_SECONDS, (limit - now.getEpochSecond()) / 10);
-    return new Requeue(slurm, id, Instant.ofEpochSecond(limit - margin));
+    return end.find() ? Instant.ofEpochSecond(Long.parseLong(end.group(1))) : Instant.MAX;
   }
 
   private static String show(SlurmCommands slurm, String id) {
     return slurm.ask(List.of("scontrol", "show", "job", id));
   }
 
-  /** Returns when the run must end, unless its batch job has no time limit. */
-  public Optional<Instant> deadline() {
-    return dueAt.equals(Instant.MAX) ? Optional.empty() : Optional.of(dueAt);
+  /** Returns how long before the time limit of its batch job the run ends. */
+  public Duration margin() {
+    return margin;
   }
 
-  boolean isDue(Instant now) {
-    return !now.isBefore(dueAt);
+  /**
+   * Asks Slurm for the job's end, which a suspension or an administrator may have moved. Any thread
+   * may call this.
+   */
+  void refresh() {
+    SlurmCommands.Output shown = slurm.run(List.of("scontrol", "show", "job", id));
+    if (shown.succeeded()) {
+      endsAt = endIn(shown.text());
+    }
+  }
+
+  /**
+   * Announces the handover when the end is near, and returns true once the run must end.
+   *
+   * @param leavesAllocations whether there are allocations that outlast the run's batch job
+   */
+  boolean advance(RunSetup setup, boolean leavesAllocations, Instant now) {
+    if (announcedAt == null) {
+      if (leavesAllocations && confirmsDue(now.plus(NOTICE))) {
+        announcedAt = now;
+        setup.folder().announceHandover(id, now.plus(NOTICE).plus(setup.longestLease()));
+      }
+    } else if (!isDue(now.plus(NOTICE))) {
+      announcedAt = null;
+      setup.folder().endHandover();
+    }
+    return (announcedAt == null || now.isAfter(announcedAt.plus(LEAST_NOTICE))) && confirmsDue(now);
+  }
+
+  private boolean confirmsDue(Instant time) {
+    if (isDue(time)) {
+      refresh();
+    }
+    return isDue(time);
+  }
+
+  private boolean isDue(Instant time) {
+    return !time.plus(margin).isBefore(endsAt);
   }
 
   /**

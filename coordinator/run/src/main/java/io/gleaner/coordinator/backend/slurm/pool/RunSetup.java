@@ -9,7 +9,6 @@ import io.gleaner.coordinator.backend.slurm.folder.LogFollower;
 import io.gleaner.coordinator.backend.slurm.folder.RunFolder;
 import io.gleaner.coordinator.backend.slurm.folder.ScriptReport;
 import io.gleaner.coordinator.backend.slurm.folder.WorkerRequest;
-import io.gleaner.coordinator.backend.slurm.request.SbatchOptions;
 import io.gleaner.coordinator.backend.slurm.request.Shape;
 import io.gleaner.coordinator.backend.slurm.request.SlurmSettings;
 import io.gleaner.coordinator.backend.slurm.request.WorkerPlan;
@@ -17,6 +16,7 @@ import io.gleaner.coordinator.gateway.RunGateway;
 import io.gleaner.coordinator.gateway.TlsGateway;
 import io.gleaner.coordinator.job.description.JobDescription;
 import io.gleaner.settings.HandlerSettings;
+import io.gleaner.settings.JobSettings;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -58,12 +58,12 @@ public final class RunSetup {
       Worker worker,
       RunFolder folder,
       @Nullable TlsGateway gateway,
-      SbatchOptions options) {
+      SlurmSettings settings) {
     this.job = job;
     this.worker = worker;
     this.folder = folder;
     this.gateway = gateway;
-    this.optionsHash = options.words().hashCode();
+    this.optionsHash = settings.options().words().hashCode() ^ Long.hashCode(settings.cpuMemory());
     this.itemCommand = folder.writeItemCommand(worker.job().command());
     this.logs = job.files().folder().createFolder("logs");
   }
@@ -86,7 +86,8 @@ public final class RunSetup {
       } else {
         folder.writeServers(job.endpoints());
       }
-      return new RunSetup(job, worker, folder, gateway, settings.options());
+      folder.endHandover();
+      return new RunSetup(job, worker, folder, gateway, settings);
     } catch (RuntimeException e) {
       folder.close(!folder.followsUnfinishedRun());
       throw e;
@@ -99,6 +100,12 @@ public final class RunSetup {
 
   public RunFolder folder() {
     return folder;
+  }
+
+  /** Returns the length to which the workers may extend their leases. */
+  Duration longestLease() {
+    Duration max = worker.job().handler().values().getOrNull(JobSettings.MAX_LEASE);
+    return max != null ? max : worker.job().policy().values().get(JobSettings.LEASE);
   }
 
   /** Returns the allocations that an earlier run has left in the folder. */

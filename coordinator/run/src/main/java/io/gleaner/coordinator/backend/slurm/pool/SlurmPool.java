@@ -4,6 +4,7 @@ import io.gleaner.coordinator.backend.NoWorkersLeftException;
 import io.gleaner.coordinator.backend.WorkerEnd;
 import io.gleaner.coordinator.backend.WorkerListener;
 import io.gleaner.coordinator.backend.WorkerPool;
+import io.gleaner.coordinator.backend.slurm.command.DeathCheck;
 import io.gleaner.coordinator.backend.slurm.command.SlurmJob;
 import io.gleaner.coordinator.backend.slurm.folder.ScriptReport;
 import io.gleaner.coordinator.backend.slurm.plan.AllocationView;
@@ -79,6 +80,7 @@ public final class SlurmPool implements WorkerPool {
   private final Planner planner;
   private final QueueWatch queue;
   private final EndReports ends;
+  private final LostWorkers lost;
 
   /** The allocations that have not ended. {@link #killAll} reads them from any thread. */
   private final List<Allocation> allocations = new CopyOnWriteArrayList<>();
@@ -124,6 +126,7 @@ public final class SlurmPool implements WorkerPool {
     this.planner = planner;
     this.queue = new QueueWatch(notice -> listener.line("", notice));
     this.ends = new EndReports(scheduler, setup, pace, listener);
+    this.lost = new LostWorkers(setup.folder(), listener);
     this.mustList = setup.folder().followsUnfinishedRun();
   }
 
@@ -152,6 +155,7 @@ public final class SlurmPool implements WorkerPool {
       each.observe(job, Optional.ofNullable(records.get(each.worker)), now);
       ends.observe(each);
     }
+    lost.observe(job);
     Planner.Situation run =
         new Planner.Situation(job, backlog, demand, Collections.unmodifiableList(allocations), now);
     planner.observe(run);
@@ -170,7 +174,10 @@ public final class SlurmPool implements WorkerPool {
     }
     advance(now);
     Requeue requeue = limits.requeue();
-    if (requeue != null && requeue.isDue(now) && fatal == null && !job.ended()) {
+    if (requeue != null
+        && fatal == null
+        && !job.ended()
+        && requeue.advance(setup, scheduler.isElastic() && !allocations.isEmpty(), now)) {
       throw outOfTime(job);
     }
     if (wanted && ready && fatal == null) {
@@ -231,7 +238,7 @@ public final class SlurmPool implements WorkerPool {
     if (call == null
         && !sendStops(now)
         && !sendExclusions()
-        && (mustList || queue.isDue(allocations, now))
+        && (mustList || queue.isDue(allocations, lost, now))
         && queue.mayAsk(now)) {
       list(now);
     }
@@ -247,6 +254,7 @@ public final class SlurmPool implements WorkerPool {
     allocation.report = report.hasStarted() ? report : before;
     if (report.hasStarted() && !before.hasStarted()) {
       allocation.uncertainSince = null;
+      pace.allocationStarted();
       resize(allocation, now);
       int slots = allocation.range.size();
       if (allocation.stopAt == null) {
@@ -328,10 +336,16 @@ public final class SlurmPool implements WorkerPool {
 
   private void list(Instant now) {
     queue.asked(now);
+    Map<String, DeathCheck.Trace> traces = lost.traces();
+    Requeue requeue = limits.requeue();
     inBackground(
         () -> {
           try {
-            QueueListing listing = QueueListing.read(scheduler, setup.folder(), allocations);
+            QueueListing listing =
+                QueueListing.read(scheduler, setup.folder(), allocations, traces);
+            if (requeue != null) {
+              requeue.refresh();
+            }
             return time -> listed(listing, time);
           } catch (GleanerException e) {
             return time -> queue.failed(e);
@@ -352,22 +366,20 @@ public final class SlurmPool implements WorkerPool {
         strays.add(job.id());
       }
     }
+    listing.dead().forEach(lost::confirmDead);
     List<Allocation> before = List.copyOf(allocations);
     for (Allocation each : before) {
       SlurmJob job = byId.get(each.id);
       if (job == null || job.hasEnded()) {
         each.report = setup.folder().report(each.worker);
         boolean dead = listing.dead().contains(each.worker);
-        ended(each, AllocationEnd.of(each.report, each.registered, job, dead), now);
+        AllocationEnd end = AllocationEnd.of(each.report, each.registered, job, dead);
+        if (end instanceof AllocationEnd.Lost && each.report.hasStarted()) {
+          lost.add(each.worker, job);
+        }
+        ended(each, end, now);
       } else if (each.stopAt == null) {
-        if (each.adopted && each.listed == null) {
-          pace.accepted();
-          tell("adopted %s from the earlier run.".formatted(each.describe()));
-        }
-        queue.update(each, job, now);
-        if (planner.adaptToPending(each, job, now)) {
-          each.stopBy(now);
-        }
+        update(each, job, now);
       }
     }
     // An allocation that has only just ended may yet get a replacement that can start.
@@ -376,6 +388,30 @@ public final class SlurmPool implements WorkerPool {
     }
     if (allocations.stream().noneMatch(Allocation::isPending)) {
       queue.nonePending();
+    }
+  }
+
+  /** Applies what Slurm says about an allocation that is needed and has not ended. */
+  private void update(Allocation allocation, SlurmJob job, Instant now) {
+    SlurmJob earlier = allocation.listed;
+    if (allocation.adopted && earlier == null) {
+      pace.accepted();
+      tell("adopted %s from the earlier run.".formatted(allocation.describe()));
+    }
+    if (job.isHeldBySlurm()) {
+      tell("%s is held (%s), and will be replaced.".formatted(allocation.describe(), job.reason()));
+      scheduler.cancel(List.of(allocation.id));
+      allocation.stopBy(now);
+      pace.allocationHeld(now);
+      return;
+    }
+    if (!job.isPending()
+        && (earlier == null || earlier.isPending() || !earlier.times().equals(job.times()))) {
+      setup.folder().writeTimes(allocation.worker, job.times());
+    }
+    queue.update(allocation, job, now);
+    if (planner.adaptToPending(allocation, job, now)) {
+      allocation.stopBy(now);
     }
   }
 

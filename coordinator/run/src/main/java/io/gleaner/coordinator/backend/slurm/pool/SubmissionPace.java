@@ -44,6 +44,7 @@ final class SubmissionPace {
 
   private int failures;
   private int recentFailures;
+  private int recentHolds;
   private boolean anyAccepted;
   private boolean toldOfLimit;
   private String toldRejection = "";
@@ -127,6 +128,16 @@ final class SubmissionPace {
       refusals = 1;
       retryAt = now.plus(FIRST_RETRY);
     }
+  }
+
+  /** Delays the replacement of a held allocation, because the next may meet the same fault. */
+  void allocationHeld(Instant now) {
+    backoffUntil =
+        now.plus(new ExponentialBackoff(FIRST_RETRY, LONGEST_BACKOFF).after(++recentHolds));
+  }
+
+  void allocationStarted() {
+    recentHolds = 0;
   }
 
   void workerEndedWell() {

@@ -39,7 +39,7 @@ public record AllocationSize(
   public int maxSlots(int parallelism) {
     List<Integer> fitting =
         partitions.nodes().stream()
-            .map(node -> node.slotsFor(item))
+            .map(node -> withMemoryOfCpus(node).slotsFor(item))
             .filter(slots -> slots > 0)
             .sorted()
             .toList();
@@ -49,7 +49,18 @@ public record AllocationSize(
         partitions.exclusive() || options.has("exclusive", "cpus-per-task")
             ? perNode
             : Math.max(USUAL_SLOTS, -Math.floorDiv(-parallelism, USUAL_ALLOCATIONS));
-    return Math.max(1, Math.min(Math.min(wanted, perNode), given().slotsFor(item)));
+    return Math.max(
+        1, Math.min(Math.min(wanted, perNode), withMemoryOfCpus(given()).slotsFor(item)));
+  }
+
+  /** Where memory comes with CPUs, there is no more of it than all the CPUs bring. */
+  private Resources withMemoryOfCpus(Resources all) {
+    return new Resources(
+        all.cpus(), Math.min(all.memory(), all.cpus() * givenMemory("mem-per-cpu")), all.gpus());
+  }
+
+  private double cpusThatBring(double memory) {
+    return Math.ceil(memory / givenMemory("mem-per-cpu"));
   }
 
   /** Returns the amounts that the user's options fix. The others are unlimited. */
@@ -82,9 +93,7 @@ public record AllocationSize(
     Resources needed = Resources.of(total).times(1);
     Resources given = forItem(total).given();
     double cpus =
-        Math.max(
-            total.milliCpus() > 0 ? needed.cpus() : items,
-            Math.ceil(needed.memory() / givenMemory("mem-per-cpu")));
+        Math.max(total.milliCpus() > 0 ? needed.cpus() : items, cpusThatBring(needed.memory()));
     return new Resources(
             orElse(given.cpus(), cpus),
             orElse(given.memory(), needed.memory()),
@@ -140,7 +149,8 @@ public record AllocationSize(
     Resources needed = item.times(slots);
     List<String> request = new ArrayList<>();
     if (!options.has("cpus-per-task", "cpus-per-gpu")) {
-      request.add("--cpus-per-task=" + (long) needed.cpus());
+      request.add(
+          "--cpus-per-task=" + (long) Math.max(needed.cpus(), cpusThatBring(needed.memory())));
     }
     if (needed.memory() > 0 && !options.has("mem", "mem-per-cpu", "mem-per-gpu")) {
       request.add("--mem=" + (long) needed.memory() + "M");
@@ -150,6 +160,18 @@ public record AllocationSize(
       request.add("--gres=gpu:" + (long) needed.gpus() + others);
     }
     return request;
+  }
+
+  /** Adds a way on to Slurm's rejection of a request, if the site may forbid the derived --mem. */
+  public String withAdvice(String rejection, int slots) {
+    boolean derived = request(slots).stream().anyMatch(option -> option.startsWith("--mem="));
+    boolean tooLarge =
+        SizeLimit.namedIn(rejection).isPresent()
+            && partitions.nodes().stream().noneMatch(node -> node.memory() == UNLIMITED);
+    return derived && !tooLarge && rejection.matches("(?i).*(\\bmem|Unspecified error).*")
+        ? rejection
+            + "; Gleaner has added --mem because of --item-memory. If this site forbids that, say how much memory comes with each CPU, as in --slurm-cpu-memory 4G, and Gleaner asks for enough CPUs instead."
+        : rejection;
   }
 
   private double givenGpus() {

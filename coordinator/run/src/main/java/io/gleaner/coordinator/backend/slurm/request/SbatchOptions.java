@@ -2,6 +2,7 @@ package io.gleaner.coordinator.backend.slurm.request;
 
 import static io.gleaner.failure.GleanerException.refuseIf;
 
+import io.gleaner.resources.MemorySize;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -182,6 +183,18 @@ public final class SbatchOptions {
             all.putIfAbsent(name, env.get(variable));
           }
         });
+    return new SbatchOptions(options, all);
+  }
+
+  /**
+   * Returns these options for a site that gives this many bytes with each CPU, unless that is 0.
+   * They read as if they had --mem-per-cpu, but do not pass it on.
+   */
+  public SbatchOptions withCpuMemory(long bytes) {
+    Map<String, String> all = new HashMap<>(values);
+    if (bytes > 0) {
+      all.put("mem-per-cpu", Long.toString(bytes / MemorySize.MIB));
+    }
     return new SbatchOptions(options, all);
   }
 

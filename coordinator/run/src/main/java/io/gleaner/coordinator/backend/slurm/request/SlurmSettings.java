@@ -2,6 +2,7 @@ package io.gleaner.coordinator.backend.slurm.request;
 
 import io.gleaner.coordinator.gateway.GatewayAddress;
 import io.gleaner.failure.GleanerException;
+import io.gleaner.resources.MemorySize;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -15,6 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param idleTimeout how long an allocation is kept while it has no item to run
  * @param maxPending how many allocations may wait in Slurm's queue at once
  * @param requeue whether a run that is itself a batch job requeues that job at its time limit
+ * @param cpuMemory the bytes of memory that come with each CPU, or 0 to ask Slurm for memory
  */
 public record SlurmSettings(
     SbatchOptions options,
@@ -22,7 +24,8 @@ public record SlurmSettings(
     @Nullable Path folder,
     Duration idleTimeout,
     int maxPending,
-    boolean requeue) {
+    boolean requeue,
+    long cpuMemory) {
   /** The default of {@link #idleTimeout}. */
   public static final Duration IDLE_TIMEOUT = Duration.ofSeconds(30);
 
@@ -35,6 +38,12 @@ public record SlurmSettings(
         idleTimeout.toSeconds() < 1, "The idle time of an allocation must be at least 1s.");
     GleanerException.refuseIf(
         maxPending < 1, "The number of pending allocations must be at least 1.");
+    GleanerException.refuseIf(
+        cpuMemory != 0 && cpuMemory < MemorySize.MIB,
+        "The memory that comes with a CPU must be at least 1M.");
+    GleanerException.refuseIf(
+        cpuMemory != 0 && options.has("mem", "mem-per-cpu", "mem-per-gpu"),
+        "--slurm-cpu-memory is for sites that forbid sbatch's options for memory, so it cannot be combined with them.");
   }
 
   /** Returns a builder in which every choice has its default. */
@@ -50,7 +59,8 @@ public record SlurmSettings(
         .folder(folder)
         .idleTimeout(idleTimeout)
         .maxPending(maxPending)
-        .requeue(requeue);
+        .requeue(requeue)
+        .cpuMemory(cpuMemory);
   }
 
   /** Collects the choices by name. Each method sets the component of the same name. */
@@ -61,6 +71,7 @@ public record SlurmSettings(
     private Duration idleTimeout = IDLE_TIMEOUT;
     private int maxPending = MAX_PENDING;
     private boolean requeue;
+    private long cpuMemory;
 
     private Builder() {}
 
@@ -94,9 +105,15 @@ public record SlurmSettings(
       return this;
     }
 
+    public Builder cpuMemory(long value) {
+      cpuMemory = value;
+      return this;
+    }
+
     /** Returns the settings, or throws a configuration error if a number is out of range. */
     public SlurmSettings build() {
-      return new SlurmSettings(options, address, folder, idleTimeout, maxPending, requeue);
+      return new SlurmSettings(
+          options, address, folder, idleTimeout, maxPending, requeue, cpuMemory);
     }
   }
 }

@@ -90,11 +90,9 @@ public final class BatchScheduler implements Scheduler {
   @Override
   public Submission submit(String worker, WorkerPlan plan) {
     Shape shape = plan.shape();
-    SlurmCommands.Output output =
-        slurm.run(
-            shape == null
-                ? command(worker, size, plan.items())
-                : command(worker, size.forItem(shape.capacity()), 1));
+    AllocationSize rules = shape == null ? size : size.forItem(shape.capacity());
+    int slots = shape == null ? plan.items() : 1;
+    SlurmCommands.Output output = slurm.run(command(worker, rules, slots));
     Matcher id = JOB_ID.matcher(output.text());
     if (output.succeeded() && id.find()) {
       return new Submission.Accepted(id.group(1));
@@ -105,7 +103,7 @@ public final class BatchScheduler implements Scheduler {
     }
     return output.isTemporaryFailure()
         ? new Submission.Failed(message)
-        : new Submission.Rejected(message);
+        : new Submission.Rejected(rules.withAdvice(message, slots));
   }
 
   /** Returns the command line, in which later options override earlier ones. */
@@ -155,8 +153,8 @@ public final class BatchScheduler implements Scheduler {
   }
 
   @Override
-  public Set<String> confirmDead(Map<String, String> nodes) {
-    return new DeathCheck(slurm).confirm(nodes);
+  public Set<String> confirmDead(Map<String, DeathCheck.Trace> workers) {
+    return new DeathCheck(slurm).confirm(workers);
   }
 
   @Override

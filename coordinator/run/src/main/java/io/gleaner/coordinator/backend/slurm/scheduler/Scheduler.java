@@ -1,5 +1,6 @@
 package io.gleaner.coordinator.backend.slurm.scheduler;
 
+import io.gleaner.coordinator.backend.slurm.command.DeathCheck;
 import io.gleaner.coordinator.backend.slurm.command.SizeLimit;
 import io.gleaner.coordinator.backend.slurm.command.SlurmJob;
 import io.gleaner.coordinator.backend.slurm.request.WorkerPlan;
@@ -41,7 +42,7 @@ public interface Scheduler {
    * Returns those workers of ended jobs that are certainly gone, as {@code DeathCheck.confirm}
    * does.
    */
-  Set<String> confirmDead(Map<String, String> nodes);
+  Set<String> confirmDead(Map<String, DeathCheck.Trace> workers);
 
   /** Withdraws those of the jobs that are pending, and asks the workers of the others to stop. */
   void stop(List<String> ids);

@@ -1,5 +1,6 @@
 package io.gleaner.coordinator.backend.slurm.scheduler;
 
+import io.gleaner.coordinator.backend.slurm.command.BatchQueue;
 import io.gleaner.coordinator.backend.slurm.command.DeathCheck;
 import io.gleaner.coordinator.backend.slurm.command.SizeLimit;
 import io.gleaner.coordinator.backend.slurm.command.SlurmCommands;
@@ -160,20 +161,27 @@ public final class StepScheduler implements Scheduler {
     }
   }
 
+  /** Each step has the times of the surrounding job, and is suspended with it. */
   @Override
-  public synchronized List<SlurmJob> list() {
+  public List<SlurmJob> list() {
+    Optional<SlurmJob> whole = new BatchQueue(slurm).find(job.id());
+    String alive = whole.filter(SlurmJob::isSuspended).map(SlurmJob::state).orElse("RUNNING");
+    SlurmJob.Times times = whole.map(SlurmJob::times).orElse(SlurmJob.Times.UNKNOWN);
     List<SlurmJob> jobs = new ArrayList<>();
-    steps.forEach((id, step) -> jobs.add(new SlurmJob(id, state(step.srun()), "", "", "")));
+    synchronized (this) {
+      steps.forEach(
+          (id, step) -> jobs.add(new SlurmJob(id, state(step.srun(), alive), "", "", "", times)));
+    }
     return jobs;
   }
 
   @Override
-  public Set<String> confirmDead(Map<String, String> nodes) {
-    return new DeathCheck(slurm).confirm(nodes);
+  public Set<String> confirmDead(Map<String, DeathCheck.Trace> workers) {
+    return new DeathCheck(slurm).confirm(workers);
   }
 
-  private static String state(Process srun) {
-    return srun.isAlive() ? "RUNNING" : srun.exitValue() == 0 ? "COMPLETED" : "FAILED";
+  private static String state(Process srun, String alive) {
+    return srun.isAlive() ? alive : srun.exitValue() == 0 ? "COMPLETED" : "FAILED";
   }
 
   /** Closes standard input, because Slurm would send a signal to the running items too. */

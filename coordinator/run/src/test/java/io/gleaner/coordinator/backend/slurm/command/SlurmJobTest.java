@@ -9,11 +9,11 @@ class SlurmJobTest {
   void ofTheCopiesOfAFederatedJobTheOneThatWasNotRevokedCounts() {
     String listing =
         """
-        1|REVOKED|None|main|/a.sh
-        1|RUNNING|None|main|/a.sh
-        2|TIMEOUT|TimeLimit|main|/a.sh
-        2|REVOKED|None|main|/a.sh
-        3|REVOKED|None|main|/a.sh
+        1|REVOKED|None|main|100 N/A|/a.sh
+        1|RUNNING|None|main|100 N/A|/a.sh
+        2|TIMEOUT|TimeLimit|main|100 N/A|/a.sh
+        2|REVOKED|None|main|100 N/A|/a.sh
+        3|REVOKED|None|main|100 N/A|/a.sh
         """;
 
     assertThat(SlurmJob.parse(listing))

@@ -1,5 +1,6 @@
 package io.gleaner.coordinator.backend.slurm.pool;
 
+import io.gleaner.coordinator.backend.slurm.command.DeathCheck;
 import io.gleaner.coordinator.backend.slurm.command.SizeLimit;
 import io.gleaner.coordinator.backend.slurm.command.SlurmJob;
 import io.gleaner.coordinator.backend.slurm.folder.RunFolder;
@@ -43,6 +44,7 @@ final class FakeScheduler implements Scheduler {
   int requestedSlots;
   Size requestedCapacity = Size.NONE;
   int listings;
+  long bootTime;
   private final RunFolder folder;
 
   FakeScheduler(RunFolder folder) {
@@ -56,6 +58,7 @@ final class FakeScheduler implements Scheduler {
     final int slots;
     String state = "PENDING";
     String reason = "None";
+    SlurmJob.Times times = new SlurmJob.Times(100, 200);
 
     Job(String worker, WorkerPlan plan) {
       this.worker = worker;
@@ -91,7 +94,7 @@ final class FakeScheduler implements Scheduler {
     }
 
     boolean isLive() {
-      return state.equals("PENDING") || state.equals("RUNNING");
+      return state.matches("PENDING|RUNNING|SUSPENDED");
     }
   }
 
@@ -125,10 +128,16 @@ final class FakeScheduler implements Scheduler {
   }
 
   @Override
-  public Set<String> confirmDead(Map<String, String> nodes) {
-    return nodes.keySet().stream()
-        .filter(worker -> !nodesDown.contains(nodes.get(worker)))
+  public Set<String> confirmDead(Map<String, DeathCheck.Trace> workers) {
+    return workers.entrySet().stream()
+        .filter(it -> isDead(it.getValue()))
+        .map(Map.Entry::getKey)
         .collect(Collectors.toSet());
+  }
+
+  private boolean isDead(DeathCheck.Trace trace) {
+    return bootTime > trace.startedAt()
+        || !(trace.nodeFailed() || nodesDown.contains(trace.node()));
   }
 
   @Override
@@ -159,7 +168,12 @@ final class FakeScheduler implements Scheduler {
         job ->
             all.add(
                 new SlurmJob(
-                    job.id, job.state, job.reason, "main", folder.scriptCall(job.worker).get(0))));
+                    job.id,
+                    job.state,
+                    job.reason,
+                    "main",
+                    folder.scriptCall(job.worker).get(0),
+                    job.times)));
     return all;
   }
 

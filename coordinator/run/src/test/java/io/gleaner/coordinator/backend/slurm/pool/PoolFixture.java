@@ -11,6 +11,7 @@ import io.gleaner.coordinator.backend.OpenJob;
 import io.gleaner.coordinator.backend.WorkerEnd;
 import io.gleaner.coordinator.backend.WorkerListener;
 import io.gleaner.coordinator.backend.slurm.TestJobs;
+import io.gleaner.coordinator.backend.slurm.command.SlurmCommands;
 import io.gleaner.coordinator.backend.slurm.plan.Demand;
 import io.gleaner.coordinator.backend.slurm.plan.Planner;
 import io.gleaner.coordinator.backend.slurm.pool.FakeScheduler.Job;
@@ -24,6 +25,7 @@ import io.gleaner.ledger.JobView;
 import io.gleaner.ledger.Phase;
 import io.gleaner.ledger.Specs;
 import io.gleaner.ledger.WorkerInfo;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -83,6 +85,14 @@ abstract class PoolFixture implements WorkerListener {
             new SlurmPool.Limits(3, 1, stopTime, requeue),
             this,
             Runnable::run);
+  }
+
+  /** Makes Slurm say that the run's own batch job, whose id is 7, ends after this time. */
+  SlurmCommands ownJobEndingIn(int seconds) throws IOException {
+    String shown = "echo ' JobState=RUNNING EndTime=%s'".formatted(now.getEpochSecond() + seconds);
+    Map<String, String> env = TestJobs.standIns(state, Map.of("scontrol", shown));
+    env.put("SLURM_JOB_ID", "7");
+    return new SlurmCommands(env);
   }
 
   void assertRefused(int withinSeconds, String text) {

@@ -163,6 +163,7 @@ class SlurmPoolTest extends PoolFixture {
         "AssocGrpCpuLimit",
         "QOSGrpNodeLimit",
         "JobHeldUser",
+        "JobHeldAdmin",
         "ReqNodeNotAvail"
       })
   void otherReasonsAreWaitedOut(String reason) {
@@ -291,7 +292,9 @@ class SlurmPoolTest extends PoolFixture {
   void anItemThatAloneExceedsTheUsersLimitEndsTheRun() {
     open(1);
     slurm.reasons = job -> "QOSMaxCpuPerUserLimit";
-    slurm.others.add(new SlurmJob("901", "RUNNING", "None", "main", "/home/me/other.sh"));
+    slurm.others.add(
+        new SlurmJob(
+            "901", "RUNNING", "None", "main", "/home/me/other.sh", SlurmJob.Times.UNKNOWN));
     pass(600);
 
     slurm.others.clear();
@@ -568,10 +571,10 @@ class SlurmPoolTest extends PoolFixture {
   }
 
   @Test
-  void aRunThatIsRequeuedLeavesItsAllocationsForTheNextUntilNothingAdvances() {
+  void aRunThatIsRequeuedLeavesItsAllocationsForTheNextUntilNothingAdvances() throws IOException {
     for (int round = 0; round <= Requeue.MAX_IDLE_ROUNDS; round++) {
       done = 5;
-      requeue = new Requeue(new SlurmCommands(Map.of()), "7", now.plusSeconds(55));
+      requeue = Requeue.ofOwnJob(ownJobEndingIn(60), JOB, now);
       open(4);
       pass(50);
       if (round < Requeue.MAX_IDLE_ROUNDS) {
@@ -616,8 +619,11 @@ class SlurmPoolTest extends PoolFixture {
     open(4);
     String script = setup.folder().scriptCall("old").get(0);
     open(4);
-    slurm.others.add(new SlurmJob("901", "RUNNING", "None", "main", script));
-    slurm.others.add(new SlurmJob("902", "PENDING", "None", "main", "/home/me/other.sh"));
+    slurm.others.add(
+        new SlurmJob("901", "RUNNING", "None", "main", script, SlurmJob.Times.UNKNOWN));
+    slurm.others.add(
+        new SlurmJob(
+            "902", "PENDING", "None", "main", "/home/me/other.sh", SlurmJob.Times.UNKNOWN));
 
     pass(60);
 

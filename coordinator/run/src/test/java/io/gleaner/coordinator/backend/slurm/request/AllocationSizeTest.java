@@ -181,4 +181,34 @@ class AllocationSizeTest {
   void gpusAreCountedInSlurmsNotation(String resources, int gpus) {
     assertThat(Resources.gpusIn(resources)).isEqualTo(gpus);
   }
+
+  @Test
+  void whereMemoryComesWithCpusEnoughOfThemAreRequested() {
+    AllocationSize size =
+        new AllocationSize(
+            new Resources(1, 900, 0),
+            SbatchOptions.of(List.of()).withCpuMemory(512 * MemorySize.MIB),
+            new Partitions(List.of(new Resources(8, 64_000, 0)), false));
+    assertThat(size.maxSlots(100)).isEqualTo(4);
+    assertThat(size.request(2)).containsExactly("--cpus-per-task=5");
+    assertThat(size.options().words()).isEmpty();
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "900, 2048, memory cannot be requested here, true",
+    "0, 2048, memory must be requested here, false",
+    "900, 2048, invalid partition specified: bigmem, false",
+    "900, 2048, Memory specification can not be satisfied, false",
+    "900, 1, Memory specification can not be satisfied, true"
+  })
+  void aRejectionOfTheDerivedMemorySaysHowToGoOn(
+      int itemMemory, int nodeMemory, String rejection, boolean advised) {
+    AllocationSize size =
+        new AllocationSize(
+            new Resources(1, itemMemory, 0),
+            SbatchOptions.of(List.of()),
+            Partitions.parse("main*|4|%s|NO|".formatted(nodeMemory), "", true));
+    assertThat(size.withAdvice(rejection, 1).contains("--slurm-cpu-memory")).isEqualTo(advised);
+  }
 }

@@ -1,0 +1,17 @@
+#!/bin/bash
+# Prints the seconds that the worker of this Slurm job has left, and fails if Slurm does not say. The script is in the
+# folder that allocation.sh describes.
+margin=0
+[[ ! -f ${0%/*}/margin ]] || margin=$(<"${0%/*}/margin")
+
+# The id of an array's last task selects the whole array.
+while read -r id left; do
+  [[ $id == "$SLURM_JOB_ID" ]] || continue
+  [[ $left != UNLIMITED ]] || left=365-00:00:00
+  [[ $left =~ ^(([0-9]+)-)?(([0-9]+):)?([0-9]+):([0-9]+)$ ]] || exit 1
+  hours=$((10#0${BASH_REMATCH[2]} * 24 + 10#0${BASH_REMATCH[4]}))
+  seconds=$((hours * 3600 + 10#${BASH_REMATCH[5]} * 60 + 10#${BASH_REMATCH[6]} - margin))
+  echo $((seconds > 0 ? seconds : 1))
+  exit 0
+done < <(timeout 20 squeue --noheader --jobs="$SLURM_JOB_ID" --format='%A %L' 2>/dev/null)
+exit 1
