@@ -244,7 +244,8 @@ class CallQueue:
     def _release_job(self) -> None:
         if self._memory is not None:
             self._memory.close()
-            Writer(self.job.folder).keep_only(set())
+            if not self.job.is_replaced():
+                Writer(self.job.folder).keep_only(set())
         self.job.discard_if_unused()
         if self.job.is_unnamed and self.job.exists():
             with contextlib.suppress(GleanerError):

@@ -2,21 +2,51 @@
 
 from __future__ import annotations
 
+import contextlib
 import filecmp
 import os
 import shutil
+import weakref
 from collections.abc import Iterator
 from pathlib import Path
+from typing import BinaryIO, Protocol
+
+
+class Fence(Protocol):
+    def require_not_replaced(self) -> None:
+        """Raises an error if another process has taken the folder over."""
+
+
+fences: weakref.WeakValueDictionary[Path, Fence] = weakref.WeakValueDictionary()
+"""The folders that this process has locked. Their fences are asked before each durable write."""
+
+
+def _check_fence(file: Path) -> None:
+    if fence := fences.get(file.parent):
+        fence.require_not_replaced()
 
 
 def write_durably(file: Path, content: bytes | memoryview) -> None:
     """Replaces a file atomically, and returns once the content is on disk."""
+    with _replacing(file) as out:
+        out.write(content)
+
+
+def replace_with_copy(file: Path) -> None:
+    """Replaces a file like ``write_durably``, so that whoever has it open no longer changes it."""
+    with open(file, "rb") as original, _replacing(file) as out:
+        shutil.copyfileobj(original, out)
+
+
+@contextlib.contextmanager
+def _replacing(file: Path) -> Iterator[BinaryIO]:
     temporary = file.with_name(f".{os.urandom(8).hex()}.new")
     try:
         with open(temporary, "wb") as out:
-            out.write(content)
+            yield out
             out.flush()
             os.fsync(out.fileno())
+        _check_fence(file)
         os.replace(temporary, file)
     finally:
         temporary.unlink(missing_ok=True)
@@ -30,6 +60,7 @@ def write_durably(file: Path, content: bytes | memoryview) -> None:
 def append_durably(file: Path, content: bytes) -> None:
     """Adds to a file, and returns once the content is on disk. A crash may leave a part of it."""
     with open(file, "ab") as out:
+        _check_fence(file)  # A later takeover replaces the file that is open here.
         out.write(content)
         out.flush()
         os.fsync(out.fileno())

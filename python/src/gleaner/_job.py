@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import contextlib
-import fcntl
 import json
 import os
 import re
@@ -11,11 +10,12 @@ import shutil
 import tempfile
 from collections.abc import Callable
 from pathlib import Path
-from typing import Any, BinaryIO
+from typing import Any
 
 from . import _origin, _program
 from ._errors import GleanerError, JobChangedError, warn
 from ._files import have_same_files, write_durably
+from ._folder_lock import FolderLock, InUseError
 from ._options import command_line
 from ._record import Record
 from ._slot import Kind
@@ -48,7 +48,7 @@ class Job:
         root = Path(home) if home.startswith("/") else Path.home() / ".local/state"
         self.folder = root / "gleaner/jobs" / self.name / "python"
         self.is_new = not self.exists()
-        self._lock: BinaryIO | None = None
+        self._lock: FolderLock | None = None
         self.format = FORMAT
         self.kind: Kind = "map"
         self.format1_fingerprints: dict[str, str] = {}
@@ -82,7 +82,7 @@ class Job:
         self._origins = Record(self.folder / "run-origins")
         """The origin of each run of ``map``, by the number of results that it started with."""
         self._is_resumed = not self.is_new
-        status = self._status = None if self.is_new else _program.status(self.name)
+        status = self._status = None if self.is_new else _program.status(self.name, "--take-over")
         # On shared servers, someone else may have used this name.
         is_taken = status and status["filled"] and not self._has_collected(status["uid"])
         if is_taken or (kind == "executor") != (self.kind == "executor"):
@@ -124,6 +124,7 @@ class Job:
 
     def discard_results(self) -> None:
         """Deletes what the program has of the Job, and keeps this package's files."""
+        self._require_not_replaced()
         _program.call("delete", self.name, "--keep-client-files")
         self._status, self._is_resumed = None, False
         self._origins.clear()
@@ -135,6 +136,7 @@ class Job:
 
     def prepare_run(self, task: Task) -> list[str]:
         """Stores the task, puts failed items back, and returns the arguments of ``gleaner run``."""
+        self._require_not_replaced()
         self._warn_of_circumstances(task)
         self._warn_of_origins(task)
         if not self._is_resumed:
@@ -163,6 +165,8 @@ class Job:
 
     def started(self, task: Task) -> None:
         """Records the new task and deletes the old ones, which no run can be using any more."""
+        if self.is_replaced():
+            return
         with contextlib.suppress(FileNotFoundError):  # An unnamed Job is deleted at its end.
             self.record(task)
         for folder in self._old_tasks:
@@ -174,17 +178,26 @@ class Job:
 
     def discard_if_unused(self) -> None:
         """Removes the files of a new Job that the program has never opened."""
-        if self.is_new and self._lock and self._is_unused():
+        if self.is_new and self._lock and self._is_unused() and not self.is_replaced():
             shutil.rmtree(self.folder.parent)
 
     def delete(self) -> None:
         """Deletes the Job with its results."""
+        self._require_not_replaced()
         _program.call("delete", self.name)
         self.unlock()
 
     def stop_with(self, stop: Callable[[], None]) -> None:
         """Says what ``stop_earlier`` does while the Job is locked."""
         _stoppers[self.name] = stop
+
+    def is_replaced(self) -> bool:
+        """Returns whether another node has taken the Job over while this process was paused."""
+        return self._lock is not None and self._lock.is_replaced()
+
+    def _require_not_replaced(self) -> None:
+        if self._lock is not None:
+            self._lock.require_not_replaced()
 
     def unlock(self) -> None:
         if self._lock is not None:
@@ -195,21 +208,17 @@ class Job:
     def _take_lock(self, kind: Kind) -> None:
         self.folder.parent.mkdir(mode=0o700, parents=True, exist_ok=True)
         self.folder.mkdir(exist_ok=True)
-        self._lock = (self.folder / "lock").open("ab")
         try:
-            fcntl.lockf(self._lock, fcntl.LOCK_EX | fcntl.LOCK_NB)
-        except (BlockingIOError, PermissionError):
-            self.unlock()
+            self._lock = FolderLock(self.folder)
+        except InUseError as error:
             advice = f"Follow it with gleaner.results({self.name!r})"
             if kind == "executor":
                 advice = "joblib keeps a Job for five minutes after a loop. Wait, end that process"
-            holder = (self.folder / "lock").read_text()
+            holder = str(error)
             raise GleanerError(
                 f"Another process{holder and f' ({holder})'} is running job {self.name}. {advice},"
                 " or choose another job name."
             ) from None
-        self._lock.truncate(0)
-        os.write(self._lock.fileno(), b"%d" % os.getpid())
 
     def _has_remote_workers(self) -> bool:
         """Returns whether a killed run may have left workers on SSH hosts or on Slurm."""

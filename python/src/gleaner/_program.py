@@ -72,9 +72,9 @@ def call(*arguments: str, stdin: IO[bytes] | None = None) -> None:
         raise error(ended.stderr.splitlines(), ended.returncode)
 
 
-def status(job: str) -> dict[str, Any] | None:
+def status(job: str, *options: str) -> dict[str, Any] | None:
     """Returns a Job's counts, or None if the servers do not have it."""
-    ended = _run(["status", job, "--output=json"], None)
+    ended = _run(["status", job, "--output=json", *options], None)
     if ended.returncode == USAGE_ERROR:
         return None
     if ended.returncode != 0:

@@ -84,7 +84,8 @@ class Session:
             self._run.wait()
             if feeder is not None:
                 feeder.stop()
-                self._clean_up()
+                if not self.job.is_replaced():
+                    self._clean_up()
         finally:
             if feeder is not None:
                 self.job.unlock()

@@ -51,6 +51,7 @@ class ReferenceTest {
           "--handover",
           "--id",
           "--keep-client-files",
+          "--take-over",
           "--kept-input",
           "--launched",
           "--preemptible",

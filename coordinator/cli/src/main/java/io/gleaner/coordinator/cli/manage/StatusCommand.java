@@ -61,11 +61,15 @@ public final class StatusCommand extends CommonOptions implements Runnable {
       description = "Output format: table or json. Default: table.")
   private Format format = Format.TABLE;
 
+  /** Lets the Python package, which is about to run the Job, replace a silent owner. */
+  @Option(names = "--take-over", hidden = true)
+  private boolean takeOver;
+
   @Override
   public void run() {
     if (job != null) {
       try {
-        locator().reading().use(job, this::show);
+        (takeOver ? locator() : locator().reading()).use(job, this::show);
       } catch (RunElsewhereException e) {
         showLastProgress(job, e);
       }
