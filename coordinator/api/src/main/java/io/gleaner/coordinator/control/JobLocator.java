@@ -217,6 +217,9 @@ public record JobLocator(
    */
   private JobServers find(JobName job) {
     StateFolder folder = folder(job);
+    if (configured.isPresent() && !onlyReads) {
+      StateLock.evictSilentOwner(folder, new StopSignal(), caller::say);
+    }
     return configured
         .map(endpoints -> remote(job, endpoints))
         .or(() -> running(job, folder))

@@ -185,6 +185,13 @@ public final class ResultReader implements AutoCloseable {
 
   private JobSummary awaitEnd(
       JobAttachment attached, RunWatch run, StopSignal stop, Results results) {
+    if (hasSilentOwner(attached)) {
+      locator
+          .caller()
+          .say(
+              "new results of job %1$s wait in the ledger, because the process that collects them is silent. To take the Job over, run: gleaner resume %1$s"
+                  .formatted(job));
+    }
     JobSession session = attached.session();
     BiConsumer<JobSummary, OptionalLong> onPoll =
         (seen, total) -> {

@@ -197,6 +197,7 @@ final class RunPipeline {
     WarnedItems warned = new WarnedItems(session, owner::notice);
     BiConsumer<JobSummary, OptionalLong> polled =
         (state, total) -> {
+          job.files().folder().requireNotReplaced();
           earlier.freeItems(session, state);
           warned.check(state);
           owner.progress(state, total);

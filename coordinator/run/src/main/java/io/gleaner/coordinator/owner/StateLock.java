@@ -94,7 +94,8 @@ public final class StateLock implements AutoCloseable {
     }
   }
 
-  private static StateLock claim(Node node, StateFolder folder, @Nullable Owner silent) {
+  /** Takes a folder that is free, or still belongs to an owner that the caller has found silent. */
+  static StateLock claim(Node node, StateFolder folder, @Nullable Owner silent) {
     try {
       // Even a brief lock would make a silent owner look alive, so the folder is checked first.
       Generation unused = predecessor(node, folder, silent);

@@ -69,6 +69,17 @@ class EmbeddedServersFaultIT {
   }
 
   @Test
+  void redis_is_stopped_when_its_paused_coordinator_loses_the_folder() throws Exception {
+    StateFolder folder = new Sandbox(home).folder("primes");
+    try (SmallCoordinator coordinator = SmallCoordinator.start(home, "primes")) {
+      ProcessHandle redis = ProcessHandle.of(EmbeddedServersIT.redisPid(folder)).orElseThrow();
+      Processes.signal("STOP", coordinator.pid());
+      folder.delete("owners");
+      await().atMost(1, TimeUnit.MINUTES).until(() -> !Processes.runs(redis));
+    }
+  }
+
+  @Test
   void a_frozen_redis_of_a_killed_run_does_not_stop_the_next() throws Exception {
     Sandbox sandbox = new Sandbox(home);
     StateFolder folder = sandbox.folder("primes");

@@ -3,6 +3,7 @@ package io.gleaner.coordinator.results.collect;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.gleaner.config.FolderFence;
 import io.gleaner.coordinator.concurrent.StopSignal;
 import io.gleaner.coordinator.job.session.JobSession;
 import io.gleaner.coordinator.job.session.LedgerCalls;
@@ -26,6 +27,7 @@ import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
@@ -65,6 +67,60 @@ class CollectorTest {
       assertThat(collector.finish(stop)).isTrue();
     }
     assertThat(out.toByteArray()).isNotEmpty();
+  }
+
+  @Test
+  void aPreviewShowsWaitingResultsAndChangesNeitherTheLogNorTheLedger() throws IOException {
+    Path log = folder.resolve("results");
+    ByteArrayOutputStream out = new ByteArrayOutputStream();
+    try (JobSession session = stage.open("run");
+        LedgerCalls worker = stage.connect()) {
+      worker.send(new LedgerRequest.Register(Samples.worker("w")));
+      commit(worker, 0, Bytes.utf8("logged "));
+      try (Results results = Results.open(stage.files, log)) {
+        Collector.showNow(session, results);
+      }
+      commit(worker, 1, Bytes.utf8("waiting"));
+      byte[] before = Files.readAllBytes(log);
+      try (Results results = Results.follow(stage.files, log)) {
+        results.printTo(
+            new OutputPrinter(out, false, Screen.NONE, OutputPlace.UNKNOWN), false, false);
+        assertThat(Collector.preview(session, results)).isTrue();
+        Collector.showNow(session, results);
+      }
+      assertThat(log).hasBinaryContent(before);
+      assertThat(session.summary().waitingResults()).isEqualTo(1);
+    }
+    assertThat(out.toString(StandardCharsets.UTF_8)).isEqualTo("logged waiting");
+  }
+
+  @Test
+  void aReplacedProcessCollectsNothing() {
+    run(List.of(Bytes.utf8("one")));
+    try (JobSession session = stage.attach("run");
+        Results results = Results.open(stage.files, folder.resolve("results"));
+        FolderFence fence = new FolderFence(stage.files.folder(), () -> true)) {
+      fence.install();
+      assertThatThrownBy(() -> Collector.showAll(session, results))
+          .hasMessageContaining("taken over");
+      assertThat(session.summary().waitingResults()).isEqualTo(1);
+    }
+    assertThat(folder.resolve("results")).isEmptyFile();
+  }
+
+  @Test
+  void aFollowerContinuesInTheCopyThatATakeoverHasMade() throws IOException {
+    run(List.of(Bytes.utf8("one")));
+    Path log = Files.createFile(folder.resolve("results"));
+    try (JobSession session = stage.attach("run");
+        Results follower = Results.follow(stage.files, log)) {
+      Files.move(Files.copy(log, folder.resolve("copy")), log, StandardCopyOption.ATOMIC_MOVE);
+      try (Results successor = Results.open(stage.files, log)) {
+        Collector.showNow(session, successor);
+      }
+      follower.refresh();
+      assertThat(follower.log().doneCount()).isEqualTo(1);
+    }
   }
 
   @Test
