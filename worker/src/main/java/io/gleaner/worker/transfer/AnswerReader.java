@@ -28,6 +28,9 @@ final class AnswerReader implements AutoCloseable {
   /** A poll asks for few bytes, because all the polls in flight may bring the same ones. */
   private static final int POLL_BYTES = 2 << 10;
 
+  /** Redis copies a whole piece for each read, so smaller reads would make a slow Redis slower. */
+  private static final int MIN_READ_BYTES = ByteStreams.MAX_PIECE_BYTES / 4;
+
   private static final int POLLS_PER_ROUND_TRIP = 8;
   private static final long MIN_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
   private static final long MAX_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
@@ -89,9 +92,9 @@ final class AnswerReader implements AutoCloseable {
           return fresh;
         }
       } else if (asked < available) {
-        // A read within one piece costs Redis the least.
-        long inPiece = ByteStreams.MAX_PIECE_BYTES - asked % ByteStreams.MAX_PIECE_BYTES;
-        int count = (int) Math.min(Math.min(window.pieceBytes(), inPiece), available - asked);
+        // Aligned reads of a large file each lie within one piece.
+        int step = Math.max(MIN_READ_BYTES, Integer.highestOneBit(window.pieceBytes()));
+        int count = (int) Math.min(step - asked % step, available - asked);
         read(count);
         asked += count;
       } else {
@@ -163,7 +166,9 @@ final class AnswerReader implements AutoCloseable {
         Math.max(
             Math.max(MIN_PAUSE_NANOS, window.roundTripNanos() / POLLS_PER_ROUND_TRIP),
             Math.min(MAX_PAUSE_NANOS, (now - receivedAt) / SILENCE_DIVISOR));
-    long pause = reads.size() < POLLS_PER_ROUND_TRIP ? readAt + interval - now : MAX_PAUSE_NANOS;
+    // The reply to any other read also shows whether the answer has grown.
+    boolean mayPoll = asked == received && reads.size() < POLLS_PER_ROUND_TRIP;
+    long pause = mayPoll ? readAt + interval - now : MAX_PAUSE_NANOS;
     if (pause > 0) {
       LockSupport.parkNanos(pause);
     } else {

@@ -36,9 +36,9 @@ public final class FileSender implements AutoCloseable {
   private static final long MAX_WAITING_BYTES = 48L << 20;
 
   // An answer is ahead of its reader by an equal share of half that memory, within these limits.
-  // The upper one is twice what a worker has in flight, because its drops arrive a round trip late.
+  // The upper one covers what a worker has in flight, has yet to drop, and may ask for next.
   private static final long MIN_AHEAD_BYTES = 2L << 20;
-  private static final long MAX_AHEAD_BYTES = 8L << 20;
+  private static final long MAX_AHEAD_BYTES = 12L << 20;
 
   /** Limits the open files and the pieces in memory. Further requests wait. */
   private static final int MAX_ANSWERS = 64;

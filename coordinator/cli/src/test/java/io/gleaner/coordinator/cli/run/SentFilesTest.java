@@ -161,7 +161,7 @@ class SentFilesTest {
 
     assertThat(outcome.kind()).isEqualTo(Kind.DONE);
     assertThat(lost).isTrue();
-    assertThat(server.streams().mostWaiting()).isLessThan(10 << 20);
+    assertThat(server.streams().mostWaiting()).isLessThan(14 << 20);
     assertThat(filesInScratch()).isEmpty();
   }
 

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests runs on a stand-in host that shares no folder, behind a long or slow line. */
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
-class DistantHostIT {
+class DistantHostFaultIT {
   private static final Path LINE = Path.of("../rigs/line").toAbsolutePath();
 
   /** The host's shell. It cannot enter the run's folder, so files must be sent. */
