@@ -8,11 +8,13 @@ import java.io.InterruptedIOException;
 import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Sends pieces through a window and over a simulated line. All times are in seconds. */
+@NullMarked
 class TransferWindowTest {
   private record Piece(double answeredAt, int bytes, CompletableFuture<Boolean> reply) {}
 

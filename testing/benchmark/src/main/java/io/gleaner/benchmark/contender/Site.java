@@ -46,8 +46,8 @@ public final class Site {
       split = ",",
       paramLabel = "HOST",
       description =
-          "Two hosts for the measures on SSH, the first without Java and the second with it. To use"
-              + " hosts on this machine instead, run as root with --test-hosts as the first option.")
+          "Two hosts for the measures on SSH, the first without Java and the second with it."
+              + " To use hosts on this machine instead, run as root with --test-hosts as the first option.")
   private List<String> sshHosts = List.of();
 
   @Option(
