@@ -1,0 +1,171 @@
+package io.gleaner.prepare;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.gleaner.disk.DiskSpace;
+import io.gleaner.failure.ErrorKind;
+import io.gleaner.failure.GleanerException;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.HexFormat;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/**
+ * Runs the steps by which a host prepares for a Job. Each method throws a {@link #failure} if its
+ * step fails, and {@link Interrupted} if the thread is interrupted.
+ */
+public final class Preparation {
+  /** The system property by which an agent tells its workers where the host's cache is. */
+  public static final String CACHE_PROPERTY = "gleaner.cache";
+
+  /** The name of the cache within the folder that Gleaner has on a host. */
+  public static final String CACHE_NAME = "prepared";
+
+  private static final String FAILURE = "cannot prepare: ";
+  private static final int DIGEST_BYTES = 8;
+
+  private final Path cache;
+  private final Consumer<String> progress;
+
+  /** Makes the content of an entry of the cache. */
+  @FunctionalInterface
+  public interface Build {
+    /** Fills an empty folder, whose path will never change. */
+    void into(Path folder) throws IOException;
+  }
+
+  /** Thrown when a step was interrupted and has cleaned up. The interrupt status is cleared. */
+  public static final class Interrupted extends GleanerException {
+    private static final long serialVersionUID = 1L;
+
+    Interrupted(InterruptedException cause) {
+      super(ErrorKind.TRANSIENT, "The preparation was interrupted.", cause);
+    }
+  }
+
+  /** Uses this host's usual cache, and reports progress in sentences for the user. */
+  public Preparation(Map<String, String> env, Consumer<String> progress) {
+    this(usualCache(env), progress);
+  }
+
+  /** Uses the cache in this folder, which is created when it is needed. */
+  public Preparation(Path cache, Consumer<String> progress) {
+    this.cache = cache.toAbsolutePath();
+    this.progress = progress;
+  }
+
+  private static Path usualCache(Map<String, String> env) {
+    String chosen = System.getProperty(CACHE_PROPERTY);
+    if (chosen != null) {
+      return Path.of(chosen);
+    }
+    String caches = env.getOrDefault("XDG_CACHE_HOME", "");
+    String home = env.getOrDefault("HOME", System.getProperty("user.home"));
+    return Path.of(caches.startsWith("/") ? caches : home + "/.cache", "gleaner", CACHE_NAME);
+  }
+
+  /** Returns a preparation with another cache. */
+  public Preparation in(Path otherCache) {
+    return new Preparation(otherCache, progress);
+  }
+
+  /**
+   * Returns the cached folder of this name, and builds it first if it is missing. The folder does
+   * not expire while this process lives.
+   *
+   * @param name a file name that identifies the content
+   */
+  public Path once(String name, Build build) {
+    try {
+      HostCache entries = new HostCache(cache);
+      Optional<Path> found = entries.use(name);
+      entries.removeExpired();
+      if (found.isPresent()) {
+        return found.get();
+      }
+      try (Turn turn = awaitTurn(name)) {
+        found = entries.use(name);
+        return found.isPresent() ? found.get() : entries.add(name, build);
+      }
+    } catch (IOException e) {
+      throw cacheFailure(e);
+    }
+  }
+
+  /**
+   * Runs a step after others with the same name have ended. That only saves work: steps may overlap
+   * if one of them was frozen for a while.
+   */
+  public void inTurn(String name, Runnable step) {
+    try (Turn turn = awaitTurn(name)) {
+      step.run();
+    } catch (IOException e) {
+      // The step itself needs no cache, so a full or read-only home must not prevent it.
+      step.run();
+    }
+  }
+
+  private Turn awaitTurn(String name) throws IOException {
+    Files.createDirectories(
+        cache, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
+    try {
+      return Turn.await(cache.resolve(name + ".turn"), Turn.MAX_SILENCE, progress);
+    } catch (InterruptedException e) {
+      throw new Interrupted(e);
+    }
+  }
+
+  private GleanerException cacheFailure(IOException error) {
+    return failure("%s cannot be filled: %s".formatted(cache, DiskSpace.reason(error)));
+  }
+
+  /**
+   * Announces a program, runs it without input, and returns its standard output. The program and
+   * its children end with this process, however that ends.
+   *
+   * @param activity what the program is doing, such as "pulling ubuntu"
+   * @param tool gives the command, the folder and the environment
+   */
+  public String run(String activity, ProcessBuilder tool) {
+    progress.accept(activity + ".");
+    return ask(activity, tool);
+  }
+
+  /** Runs a program as {@link #run} does, but mentions it only if it takes long. */
+  public String ask(String activity, ProcessBuilder tool) {
+    try {
+      return new ToolRun(activity, progress).run(tool);
+    } catch (IOException e) {
+      throw failure("%s failed: %s".formatted(activity, e.getMessage()));
+    } catch (InterruptedException e) {
+      throw new Interrupted(e);
+    }
+  }
+
+  /** Returns the error by which a worker has its host left out of the run. */
+  public static GleanerException failure(String reason) {
+    return GleanerException.configuration(FAILURE + reason);
+  }
+
+  /** Returns whether a worker's last message is that of a {@link #failure}. */
+  public static boolean isFailure(String message) {
+    return message.startsWith(FAILURE);
+  }
+
+  /** Returns 16 hexadecimal digits that identify these texts, for use in a name. */
+  public static String digest(String... parts) {
+    try {
+      byte[] text = String.join("\0", parts).getBytes(UTF_8);
+      return HexFormat.of()
+          .formatHex(MessageDigest.getInstance("SHA-256").digest(text), 0, DIGEST_BYTES);
+    } catch (NoSuchAlgorithmException e) {
+      throw new IllegalStateException("every Java has SHA-256", e);
+    }
+  }
+}
