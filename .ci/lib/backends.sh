@@ -64,6 +64,12 @@ use_docker() {
   require containers
 }
 
+start_engines() {
+  on_stop "$rigs/engines" down
+  "$rigs/engines" up
+  require software
+}
+
 start_kubernetes() {
   require kubernetes
   [[ -z ${KUBECONFIG:-} ]] || return 0

@@ -4,10 +4,10 @@
 . .ci/lib/tools.sh
 
 default_stages=(lint unit integration servers)
-other_stages=(faults examples runs python python-versions joblib ssh slurm release containers compose kubernetes)
+other_stages=(faults examples runs python python-versions joblib ssh slurm software release containers compose kubernetes)
 
 # A JUnit test that is tagged with one of these stages belongs to it. Any other test belongs to a stage by the name of its class.
-tagged_stages=examples,ssh,slurm,release,compose,kubernetes
+tagged_stages=examples,ssh,slurm,software,release,compose,kubernetes
 
 stage_lint() {
   .ci/install
@@ -94,6 +94,15 @@ stage_ssh() {
 
 stage_slurm() {
   start_slurm
+  start_servers
+  check junit_tagged -DforkCount=1
+}
+
+stage_software() {
+  use_docker
+  use_python
+  start_slurm
+  start_engines
   start_servers
   check junit_tagged -DforkCount=1
 }

@@ -98,6 +98,15 @@ public final class Preparation {
     }
   }
 
+  /** Returns the folder that {@link #once} would return, unless it has yet to be built. */
+  public Optional<Path> cached(String name) {
+    try {
+      return new HostCache(cache).use(name);
+    } catch (IOException unreadable) {
+      return Optional.empty();
+    }
+  }
+
   /**
    * Runs a step after others with the same name have ended. That only saves work: steps may overlap
    * if one of them was frozen for a while.

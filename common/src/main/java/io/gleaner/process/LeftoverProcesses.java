@@ -22,14 +22,18 @@ public final class LeftoverProcesses {
   private LeftoverProcesses() {}
 
   /**
-   * Sends SIGKILL to all processes of a worker, except the current process, and repeats until none
-   * is left. Does nothing on a system without /proc. Other users' processes are found only when
-   * running as root.
+   * Removes a worker's containers, sends SIGKILL to all its processes, except the current process,
+   * and repeats until none is left. Finds no processes on a system without /proc. Other users'
+   * processes are found only when running as root.
    *
    * @return the largest number of processes found in one pass
    * @throws GleanerException a transient error, if some processes are still alive after 10 seconds
    */
   public static int kill(String workerId) {
+    if (!new ContainerControl(workerId).run("REMOVE", "")) {
+      throw GleanerException.unreachable(
+          "the containers of worker " + workerId + " cannot be removed", null);
+    }
     long startedAt = System.nanoTime();
     int maxFound = 0;
     for (int left = killOnce(WORKER, workerId); left > 0; left = killOnce(WORKER, workerId)) {

@@ -244,6 +244,11 @@ public record HandlerSettings(Settings values) {
     return ItemSetup.of(resources(), get(ENV), get(AS_MANY_AS_FIT));
   }
 
+  /** Returns whether commands run in containers that the worker starts. */
+  public boolean usesContainer() {
+    return values.has(JobSettings.CONTAINER);
+  }
+
   /** Returns the files that are copied to workers on other machines. */
   public SendSettings send() {
     return new SendSettings(
@@ -448,7 +453,9 @@ public record HandlerSettings(Settings values) {
 
   /** Returns the options that pass some of the settings, in the order of their declarations. */
   public List<String> workerOptions(Predicate<Setting<?>> wanted) {
-    Settings passed = withPythonAsHandler().with(ENV, setup().entriesForWorkers());
+    // A container gets only the variables that are named, so its worker needs all the names.
+    Settings passed =
+        withPythonAsHandler().with(ENV, usesContainer() ? get(ENV) : setup().entriesForWorkers());
     return JobSettings.all().stream()
         .filter(wanted)
         .filter(setting -> passed.has(setting) || setting.isAlwaysPassed())

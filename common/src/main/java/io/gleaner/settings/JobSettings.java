@@ -409,6 +409,58 @@ public final class JobSettings {
               .help(
                   "Set an environment variable for the command. VALUE may contain placeholders. Can be repeated."));
 
+  public static final Setting<String> CONTAINER =
+      declare(
+          forWorkers("--container", SettingType.TEXT)
+              .label("IMAGE")
+              .method("container")
+              .resuming(NEW_COMMAND)
+              .section(RESOURCES)
+              .require(
+                  image -> image.matches("[^-\\s{}\0][^{}\0\n]*"),
+                  "must name one image for all items, such as debian:13 or tools.sif.")
+              .help(
+                  "Run the command in a container of this image, such as debian:13 or tools.sif, as the same user and in the same folder. Each host pulls the image once. With --on kubernetes, it means --image."));
+
+  public static final Setting<String> CONTAINER_ENGINE =
+      declare(
+          forWorkers("--container-engine", SettingType.TEXT)
+              .label("NAME")
+              .method("containerEngine")
+              .section(RESOURCES)
+              .require(
+                  name -> name.matches("apptainer|singularity|podman|docker"),
+                  name ->
+                      "must be apptainer, singularity, podman or docker, not '%s'.".formatted(name))
+              .help(
+                  "The program that runs --container: apptainer, singularity, podman or docker. Default: the first of these that works on the host, preferring one that has the image, but never docker on Slurm."));
+
+  public static final Setting<List<String>> CONTAINER_ARG =
+      declare(
+          forWorkers("--container-arg", SettingType.TEXTS)
+              .label("ARG")
+              .method("containerArg")
+              .section(RESOURCES)
+              .require(
+                  words -> words.isEmpty() || words.get(0).matches("(?s)-[^\\s=]+(=.*)?"),
+                  "takes one argument of the engine at a time, such as --volume=/data:/data.")
+              .require(
+                  words ->
+                      words.stream()
+                          .noneMatch(
+                              it ->
+                                  it.matches(
+                                      "-i?[dt][dit]*|--(detach|tty|name|restart|entrypoint|init|pid|rm)(=.*)?")),
+                  "cannot pass --detach, --tty, --name, --restart, --entrypoint, --init, --pid or --rm, because Gleaner starts, signals and removes the containers itself.")
+              .help(
+                  "Pass a further argument to the engine when it starts a container, as in --container-arg=--volume=/data:/data. Can be repeated."));
+
+  public static final Setting<String> CONTAINER_FILE =
+      declare(
+          forWorkers("--container-file", SettingType.TEXT)
+              .visibility(INTERNAL)
+              .help("The copy of the image that the run has pulled or sent for Apptainer."));
+
   public static final Setting<Boolean> AS_MANY_AS_FIT =
       declare(
           forWorkers("--as-many-as-fit", SettingType.SWITCH)

@@ -2,8 +2,10 @@ package io.gleaner.settings;
 
 import io.gleaner.failure.GleanerException;
 import io.gleaner.settings.Setting.Visibility;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -19,6 +21,8 @@ public abstract class SettingOptions {
   /** The values that follow from other options or from the command. They override the flags. */
   private Settings implied = Settings.NONE;
 
+  private final List<Setting<?>> taken = new ArrayList<>();
+
   /** Creates the options for those of {@link JobSettings} that the command offers. */
   protected SettingOptions(Predicate<Setting<?>> offered) {
     for (Setting<?> setting : JobSettings.all()) {
@@ -30,7 +34,18 @@ public abstract class SettingOptions {
 
   /** Returns the values that were given as flags or have been {@link #set}. */
   public final Settings values() {
-    return typed(flags).withAll(implied);
+    Settings values = typed(flags).withAll(implied);
+    for (Setting<?> setting : taken) {
+      values = values.without(setting);
+    }
+    return values;
+  }
+
+  /** Returns a setting's value, and removes it from the values because the caller applies it. */
+  public final <T> @Nullable T take(Setting<T> setting) {
+    T value = values().getOrNull(setting);
+    taken.add(setting);
+    return value;
   }
 
   /** Gives a setting a value, whatever its flag says. */

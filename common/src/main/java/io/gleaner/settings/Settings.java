@@ -76,7 +76,7 @@ public final class Settings {
   }
 
   /** Returns a copy in which the setting is not given. */
-  Settings without(Setting<?> setting) {
+  public Settings without(Setting<?> setting) {
     return withoutAll(setting::equals);
   }
 

@@ -74,6 +74,7 @@ public final class SettingsCheck {
     check.checkCommand();
     check.checkOutput();
     check.checkEnvironment();
+    check.checkContainer();
     check.checkSentInputs();
     check.checkRetries();
     check.checkLeases();
@@ -124,6 +125,9 @@ public final class SettingsCheck {
     }
     if (settings.has(WORKDIR)) {
       refuse(WORKDIR, inside + ".");
+    }
+    if (handler.usesContainer()) {
+      refuse(JobSettings.CONTAINER, inside + ".");
     }
     if (handler.resources().usesGpus()) {
       refuse(ITEM_GPUS, inside + ", and shares its GPUs.");
@@ -193,6 +197,14 @@ public final class SettingsCheck {
       } else if (name.matches(OWN_VARIABLES)
           || (handler.resources().usesGpus() && GpuDevices.VARIABLES.contains(name))) {
         refuse(ENV, "cannot set %s, which Gleaner sets for each item.".formatted(name));
+      }
+    }
+  }
+
+  private void checkContainer() {
+    for (Setting<?> detail : List.of(JobSettings.CONTAINER_ENGINE, JobSettings.CONTAINER_ARG)) {
+      if (settings.has(detail) && !handler.usesContainer()) {
+        refuse(detail, "needs %s too.".formatted(naming.of(JobSettings.CONTAINER)));
       }
     }
   }

@@ -533,6 +533,38 @@ public final class JobBuilder {
   }
 
   /**
+   * Runs the command in containers, as the same user and in the same folder. Each host pulls the
+   * image once. A Java handler cannot run in one, and pods use {@link KubernetesWorkers#image}.
+   *
+   * @param image a name such as {@code debian:13}, or the path of a {@code .sif} file
+   * @return this builder
+   */
+  public JobBuilder container(String image) {
+    return set(JobSettings.CONTAINER, image);
+  }
+
+  /**
+   * Chooses the program that runs the {@link #container}. By default, each host uses one that works
+   * there.
+   *
+   * @param engine apptainer, singularity, podman or docker
+   * @return this builder
+   */
+  public JobBuilder containerEngine(String engine) {
+    return set(JobSettings.CONTAINER_ENGINE, engine);
+  }
+
+  /**
+   * Adds an argument for the engine that starts each {@link #container}.
+   *
+   * @param argument one argument, such as {@code --volume=/data:/data}
+   * @return this builder
+   */
+  public JobBuilder containerArg(String argument) {
+    return add(JobSettings.CONTAINER_ARG, argument);
+  }
+
+  /**
    * Sets how often an item is attempted before it counts as failed. The default is 3.
    *
    * @param count at least 1
@@ -931,6 +963,14 @@ public final class JobBuilder {
         "parallelism must be between 1 and %s, not %s."
             .formatted(SlotPlan.MAX_PARALLELISM, parallelism));
     Settings all = place == null ? settings : PythonHandler.sendingSource(settings);
+    if (place instanceof KubernetesWorkers pods && all.has(JobSettings.CONTAINER)) {
+      require(
+          pods.runs(all.get(JobSettings.CONTAINER))
+              && !all.has(JobSettings.CONTAINER_ENGINE)
+              && !all.has(JobSettings.CONTAINER_ARG),
+          "Pods run the image of KubernetesWorkers.image: leave out container, containerEngine and containerArg.");
+      all = all.without(JobSettings.CONTAINER);
+    }
     JobName named = name;
     if (mode == RerunOptions.Mode.REFRESH
         || (named != null

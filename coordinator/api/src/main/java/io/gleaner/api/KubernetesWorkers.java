@@ -1,6 +1,7 @@
 package io.gleaner.api;
 
 import io.gleaner.config.Endpoints;
+import io.gleaner.container.Images;
 import io.gleaner.coordinator.backend.WorkerBackend;
 import io.gleaner.coordinator.backend.bundle.JavaRuntime;
 import io.gleaner.coordinator.backend.kubernetes.Cluster;
@@ -196,6 +197,10 @@ public final class KubernetesWorkers extends Workers {
   public KubernetesWorkers serverStorageClass(String name) {
     serverStorageClass = Objects.requireNonNull(name);
     return this;
+  }
+
+  boolean runs(String container) {
+    return image.equals(Images.withoutScheme(container));
   }
 
   @Override

@@ -125,13 +125,14 @@ public final class SlurmWorkers extends Workers {
     program.addAll(
         List.of("-cp", String.join(File.pathSeparator, classPath), WorkerMain.class.getName()));
     return new SlurmBackend(
-        new SlurmBackend.Request(
-            request.job(),
-            request.parallelism(),
-            request.fixedConcurrency(),
-            JobSpec.DEFAULT_BACKOFF_LIMIT,
-            program),
-        settings,
-        request.env());
+            new SlurmBackend.Request(
+                request.job(),
+                request.parallelism(),
+                request.fixedConcurrency(),
+                JobSpec.DEFAULT_BACKOFF_LIMIT,
+                program),
+            settings,
+            request.env())
+        .reportingTo(request.notices());
   }
 }

@@ -9,6 +9,8 @@ import io.gleaner.settings.HandlerSettings;
 import io.gleaner.settings.OutputSettings;
 import io.gleaner.worker.handler.AttemptStreams;
 import io.gleaner.worker.handler.Handler;
+import io.gleaner.worker.handler.container.ContainerTrial;
+import io.gleaner.worker.handler.container.Containers;
 import io.gleaner.worker.handler.exec.CommandHandler;
 import io.gleaner.worker.handler.exec.CommandLine;
 import io.gleaner.worker.handler.exec.ExecSettings;
@@ -67,25 +69,43 @@ public interface HandlerChoice {
             : handler;
       };
     }
+    if (!settings.usesContainer()) {
+      return ofProgram(settings, command, inputs, null);
+    }
+    return (worker, guard, err, streams, outputs) ->
+        ofProgram(settings, command, inputs, ContainerTrial.prepare(settings, command, worker, err))
+            .open(worker, guard, err, streams, outputs);
+  }
+
+  private static HandlerChoice ofProgram(
+      HandlerSettings settings,
+      List<Bytes> command,
+      @Nullable InputFiles inputs,
+      @Nullable Containers containers) {
+    Bytes imageShell = containers == null ? null : containers.shell();
     if (settings.isStream()) {
-      List<Bytes> words = CommandLine.ofStream(command, settings.style(), System.getenv());
-      Bytes file = ProgramSearch.find(words.get(0), Environment.ofThisProcess());
+      List<Bytes> words =
+          CommandLine.ofStream(command, settings.style(), System.getenv(), imageShell);
+      Bytes file =
+          containers != null
+              ? words.get(0)
+              : ProgramSearch.find(words.get(0), Environment.ofThisProcess());
       return (worker, guard, err, streams, outputs) ->
           new StreamHandler(
               StreamProgram.of(file, words, settings),
               exec(settings, worker, outputs),
-              provisions(settings).with(inputs),
+              provisions(settings).with(inputs).inside(containers),
               guard,
               printing(err));
     }
     CommandLine line =
-        CommandLine.resolve(settings.words(command), settings.stdin(), System.getenv());
+        CommandLine.resolve(settings.words(command), settings.stdin(), System.getenv(), imageShell);
     OutputSettings output = settings.output();
     return (worker, guard, err, streams, outputs) ->
         new CommandHandler(
             line,
             exec(settings, worker, outputs),
-            provisions(settings).with(inputs),
+            provisions(settings).with(inputs).inside(containers),
             output == null ? null : new OutputFiles(output, outputs),
             guard,
             printing(err),

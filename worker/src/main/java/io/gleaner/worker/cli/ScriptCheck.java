@@ -41,7 +41,10 @@ final class ScriptCheck {
   private static void check(HandlerSettings settings, String script) {
     Matcher start = FIRST_WORD.matcher(script + " ");
     // A script with || may expect its first program to be missing.
-    if (!settings.style().shell() || !start.lookingAt() || script.contains("||")) {
+    if (!settings.style().shell()
+        || settings.usesContainer()
+        || !start.lookingAt()
+        || script.contains("||")) {
       return;
     }
     String program = start.group(1);

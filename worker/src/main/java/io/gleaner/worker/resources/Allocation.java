@@ -6,6 +6,7 @@ import io.gleaner.ledger.FailedAttempt;
 import io.gleaner.ledger.ResourceUsage;
 import io.gleaner.resources.MemorySize;
 import io.gleaner.worker.handler.posix.Child;
+import io.gleaner.worker.handler.posix.Enclosure;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -67,7 +68,10 @@ public final class Allocation implements AutoCloseable {
    */
   public @Nullable MemoryFailure memoryFailure(int exitCode, boolean signalled) {
     WatchedCommand command = watched;
-    if (command != null && command.exceededLimit()) {
+    Enclosure enclosure = command == null ? null : command.process.enclosure();
+    boolean killedByEngine =
+        enclosure != null && enclosure.limitsMemory() && exitCode == KILLED && !signalled;
+    if (killedByEngine || (command != null && command.exceededLimit())) {
       return outOfMemory("it used more than " + MemorySize.text(size.memoryBytes()));
     }
     if (command == null

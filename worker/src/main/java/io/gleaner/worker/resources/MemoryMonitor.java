@@ -3,6 +3,7 @@ package io.gleaner.worker.resources;
 import io.gleaner.process.DaemonThreads;
 import io.gleaner.resources.ControlGroups;
 import io.gleaner.worker.handler.posix.Child;
+import io.gleaner.worker.handler.posix.Enclosure;
 import io.gleaner.worker.handler.posix.Sessions;
 import java.util.HashMap;
 import java.util.List;
@@ -141,7 +142,12 @@ final class MemoryMonitor implements AutoCloseable {
     Map<Integer, WatchedCommand> due = new HashMap<>();
     for (WatchedCommand command : running) {
       if (command.isDue(now)) {
-        due.put(command.process.pid(), command);
+        Enclosure enclosure = command.process.enclosure();
+        if (enclosure == null) {
+          due.put(command.process.pid(), command);
+        } else {
+          command.sample(enclosure.processes(), now);
+        }
       }
     }
     if (!due.isEmpty()) {

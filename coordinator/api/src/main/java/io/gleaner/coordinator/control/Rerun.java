@@ -26,7 +26,9 @@ import io.gleaner.queue.amqp.QueueType;
 import io.gleaner.settings.JobSettings;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
@@ -200,6 +202,13 @@ public final class Rerun {
     if (options.mode() == Mode.REFRESH) {
       files.deleteWorkerLogs();
       ResultSources.accept(draft, options.sources());
+      if (!options.newCommand() && !options.redo().all()) {
+        Map<String, Set<String>> ofHosts = ResultSources.images(files);
+        ofHosts
+            .entrySet()
+            .removeIf(it -> options.sources().containsKey(it.getKey()) || it.getValue().size() > 1);
+        ResultSources.add(draft, ofHosts);
+      }
       draft.keepDeclaredInputs(options.work().inputTemplates());
       options
           .workingFolder()

@@ -1,5 +1,6 @@
 package io.gleaner.coordinator.lifecycle;
 
+import io.gleaner.container.EngineCall;
 import io.gleaner.coordinator.backend.WorkerBackend;
 import io.gleaner.coordinator.concurrent.Background;
 import io.gleaner.coordinator.concurrent.CloseStack;
@@ -156,6 +157,8 @@ public final class JobRun implements AutoCloseable {
     pipeline.send(description.handler().send());
     pipeline.listOutputFolders(description.handler());
     sizeItemsBy(description.handler());
+    pipeline.watchImage(description.handler());
+    EngineCall.in(description.command()).map(EngineCall::notice).ifPresent(owner::notice);
     backend.workingFolder().ifPresent(here -> files().runIn(here.toString(), newCommand));
     boolean checkpoints =
         CheckpointPlaces.record(
@@ -337,6 +340,11 @@ public final class JobRun implements AutoCloseable {
     try (resources) {
       finish();
     }
+  }
+
+  /** Returns whether the adopted command starts containers itself, whose memory is not measured. */
+  public boolean callsEngine() {
+    return adopted != null && EngineCall.in(adopted.command()).isPresent();
   }
 
   /** Returns the connection to the Job's ledger. */

@@ -30,6 +30,7 @@ import io.gleaner.ledger.LedgerRequest;
 import io.gleaner.settings.HandlerSettings;
 import io.gleaner.settings.ItemFiles;
 import io.gleaner.settings.ItemNeeds;
+import io.gleaner.settings.JobSettings;
 import io.gleaner.settings.SendSettings;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -61,6 +62,7 @@ final class RunPipeline {
   private final LiveScaling scaling = new LiveScaling();
   private SendSettings send = SendSettings.NONE;
   private Optional<Supplier<Consumer<WorkItem>>> watcher = Optional.empty();
+  private @Nullable String image;
   private Optional<ItemNeeds> needs = Optional.empty();
   private volatile JobSession session;
   private volatile @Nullable Filler filler;
@@ -125,6 +127,11 @@ final class RunPipeline {
       }
     }
     return watched;
+  }
+
+  /** Makes {@link #execute} compare the images that workers with these settings report. */
+  void watchImage(HandlerSettings handler) {
+    image = handler.values().getOrNull(JobSettings.CONTAINER);
   }
 
   /** Makes {@link #execute} keep a backlog, if workers with these settings use one. */
@@ -202,8 +209,11 @@ final class RunPipeline {
           warned.check(state);
           owner.progress(state, total);
         };
-    PollingLoop running =
-        new PollingLoop(session, stop, polled, owner::workerNotice).scaledBy(scaling);
+    Consumer<String> notices =
+        image == null
+            ? owner::workerNotice
+            : new HostImages(image, job.files(), owner::workerNotice);
+    PollingLoop running = new PollingLoop(session, stop, polled, notices).scaledBy(scaling);
     loop = running;
     try (LogCollector logs = LogCollector.start(session, job.files());
         ProgressNotes notes = ProgressNotes.start(job.files(), running::seen);

@@ -8,6 +8,8 @@ import io.gleaner.ledger.AttemptOutcome.Kind;
 import io.gleaner.worker.handler.Assignment;
 import io.gleaner.worker.handler.Stopwatch;
 import io.gleaner.worker.handler.ThreadedHandler;
+import io.gleaner.worker.handler.container.Container;
+import io.gleaner.worker.handler.container.Containers;
 import io.gleaner.worker.handler.output.OutputBuffer;
 import io.gleaner.worker.handler.posix.Child;
 import io.gleaner.worker.handler.posix.ExitStatus;
@@ -156,13 +158,25 @@ public final class CommandHandler extends ThreadedHandler<ProcessAttempt> {
     String found = more.name(assignment);
     variables.addAll(settings.variables(assignment, found, output));
     boolean stdin = command.itemOnStdin();
+    Containers containers = provisions.containers();
+    Container container;
+    try {
+      container =
+          containers == null
+              ? null
+              : containers.create(assignment, words, variables, output, allocation);
+    } catch (IOException e) {
+      return watch.hostFailed(Containers.cannotCreate(e));
+    }
     try (PipedProgram program =
             shortage.retry(
                 attempt,
                 text -> stderr.line(assignment, text),
                 () ->
-                    PipedProgram.start(
-                        spawner, guard, pipes.get(), file, words, variables, stdin));
+                    container != null
+                        ? PipedProgram.start(container, guard, pipes.get(), stdin)
+                        : PipedProgram.start(
+                            spawner, guard, pipes.get(), file, words, variables, stdin));
         OutputBuffer printed = settings.outputs().buffer(assignment, attempt::stopRequested)) {
       program.closeChildInputEnd();
       allocation.watch(program.process);
@@ -241,6 +255,14 @@ public final class CommandHandler extends ThreadedHandler<ProcessAttempt> {
       if (memory != null) {
         errors.warn(memory.error());
         return watch.failed(memory.kind(), memory.exitCode(), memory.error(), errors.tail());
+      }
+      if (program.process.enclosure() instanceof Container container && container.failedToStart()) {
+        // The exit code is the engine's, so the rules of --on-exit must not see it.
+        return watch.failed(
+            Kind.HOST_FAILED,
+            1,
+            "its container did not start: the engine " + status.text(),
+            errors.tail());
       }
       String error = error(status);
       Kind kind = error.isEmpty() ? Kind.DONE : Kind.FAILED;

@@ -22,6 +22,7 @@ import org.jspecify.annotations.Nullable;
 /** Turns a command with placeholders into the program and the arguments for each item. */
 public final class CommandLine {
   private static final Bytes ENV = Bytes.utf8("/usr/bin/env");
+  private static final Bytes ENV_IN_IMAGE = Bytes.utf8("env");
 
   private final boolean itemOnStdin;
   private final Environment environment;
@@ -43,7 +44,11 @@ public final class CommandLine {
    */
   private CommandWords words;
 
-  private CommandLine(CommandWords words, boolean itemOnStdin, Map<String, String> env) {
+  private CommandLine(
+      CommandWords words,
+      boolean itemOnStdin,
+      Map<String, String> env,
+      @Nullable Bytes imageShell) {
     List<Bytes> given = words.words().stream().map(Bytes::latin1).toList();
     this.words = words;
     this.itemOnStdin = itemOnStdin;
@@ -51,7 +56,12 @@ public final class CommandLine {
     this.names = words.columns() ? CommandWords.namesIn(given) : Set.of();
     if (words.style().startsShell()) {
       this.assigns = false;
-      this.program = ProgramSearch.find(shell(given, env), environment);
+      this.program =
+          imageShell != null ? imageShell : ProgramSearch.find(shell(given, env), environment);
+    } else if (imageShell != null) {
+      // The container searches for the program itself.
+      this.assigns = ImpliedShell.assignments(texts(given), env) > 0;
+      this.program = ENV_IN_IMAGE;
     } else {
       int first = ImpliedShell.assignments(texts(given), env);
       Bytes found =
@@ -78,25 +88,47 @@ public final class CommandLine {
    */
   public static CommandLine resolve(
       CommandWords words, boolean itemOnStdin, Map<String, String> env) {
+    return resolve(words, itemOnStdin, env, null);
+  }
+
+  /** Resolves a command for an image with this shell, or for the host if the shell is null. */
+  public static CommandLine resolve(
+      CommandWords words,
+      boolean itemOnStdin,
+      Map<String, String> env,
+      @Nullable Bytes imageShell) {
     GleanerException.refuseIf(words.words().isEmpty(), "no command was given");
     List<Bytes> given = words.words().stream().map(Bytes::latin1).toList();
     boolean shell = needsShell(given, words.style(), env);
-    return new CommandLine(shell ? words.withShell() : words, itemOnStdin, env);
+    return new CommandLine(shell ? words.withShell() : words, itemOnStdin, env, imageShell);
   }
 
   /** Returns the words that start a stream handler, whose command has no placeholders. */
   public static List<Bytes> ofStream(
       List<Bytes> command, CommandStyle style, Map<String, String> env) {
+    return ofStream(command, style, env, null);
+  }
+
+  /** Returns those words for an image with this shell, or for the host if the shell is null. */
+  public static List<Bytes> ofStream(
+      List<Bytes> command,
+      CommandStyle style,
+      Map<String, String> env,
+      @Nullable Bytes imageShell) {
     if (!needsShell(command, style, env)) {
       return ImpliedShell.assignments(texts(command), env) == 0
           ? command
-          : Stream.concat(Stream.of(ENV), command.stream()).toList();
+          : Stream.concat(Stream.of(imageShell == null ? ENV : ENV_IN_IMAGE), command.stream())
+              .toList();
     }
     String script =
         command.stream()
             .map(word -> style.quote() ? ShellScript.quote(word.latin1()) : word.latin1())
             .collect(Collectors.joining(" "));
-    return List.of(shell(command, env), Bytes.utf8("-c"), Bytes.latin1(script));
+    return List.of(
+        imageShell == null ? shell(command, env) : imageShell,
+        Bytes.utf8("-c"),
+        Bytes.latin1(script));
   }
 
   private static boolean needsShell(
@@ -143,7 +175,7 @@ public final class CommandLine {
     if (command.style().startsShell()) {
       expanded.set(0, program(Bytes.EMPTY));
     } else if (assigns) {
-      expanded.add(0, ENV);
+      expanded.add(0, program(Bytes.EMPTY));
     }
     GleanerException.refuseIf(expanded.isEmpty(), "the command is empty for this item");
     return expanded;

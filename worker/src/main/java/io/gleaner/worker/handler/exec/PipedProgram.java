@@ -1,6 +1,7 @@
 package io.gleaner.worker.handler.exec;
 
 import io.gleaner.item.Bytes;
+import io.gleaner.worker.handler.container.Container;
 import io.gleaner.worker.handler.posix.Child;
 import io.gleaner.worker.handler.posix.ExitStatus;
 import io.gleaner.worker.handler.posix.Pipes;
@@ -80,6 +81,29 @@ final class PipedProgram implements AutoCloseable {
       List<Bytes> variables,
       boolean withInput)
       throws SpawnException {
+    return start(
+        guard,
+        pipes,
+        withInput,
+        streams -> {
+          Child process = spawner.spawn(file, words, variables, streams);
+          guard.add(process.pid());
+          return process;
+        });
+  }
+
+  /** Starts a program in a container, which the guard finds without being told. */
+  static PipedProgram start(Container container, ProcessGuard guard, Pipes pipes, boolean withInput)
+      throws SpawnException {
+    return start(guard, pipes, withInput, container::start);
+  }
+
+  private interface Launch {
+    Child with(int[] streams) throws SpawnException;
+  }
+
+  private static PipedProgram start(
+      ProcessGuard guard, Pipes pipes, boolean withInput, Launch launch) throws SpawnException {
     int[] childEnds = {Spawner.DEV_NULL, Pipes.NONE, Pipes.NONE};
     try {
       if (withInput) {
@@ -87,10 +111,7 @@ final class PipedProgram implements AutoCloseable {
       }
       childEnds[STDOUT] = pipes.openToRead(STDOUT);
       childEnds[STDERR] = pipes.openToRead(STDERR);
-      Child process =
-          spawner.spawn(
-              file, words, variables, childEnds[STDIN], childEnds[STDOUT], childEnds[STDERR]);
-      guard.add(process.pid());
+      Child process = launch.with(childEnds);
       pipes.toRead(END, process.descriptor());
       PipedProgram program = new PipedProgram(guard, pipes, childEnds, process);
       if (process.descriptor() == Pipes.NONE) {

@@ -3,6 +3,7 @@ package io.gleaner.worker.handler.exec;
 import io.gleaner.resources.ControlGroups;
 import io.gleaner.settings.HandlerSettings;
 import io.gleaner.settings.ItemSetup;
+import io.gleaner.worker.handler.container.Containers;
 import io.gleaner.worker.resources.Allocator;
 import io.gleaner.worker.transfer.InputFiles;
 import java.util.Map;
@@ -13,9 +14,13 @@ import org.jspecify.annotations.Nullable;
  * files. The handler closes the allocator.
  *
  * @param inputs fetches each item's files, or is null if none are sent to this worker
+ * @param containers starts the programs, or is null if they run on the host itself
  */
 public record Provisions(
-    Allocator allocator, ItemVariables variables, @Nullable InputFiles inputs) {
+    Allocator allocator,
+    ItemVariables variables,
+    @Nullable InputFiles inputs,
+    @Nullable Containers containers) {
   /**
    * Returns the provisions of a worker with this environment. Throws a configuration error if not
    * even one item fits on this machine.
@@ -23,17 +28,22 @@ public record Provisions(
   public static Provisions of(
       HandlerSettings settings, Map<String, String> env, ControlGroups groups) {
     Allocator allocator = new Allocator(settings.setup(), env, groups);
-    return new Provisions(allocator, ItemVariables.of(settings, env), null);
+    return new Provisions(allocator, ItemVariables.of(settings, env), null, null);
   }
 
   /** Returns the provisions for items that need nothing in particular. */
   public static Provisions none() {
     return new Provisions(
-        new Allocator(ItemSetup.NONE, Map.of(), ControlGroups.OWN), ItemVariables.NONE, null);
+        new Allocator(ItemSetup.NONE, Map.of(), ControlGroups.OWN), ItemVariables.NONE, null, null);
   }
 
   /** Returns these provisions with another source of input files. */
   public Provisions with(@Nullable InputFiles files) {
-    return new Provisions(allocator, variables, files);
+    return new Provisions(allocator, variables, files, containers);
+  }
+
+  /** Returns these provisions for programs that run in containers. */
+  public Provisions inside(@Nullable Containers others) {
+    return new Provisions(allocator, variables, inputs, others);
   }
 }

@@ -8,6 +8,8 @@ import io.gleaner.ledger.ResourceUsage;
 import io.gleaner.worker.handler.Assignment;
 import io.gleaner.worker.handler.Stopwatch;
 import io.gleaner.worker.handler.ThreadedHandler;
+import io.gleaner.worker.handler.container.Container;
+import io.gleaner.worker.handler.container.Containers;
 import io.gleaner.worker.handler.posix.Child;
 import io.gleaner.worker.handler.posix.ExitStatus;
 import io.gleaner.worker.handler.posix.Pipes;
@@ -18,6 +20,7 @@ import io.gleaner.worker.resources.Allocation;
 import io.gleaner.worker.resources.Allocation.MemoryFailure;
 import io.gleaner.worker.resources.Allocator;
 import io.gleaner.worker.transfer.InputFiles;
+import java.io.IOException;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -153,13 +156,15 @@ public final class StreamHandler extends ThreadedHandler<ProcessAttempt> {
     } catch (SpawnException e) {
       String error = "the program " + name() + " could not be started: " + e.getMessage();
       return watch.failed(Kind.FAILED, e.exitCode(), error, "");
+    } catch (IOException e) {
+      return watch.hostFailed(Containers.cannotCreate(e));
     }
     if (child == null) {
       return watch.failed("stopped before it was started");
     }
     ItemStderr errors = new ItemStderr(stderr, assignment, logs());
     ItemTimeout alarm = new ItemTimeout(run, settings.forItem(assignment), child.program.clock);
-    StreamReply reply = new StreamReply(settings.outputs(), assignment, run);
+    StreamReply reply = new StreamReply(settings.outputs(), visibleTo(child, assignment), run);
     ExitStatus status = null;
     try {
       run.attach(child.program.process);
@@ -253,11 +258,28 @@ public final class StreamHandler extends ThreadedHandler<ProcessAttempt> {
       ExitStatus unused = existing.end();
       return null;
     }
-    if (assignment.outOfMemory() > 0 || needsOtherResources(assignment, existing)) {
+    if (assignment.outOfMemory() > 0
+        || needsOtherResources(assignment, existing)
+        || lacksFiles(assignment, existing)) {
       idle.retire(List.of(existing));
       return null;
     }
     return existing;
+  }
+
+  /** Returns whether the program is in a container that lacks a folder which an item needs. */
+  private boolean lacksFiles(Assignment assignment, StreamChild child) {
+    Containers containers = provisions.containers();
+    return containers != null
+        && child.program.process.enclosure() instanceof Container container
+        && !containers.showsFiles(container, assignment);
+  }
+
+  /** Limits pipelining to the items whose files the program can see. */
+  private Assignment visibleTo(StreamChild child, Assignment assignment) {
+    return provisions.containers() == null
+        ? assignment
+        : assignment.aheadUntil(item -> lacksFiles(assignment.alone(item), child));
   }
 
   private static boolean needsOtherResources(Assignment assignment, StreamChild child) {
@@ -284,7 +306,7 @@ public final class StreamHandler extends ThreadedHandler<ProcessAttempt> {
 
   /** Waits for resources and starts a program. Returns null if the attempt is stopped first. */
   private @Nullable StreamChild start(ProcessAttempt run, Assignment assignment)
-      throws SpawnException {
+      throws SpawnException, IOException {
     Allocation allocation = allocate(run, assignment);
     if (allocation == null) {
       return null;
@@ -294,16 +316,23 @@ public final class StreamHandler extends ThreadedHandler<ProcessAttempt> {
       variables.addAll(settings.variables(assignment.job()));
       variables.addAll(command.variables());
       Pipes pipes = PipedProgram.newPipes();
+      Containers containers = provisions.containers();
+      Container container =
+          containers == null
+              ? null
+              : containers.create(assignment, command.words(), variables, null, allocation);
       PipedProgram program =
           shortage.retry(
               run,
               text -> stderr.line(assignment, text),
               () ->
-                  PipedProgram.start(
-                      spawner, guard, pipes, command.file(), command.words(), variables, true));
+                  container != null
+                      ? PipedProgram.start(container, guard, pipes, true)
+                      : PipedProgram.start(
+                          spawner, guard, pipes, command.file(), command.words(), variables, true));
       allocation.watch(program.process);
       return new StreamChild(program, allocation, settings, command.isRunner());
-    } catch (SpawnException | RuntimeException e) {
+    } catch (SpawnException | IOException | RuntimeException e) {
       allocation.close();
       throw e;
     }

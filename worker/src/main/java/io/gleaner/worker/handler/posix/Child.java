@@ -10,6 +10,7 @@ import io.gleaner.settings.WarnSignal;
 import java.io.File;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
@@ -31,6 +32,7 @@ public final class Child {
   private static final int SIGINFO_SIZE = 256;
   private static final int PIDFD_OPEN = 434;
   private static final int MAX_POLL_MILLIS = 16;
+  private static final int CLIENT_EXIT_SECONDS = 10;
   private static final int SI_CODE = 8;
   private static final int CLD_EXITED = 1;
   private static final int CLD_DUMPED = 3;
@@ -45,6 +47,7 @@ public final class Child {
   private final int pidfd;
   private volatile @Nullable ExitStatus status;
   private volatile ResourceUsage usage = ResourceUsage.UNKNOWN;
+  private volatile @Nullable Enclosure enclosure;
   private boolean gone;
   private boolean unexecuted;
 
@@ -82,10 +85,40 @@ public final class Child {
     return pidfd;
   }
 
+  /** Declares that the child is a client, so that signals and measurements concern its command. */
+  public void standFor(Enclosure command) {
+    enclosure = command;
+  }
+
+  /** Returns where the command runs, or null if the child is the command itself. */
+  public @Nullable Enclosure enclosure() {
+    return enclosure;
+  }
+
+  /** Sends a signal to one process. */
+  public static void signal(int pid, int signal) {
+    Libc.kill(pid, signal);
+  }
+
   /**
-   * Sends a signal to every process in the child's group, unless the group is known to be empty.
+   * Sends a signal to every process in the child's group or enclosure, unless that is known to be
+   * empty.
    */
-  public synchronized void signalGroup(int signal) {
+  public void signalGroup(int signal) {
+    Enclosure command = enclosure;
+    if (command == null) {
+      signalOwnGroup(signal);
+      return;
+    }
+    command.signal(signal);
+    if (signal == KILL) {
+      // A client cleans up after its command, so it is killed only if it hangs.
+      CompletableFuture.delayedExecutor(CLIENT_EXIT_SECONDS, TimeUnit.SECONDS)
+          .execute(() -> signalOwnGroup(KILL));
+    }
+  }
+
+  private synchronized void signalOwnGroup(int signal) {
     if (!gone) {
       Libc.kill(-pid, signal);
     }
@@ -106,7 +139,8 @@ public final class Child {
 
   /** Returns what the kernel reports about the child. Nothing is known until it has been reaped. */
   public ResourceUsage usage() {
-    return usage;
+    Enclosure command = enclosure;
+    return command == null ? usage : new ResourceUsage(-1, command.cpuMillis());
   }
 
   /** Returns true if the process has exited, without reaping it. */
@@ -127,6 +161,9 @@ public final class Child {
    * still running.
    */
   public synchronized boolean hasSurvivors() {
+    if (enclosure != null) {
+      return false;
+    }
     ExitStatus unused = reap();
     gone = gone || !groupExists() || reapIfAllEnded();
     return !gone;
@@ -139,9 +176,14 @@ public final class Child {
    * @param afterKilling runs as soon as the group needs no more signals
    */
   public ExitStatus finish(Runnable afterKilling) {
+    Enclosure command = enclosure;
+    if (command != null && !ended()) {
+      signalGroup(KILL);
+      awaitEnd();
+    }
     boolean wasGone;
     synchronized (this) {
-      signalGroup(KILL);
+      signalOwnGroup(KILL);
       wasGone = gone;
       gone = true;
     }
@@ -149,6 +191,9 @@ public final class Child {
     ExitStatus exit = reap();
     if (!wasGone) {
       awaitEmptyGroup();
+    }
+    if (command != null) {
+      command.remove();
     }
     Pipes.closeDescriptor(pidfd);
     return exit;

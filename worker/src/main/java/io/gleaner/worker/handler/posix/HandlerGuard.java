@@ -1,6 +1,7 @@
 package io.gleaner.worker.handler.posix;
 
 import io.gleaner.failure.GleanerException;
+import io.gleaner.process.ContainerControl;
 import io.gleaner.process.DaemonThreads;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -65,7 +66,7 @@ public final class HandlerGuard implements ProcessGuard, AutoCloseable {
    * it when the worker exits.
    */
   public static Path folder(String workerId) {
-    return Path.of(System.getProperty("java.io.tmpdir"), "gleaner-" + workerId);
+    return new ContainerControl(workerId).workerFolder();
   }
 
   @Override

@@ -46,9 +46,18 @@ forget() {
   esac
 }
 
+# Passes a signal or REMOVE to the script that a worker with containers has written.
+containers() {
+  # shellcheck disable=SC3067 # dash, bash and BusyBox all have -O
+  if [ -f "$folder/containers/control" ] && [ -O "$folder" ] && [ ! -h "$folder" ]; then
+    /bin/sh "$folder/containers/control" "$1" </dev/null
+  fi
+}
+
 # Sends the signal $1 to all processes of the worker's commands.
 strike() {
   for group in $groups; do kill "-$1" "-$group"; done 2>/dev/null
+  containers "$1"
   round=0
   struck=' '
   # A process may start another between being found and being signalled: look until no new one is found.
@@ -115,7 +124,7 @@ keep() {
     fi
   done
   strike KILL
-  if [ -d "$folder" ]; then rm -rf "$folder"; fi
+  if containers REMOVE && [ -d "$folder" ]; then rm -rf "$folder"; fi
   # The last act: this guard's own process group, with the timers that are left. Named by number, so that it is never the caller's.
   kill -9 "-$$"
 }

@@ -204,7 +204,10 @@ public final class WorkOptions extends HandlerOptions {
       set(SHELL, true);
     }
     checkOptions();
-    if (!asked && style().workdir() == null && !decodedCommand().isEmpty()) {
+    if (!asked
+        && !settings().usesContainer()
+        && style().workdir() == null
+        && !decodedCommand().isEmpty()) {
       CommandAdvice.requireProgram(decodedCommand(), words(), settings().isStream(), env);
     }
   }

@@ -79,7 +79,7 @@ final class ForegroundRun extends Foreground {
       run.results().tell(orderAdvice);
     }
     RunEnd end = run.runToEnd(this);
-    if (!before.ended() && end.job().ended()) {
+    if (!before.ended() && end.job().ended() && !run.callsEngine()) {
       MemoryAdvice.of(run.results().log(), handler.resources(), run.results().itemNames())
           .ifPresent(this::say);
     }

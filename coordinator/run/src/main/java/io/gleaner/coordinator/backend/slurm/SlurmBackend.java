@@ -1,6 +1,7 @@
 package io.gleaner.coordinator.backend.slurm;
 
 import io.gleaner.config.JobName;
+import io.gleaner.container.Images;
 import io.gleaner.coordinator.backend.Leftover;
 import io.gleaner.coordinator.backend.OpenJob;
 import io.gleaner.coordinator.backend.WorkDigest;
@@ -33,6 +34,7 @@ import io.gleaner.coordinator.concurrent.StopToken;
 import io.gleaner.coordinator.gateway.RunGateway;
 import io.gleaner.coordinator.job.description.JobDescription;
 import io.gleaner.failure.GleanerException;
+import io.gleaner.prepare.Preparation;
 import io.gleaner.process.DaemonThreads;
 import io.gleaner.resources.ItemResources;
 import io.gleaner.settings.HandlerSettings;
@@ -71,6 +73,7 @@ public final class SlurmBackend implements WorkerBackend {
   private @Nullable SurroundingJob surrounding;
   private @Nullable Requeue requeue;
   private @Nullable String work;
+  private volatile @Nullable Path pulledImage;
   private Consumer<String> notices = sentence -> {};
   private Partitions partitions = new Partitions(List.of(), false);
 
@@ -97,10 +100,23 @@ public final class SlurmBackend implements WorkerBackend {
     this.item = Resources.of(request.job().handler().resources());
   }
 
+  /** Makes {@link #prepare} report the progress of pulling an image, and returns this backend. */
+  public SlurmBackend reportingTo(Consumer<String> progress) {
+    notices = progress;
+    return this;
+  }
+
   @Override
   public void prepare(JobName job, StopToken stop) {
     Shape.requireCompatible(request.job().handler().resources(), options);
-    Future<Partitions> survey = Background.begin("slurm", () -> survey(job));
+    Future<Partitions> survey =
+        Background.begin(
+            "slurm",
+            () -> {
+              Partitions found = survey(job);
+              pullImage();
+              return found;
+            });
     try {
       while (!survey.isDone()) {
         stop.goOnOrThrow(POLL_INTERVAL);
@@ -128,6 +144,18 @@ public final class SlurmBackend implements WorkerBackend {
     return Partitions.of(slurm, options);
   }
 
+  /** Pulls an image for Apptainer here, because nodes may have no access to its registry. */
+  private void pullImage() {
+    HandlerSettings handler = request.job().handler();
+    if (handler.usesContainer()) {
+      Preparation usual = new Preparation(slurm.env(), notices);
+      Path shared = settings.folder();
+      Preparation preparation =
+          shared == null ? usual : usual.in(shared.resolve(Preparation.CACHE_NAME));
+      pulledImage = new Images(handler, slurm.env(), preparation).pullForNodes().orElse(null);
+    }
+  }
+
   /** Returns the value of {@code -p} that fills the surrounding job. */
   private int fittingInside() {
     int unit = Math.max(1, workerSlots());
@@ -141,6 +169,10 @@ public final class SlurmBackend implements WorkerBackend {
   /** Returns the Job as its workers run it, which is known once the backend is prepared. */
   private JobDescription workersJob() {
     JobDescription job = request.job();
+    Path pulled = pulledImage;
+    if (pulled != null) {
+      job = job.with(job.handler().with(JobSettings.CONTAINER_FILE, pulled.toString()));
+    }
     String weight = job.policy().values().getOrNull(JobSettings.LONGEST_FIRST);
     // A surrounding job has no fresh allocation to wait for, and a backlog rules out speculation.
     return weight == null

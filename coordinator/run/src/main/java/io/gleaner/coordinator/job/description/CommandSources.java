@@ -2,11 +2,13 @@ package io.gleaner.coordinator.job.description;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.gleaner.container.Images;
 import io.gleaner.coordinator.input.ItemDigest;
 import io.gleaner.item.Bytes;
 import io.gleaner.process.CallerEnvironment;
 import io.gleaner.process.Executables;
 import io.gleaner.settings.HandlerSettings;
+import io.gleaner.settings.JobSettings;
 import io.gleaner.settings.PythonHandler;
 import io.gleaner.transfer.FileTree;
 import java.io.File;
@@ -33,6 +35,9 @@ public final class CommandSources {
   /** The prefix of the names of variables. */
   public static final String VARIABLE = "--env ";
 
+  /** The prefix of the names of container images. */
+  public static final String IMAGE = "the image ";
+
   /** Once this much of one path has been read, its files are judged by size and time. */
   private static final long MAX_BYTES_READ = 256L << 20;
 
@@ -56,6 +61,10 @@ public final class CommandSources {
     for (String variable : handler.setup().variables()) {
       sources.put(VARIABLE + variable.split("=", 2)[0], digest(variable));
     }
+    if (handler.usesContainer()) {
+      Images.digestHere(handler, env)
+          .ifPresent(digest -> sources.put(IMAGE + handler.get(JobSettings.CONTAINER), digest));
+    }
     if (PythonHandler.isPickled(handler.handler())) {
       // The Python package compares its code itself, and sends files that differ from run to run.
       return sources;
@@ -65,7 +74,7 @@ public final class CommandSources {
       addIfScript(word, sources);
       WORD_SEPARATORS.splitAsStream(word).forEach(part -> addIfScript(part, sources));
     }
-    if (!words.isEmpty() && words.get(0).matches("[\\w.+-]+")) {
+    if (!handler.usesContainer() && !words.isEmpty() && words.get(0).matches("[\\w.+-]+")) {
       // Of the programs on the PATH, only scripts are likely to be the user's own.
       Executables.onPath(words.get(0), env)
           .filter(CommandSources::hasInterpreterLine)
@@ -95,6 +104,10 @@ public final class CommandSources {
   /** Returns the digests of {@link #of}, and those of the files that the Python package sends. */
   public static Map<String, String> withSentFiles(JobDescription job, Map<String, String> env) {
     Map<String, String> sources = of(job, env);
+    if (job.handler().usesContainer() && !Images.isFile(job.handler().get(JobSettings.CONTAINER))) {
+      // Other hosts have their own copies, so a pull on this one must not cost their running work.
+      sources.remove(IMAGE + job.handler().get(JobSettings.CONTAINER));
+    }
     job.handler().send().files().forEach(path -> add(path, sources));
     return sources;
   }

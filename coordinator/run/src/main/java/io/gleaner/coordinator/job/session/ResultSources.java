@@ -73,6 +73,28 @@ public final class ResultSources {
     files.keepSources(format(seen));
   }
 
+  /** Returns the digests that each source has had whose name is that of an image. */
+  public static Map<String, Set<String>> images(JobFiles files) {
+    Map<String, Set<String>> seen = parse(files.sources().orElse(""));
+    seen.keySet().removeIf(name -> !name.startsWith(CommandSources.IMAGE));
+    return seen;
+  }
+
+  /** Records further digests, which only workers could find out. */
+  public static void add(JobFiles files, Map<String, Set<String>> digests) {
+    if (!digests.isEmpty()) {
+      Map<String, Set<String>> seen = parse(files.sources().orElse(""));
+      digests.forEach(
+          (name, more) -> seen.computeIfAbsent(name, n -> new TreeSet<>()).addAll(more));
+      files.keepSources(format(seen));
+    }
+  }
+
+  /** Returns the notice that one source has changed. */
+  public static String notice(String job, String changed) {
+    return notice(job, List.of(changed), /* accept= */ false, /* checkpoints= */ false);
+  }
+
   /**
    * Adds the names that only one of the maps has to the other, and returns those whose digests
    * differ.
@@ -87,8 +109,14 @@ public final class ResultSources {
           boolean added = wasStored && name.startsWith(CommandSources.VARIABLE);
           seen.putIfAbsent(name, new TreeSet<>(Set.of(added ? ABSENT : digest)));
         });
-    return current.keySet().stream()
-        .filter(name -> !Set.of(current.get(name)).equals(seen.get(name)))
+    // An image on another host cannot be examined now, but its workers may have reported a change.
+    return seen.entrySet().stream()
+        .filter(
+            it ->
+                current.containsKey(it.getKey())
+                    ? !Set.of(current.get(it.getKey())).equals(it.getValue())
+                    : it.getKey().startsWith(CommandSources.IMAGE) && it.getValue().size() > 1)
+        .map(Map.Entry::getKey)
         .toList();
   }
 

@@ -12,6 +12,7 @@ import io.gleaner.coordinator.cli.options.BackendOptions;
 import io.gleaner.coordinator.cli.options.ParallelismOptions;
 import io.gleaner.coordinator.cli.options.WorkOptions;
 import io.gleaner.coordinator.job.description.JobDescription;
+import io.gleaner.settings.JobSettings;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
@@ -52,6 +53,14 @@ public final class KubernetesOptions implements BackendOptions {
   @Override
   public void check(WorkOptions work, ParallelismOptions parallelism, Map<String, String> env) {
     work.checkWords();
+    CommonOptions.require(
+        !work.values().has(JobSettings.CONTAINER_ENGINE)
+            && !work.values().has(JobSettings.CONTAINER_ARG),
+        "Kubernetes starts the containers itself: use --pod-template instead of --container-engine and --container-arg.");
+    String container = work.take(JobSettings.CONTAINER);
+    if (container != null) {
+      pods.useContainer(container);
+    }
     CommonOptions.require(
         pods.hasImage() || template != null,
         "Which image shall the pods run? Give --image, such as python:3.13.");

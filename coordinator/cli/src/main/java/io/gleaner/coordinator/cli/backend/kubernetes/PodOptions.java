@@ -2,6 +2,7 @@ package io.gleaner.coordinator.cli.backend.kubernetes;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.gleaner.config.Endpoints;
+import io.gleaner.container.Images;
 import io.gleaner.coordinator.backend.kubernetes.ClusterJob;
 import io.gleaner.coordinator.backend.kubernetes.ClusterJob.ContainerSettings;
 import io.gleaner.coordinator.backend.kubernetes.ClusterJob.WorkerPod;
@@ -76,6 +77,18 @@ final class PodOptions {
       description =
           "Let the cluster delete the Kubernetes Job this long after it ends, such as 1h.")
   private @Nullable Duration ttl;
+
+  /** Takes the value of {@code --container} as that of {@code --image}. */
+  void useContainer(String container) {
+    String name = Images.withoutScheme(container);
+    CommonOptions.require(
+        !Images.needsApptainer(container),
+        "Kubernetes cannot run %s: give --container an image in a registry.".formatted(container));
+    CommonOptions.require(
+        image == null || image.equals(name),
+        "On Kubernetes, --container means --image: give only one of them.");
+    image = name;
+  }
 
   boolean hasImage() {
     return image != null && !image.isBlank();

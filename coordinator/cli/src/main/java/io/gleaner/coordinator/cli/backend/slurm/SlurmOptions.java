@@ -152,8 +152,9 @@ public final class SlurmOptions implements BackendOptions {
             : OptionalInt.empty();
     List<String> program = WorkerProgram.ofDistribution(env).command();
     return new SlurmBackend(
-        new SlurmBackend.Request(job, parallelism, countsWorkers, backoffLimit, program),
-        settings(),
-        env);
+            new SlurmBackend.Request(job, parallelism, countsWorkers, backoffLimit, program),
+            settings(),
+            env)
+        .reportingTo(common.context::say);
   }
 }

@@ -1,0 +1,69 @@
+package io.gleaner.process;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * The script by which any process can stop a worker's containers. A worker that starts containers
+ * writes it into its temporary folder, where its guard finds it too.
+ */
+public record ContainerControl(String workerId) {
+  private static final int TIMEOUT_SECONDS = 60;
+
+  /** Another user could have created a folder of this name, so its owner is checked. */
+  private static final String IF_OURS =
+      "[ -O \"$0\" ] && [ ! -h \"$0\" ] || exit 0; exec /bin/sh \"$@\"";
+
+  /** Returns the worker's temporary folder, without creating it. */
+  public Path workerFolder() {
+    return Path.of(System.getProperty("java.io.tmpdir"), "gleaner-" + workerId);
+  }
+
+  /** Returns the folder that has the script, and a folder for each container. */
+  public Path folder() {
+    return workerFolder().resolve("containers");
+  }
+
+  /** Returns the path of the script. */
+  public Path script() {
+    return folder().resolve("control");
+  }
+
+  /**
+   * Runs the script if there is one, and returns false if it fails.
+   *
+   * @param action REMOVE, or the name or number of a signal
+   * @param container the number of a container, or an empty text for all
+   */
+  public boolean run(String action, String container) {
+    if (!Files.exists(script())) {
+      return true;
+    }
+    try {
+      Process process =
+          new ProcessBuilder(
+                  "/bin/sh",
+                  "-c",
+                  IF_OURS,
+                  workerFolder().toString(),
+                  script().toString(),
+                  action,
+                  container)
+              .redirectErrorStream(true)
+              .redirectOutput(ProcessBuilder.Redirect.DISCARD)
+              .start();
+      process.onExit().completeOnTimeout(process, TIMEOUT_SECONDS, TimeUnit.SECONDS).join();
+      if (process.isAlive()) {
+        process.descendants().forEach(ProcessHandle::destroyForcibly);
+        process.destroyForcibly();
+        return false;
+      }
+      // The guard deletes the script once it has removed all containers itself.
+      return process.exitValue() == 0 || !Files.exists(script());
+    } catch (IOException e) {
+      return false;
+    }
+  }
+}

@@ -1,0 +1,72 @@
+package io.gleaner.coordinator.lifecycle;
+
+import io.gleaner.container.ImageReport;
+import io.gleaner.coordinator.job.description.CommandSources;
+import io.gleaner.coordinator.job.session.JobFiles;
+import io.gleaner.coordinator.job.session.ResultSources;
+import io.gleaner.failure.GleanerException;
+import io.gleaner.process.ThisHost;
+import java.util.LinkedHashSet;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Consumer;
+
+/**
+ * Takes the workers' reports of their images out of their messages, and records them with the
+ * results. It tells the user if hosts differ from each other or from earlier runs. Thread-safe.
+ */
+final class HostImages implements Consumer<String> {
+  private final String image;
+  private final JobFiles files;
+  private final Consumer<String> notices;
+  private final Map<String, Set<String>> earlier;
+  private final Set<ImageReport> reports = new LinkedHashSet<>();
+  private boolean changeTold;
+
+  HostImages(String image, JobFiles files, Consumer<String> notices) {
+    this.image = image;
+    this.files = files;
+    this.notices = notices;
+    this.earlier = ResultSources.images(files);
+  }
+
+  @Override
+  public void accept(String message) {
+    ImageReport.parse(message).ifPresentOrElse(this::compare, () -> notices.accept(message));
+  }
+
+  private synchronized void compare(ImageReport report) {
+    if (!reports.add(report)) {
+      return;
+    }
+    ImageReport first = reports.iterator().next();
+    if (!first.digest().equals(report.digest())) {
+      notices.accept(
+          "the image %s is %s on %s, but %s on %s, so results may differ. Pull it again on each host, or name it by its digest."
+              .formatted(image, first.digest(), first.host(), report.digest(), report.host()));
+    }
+    String name =
+        CommandSources.IMAGE
+            + image
+            + (report.host().equals(ThisHost.name()) ? "" : " on " + report.host());
+    if (!changeTold && isChange(name, report.digest())) {
+      changeTold = true;
+      notices.accept(ResultSources.notice(files.folder().job().value(), name));
+    }
+    try {
+      ResultSources.add(files, Map.of(name, Set.of(report.digest())));
+    } catch (GleanerException e) {
+      notices.accept("the digest of %s cannot be recorded: %s".formatted(name, e.getMessage()));
+    }
+  }
+
+  /** Compares a host with its own past, or a new host with the hosts of earlier runs. */
+  private boolean isChange(String name, String digest) {
+    Set<String> own = earlier.get(name);
+    if (own != null) {
+      return !own.contains(digest);
+    }
+    return earlier.keySet().stream().anyMatch(it -> !it.equals(CommandSources.IMAGE + image))
+        && earlier.values().stream().noneMatch(it -> it.contains(digest));
+  }
+}

@@ -1,0 +1,168 @@
+package io.gleaner.worker.handler.container;
+
+import io.gleaner.container.Engine;
+import io.gleaner.container.Image;
+import io.gleaner.container.ImageReport;
+import io.gleaner.container.Images;
+import io.gleaner.disk.RawPath;
+import io.gleaner.failure.GleanerException;
+import io.gleaner.item.Bytes;
+import io.gleaner.prepare.Preparation;
+import io.gleaner.process.DaemonThreads;
+import io.gleaner.process.UserShell;
+import io.gleaner.resources.ItemResources;
+import io.gleaner.settings.HandlerSettings;
+import io.gleaner.settings.JobSettings;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+
+/**
+ * Starts one container before a worker takes items. That shows whether the engine works, whether
+ * the image has the program, and whether the worker can see the processes inside.
+ */
+public final class ContainerTrial {
+  private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
+
+  /**
+   * Prints the best shell and whether the program exists, and waits until it has been looked at.
+   */
+  private static final String SCRIPT =
+      """
+    command -v bash || echo /bin/sh
+    command -v "$0" >/dev/null || echo missing
+    while [ -e "$1/started" ]; do sleep 0.02 || sleep 1; done
+    """;
+
+  private final HandlerSettings settings;
+  private final String worker;
+  private final PrintStream err;
+  private final Preparation preparation;
+
+  /** The command's program, or {@code :} if only a shell or an item can tell. */
+  private final Bytes program;
+
+  private ContainerTrial(
+      HandlerSettings settings, List<Bytes> command, String worker, PrintStream err) {
+    this.settings = settings;
+    this.worker = worker;
+    this.err = err;
+    this.preparation = new Preparation(System.getenv(), this::say);
+    String first = command.get(0).text();
+    boolean known =
+        !settings.style().startsShell()
+            && first.matches("[\\w./+-]+")
+            && !first.contains(settings.style().item())
+            && !UserShell.isExportedFunction(first, System.getenv())
+            && settings.get(JobSettings.ENV).stream().noneMatch(it -> it.startsWith("PATH="));
+    this.program = Bytes.utf8(known ? first : ":");
+  }
+
+  /**
+   * Pulls the image if necessary, and chooses an engine. Throws a configuration error if none
+   * works.
+   */
+  public static Containers prepare(
+      HandlerSettings settings, List<Bytes> command, String worker, PrintStream err) {
+    ContainerTrial trial = new ContainerTrial(settings, command, worker, err);
+    return new Images(settings, System.getenv(), trial.preparation).firstThatWorks(trial::tryImage);
+  }
+
+  private Containers tryImage(Image image) {
+    HostUser user = HostUser.ask(preparation);
+    EngineLine engine =
+        new EngineLine(
+            image, user, isRootless(image, user), worker, settings.get(JobSettings.CONTAINER_ARG));
+    Container container =
+        create(new Containers(settings, engine, image.engine().usesFiles(), "/bin/sh"));
+    CompletableFuture<Boolean> seen = new CompletableFuture<>();
+    DaemonThreads.start("container-trial", () -> look(container, seen));
+    String name = settings.get(JobSettings.CONTAINER);
+    List<String> answer;
+    try {
+      answer =
+          preparation
+              .ask(
+                  "starting /bin/sh in %s with %s".formatted(name, image.engine().command()),
+                  new ProcessBuilder(container.line))
+              .lines()
+              .toList();
+    } finally {
+      seen.complete(false);
+      container.remove();
+    }
+    boolean visible = seen.join();
+    if (answer.isEmpty() || (!visible && image.engine().usesFiles())) {
+      throw Preparation.failure(
+          "%s has not started a container that Gleaner can stop"
+              .formatted(image.engine().command()));
+    }
+    // The image's own scripts may have printed something first.
+    String last = answer.get(answer.size() - 1);
+    GleanerException.refuseIf(
+        last.equals("missing"),
+        "there is no command %s in the image %s. The image's entry point is not run: if it sets up the PATH, put it before the command."
+            .formatted(program.text(), name));
+    if (!visible
+        && (settings.resources().memoryBytes() > 0
+            || settings.resources().varies(ItemResources.Resource.MEMORY))) {
+      say(
+          "the processes in containers are hidden from this system, so their memory is not measured, and %s is asked to limit it."
+              .formatted(image.engine().command()));
+    }
+    err.println("gleaner: " + ImageReport.line(image));
+    return new Containers(settings, engine, visible, last);
+  }
+
+  private Container create(Containers containers) {
+    try {
+      Mounts mounts = containers.commonMounts(List.of(program));
+      Path here = Path.of("").toAbsolutePath();
+      GleanerException.refuseIf(
+          !mounts.covers(here),
+          "--container cannot be used in %s, which would hide the image's own files. Run in another folder."
+              .formatted(here));
+      Path folder = containers.newFolder();
+      return containers.create(
+          folder,
+          mounts,
+          List.of(
+              Bytes.utf8("/bin/sh"),
+              Bytes.utf8("-c"),
+              Bytes.utf8(SCRIPT),
+              program,
+              RawPath.name(folder)),
+          List.of(),
+          Gpus.NONE,
+          0);
+    } catch (IOException e) {
+      throw Preparation.failure(Containers.cannotCreate(e));
+    }
+  }
+
+  private static void look(Container container, CompletableFuture<Boolean> seen) {
+    while (!seen.isDone() && !container.hasStarted()) {
+      LockSupport.parkNanos(POLL_NANOS);
+    }
+    seen.complete(container.firstProcess().isPresent());
+    container.folder.resolve("started").toFile().delete();
+  }
+
+  private boolean isRootless(Image image, HostUser user) {
+    return !user.isRoot()
+        && (image.engine() != Engine.DOCKER
+            || preparation
+                .ask(
+                    "asking docker for its settings",
+                    new ProcessBuilder(image.program(), "info", "--format={{.SecurityOptions}}"))
+                .contains("rootless"));
+  }
+
+  private void say(String sentence) {
+    err.println("gleaner worker: " + sentence);
+  }
+}

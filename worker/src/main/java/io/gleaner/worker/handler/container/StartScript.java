@@ -1,0 +1,68 @@
+package io.gleaner.worker.handler.container;
+
+import io.gleaner.config.PackagedFile;
+import io.gleaner.disk.RawPath;
+import io.gleaner.item.Bytes;
+import io.gleaner.settings.HandlerSettings;
+import io.gleaner.settings.WarnSignal;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Collectors;
+
+/**
+ * Writes the script that is a container's first process: start.sh, after the definitions that it
+ * needs. A file keeps secrets out of the engine's arguments and records, and bytes as they are.
+ */
+final class StartScript {
+  static final String FILE = "start";
+  private static final String BODY = PackagedFile.text(StartScript.class, "start.sh");
+  private static final long TICK_MILLIS = 50;
+
+  private StartScript() {}
+
+  /** Returns the script for a command. Of two variables with one name, the later counts. */
+  static Bytes of(
+      Path folder,
+      HandlerSettings settings,
+      String umask,
+      List<Bytes> words,
+      List<Bytes> variables) {
+    WarnSignal warning = settings.warnSignal();
+    List<String> lines = new ArrayList<>();
+    lines.add("_folder=" + quote(RawPath.name(folder)));
+    lines.add("_linger=" + settings.linger().toMillis() / TICK_MILLIS);
+    lines.add("_grace=" + settings.grace().toMillis() / TICK_MILLIS);
+    lines.add("_warning=" + (warning == null ? "" : warning.name()));
+    lines.add("_lead=" + (warning == null ? 0 : warning.lead().toMillis() / TICK_MILLIS));
+    lines.add("umask " + umask);
+    lines.add("cd " + quote(RawPath.name(Path.of(""))) + " || exit");
+    lines.add("_command() {");
+    List<Bytes> command = new ArrayList<>();
+    for (Bytes variable : variables) {
+      if (isExportable(variable)) {
+        lines.add("export " + quote(variable));
+      } else {
+        command.add(variable);
+      }
+    }
+    if (!command.isEmpty()) {
+      command.add(0, Bytes.utf8("env"));
+    }
+    command.addAll(words);
+    lines.add("exec " + command.stream().map(StartScript::quote).collect(Collectors.joining(" ")));
+    lines.add("}");
+    lines.add(BODY);
+    return Bytes.latin1(String.join("\n", lines));
+  }
+
+  /** A shell cannot set a name with a dot, or the name of an exported function. */
+  static boolean isExportable(Bytes variable) {
+    return variable.latin1().matches("(?s)[A-Za-z_]\\w*=.*");
+  }
+
+  /** Quotes a word for the shell, with one character for each byte. */
+  static String quote(Bytes word) {
+    return "'" + word.latin1().replace("'", "'\\''") + "'";
+  }
+}

@@ -1,0 +1,53 @@
+# The first process of a container. It runs the command, reaps orphans, and waits for background processes, which would die with it.
+# StartScript.java puts these definitions before it. Times are in ticks of 50 ms.
+#
+#   _folder           the folder that the container shares with Container.java
+#   _command          a function that executes the command
+#   _linger, _grace   the values of --linger and --grace
+#   _warning, _lead   the two parts of --warn-signal
+# shellcheck shell=sh disable=SC2154
+
+# Only in a namespace of its own does "kill -1" mean the container's processes and no others.
+if [ $$ != 1 ]; then
+  echo "gleaner: the engine must give the container its own process ids, and no init process" >&2
+  exit 125
+fi
+unset GLEANER_CONTAINER
+_stopped=
+trap : HUP INT QUIT
+trap '_stopped=yes' TERM
+if [ -n "$_warning" ]; then trap '_linger=$((_linger + _lead))' "$_warning"; fi
+
+# Waits for the other processes for $1 ticks, and fails if any is left.
+_await_others() {
+  _ticks=$1
+  while kill -0 -1; do
+    [ "$_ticks" -gt 0 ] || return 1
+    if sleep 0.05; then _ticks=$((_ticks - 1)); else sleep 1; _ticks=$((_ticks - 20)); fi
+  done
+}
+
+: >"$_folder/started"
+while [ -e "$_folder/../paused" ] && [ -e "$_folder/allowed" ]; do sleep 1; done
+[ -e "$_folder/allowed" ] || exit 143
+
+# The shell's own reports, such as "Killed", are not the command's output.
+exec 9>&2 2>/dev/null
+(
+  exec 2>&9 9>&-
+  _command
+)
+_code=$?
+
+if kill -0 -1; then
+  if ! _await_others "$_linger"; then
+    echo "gleaner: the command left processes running in the background, and they were killed when the --linger time limit expired." >&9
+    kill -TERM -1
+    _await_others "$_grace" || kill -KILL -1
+  fi
+  # The files of background processes that were stopped may be incomplete.
+  if [ -n "$_stopped" ] && [ "$_code" = 0 ]; then _code=143; fi
+fi
+# Unlike a plain "times", this does not end the shell if the file cannot be written.
+command times >"$_folder/times"
+exit "$_code"
