@@ -3,19 +3,23 @@ package io.gleaner.agent;
 import io.gleaner.agent.WorkerProtocol.Launch;
 import io.gleaner.agent.WorkerProtocol.Watch;
 import io.gleaner.disk.DraftFile;
+import io.gleaner.prepare.Preparation;
 import io.gleaner.process.DaemonThreads;
 import java.io.DataInputStream;
 import java.io.IOException;
+import java.io.PushbackInputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /** All workers that an agent has been asked about, on any connection. It is thread-safe. */
 final class AgentWorkers {
   private final Map<String, SupervisedWorker> workers = new HashMap<>();
   private final Path folder;
+  private final AtomicInteger shipments = new AtomicInteger();
   private String redis = "";
   private boolean ending;
 
@@ -26,7 +30,14 @@ final class AgentWorkers {
   /** Serves a channel that the coordinator has opened, until it ends. */
   void serve(Channel channel) {
     try (channel) {
-      DataInputStream in = new DataInputStream(channel);
+      int first = channel.read();
+      if (first == ShipmentProtocol.MARK) {
+        receive(channel);
+        return;
+      }
+      PushbackInputStream whole = new PushbackInputStream(channel);
+      whole.unread(first);
+      DataInputStream in = new DataInputStream(whole);
       Watch watch = Watch.read(in);
       publish(watch.redis());
       Launch launch = watch.from() == Watch.NEW_WORKER ? Launch.read(in) : null;
@@ -36,6 +47,15 @@ final class AgentWorkers {
       }
     } catch (IOException e) {
       // The connection has ended. The worker goes on, and the next connection asks for it.
+    }
+  }
+
+  private void receive(Channel channel) throws IOException {
+    shipments.incrementAndGet();
+    try {
+      new ShipmentReceiver(channel, folder.resolveSibling(Preparation.CACHE_NAME)).serve();
+    } finally {
+      shipments.decrementAndGet();
     }
   }
 
@@ -76,8 +96,9 @@ final class AgentWorkers {
     }
   }
 
+  /** Returns whether a worker runs, or a shipment has yet to be finished or removed. */
   synchronized boolean anyRunning() {
-    return workers.values().stream().anyMatch(SupervisedWorker::isRunning);
+    return shipments.get() > 0 || workers.values().stream().anyMatch(SupervisedWorker::isRunning);
   }
 
   synchronized boolean anyUnreportedFailure() {

@@ -103,7 +103,7 @@ public final class Channel extends InputStream {
    * blocks meanwhile.
    */
   public void relay(SocketChannel socket) {
-    credited(RELAY_WINDOW_BYTES - WINDOW_BYTES);
+    widen();
     DaemonThreads.start("relay-from-socket", () -> copyFrom(socket));
     byte[] buffer = new byte[Tunnel.MAX_FRAME_BYTES];
     try (socket) {
@@ -115,6 +115,11 @@ public final class Channel extends InputStream {
       // The programs at both ends see their connection close, and deal with it.
     }
     close();
+  }
+
+  /** Gives this side the larger window that files need. Call it at most once. */
+  public void widen() {
+    credited(RELAY_WINDOW_BYTES - WINDOW_BYTES);
   }
 
   private void copyFrom(SocketChannel socket) {

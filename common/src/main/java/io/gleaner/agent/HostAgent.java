@@ -7,6 +7,7 @@ import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.io.PrintStream;
 import java.net.StandardProtocolFamily;
 import java.net.UnixDomainSocketAddress;
 import java.nio.channels.ServerSocketChannel;
@@ -75,6 +76,8 @@ public final class HostAgent {
    */
   public static void main(String[] args) throws IOException {
     OutputStream out = new FileOutputStream(FileDescriptor.out);
+    // A logged line would break the tunnel.
+    System.setOut(new PrintStream(OutputStream.nullOutputStream(), false, StandardCharsets.UTF_8));
     try {
       HostCapacity capacity = HostCapacity.measure(HostCapacity.decode(args[0]), System.getenv());
       say(out, "capacity " + capacity.usual() + " " + capacity.max());

@@ -5,6 +5,7 @@ import io.gleaner.config.Endpoints;
 import io.gleaner.failure.ExitCode;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.item.Bytes;
+import io.gleaner.prepare.Preparation;
 import io.gleaner.process.CallerEnvironment;
 import io.gleaner.process.DaemonThreads;
 import io.gleaner.process.LeftoverProcesses;
@@ -133,6 +134,8 @@ final class SupervisedWorker {
     // JNA unpacks a library. Its usual place is the home folder, which may be noexec or full.
     words.add("-Djna.tmpdir=" + folder);
     words.add(classes.javaOption());
+    words.add(
+        "-D" + Preparation.CACHE_PROPERTY + "=" + folder.resolveSibling(Preparation.CACHE_NAME));
     // By this argument, earlier-agent.sh finds the workers of an agent that was killed.
     words.add("-Dgleaner.session=" + System.getProperty("gleaner.session"));
     words.addAll(List.of("-cp", System.getProperty("java.class.path")));

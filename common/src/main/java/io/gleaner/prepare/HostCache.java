@@ -20,8 +20,6 @@ import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The folders that a host has prepared. Several hosts may share them, without any lock.
@@ -37,7 +35,6 @@ final class HostCache {
   /** How long a copy without a link stays, such as one whose builder was killed. */
   static final Duration ABANDONED_LIFETIME = Duration.ofHours(1);
 
-  private static final Logger LOG = LoggerFactory.getLogger(HostCache.class);
   private static final Duration BEAT_INTERVAL = Duration.ofMinutes(1);
   private static final String COPY = ".copy-";
   private static final String FILES = "files";
@@ -94,7 +91,7 @@ final class HostCache {
     try {
       Files.createSymbolicLink(root.resolve(name), root.relativize(copy));
     } catch (FileAlreadyExistsException e) {
-      LOG.debug("Another process has published {} first", name, e);
+      // Another process was quicker, and its copy is as good.
     }
   }
 
@@ -160,7 +157,7 @@ final class HostCache {
         }
       }
     } catch (IOException | DirectoryIteratorException e) {
-      LOG.debug("Cannot look for expired copies in {}", root, e);
+      // The cache does not exist yet, or another process is removing the same copies.
     }
   }
 
@@ -187,7 +184,7 @@ final class HostCache {
       }
       FolderRemoval.delete(copy);
     } catch (IOException | UncheckedIOException e) {
-      LOG.debug("Cannot remove {}", copy, e);
+      // What remains has no link, so a later process tries again.
     }
   }
 }

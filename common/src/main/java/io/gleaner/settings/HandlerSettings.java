@@ -249,6 +249,16 @@ public record HandlerSettings(Settings values) {
     return values.has(JobSettings.CONTAINER);
   }
 
+  /** Returns whether commands run with a folder of software. */
+  public boolean hasSoftware() {
+    return values.has(JobSettings.SOFTWARE);
+  }
+
+  /** Returns whether a worker may have to prepare its host before it takes items. */
+  public boolean needsPreparation() {
+    return hasSoftware() || usesContainer();
+  }
+
   /** Returns the files that are copied to workers on other machines. */
   public SendSettings send() {
     return new SendSettings(

@@ -467,6 +467,17 @@ public final class JobSettings {
               .visibility(INTERNAL)
               .help("Let each worker decide how many items it runs at once."));
 
+  public static final Setting<String> SOFTWARE =
+      declare(
+          forWorkers("--software", SettingType.TEXT)
+              .label("DIR")
+              .method("software")
+              .require(
+                  folder -> !folder.isEmpty() && folder.indexOf('\0') < 0,
+                  "must name a folder. If it was given as a variable, that variable is empty.")
+              .help(
+                  "Run commands with this conda environment, virtual environment or other folder, whose bin leads their PATH. It is copied once to each SSH host that does not see it. A script named prepare in any other folder runs once on each host."));
+
   public static final Setting<List<String>> SEND =
       declare(
           forWorkers("--send", SettingType.TEXTS)

@@ -76,6 +76,7 @@ public final class SettingsCheck {
     check.checkEnvironment();
     check.checkContainer();
     check.checkSentInputs();
+    check.checkSoftware();
     check.checkRetries();
     check.checkLeases();
     check.checkCheckpoints();
@@ -219,6 +220,27 @@ public final class SettingsCheck {
             "must contain a placeholder for the item, such as '{}'. Use %s for a file that all items need."
                 .formatted(naming.of(SEND)));
       }
+    }
+  }
+
+  private void checkSoftware() {
+    if (!handler.hasSoftware()) {
+      return;
+    }
+    if (handler.usesContainer()) {
+      refuse(
+          JobSettings.SOFTWARE,
+          "cannot be combined with %s: put the software into the image."
+              .formatted(naming.of(JobSettings.CONTAINER)));
+    }
+    if (settings.has(CLASSPATH)) {
+      refuse(JobSettings.SOFTWARE, "is for commands: a Java handler runs inside the worker.");
+    }
+    if (handler.setup().variables().stream().anyMatch(variable -> variable.startsWith("PATH="))) {
+      refuse(
+          ENV,
+          "cannot give PATH a value, because that would hide the programs of %s."
+              .formatted(naming.of(JobSettings.SOFTWARE)));
     }
   }
 

@@ -29,6 +29,7 @@ class JobSettingsTest {
           entry(JobSettings.CONTAINER, "A manifest names its image in the pod template."),
           entry(JobSettings.CONTAINER_ENGINE, "It applies only to --container."),
           entry(JobSettings.CONTAINER_ARG, "It applies only to --container."),
+          entry(JobSettings.SOFTWARE, "A manifest names an image for its software."),
           entry(JobSettings.SEND, "Only a run sends files to its workers."),
           entry(JobSettings.SEND_INPUT, "Only a run sends files to its workers."),
           entry(JobSettings.SEND_OUTPUT, "It is for workers that are started by hand."),

@@ -29,6 +29,7 @@ import io.gleaner.settings.PythonHandler;
 import io.gleaner.settings.Setting;
 import io.gleaner.settings.Settings;
 import io.gleaner.settings.WarnSignal;
+import io.gleaner.software.Software;
 import io.gleaner.worker.handler.WorkHandler;
 import java.net.URI;
 import java.nio.file.Path;
@@ -246,6 +247,19 @@ public final class JobBuilder {
    */
   public JobBuilder sendInput(String path) {
     return add(JobSettings.SEND_INPUT, path);
+  }
+
+  /**
+   * Runs commands with a conda environment, a virtual environment or another folder, whose {@code
+   * bin} leads their PATH. It is copied once to each SSH host that does not see it. A script named
+   * {@code prepare} in any other folder runs once on each host. It cannot be combined with a Java
+   * handler, a container or Kubernetes.
+   *
+   * @param folder the folder on this machine
+   * @return this builder
+   */
+  public JobBuilder software(Path folder) {
+    return set(JobSettings.SOFTWARE, folder.toString());
   }
 
   /**
@@ -870,6 +884,9 @@ public final class JobBuilder {
             () -> new Work(description.handler(), description.command(), List.of(), List.of()));
     try {
       RerunOptions.check(mode, name != null, work, newCommand, redo, Naming.METHOD);
+      if (description.handler().hasSoftware()) {
+        Software.check(settings.get(JobSettings.SOFTWARE));
+      }
     } catch (GleanerException e) {
       throw new IllegalArgumentException(e.getMessage(), e);
     }

@@ -205,6 +205,10 @@ public final class KubernetesWorkers extends Workers {
 
   @Override
   WorkerBackend backend(Request request) {
+    if (request.job().handler().hasSoftware()) {
+      throw new IllegalArgumentException(
+          "software cannot be used on Kubernetes: put the software into the pods' image.");
+    }
     int pods =
         request
             .parallelism()

@@ -85,7 +85,8 @@ public interface HandlerChoice {
     Bytes imageShell = containers == null ? null : containers.shell();
     if (settings.isStream()) {
       List<Bytes> words =
-          CommandLine.ofStream(command, settings.style(), System.getenv(), imageShell);
+          CommandLine.ofStream(
+              command, settings.style(), Environment.ofThisProcess().toMap(), imageShell);
       Bytes file =
           containers != null
               ? words.get(0)
@@ -99,7 +100,11 @@ public interface HandlerChoice {
               printing(err));
     }
     CommandLine line =
-        CommandLine.resolve(settings.words(command), settings.stdin(), System.getenv(), imageShell);
+        CommandLine.resolve(
+            settings.words(command),
+            settings.stdin(),
+            Environment.ofThisProcess().toMap(),
+            imageShell);
     OutputSettings output = settings.output();
     return (worker, guard, err, streams, outputs) ->
         new CommandHandler(

@@ -5,6 +5,7 @@ import io.gleaner.item.Bytes;
 import io.gleaner.process.UserShell;
 import io.gleaner.settings.HandlerSettings;
 import io.gleaner.worker.handler.Handler;
+import io.gleaner.worker.handler.posix.Environment;
 import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
 import java.nio.file.Path;
@@ -59,16 +60,19 @@ final class ScriptCheck {
       throw GleanerException.configuration(
           program.contains("/")
               ? "the command %s does not exist or is not executable".formatted(program)
-              : "there is no command %s in PATH (%s)".formatted(program, System.getenv("PATH")));
+              : "there is no command %s in PATH (%s)"
+                  .formatted(program, Environment.ofThisProcess().toMap().get("PATH")));
     }
   }
 
   /** Asks the shell itself, which also knows its builtins, reserved words and functions. */
   private static boolean isKnown(String program, String script) {
     String shell = UserShell.choose(script, System.getenv());
+    ProcessBuilder builder = new ProcessBuilder(shell, "-c", "command -v " + program);
+    builder.environment().putAll(Environment.ofThisProcess().filter("PATH"::equals).toMap());
     try {
       Process lookUp =
-          new ProcessBuilder(shell, "-c", "command -v " + program)
+          builder
               .redirectInput(Path.of("/dev/null").toFile())
               .redirectOutput(Redirect.DISCARD)
               .redirectError(Redirect.DISCARD)

@@ -100,15 +100,19 @@ record StopSignals(
    * closes its end of this process's standard input.
    */
   private void awaitLauncher() {
-    try {
-      System.in.transferTo(OutputStream.nullOutputStream());
-    } catch (IOException e) {
-      // Treat a read error like the end of the input.
-    }
+    awaitEndOfInput();
     worker.stop(0);
     ExitCode code = await(TIMEOUT_AFTER_LAUNCHER_EXIT);
     if (!ended.isDone()) {
       halt(code);
+    }
+  }
+
+  static void awaitEndOfInput() {
+    try {
+      System.in.transferTo(OutputStream.nullOutputStream());
+    } catch (IOException e) {
+      // Treat a read error like the end of the input.
     }
   }
 

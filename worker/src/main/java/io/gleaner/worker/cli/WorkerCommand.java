@@ -44,6 +44,7 @@ import java.util.UUID;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -217,20 +218,16 @@ final class WorkerCommand implements Callable<Integer> {
     ServerWait wait =
         new ServerWait(
             servers.awaitServers(), sentence -> System.err.println("gleaner worker: " + sentence));
-    // A worker that writes to the coordinator's disk sees all its files.
-    HandlerChoice choice =
-        handling.send().isEmpty() || attempts != null
-            ? HandlerChoice.of(handling, command)
-            : new FetchingChoice(
-                handling,
-                command,
+    Supplier<RedisLedger> files =
+        () ->
+            wait.connect(
                 () ->
-                    wait.connect(
-                        () ->
-                            RedisLedgers.connect(
-                                endpoints(name).ledger(),
-                                name.value(),
-                                "gleaner-files-" + worker)));
+                    RedisLedgers.connect(
+                        endpoints(name).ledger(), name.value(), "gleaner-files-" + worker));
+    HandlerChoice choice =
+        handling.hasSoftware()
+            ? new SoftwareChoice(handling, command, relocated -> choose(handling, relocated, files))
+            : choose(handling, command, files);
     long batch = batchTime == null ? WorkerSettings.DEFAULT_BATCH_MILLIS : batchTime.toMillis();
     Endpoints endpoints = endpoints(name);
     if (new ComposeEnvironment(env).updatesList()) {
@@ -247,7 +244,7 @@ final class WorkerCommand implements Callable<Integer> {
             endpoints,
             handling,
             command,
-            checkScript ? ScriptCheck.after(choice, handling, command) : choice,
+            choice,
             share.maxItems(),
             batch,
             firstSlot,
@@ -259,11 +256,26 @@ final class WorkerCommand implements Callable<Integer> {
             localWorkers == null ? null : new LocalWorkers(localWorkers),
             allocation.isOnSlurm());
 
+    PreparationWatch preparation = new PreparationWatch();
+    if (handling.needsPreparation()) {
+      preparation.listen(launched);
+    }
     return run.run(
             wait,
             System.err,
+            preparation,
             (running, handler, ledger) -> work(running, handling, handler, ledger, detector))
         .code();
+  }
+
+  private HandlerChoice choose(
+      HandlerSettings handling, List<Bytes> command, Supplier<RedisLedger> files) {
+    // A worker that writes to the coordinator's disk sees all its files.
+    HandlerChoice choice =
+        handling.send().isEmpty() || attempts != null
+            ? HandlerChoice.of(handling, command)
+            : new FetchingChoice(handling, command, files);
+    return checkScript ? ScriptCheck.after(choice, handling, command) : choice;
   }
 
   /** The workers of a run ignore the variable, because the run chooses their leases. */

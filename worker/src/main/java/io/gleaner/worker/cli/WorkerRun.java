@@ -57,6 +57,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.IntUnaryOperator;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -138,6 +139,12 @@ public record WorkerRun(
    * Throws if the worker cannot start or cannot continue.
    */
   public ExitCode run(ServerWait wait, PrintStream err, Work work) throws InterruptedException {
+    return run(wait, err, new PreparationWatch(), work);
+  }
+
+  /** Runs a worker that the caller can also stop while it prepares its host. */
+  public ExitCode run(ServerWait wait, PrintStream err, PreparationWatch preparation, Work work)
+      throws InterruptedException {
     if (launched) {
       LogLevels.set(Ledger.class.getName(), "ERROR");
     }
@@ -164,7 +171,7 @@ public record WorkerRun(
     try (LocalWorkers.Presence presence = local == null ? null : local.enter(id);
         OperatingSystem.WakeLock awake = OperatingSystem.CURRENT.keepAwake();
         HandlerGuard guard = HandlerGuard.start(id);
-        Handler opened = handler.open(id, guard, err, streams, outputs);
+        Handler opened = open(() -> handler.open(id, guard, err, streams, outputs), preparation);
         RedisLedger ledger =
             wait.connect(
                 () -> RedisLedgers.connect(endpoints.ledger(), job.value(), "gleaner-worker-" + id),
@@ -217,7 +224,18 @@ public record WorkerRun(
             opened.defect() != null && ledger.summary().filter(this::provesHandler).isPresent();
         throw localProblem ? GleanerException.permanent(String.valueOf(e.getMessage()), e) : e;
       }
+    } catch (PreparationWatch.Abandoned e) {
+      return e.code;
     }
+  }
+
+  private Handler open(Supplier<Handler> opener, PreparationWatch preparation)
+      throws PreparationWatch.Abandoned {
+    return handling.needsPreparation()
+        ? preparation.open(
+            opener,
+            () -> RedisLedgers.connect(endpoints.ledger(), job.value(), "gleaner-prepare-" + id))
+        : opener.get();
   }
 
   /**

@@ -41,6 +41,8 @@ class DrawTest {
           List.of("--item-default", "--largest-first", "--as-many-as-fit"),
           "It needs hosts with their own working folders, and threads share one.",
           List.of("--send", "--send-input", "--send-output", "--scratch-folder", "--run-folder"),
+          "It has done its work before a worker takes its first item.",
+          List.of("--software"),
           "Only the backends for Slurm and Kubernetes set it.",
           List.of("--item-duration", "--least-size"),
           "It belongs to a run that ends early, which has no serial run to compare with.",

@@ -69,7 +69,7 @@ record OptionTopic(String heading, Set<Object> members) {
               PageOptions.class,
               MetricsOptions.class,
               FillOptions.class),
-          topic("Other machines", "--on", "--send", "--send-input"),
+          topic("Other machines", "--on", "--send", "--send-input", "--software"),
           topic("SSH", SshOptions.class.getPackage()),
           topic("Slurm", SlurmOptions.class.getPackage()),
           topic("Kubernetes", KubernetesOptions.class.getPackage()),

@@ -10,6 +10,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 
 /**
@@ -17,12 +18,22 @@ import java.util.function.Predicate;
  * because it loses bytes that are invalid in the current encoding.
  */
 public record Environment(List<Bytes> entries) {
+  private static final Map<String, String> EXPORTED = new ConcurrentHashMap<>();
+
   /** Copies the list of entries. */
   public Environment {
     entries = List.copyOf(entries);
   }
 
-  /** Returns the environment with which the user started this process. */
+  /**
+   * Adds variables to the environment {@linkplain #ofThisProcess of this process}. This takes the
+   * place of setenv(3), which is not safe in a process with threads.
+   */
+  public static void export(Map<String, String> variables) {
+    variables.forEach((name, value) -> EXPORTED.put(name, Bytes.utf8(value).latin1()));
+  }
+
+  /** Returns the environment with which the user started this process, and what was exported. */
   public static Environment ofThisProcess() {
     NativeLibrary process = NativeLibrary.getProcess();
     Pointer variable =
@@ -40,9 +51,19 @@ public record Environment(List<Bytes> entries) {
       }
     }
     CallerEnvironment.restore(variables);
+    variables.putAll(EXPORTED);
     List<Bytes> restored = new ArrayList<>();
     variables.forEach((name, value) -> restored.add(Bytes.latin1(name + "=" + value)));
     return new Environment(restored);
+  }
+
+  /** Returns the variables as text. */
+  public Map<String, String> toMap() {
+    Map<String, String> variables = new LinkedHashMap<>();
+    entries.stream()
+        .map(entry -> entry.text().split("=", 2))
+        .forEach(parts -> variables.putIfAbsent(parts[0], parts[1]));
+    return variables;
   }
 
   /** Returns the value of the first variable with this name, decoded as ISO-8859-1. */

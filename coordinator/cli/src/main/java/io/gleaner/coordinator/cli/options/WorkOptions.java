@@ -36,6 +36,7 @@ import io.gleaner.settings.JobSettings;
 import io.gleaner.settings.OutputSettings;
 import io.gleaner.settings.PythonHandler;
 import io.gleaner.settings.Setting;
+import io.gleaner.software.Software;
 import java.io.BufferedOutputStream;
 import java.io.Closeable;
 import java.io.IOException;
@@ -199,6 +200,10 @@ public final class WorkOptions extends HandlerOptions {
 
   /** Checks a command that runs on this machine, and gives it a shell if it needs one. */
   public void check(Map<String, String> env) {
+    if (settings().hasSoftware()) {
+      checkWithoutProgram();
+      return;
+    }
     boolean asked = usesShell();
     if (ImpliedShell.isNeeded(decodedCommand(), style(), env)) {
       set(SHELL, true);
@@ -215,6 +220,10 @@ public final class WorkOptions extends HandlerOptions {
   /** Checks a command that runs on other machines, without checking that its program exists. */
   public void checkWords() {
     sendPythonSource();
+    checkWithoutProgram();
+  }
+
+  private void checkWithoutProgram() {
     if (ImpliedShell.isCertain(decodedCommand())) {
       set(SHELL, true);
     }
@@ -237,6 +246,10 @@ public final class WorkOptions extends HandlerOptions {
         command().stream().map(Bytes::text).toList(),
         "Give a command after --, as in: gleaner run -- ./process {}"
             + (usesShell() ? "" : "%nTo run each line as a command, add --shell.".formatted()));
+    // An empty value is refused with the other settings.
+    if (settings().hasSoftware() && !values().get(JobSettings.SOFTWARE).isEmpty()) {
+      Software.check(values().get(JobSettings.SOFTWARE));
+    }
     if (words().addsItem() && !usesShell()) {
       CommandAdvice.refuseItemAsScriptName(decodedCommand());
     }

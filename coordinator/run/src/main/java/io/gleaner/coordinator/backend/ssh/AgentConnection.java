@@ -12,16 +12,22 @@ import io.gleaner.config.Endpoints;
 import io.gleaner.coordinator.backend.WorkerOrder;
 import io.gleaner.coordinator.backend.bundle.ProgramBundle;
 import io.gleaner.coordinator.backend.local.StartedWorker;
+import io.gleaner.coordinator.backend.shipment.Shipment;
+import io.gleaner.disk.DiskSpace;
 import io.gleaner.item.Bytes;
 import io.gleaner.ledger.redis.UriFile;
+import io.gleaner.prepare.Preparation;
 import io.gleaner.process.DaemonThreads;
 import io.gleaner.settings.HandlerSettings;
 import java.io.IOException;
+import java.io.InterruptedIOException;
 import java.net.InetSocketAddress;
 import java.net.StandardSocketOptions;
 import java.net.URI;
 import java.net.URLEncoder;
+import java.nio.channels.ClosedByInterruptException;
 import java.nio.channels.SocketChannel;
+import java.nio.file.FileSystemException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -30,6 +36,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 
 /**
  * The connection to the agent on a host, through which workers start and reach the private Redis.
@@ -43,6 +51,10 @@ final class AgentConnection implements HostConnection {
   private final AgentFacts host;
   private final Workload workload;
   private final CompletableFuture<String> ended = new CompletableFuture<>();
+
+  // These are set before the connection is handed to other threads.
+  private UnaryOperator<HandlerSettings> withShipment = UnaryOperator.identity();
+  private List<Bytes> command;
 
   /**
    * What the workers on all hosts have in common.
@@ -71,6 +83,7 @@ final class AgentConnection implements HostConnection {
     this.note = note;
     this.host = note.facts;
     this.workload = workload;
+    this.command = workload.command();
   }
 
   /** Takes over a connection whose agent has just said that it is ready. */
@@ -83,6 +96,30 @@ final class AgentConnection implements HostConnection {
             HostAgent.MAX_SILENCE,
             channel -> DaemonThreads.start("relay-to-redis", () -> relay(channel, workload)));
     return new AgentConnection(ssh, tunnel, note, workload);
+  }
+
+  /** Makes sure that the host has a shipment, which the workers of this connection then use. */
+  void deliver(Shipment shipment, Consumer<String> progress)
+      throws HostFailure, InterruptedException {
+    try {
+      String place =
+          new ShipmentSender(shipment, tunnel.open(), progress)
+              .send()
+              .orElse(shipment.folder().toString());
+      withShipment = handler -> shipment.adapt(handler, place);
+      command = shipment.adapt(command, place);
+    } catch (InterruptedIOException | ClosedByInterruptException | Preparation.Interrupted e) {
+      throw (InterruptedException) new InterruptedException().initCause(e);
+    } catch (IOException e) {
+      String failed = "copying %s failed: ".formatted(shipment.name());
+      throw tunnel.isOpen()
+          ? new HostFailure(
+              HostFailure.Kind.UNFIT,
+              failed
+                  + (e instanceof FileSystemException known ? known.getFile() + ": " : "")
+                  + DiskSpace.reason(e))
+          : new HostFailure(HostFailure.Kind.UNREACHABLE, failed + tunnel.awaitEnd());
+    }
   }
 
   /**
@@ -133,7 +170,7 @@ final class AgentConnection implements HostConnection {
 
   @Override
   public HandlerSettings adapt(HandlerSettings handler) {
-    HandlerSettings adapted = HostConnection.super.adapt(handler);
+    HandlerSettings adapted = withShipment.apply(HostConnection.super.adapt(handler));
     // The folder that holds the program outlasts the scratch folder.
     return sharesFolder()
         ? adapted
@@ -180,7 +217,7 @@ final class AgentConnection implements HostConnection {
     environment.forEach((name, value) -> variables.add(name + "=" + value));
     List<String> arguments = order.command(workload.launch(), id, /* tied= */ true);
     String subfolder = sharesFolder() ? "" : Integer.toString(position + 1);
-    return new Launch(subfolder, arguments, variables, workload.command());
+    return new Launch(subfolder, arguments, variables, command);
   }
 
   @Override

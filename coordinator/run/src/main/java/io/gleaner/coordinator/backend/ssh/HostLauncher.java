@@ -98,6 +98,11 @@ final class HostLauncher implements AutoCloseable {
         : Math.min(capacity.usual(), slotsPerWorker);
   }
 
+  /** Returns whether commands have only the programs that are installed on their host. */
+  boolean usesInstalledPrograms() {
+    return !handler.needsPreparation();
+  }
+
   int slotsPerWorker() {
     return slotsPerWorker;
   }

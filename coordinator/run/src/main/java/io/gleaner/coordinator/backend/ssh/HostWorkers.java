@@ -13,6 +13,7 @@ import io.gleaner.failure.ExitCode;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.ledger.Backlog;
 import io.gleaner.ledger.WorkerInfo;
+import io.gleaner.prepare.Preparation;
 import io.gleaner.reconnect.ExponentialBackoff;
 import java.time.Duration;
 import java.time.Instant;
@@ -265,9 +266,17 @@ final class HostWorkers {
     disconnectIfUnfit();
   }
 
-  private static String explain(String error, HostConnection connection) {
+  private String explain(String error, HostConnection connection) {
     String reason = error.isEmpty() ? "its worker cannot start" : error;
-    return connection.sharesFolder() || !reason.matches(".*(does not exist|cannot be read).*")
+    if (launcher.usesInstalledPrograms()
+        && !reason.contains("software")
+        && reason.matches(".*(there is no command|in its first line|/bin/\\S+ does not exist).*")) {
+      return reason.replaceFirst("\\.$", "")
+          + ". --software DIR brings a conda or virtual environment along";
+    }
+    return connection.sharesFolder()
+            || Preparation.isFailure(reason)
+            || !reason.matches(".*(does not exist|cannot be read).*")
         ? reason
         : reason.replaceFirst("\\.$", "")
             + ". The host does not share this folder: --send FILE copies a file there";

@@ -1,9 +1,9 @@
 package io.gleaner.coordinator.backend.ssh;
 
+import io.gleaner.agent.ShipmentProtocol;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.FileTime;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
@@ -47,20 +47,11 @@ final class SharedFolderProbe implements AutoCloseable {
     try {
       Files.write(file, new byte[0]);
     } catch (IOException readOnly) {
-      if (identity.equals(identity())) {
+      if (!identity.isEmpty() && identity.equals(ShipmentProtocol.identity(folder))) {
         return ".";
       }
     }
     return String.valueOf(file.getFileName());
-  }
-
-  private String identity() {
-    try {
-      FileTime changed = (FileTime) Files.getAttribute(folder, "unix:ctime");
-      return Files.getAttribute(folder, "unix:ino") + " " + changed.toInstant().getEpochSecond();
-    } catch (IOException e) {
-      return "unknown";
-    }
   }
 
   /** Removes the file, if it exists. */

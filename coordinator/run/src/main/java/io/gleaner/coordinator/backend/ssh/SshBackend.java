@@ -12,6 +12,7 @@ import io.gleaner.coordinator.backend.WorkerPool;
 import io.gleaner.coordinator.backend.bundle.JavaRuntime;
 import io.gleaner.coordinator.backend.bundle.ProgramBundle;
 import io.gleaner.coordinator.backend.local.StartedWorker;
+import io.gleaner.coordinator.backend.shipment.Shipment;
 import io.gleaner.coordinator.concurrent.StopToken;
 import io.gleaner.coordinator.job.description.CommandSources;
 import io.gleaner.coordinator.job.description.JobDescription;
@@ -40,6 +41,8 @@ public final class SshBackend implements WorkerBackend {
   // These read many files, so they are computed once, on first use.
   private @Nullable ProgramBundle program;
   private @Nullable String digest;
+
+  private Optional<Shipment> shipment = Optional.empty();
 
   /** Creates the backend of one Job. {@code env} is the environment of this process. */
   public SshBackend(
@@ -85,6 +88,7 @@ public final class SshBackend implements WorkerBackend {
     StartedWorker.Starter local = software.local().apply(job);
     HostLauncher launcher =
         new HostLauncher(description, settings.fixedConcurrency(), job, local, listener);
+    shipment = Shipment.of(description, job.files().folder().file("packed"), env, notices);
     Connections connections = connections(job, local, notices);
     List<HostWorkers> hosts = new ArrayList<>();
     List<AgentNote> adopted =
@@ -152,7 +156,12 @@ public final class SshBackend implements WorkerBackend {
           Consumer<String> progress = step -> notices.accept(host.name() + ": " + step);
           HostAgents.Start start =
               () -> new AgentNote(job.files().folder(), origin, bootstrap.run(shell, progress));
-          return AgentConnection.open(ssh, agents.connect(shell, bundle, start), workload);
+          AgentConnection connection =
+              AgentConnection.open(ssh, agents.connect(shell, bundle, start), workload);
+          if (shipment.isPresent()) {
+            connection.deliver(shipment.get(), progress);
+          }
+          return connection;
         };
   }
 
@@ -205,6 +214,11 @@ public final class SshBackend implements WorkerBackend {
   @Override
   public Duration stopOverhead() {
     return HostPool.SILENCE_AT_END.multipliedBy(2);
+  }
+
+  @Override
+  public void close() {
+    shipment.ifPresent(Shipment::close);
   }
 
   @Override

@@ -10,11 +10,14 @@ import io.gleaner.process.Executables;
 import io.gleaner.settings.HandlerSettings;
 import io.gleaner.settings.JobSettings;
 import io.gleaner.settings.PythonHandler;
+import io.gleaner.software.Software;
+import io.gleaner.software.SoftwareFiles;
 import io.gleaner.transfer.FileTree;
 import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.lang.ref.WeakReference;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
@@ -26,6 +29,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import java.util.zip.CRC32C;
 import java.util.zip.CheckedInputStream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Finds what a Job's results depend on besides the words of its command: the variables that {@code
@@ -38,6 +42,9 @@ public final class CommandSources {
   /** The prefix of the names of container images. */
   public static final String IMAGE = "the image ";
 
+  /** The name of the folder of software. */
+  public static final String SOFTWARE = "--software";
+
   /** Once this much of one path has been read, its files are judged by size and time. */
   private static final long MAX_BYTES_READ = 256L << 20;
 
@@ -47,7 +54,24 @@ public final class CommandSources {
           "(?i).*\\.(sh|bash|zsh|py|r|pl|rb|js|mjs|ts|jl|lua|tcl|php|awk|sed|jq|sql|m|jar|java|ipynb)");
   private static final Pattern GENERATED = Pattern.compile("(.*/)?(__pycache__|\\.git)(/.*)?");
 
+  private static WeakReference<@Nullable JobDescription> listedFor = new WeakReference<>(null);
+  private static @Nullable SoftwareFiles listed;
+
   private CommandSources() {}
+
+  /**
+   * Lists a Job's software. An environment has many thousands of files, so all steps of a run share
+   * one listing.
+   */
+  @SuppressWarnings(
+      "ReferenceEquality") // A later run has an equal description, and must look again.
+  public static synchronized SoftwareFiles software(JobDescription job) {
+    if (listed == null || listedFor.get() != job) {
+      listed = SoftwareFiles.of(Software.at(job.handler().get(JobSettings.SOFTWARE)));
+      listedFor = new WeakReference<>(job);
+    }
+    return listed;
+  }
 
   /**
    * Returns a digest of each source that exists here, by the name under which the user knows it.
@@ -64,6 +88,9 @@ public final class CommandSources {
     if (handler.usesContainer()) {
       Images.digestHere(handler, env)
           .ifPresent(digest -> sources.put(IMAGE + handler.get(JobSettings.CONTAINER), digest));
+    }
+    if (handler.hasSoftware()) {
+      sources.put(SOFTWARE, software(job).digest());
     }
     if (PythonHandler.isPickled(handler.handler())) {
       // The Python package compares its code itself, and sends files that differ from run to run.

@@ -102,11 +102,11 @@ public final class ResultSources {
   private static List<String> align(
       Map<String, Set<String>> seen, Map<String, String> current, boolean wasStored) {
     seen.keySet().stream()
-        .filter(name -> name.startsWith(CommandSources.VARIABLE))
+        .filter(ResultSources::isOption)
         .forEach(name -> current.putIfAbsent(name, ABSENT));
     current.forEach(
         (name, digest) -> {
-          boolean added = wasStored && name.startsWith(CommandSources.VARIABLE);
+          boolean added = wasStored && isOption(name);
           seen.putIfAbsent(name, new TreeSet<>(Set.of(added ? ABSENT : digest)));
         });
     // An image on another host cannot be examined now, but its workers may have reported a change.
@@ -118,6 +118,11 @@ public final class ResultSources {
                     : it.getKey().startsWith(CommandSources.IMAGE) && it.getValue().size() > 1)
         .map(Map.Entry::getKey)
         .toList();
+  }
+
+  /** Returns whether it is a change to add this source or to leave it out. */
+  private static boolean isOption(String name) {
+    return name.startsWith(CommandSources.VARIABLE) || name.equals(CommandSources.SOFTWARE);
   }
 
   private static String notice(

@@ -52,6 +52,9 @@ public final class KubernetesOptions implements BackendOptions {
 
   @Override
   public void check(WorkOptions work, ParallelismOptions parallelism, Map<String, String> env) {
+    CommonOptions.require(
+        !work.settings().hasSoftware(),
+        "--software cannot be used on Kubernetes: put the software into an image, and name that with --image.");
     work.checkWords();
     CommonOptions.require(
         !work.values().has(JobSettings.CONTAINER_ENGINE)

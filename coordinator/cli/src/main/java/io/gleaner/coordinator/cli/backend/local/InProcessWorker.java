@@ -11,6 +11,7 @@ import io.gleaner.ledger.redis.RedisLedger;
 import io.gleaner.process.DaemonThreads;
 import io.gleaner.reconnect.ServerWait;
 import io.gleaner.settings.HandlerSettings;
+import io.gleaner.worker.cli.PreparationWatch;
 import io.gleaner.worker.cli.WorkerRun;
 import io.gleaner.worker.handler.Handler;
 import io.gleaner.worker.runtime.Worker;
@@ -38,6 +39,7 @@ final class InProcessWorker implements StartedWorker {
   private static final long KILL_TIMEOUT_MILLIS = 500;
 
   private final WorkerRun run;
+  private final PreparationWatch preparation = new PreparationWatch();
   private final Pipe said = Pipe.open();
   private final CompletableFuture<Integer> ended = new CompletableFuture<>();
   private final Thread thread = DaemonThreads.named("worker").newThread(this::work);
@@ -100,6 +102,7 @@ final class InProcessWorker implements StartedWorker {
 
   private synchronized void stop(long drainMillis) {
     stopMillis = Math.min(stopMillis, drainMillis);
+    preparation.abandon(ExitCode.STOPPED);
     if (worker != null) {
       worker.stop(drainMillis);
     }
@@ -111,7 +114,7 @@ final class InProcessWorker implements StartedWorker {
         new PrintStream(Channels.newOutputStream(said.sink()), true, StandardCharsets.UTF_8)) {
       try {
         ServerWait wait = new ServerWait(Duration.ZERO, err::println);
-        code = run.run(wait, err, this::work).code();
+        code = run.run(wait, err, preparation, this::work).code();
       } catch (InterruptedException e) {
         code = KILLED;
       } catch (RuntimeException e) {

@@ -49,7 +49,8 @@ public final class LocalOptions implements BackendOptions {
             wanted, parallelismGiven, countsItems, job.handler(), env, common.context::say);
     SlotPlan plan =
         job.handler().classpath() == null ? ProcessBudget.fit(fitted, common.context::say) : fitted;
-    boolean inProcess = countsItems && plan.workers() == 1;
+    // Software changes the environment of its worker's whole process.
+    boolean inProcess = countsItems && plan.workers() == 1 && !job.handler().hasSoftware();
     ProcessBudget.requireRoom(inProcess);
     Function<OpenJob, StartedWorker.Starter> usual =
         inProcess

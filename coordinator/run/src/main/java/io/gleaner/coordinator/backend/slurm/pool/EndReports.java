@@ -6,6 +6,7 @@ import io.gleaner.coordinator.backend.slurm.scheduler.Scheduler;
 import io.gleaner.failure.ExitCode;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.ledger.FailedAttempt;
+import io.gleaner.prepare.Preparation;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
@@ -14,6 +15,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 
 /** Tells the run and the user how allocations have ended, and decides which ends are failures. */
 final class EndReports {
@@ -37,6 +39,7 @@ final class EndReports {
   // Until one allocation has got this far, a problem is more likely the setup's than one node's.
   private final Set<String> usedNodes = new HashSet<>();
   private boolean anyConnected;
+  private final Set<String> unpreparedNodes = new TreeSet<>();
 
   private Instant caughtUpAt = Instant.MIN;
 
@@ -140,9 +143,37 @@ final class EndReports {
       listener.gone(allocation.worker, EXCUSE);
     }
     listener.exited(allocation.worker, code);
+    if (isUnprepared(allocation, new AllocationEnd.Exited(code))) {
+      leaveOut(allocation.report.node());
+      return Optional.empty();
+    }
     return misconfigured
         ? refusal("No worker can run until that is fixed. No item has failed because of it.")
         : Optional.empty();
+  }
+
+  /** Returns whether a worker has ended because it could not prepare its node. */
+  boolean isUnprepared(Allocation allocation, AllocationEnd end) {
+    return end.equals(new AllocationEnd.Exited(ExitCode.USAGE.code()))
+        && Preparation.isFailure(setup.folder().exitMessage(allocation.worker));
+  }
+
+  private void leaveOut(String node) {
+    scheduler.avoid(node);
+    if (unpreparedNodes.add(node)) {
+      tell("%s is left out of this run, because it could not be prepared.".formatted(node));
+    }
+  }
+
+  /**
+   * Returns the error for a run that gives up, if some nodes failed to prepare and none succeeded.
+   */
+  Optional<GleanerException> noNodePrepared() {
+    return anyConnected || unpreparedNodes.isEmpty()
+        ? Optional.empty()
+        : refusal(
+            "No node could be prepared (tried: %s). No item has failed because of that."
+                .formatted(String.join(", ", unpreparedNodes)));
   }
 
   private void explainStop(Allocation allocation) {

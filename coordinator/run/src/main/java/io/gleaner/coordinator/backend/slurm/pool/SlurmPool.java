@@ -60,6 +60,9 @@ public final class SlurmPool implements WorkerPool {
   /** The files of each allocation add this to the time between two readings of all files. */
   private static final Duration READ_INTERVAL_PER_ALLOCATION = Duration.ofMillis(20);
 
+  /** How often all started allocations may fail to prepare, before no further nodes are tried. */
+  private static final int MAX_UNPREPARED_ROUNDS = 3;
+
   private static final Duration CLOSING_INTERVAL = Duration.ofMillis(100);
 
   /**
@@ -104,6 +107,7 @@ public final class SlurmPool implements WorkerPool {
   private boolean mustExclude;
 
   private boolean userHasJobs = true;
+  private int unpreparedRounds;
   private boolean begun;
   private boolean finished;
   private boolean closed;
@@ -460,6 +464,13 @@ public final class SlurmPool implements WorkerPool {
     }
     // Slurm may have accepted a job although sbatch failed. Without its files, it ends at once.
     setup.folder().removeWorker(worker);
+    if (answer instanceof Submission.Rejected
+        && ends.noNodePrepared().isPresent()
+        && allocations.isEmpty()) {
+      // No suitable node is left that has not failed.
+      ends.noNodePrepared().ifPresent(this::fail);
+      return;
+    }
     if (answer instanceof Submission.Rejected rejected
         && planner.adaptToRejection(plan, rejected.message(), now)) {
       return;
@@ -482,6 +493,9 @@ public final class SlurmPool implements WorkerPool {
     allocation.log.finish();
     pace.allocationEnded(now);
     ends.report(allocation, end, now).ifPresent(this::fail);
+    if (ends.isUnprepared(allocation, end)) {
+      tryOtherNodes(now);
+    }
     // The files of a worker whose leases were not revoked let a later process free its items.
     boolean mayHoldItems =
         end instanceof AllocationEnd.Lost || (closed && end instanceof AllocationEnd.Killed);
@@ -492,9 +506,22 @@ public final class SlurmPool implements WorkerPool {
     }
   }
 
+  private void tryOtherNodes(Instant now) {
+    mustExclude = true;
+    if (ends.noNodePrepared().isEmpty()) {
+      pace.allocationHeld(now);
+    } else if (scheduler.isElastic()
+        && allocations.stream().allMatch(Allocation::isPending)
+        && ++unpreparedRounds >= MAX_UNPREPARED_ROUNDS) {
+      ends.noNodePrepared().ifPresent(this::fail);
+    }
+  }
+
   /** Ends the run with this error once all allocations have been stopped. */
   private void fail(GleanerException error) {
-    fatal = Objects.requireNonNullElse(fatal, error);
+    GleanerException cause =
+        error instanceof NoWorkersLeftException ? ends.noNodePrepared().orElse(error) : error;
+    fatal = Objects.requireNonNullElse(fatal, cause);
   }
 
   @Override

@@ -1,0 +1,146 @@
+package io.gleaner.worker.cli;
+
+import io.gleaner.failure.ExitCode;
+import io.gleaner.failure.GleanerException;
+import io.gleaner.ledger.JobSummary;
+import io.gleaner.ledger.JobView;
+import io.gleaner.ledger.Phase;
+import io.gleaner.ledger.redis.RedisLedger;
+import io.gleaner.process.DaemonThreads;
+import io.gleaner.worker.handler.Handler;
+import java.util.Optional;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Interrupts a worker that is still preparing its host when it is no longer wanted. That step may
+ * take an hour, and comes before everything else by which a worker is stopped. It is thread-safe.
+ */
+public final class PreparationWatch {
+  private static final long POLL_SECONDS = 2;
+  private static final long CLEAN_UP_SECONDS = 3;
+
+  private final CountDownLatch over = new CountDownLatch(1);
+  private @Nullable Thread preparing;
+  private @Nullable ExitCode verdict;
+
+  /** Thrown when a preparation was abandoned. */
+  static final class Abandoned extends Exception {
+    private static final long serialVersionUID = 1L;
+
+    final ExitCode code;
+
+    private Abandoned(ExitCode code) {
+      this.code = code;
+    }
+  }
+
+  /** Makes the worker end with this code, and returns true, unless it has finished preparing. */
+  public synchronized boolean abandon(ExitCode code) {
+    if (over.getCount() > 0 && verdict == null) {
+      verdict = code;
+      if (preparing != null) {
+        preparing.interrupt();
+      }
+    }
+    return over.getCount() > 0;
+  }
+
+  /** Listens for SIGTERM and for the end of a launcher, as {@link StopSignals} does later. */
+  void listen(boolean launched) {
+    Runtime.getRuntime().addShutdownHook(new Thread(this::terminated, "stop-preparing"));
+    if (launched) {
+      DaemonThreads.start(
+          "await-launcher",
+          () -> {
+            StopSignals.awaitEndOfInput();
+            abandon(ExitCode.STOPPED);
+          });
+    }
+  }
+
+  private void terminated() {
+    if (isPreparing() && abandon(ExitCode.STOPPED)) {
+      boolean unused = endsWithin(CLEAN_UP_SECONDS);
+      Runtime.getRuntime().halt(ExitCode.STOPPED.code());
+    }
+  }
+
+  private synchronized boolean isPreparing() {
+    return preparing != null;
+  }
+
+  /**
+   * Opens a handler, unless the worker is stopped or its Job ends first.
+   *
+   * @param connection connects to the Job's ledger, which only a long preparation does
+   */
+  Handler open(Supplier<Handler> handler, Supplier<RedisLedger> connection) throws Abandoned {
+    begin();
+    DaemonThreads.start("watch-job", () -> watchJob(connection));
+    Handler opened = null;
+    try {
+      opened = handler.get();
+      return opened;
+    } finally {
+      end(opened);
+    }
+  }
+
+  private synchronized void begin() throws Abandoned {
+    if (verdict != null) {
+      throw new Abandoned(verdict);
+    }
+    preparing = Thread.currentThread();
+  }
+
+  /**
+   * The exception of an abandoned preparation replaces whichever error the interrupt has caused.
+   */
+  private synchronized void end(@Nullable Handler opened) throws Abandoned {
+    over.countDown();
+    if (verdict != null) {
+      boolean unused = Thread.interrupted();
+      if (opened != null) {
+        opened.close();
+      }
+      throw new Abandoned(verdict);
+    }
+  }
+
+  private void watchJob(Supplier<RedisLedger> connection) {
+    while (!endsWithin(POLL_SECONDS)) {
+      try (RedisLedger ledger = connection.get()) {
+        do {
+          durableEnd(ledger).ifPresent(this::abandon);
+        } while (!endsWithin(POLL_SECONDS));
+      } catch (GleanerException | CompletionException e) {
+        // An outage is no reason to give up the work that has been done so far.
+      }
+    }
+  }
+
+  private static Optional<ExitCode> durableEnd(RedisLedger ledger) {
+    Optional<JobView> end = ledger.summary().filter(JobSummary::ended).map(JobSummary::view);
+    if (end.isEmpty()) {
+      return Optional.empty();
+    }
+    ledger.barrier().toCompletableFuture().join();
+    return ledger
+        .summary()
+        .map(JobSummary::view)
+        .filter(end.get()::equals)
+        .map(view -> view.phase() == Phase.COMPLETE ? ExitCode.COMPLETE : ExitCode.JOB_FAILED);
+  }
+
+  private boolean endsWithin(long seconds) {
+    try {
+      return over.await(seconds, TimeUnit.SECONDS);
+    } catch (InterruptedException e) {
+      throw new IllegalStateException("this private thread must never be interrupted", e);
+    }
+  }
+}
