@@ -6,12 +6,18 @@ import gc
 import os
 import sys
 import weakref
+from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
 import pytest
 from support import script, until
 
 import gleaner
+from gleaner import _items
+from gleaner._fingerprint import ItemFingerprinter
+from gleaner._payload import Packer
+from gleaner._pickling import Codec
+from gleaner._scope import Scope
 
 
 @pytest.mark.servers
@@ -41,6 +47,40 @@ def test_shared_values_are_stored_once_and_each_call_may_change_its_copy() -> No
         futures = [pool.submit(work, words[:n], numbers=array) for n in range(5)]
         assert [it.result() for it in futures] == [(n, "99999") for n in range(5)]
         assert len(list(Path("state").rglob("*.part"))) == 2
+
+
+@pytest.mark.usefixtures("stand_in")
+@pytest.mark.parametrize("chunksize", [1, "auto"])
+def test_large_arguments_are_deleted_when_their_calls_have_ended(job: str, chunksize) -> None:
+    values = [bytes([n % 20]) * 300_000 for n in range(60)]
+    for _ in ("computed", "remembered"):
+        with gleaner.Executor(1, job=job) as pool:
+            assert list(pool.map(max, values, chunksize=chunksize)) == [it[0] for it in values]
+            assert pool.submit(len, values[0]).result() == 300_000
+            until(lambda: len(list(Path("state").rglob("*.part"))) == 1)
+
+
+def test_slices_and_memmaps_get_buffers_and_arrive_as_they_do_without() -> None:
+    numpy = pytest.importorskip("numpy")
+    table = numpy.arange(100_000.0).reshape(1000, 100)
+    numpy.save("table.npy", table)
+    mapped, scope = numpy.load("table.npy", mmap_mode="r"), Scope()
+    for array in (table[:, :-1], table[::-1], table.T[::2], mapped, mapped.T, mapped[:, 1:]):
+        payload = Packer().pack(Codec(scope), (array, array))
+        assert [len(it) for it in payload.buffers] == [array.nbytes]
+        copy, same = _items.decode(_items.Writer(Path.cwd()).line(payload), scope)
+        assert copy is same and copy.flags.writeable and type(copy) is type(array)
+        # Jobs of earlier releases have stored NumPy's own pickle, and must resume.
+        stored = scope.loads(Codec(scope).dumps(array))
+        assert ItemFingerprinter(scope).of(copy) == ItemFingerprinter(scope).of(stored)
+
+
+@pytest.mark.usefixtures("stand_in")
+def test_another_thread_cannot_take_the_name_of_an_open_executor(job: str) -> None:
+    with gleaner.Executor(1, job=job) as pool, ThreadPoolExecutor() as threads:
+        with pytest.raises(gleaner.GleanerError, match=f"Another thread .* job {job}"):
+            threads.submit(gleaner.Executor, 1, job=job).result()
+        assert pool.submit(abs, -1).result() == 1
 
 
 def test_a_result_neither_ends_the_caller_nor_stays_referenced() -> None:

@@ -12,7 +12,7 @@ import pytest
 from support import command, kept_jobs, note, notes, script
 
 import gleaner
-from gleaner import _failures, _slot
+from gleaner import _failures, _interpreter, _slot
 
 
 def test_an_exception_has_its_type_its_item_and_the_remote_traceback() -> None:
@@ -116,8 +116,9 @@ def test_a_failed_initializer_uses_no_attempt_even_after_earlier_results(job: st
 
 
 def test_another_python_version_is_refused_before_anything_is_unpickled() -> None:
-    Path("task.json").write_text('{"python": "cpython 3.4"}')
-    with pytest.raises(gleaner.GleanerError, match=r"comes from cpython 3.4.*python="):
+    manifest = {"python": "cpython 3.4", "python_advice": _interpreter.python_advice({})}
+    Path("task.json").write_text(json.dumps(manifest))
+    with pytest.raises(gleaner.GleanerError, match=r"comes from cpython 3.4.*python=.*software="):
         _slot.Slot(".")
 
 

@@ -10,6 +10,7 @@ import signal
 import subprocess
 import sys
 from collections.abc import Iterator
+from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
 import pytest
@@ -134,6 +135,21 @@ def test_a_loop_uses_slots_that_join_later(job: str) -> None:
         until(lambda: effective_n_jobs(-1) == 5)
         Path("scaled").touch()
         assert list(loop) == [None] * 6
+
+
+@pytest.mark.usefixtures("stand_in")
+def test_another_thread_gets_new_workers_for_a_job_only_between_loops(job: str) -> None:
+    def other_loop():
+        with parallel_config("gleaner", job=job):
+            return call(abs, -1, n_jobs=3)
+
+    with parallel_config("gleaner", job=job), ThreadPoolExecutor() as threads:
+        loop = Parallel(2, return_as="generator")([delayed(until)(Path("go").exists)])
+        with pytest.raises(gleaner.GleanerError, match=f"Another thread .* job {job}"):
+            threads.submit(other_loop).result()
+        Path("go").touch()
+        assert list(loop) == [None]
+        assert threads.submit(other_loop).result() == 1
 
 
 def test_results_that_cannot_be_read_after_a_kill_are_kept(job: str) -> None:

@@ -4,11 +4,13 @@ from __future__ import annotations
 
 from collections.abc import Iterable
 from concurrent.futures import Future
+from pathlib import Path
 from typing import Any, NamedTuple
 
 from . import _failures
 from ._errors import ItemError
 from ._failures import Failure
+from ._held_parts import HeldParts
 from ._items import Writer
 from ._pace import Pace
 from ._pickling import SCALARS
@@ -36,7 +38,8 @@ class Known(NamedTuple):
 class Batch:
     """Its future has the list of results, or the first exception."""
 
-    def __init__(self) -> None:
+    def __init__(self, parts: HeldParts) -> None:
+        self._parts = parts
         self.future: Future[Any] = Future()
         self.calls: list[Any] = []
         """Each is ``Known``, or a tuple of its function, the line of its arguments and its tag."""
@@ -52,10 +55,15 @@ class Batch:
         """The results before the first exception."""
         self.seconds = 0.0
 
+    def hold(self, file: Path) -> None:
+        """Keeps a file until this batch has ended."""
+        self._parts.hold(self.future, file)
+
     def split(self) -> Batch | None:
         """Keeps the calls to send now, and returns a batch of any others."""
         if self.pace and (size := self.pace.size()) < len(self.calls):
-            rest = self.rest = Batch()
+            rest = self.rest = Batch(self._parts)
+            self._parts.share(self.future, rest.future)
             rest.label, rest.context, rest.pace = self.label, self.context, self.pace
             self.calls, rest.calls = self.calls[:size], self.calls[size:]
         return self.rest
@@ -75,7 +83,8 @@ class Batch:
                     lines.append((previous := function).line)
                 lines.append(arguments)
                 tags.append(tag)
-        return writer.batch(self.label, [b" ".join(tags).strip(), self.context, *lines], self.needs)
+        fields = [b" ".join(tags).strip(), self.context, *lines]
+        return writer.batch(self.label, fields, self.needs, self.hold)
 
     def complete(
         self,

@@ -18,6 +18,7 @@ from ._batch import Batch
 from ._calls import Encoder
 from ._errors import GleanerError
 from ._failures import Failure
+from ._held_parts import HeldParts
 from ._items import Writer
 from ._job import Job, stop_earlier
 from ._options import Options
@@ -51,7 +52,8 @@ class CallQueue:
             raise
         self._writer = Writer(self.job.folder)
         self.tally = self.new_tally()
-        self.encoder = Encoder(self.task, self._writer, self._memory, self.tally)
+        parts = HeldParts(self.job.is_owned)
+        self.encoder = Encoder(self.task, self._writer, parts, self._memory, self.tally)
         self._lock = threading.RLock()
         self._waiting: deque[Batch] = deque()
         self._sent: dict[int, Batch] = {}
@@ -63,7 +65,7 @@ class CallQueue:
         self._broken: str | None = None
         self._ended = threading.Event()
         self._owner = os.getpid()
-        self.job.stop_with(self.stop)
+        self.job.stop = self.stop
         atexit.register(self._at_exit)
         self._threads = [
             threading.Thread(target=work, name="gleaner-executor", daemon=True)

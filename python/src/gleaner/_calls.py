@@ -15,7 +15,8 @@ from ._batch import Batch, Function, Known
 from ._digest import sha256
 from ._errors import GleanerError
 from ._fingerprint import of_scalars
-from ._items import Arguments, Writer
+from ._held_parts import HeldParts
+from ._items import Arguments, Hold, Writer
 from ._pickling import SCALARS, Needs, is_importable
 from ._scikit_learn import CallFingerprinter
 from ._scope import is_script_global
@@ -36,11 +37,14 @@ _STORES = ("STORE_ATTR", "STORE_DEREF", "STORE_GLOBAL", "DELETE_GLOBAL")
 class Encoder:
     """Pickles calls as they are submitted. Thread-safe."""
 
-    def __init__(self, task: Task, writer: Writer, memory: Memory | None, tally: Tally) -> None:
+    def __init__(
+        self, task: Task, writer: Writer, parts: HeldParts, memory: Memory | None, tally: Tally
+    ) -> None:
         self._occurrences: Counter[bytes] = Counter()
         """How often each call has been submitted. Equal calls have keys with different numbers."""
         self._task = task
         self._writer = writer
+        self._parts = parts
         self._memory = memory
         self._tally = tally
         self._lock = threading.RLock()
@@ -68,10 +72,10 @@ class Encoder:
 
     def batch(self, calls: Iterable[Submitted], context: object = None) -> Batch:
         """Returns a batch, which runs in the context manager that ``context`` makes, if given."""
-        batch = Batch()
+        batch = Batch(self._parts)
         if context is not None:
             batch.context = self._writer.line(
-                self._task.packer.pack(self._task.new_codec(), context)
+                self._task.packer.pack(self._task.new_codec(), context), batch.hold
             )
         previous: object = batch
         needs = self._task.item_needs
@@ -89,7 +93,7 @@ class Encoder:
                     function = functools.partial(function, *args, **kwargs)
                     line, args = _NO_ARGUMENTS, ()
                 if function is not previous:
-                    packed, previous = self._pack(function), function
+                    packed, previous = self._pack(function, batch.hold), function
                 if self._memory is None:
                     batch.calls.append((packed, line, b""))
                 else:
@@ -98,12 +102,12 @@ class Encoder:
                 batch.calls.append(Known(None, error))
         return batch
 
-    def _pack(self, function: object) -> Function:
+    def _pack(self, function: object, hold: Hold) -> Function:
         task, codec = self._task, self._task.new_codec()
         if self._check is not None:
             codec.needs = _CheckedNeeds(self._check)
         with self._lock:
-            line = self._writer.line(task.packer.pack(codec, function))
+            line = self._writer.line(task.packer.pack(codec, function), hold)
             reach = task.reach(codec.needs)
             if self._memory is not None:
                 self._tokens.update(codec.needs.definitions)

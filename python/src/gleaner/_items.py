@@ -8,6 +8,7 @@ import mmap
 import os
 import pickle
 from binascii import a2b_base64, b2a_base64
+from collections.abc import Callable
 from pathlib import Path
 from typing import Any
 
@@ -18,6 +19,8 @@ from ._scope import Scope
 
 Arguments = tuple[Any, ...]
 Files = dict[str, Path]
+Hold = Callable[[Path], None]
+"""Is told of each file that a line names, before the file is looked for."""
 
 _MAX_INLINE_BYTES = 256 << 10
 _MIN_MAPPED_BYTES = 16 << 20
@@ -65,7 +68,7 @@ class Writer:
         self._folder = folder
         self._seen: set[str] = set()
 
-    def line(self, payload: Payload) -> bytes:
+    def line(self, payload: Payload, hold: Hold | None = None) -> bytes:
         """Returns the line for a payload, without a label."""
         parts = payload.pickles + payload.buffers
         if len(parts) == 1 and len(parts[0]) < LARGE_BYTES:
@@ -78,7 +81,7 @@ class Writer:
             # A file costs more than a part of medium size, unless that part recurs.
             if len(part) >= LARGE_BYTES and (len(part) > room or name in self._seen):
                 parts[position] = name
-                paths.append(self._store(name, part))
+                paths.append(self._store(name, part, hold))
             else:
                 parts[position] = bytes(part)
                 room -= len(part)
@@ -86,7 +89,9 @@ class Writer:
         data = pickle.dumps((len(payload.pickles), parts), PROTOCOL)
         return b"\t".join([_PARTS + b2a_base64(data, newline=False), *dict.fromkeys(paths)])
 
-    def batch(self, label: str, lines: list[bytes], needs: bytes = b"") -> bytes:
+    def batch(
+        self, label: str, lines: list[bytes], needs: bytes = b"", hold: Hold | None = None
+    ) -> bytes:
         """Joins lines that have no labels. The same lines always give the same bytes."""
         content, paths = b",".join(lines), []
         if b"\t" in content:
@@ -95,7 +100,7 @@ class Writer:
             paths = [path for it in fields for path in it[1:]]
         if len(content) > _MAX_INLINE_BYTES:
             name = _file_name(content)
-            paths.append(self._store(name, content))
+            paths.append(self._store(name, content, hold))
             content = b"@" + name.encode()
         return b"\t".join([_label(label) + needs + _BATCH + content, *dict.fromkeys(paths)])
 
@@ -106,8 +111,10 @@ class Writer:
         for file in self.files() - files:
             file.unlink(missing_ok=True)
 
-    def _store(self, name: str, content: bytes | memoryview) -> bytes:
+    def _store(self, name: str, content: bytes | memoryview, hold: Hold | None) -> bytes:
         file = self._folder / name
+        if hold is not None:
+            hold(file)
         if not file.exists():
             write_durably(file, content)
         return os.fsencode(file)

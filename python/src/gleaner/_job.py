@@ -8,6 +8,7 @@ import os
 import re
 import shutil
 import tempfile
+import threading
 from collections.abc import Callable
 from pathlib import Path
 from typing import Any
@@ -23,14 +24,16 @@ from ._task import Task
 
 FORMAT = 2
 
-_stoppers: dict[str, Callable[[], None]] = {}
-os.register_at_fork(after_in_child=_stoppers.clear)
+_locked: dict[str, Job] = {}
+os.register_at_fork(after_in_child=_locked.clear)
 
 
-def stop_earlier(name: str | None) -> None:
+def stop_earlier(name: str | None, of_any_thread: bool = False) -> None:
     """Stops this process's run of a Job, as when a notebook's cell is executed again."""
-    if stop := _stoppers.get(name or ""):
-        stop()
+    if job := _locked.get(name or ""):
+        others = job.threads - {threading.current_thread()}
+        if of_any_thread or not any(it.is_alive() for it in others):
+            job.stop()
 
 
 class Job:
@@ -49,6 +52,10 @@ class Job:
         self.folder = root / "gleaner/jobs" / self.name / "python"
         self.is_new = not self.exists()
         self._lock: FolderLock | None = None
+        self.stop: Callable[[], None] = lambda: None
+        """What ``stop_earlier`` does while the Job is locked."""
+        self.threads = {threading.current_thread()}
+        """The threads that use the run. While one of them lives, no other may replace the run."""
         self.format = FORMAT
         self.kind: Kind = "map"
         self.format1_fingerprints: dict[str, str] = {}
@@ -71,7 +78,7 @@ class Job:
 
     def open(self, kind: Kind) -> None:
         """Locks the Job and creates it if it is new. Refuses one that something else started."""
-        if self.folder.parent.exists() and not self.folder.exists():
+        if self.folder.parent.exists() and not self.folder.exists() and self.name not in _locked:
             raise self._foreign(kind)
         self._take_lock(kind)
         self.is_new = not self.exists()
@@ -187,9 +194,9 @@ class Job:
         _program.call("delete", self.name)
         self.unlock()
 
-    def stop_with(self, stop: Callable[[], None]) -> None:
-        """Says what ``stop_earlier`` does while the Job is locked."""
-        _stoppers[self.name] = stop
+    def is_owned(self) -> bool:
+        """Returns whether this run may still change the Job's files."""
+        return _locked.get(self.name) is self and not self.is_replaced()
 
     def is_replaced(self) -> bool:
         """Returns whether another node has taken the Job over while this process was paused."""
@@ -201,11 +208,18 @@ class Job:
 
     def unlock(self) -> None:
         if self._lock is not None:
-            _stoppers.pop(self.name, None)
             self._lock.close()
             self._lock = None
+        if _locked.get(self.name) is self:
+            del _locked[self.name]
+            self.stop = lambda: None
 
     def _take_lock(self, kind: Kind) -> None:
+        if _locked.setdefault(self.name, self) is not self:
+            raise GleanerError(
+                f"Another thread of this process is running job {self.name}. Wait until it has"
+                " finished, or give each thread its own job name."
+            )
         self.folder.parent.mkdir(mode=0o700, parents=True, exist_ok=True)
         self.folder.mkdir(exist_ok=True)
         try:

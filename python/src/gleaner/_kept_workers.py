@@ -55,6 +55,7 @@ class Workers:
     def hold(self, request: Request) -> None:
         self._request = request
         self._loops += 1
+        self.queue.job.threads.add(threading.current_thread())
         self._cancel_timer()
 
     def release(self, has_abandoned_calls: bool = False) -> None:
@@ -65,6 +66,7 @@ class Workers:
             if self._has_abandoned_calls or self.queue.is_closed:
                 self.stop_if_idle()
             elif not self._loops:
+                self.queue.job.threads.clear()
                 seconds = min(self._request.idle_seconds, threading.TIMEOUT_MAX)
                 self._timer = threading.Timer(seconds, self.stop_if_idle)
                 self._timer.daemon = True

@@ -193,7 +193,7 @@ def results(
 
 def delete(job: str) -> None:
     """Deletes a Job of this machine with its results and logs, if it exists."""
-    stop_earlier(job)
+    stop_earlier(job, of_any_thread=True)
     stored = Job(job)
     if stored.folder.parent.exists():
         stored.delete()

@@ -42,6 +42,7 @@ class Messages:
         self._show_output = show_output
         self._lock = threading.RLock()
         self._held: deque[str] = deque(maxlen=200)
+        self._since_progress = 0
         self._live = False
         self._muted = False
         # An early message is probably an error, unless the program is merely slow to start.
@@ -75,6 +76,7 @@ class Messages:
             else:
                 with self._lock:
                     self._held.append(line)
+                    self._since_progress += 1
                     if self._live and not self._muted:
                         self._display.say(line)
         self._timer.cancel()
@@ -102,9 +104,12 @@ class Messages:
             fields["running"],
             fields["perSecond"],
         )
-        if self.counts.finished > before.finished > 0:
-            with self._lock:
-                self._held.clear()
+        with self._lock:
+            if self.counts.finished > before.finished > 0:
+                # Counts lag behind, so the latest messages may be younger than the item's end.
+                for _ in range(len(self._held) - self._since_progress):
+                    self._held.popleft()
+            self._since_progress = 0
         self._display.update(self._watcher.to_show(self.counts))
 
     def _go_live(self) -> None:

@@ -6,10 +6,11 @@ import difflib
 import math
 import os
 import shlex
-import sys
 from collections.abc import Callable, Mapping, Sequence
 from pathlib import Path
 from typing import Any, TypedDict
+
+from . import _interpreter
 
 
 class Options(TypedDict, total=False):
@@ -27,7 +28,15 @@ class Options(TypedDict, total=False):
     kubernetes: str | None
     """The image of the pods to run in."""
     python: str | os.PathLike[str] | Sequence[str] | None
-    """The workers' interpreter, or a command that starts it."""
+    """The workers' interpreter, or a command that starts it. ``~/`` is each host's home."""
+    software: bool | str | os.PathLike[str] | None
+    """True to send this conda or virtual environment to the hosts, or the folder of another."""
+    container: str | os.PathLike[str] | None
+    """The image in which each process runs. It needs your minor version of Python."""
+    container_engine: str | None
+    """Such as ``"apptainer"``, ``"podman"`` or ``"docker"``. Default: one that works."""
+    container_args: Sequence[str] | None
+    """Further arguments for the engine, such as ``["--volume=/data:/data"]``."""
     setup: str | None
     """A shell command that each SSH host runs first, such as ``module load python``."""
     send: Sequence[str | os.PathLike[str]] | None
@@ -65,7 +74,7 @@ class Options(TypedDict, total=False):
 
 _SAME_NAME = (
     *("parallelism", "setup", "item_cpus", "item_gpus", "item_memory", "max_attempts"),
-    "warn_signal",
+    *("warn_signal", "container", "container_engine"),
 )
 _PLACES = ("ssh", "slurm", "kubernetes")
 _OTHER_LIBRARIES = {"n_jobs", "processes", "max_workers", "workers"}
@@ -80,13 +89,6 @@ _RESERVED = frozenset(
         *("--redo", "--redo-all", "--refresh"),
         *("--broker", "--broker-file", "--ledger", "--ledger-file"),
     }
-)
-
-# Tries the caller's own interpreter, which a shared file system may offer, and then the PATH.
-_FIND_PYTHON = (
-    'for p in "$0" python3 python{0}.{1} python; do'
-    ' "$p" -Sc "import sys; sys.exit(sys.version_info[:2] != ({0}, {1}))" 2>/dev/null </dev/null'
-    ' && exec "$p" "$@"; done; exec python3 "$@"'
 )
 
 
@@ -104,6 +106,9 @@ def check(options: Options) -> None:
             raise ValueError(f"{name} must be a whole number of at least 1, not {value!r}.")
     if len(_places(options)) > 1:
         raise ValueError("Give only one of ssh, slurm and kubernetes.")
+    if given.get("kubernetes") and (given.get("software") or given.get("container")):
+        raise ValueError("kubernetes names the image to run in. Leave out software and container.")
+    _interpreter.software_folder(given)
     if given.get("initializer") is not None and not callable(given["initializer"]):
         raise TypeError("initializer must be a function.")
     retry_on = given.get("retry_on") or ()
@@ -142,10 +147,10 @@ def command_line(options: Options, task: Path) -> list[str]:
     places = _places(options)
     if places:
         words += [*_place(places[0], given[places[0]]), f"--send={task}", "--send-input={}"]
-    python = [sys.executable]
-    if places and places != ["slurm"]:
-        python = ["sh", "-c", _FIND_PYTHON.format(*sys.version_info), sys.executable]
-    return [*words, *further, "--", *_words(given.get("python", python))]
+    if software := _interpreter.software_folder(given):
+        words.append(f"--software={software}")
+    words += [f"--container-arg={word}" for word in _words(given.get("container_args"))]
+    return [*words, *further, "--", *_interpreter.command(given, _words(given.get("python")))]
 
 
 def _places(options: Options) -> list[str]:

@@ -5,12 +5,13 @@ from __future__ import annotations
 import functools
 import io
 import pickle
+import sys
 from collections.abc import Collection
 from types import FunctionType, MethodType
 from typing import Any, NamedTuple
 
 from . import _bytecode
-from ._pickling import Codec, Pickler
+from ._pickling import PROTOCOL, Codec, Pickler
 
 LARGE_BYTES = 16 << 10
 _MAX_PARTS = 16
@@ -47,6 +48,31 @@ class Packer:
         return _dump(codec, [*(parts[key] for key in order), value])
 
 
+class _ArrayPickler(Pickler):
+    """Gives slices and memmaps a buffer, which workers can share. NumPy puts them in the pickle."""
+
+    def reducer_override(self, value: Any) -> Any:
+        parts, numpy = super().reducer_override(value), sys.modules.get("numpy")
+        kind = type(value)
+        if not numpy or kind.__name__ not in ("ndarray", "memmap"):
+            return parts
+        if kind is numpy.memmap and _is_large_and_plain(value):
+            return numpy.ndarray.view, (numpy.array(value, order="A"), kind)
+        if kind is numpy.ndarray and _is_large_and_plain(value) and _has_gaps(value):
+            return value.copy().__reduce_ex__(PROTOCOL)
+        return parts
+
+
+def _is_large_and_plain(array: Any) -> bool:
+    return bool(array.nbytes >= LARGE_BYTES and array.dtype.isnative and not array.dtype.hasobject)
+
+
+def _has_gaps(array: Any) -> bool:
+    """Returns whether no order of an array's axes makes it contiguous."""
+    axes = sorted(range(array.ndim), key=lambda axis: -array.strides[axis])
+    return not array.transpose(axes).flags.c_contiguous
+
+
 def _dump(codec: Codec, values: list[object]) -> Payload:
     payload, file = Payload([], []), io.BytesIO()
 
@@ -57,7 +83,7 @@ def _dump(codec: Codec, values: list[object]) -> Payload:
             payload.buffers.append(memory)
         return stays
 
-    pickler = Pickler(codec, file, stays_in_pickle)
+    pickler = _ArrayPickler(codec, file, stays_in_pickle)
     for value in values:
         pickler.dump(value)
         payload.pickles.append(file.getvalue())

@@ -12,7 +12,7 @@ import threading
 from collections.abc import Iterator
 from typing import IO, Any, cast
 
-from . import _display, _program
+from . import _display, _program, _version_notes
 from ._failures import Failure
 from ._messages import Messages, Watcher
 from ._options import Options
@@ -115,6 +115,7 @@ class Run:
         """Yields the index, the result and any failure of each item, until the program ends."""
         read = io.BufferedReader(_ResultPipe(self._output, self.display), _BUFFER_BYTES).read
         length, unpack = _HEADER.size, _HEADER.unpack
+        versions, note = _version_notes.Reporter(self.display.say), _version_notes.START
         while len(header := read(length)) == length:
             index, size, reason_size, item_size = unpack(header)
             failure = None
@@ -123,6 +124,8 @@ class Run:
             result = read(size)
             if len(result) < size:
                 return
+            if result[:1] == note:
+                versions.read(result)
             yield index, result, failure
             del result  # It may be large, and the next one may be far off.
 

@@ -16,6 +16,7 @@ from typing import IO
 
 from . import _imports, _items, _scope
 from ._errors import GleanerError
+from ._host_libraries import HostLibraries
 from ._items import Files
 from ._modules import Module
 from ._worker_scope import ExecutorScope, MapScope
@@ -45,7 +46,7 @@ class Script:
         if manifest["python"] != python_version():
             raise GleanerError(
                 f"{sys.executable} on {os.uname().nodename} is {python_version()}, but the function"
-                f" comes from {manifest['python']}. Choose a matching interpreter with python=."
+                f" comes from {manifest['python']}. {manifest['python_advice']}"
             )
         if manifest["prefix"] == sys.prefix:
             sys.path[1:] = dict.fromkeys([*manifest["path"], *sys.path[1:]])
@@ -60,7 +61,8 @@ class Script:
         self.module.__spec__ = ModuleSpec("gleaner._spawned", None)
         self.scope = ExecutorScope() if manifest["kind"] == "executor" else MapScope()
         _scope.current.set(self.scope)
-        with open(folder / "function.pickle", "rb") as file:
+        self.libraries = HostLibraries(manifest)
+        with open(folder / "function.pickle", "rb") as file, self.libraries.explaining():
             self.values = [self.scope.load(file) for _ in range(manifest["pickles"])]
         self._item_file: IO[bytes] | None = None
         # The name is that of this task, because a call may start a run of its own.

@@ -50,7 +50,7 @@ class Session:
         self._closed = False
         self._complete = False
         if feeder is not None:
-            job.stop_with(self.close)
+            job.stop = self.close
 
     def begin_reading(self) -> None:
         """Raises an error if results are missing, so that a loop cannot end early in silence."""

@@ -30,16 +30,29 @@ class Slot:
         self._dumps = Codec(self._scope, copy=self._scope.copy_for_result).dumps
         self._failed_batch: tuple[bytes, bool] | None = None
         self.max_items: int | None = script.manifest["max_items"]
-        self.call = self._call_one if script.manifest["kind"] == "map" else self._call_batch
-        self._scope.initialize(
-            lambda: None if initializer is None else initializer(*initargs),
-            globals_of(initializer),
-            set(script.manifest["assigned"]),
-        )
+        self.unfit: str | None = None
+        """Why this host must take no more items. The runner reads it after ``failure``."""
+        self._libraries = script.libraries
+        self._call = self._call_one if script.manifest["kind"] == "map" else self._call_batch
+        self.call = self._call_with_note if self._libraries.differences else self._call
+        with self._libraries.explaining():
+            self._scope.initialize(
+                lambda: None if initializer is None else initializer(*initargs),
+                globals_of(initializer),
+                set(script.manifest["assigned"]),
+            )
 
     def failure(self, error: BaseException) -> tuple[bytes, bool]:
         batch, self._failed_batch = self._failed_batch, None
-        return batch or (_failures.encode(error, self._dumps), isinstance(error, self._retry_on))
+        self.unfit = self.unfit or self._libraries.lack(error)
+        data, retry = batch or (
+            _failures.encode(error, self._dumps),
+            isinstance(error, self._retry_on),
+        )
+        return self._libraries.with_note(data), retry
+
+    def _call_with_note(self, item: bytes) -> bytes:
+        return self._libraries.with_note(self._call(item))
 
     def _call_one(self, item: bytes) -> bytes:
         return self._dumps(self._function(*self._decode(item, {})))
@@ -63,6 +76,7 @@ class Slot:
                         value = function(*decode(line, files))
                     outcomes.append(value if type(value) in SCALARS else (True, self._dumps(value)))
                 except BaseException as error:
+                    self.unfit = self.unfit or self._libraries.lack(error)
                     outcomes.append((False, _failures.encode(error, self._dumps)))
                     first_error = error if first_error is None else first_error
                     retry |= isinstance(error, self._retry_on)
@@ -87,7 +101,11 @@ class Slot:
 
     def _decode(self, line: bytes, files: Files) -> Any:
         before = self._scope.mentions
-        value = _items.decode(line, self._scope, files)
+        try:
+            value = _items.decode(line, self._scope, files)
+        except ImportError as error:
+            self.unfit = self.unfit or self._libraries.lack(error, is_loading=True)
+            raise
         if self._scope.mentions != before:
             self._script.announce(line, files)
         return value

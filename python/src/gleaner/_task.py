@@ -15,7 +15,7 @@ from typing import Any
 
 import cloudpickle
 
-from . import _bytecode, _imports, _pickling
+from . import _bytecode, _imports, _interpreter, _libraries, _pickling
 from ._digest import sha256
 from ._drift import Drift
 from ._errors import GleanerError, warn
@@ -114,7 +114,12 @@ class Task:
         manifest = {
             "python": python_version(),
             "kind": kind,
-            "prefix": sys.prefix,
+            "prefix": None if self.options.get("container") else sys.prefix,
+            "image": _interpreter.image(self.options),
+            "installed": _libraries.installed_modules(),
+            "versions": {name: it[0] for name, it in _libraries.distributions().items()},
+            "advice": _interpreter.library_advice(self.options),
+            "python_advice": _interpreter.python_advice(self.options),
             "path": [os.path.abspath(entry) for entry in sys.path],
             "argv": list(map(str, sys.argv)),
             "started_runs": self._started_runs,

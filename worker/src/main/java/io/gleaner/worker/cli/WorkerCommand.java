@@ -150,7 +150,8 @@ final class WorkerCommand implements Callable<Integer> {
   @Option(
       names = "--check-script",
       hidden = true,
-      description = "Exit with 2 if the first program of a shell command is missing.")
+      description =
+          "Exit with 2 if the first program of a shell command is missing, or if a Python function cannot run here.")
   private boolean checkScript;
 
   @Mixin private final ShareOptions share = new ShareOptions();
@@ -264,6 +265,7 @@ final class WorkerCommand implements Callable<Integer> {
             wait,
             System.err,
             preparation,
+            /* leavesHostOut= */ checkScript && handling.isPython(),
             (running, handler, ledger) -> work(running, handling, handler, ledger, detector))
         .code();
   }

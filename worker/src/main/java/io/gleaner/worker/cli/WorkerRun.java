@@ -139,11 +139,21 @@ public record WorkerRun(
    * Throws if the worker cannot start or cannot continue.
    */
   public ExitCode run(ServerWait wait, PrintStream err, Work work) throws InterruptedException {
-    return run(wait, err, new PreparationWatch(), work);
+    return run(wait, err, new PreparationWatch(), /* leavesHostOut= */ false, work);
   }
 
-  /** Runs a worker that the caller can also stop while it prepares its host. */
-  public ExitCode run(ServerWait wait, PrintStream err, PreparationWatch preparation, Work work)
+  /**
+   * Runs a worker that the caller can also stop while it prepares its host.
+   *
+   * @param leavesHostOut whether a handler that cannot work is always a configuration error,
+   *     because the run then gives up only this host
+   */
+  public ExitCode run(
+      ServerWait wait,
+      PrintStream err,
+      PreparationWatch preparation,
+      boolean leavesHostOut,
+      Work work)
       throws InterruptedException {
     if (launched) {
       LogLevels.set(Ledger.class.getName(), "ERROR");
@@ -221,7 +231,9 @@ public record WorkerRun(
         // If items have succeeded before, the handler's problem is local or temporary. Exit with 1
         // then, because exit code 2 would end the whole Job.
         boolean localProblem =
-            opened.defect() != null && ledger.summary().filter(this::provesHandler).isPresent();
+            !leavesHostOut
+                && opened.defect() != null
+                && ledger.summary().filter(this::provesHandler).isPresent();
         throw localProblem ? GleanerException.permanent(String.valueOf(e.getMessage()), e) : e;
       }
     } catch (PreparationWatch.Abandoned e) {

@@ -172,6 +172,8 @@ public final class StreamHandler extends ThreadedHandler<ProcessAttempt> {
       String startError = reply.startError();
       if (startError != null && !everReplied) {
         defect = cannotStart(startError);
+      } else if (reply.lack() != null) {
+        defect = reply.lack();
       } else if (reply.hasLine()) {
         child.wantsAhead = reply.wantsAhead();
         everReplied = true;

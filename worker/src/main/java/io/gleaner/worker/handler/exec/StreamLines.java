@@ -319,7 +319,9 @@ final class StreamLines {
     /** The item must not be tried again. */
     FINAL,
     /** The function could not be loaded or initialized, which is not the item's fault. */
-    START
+    START,
+    /** This host lacks a library that the caller has, even if other items have succeeded here. */
+    UNFIT
   }
 
   /**

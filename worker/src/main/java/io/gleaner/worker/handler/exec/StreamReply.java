@@ -75,6 +75,11 @@ final class StreamReply {
     return answer.failure() == RunnerFailure.START ? answer.error() : null;
   }
 
+  /** Returns what the Python runner has found this host to lack, or null. */
+  @Nullable String lack() {
+    return answer.failure() == RunnerFailure.UNFIT ? answer.error() : null;
+  }
+
   /** Returns whether the program has asked for pipelining. */
   boolean wantsAhead() {
     return answer.ahead();

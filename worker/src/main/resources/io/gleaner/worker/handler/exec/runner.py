@@ -140,6 +140,8 @@ def serve(task: Task, requests: BinaryIO, replies: BinaryIO, log: int) -> None:
         except BaseException as error:
             os.write(log, describe(error).encode(errors="replace"))
             result, retry = task.failure(error)
+            if reason := getattr(task, "unfit", None):  # Only newer pickled tasks have it.
+                refuse(start, reason, b"unfit", replies)
             summary = "".join(traceback.format_exception_only(type(error), error)).strip()
             fields = failure_fields(summary[:MAX_ERROR_LENGTH], b"retry" if retry else b"final")
         ioctl(log, FIONREAD, unread)
@@ -157,10 +159,9 @@ def serve(task: Task, requests: BinaryIO, replies: BinaryIO, log: int) -> None:
         replies.flush()
 
 
-def refuse(error: BaseException, requests: BinaryIO, replies: BinaryIO) -> NoReturn:
-    """Tells the worker that no item can run."""
-    start = requests.readline().partition(b",")[0]
-    fields = failure_fields(describe(error).strip()[-MAX_ERROR_LENGTH:], b"start")
+def refuse(start: bytes, reason: str, kind: bytes, replies: BinaryIO) -> NoReturn:
+    """Tells the worker that no item can run. ``start`` is the beginning of its request."""
+    fields = failure_fields(reason[-MAX_ERROR_LENGTH:], kind)
     replies.write(start + fields + b',"gleaner.last":true}\n')
     replies.flush()
     sys.exit(1)
@@ -180,7 +181,10 @@ def main() -> None:
         try:
             task = load(handler, item_format)
         except BaseException as error:
-            refuse(error, requests, replies)
+            reason = describe(error).strip()
+            if isinstance(error, ModuleNotFoundError) and handler.startswith("python:"):
+                reason += ". --software sends an environment with its libraries to other hosts."
+            refuse(requests.readline().partition(b",")[0], reason, b"start", replies)
         serve(task, requests, replies, log)
 
 

@@ -114,7 +114,7 @@ final class InProcessWorker implements StartedWorker {
         new PrintStream(Channels.newOutputStream(said.sink()), true, StandardCharsets.UTF_8)) {
       try {
         ServerWait wait = new ServerWait(Duration.ZERO, err::println);
-        code = run.run(wait, err, preparation, this::work).code();
+        code = run.run(wait, err, preparation, /* leavesHostOut= */ false, this::work).code();
       } catch (InterruptedException e) {
         code = KILLED;
       } catch (RuntimeException e) {

@@ -1,0 +1,50 @@
+"""Deletes the files with an Executor's large arguments when their calls have ended."""
+
+from __future__ import annotations
+
+import threading
+from collections import Counter
+from collections.abc import Callable
+from concurrent.futures import Future
+from pathlib import Path
+from typing import Any
+
+
+class HeldParts:
+    """Counts the unfinished batches that name each file. Thread-safe.
+
+    The files of the batch that ended last are kept, because the next call often has the same data.
+    """
+
+    def __init__(self, owns_folder: Callable[[], bool]) -> None:
+        self._owns_folder = owns_folder
+        self._lock = threading.RLock()
+        self._files: dict[Future[Any], set[Path]] = {}
+        self._holders: Counter[Path] = Counter()
+        self._latest: set[Path] = set()
+
+    def hold(self, future: Future[Any], file: Path) -> None:
+        """Keeps a file, which need not exist yet, until the future is done."""
+        with self._lock:
+            files = self._files.setdefault(future, set())
+            if file not in files:
+                files.add(file)
+                self._holders[file] += 1
+                if len(files) == 1:
+                    future.add_done_callback(self._release)
+
+    def share(self, holder: Future[Any], other: Future[Any]) -> None:
+        """Keeps the files of one future for another too."""
+        with self._lock:
+            for file in self._files.get(holder, ()):
+                self.hold(other, file)
+
+    def _release(self, future: Future[Any]) -> None:
+        with self._lock:
+            released, self._latest = self._latest, self._files.pop(future)
+            for file in released:
+                self._holders[file] -= 1
+                if not self._holders[file]:
+                    del self._holders[file]
+                    if self._owns_folder():
+                        file.unlink(missing_ok=True)
