@@ -17,12 +17,14 @@ from gleaner._scope import Scope
 pytestmark = [pytest.mark.quick, pytest.mark.versions]
 
 
-def with_map(job: str, function, items: list[int]) -> list[object]:
-    return list(gleaner.map(function, items, job=job, extend=True, if_changed="recompute"))
+def with_map(job: str, function, items: list[int], **options) -> list[object]:
+    return list(
+        gleaner.map(function, items, job=job, extend=True, if_changed="recompute", **options)
+    )
 
 
-def with_executor(job: str, function, items: list[int]) -> list[object]:
-    with gleaner.Executor(1, job=job) as pool:
+def with_executor(job: str, function, items: list[int], **options) -> list[object]:
+    with gleaner.Executor(1, job=job, **options) as pool:
         return list(pool.map(function, items))
 
 
@@ -75,6 +77,24 @@ class TestOrigins:
         os.rename("site-packages/py_solver-1.0.dist-info", "site-packages/py_solver-2.0.dist-info")
         with pytest.warns(RuntimeWarning, match=r"with solver 1\.0 instead of 2\.0"):
             run(job, work, [1])
+
+    @each_api
+    @pytest.mark.parametrize("file", ["conda-meta/solver-1.0-0.json", "requirements.txt"])
+    def test_changed_software_is_noticed(self, run, job, file) -> None:
+        os.mkdir("tools")
+        write(f"tools/{file}", "old")
+        run(job, abs, [1], software="tools")
+        write("tools/__pycache__/tool.pyc", "")
+        run(job, abs, [1], software="tools")
+        write(f"tools/{file}", "newer")
+        with pytest.warns(RuntimeWarning, match="other contents of software="):
+            run(job, abs, [1], software="tools")
+
+    @each_api
+    def test_another_image_is_named(self, run, job) -> None:
+        run(job, abs, [1], container="tools:1")
+        with pytest.warns(RuntimeWarning, match="in the image tools:1"):
+            run(job, abs, [1], container="tools:2")
 
     @each_api
     def test_results_that_are_not_used_give_no_warning(self, run, job) -> None:

@@ -10,6 +10,7 @@ from typing import NamedTuple
 from ._call_queue import CallQueue
 from ._fingerprint import Fingerprinter
 from ._options import Options
+from ._origin import software_stamp
 from ._scope import Scope
 
 _lock = threading.RLock()
@@ -33,6 +34,7 @@ class Workers:
         self._request = request
         self._settings = _settings(request)
         self._circumstances = _circumstances(processes)
+        self._software = software_stamp(request.options)
         options = request.options.copy()
         if processes is not None:
             options["parallelism"] = processes
@@ -44,8 +46,10 @@ class Workers:
     def suit(self, request: Request, processes: int | None) -> bool:
         if self.queue.is_closed or self._settings != _settings(request):
             return False
+        is_same_block = request.block is self._request.block
+        if not is_same_block and self._software != software_stamp(request.options):
+            return False
         if request.job is not None:
-            is_same_block = request.block is self._request.block
             if is_same_block and self._loops:
                 return True  # New workers for this Job would stop the loop that is running.
             if not is_same_block and not self.queue.encoder.has_repeatable_keys():
