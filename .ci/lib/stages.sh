@@ -65,8 +65,8 @@ stage_runs() {
 
 stage_python() {
   use_python
-  check pytest 'not (quick or wheel or joblib)'
-  check pytest_on_rabbitmq 'not (wheel or joblib)'
+  check pytest 'not (quick or wheel or joblib or software)'
+  check pytest_on_rabbitmq 'not (wheel or joblib or software)'
 }
 
 stage_python_versions() {

@@ -15,7 +15,7 @@ from support import output, until, write
 from test_wheel import hosts
 
 import gleaner
-from gleaner import _interpreter
+from gleaner import _interpreter, _program
 
 
 def install(folder: Path, name: str, version: str, source: str = "") -> None:
@@ -71,6 +71,11 @@ def test_a_missing_interpreter_is_explained(chosen: list[str], folder: Path, mon
     ended = subprocess.run(words, executable="/bin/sh", env=empty, capture_output=True, text=True)
     assert ended.returncode == 127
     assert ended.stderr.startswith("there is no") and "software=" in ended.stderr
+
+
+def test_the_programs_advice_names_the_options_of_this_package() -> None:
+    error = _program.error(["Use --software DIR, --container-arg or --container-workdir."], 2)
+    assert str(error) == "Use software=, container_args= or --container-workdir."
 
 
 def test_software_that_cannot_be_sent_is_refused(folder: Path, monkeypatch) -> None:

@@ -84,6 +84,7 @@ def virtual_environment() -> Path:
 @pytest.mark.parametrize("create", [conda_environment, virtual_environment])
 def test_the_readmes_search_gives_lokys_scores_on_bare_hosts(create, folder, monkeypatch) -> None:
     [example] = [it for it in examples("README.md") if "GridSearchCV" in it]
+    example = example.replace(", software=True", "").replace('"])', '"], software=True)')
     example = example.replace("lab", "1/host")
     with hosts("hosts") as shell, ThreadPoolExecutor() as background:
         monkeypatch.setenv("PATH", shell('printf %s "$PATH"'))

@@ -21,6 +21,7 @@ from ._failures import Failure
 from ._held_parts import HeldParts
 from ._items import Writer
 from ._job import Job, stop_earlier
+from ._messages import Watcher
 from ._options import Options
 from ._run import Run
 from ._tally import Tally
@@ -32,7 +33,7 @@ if TYPE_CHECKING:
 _MAX_SENT = 10_000
 
 
-class CallQueue:
+class CallQueue(Watcher):
     """Holds calls back until the workers are nearly ready for them, so they can be cancelled."""
 
     def __init__(self, name: str | None, options: Options) -> None:
@@ -46,7 +47,7 @@ class CallQueue:
                 self._recall()
             # A chunk would wait for further items, which may depend on the results of these.
             arguments = ["--chunk=0", "--client-slots", *self.job.prepare_run(self.task)]
-            self.run = Run("run", arguments, options)
+            self.run = Run("run", arguments, options, self)
         except BaseException:
             self._release_job()
             raise
@@ -73,6 +74,9 @@ class CallQueue:
         ]
         for thread in self._threads:
             thread.start()
+
+    def notice(self) -> str | None:
+        return self.job.image_notice(self.task)
 
     def check_open(self) -> None:
         if self._is_inherited():

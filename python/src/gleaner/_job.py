@@ -17,6 +17,7 @@ from . import _origin, _program
 from ._errors import GleanerError, JobChangedError, warn
 from ._files import have_same_files, write_durably
 from ._folder_lock import FolderLock, InUseError
+from ._image_digests import ImageDigests
 from ._options import command_line
 from ._record import Record
 from ._slot import Kind
@@ -94,6 +95,19 @@ class Job:
         is_taken = status and status["filled"] and not self._has_collected(status["uid"])
         if is_taken or (kind == "executor") != (self.kind == "executor"):
             raise self._foreign(kind)
+        self._digests = ImageDigests(self.folder)
+        if status and status["done"]:
+            self._digests.keep_latest(f"{status['done']} of {status['uid']}")
+
+    def image_notice(self, task: Task) -> str | None:
+        """Returns a line for the user if the run has found other content under its image's name."""
+        image = os.fspath(task.options.get("container") or "")
+        if not image or not self._digests.has_changed(image):
+            return None
+        return (
+            f"gleaner: job {self.name} keeps results that were made before the image {image} changed."
+            f" To discard them, call gleaner.delete({self.name!r})."
+        )
 
     def changes(self, task: Task, known_only: bool = False) -> list[str]:
         """Names the parts of the code that differ from those that gave the stored results."""
@@ -135,6 +149,8 @@ class Job:
         _program.call("delete", self.name, "--keep-client-files")
         self._status, self._is_resumed = None, False
         self._origins.clear()
+        if self.kind != "executor":  # An Executor has copies of its results.
+            self._digests.clear()
         for folder in self.folder.glob("task-*"):
             shutil.rmtree(folder)
 

@@ -213,6 +213,9 @@ class _Watcher(Watcher):
         if self._batches is not None:
             self._batches.on_finished(index, seconds)
 
+    def notice(self) -> str | None:
+        return self._job.image_notice(self._task)
+
     def to_show(self, counts: Counts) -> Counts:
         if self._batches is not None:
             return self._batches.in_calls(counts, self._total)

@@ -9,6 +9,7 @@ from collections import deque
 from typing import IO
 
 from ._display import Counts, Display
+from ._program import with_keywords
 
 _ITEM_OUTPUT = re.compile(r'(?:gleaner: )?(?:\S+ )?\[item (\d+) "(.*?)"\] ?(.*)')
 _START_SECONDS = 5
@@ -22,6 +23,9 @@ class Watcher:
 
     def on_finished(self, index: int, seconds: float) -> None:
         """Called when an item has ended, if the program was given ``--client-ends``."""
+
+    def notice(self) -> str | None:
+        """Returns a line for the user. Called at each report of progress until it has given one."""
 
     def to_show(self, counts: Counts) -> Counts:
         """Returns the progress that the user sees."""
@@ -52,13 +56,15 @@ class Messages:
 
     def read(self, stream: IO[bytes]) -> None:
         """Reads to the end, and sets ``changed`` after each report of progress."""
-        has_started = False
+        has_started, notice = False, None
         for data in stream:
             line = data.decode(errors="replace").rstrip("\n")
             if line.startswith(('{"total":', '{"ended":')):
                 if not has_started:
                     has_started = True
                     self._watcher.on_started()
+                if notice is None and (notice := self._watcher.notice()):
+                    self._display.say(notice)
                 self._progress(line)
                 self.changed.set()
             elif line.startswith('{"finished":'):
@@ -74,6 +80,7 @@ class Messages:
                     label = output[2].partition(" #")[0]
                     self._display.say(f"[item {output[1]}: {label}] {output[3]}")
             else:
+                line = with_keywords(line)
                 with self._lock:
                     self._held.append(line)
                     self._since_progress += 1

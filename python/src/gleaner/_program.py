@@ -5,6 +5,7 @@ from __future__ import annotations
 import contextlib
 import json
 import os
+import re
 import shutil
 import subprocess
 from collections.abc import Iterable
@@ -17,6 +18,7 @@ USAGE_ERROR = 2
 JOB_FAILED = 3
 
 _PACKAGE = Path(__file__).resolve().parent
+_OPTION = re.compile(r"(?<![\w-])--(software|container(?:-engine|-arg)?)(?: DIR| IMAGE)?(?![\w=-])")
 
 
 def locate() -> str:
@@ -83,9 +85,15 @@ def status(job: str, *options: str) -> dict[str, Any] | None:
     return counts
 
 
+def with_keywords(message: str) -> str:
+    """Replaces the program's options for software and containers with this package's."""
+    return _OPTION.sub(lambda it: it[1].replace("-arg", "-args").replace("-", "_") + "=", message)
+
+
 def error(messages: Iterable[str], exit_code: int) -> GleanerError:
     """Returns the exception for a command that has failed with these messages."""
     lines = [line.removeprefix("gleaner: ") for line in messages if not line.startswith("Try '")]
     if exit_code < 0:
         lines.append(f"The gleaner program was killed by signal {-exit_code}.")
-    return GleanerError("\n".join(lines) or f"The gleaner program exited with code {exit_code}.")
+    message = with_keywords("\n".join(lines))
+    return GleanerError(message or f"The gleaner program exited with code {exit_code}.")

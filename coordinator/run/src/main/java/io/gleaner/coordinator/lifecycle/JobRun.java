@@ -35,6 +35,7 @@ import io.gleaner.ledger.JobSummary;
 import io.gleaner.ledger.LedgerRequest;
 import io.gleaner.platform.OperatingSystem;
 import io.gleaner.settings.HandlerSettings;
+import io.gleaner.settings.PythonHandler;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -173,7 +174,10 @@ public final class JobRun implements AutoCloseable {
     LastSeen.remove(files().folder());
     adopted = description;
     this.env = env;
-    return notice;
+    // The Python package reports changed software and images itself, with advice that suits it.
+    return PythonHandler.isPickled(description.handler().handler())
+        ? notice.filter(text -> text.contains(CommandSources.VARIABLE))
+        : notice;
   }
 
   /**

@@ -1,0 +1,50 @@
+"""``container=`` with Docker. The image gets this Python, which must be conda's, as a volume."""
+
+from __future__ import annotations
+
+import os
+import sys
+from collections.abc import Callable, Iterator
+
+import pytest
+from support import output
+from test_remembered import each_api
+from test_wheel import BACKENDS
+
+pytestmark = pytest.mark.software
+
+
+@pytest.fixture
+def build(job: str) -> Iterator[Callable[[str], None]]:
+    """Yields what builds an edition of the image that is named after the Job."""
+    if "containers" not in BACKENDS:
+        pytest.skip("GLEANER_TEST_BACKENDS does not list containers")
+    images = []
+
+    def build(edition: str) -> None:
+        recipe = f"FROM debian:trixie-slim\nENV PATH=/python/bin:$PATH EDITION={edition} JOB={job}"
+        images.append(output("docker", "build", "-q", f"--tag={job}", "-", stdin=recipe).strip())
+
+    yield build
+    output("docker", "rmi", *images)
+
+
+@each_api
+def test_calls_run_in_the_image_and_a_moved_tag_is_noticed(run, build, job, capsys) -> None:
+    os.mkdir("work")
+    os.chdir("work")  # The state folder must be visible although it is outside this one.
+    options = {
+        "container": job,
+        "container_engine": "docker",
+        "container_args": [f"--volume={sys.prefix}:/python:ro"],
+    }
+
+    def editions(count: int) -> tuple[list[object], int]:
+        items = [bytes([n]) * 300_000 for n in range(count)]
+        results = run(job, lambda data: f"{os.getenv('EDITION')}{data[-1]}", items, **options)
+        return results, capsys.readouterr().err.count("changed")
+
+    build("old")
+    assert editions(1) == editions(1) == (["old0"], 0)
+    build("new")
+    assert editions(2) == editions(2) == (["old0", "new1"], 1)
