@@ -101,6 +101,11 @@ stage_slurm() {
 stage_software() {
   use_docker
   use_python
+  use_hosts
+  GLEANER_TEST_CONDA_PYTHON=$(.ci/python sent)
+  export GLEANER_TEST_CONDA_PYTHON
+  # These tests start and remove the SSH hosts, so they run one at a time.
+  check pytest software --numprocesses=0
   start_slurm
   start_engines
   start_servers

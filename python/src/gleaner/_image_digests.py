@@ -39,7 +39,7 @@ class ImageDigests:
         )
 
     def _latest(self) -> str:
-        for file in self._state_folder.glob("sources-*"):
+        for file in (it for it in self._state_folder.glob("sources-*") if it.suffix != ".new"):
             with contextlib.suppress(OSError), open(file) as lines:
                 return "".join(line for line in lines if line.startswith(_PREFIX))
         return ""

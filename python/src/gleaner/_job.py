@@ -105,8 +105,8 @@ class Job:
         if not image or not self._digests.has_changed(image):
             return None
         return (
-            f"gleaner: job {self.name} keeps results that were made before the image {image} changed."
-            f" To discard them, call gleaner.delete({self.name!r})."
+            f"gleaner: job {self.name} keeps results that were made before the image {image}"
+            f" changed. To discard them, call gleaner.delete({self.name!r})."
         )
 
     def changes(self, task: Task, known_only: bool = False) -> list[str]:
