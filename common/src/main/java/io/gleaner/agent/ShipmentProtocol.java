@@ -16,8 +16,7 @@ import java.util.List;
  *
  * <ol>
  *   <li>The coordinator names the folder that has the files. The agent answers with the identity of
- *       its own folder of that name (empty if it has none), its system, its architecture and its C
- *       library.
+ *       its own folder of that name (empty if it has none), and with its platform.
  *   <li>The coordinator names a file that exists only if the folder is shared (or nothing), and
  *       makes an {@link Offer}.
  *   <li>The agent sends {@link Reply}s, up to a final one.

@@ -12,6 +12,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -55,6 +56,39 @@ public class SshWorkersIT {
           .hasMessageContaining("lab: No route to host");
     }
     assertThatIllegalArgumentException().isThrownBy(() -> SshWorkers.hosts("0/lab"));
+  }
+
+  @Test
+  void aCommandComesFromTheSoftware() throws IOException {
+    Files.createSymbolicLink(
+        Files.createDirectories(home.resolve("sw/bin")).resolve("tool"), Path.of("/bin/echo"));
+    SshWorkers workers =
+        host("JAVA_HOME='%s' exec sh -c \"$2\"".formatted(System.getProperty("java.home")))
+            .remoteDir(home.resolve("copies").toString());
+
+    try (Job job = job().command("tool").software(home.resolve("sw")).on(workers).start()) {
+      assertThat(job.results().map(Result::output)).singleElement().asString().startsWith("1");
+    }
+  }
+
+  @Test
+  void softwareThatCannotWorkIsRefused() {
+    Map.of(
+            "is not one",
+            job().command("tool").software(home.resolve("missing")),
+            "current folder",
+            job().command("tool").software(Path.of(".")),
+            "Java handler",
+            job().handler(Whereabouts.class).software(home),
+            "into the image",
+            job().command("tool").software(home).container("busybox"),
+            "PATH",
+            job().command("tool").software(home).env("PATH", "/bin"))
+        .forEach(
+            (words, job) ->
+                assertThatIllegalArgumentException()
+                    .isThrownBy(job::start)
+                    .withMessageContaining(words));
   }
 
   private JobBuilder job() {

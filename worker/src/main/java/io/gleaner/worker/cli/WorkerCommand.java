@@ -28,6 +28,7 @@ import io.gleaner.settings.ParallelTimeout;
 import io.gleaner.settings.ServerOptions;
 import io.gleaner.settings.SettingOptions;
 import io.gleaner.settings.SettingsCheck;
+import io.gleaner.software.Software;
 import io.gleaner.worker.handler.Handler;
 import io.gleaner.worker.runtime.Worker;
 import io.gleaner.worker.state.WorkerEffect;
@@ -209,6 +210,9 @@ final class WorkerCommand implements Callable<Integer> {
     GleanerException.refuseIf(
         id == null && !given.send().isEmpty(),
         "--send and --send-input are options of gleaner run, for the workers that it starts on other machines.");
+    if (id == null && given.hasSoftware()) {
+      Software.check(given.get(JobSettings.SOFTWARE));
+    }
     if (handlerOptions.mayShare() && given.resources().isStated()) {
       given = given.withAsManyAsFit();
     }

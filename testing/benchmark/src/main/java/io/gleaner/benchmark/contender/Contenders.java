@@ -20,6 +20,7 @@ public final class Contenders {
       case OUTPUT -> List.of(new LargeOutputs(site).workload());
       case REFRESH -> List.of(new Refreshes(site).workload());
       case SSH -> new SshRuns(site).all();
+      case SOFTWARE -> new SoftwareRuns(site).all();
       case DISTANCE -> new DistantRuns(site).idleSlots();
       case TRANSFER -> new DistantRuns(site).transfers();
       case UNEVEN -> new UnevenRuns(site).all();
@@ -35,7 +36,7 @@ public final class Contenders {
     return switch (measure) {
       case PYTHON, LATENCY, JOBLIB -> new PythonCalls(site).versions();
       case REFRESH -> Refreshes.versions();
-      case SSH, DISTANCE, TRANSFER, UNEVEN -> site.sshNote();
+      case SSH, SOFTWARE, DISTANCE, TRANSFER, UNEVEN -> site.sshNote();
       case WHOLE, RUN, OUTPUT, MEMORY, FILL, DRAIN, WORKERS, QUIET -> Optional.empty();
     };
   }

@@ -57,6 +57,13 @@ public final class Site {
   private @Nullable String sshNote;
 
   @Option(
+      names = "--conda-environment",
+      paramLabel = "DIR",
+      description =
+          "A conda environment with Python and conda-pack, for the measure software. Its copies stay in ~/gleaner-bench-software on the second host.")
+  private @Nullable Path condaEnvironment;
+
+  @Option(
       names = "--dask-limit",
       defaultValue = "60",
       paramLabel = "SECONDS",
@@ -154,6 +161,10 @@ public final class Site {
 
   Optional<String> sshNote() {
     return Optional.ofNullable(sshNote);
+  }
+
+  Optional<Path> condaEnvironment() {
+    return Optional.ofNullable(condaEnvironment).map(Path::toAbsolutePath);
   }
 
   Duration daskLimit() {

@@ -37,6 +37,13 @@ Gleaner's first run is not timed. The peers' outputs are created directly, so Sn
   SSH(
       "SSH hosts",
       "The last rows run one item on one host, and are timed until the result is printed. A new host does not have Gleaner's files yet."),
+  SOFTWARE(
+      "Bringing software along",
+      """
+      One item starts the Python of a conda environment on one SSH host that already has Gleaner's files. \
+      In the first run, `--software` sends the environment. Its peer packs, copies and unpacks it by hand, with the programs' defaults, and then runs the same item. \
+      In the second run, the host has the environment in its cache, and the peer uses the copy that was made by hand. \
+      The targets are at most 1.5 times the peer's time for the first run, and 1.3 times for the second."""),
   DISTANCE(
       "Idle slots on a distant host",
 """
@@ -135,7 +142,11 @@ Without sizes, eight items run. With the sizes of the previous section, as many 
 
   /** Returns true if the measure runs items on SSH hosts. */
   public boolean usesHosts() {
-    return this == SSH || this == DISTANCE || this == TRANSFER || this == UNEVEN;
+    return this == SSH
+        || this == SOFTWARE
+        || this == DISTANCE
+        || this == TRANSFER
+        || this == UNEVEN;
   }
 
   /** Returns true if the measure runs on a RabbitMQ and a Redis that the benchmark has started. */

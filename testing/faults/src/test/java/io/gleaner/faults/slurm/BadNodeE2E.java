@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** Tests a run on a real Slurm whose first node fails every item. */
+/** Tests runs on a real Slurm whose first node fails every item, or cannot prepare. */
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
 @Tag("slurm")
 @ExtendWith(ExclusiveHosts.class)
@@ -32,6 +32,25 @@ class BadNodeE2E {
           .as("the first allocation on node1, and perhaps one for its trial")
           .hasSizeBetween(1, 2);
       assertThat(cluster.sh("cut -f2 log").lines()).isSubsetOf("Host", "node2", "node3");
+    } finally {
+      cluster.clear();
+    }
+  }
+
+  @Test
+  void nodesThatCannotPrepareAreLeftOutUntilNoneIsLeft() throws IOException {
+    TestCluster cluster = TestCluster.inNewFolder(TestCluster.install());
+    String recipe =
+        "mkdir -p sw; echo 'echo no compiler; [ $SLURMD_NODENAME = %s ]' >sw/prepare; chmod +x sw/prepare";
+    String run = "--slurm '-p long --exclude=node3' --software sw -- echo ::: 1";
+    try {
+      cluster.begin(recipe.formatted("node2"), run);
+      cluster.awaitExit(0);
+      assertThat(cluster.read("err")).contains("no compiler", "node1 is left out");
+
+      cluster.begin(recipe.formatted("none"), run);
+      cluster.awaitExit(2);
+      assertThat(cluster.read("err")).contains("No node could be prepared (tried: node1, node2)");
     } finally {
       cluster.clear();
     }

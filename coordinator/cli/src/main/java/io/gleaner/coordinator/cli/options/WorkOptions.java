@@ -200,17 +200,14 @@ public final class WorkOptions extends HandlerOptions {
 
   /** Checks a command that runs on this machine, and gives it a shell if it needs one. */
   public void check(Map<String, String> env) {
-    if (settings().hasSoftware()) {
-      checkWithoutProgram();
-      return;
-    }
+
     boolean asked = usesShell();
     if (ImpliedShell.isNeeded(decodedCommand(), style(), env)) {
       set(SHELL, true);
     }
     checkOptions();
     if (!asked
-        && !settings().usesContainer()
+        && !settings().needsPreparation()
         && style().workdir() == null
         && !decodedCommand().isEmpty()) {
       CommandAdvice.requireProgram(decodedCommand(), words(), settings().isStream(), env);
@@ -220,10 +217,7 @@ public final class WorkOptions extends HandlerOptions {
   /** Checks a command that runs on other machines, without checking that its program exists. */
   public void checkWords() {
     sendPythonSource();
-    checkWithoutProgram();
-  }
 
-  private void checkWithoutProgram() {
     if (ImpliedShell.isCertain(decodedCommand())) {
       set(SHELL, true);
     }

@@ -4,6 +4,7 @@ import io.gleaner.agent.ShipmentProtocol.Offer;
 import io.gleaner.coordinator.backend.bundle.Bundle;
 import io.gleaner.coordinator.backend.bundle.TarWriter;
 import io.gleaner.item.Bytes;
+import io.gleaner.prepare.Preparation;
 import io.gleaner.settings.HandlerSettings;
 import io.gleaner.settings.JobSettings;
 import io.gleaner.software.Software;
@@ -54,6 +55,13 @@ class FolderShipment implements Shipment {
         }
       }
     };
+  }
+
+  @Override
+  public void requireUnchanged() {
+    if (!SoftwareFiles.of(files.software()).digest().equals(files.digest())) {
+      throw Preparation.failure(folder() + " has changed since the run began");
+    }
   }
 
   @Override

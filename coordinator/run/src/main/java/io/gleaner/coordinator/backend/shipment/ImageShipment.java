@@ -5,6 +5,7 @@ import io.gleaner.container.Images;
 import io.gleaner.coordinator.backend.bundle.Bundle;
 import io.gleaner.coordinator.backend.bundle.TarWriter;
 import io.gleaner.disk.FileErrors;
+import io.gleaner.prepare.Preparation;
 import io.gleaner.settings.HandlerSettings;
 import io.gleaner.settings.JobSettings;
 import java.io.IOException;
@@ -23,13 +24,16 @@ record ImageShipment(Path folder, String name, Offer offer) implements Shipment 
     if (!Images.isFile(image) || !Files.isRegularFile(Path.of(image))) {
       return Optional.empty();
     }
+    return Optional.of(ofFile(Path.of(image)));
+  }
+
+  private static ImageShipment ofFile(Path image) {
     try {
-      Path file = Path.of(image).toRealPath();
+      Path file = image.toRealPath();
       String name = String.valueOf(file.getFileName());
       long size = Files.size(file);
       String version = name + " " + size + " " + Files.getLastModifiedTime(file);
-      return Optional.of(
-          new ImageShipment(file.resolveSibling(""), name, new Offer(version, size, "", "")));
+      return new ImageShipment(file.resolveSibling(""), name, new Offer(version, size, "", ""));
     } catch (IOException e) {
       throw FileErrors.opening(image, e);
     }
@@ -42,6 +46,14 @@ record ImageShipment(Path folder, String name, Offer offer) implements Shipment 
         tar.add(new Bundle.Entry(name, folder.resolve(name), /* executable= */ false));
       }
     };
+  }
+
+  @Override
+  public void requireUnchanged() {
+    Path file = folder.resolve(name);
+    if (!ofFile(file).equals(this)) {
+      throw Preparation.failure(file + " has changed since the run began");
+    }
   }
 
   @Override

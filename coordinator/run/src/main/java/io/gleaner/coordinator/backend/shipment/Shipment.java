@@ -74,6 +74,9 @@ public interface Shipment extends AutoCloseable {
    */
   Archive pack(String copy, String found) throws IOException;
 
+  /** Throws a configuration error if the files are no longer those of the offer. */
+  void requireUnchanged();
+
   /** Returns the settings for workers that find the files in this folder. */
   HandlerSettings adapt(HandlerSettings handler, String place);
 

@@ -80,6 +80,7 @@ final class ShipmentSender {
     try (OutputStream out = new BufferedOutputStream(new Pieces(), PIECE_BYTES)) {
       archive.writeTo(out);
     }
+    shipment.requireUnchanged();
     // The end is not sent on closing, because a file that cannot be read must not complete a copy.
     channel.write(new byte[Integer.BYTES]);
   }
