@@ -104,6 +104,8 @@ stage_software() {
   use_hosts
   GLEANER_TEST_CONDA_PYTHON=$(.ci/python sent)
   export GLEANER_TEST_CONDA_PYTHON
+  # Its folder also has conda-pack and uv.
+  PATH=$PATH:${GLEANER_TEST_CONDA_PYTHON%/*}
   # These tests start and remove the SSH hosts, so they run one at a time.
   check pytest software --numprocesses=0
   start_slurm
