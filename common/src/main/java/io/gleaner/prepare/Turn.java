@@ -23,7 +23,8 @@ final class Turn implements AutoCloseable {
   private static final long POLL_MILLIS = 200;
 
   /** Is equal for processes that can see each other's process ids. */
-  private static final String PROCESS_SPACE = processSpace();
+  private static final String PROCESS_SPACE =
+      ThisHost.name() + ThisHost.boot() + ThisHost.pidNamespace();
 
   private static final String THIS_OWNER =
       "%s %s %s".formatted(PROCESS_SPACE, ProcessHandle.current().pid(), ThisHost.name());
@@ -85,15 +86,6 @@ final class Turn implements AutoCloseable {
     return owner.length == 3
         && owner[0].equals(PROCESS_SPACE)
         && ProcessHandle.of(Long.parseLong(owner[1])).isEmpty();
-  }
-
-  private static String processSpace() {
-    try {
-      return Files.readAllLines(Path.of("/proc/sys/kernel/random/boot_id")).get(0)
-          + Files.readSymbolicLink(Path.of("/proc/self/ns/pid"));
-    } catch (IOException e) {
-      return ThisHost.name();
-    }
   }
 
   @Override

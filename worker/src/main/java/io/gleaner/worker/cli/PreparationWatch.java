@@ -3,7 +3,6 @@ package io.gleaner.worker.cli;
 import io.gleaner.failure.ExitCode;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.ledger.JobSummary;
-import io.gleaner.ledger.JobView;
 import io.gleaner.ledger.Phase;
 import io.gleaner.ledger.redis.RedisLedger;
 import io.gleaner.process.DaemonThreads;
@@ -76,11 +75,13 @@ public final class PreparationWatch {
   /**
    * Opens a handler, unless the worker is stopped or its Job ends first.
    *
+   * @param uid the uid of the worker's Job, or empty for any Job of its name
    * @param connection connects to the Job's ledger, which only a long preparation does
    */
-  Handler open(Supplier<Handler> handler, Supplier<RedisLedger> connection) throws Abandoned {
+  Handler open(Supplier<Handler> handler, String uid, Supplier<RedisLedger> connection)
+      throws Abandoned {
     begin();
-    DaemonThreads.start("watch-job", () -> watchJob(connection));
+    DaemonThreads.start("watch-job", () -> watchJob(uid, connection));
     Handler opened = null;
     try {
       opened = handler.get();
@@ -111,11 +112,11 @@ public final class PreparationWatch {
     }
   }
 
-  private void watchJob(Supplier<RedisLedger> connection) {
+  private void watchJob(String uid, Supplier<RedisLedger> connection) {
     while (!endsWithin(POLL_SECONDS)) {
       try (RedisLedger ledger = connection.get()) {
         do {
-          durableEnd(ledger).ifPresent(this::abandon);
+          durableEnd(ledger, uid).ifPresent(this::abandon);
         } while (!endsWithin(POLL_SECONDS));
       } catch (GleanerException | CompletionException e) {
         // An outage is no reason to give up the work that has been done so far.
@@ -123,17 +124,20 @@ public final class PreparationWatch {
     }
   }
 
-  private static Optional<ExitCode> durableEnd(RedisLedger ledger) {
-    Optional<JobView> end = ledger.summary().filter(JobSummary::ended).map(JobSummary::view);
-    if (end.isEmpty()) {
+  private static Optional<ExitCode> durableEnd(RedisLedger ledger, String uid) {
+    JobSummary end = ledger.summary().filter(JobSummary::ended).orElse(null);
+    if (end == null) {
       return Optional.empty();
+    }
+    if (!uid.isEmpty() && !uid.equals(end.uid())) {
+      // Another Job has taken the name, and its end says nothing about this worker's Job.
+      return Optional.of(ExitCode.STOPPED);
     }
     ledger.barrier().toCompletableFuture().join();
     return ledger
         .summary()
-        .map(JobSummary::view)
-        .filter(end.get()::equals)
-        .map(view -> view.phase() == Phase.COMPLETE ? ExitCode.COMPLETE : ExitCode.JOB_FAILED);
+        .filter(job -> job.uid().equals(end.uid()) && job.view().equals(end.view()))
+        .map(job -> job.view().phase() == Phase.COMPLETE ? ExitCode.COMPLETE : ExitCode.JOB_FAILED);
   }
 
   private boolean endsWithin(long seconds) {

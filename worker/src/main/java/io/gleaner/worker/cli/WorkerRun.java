@@ -246,6 +246,7 @@ public record WorkerRun(
     return handling.needsPreparation()
         ? preparation.open(
             opener,
+            uid,
             () -> RedisLedgers.connect(endpoints.ledger(), job.value(), "gleaner-prepare-" + id))
         : opener.get();
   }

@@ -1,10 +1,6 @@
 package io.gleaner.coordinator.owner;
 
 import io.gleaner.process.ThisHost;
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.util.List;
 
 /**
  * The identity of a machine or a container. A fact that the system does not provide is empty.
@@ -20,10 +16,7 @@ record Machine(String name, String installation, String boot, String pidNamespac
 
   static Machine current() {
     return new Machine(
-        ThisHost.name(),
-        firstLine("/etc/machine-id"),
-        firstLine("/proc/sys/kernel/random/boot_id"),
-        currentNamespace());
+        ThisHost.name(), ThisHost.installation(), ThisHost.boot(), ThisHost.pidNamespace());
   }
 
   boolean hasNameAndKernelOf(Machine other) {
@@ -41,22 +34,5 @@ record Machine(String name, String installation, String boot, String pidNamespac
         && installation.equals(other.installation)
         && pidNamespace.equals(INITIAL_NAMESPACE)
         && other.pidNamespace.equals(INITIAL_NAMESPACE);
-  }
-
-  private static String firstLine(String file) {
-    try {
-      List<String> lines = Files.readAllLines(Path.of(file));
-      return lines.isEmpty() ? "" : lines.get(0);
-    } catch (IOException e) {
-      return "";
-    }
-  }
-
-  private static String currentNamespace() {
-    try {
-      return Files.readSymbolicLink(Path.of("/proc/self/ns/pid")).toString();
-    } catch (IOException e) {
-      return "";
-    }
   }
 }

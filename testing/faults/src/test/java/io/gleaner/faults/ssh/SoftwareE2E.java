@@ -53,6 +53,7 @@ class SoftwareE2E {
     here.write(
         "env/bin/tool",
         "#!/bin/sh\necho $HOOK $(cat %s/env/share/data) $(ls $CONDA_PREFIX/etc)".formatted(folder));
+    here.write("env/conda-meta/history", "");
     here.write("env/share/data", "relocated");
     here.write("env/etc/conda/activate.d/tool.sh", "export HOOK=activated");
     here.write("env/etc/pip.conf", "password");
