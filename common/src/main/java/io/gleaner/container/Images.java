@@ -200,7 +200,7 @@ public final class Images {
   }
 
   /** Podman has no default registry, whereas the other engines use Docker Hub. */
-  static String withRegistry(String image) {
+  private static String withRegistry(String image) {
     return image.matches("(localhost|[^/]*[.:][^/]*)/.*") ? image : "docker.io/" + image;
   }
 

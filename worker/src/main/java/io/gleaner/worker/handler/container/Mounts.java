@@ -69,6 +69,9 @@ final class Mounts {
   void addMentioned(Bytes word) {
     Stream.concat(Stream.of(word.latin1()), SEPARATORS.splitAsStream(word.latin1()))
         .filter(it -> !it.isEmpty() && it.length() < MAX_PATH_BYTES && it.indexOf('\0') < 0)
+
+        // A script's /tmp/name.$$ must stay private, because $$ is the same in all containers.
+        .filter(it -> !it.contains("$$"))
         .distinct()
         .forEach(it -> follow(RawPath.of(workingFolder, Bytes.latin1(it)), /* declared= */ false));
   }

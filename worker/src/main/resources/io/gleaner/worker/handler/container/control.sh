@@ -74,6 +74,8 @@ case $action in
   CONT) rm -f paused ;;
   *) rm -f ./${number:-*}/allowed ;;
 esac
+# A worker that has just thawed may start another container before it knows that it is late.
+if [ "$action$number" = KILL ]; then true >paused; fi
 set -- ./${number:-*}/
 [ -d "$1" ] || exit 0
 started=$(ls ./${number:-*}/started)

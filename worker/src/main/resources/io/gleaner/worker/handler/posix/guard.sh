@@ -91,7 +91,7 @@ read_batch() {
       -*) forget "$word" ;;
       d*)
         timer=$word
-        if [ -n "$late" ] && [ "$signal" = STOP ]; then strike CONT; fi
+        if [ -n "$late" ] && [ "$signal" = STOP ]; then strike CONT; elif [ -n "$late" ]; then containers CONT; fi
         late=
         ;;
       t*)
