@@ -25,6 +25,7 @@ public final class Contenders {
       case TRANSFER -> new DistantRuns(site).transfers();
       case UNEVEN -> new UnevenRuns(site).all();
       case MEMORY -> List.of(new WholeRuns(site).withMemory());
+      case CONTAINER -> new ContainerRuns(site).all();
       case FILL -> List.of(new QueueRates(site).fill());
       case DRAIN -> List.of(new QueueRates(site).drain());
       case WORKERS, QUIET -> throw new IllegalArgumentException(measure + " has no peers");
@@ -37,7 +38,7 @@ public final class Contenders {
       case PYTHON, LATENCY, JOBLIB -> new PythonCalls(site).versions();
       case REFRESH -> Refreshes.versions();
       case SSH, SOFTWARE, DISTANCE, TRANSFER, UNEVEN -> site.sshNote();
-      case WHOLE, RUN, OUTPUT, MEMORY, FILL, DRAIN, WORKERS, QUIET -> Optional.empty();
+      case WHOLE, RUN, OUTPUT, MEMORY, CONTAINER, FILL, DRAIN, WORKERS, QUIET -> Optional.empty();
     };
   }
 }

@@ -51,6 +51,17 @@ public final class Site {
   private List<String> sshHosts = List.of();
 
   @Option(
+      names = "--container-engines",
+      split = ",",
+      paramLabel = "ENGINE",
+      description =
+          "The engines of the measure container. Docker and Podman need the image busybox, and Apptainer needs --sif. Default: docker.")
+  private List<String> containerEngines = List.of("docker");
+
+  @Option(names = "--sif", paramLabel = "FILE", description = "BusyBox as an image for Apptainer.")
+  private Path sif = Path.of("busybox.sif");
+
+  @Option(
       names = "--ssh-note",
       paramLabel = "TEXT",
       description = "A description of those hosts and their network, for the report.")
@@ -153,6 +164,14 @@ public final class Site {
   /** Returns the size of a workload, which is smaller in a quick run. */
   int size(int full) {
     return quick ? full / QUICK_DIVISOR : full;
+  }
+
+  List<String> containerEngines() {
+    return containerEngines;
+  }
+
+  Path sif() {
+    return sif.toAbsolutePath();
   }
 
   List<String> sshHosts() {

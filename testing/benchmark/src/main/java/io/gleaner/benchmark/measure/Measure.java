@@ -67,6 +67,11 @@ The five repetitions are the lists of the seeds 1 to 5. Their runs overlap, beca
 """
 Each row states a memory between 100 and 1,000 MB, as in `cat items | gleaner run -p 2 --item-memory {} -- true`. \
 Gleaner reserves that memory for each item, and `xargs` ignores it. The target is a ratio of at least 0.35."""),
+  CONTAINER(
+      "Items in containers",
+"""
+Each item runs `echo` in a new container of BusyBox, two at a time, as in `cat items | gleaner run -p 2 --container busybox -- echo`. \
+`xargs` calls `docker run --rm --network host`, the same with Podman, or `apptainer exec --containall`. The image is already on the machine. The target is a ratio of at least 0.85."""),
   FILL(
       "Filling a RabbitMQ queue",
 """
