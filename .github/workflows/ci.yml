@@ -30,7 +30,8 @@ jobs:
         env:
           DOCKER: '["release", "containers", "compose", "kubernetes"]'
         run: |
-          debian=$(.ci/run --list | jq -cRn --argjson docker "$DOCKER" '[inputs] - $docker')
+          # The stage software needs both Debian and Docker, which neither kind of job has.
+          debian=$(.ci/run --list | jq -cRn --argjson docker "$DOCKER" '[inputs] - $docker - ["software"]')
           printf 'debian=%s\ndocker=%s\n' "$debian" "$DOCKER" >>"$GITHUB_OUTPUT"
 
   debian:

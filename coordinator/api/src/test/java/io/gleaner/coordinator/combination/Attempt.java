@@ -18,6 +18,7 @@ final class Attempt {
   final long startMicros;
   final int mebibytes;
   final boolean foundCheckpoint;
+  final boolean inContainer;
 
   private final SocketChannel channel;
   private int exitCode = NOT_TOLD;
@@ -30,6 +31,7 @@ final class Attempt {
     this.startMicros = Long.parseLong(words[3]);
     this.mebibytes = Integer.parseInt(words[4]);
     this.foundCheckpoint = Boolean.parseBoolean(words[5]);
+    this.inContainer = Boolean.parseBoolean(words[6]);
     this.channel = channel;
   }
 

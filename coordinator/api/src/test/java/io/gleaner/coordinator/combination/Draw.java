@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.EnumSet;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
@@ -21,6 +22,7 @@ record Draw(long seed, Set<Feature> features) {
     Random random = random(seed, "features");
     List<Feature> shuffled = new ArrayList<>(List.of(Feature.values()));
     shuffled.removeAll(Feature.QUEUES);
+    shuffled.remove(Feature.CONTAINERS);
     Collections.shuffle(shuffled, random);
     Set<Feature> features =
         EnumSet.of(random.nextBoolean() ? Feature.RABBITMQ : Feature.REDIS_QUEUE);
@@ -42,7 +44,25 @@ record Draw(long seed, Set<Feature> features) {
   static List<Draw> coveringAllPairs() {
     Set<Set<Feature>> missing = Feature.pairs();
     Feature.REFUSED.forEach(missing::remove);
-    List<Draw> candidates = from(1).limit(CANDIDATES).toList();
+    return covering(missing, from(1).limit(CANDIDATES).toList());
+  }
+
+  /** Returns draws in which containers meet every other feature. */
+  static List<Draw> coveringContainers() {
+    Set<Set<Feature>> missing = new HashSet<>();
+    Stream.of(Feature.values())
+        .forEach(other -> missing.add(EnumSet.of(Feature.CONTAINERS, other)));
+    return covering(missing, from(1).limit(CANDIDATES).map(Draw::inContainers).toList());
+  }
+
+  /** Returns the same draw with each command in a container. */
+  Draw inContainers() {
+    Set<Feature> more = EnumSet.copyOf(features);
+    more.add(Feature.CONTAINERS);
+    return new Draw(seed, more);
+  }
+
+  private static List<Draw> covering(Set<Set<Feature>> missing, List<Draw> candidates) {
     List<Draw> chosen = new ArrayList<>();
     while (!missing.isEmpty()) {
       Draw best =

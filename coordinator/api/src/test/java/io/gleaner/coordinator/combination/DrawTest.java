@@ -42,7 +42,7 @@ class DrawTest {
           "It needs hosts with their own working folders, and threads share one.",
           List.of("--send", "--send-input", "--send-output", "--scratch-folder", "--run-folder"),
           "It has done its work before a worker takes its first item.",
-          List.of("--software"),
+          List.of("--software", "--container-file"),
           "Only the backends for Slurm and Kubernetes set it.",
           List.of("--item-duration", "--least-size"),
           "It belongs to a run that ends early, which has no serial run to compare with.",
@@ -55,7 +55,7 @@ class DrawTest {
   @Test
   void everySettingIsEitherDrawnOrExcused() {
     Set<String> drawn =
-        DRAWS.stream()
+        Stream.concat(DRAWS.stream(), Draw.coveringContainers().stream())
             .map(DrawTest::options)
             .flatMap(it -> Stream.concat(it.ofRun().stream(), it.ofWorker(Host.LARGE, 1).stream()))
             .map(option -> option.split("=", 2)[0])

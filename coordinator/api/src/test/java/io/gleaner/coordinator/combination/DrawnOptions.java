@@ -82,6 +82,11 @@ record DrawnOptions(Draw draw, Path folder) {
               "--on-exit=" + IGNORE_CODE + "=Ignore",
               // A Wait rule would turn chunks off.
               "--on-exit=" + WAIT_CODE + (draw.uses(Feature.CHUNKS) ? "=Count" : "=Wait:500ms"));
+      case CONTAINERS ->
+          List.of(
+              "--container=debian:trixie-slim",
+              "--container-engine=docker",
+              "--container-arg=--env=IN_CONTAINER=true");
       case REFRESH -> List.of("--planned");
       case GROWING_LEASES -> List.of("--max-lease=1m");
       case FOUND_ITEMS, BAD_HOST, SERVICE_OUTAGE, SCALE, CANCEL, FAILOVER, RABBITMQ, REDIS_QUEUE ->

@@ -48,6 +48,7 @@ record Effects(Observations seen, Coordinator.Ending end) {
                       && one.failed()
                       && other.exitedWith(0)
                       && one.row.equals(other.row));
+      case CONTAINERS -> !anyAttempt(it -> !it.inContainer);
       case REFRESH -> end.results().size() > seen.results.size();
       case CANCEL -> end.job().cancelled() > 0;
       // The workers know of no other queue.

@@ -25,7 +25,9 @@ enum Feature {
   GROWING_LEASES,
   FAILOVER,
   RABBITMQ,
-  REDIS_QUEUE;
+  REDIS_QUEUE,
+  /** No seed draws this, because it needs an engine. See {@link Draw#inContainers}. */
+  CONTAINERS;
 
   /** Every draw has exactly one of these. */
   static final Set<Feature> QUEUES = Set.of(RABBITMQ, REDIS_QUEUE);
@@ -48,13 +50,14 @@ enum Feature {
     };
   }
 
-  /** Returns all pairs of features that one Job could ask for. */
+  /** Returns all pairs of features that one seed could ask for. */
   static Set<Set<Feature>> pairs() {
     Set<Set<Feature>> pairs = new LinkedHashSet<>();
     for (Feature one : values()) {
       EnumSet.complementOf(EnumSet.of(one)).forEach(other -> pairs.add(EnumSet.of(one, other)));
     }
     pairs.remove(QUEUES);
+    pairs.removeIf(pair -> pair.contains(CONTAINERS));
     return pairs;
   }
 }

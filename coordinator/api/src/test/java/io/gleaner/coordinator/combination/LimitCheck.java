@@ -52,8 +52,11 @@ record LimitCheck(Observations seen) implements Check {
 
   /** Returns the time of a command's start, without a delay that a busy machine explains. */
   private long startOf(Attempt attempt) {
+    // The rate applies to the starts of the engine, which may then take any time.
     boolean explained =
-        attempt.startMicros - attempt.token < SPAWN_MICROS || seen.disturbed.contains(attempt);
+        attempt.inContainer
+            || attempt.startMicros - attempt.token < SPAWN_MICROS
+            || seen.disturbed.contains(attempt);
     return explained ? attempt.token : attempt.startMicros;
   }
 }

@@ -18,6 +18,7 @@ import io.gleaner.settings.SettingFlags;
 import io.gleaner.settings.Settings;
 import io.gleaner.worker.cli.HandlerChoice;
 import io.gleaner.worker.cli.WorkerRun;
+import io.gleaner.worker.handler.container.ContainerTrial;
 import io.gleaner.worker.handler.exec.CommandHandler;
 import io.gleaner.worker.handler.exec.CommandLine;
 import io.gleaner.worker.handler.exec.ExecSettings;
@@ -119,7 +120,11 @@ final class ThreadLauncher implements WorkerLauncher {
                 Endpoints.VARIABLES,
                 settings.linger(),
                 settings.warnSignal()),
-            Provisions.of(settings, Map.of("SLURM_JOB_ID", host.name()), ControlGroups.OWN),
+            Provisions.of(settings, Map.of("SLURM_JOB_ID", host.name()), ControlGroups.OWN)
+                .inside(
+                    settings.usesContainer()
+                        ? ContainerTrial.prepare(settings, description.command(), id, err)
+                        : null),
             output == null ? null : new OutputFiles(output, outputs),
             guard,
             (attempt, line) -> seen.note(line),

@@ -12,7 +12,7 @@ echo "$result"
 [[ -z $4 ]] || echo "$result" >"$4"
 
 exec 3<>"/dev/tcp/127.0.0.1/$1"
-echo "$2 $GLEANER_WORKER $GLEANER_FENCING_TOKEN $started ${GLEANER_MEMORY_MB:-0} $resumed" >&3
+echo "$2 $GLEANER_WORKER $GLEANER_FENCING_TOKEN $started ${GLEANER_MEMORY_MB:-0} $resumed ${IN_CONTAINER:-false}" >&3
 while read -r -u 3 order argument; do
   case $order in
     find) echo "$argument" >>"$GLEANER_MORE" ;;

@@ -25,16 +25,22 @@ record Example(String where, String line) {
   private static final Map<Pattern, String> ELSEWHERE =
       Map.of(
           Pattern.compile("\\bdocker |^packaging/images/build|^compose/|^exit "),
-              "containers: ComposeE2E",
+          "containers: ComposeE2E",
           Pattern.compile("\\bkubectl |--on kubernetes| cached$"),
-              "a cluster: PagesE2E, LauncherE2E",
-          Pattern.compile("--on slurm"), "a Slurm cluster: SlurmE2E",
-          Pattern.compile("^mvn |^\\./mvnw |^\\.ci/|^testing/"), "the build itself",
+          "a cluster: PagesE2E, LauncherE2E",
+          Pattern.compile(" --container "),
+          "a container engine: ContainerContractE2E",
+          Pattern.compile("--on slurm"),
+          "a Slurm cluster: SlurmE2E",
+          Pattern.compile("^mvn |^\\./mvnw |^\\.ci/|^testing/"),
+          "the build itself",
           Pattern.compile(
-                  "^packaging/distribution/|^sh install |^python/build-wheel|^pip install "),
-              "a release: ReleaseE2E",
-          Pattern.compile(" --ssh(-file)? | -S "), "SSH hosts: SshE2E",
-          Pattern.compile("^rabbitmqctl "), "an administrator's");
+              "^packaging/distribution/|^sh install |^python/build-wheel|^pip install "),
+          "a release: ReleaseE2E",
+          Pattern.compile(" --ssh(-file)? | -S "),
+          "SSH hosts: SshE2E",
+          Pattern.compile("^rabbitmqctl "),
+          "an administrator's");
 
   /** The lines of the shell blocks of a page, block by block. */
   static List<List<Example>> ofPage(Path page) throws IOException {

@@ -1,0 +1,17 @@
+package io.gleaner.coordinator.combination;
+
+import io.gleaner.servers.Promised;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** The generated soak with each command in a Docker container. */
+@Tag("software")
+class CombinationsInContainersIT {
+  @Test
+  void containersMeetEveryOtherFeature() {
+    Promised.orSkip("software");
+    // Starting containers keeps the processors busy, so the draws take turns.
+    Draw.coveringContainers().forEach(draw -> Soak.run(Stream.of(draw)));
+  }
+}

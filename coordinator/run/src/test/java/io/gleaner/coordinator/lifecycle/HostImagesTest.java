@@ -1,0 +1,67 @@
+package io.gleaner.coordinator.lifecycle;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.gleaner.config.JobName;
+import io.gleaner.config.StateFolder;
+import io.gleaner.coordinator.job.session.JobFiles;
+import io.gleaner.coordinator.job.session.ResultSources;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class HostImagesTest {
+  @TempDir Path folder;
+
+  @Test
+  void hostsWithDifferentImagesAreNamedOnce() {
+    assertThat(
+            run(
+                report("lab1", "aa"),
+                report("lab2", "aa"),
+                report("lab3", "bb"),
+                report("lab3", "bb")))
+        .singleElement()
+        .asString()
+        .contains("tools:1 is aa on lab1, but bb on lab3");
+  }
+
+  @Test
+  void aTagThatHasMovedOnAHostCountsAsAChangedSource() {
+    assertThat(run(report("lab1", "aa"))).isEmpty();
+    assertThat(run(report("lab1", "aa"), report("lab2", "aa"))).isEmpty();
+    assertThat(ResultSources.changed(files(), Map.of())).isEmpty();
+
+    assertThat(run(report("lab1", "bb")))
+        .singleElement()
+        .asString()
+        .contains("on lab1 has changed");
+    assertThat(ResultSources.changed(files(), Map.of()))
+        .containsExactly("the image tools:1 on lab1");
+  }
+
+  @Test
+  void whatAnItemPrintsIsNoReport() {
+    String line = "[item 1] " + report("lab1", "aa");
+
+    assertThat(run(line)).containsExactly(line);
+  }
+
+  private static String report(String host, String digest) {
+    return host + " runs the image " + digest + " with podman.";
+  }
+
+  private List<String> run(String... lines) {
+    List<String> notices = new ArrayList<>();
+    List.of(lines).forEach(new HostImages("tools:1", files(), notices::add));
+    return notices;
+  }
+
+  private JobFiles files() {
+    return new JobFiles(new StateFolder(new JobName("job"), folder.resolve("state")), "u1")
+        .prepare();
+  }
+}

@@ -1,0 +1,351 @@
+package io.gleaner.faults.container;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.gleaner.faults.process.Command;
+import io.gleaner.faults.servers.Rigs;
+import io.gleaner.servers.Promised;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.UUID;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** What {@code --container} promises with every engine, for an ordinary user. */
+@Tag("software")
+@Timeout(value = 8, unit = TimeUnit.MINUTES)
+class ContainerContractE2E {
+  private static final Path RIG = Path.of("/var/tmp/gleaner-engines");
+  private static final String FORGET_IMAGE =
+      "; [[ $engine == apptainer ]] || $engine rmi ${options[1]} >&2";
+  private static String program = "";
+
+  private String folder = "";
+  private String errors = "";
+
+  enum Site {
+    DOCKER("docker"),
+    PODMAN("podman"),
+    APPTAINER("apptainer"),
+    /** Gleaner does not see the containers' processes, as with an engine in a virtual machine. */
+    HIDDEN_DOCKER("docker");
+
+    final String engine;
+
+    Site(String engine) {
+      this.engine = engine;
+    }
+  }
+
+  @BeforeAll
+  static void copyTheProgramForTheUser() throws IOException {
+    Promised.orSkip("software");
+    program = newFolder();
+    Path home =
+        Path.of(System.getProperty("gleaner.program")).toRealPath().resolve("../..").normalize();
+    String unused =
+        Command.output(
+            List.of(
+                "sh",
+                "-ec",
+                "cp -RL \"$0/.\" \"$1\"; \"$1/bin/gleaner\" archive-classes || true; chmod -R a+rX \"$1\"",
+                home.toString(),
+                program));
+  }
+
+  @BeforeEach
+  void createFolder() {
+    folder = newFolder();
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"DOCKER", "PODMAN", "APPTAINER"})
+  void aCommandBehavesAsItDoesOutside(Site site) throws IOException {
+    List<String> out =
+        sh(
+            site,
+"""
+mkdir ../in ../real ../out ../saved
+item=$'it\\'s $(a) "b" \\xff'
+echo content >../real/file
+ln -s ../real/file "../in/$item"
+cat >job <<'END'
+#!/bin/sh
+[ "$1" != found ] || exit 7
+echo "$(id -un) $(umask) ${PWD##*/} $GLEANER_ATTEMPT $GLEANER_CPUS ${UNNAMED:-unset} $TEXT"
+echo "$SECRET"
+[ "$(cat)" = "$1" ] && echo "same input"
+touch "$GLEANER_CHECKPOINT/state" "$HOME/file" && echo found >"$GLEANER_MORE"
+{ sleep 1; cat "../in/$1" >"$2"; } &
+END
+chmod +x job
+touch ../in/found
+umask 027
+UNNAMED=1 SECRET=$'two\\nlines' run --env SECRET --env 'TEXT=$a,b' --item-cpus 1 --stdin --when-newer '../in/{}' --output '../out/{#}' \\
+  --checkpoints --checkpoint-dir ../saved --on-exit 7=FailIndex -- ./job {} {output} ::: "$item" || echo "exit $?"
+cat ../out/1
+stat -c %U ../out/1
+""");
+
+    assertThat(out)
+        .as(errors)
+        .containsExactly(
+            "gleaner-engines 0027 work 1 1 unset $a,b",
+            "two",
+            "lines",
+            "same input",
+            "exit 3",
+            "content",
+            "gleaner-engines");
+    assertThat(errors).contains("exited with 7");
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"DOCKER", "PODMAN", "APPTAINER"})
+  void aStreamHandlerKeepsItsContainerUntilItLacksAFolder(Site site) throws IOException {
+    List<String> out =
+        sh(
+            site,
+"""
+mkdir ../other
+touch a b ../other/c
+cat >handler <<'END'
+n=0
+while read -r line; do
+  echo "{\\"index\\":$(echo "$line" | sed 's/.*"index":\\([0-9]*\\).*/\\1/'),\\"ok\\":true}"
+  echo $((n += 1)) $(ls ../other 2>/dev/null) >>handled
+done
+END
+run -p 1 --handler stream -- sh handler ::: a b ../other/c a
+cat handled
+""");
+
+    assertThat(out).as(errors).containsExactly("1", "2", "1 c", "2 c");
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void runningOutOfMemoryDoublesIt(Site site) throws IOException {
+    List<String> out =
+        sh(
+            site,
+"""
+run --item-memory 60M -- 'set -o pipefail; dd if=/dev/zero bs={} count=1 | { sleep 4; cat >/dev/null; } && echo $GLEANER_MEMORY_MB' ::: 80M
+""");
+
+    assertThat(out).as(errors).containsExactly("120");
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void aWarningAndATimeoutReachTheContainer(Site site) throws IOException {
+    List<String> out =
+        sh(
+            site,
+"""
+begin --item-timeout 12s --warn-signal USR1@3s --max-attempts 2
+verdict
+cat warnings
+""");
+
+    assertThat(out)
+        .as(errors)
+        .containsExactly("exit 3, attempts 2, left 0, no overlap", "warned", "warned");
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"DOCKER", "PODMAN", "APPTAINER"})
+  void aStopWhileTheEngineStartsLeavesNothing(Site site) throws IOException {
+    List<String> out =
+        sh(
+            site,
+"""
+[[ $engine == apptainer ]] || options+=("--container-arg=--label=folder=$PWD")
+run --item-timeout 5ms --max-attempts 2 -- touch ::: ran || echo "exit $?"
+[[ $engine == apptainer ]] || $engine ps -aq --filter "label=folder=$PWD"
+ls
+""");
+
+    assertThat(out).as(errors).containsExactly("exit 3", "err");
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void cancellingRemovesTheContainer(Site site) throws IOException {
+    List<String> out =
+        sh(
+            site,
+"""
+begin
+gleaner cancel stubborn >&2
+verdict
+""");
+
+    assertThat(out).as(errors).containsExactly("exit 3, attempts 1, left 0, no overlap");
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void ctrlCRemovesTheContainerAndNoArgumentHasASecret(Site site) throws IOException {
+    List<String> out =
+        sh(
+            site,
+"""
+export SECRET=secret-$RANDOM$RANDOM
+begin --drain 0s --env SECRET
+[[ $(ps -eww -o args) != *$SECRET* ]]
+kill -INT -- -$pid
+verdict
+""");
+
+    assertThat(out).as(errors).containsExactly("exit 130, attempts 1, left 0, no overlap");
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void killingTheClientTheWorkerOrTheRunRemovesTheContainer(Site site) throws IOException {
+    List<String> out =
+        sh(
+            site,
+"""
+begin -p 1 -c 1 --max-attempts 5
+kill -9 "$(pgrep -n -P "$(first_worker)")"
+await '(($(attempts) == 2))'
+kill -9 "$(first_worker)"
+await '(($(attempts) == 3))'
+sed -i 1,2d workers
+kill -9 $pid "$(first_worker)"
+await '[[ -z $(containers) ]]'
+verdict
+""");
+
+    assertThat(out).as(errors).containsExactly("exit 137, attempts 3, left 0, no overlap");
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void aFrozenWorkersContainerStandsStillBeforeItsLeaseIsLost(Site site) throws IOException {
+    List<String> out =
+        sh(
+            site,
+"""
+begin -p 2 -c 1
+frozen=$(first_worker)
+kill -STOP $frozen
+(await '(($(attempts) == 2))') || true
+kill -CONT $frozen
+await '[[ -z $(find "/tmp/gleaner-$(head -1 workers)" -name started) ]]'
+touch end
+verdict
+""");
+
+    assertThat(out).as(errors).containsExactly("exit 0, attempts 2, left 0, no overlap");
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void aPausedContainerContinues(Site site) throws IOException {
+    List<String> out =
+        sh(
+            site,
+"""
+begin
+kill -STOP $pid
+(await '[[ -z $(find ticks -newermt "5 seconds ago") ]]') || echo "not paused"
+kill -CONT $pid
+touch end
+verdict
+""");
+
+    assertThat(out).as(errors).containsExactly("exit 0, attempts 1, left 0, no overlap");
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"DOCKER", "PODMAN", "APPTAINER"})
+  void aMissingImageOrProgramEndsTheRunBeforeAnyAttempt(Site site) throws IOException {
+    List<String> out =
+        sh(
+            site,
+"""
+run -- samtools ::: 1 || echo "exit $?"
+options[1]=127.0.0.1:35000/absent
+run -- echo ::: 1 || echo "exit $?"
+""");
+
+    assertThat(out).as(errors).containsExactly("exit 2", "exit 2");
+    assertThat(errors).contains("there is no command samtools in the image", "manifest unknown");
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"DOCKER", "PODMAN", "APPTAINER"})
+  void eightItemsCauseOnePullAndAMovedTagIsNoticed(Site site) throws IOException {
+    String name = UUID.randomUUID().toString();
+    String start = "options[1]=%s; export XDG_CACHE_HOME=$PWD/cache; ".formatted(push(name, "old"));
+    String run = "run --job tag --refresh -p 2 -c 4 -- 'echo $VERSION; : {}' ::: {1..8}";
+
+    assertThat(sh(site, start + run + FORGET_IMAGE)).as(errors).hasSize(8).containsOnly("old");
+    assertThat(errors).containsOnlyOnce(": pulling ");
+    assertThat(Files.readAllLines(RIG.resolve("registry.log")))
+        .filteredOn(line -> line.contains("GET /v2/" + name + "/blobs/"))
+        .extracting(line -> line.replaceAll(".*/blobs/| .*", ""))
+        .isNotEmpty()
+        .doesNotHaveDuplicates();
+
+    String image = push(name, "new");
+    String update =
+        site == Site.APPTAINER
+            ? "rm -r cache; run -- true ::: 1"
+            : "$engine pull %1$s >&2; trap '$engine rmi %1$s >&2' EXIT".formatted(image);
+    assertThat(sh(site, start + update + "; " + run + " || echo exit $?"))
+        .as(errors)
+        .containsExactly("exit 2");
+    assertThat(errors).contains("the image " + image + " has changed");
+  }
+
+  private static String push(String name, String version) {
+    return Command.output(List.of(Rigs.ENGINES, "push", name, version)).strip();
+  }
+
+  private static String newFolder() {
+    return Command.output(List.of(Rigs.ENGINES, "user", "mktemp", "-d", "-p", RIG + "/home"))
+        .strip();
+  }
+
+  /** Runs a script after functions.sh. Returns its output, and keeps its standard error. */
+  private List<String> sh(Site site, String script) throws IOException {
+    Path file = Path.of(folder, "script");
+    try (InputStream functions = ContainerContractE2E.class.getResourceAsStream("functions.sh")) {
+      Files.writeString(
+          file,
+          "mkdir -p %1$s/work; cd %1$s/work; PATH=%2$s/bin:$PATH engine=%3$s image=%4$s\n%5$s%6$s"
+              .formatted(
+                  folder,
+                  program,
+                  site.engine,
+                  site == Site.APPTAINER ? RIG.resolve("busybox.sif") : "busybox",
+                  new String(
+                      Objects.requireNonNull(functions).readAllBytes(), StandardCharsets.UTF_8),
+                  script));
+    }
+    List<String> command = new ArrayList<>(List.of("env", "--default-signal=INT"));
+    if (site == Site.HIDDEN_DOCKER) {
+      command.addAll(List.of("unshare", "--pid", "--fork", "--mount-proc"));
+    }
+    command.addAll(
+        List.of(Rigs.ENGINES, "user", "bash", "-c", "bash $0 || echo failed", file.toString()));
+    String output = Command.output(command);
+    errors = Files.readString(Path.of(folder, "work/err"), StandardCharsets.ISO_8859_1);
+    return output.lines().toList();
+  }
+}

@@ -1,0 +1,66 @@
+package io.gleaner.worker.handler.container;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.gleaner.item.Bytes;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class MountsTest {
+  private Path root = Path.of("");
+  private Mounts mounts = new Mounts(root);
+
+  @BeforeEach
+  void createFolders(@TempDir Path folder) throws IOException {
+    root = folder.toRealPath();
+    for (String name : List.of("work", "a/x,y:z", "b")) {
+      Files.createDirectories(root.resolve(name));
+    }
+    mounts = new Mounts(root.resolve("work"));
+    mounts.add(root.resolve("work"));
+  }
+
+  @Test
+  void everyStepOfAChainOfLinksIsMounted() throws IOException {
+    Files.createSymbolicLink(root.resolve("work/link"), Path.of("../a/link"));
+    Files.createSymbolicLink(root.resolve("a/link"), root.resolve("b"));
+    mounts.addMentioned(Bytes.utf8("--in=link/file"));
+
+    assertMounted("a", "b", "work");
+  }
+
+  @Test
+  void theLinksInADeclaredFolderAreFollowedEvenInACircle() throws IOException {
+    Files.createSymbolicLink(root.resolve("a/circle"), Path.of("circle"));
+    Files.createSymbolicLink(root.resolve("a/link"), root.resolve("b/file"));
+    mounts.addInput(Bytes.utf8("../a"));
+
+    assertMounted("a", "b", "work");
+  }
+
+  @Test
+  void theImageKeepsItsSystem() {
+    mounts.addMentioned(
+        Bytes.utf8("/usr/bin/env / /etc/passwd >/dev/null /no/such/file /tmp/a.$$"));
+    mounts.add(Path.of("/dev"));
+
+    assertMounted("work");
+  }
+
+  @Test
+  void aNameCannotAddOptionsToAMount() {
+    mounts.add(root.resolve("a/x,y:z"));
+
+    assertMounted("a", "work");
+  }
+
+  private void assertMounted(String... names) {
+    assertThat(mounts.paths()).isEqualTo(Stream.of(names).map(root::resolve).toList());
+  }
+}
