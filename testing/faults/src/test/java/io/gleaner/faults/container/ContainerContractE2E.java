@@ -18,6 +18,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -86,7 +87,7 @@ cat >job <<'END'
 echo "$(id -un) $(umask) ${PWD##*/} $GLEANER_ATTEMPT $GLEANER_CPUS ${UNNAMED:-unset} $TEXT"
 echo "$SECRET"
 [ "$(cat)" = "$1" ] && echo "same input"
-touch "$GLEANER_CHECKPOINT/state" "$HOME/file" && echo found >"$GLEANER_MORE"
+touch "$GLEANER_CHECKPOINT/state" "$HOME/.cache" && echo found >"$GLEANER_MORE"
 { sleep 1; cat "../in/$1" >"$2"; } &
 END
 chmod +x job
@@ -311,6 +312,22 @@ run -- echo ::: 1 || echo "exit $?"
         .as(errors)
         .containsExactly("exit 2");
     assertThat(errors).contains("the image " + image + " has changed");
+  }
+
+  @Test
+  void filesInTheHomeFolderAreKeptOrFailTheItem() throws IOException {
+    List<String> out =
+        sh(
+            Site.DOCKER,
+"""
+echo 'touch ~/result' >job
+run --max-attempts 1 -- sh job ::: 1 || echo "exit $?"
+run -- 'echo kept >~/{}' ::: result
+cat ~/result
+""");
+
+    assertThat(out).as(errors).containsExactly("exit 3", "kept");
+    assertThat(errors).contains("--env HOME");
   }
 
   private static String push(String name, String version) {

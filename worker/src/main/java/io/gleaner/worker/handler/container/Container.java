@@ -99,6 +99,9 @@ public final class Container implements Enclosure {
     Optional<ProcessHandle> found =
         host.visible() ? firstProcess().filter(ProcessHandle::isAlive) : Optional.empty();
     if (found.isEmpty()) {
+      if (killed) {
+        folder.resolve("killed").toFile().mkdir();
+      }
       // The container runs Linux, whose signals may have other numbers than this system's.
       String action =
           Stream.of(WarnSignal.Name.values())

@@ -39,6 +39,7 @@ public final class ContainerTrial {
     """;
 
   private final HandlerSettings settings;
+  private final List<Bytes> command;
   private final String worker;
   private final PrintStream err;
   private final Preparation preparation;
@@ -49,6 +50,7 @@ public final class ContainerTrial {
   private ContainerTrial(
       HandlerSettings settings, List<Bytes> command, String worker, PrintStream err) {
     this.settings = settings;
+    this.command = command;
     this.worker = worker;
     this.err = err;
     this.preparation = new Preparation(System.getenv(), this::say);
@@ -78,7 +80,7 @@ public final class ContainerTrial {
         new EngineLine(
             image, user, isRootless(image, user), worker, settings.get(JobSettings.CONTAINER_ARG));
     Container container =
-        create(new Containers(settings, engine, image.engine().usesFiles(), "/bin/sh"));
+        create(new Containers(settings, command, engine, image.engine().usesFiles(), "/bin/sh"));
     CompletableFuture<Boolean> seen = new CompletableFuture<>();
     DaemonThreads.start("container-trial", () -> look(container, seen));
     String name = settings.get(JobSettings.CONTAINER);
@@ -115,7 +117,7 @@ public final class ContainerTrial {
               .formatted(image.engine().command()));
     }
     err.println("gleaner: " + ImageReport.line(image));
-    return new Containers(settings, engine, visible, last);
+    return new Containers(settings, command, engine, visible, last);
   }
 
   private Container create(Containers containers) {

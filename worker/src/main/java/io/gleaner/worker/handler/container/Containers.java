@@ -41,6 +41,9 @@ public final class Containers {
       Pattern.compile(
           "\\w+_NUM_THREADS|TZ|(?i:(https?|no)_proxy)|SLURM_(JOB_ID|CPUS_PER_TASK)|SLURMD_NODENAME");
 
+  /** A command that mentions the home folder means the real one. */
+  private static final Pattern HOME = Pattern.compile("(?<![\\w$])~/|\\bcd ~|\\$\\{?HOME\\b");
+
   /** The variables by which a client finds its engine. The guard does not have them itself. */
   private static final Pattern FOR_ENGINE =
       Pattern.compile(
@@ -59,7 +62,12 @@ public final class Containers {
   private volatile List<Path> remembered = List.of();
   private boolean hasWrittenControl;
 
-  Containers(HandlerSettings settings, EngineLine engine, boolean visible, String shell) {
+  Containers(
+      HandlerSettings settings,
+      List<Bytes> command,
+      EngineLine engine,
+      boolean visible,
+      String shell) {
     this.settings = settings;
     this.engine = engine;
     this.shell = Bytes.utf8(shell);
@@ -77,8 +85,14 @@ public final class Containers {
             .flatMap(list -> Stream.of(list.split(",", -1)))
             .flatMap(name -> Stream.of(name, "BASH_FUNC_" + name + "%%"))
             .collect(Collectors.toSet());
+    boolean usesHome = command.stream().anyMatch(word -> HOME.matcher(word.latin1()).find());
     this.inherited =
-        own.filter(name -> named.contains(name) || INHERITED.matcher(name).matches()).entries();
+        own.filter(
+                name ->
+                    named.contains(name)
+                        || (usesHome && name.equals("HOME"))
+                        || INHERITED.matcher(name).matches())
+            .entries();
   }
 
   /** Returns the shell in the image that runs the user's scripts. */
@@ -139,7 +153,11 @@ public final class Containers {
     Path home = Files.createDirectories(folder.resolve("home"));
     HostUser user = engine.user();
     List<Bytes> identity =
-        Stream.of("HOME=" + home, "USER=" + user.name(), "LOGNAME=" + user.name())
+        Stream.of(
+                "HOME=" + home,
+                "USER=" + user.name(),
+                "LOGNAME=" + user.name(),
+                "PYTHONNOUSERSITE=1")
             .map(Bytes::utf8)
             .toList();
     List<Bytes> all =

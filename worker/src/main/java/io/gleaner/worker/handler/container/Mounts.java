@@ -84,9 +84,22 @@ final class Mounts {
         return;
       }
       Path folder = Files.isDirectory(path) ? path : path.getParent();
-      mount(folder == null || matches(NEVER, folder) ? path : folder);
+      if (folder != null && !Files.exists(folder)) {
+        mountPlaceOf(folder);
+      } else {
+        mount(folder == null || matches(NEVER, folder) ? path : folder);
+      }
       next = throughFirstLink(next);
     }
+  }
+
+  /** The command may create a missing folder, which must not vanish with the container. */
+  private void mountPlaceOf(Path missing) {
+    Stream.iterate(missing, Objects::nonNull, Path::getParent)
+        .filter(Files::exists)
+        .findFirst()
+        .filter(Files::isWritable)
+        .ifPresent(this::mount);
   }
 
   /** Replaces a path's first link with its target, or returns null if it has no link. */

@@ -38,16 +38,18 @@ signal_processes() {
 
 # Prints the ids of the containers, and fails if the engine does not answer.
 listed() {
-  [ -z "$engine" ] || "$engine" ps -q "$@" --filter "label=gleaner.worker=$worker" ${number:+--filter "label=gleaner.container=$number"}
+  [ -z "$engine" ] || "$engine" ps -aq --filter "label=gleaner.worker=$worker" ${number:+--filter "label=gleaner.container=$number"}
 }
 
 signal_through_engine() {
-  for id in $(if [ "$1" = CONT ] || [ "$1" = KILL ]; then listed -a; else listed; fi); do
+  for file in $started; do
+    name=gleaner-$worker-${file%/started}
     case $1 in
-      KILL) "$engine" kill "$id" ;;
-      STOP) "$engine" pause "$id" || "$engine" kill "$id" ;;
-      CONT) "$engine" unpause "$id" ;;
-      *) "$engine" exec "$id" /bin/sh -c "kill -$1 1 -1" ;;
+      KILL) "$engine" kill "$name" ;;
+      STOP) "$engine" pause "$name" || "$engine" kill "$name" ;;
+      # A container must not wake up while the worker's KILL is on its way through the engine.
+      CONT) [ -e "$folder/${file%/started}/killed" ] || "$engine" unpause "$name" ;;
+      *) "$engine" exec "$name" /bin/sh -c "kill -$1 1 -1" ;;
     esac &
   done
   wait
@@ -60,7 +62,7 @@ signal() {
 remove() {
   for _ in 1 2 3 4 5 6 7 8 9 10; do
     signal KILL
-    if ids=$(listed -a) && [ -z "$ids$(first_processes)" ]; then return 0; fi
+    if ids=$(listed) && [ -z "$ids$(first_processes)" ]; then return 0; fi
     [ -z "$ids" ] || "$engine" rm -f $ids
     sleep 0.1 || sleep 1
   done
@@ -78,7 +80,7 @@ esac
 if [ "$action$number" = KILL ]; then true >paused; fi
 set -- ./${number:-*}/
 [ -d "$1" ] || exit 0
-started=$(ls ./${number:-*}/started)
+started=$(ls -- ${number:-*}/started)
 # The guard may delete the folder meanwhile.
 cd /
 if [ "$action" = REMOVE ]; then remove; else signal "$action"; fi

@@ -48,6 +48,13 @@ if kill -0 -1; then
   # The files of background processes that were stopped may be incomplete.
   if [ -n "$_stopped" ] && [ "$_code" = 0 ]; then _code=143; fi
 fi
+# Hidden files are settings and caches, but any other may be a result.
+for _file in "$_folder"/home/*; do
+  if [ -e "$_file" ] && [ "$_code" = 0 ]; then
+    echo "gleaner: the command wrote ~/${_file##*/}, which is removed with its container. Add --env HOME to give it your home folder." >&9
+    _code=1
+  fi
+done
 # Unlike a plain "times", this does not end the shell if the file cannot be written.
 command times >"$_folder/times"
 exit "$_code"

@@ -45,6 +45,13 @@ class MountsTest {
   }
 
   @Test
+  void aFolderThatTheCommandMayCreateIsOnTheHost() {
+    mounts.addMentioned(Bytes.utf8("mkdir -p ../b/new/folder/1"));
+
+    assertMounted("b", "work");
+  }
+
+  @Test
   void theImageKeepsItsSystem() {
     mounts.addMentioned(
         Bytes.utf8("/usr/bin/env / /etc/passwd >/dev/null /no/such/file /tmp/a.$$"));

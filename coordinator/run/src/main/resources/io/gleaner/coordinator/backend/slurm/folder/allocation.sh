@@ -21,6 +21,7 @@
 folder=$1
 files=$1/$2
 mode=${3:-batch}
+temporary=/tmp/gleaner-$2
 
 report() { echo "$*" >>"$files.status"; }
 
@@ -168,4 +169,8 @@ while wait "$worker"; code=$?; kill -0 "$worker" 2>/dev/null; do :; done 2>/dev/
 ((code <= 128)) || { wait "$worker"; code=$?; } 2>/dev/null
 worker=
 [[ -z $watcher ]] || kill -KILL "$watcher" 2>/dev/null
+# The report frees the worker's items, and Slurm may then kill its guard, so containers must be gone first (see ContainerControl).
+if [[ -f $temporary/containers/control && -O $temporary && ! -L $temporary ]]; then
+  /bin/sh "$temporary/containers/control" REMOVE </dev/null &>/dev/null
+fi
 finish "$code"
