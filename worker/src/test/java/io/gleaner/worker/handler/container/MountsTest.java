@@ -32,7 +32,7 @@ class MountsTest {
     Files.createSymbolicLink(root.resolve("a/link"), root.resolve("b"));
     mounts.addMentioned(Bytes.utf8("--in=link/file"));
 
-    assertMounted("a", "b", "work");
+    assertMounted("a/link", "b", "work");
   }
 
   @Test
