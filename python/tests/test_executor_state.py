@@ -51,13 +51,16 @@ def test_shared_values_are_stored_once_and_each_call_may_change_its_copy() -> No
 
 @pytest.mark.usefixtures("stand_in")
 @pytest.mark.parametrize("chunksize", [1, "auto"])
-def test_large_arguments_are_deleted_when_their_calls_have_ended(job: str, chunksize) -> None:
+def test_large_arguments_are_deleted_when_their_calls_have_ended(
+    job: str, chunksize, monkeypatch
+) -> None:
+    monkeypatch.setattr("gleaner._held_parts._SPARE_BYTES", 700_000)
     values = [bytes([n % 20]) * 300_000 for n in range(60)]
     for _ in ("computed", "remembered"):
         with gleaner.Executor(1, job=job) as pool:
             assert list(pool.map(max, values, chunksize=chunksize)) == [it[0] for it in values]
             assert pool.submit(len, values[0]).result() == 300_000
-            until(lambda: len(list(Path("state").rglob("*.part"))) == 1)
+            until(lambda: len(list(Path("state").rglob("*.part"))) <= 3)
 
 
 def test_slices_and_memmaps_get_buffers_and_arrive_as_they_do_without() -> None:

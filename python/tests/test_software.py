@@ -115,5 +115,5 @@ def test_the_readmes_search_gives_lokys_scores_on_bare_hosts(create, folder, mon
             assert "instead of" not in ended.stderr
             return ended.stderr
 
-        assert re.search("packing|sending", search(1))
-        assert not re.search("packing|sending", search(2))
+        assert re.search("packing|copying", search(1))
+        assert not re.search("packing|copying", search(2))

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import contextlib
 import threading
 from collections import Counter
 from collections.abc import Callable
@@ -9,11 +10,14 @@ from concurrent.futures import Future
 from pathlib import Path
 from typing import Any
 
+_SPARE_BYTES = 16 << 20
+
 
 class HeldParts:
     """Counts the unfinished batches that name each file. Thread-safe.
 
-    The files of the batch that ended last are kept, because the next call often has the same data.
+    Later calls often have the same data, so the files of the batch that ended last are kept, and
+    other recent ones up to a small total.
     """
 
     def __init__(self, owns_folder: Callable[[], bool]) -> None:
@@ -22,6 +26,8 @@ class HeldParts:
         self._files: dict[Future[Any], set[Path]] = {}
         self._holders: Counter[Path] = Counter()
         self._latest: set[Path] = set()
+        self._spare: dict[Path, int] = {}
+        """The sizes of the files without a holder, the oldest first."""
 
     def hold(self, future: Future[Any], file: Path) -> None:
         """Keeps a file, which need not exist yet, until the future is done."""
@@ -30,6 +36,7 @@ class HeldParts:
             if file not in files:
                 files.add(file)
                 self._holders[file] += 1
+                self._spare.pop(file, None)
                 if len(files) == 1:
                     future.add_done_callback(self._release)
 
@@ -46,5 +53,9 @@ class HeldParts:
                 self._holders[file] -= 1
                 if not self._holders[file]:
                     del self._holders[file]
-                    if self._owns_folder():
-                        file.unlink(missing_ok=True)
+                    with contextlib.suppress(FileNotFoundError):
+                        self._spare[file] = file.stat().st_size
+            excess = sum(self._spare.values()) - _SPARE_BYTES
+            while excess > 0 and self._owns_folder():
+                excess -= self._spare.pop(oldest := next(iter(self._spare)))
+                oldest.unlink(missing_ok=True)

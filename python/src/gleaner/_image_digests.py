@@ -21,10 +21,11 @@ class ImageDigests:
         self._state_folder = folder.parent
         self._runs = Record(folder / "image-digests")
 
-    def keep_latest(self, results: str) -> None:
+    def keep_latest(self, uid: str, done: int) -> None:
         """Records the latest run, unless an earlier one has ended with the same results."""
-        if self._runs.get(results) is None:
-            self._runs.update({results: self._latest()})
+        key = f"{uid} {done}"
+        if self._runs.get(key) is None and (lines := self._latest()):
+            self._runs.update({key: lines})
 
     def clear(self) -> None:
         self._runs.clear()

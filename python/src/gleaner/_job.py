@@ -79,6 +79,7 @@ class Job:
 
     def open(self, kind: Kind) -> None:
         """Locks the Job and creates it if it is new. Refuses one that something else started."""
+        # Another thread may be creating the folders right now.
         if self.folder.parent.exists() and not self.folder.exists() and self.name not in _locked:
             raise self._foreign(kind)
         self._take_lock(kind)
@@ -97,7 +98,7 @@ class Job:
             raise self._foreign(kind)
         self._digests = ImageDigests(self.folder)
         if status and status["done"]:
-            self._digests.keep_latest(f"{status['done']} of {status['uid']}")
+            self._digests.keep_latest(status["uid"], status["done"])
 
     def image_notice(self, task: Task) -> str | None:
         """Returns a line for the user if the run has found other content under its image's name."""
