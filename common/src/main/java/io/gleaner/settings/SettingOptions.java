@@ -4,12 +4,17 @@ import io.gleaner.failure.GleanerException;
 import io.gleaner.settings.Setting.Visibility;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
+import java.util.Stack;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.ArgSpec;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
+import picocli.CommandLine.ParameterException;
 
 /**
  * A picocli mixin with an option for each of some settings. The user object of each option is its
@@ -70,11 +75,27 @@ public abstract class SettingOptions {
   static Settings typed(CommandSpec command) {
     Settings values = Settings.NONE;
     for (OptionSpec option : command.options()) {
-      if (option.userObject() instanceof Setting<?> setting && !option.stringValues().isEmpty()) {
-        values = values.withAll(setting.fromArguments(option.stringValues()));
+      if (option.userObject() instanceof Setting<?> setting && !texts(option).isEmpty()) {
+        values = values.withAll(setting.fromArguments(texts(option)));
       }
     }
     return values;
+  }
+
+  private static List<String> texts(OptionSpec option) {
+    return option.parameterConsumer() == null
+        ? option.stringValues()
+        : Objects.requireNonNullElse(option.getValue(), List.of());
+  }
+
+  /** Takes the next argument even if it looks like one of Gleaner's options, as --env does. */
+  @SuppressWarnings("JdkObsolete") // The type is picocli's choice.
+  private static void takeVerbatim(Stack<String> arguments, ArgSpec argument, CommandSpec command) {
+    OptionSpec option = (OptionSpec) argument;
+    if (arguments.isEmpty() || arguments.peek().equals("--")) {
+      throw new ParameterException(command.commandLine(), option.longestName() + " needs a value.");
+    }
+    option.setValue(Stream.concat(texts(option).stream(), Stream.of(arguments.pop())).toList());
   }
 
   private static OptionSpec option(Setting<?> setting) {
@@ -86,6 +107,9 @@ public abstract class SettingOptions {
             .hidden(setting.visibility() != Visibility.HELP);
     if (type.equals(SettingType.SWITCH)) {
       return option.type(boolean.class).build();
+    }
+    if (setting.equals(JobSettings.CONTAINER_ARG)) {
+      option.parameterConsumer(SettingOptions::takeVerbatim);
     }
     // The converter lets picocli report a malformed value while it parses, with the option's name.
     ITypeConverter<?> converter = text -> Converters.read(text, it -> checked(setting, it));

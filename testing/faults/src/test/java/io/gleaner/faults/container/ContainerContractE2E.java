@@ -355,7 +355,8 @@ cat ~/result
                       Objects.requireNonNull(functions).readAllBytes(), StandardCharsets.UTF_8),
                   script));
     }
-    List<String> command = new ArrayList<>(List.of("env", "--default-signal=INT"));
+    List<String> command =
+        new ArrayList<>(List.of("setsid", "--wait", "env", "--default-signal=INT"));
     if (site == Site.HIDDEN_DOCKER) {
       command.addAll(List.of("unshare", "--pid", "--fork", "--mount-proc"));
     }
