@@ -41,15 +41,20 @@ listed() {
   [ -z "$engine" ] || "$engine" ps -aq --filter "label=gleaner.worker=$worker" ${number:+--filter "label=gleaner.container=$number"}
 }
 
+signal_inside() { # container, signal
+  "$engine" exec "$1" /bin/sh -c "kill -$2 1 -1"
+}
+
 signal_through_engine() {
   for file in $started; do
     name=gleaner-$worker-${file%/started}
     case $1 in
       KILL) "$engine" kill "$name" ;;
-      STOP) "$engine" pause "$name" || "$engine" kill "$name" ;;
+      # After the engine's own pause, a kill would let the processes run for a moment.
+      STOP) signal_inside "$name" STOP || "$engine" kill "$name" ;;
       # A container must not wake up while the worker's KILL is on its way through the engine.
-      CONT) [ -e "$folder/${file%/started}/killed" ] || "$engine" unpause "$name" ;;
-      *) "$engine" exec "$name" /bin/sh -c "kill -$1 1 -1" ;;
+      CONT) [ -e "$folder/${file%/started}/killed" ] || signal_inside "$name" CONT ;;
+      *) signal_inside "$name" "$1" ;;
     esac &
   done
   wait
