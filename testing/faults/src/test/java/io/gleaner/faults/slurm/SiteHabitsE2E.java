@@ -140,6 +140,38 @@ class SiteHabitsE2E {
 
   @Test
   @Tag("soak")
+  void aResumedAllocationKillsTheItemThatAnotherHasTakenOver() {
+    cluster.begin(
+        1,
+        "-p 2 --lease 15s --slurm '-p long' -- sh -c 'echo $SLURM_JOB_ID >>started; flock lock$SLURM_JOB_ID sh -c \"until [ -e go ]; do sleep 0.2; done\"; echo $SLURM_JOB_ID'");
+    String first = cluster.awaitStarts(1)[0];
+    scontrol("suspend", first);
+    String second = cluster.awaitStarts(2)[0];
+    scontrol("resume", first);
+    cluster.sh("flock -w 20 lock%s true".formatted(first));
+    finish();
+    assertThat(cluster.lines("out")).containsExactly(second);
+  }
+
+  @Test
+  @Tag("soak")
+  void aRunThatIsSuspendedWithItsWorkersGoesOnBeyondItsFirstEndTime() {
+    String job =
+        cluster.sh(
+            "cat >batch <<'END'\n#!/bin/sh\ngleaner run --on slurm --slurm-requeue --job whole%s ::: 1; echo $? >code\nEND\nsbatch --parsable --time=2 --mem=1000 -o err batch"
+                .formatted(WAITING));
+    cluster.awaitStarts(1);
+    scontrol("suspend", job);
+    cluster.sh("sleep 120");
+    scontrol("resume", job);
+    cluster.sh("sleep 10; touch go");
+    cluster.until(() -> cluster.queue().isEmpty());
+    cluster.awaitExit(0);
+    assertThat(cluster.lines("started")).as(cluster.read("err")).hasSize(1);
+  }
+
+  @Test
+  @Tag("soak")
   void anItemUsesAnExtendedLimitAndIsWarnedOfAShortenedOne() {
     cluster.begin(
         1,

@@ -48,18 +48,19 @@ class JobScriptsTest {
 
   @ParameterizedTest
   @CsvSource({
-    "8:09,479",
+    "8:09 9000,479",
+    "8:09 1070,60",
     "1:00:00,3590",
     "2-08:00:10,201600",
     "0:03,1",
-    "UNLIMITED,31535990",
+    "UNLIMITED NONE,31535990",
     "INVALID,''"
   })
   void theTimeLeftIsSlurmsLessTheMargin(String printed, String seconds) throws IOException {
     folder.writeMargin(Duration.ofSeconds(10));
     Process script =
         start(
-            Map.of("squeue", "echo 8 5:00; echo 7 " + printed),
+            Map.of("date", "echo 1000", "squeue", "echo 8 5:00; echo 7 " + printed),
             List.of(folder.files().file("time-left.sh").toString()));
     assertThat(output(script)).isEqualTo(seconds);
   }
