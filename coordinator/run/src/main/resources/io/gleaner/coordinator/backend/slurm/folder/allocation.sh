@@ -159,7 +159,7 @@ elif [[ ${words[*]} == *" --warn-signal="* ]]; then
   # When the grace time of a preemption begins, Slurm signals only the job's steps. This idle step passes that on.
   exec 9> >(
     unset SLURM_MEM_PER_{CPU,GPU}
-    SLURM_MEM_PER_NODE=0 srun --export=ALL --job-name=preemption --ntasks=1 --gres=none cat &>/dev/null
+    SLURM_MEM_PER_NODE=0 srun --overlap --export=ALL --job-name=preemption --ntasks=1 --gres=none cat &>/dev/null
     (($? != 143)) || kill -TERM $$ 2>/dev/null
   )
 fi
