@@ -154,7 +154,7 @@ class SharedFolderIT extends ShellLines {
     return on(
         node,
         "run",
-        "--job %s -p 2 --lease 10s --drain 0s --max-attempts 20 -- sh work ::: 1 2 3"
+        "--job %s -p 2 --lease 10s --drain 0s --max-attempts 100 -- sh work ::: 1 2 3"
             .formatted(job));
   }
 

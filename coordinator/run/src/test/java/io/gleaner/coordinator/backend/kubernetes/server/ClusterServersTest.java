@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.gleaner.config.Endpoints;
 import io.gleaner.config.JobName;
 import io.gleaner.config.StateFolder;
 import io.gleaner.coordinator.backend.WorkerListener;
@@ -82,6 +83,18 @@ class ClusterServersTest {
       assertThat(server.logins).hasSize(1);
     }
     assertThat(server.running).isFalse();
+  }
+
+  @Test
+  void aVisitLeavesTheServerAndTheFolderToTheirOwner() {
+    try (ClusterServers owner = deploy(ADDRESS)) {
+      ClusterServers.visit(folder(), FakeCluster::new, new StopSignal(), notices::add).close();
+      assertThat(server.running).isTrue();
+      assertThat(Endpoints.embedded(folder())).contains(owner.endpoints());
+    }
+    assertThatThrownBy(
+            () -> ClusterServers.visit(folder(), FakeCluster::new, new StopSignal(), notices::add))
+        .hasMessageContaining("is not running");
   }
 
   @Test
