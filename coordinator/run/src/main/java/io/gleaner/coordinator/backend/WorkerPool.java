@@ -116,6 +116,12 @@ public interface WorkerPool extends AutoCloseable {
   /** Kills all workers without waiting for them. */
   default void killAll() {}
 
+  /**
+   * Makes {@link #close} leave alone what another run may have adopted, because that run has taken
+   * the Job over.
+   */
+  default void disown() {}
+
   /** Stops the remaining workers and removes what the pool created, within a bounded time. */
   @Override
   default void close() {}

@@ -460,7 +460,7 @@ public final class JobRun implements AutoCloseable {
    * an error, as when it was given the wrong input, leaves them for the next one.
    */
   private void stopRemainingWorkers() {
-    if (backend.handsWorkersOn()) {
+    if (backend.handsWorkersOn() || files().folder().isReplaced()) {
       return;
     }
     Leftovers remaining = Leftovers.in(files().folder(), env);

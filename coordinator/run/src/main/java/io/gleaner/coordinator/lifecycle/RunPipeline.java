@@ -227,11 +227,15 @@ final class RunPipeline {
         }
         return end;
       } catch (StoppedException e) {
-        if (ownsServers) {
+        if (ownsServers && !job.files().folder().isReplaced()) {
           // The ledger is gone, so the workers could not commit what they are still running.
           workers.killAll();
         }
         throw e;
+      } finally {
+        if (job.files().folder().isReplaced()) {
+          workers.disown();
+        }
       }
     }
   }

@@ -274,6 +274,12 @@ final class AnyImagePool implements WorkerPool {
   }
 
   @Override
+  public void disown() {
+    programServer = null;
+    withWorkers(KubernetesWorkerPool::disown);
+  }
+
+  @Override
   public void close() {
     terminations.close();
     probe.close();

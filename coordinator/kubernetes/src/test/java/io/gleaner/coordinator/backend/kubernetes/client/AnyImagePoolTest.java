@@ -123,6 +123,18 @@ class AnyImagePoolTest {
   }
 
   @Test
+  void aRunThatWasReplacedLeavesThePodsToItsSuccessor() {
+    start(null);
+    WorkerPool replaced = pools.remove(0);
+
+    replaced.disown();
+    replaced.killAll();
+    replaced.close();
+
+    assertThat(server.asked("DELETE jobs/thumbs")).isZero();
+  }
+
+  @Test
   void anImageWithoutAShellIsRefused() {
     server.objects.answerProbes(
         probe ->

@@ -621,6 +621,12 @@ public final class SlurmPool implements WorkerPool {
   }
 
   @Override
+  public void disown() {
+    allocations.clear();
+    closed = true;
+  }
+
+  @Override
   public void close() {
     if (closed) {
       return;

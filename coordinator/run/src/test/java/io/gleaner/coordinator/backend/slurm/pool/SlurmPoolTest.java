@@ -113,6 +113,18 @@ class SlurmPoolTest extends PoolFixture {
   }
 
   @Test
+  void aRunThatWasReplacedLeavesTheAllocationsToItsSuccessor() {
+    open(8);
+    startAll();
+
+    pool.disown();
+    pool.killAll();
+    pool.close();
+
+    assertThat(slurm.live()).hasSize(2);
+  }
+
+  @Test
   void aWorkerThatExitsWith0DoesNotEndTheRun() {
     open(4);
     startAll();

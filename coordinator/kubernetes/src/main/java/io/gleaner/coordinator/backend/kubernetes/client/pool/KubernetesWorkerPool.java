@@ -222,6 +222,11 @@ public final class KubernetesWorkerPool implements WorkerPool {
   }
 
   @Override
+  public void disown() {
+    begun = false;
+  }
+
+  @Override
   public void close() {
     try (JobWatcher closing = watcher) {
       boolean ended = over || watcher.snapshot().finished();
