@@ -73,7 +73,10 @@ record DrawnOptions(Draw draw, Path folder) {
       case RATE -> List.of("--rate=" + STARTS_PER_SECOND + "/s");
       case CHUNKS -> List.of("--chunk=" + ItemList.CHUNK);
       case CHECKPOINTS ->
-          List.of("--checkpoints", "--checkpoint-dir=" + folder, "--item-timeout={limit}");
+          List.of(
+              "--checkpoints",
+              "--checkpoint-dir=" + folder,
+              "--item-timeout=" + (draw.has(Feature.CONTAINERS) ? "{containerLimit}" : "{limit}"));
       case OUTPUT_FILES -> List.of("--output=" + outputs() + "/{name}");
       case SPECULATION -> List.of("--speculate");
       case EXIT_RULES ->

@@ -63,6 +63,7 @@ record Row(String name, int rank, Kind kind, int cpus, int mebibytes, int gpus, 
         .put("memory", mebibytes + "M")
         .put("gpus", gpus)
         .put("limit", kind == Kind.SAVES ? "3s" : "none")
+        .put("containerLimit", kind == Kind.SAVES ? "15s" : "none")
         .toString();
   }
 

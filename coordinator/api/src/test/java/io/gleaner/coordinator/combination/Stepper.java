@@ -48,8 +48,10 @@ final class Stepper {
   /** Waits for something that must happen, unless the run ends first. */
   void until(String what, Predicate<Attempt> ending, BooleanSupplier reached) {
     seen.note("waiting for " + what);
-    long deadline = seen.millis() + STUCK_MILLIS;
-    long calmDeadline = seen.calmMillis() + STUCK_CALM_MILLIS;
+    // An engine on a busy machine needs seconds for each attempt.
+    int slowness = seen.draw.has(Feature.CONTAINERS) ? 4 : 1;
+    long deadline = seen.millis() + slowness * STUCK_MILLIS;
+    long calmDeadline = seen.calmMillis() + slowness * STUCK_CALM_MILLIS;
     while (!reached.getAsBoolean() && coordinator.ending().isEmpty()) {
       require(
           seen.millis() < deadline && seen.calmMillis() < calmDeadline,
