@@ -29,8 +29,10 @@ record Effects(Observations seen, Coordinator.Ending end) {
               (one, next) ->
                   Math.abs(next.token - one.token - LimitCheck.STEP_MICROS)
                       < LimitCheck.STEP_MICROS / 2);
+      // Items share a grant only while a chunk takes under a second, which containers seldom allow.
       case CHUNKS ->
-          anyPair((one, other) -> one.token == other.token && !one.row.equals(other.row));
+          seen.draw.has(Feature.CONTAINERS)
+              || anyPair((one, other) -> one.token == other.token && !one.row.equals(other.row));
       case FOUND_ITEMS -> end.job().total() > end.job().mark();
       case CHECKPOINTS ->
           end.job().continuations() > 0 && anyAttempt(it -> it.foundCheckpoint && it.exitedWith(0));
