@@ -16,16 +16,19 @@ import io.gleaner.coordinator.owner.Owner;
 import io.gleaner.coordinator.owner.Ownership;
 import io.gleaner.coordinator.owner.RedisData;
 import io.gleaner.coordinator.owner.StateLock;
+import io.gleaner.coordinator.service.manifest.Spelling;
 import io.gleaner.failure.ErrorKind;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.ledger.redis.RedisLedgers;
 import io.gleaner.queue.amqp.AmqpConnections;
 import io.gleaner.reconnect.ServerWait;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * Finds the servers of a Job, or starts them.
@@ -233,14 +236,22 @@ public record JobLocator(
                 hasEmbeddedData(folder)
                     ? Optional.of(start(job, new StopSignal()))
                     : Optional.empty())
-        .orElseThrow(
-            () ->
-                GleanerException.configuration(
-                    ("Job %s is not known on this machine; gleaner status lists the known jobs. A"
-                            + " job run without --job is removed once it is complete. If the job is on other"
-                            + " servers, give --broker and --ledger, or set GLEANER_BROKER and"
-                            + " GLEANER_LEDGER. If it was applied, start gleaner coordinator.")
-                        .formatted(job)));
+        .orElseThrow(() -> unknown(folder));
+  }
+
+  private static GleanerException unknown(StateFolder folder) {
+    String job = folder.job().value();
+    List<String> others =
+        Stream.ofNullable(folder.path().resolveSibling("").toFile().list())
+            .flatMap(Stream::of)
+            .filter(name -> !name.equals(job))
+            .toList();
+    return GleanerException.configuration(
+        ("Job %s is not known on this machine; gleaner status lists the known jobs.%s A"
+                + " job run without --job is removed once it is complete. If the job is on other"
+                + " servers, give --broker and --ledger, or set GLEANER_BROKER and"
+                + " GLEANER_LEDGER. If it was applied, start gleaner coordinator.")
+            .formatted(job, Spelling.nearest(job, others)));
   }
 
   private JobServers remote(JobName job, Endpoints endpoints) {

@@ -2,6 +2,8 @@ package io.gleaner.coordinator.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.gleaner.config.JobName;
+import io.gleaner.config.StateFolder;
 import io.gleaner.coordinator.cli.context.CliContext;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -51,6 +53,14 @@ class GleanerMainTest {
     assertThat(run(line.split(" ", -1))).isEqualTo(2);
     assertThat(text(err)).startsWith("gleaner: ").contains(sentence).doesNotContain("\tat ");
     assertThat(text(out)).isEmpty();
+  }
+
+  @Test
+  void a_mistyped_job_gets_the_nearest_name() {
+    StateFolder.of(new JobName("counts"), context().env()).create();
+
+    assertThat(run("status", "conuts")).isEqualTo(2);
+    assertThat(text(err)).contains("Did you mean counts?");
   }
 
   @Test

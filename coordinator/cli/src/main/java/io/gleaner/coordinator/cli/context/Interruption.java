@@ -4,6 +4,7 @@ import io.gleaner.coordinator.concurrent.Background;
 import io.gleaner.coordinator.concurrent.StopSignal;
 import io.gleaner.coordinator.concurrent.StoppedException;
 import io.gleaner.coordinator.results.output.OutputPrinter.OutputClosedException;
+import io.gleaner.coordinator.terminal.Texts;
 import io.gleaner.coordinator.watch.progress.Progress;
 import io.gleaner.disk.DiskSpace;
 import io.gleaner.failure.ErrorKind;
@@ -13,6 +14,7 @@ import io.gleaner.process.Signals;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -44,7 +46,7 @@ public final class Interruption {
   private final Supplier<String> exitMessage;
   private volatile Runnable endProgress = () -> {};
   private volatile Runnable kill = () -> {};
-  private volatile boolean quiet;
+  private volatile @Nullable String stopMessage = "stopping; a second Ctrl-C stops at once.";
   private final AtomicBoolean signalled = new AtomicBoolean();
 
   /**
@@ -74,7 +76,15 @@ public final class Interruption {
 
   /** Leaves out the message that the command is stopping, which could be taken to mean a run. */
   public Interruption quietly() {
-    quiet = true;
+    stopMessage = null;
+    return this;
+  }
+
+  /** Makes the message that the command is stopping say how long running items may go on. */
+  public Interruption draining(Duration drain) {
+    stopMessage =
+        "stopping; running items get %s to finish (--drain), and a second Ctrl-C stops them at once."
+            .formatted(Texts.duration(drain.toMillis()));
     return this;
   }
 
@@ -165,9 +175,7 @@ public final class Interruption {
     code = signal.equals("TERM") ? ExitCode.STOPPED : ExitCode.INTERRUPTED;
     stop.request();
     Background.repeat("interrupted", patience, new StopSignal(), this::end);
-    if (!quiet) {
-      context.say("stopping; a second Ctrl-C stops at once.");
-    }
+    Optional.ofNullable(stopMessage).ifPresent(context::say);
   }
 
   private void end() {

@@ -125,7 +125,7 @@ public final class DeleteCommand extends CommonOptions implements Callable<Integ
     }
     if (ownership instanceof Ownership.LiveElsewhere live) {
       throw GleanerException.configuration(
-          "Job %s is in use by %s: stop that process first."
+          "Job %s is in use by %s: stop that process first, or run: gleaner cancel %1$s"
               .formatted(folder.job(), live.owner().describe()));
     }
   }

@@ -182,7 +182,9 @@ public final class RunCommand extends CommonOptions implements Callable<Integer>
     JobName name = folder.job();
     folderExisted = folder.exists();
     Duration patience = description.handler().maxStopTime().plus(backend.stopOverhead());
-    Interruption interruption = Interruption.listen(context, patience, () -> exitMessage(folder));
+    Interruption interruption =
+        Interruption.listen(context, patience, () -> exitMessage(folder))
+            .draining(description.handler().drain());
     try {
       return interruption
           .runWithExitMessage(() -> openAndRun(folder, description, backend, interruption))

@@ -33,6 +33,11 @@ public final class LogFollower {
     this.offset = copy.toFile().length();
   }
 
+  /** Returns whether the file has anything that was not passed on yet. */
+  public boolean hasUnread() {
+    return file.toFile().length() > offset;
+  }
+
   /** Passes on some of the new lines. Returns true if there may be more. */
   public boolean read() {
     byte[] bytes;

@@ -122,6 +122,10 @@ public final class RunSetup {
       Allocation allocation =
           new Allocation(id, slurmJob.get(), request.get().plan(), follow(id, listener), now);
       allocation.adopted = true;
+      if (allocation.log.hasUnread()) {
+        listener.line("", "Slurm job %s wrote this while it had no run:".formatted(allocation.id));
+        boolean unused = allocation.log.read();
+      }
       allocation.report = folder.report(id);
       if (allocation.isPending() && request.get().optionsHash() != optionsHash) {
         allocation.stopBy(now);

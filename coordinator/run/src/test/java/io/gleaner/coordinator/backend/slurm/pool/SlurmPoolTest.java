@@ -499,6 +499,7 @@ class SlurmPoolTest extends PoolFixture {
             "after",
             "adopted Slurm job 1 on node1 from the earlier run.",
             "adopted Slurm job 2 from the earlier run.");
+    assertThat(said).containsSequence("Slurm job 1 wrote this while it had no run:", "after");
   }
 
   @Test
