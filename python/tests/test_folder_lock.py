@@ -40,15 +40,17 @@ def paused(move_to: Callable[[str], None], monkeypatch: pytest.MonkeyPatch) -> N
 
 def test_a_job_that_runs_on_another_node_is_refused(move_to: Callable[[str], None]) -> None:
     move_to("node1")
-    first = Job("sweep")
-    first.open("map")
+    job = Job("sweep")
+    job.folder.mkdir(parents=True)
+    first = FolderLock(job.folder)
     move_to("node2")
     with pytest.raises(
         GleanerError, match=r"Another process \(\d+ on node1\) is running job sweep"
     ):
-        Job("sweep").open("map")
+        job.open("map")
+    job.unlock()
     assert not first.is_replaced()
-    first.unlock()
+    first.close()
 
 
 def test_only_one_of_two_nodes_gets_a_folder(folder: Path, move_to: Callable[[str], None]) -> None:
