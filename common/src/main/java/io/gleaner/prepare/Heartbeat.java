@@ -18,9 +18,14 @@ final class Heartbeat implements AutoCloseable {
 
   private final ScheduledFuture<?> beats;
 
-  Heartbeat(Path file, Duration interval) {
+  private Heartbeat(ScheduledFuture<?> beats) {
+    this.beats = beats;
+  }
+
+  static Heartbeat start(Path file, Duration interval) {
     long millis = interval.toMillis();
-    beats = TIMER.scheduleWithFixedDelay(() -> beat(file), millis, millis, TimeUnit.MILLISECONDS);
+    return new Heartbeat(
+        TIMER.scheduleWithFixedDelay(() -> beat(file), millis, millis, TimeUnit.MILLISECONDS));
   }
 
   /**

@@ -66,7 +66,7 @@ final class HostCache {
     if (!published(name).equals(Optional.of(copy))) {
       return Optional.empty();
     }
-    IN_USE.computeIfAbsent(copy.resolve(USED), used -> new Heartbeat(used, BEAT_INTERVAL));
+    IN_USE.computeIfAbsent(copy.resolve(USED), used -> Heartbeat.start(used, BEAT_INTERVAL));
     return Optional.of(copy.resolve(FILES));
   }
 
@@ -74,7 +74,8 @@ final class HostCache {
   Path add(String name, Preparation.Build build) throws IOException {
     Path copy = root.resolve(name + COPY + UUID.randomUUID().toString().substring(0, 8));
     Files.createDirectory(copy);
-    try (Heartbeat building = new Heartbeat(Files.createFile(copy.resolve(USED)), BEAT_INTERVAL)) {
+    try (Heartbeat building =
+        Heartbeat.start(Files.createFile(copy.resolve(USED)), BEAT_INTERVAL)) {
       build.into(Files.createDirectory(copy.resolve(FILES)));
       writeSample(copy);
       flush(copy);

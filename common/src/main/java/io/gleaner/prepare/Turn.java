@@ -32,9 +32,9 @@ final class Turn implements AutoCloseable {
   private final Path file;
   private final Heartbeat heartbeat;
 
-  private Turn(Path file) {
+  private Turn(Path file, Heartbeat heartbeat) {
     this.file = file;
-    this.heartbeat = new Heartbeat(file, BEAT_INTERVAL);
+    this.heartbeat = heartbeat;
   }
 
   /** Waits until the file's owner has finished, died or fallen silent, and takes its place. */
@@ -70,7 +70,7 @@ final class Turn implements AutoCloseable {
       }
       Thread.sleep(POLL_MILLIS);
     }
-    return new Turn(file);
+    return new Turn(file, Heartbeat.start(file, BEAT_INTERVAL));
   }
 
   private static boolean create(Path file) throws IOException {

@@ -86,7 +86,7 @@ class PreparationTest {
     Path used = age(cache.resolve("files"), HostCache.UNUSED_LIFETIME);
     FileTime before = Files.getLastModifiedTime(used);
 
-    try (Heartbeat beating = new Heartbeat(used, Duration.ofMillis(10))) {
+    try (Heartbeat beating = Heartbeat.start(used, Duration.ofMillis(10))) {
       await().until(() -> Files.getLastModifiedTime(used).compareTo(before) > 0);
     }
   }
