@@ -78,9 +78,11 @@ class BatchList:
     def in_calls(self, counts: Counts, total: int | None) -> Counts:
         """Converts the program's counts of batches to calls."""
         mean = self._finished_calls / max(1, len(self._finished))
+        # The end of the last batch may be reported after the final counts.
+        finished = self.calls if counts.finished == counts.total else self._finished_calls
         return Counts(
             total if counts.total is None else self.calls,
-            max(0, self._finished_calls - self.failed_calls),
+            max(0, finished - self.failed_calls),
             self.failed_calls,
             counts.running,
             counts.per_second * mean,
