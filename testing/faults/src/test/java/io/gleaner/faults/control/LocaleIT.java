@@ -22,7 +22,7 @@ class LocaleIT extends ShellLines {
     try (Coordination here = new Coordination(folder, arabic)) {
       String said = here.gleaner("run", "-k", "--", "echo", "{#}", "{}", ":::", "a", "b");
 
-      assertThat(said).contains("1 a\n2 b\n").contains("complete: 2 items done");
+      assertThat(said).containsSubsequence("1 a\n", "2 b\n", "complete: 2 items done");
     }
   }
 
