@@ -320,14 +320,60 @@ run -- echo ::: 1 || echo "exit $?"
         sh(
             Site.DOCKER,
 """
-echo 'touch ~/result' >job
-run --max-attempts 1 -- sh job ::: 1 || echo "exit $?"
+echo 'cd && touch result' >job.sh
+run --max-attempts 1 -- sh job.sh ::: 1 || echo "exit $?"
 run -- 'echo kept >~/{}' ::: result
+echo 'echo too >>~/result' >job.sh
+run -- sh job.sh ::: 1
 cat ~/result
 """);
 
-    assertThat(out).as(errors).containsExactly("exit 3", "kept");
+    assertThat(out).as(errors).containsExactly("exit 3", "kept", "too");
     assertThat(errors).contains("--env HOME");
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"DOCKER", "PODMAN", "APPTAINER"})
+  void whatAScriptWritesIsKeptOrFailsTheItem(Site site) throws IOException {
+    List<String> out =
+        sh(
+            site,
+"""
+mkdir ../results
+echo "mkdir -p ${PWD%/*}/results/new && echo kept >${PWD%/*}/results/new/\\$1" >job.sh
+run -- sh job.sh ::: 1
+cat ../results/new/1
+# Only root may create a folder at the top of the image.
+[[ $engine == apptainer ]] || options+=(--container-arg=--user=0:0)
+[[ $engine != podman ]] || options+=(--container-arg=--userns=host)
+run --max-attempts 1 -- 'mkdir /results-$GLEANER_INDEX; : {}; test -d /results-*' ::: 1 || echo "exit $?"
+""");
+
+    assertThat(out).as(errors).containsExactly("kept", "exit 3");
+    assertThat(errors).contains("Read-only file system");
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"DOCKER", "PODMAN", "APPTAINER"})
+  void temporaryFilesDoNotCollideAndAreRemoved(Site site) throws IOException {
+    List<String> out =
+        sh(
+            site,
+"""
+cat >job <<'END'
+#!/bin/sh
+echo "$1" >shared.$$ && echo "$1" >/tmp/private.$$ && echo "$GLEANER_WORKER" >worker
+touch "ready-$1"
+until [ -e ready-1 ] && [ -e ready-2 ] && [ -e ready-3 ]; do sleep 0.1; done
+cat shared.$$ /tmp/private.$$
+END
+chmod +x job
+run -p 3 --keep-order -- ./job ::: 1 2 3
+await '[[ ! -e /tmp/gleaner-$(<worker) ]]'
+find /tmp -maxdepth 1 -name 'private.*'
+""");
+
+    assertThat(out).as(errors).containsExactly("1", "1", "2", "2", "3", "3");
   }
 
   private static String push(String name, String version) {

@@ -131,6 +131,7 @@ public final class ContainerTrial {
       Path folder = containers.newFolder();
       return containers.create(
           folder,
+          /* slot= */ 1,
           mounts,
           List.of(
               Bytes.utf8("/bin/sh"),

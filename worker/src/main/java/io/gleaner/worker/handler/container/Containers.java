@@ -23,6 +23,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.regex.Pattern;
@@ -40,9 +41,6 @@ public final class Containers {
   private static final Pattern INHERITED =
       Pattern.compile(
           "\\w+_NUM_THREADS|TZ|(?i:(https?|no)_proxy)|SLURM_(JOB_ID|CPUS_PER_TASK)|SLURMD_NODENAME");
-
-  /** A command that mentions the home folder means the real one. */
-  private static final Pattern HOME = Pattern.compile("(?<![\\w$])~/|\\bcd ~|\\$\\{?HOME\\b");
 
   /** The variables by which a client finds its engine. The guard does not have them itself. */
   private static final Pattern FOR_ENGINE =
@@ -85,7 +83,8 @@ public final class Containers {
             .flatMap(list -> Stream.of(list.split(",", -1)))
             .flatMap(name -> Stream.of(name, "BASH_FUNC_" + name + "%%"))
             .collect(Collectors.toSet());
-    boolean usesHome = command.stream().anyMatch(word -> HOME.matcher(word.latin1()).find());
+    // A command that mentions the home folder means the real one.
+    boolean usesHome = Mentions.ofHome(command, workingFolder);
     this.inherited =
         own.filter(
                 name ->
@@ -133,6 +132,7 @@ public final class Containers {
     Gpus gpus = Gpus.of(engine.image().engine(), allocation.variables(), Path.of("/dev"));
     return create(
         newFolder(),
+        assignment.slot(),
         mounts,
         words,
         variables,
@@ -143,13 +143,13 @@ public final class Containers {
   /** Writes the files of a container. The engine limits its memory unless that is 0. */
   Container create(
       Path folder,
+      int slot,
       Mounts mounts,
       List<Bytes> words,
       List<Bytes> variables,
       Gpus gpus,
       long memoryBytes)
       throws IOException {
-
     Path home = Files.createDirectories(folder.resolve("home"));
     HostUser user = engine.user();
     List<Bytes> identity =
@@ -164,9 +164,12 @@ public final class Containers {
         Stream.of(identity, inherited, variables, gpus.variables()).flatMap(List::stream).toList();
     Files.write(
         folder.resolve(StartScript.FILE),
-        StartScript.of(folder, settings, user.umask(), words, all).array());
+        StartScript.of(folder, slot, settings, user.umask(), words, all).array());
     if (engine.needsPasswd()) {
       Files.writeString(folder.resolve("passwd"), user.passwd(home));
+    }
+    for (Path needed : engine.temporaryFolders(folder, mounts)) {
+      Files.createDirectories(needed);
     }
     Files.createFile(folder.resolve(Container.ALLOWED));
     List<String> options = new ArrayList<>(gpus.options());
@@ -200,7 +203,7 @@ public final class Containers {
     Mounts mounts = new Mounts(workingFolder);
     mounts.add(workingFolder);
     mounts.add(host.control().workerFolder());
-    words.forEach(mounts::addMentioned);
+    words.forEach(mounts::addWithScripts);
     inherited.forEach(mounts::addMentioned);
     settings.send().files().stream()
         .map(Bytes::utf8)
@@ -211,7 +214,9 @@ public final class Containers {
       // The large arguments of calls are beside the function's folder.
       mounts.add(RawPath.of(Bytes.utf8(handler.split(":", 2)[1])).resolveSibling(""));
     }
-    PythonHandler.sourceOfHandler(handler).map(Bytes::utf8).ifPresent(mounts::addInput);
+    Optional<Bytes> source = PythonHandler.sourceOfHandler(handler).map(Bytes::utf8);
+    source.ifPresent(mounts::addInput);
+    source.ifPresent(mounts::addWithScripts);
     String workdir = settings.style().workdir();
     if (workdir != null) {
       mounts.add(

@@ -18,7 +18,10 @@ import java.util.stream.Stream;
  */
 record EngineLine(Image image, HostUser user, boolean rootless, String worker, List<String> extra) {
   private static final Pattern MOUNT_TARGET =
-      Pattern.compile("(?::|target=|dst=|destination=)(/[^:,]*)");
+      Pattern.compile("(?::|target=|dst=|destination=|^--(?:tmpfs|volume|bind)=(?!.*:/))(/[^:,]*)");
+
+  /** These are private to each container, and the only writable folders that are not the host's. */
+  private static final List<Path> TEMPORARY = List.of(Path.of("/tmp"), Path.of("/var/tmp"));
 
   /** Returns the name of the container with this folder. */
   String name(Path folder) {
@@ -31,6 +34,33 @@ record EngineLine(Image image, HostUser user, boolean rootless, String worker, L
         && !rootless
         && !user.isRoot()
         && !isMountedByUser(Path.of("/etc/passwd"));
+  }
+
+  /**
+   * Returns the folders that must exist before the container starts: its temporary ones, and the
+   * parents of the mount points in them. The user could not delete folders that the engine creates.
+   */
+  List<Path> temporaryFolders(Path folder, Mounts mounts) {
+    return privateTemporaries(mounts)
+        .flatMap(
+            temporary ->
+                Stream.concat(
+                    Stream.of(temporary),
+                    Stream.concat(mounts.paths().stream(), targetsOfUser())
+                        .filter(target -> target.startsWith(temporary))
+                        .map(target -> target.resolveSibling(""))))
+        .map(inside -> onHost(folder, inside))
+        .toList();
+  }
+
+  /** Apptainer makes these itself, in its {@code --workdir}. */
+  private Stream<Path> privateTemporaries(Mounts mounts) {
+    return TEMPORARY.stream()
+        .filter(it -> !image.engine().usesFiles() && !mounts.covers(it) && !isMountedByUser(it));
+  }
+
+  private static Path onHost(Path folder, Path inside) {
+    return folder.resolve(Path.of("/").relativize(inside));
   }
 
   /** Returns the line for the container with this folder, with further options for the engine. */
@@ -50,6 +80,8 @@ record EngineLine(Image image, HostUser user, boolean rootless, String worker, L
             : runOptions(folder));
     words.add("--env=GLEANER_WORKER=" + worker);
     words.add("--env=" + ContainerProcesses.MARKER + "=" + name(folder));
+    privateTemporaries(mounts)
+        .forEach(it -> words.add(bind(onHost(folder, it).toString(), it.toString())));
     for (Path path : mounts.paths()) {
       if (!isMountedByUser(path)) {
         String name = RawPath.name(path).text();
@@ -73,6 +105,8 @@ record EngineLine(Image image, HostUser user, boolean rootless, String worker, L
                 "run",
                 "--rm",
                 "--interactive",
+                // Otherwise a result that is written outside the mounts would vanish in silence.
+                "--read-only",
                 "--init=false",
                 "--no-healthcheck",
                 "--log-driver=none",
@@ -120,8 +154,12 @@ record EngineLine(Image image, HostUser user, boolean rootless, String worker, L
 
   /** The user's own mount wins, because it may be read-only or have another source. */
   private boolean isMountedByUser(Path path) {
+    return targetsOfUser().anyMatch(path::startsWith);
+  }
+
+  private Stream<Path> targetsOfUser() {
     return extra.stream()
         .flatMap(word -> MOUNT_TARGET.matcher(word).results())
-        .anyMatch(target -> path.startsWith(target.group(1)));
+        .map(target -> Path.of(target.group(1)).normalize());
   }
 }

@@ -21,15 +21,12 @@ final class Mounts {
       Pattern.compile(
           "/(etc|opt|run|var|home|usr|usr/local|(usr/(local/)?)?(s?bin|lib(32|64)?|share))?|/(proc|sys|dev(?!/shm))(/.*)?");
 
-  /** Such a path in a command means the image's file, even if the host has one too. */
   private static final Pattern OF_IMAGE =
       Pattern.compile("/(usr|s?bin|lib(32|64)?|etc|opt|run(?!/media)|var/(lib|run))(/.*)?");
 
   /** The engines' options cannot express these characters. */
   private static final Pattern AWKWARD = Pattern.compile("[,:\"\\\\$`\\p{Cntrl}]|\\s$");
 
-  private static final Pattern SEPARATORS = Pattern.compile("[\\s;|&()<>'\"`=,]+");
-  private static final int MAX_PATH_BYTES = 4096;
   private static final int MAX_ENTRIES_SEARCHED = 1000;
   private static final int MAX_LINKS = 40;
 
@@ -67,20 +64,29 @@ final class Mounts {
 
   /** Adds the files that a word or its parts may name, except those of the system. */
   void addMentioned(Bytes word) {
-    Stream.concat(Stream.of(word.latin1()), SEPARATORS.splitAsStream(word.latin1()))
-        .filter(it -> !it.isEmpty() && it.length() < MAX_PATH_BYTES && it.indexOf('\0') < 0)
+    Mentions.inWord(word).forEach(this::addUndeclared);
+  }
 
-        // A script's /tmp/name.$$ must stay private, because $$ is the same in all containers.
-        .filter(it -> !it.contains("$$"))
-        .distinct()
-        .forEach(it -> follow(RawPath.of(workingFolder, Bytes.latin1(it)), /* declared= */ false));
+  /** Adds the files that a word of the command mentions, and those that its scripts mention. */
+  void addWithScripts(Bytes word) {
+    addMentioned(word);
+    Mentions.inScripts(word, workingFolder).forEach(this::addUndeclared);
+  }
+
+  /** Returns whether a path in a command means the image's file, even if the host has one too. */
+  static boolean belongsToImage(Path path) {
+    return matches(OF_IMAGE, path);
+  }
+
+  private void addUndeclared(Bytes name) {
+    follow(RawPath.of(workingFolder, name), /* declared= */ false);
   }
 
   private void follow(Path start, boolean declared) {
     Path next = start;
     for (int links = 0; next != null && links < MAX_LINKS; links++) {
       Path path = next.normalize();
-      if (!declared && !covers(path) && matches(OF_IMAGE, path)) {
+      if (!declared && !covers(path) && belongsToImage(path)) {
         return;
       }
       Path folder = Files.isDirectory(path) ? path : path.getParent();

@@ -19,11 +19,21 @@ final class StartScript {
   private static final String BODY = PackagedFile.text(StartScript.class, "start.sh");
   private static final long TICK_MILLIS = 50;
 
+  /** The engine's own threads have used some of the process ids below this one. */
+  private static final int FIRST_PID = 30;
+
+  /**
+   * Limits the ids that are skipped. The slots of SSH hosts are 1,000 apart, so this remainder
+   * leaves 63 ids between one host and the next.
+   */
+  private static final int PIDS = 937;
+
   private StartScript() {}
 
   /** Returns the script for a command. Of two variables with one name, the later counts. */
   static Bytes of(
       Path folder,
+      int slot,
       HandlerSettings settings,
       String umask,
       List<Bytes> words,
@@ -31,6 +41,7 @@ final class StartScript {
     WarnSignal warning = settings.warnSignal();
     List<String> lines = new ArrayList<>();
     lines.add("_folder=" + quote(RawPath.name(folder)));
+    lines.add("_pid=" + (FIRST_PID + (slot - 1) % PIDS));
     lines.add("_linger=" + settings.linger().toMillis() / TICK_MILLIS);
     lines.add("_grace=" + settings.grace().toMillis() / TICK_MILLIS);
     lines.add("_warning=" + (warning == null ? "" : warning.name()));

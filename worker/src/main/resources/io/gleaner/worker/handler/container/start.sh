@@ -3,6 +3,7 @@
 #
 #   _folder           the folder that the container shares with Container.java
 #   _command          a function that executes the command
+#   _pid              the process id that the command is to get
 #   _linger, _grace   the values of --linger and --grace
 #   _warning, _lead   the two parts of --warn-signal
 # shellcheck shell=sh disable=SC2154
@@ -26,6 +27,9 @@ _await_others() {
     if sleep 0.05; then _ticks=$((_ticks - 1)); else sleep 1; _ticks=$((_ticks - 20)); fi
   done
 }
+
+# Each container counts its process ids from 1, so a name such as sorted.$$ would be the same in all of them.
+while : & wait; [ $! -lt $((_pid - 1)) ]; do :; done
 
 : >"$_folder/started"
 while [ -e "$_folder/../paused" ] && [ -e "$_folder/allowed" ]; do sleep 1; done

@@ -52,6 +52,17 @@ class MountsTest {
   }
 
   @Test
+  void thePathsInAScriptCountButNotThoseInItsCommentsOrInData() throws IOException {
+    Files.writeString(
+        root.resolve("work/job"),
+        "#!/bin/sh\n# Reads ../a/old\nout=%s/b/new; mkdir -p $out\n".formatted(root));
+    Files.writeString(root.resolve("work/list.txt"), "../a/file");
+    mounts.addWithScripts(Bytes.utf8("./job list.txt"));
+
+    assertMounted("b", "work");
+  }
+
+  @Test
   void theImageKeepsItsSystem() {
     mounts.addMentioned(
         Bytes.utf8("/usr/bin/env / /etc/passwd >/dev/null /no/such/file /tmp/a.$$"));

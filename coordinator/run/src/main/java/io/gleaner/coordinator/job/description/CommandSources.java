@@ -7,6 +7,7 @@ import io.gleaner.coordinator.input.ItemDigest;
 import io.gleaner.item.Bytes;
 import io.gleaner.process.CallerEnvironment;
 import io.gleaner.process.Executables;
+import io.gleaner.process.Scripts;
 import io.gleaner.settings.HandlerSettings;
 import io.gleaner.settings.JobSettings;
 import io.gleaner.settings.PythonHandler;
@@ -49,9 +50,6 @@ public final class CommandSources {
   private static final long MAX_BYTES_READ = 256L << 20;
 
   private static final Pattern WORD_SEPARATORS = Pattern.compile("[\\s;|&()<>'\"`]+");
-  private static final Pattern SCRIPT_NAME =
-      Pattern.compile(
-          "(?i).*\\.(sh|bash|zsh|py|r|pl|rb|js|mjs|ts|jl|lua|tcl|php|awk|sed|jq|sql|m|jar|java|ipynb)");
   private static final Pattern GENERATED = Pattern.compile("(.*/)?(__pycache__|\\.git)(/.*)?");
 
   private static WeakReference<@Nullable JobDescription> listedFor = new WeakReference<>(null);
@@ -104,7 +102,7 @@ public final class CommandSources {
     if (!handler.usesContainer() && !words.isEmpty() && words.get(0).matches("[\\w.+-]+")) {
       // Of the programs on the PATH, only scripts are likely to be the user's own.
       Executables.onPath(words.get(0), env)
-          .filter(CommandSources::hasInterpreterLine)
+          .filter(Scripts::hasInterpreterLine)
           .ifPresent(script -> add(script.toString(), sources));
     }
     PythonHandler.sourceOfHandler(handler.handler()).ifPresent(path -> add(path, sources));
@@ -146,22 +144,12 @@ public final class CommandSources {
   private static void addIfScript(String word, Map<String, String> sources) {
     try {
       Path file = Path.of(word);
-      if (Files.isRegularFile(file)
-          && (SCRIPT_NAME.matcher(word).matches()
-              || hasInterpreterLine(file)
-              || (word.contains("/") && Files.isExecutable(file)))) {
+      if (Scripts.isScript(file)
+          || (word.contains("/") && Files.isRegularFile(file) && Files.isExecutable(file))) {
         add(word, sources);
       }
     } catch (InvalidPathException e) {
       // The word names no file.
-    }
-  }
-
-  private static boolean hasInterpreterLine(Path file) {
-    try (InputStream in = Files.newInputStream(file)) {
-      return in.read() == '#' && in.read() == '!';
-    } catch (IOException e) {
-      return false;
     }
   }
 
