@@ -170,7 +170,8 @@ while wait "$worker"; code=$?; kill -0 "$worker" 2>/dev/null; do :; done 2>/dev/
 worker=
 [[ -z $watcher ]] || kill -KILL "$watcher" 2>/dev/null
 # The report frees the worker's items, and Slurm may then kill its guard, so containers must be gone first (see ContainerControl).
-if [[ -f $temporary/containers/control && -O $temporary && ! -L $temporary ]]; then
-  /bin/sh "$temporary/containers/control" REMOVE </dev/null &>/dev/null
-fi
+while [[ -f $temporary/containers/control && -O $temporary && ! -L $temporary ]] &&
+  ! /bin/sh "$temporary/containers/control" REMOVE </dev/null &>/dev/null; do
+  sleep 1
+done
 finish "$code"

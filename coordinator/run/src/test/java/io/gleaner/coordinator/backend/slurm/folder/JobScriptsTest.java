@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.gleaner.config.Endpoints;
+import io.gleaner.config.FolderRemoval;
 import io.gleaner.config.JobName;
 import io.gleaner.config.StateFolder;
 import io.gleaner.coordinator.backend.OpenJob;
@@ -19,6 +20,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.UUID;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -117,13 +119,42 @@ class JobScriptsTest {
     assertThat(output(script)).isEqualTo("works");
   }
 
+  @Test
+  void theExitIsReportedOnlyAfterTheContainersAreGone() throws IOException {
+    String worker = UUID.randomUUID().toString();
+    Path temporary = Path.of("/tmp/gleaner-" + worker);
+    try {
+      Files.writeString(
+          Files.createDirectories(temporary.resolve("containers")).resolve("control"),
+          "[ -e '%s/removed' ]".formatted(cluster));
+      Process script =
+          startWorker(
+              worker,
+              "bin/java",
+              Map.of("squeue", "true", "sleep", "touch \"$cluster/waits\"", "java", "true"));
+      await().until(() -> Files.exists(cluster.resolve("waits")));
+      assertThat(folder.report(worker).exitCode()).isEmpty();
+
+      Files.createFile(cluster.resolve("removed"));
+      assertThat(output(script)).isEmpty();
+      assertThat(folder.report(worker).exitCode()).hasValue(0);
+    } finally {
+      FolderRemoval.delete(temporary);
+    }
+  }
+
   private Process startWorker(String java, Map<String, String> programs) throws IOException {
+    return startWorker("w", java, programs);
+  }
+
+  private Process startWorker(String worker, String java, Map<String, String> programs)
+      throws IOException {
     folder.writeWorker(
-        "w",
+        worker,
         new WorkerRequest(new WorkerPlan(new SlotRange(0, 1, 4), null), 0),
         cluster,
         List.of(cluster.resolve(java).toString()));
-    return start(programs, folder.scriptCall("w"));
+    return start(programs, folder.scriptCall(worker));
   }
 
   private Process start(Map<String, String> programs, List<String> call) throws IOException {
