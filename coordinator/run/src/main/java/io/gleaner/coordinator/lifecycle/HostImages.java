@@ -7,6 +7,7 @@ import io.gleaner.coordinator.job.session.ResultSources;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.process.ThisHost;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -33,6 +34,25 @@ final class HostImages implements Consumer<String> {
   @Override
   public void accept(String message) {
     ImageReport.parse(message).ifPresentOrElse(this::compare, () -> notices.accept(message));
+  }
+
+  /**
+   * Tells the user of a Job that starts no worker which hosts' images could have changed unnoticed.
+   * A host whose image was the same as this machine's needs no mention, because that is compared.
+   */
+  void reportUncompared() {
+    String prefix = CommandSources.IMAGE + image + " on ";
+    Set<String> here = earlier.get(CommandSources.IMAGE + image);
+    List<String> hosts =
+        earlier.entrySet().stream()
+            .filter(it -> it.getKey().startsWith(prefix) && !it.getValue().equals(here))
+            .map(it -> it.getKey().substring(prefix.length()))
+            .toList();
+    if (!hosts.isEmpty() && !image.contains("@sha256:")) {
+      notices.accept(
+          "no worker had to start, so Gleaner cannot tell whether the image %s has changed on %s%s since the results were made. An image that is named by its digest cannot change."
+              .formatted(image, hosts.get(0), hosts.size() > 1 ? " or the other hosts" : ""));
+    }
   }
 
   private synchronized void compare(ImageReport report) {

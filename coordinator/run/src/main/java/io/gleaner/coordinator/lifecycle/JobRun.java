@@ -224,6 +224,7 @@ public final class JobRun implements AutoCloseable {
       return work(owner, backend);
     }
     compareInput(owner);
+    pipeline.reportUncomparedImage(owner::notice);
     if (home.isApplied()) {
       JobSummary end = pipeline.awaitWorkers(backend, owner);
       Collector.showNow(session(), results());

@@ -134,6 +134,13 @@ final class RunPipeline {
     image = handler.values().getOrNull(JobSettings.CONTAINER);
   }
 
+  /** Says which hosts' images a run without workers cannot compare. */
+  void reportUncomparedImage(Consumer<String> notices) {
+    if (image != null) {
+      new HostImages(image, files(), notices).reportUncompared();
+    }
+  }
+
   /** Makes {@link #execute} keep a backlog, if workers with these settings use one. */
   void sizeItemsBy(HandlerSettings handler) {
     needs = Optional.of(handler).filter(HandlerSettings::usesBacklog).map(HandlerSettings::needs);

@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -44,6 +45,19 @@ class HostImagesTest {
   }
 
   @Test
+  void aRunWithoutWorkersSaysThatItCannotCompareTheHostsImages() {
+    assertThat(runWithoutWorkers()).isEmpty();
+    assertThat(run(report("lab1", "aa"))).isEmpty();
+    assertThat(runWithoutWorkers())
+        .singleElement()
+        .asString()
+        .contains("cannot tell whether the image tools:1 has changed on lab1 since");
+
+    ResultSources.add(files(), Map.of("the image tools:1", Set.of("aa")));
+    assertThat(runWithoutWorkers()).isEmpty();
+  }
+
+  @Test
   void whatAnItemPrintsIsNoReport() {
     String line = "[item 1] " + report("lab1", "aa");
 
@@ -57,6 +71,12 @@ class HostImagesTest {
   private List<String> run(String... lines) {
     List<String> notices = new ArrayList<>();
     List.of(lines).forEach(new HostImages("tools:1", files(), notices::add));
+    return notices;
+  }
+
+  private List<String> runWithoutWorkers() {
+    List<String> notices = new ArrayList<>();
+    new HostImages("tools:1", files(), notices::add).reportUncompared();
     return notices;
   }
 
