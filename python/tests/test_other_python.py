@@ -73,6 +73,11 @@ def test_a_missing_interpreter_is_explained(chosen: list[str], folder: Path, mon
     assert ended.stderr.startswith("there is no") and "software=" in ended.stderr
 
 
+def test_a_wrong_local_interpreter_is_explained() -> None:
+    with pytest.raises(gleaner.GleanerError, match=r"/no/python does not exist.*software="):
+        list(gleaner.map(abs, [1], python="/no/python"))
+
+
 def test_the_programs_advice_names_the_options_of_this_package() -> None:
     error = _program.error(["Use --software DIR, --container-arg or --container-workdir."], 2)
     assert str(error) == "Use software=, container_args= or --container-workdir."

@@ -2,6 +2,7 @@ package io.gleaner.worker.cli;
 
 import io.gleaner.config.Endpoints;
 import io.gleaner.failure.ExitCode;
+import io.gleaner.failure.GleanerException;
 import io.gleaner.item.Bytes;
 import io.gleaner.item.TerminalText;
 import io.gleaner.resources.ControlGroups;
@@ -77,6 +78,18 @@ public interface HandlerChoice {
             .open(worker, guard, err, streams, outputs);
   }
 
+  private static Bytes findStreamProgram(Bytes name, HandlerSettings settings) {
+    try {
+      return ProgramSearch.find(name, Environment.ofThisProcess());
+    } catch (GleanerException e) {
+      throw settings.isPython() && !settings.hasSoftware()
+          ? GleanerException.configuration(
+              e.getMessage()
+                  + ". Name another interpreter, or use --software DIR to bring a conda or virtual environment along.")
+          : e;
+    }
+  }
+
   private static HandlerChoice ofProgram(
       HandlerSettings settings,
       List<Bytes> command,
@@ -87,10 +100,7 @@ public interface HandlerChoice {
       List<Bytes> words =
           CommandLine.ofStream(
               command, settings.style(), Environment.ofThisProcess().toMap(), imageShell);
-      Bytes file =
-          containers != null
-              ? words.get(0)
-              : ProgramSearch.find(words.get(0), Environment.ofThisProcess());
+      Bytes file = containers != null ? words.get(0) : findStreamProgram(words.get(0), settings);
       return (worker, guard, err, streams, outputs) ->
           new StreamHandler(
               StreamProgram.of(file, words, settings),
