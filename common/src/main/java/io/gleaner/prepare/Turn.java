@@ -59,7 +59,7 @@ final class Turn implements AutoCloseable {
         } else if (!told && now - began > NOTICE_DELAY.toNanos()) {
           told = true;
           progress.accept(
-              "waiting for a process on %s, which is preparing the same."
+              "waiting for a process on %s, which is already preparing this image or software."
                   .formatted(owner[owner.length - 1]));
         }
       } catch (IOException e) {

@@ -476,7 +476,7 @@ public final class JobSettings {
                   folder -> !folder.isEmpty() && folder.indexOf('\0') < 0,
                   "must name a folder. If it was given as a variable, that variable is empty.")
               .help(
-                  "Run commands with this conda environment, virtual environment or other folder, whose bin leads their PATH. It is copied once to each SSH host that does not see it. A script named prepare in any other folder runs once on each host."));
+                  "Run commands with this conda environment, virtual environment or other folder. DIR/bin comes first on their PATH. DIR is copied once to each SSH host that does not see it. If it is not an environment and has a script named prepare, that script runs once on each host."));
 
   public static final Setting<List<String>> SEND =
       declare(

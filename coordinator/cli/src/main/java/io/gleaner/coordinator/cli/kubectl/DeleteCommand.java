@@ -61,7 +61,7 @@ public final class DeleteCommand extends CommonOptions implements Callable<Integ
   @Option(
       names = "--force",
       description =
-          "Delete a Job started by run or fill even if it still has registered workers, or belongs to a silent run on another node.")
+          "Delete a Job started by run or fill even if it still has registered workers, or its run on another node has stopped responding.")
   private boolean force;
 
   @Option(names = "--keep-client-files", hidden = true)

@@ -23,12 +23,16 @@ public record HostPlatform(String name, String library) {
     return name.equals(JavaRuntime.platform());
   }
 
+  /** Returns why a program of this machine cannot run on the host, as the end of a sentence. */
+  public Optional<String> obstacleTo(GlibcRequirement glibc) {
+    return isLikeThisMachine()
+        ? glibc.unmetBy(library)
+        : Optional.of("is for %s, not %s".formatted(JavaRuntime.platform(), name));
+  }
+
   /** Throws a configuration error if an environment of this machine cannot run on the host. */
   void requireLikeThisMachine(GlibcRequirement glibc) {
-    Optional<String> obstacle =
-        isLikeThisMachine()
-            ? glibc.unmetBy(library)
-            : Optional.of("is for %s, not %s".formatted(JavaRuntime.platform(), name));
+    Optional<String> obstacle = obstacleTo(glibc);
     if (obstacle.isPresent()) {
       throw Preparation.failure(
           "the environment %s. Give --software a folder whose prepare script installs the packages on each host (see docs/guides/software.md)"

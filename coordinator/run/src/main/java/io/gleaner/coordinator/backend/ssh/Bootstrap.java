@@ -9,6 +9,7 @@ import io.gleaner.coordinator.backend.bundle.Bundle;
 import io.gleaner.coordinator.backend.bundle.GlibcRequirement;
 import io.gleaner.coordinator.backend.bundle.JavaRuntime;
 import io.gleaner.coordinator.backend.bundle.ProgramBundle;
+import io.gleaner.coordinator.backend.shipment.HostPlatform;
 import io.gleaner.coordinator.backend.ssh.HostFailure.Kind;
 import io.gleaner.resources.ItemResources;
 import java.io.IOException;
@@ -117,19 +118,15 @@ final class Bootstrap {
 
   /** Names the runtime for a host, given its system, architecture and C library. */
   private String offerRuntime(String host) throws HostFailure {
-    String[] words = host.split(" ", 3);
-    String platform = JavaRuntime.platform(words[0], words[1]);
-    Optional<String> obstacle =
-        platform.equals(JavaRuntime.platform())
-            ? GlibcRequirement.ofThisJava().unmetBy(words[2])
-            : Optional.of("is for %s, not %s".formatted(JavaRuntime.platform(), platform));
+    HostPlatform platform = HostPlatform.parse(host);
+    Optional<String> obstacle = platform.obstacleTo(GlibcRequirement.ofThisJava());
     if (obstacle.isPresent()) {
       throw new HostFailure(
           Kind.UNFIT,
-          "it has no Java %1$s or newer, and this machine's %2$s. Install Java there (the package openjdk-%1$s-jre-headless, java-%1$s-openjdk-headless or openjdk%1$s-jre-headless), or load it with --setup"
+          "it has no Java %1$s or newer, and the Java of this machine %2$s. Install Java there (the package openjdk-%1$s-jre-headless, java-%1$s-openjdk-headless or openjdk%1$s-jre-headless), or load it with --setup"
               .formatted(terms.minJava(), obstacle.get()));
     }
-    return "java-" + platform + "-" + runtime.files().hash();
+    return "java-" + platform.name() + "-" + runtime.files().hash();
   }
 
   /** Uploads a bundle, or tells the host to look again whether another has installed it. */

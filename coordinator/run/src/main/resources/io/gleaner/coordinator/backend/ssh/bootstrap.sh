@@ -225,7 +225,7 @@ keep_agent() {
 # Exits with the agent's exit code $1, unless the reason is that the copied Java does not run here.
 agent_failed() {
   [ -z "$_runtime" ] || _problem=$("$_java" -Xshare:off -version 2>&1 </dev/null) ||
-    fail "it has no Java $_min_java or newer, and this machine's does not run there ($(echo "$_problem" | tail -n 1)). Install Java there, or load it with --setup"
+    fail "it has no Java $_min_java or newer, and the Java of this machine does not run there ($(echo "$_problem" | tail -n 1)). Install Java there, or load it with --setup"
   exit "$1"
 }
 

@@ -115,7 +115,7 @@ public final class ProgramDelivery {
         .unmetBy(image.libc())
         .map(
             reason ->
-                "%s has no Java %s or newer, and this machine's %s. Use a newer image or one with Java, or run Gleaner with Eclipse Temurin."
+                "%s has no Java %s or newer, and the Java of this machine %s. Use a newer image or one with Java, or run Gleaner with Eclipse Temurin."
                     .formatted(subject, javaNeededBy(program), reason));
   }
 
