@@ -81,6 +81,9 @@ public final class Images {
    * the first trial that does not throw, or else throws a failure with each engine's words.
    */
   public <T> T firstThatWorks(Function<Image, T> trial) {
+    if (isFile(name) && fromRun.isEmpty() && !Files.exists(Path.of(name))) {
+      throw Preparation.failure("the image file %s does not exist".formatted(name));
+    }
     List<Engine> engines = installed();
     if (engines.isEmpty()) {
       throw Preparation.failure(whyNoEngine());

@@ -28,6 +28,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 @Timeout(value = 8, unit = TimeUnit.MINUTES)
 class ContainerContractE2E {
   private static final Path RIG = Path.of("/var/tmp/gleaner-engines");
+  private static final String WORK = "/srv/gleaner-engines";
   private static final String FORGET_IMAGE =
       "; [[ $engine == apptainer ]] || $engine rmi ${options[1]} >&2";
   private static String program = "";
@@ -280,12 +281,23 @@ verdict
             site,
 """
 run -- samtools ::: 1 || echo "exit $?"
+run -- ./typo ::: 1 || echo "exit $?"
+printf '#!/bin/bash -e\\necho' >job && chmod +x job
+run -- ./job ::: 1 || echo "exit $?"
+printf '#!/bin/sh\\r\\necho' >job
+run -- ./job ::: 1 || echo "exit $?"
 options[1]=127.0.0.1:35000/absent
 run -- echo ::: 1 || echo "exit $?"
 """);
 
-    assertThat(out).as(errors).containsExactly("exit 2", "exit 2");
-    assertThat(errors).contains("there is no command samtools in the image", "manifest unknown");
+    assertThat(out).as(errors).hasSize(5).containsOnly("exit 2");
+    assertThat(errors)
+        .contains(
+            "there is no command samtools in the image",
+            "the command ./typo does not exist",
+            "the script ./job needs /bin/bash, which is not in the image",
+            "the script ./job has Windows line endings",
+            "manifest unknown");
   }
 
   @ParameterizedTest
@@ -355,6 +367,24 @@ run --max-attempts 1 -- 'mkdir /results-$GLEANER_INDEX; : {}; test -d /results-*
 
   @ParameterizedTest
   @EnumSource(names = {"DOCKER", "PODMAN", "APPTAINER"})
+  void computedPathsInVarTmpAndInAProjectInTmpAreKept(Site site) throws IOException {
+    List<String> out =
+        sh(
+            site,
+"""
+project=$(mktemp -d -p /tmp) data=$(mktemp -d -p /var/tmp)
+mkdir "$project/work" && cd "$project/work"
+printf '%s/results\\n' "$project" "$data" >places
+run -- 'while read -r it; do mkdir -p "$it" && echo {} >"$it"/file; done <places' ::: kept
+cat "$project/results/file" "$data/results/file"
+rm -r "$project" "$data"
+""");
+
+    assertThat(out).as(errors).containsExactly("kept", "kept");
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"DOCKER", "PODMAN", "APPTAINER"})
   void temporaryFilesDoNotCollideAndAreRemoved(Site site) throws IOException {
     List<String> out =
         sh(
@@ -381,8 +411,7 @@ find /tmp -maxdepth 1 -name 'private.*'
   }
 
   private static String newFolder() {
-    return Command.output(List.of(Rigs.ENGINES, "user", "mktemp", "-d", "-p", RIG + "/home"))
-        .strip();
+    return Command.output(List.of(Rigs.ENGINES, "user", "mktemp", "-d", "-p", WORK)).strip();
   }
 
   /** Runs a script after functions.sh. Returns its output, and keeps its standard error. */

@@ -29,12 +29,20 @@ public final class ContainerTrial {
   private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
   /**
-   * Prints the best shell and whether the program exists, and waits until it has been looked at.
+   * Prints the best shell, and then what keeps the program from starting, if anything does. It
+   * waits until it has been looked at.
    */
   private static final String SCRIPT =
       """
     command -v bash || echo /bin/sh
-    command -v "$0" >/dev/null || echo missing
+    if ! file=$(command -v "$0"); then
+      echo missing
+    elif [ -f "$file" ] && [ -r "$file" ] && read -r line <"$file"; then
+      case $line in
+        '#!'*"$(printf '\\r')") echo crlf ;;
+        '#!'*) set -- "$1" ${line#??} && [ -x "${2:-/}" ] || echo "needs $2" ;;
+      esac
+    fi
     while [ -e "$1/started" ]; do sleep 0.02 || sleep 1; done
     """;
 
@@ -105,10 +113,15 @@ public final class ContainerTrial {
     }
     // The image's own scripts may have printed something first.
     String last = answer.get(answer.size() - 1);
+    GleanerException.refuseIf(last.equals("missing"), missingProgram(name));
     GleanerException.refuseIf(
-        last.equals("missing"),
-        "there is no command %s in the image %s. The image's entry point is not run: if it sets up the PATH, put it before the command."
-            .formatted(program.text(), name));
+        last.equals("crlf"),
+        "the script %s has Windows line endings. Convert it with dos2unix."
+            .formatted(program.text()));
+    GleanerException.refuseIf(
+        last.startsWith("needs "),
+        "the script %s %s, which is not in the image %s. Change its first line, or use another image."
+            .formatted(program.text(), last, name));
     if (!visible
         && (settings.resources().memoryBytes() > 0
             || settings.resources().varies(ItemResources.Resource.MEMORY))) {
@@ -118,6 +131,20 @@ public final class ContainerTrial {
     }
     err.println("gleaner: " + ImageReport.line(image));
     return new Containers(settings, command, engine, visible, last);
+  }
+
+  private String missingProgram(String image) {
+    String name = program.text();
+    if (name.contains("/") && !name.startsWith("/")) {
+      return "the command %s does not exist".formatted(name);
+    }
+    return "there is no command %s in the image %s. %s"
+        .formatted(
+            name,
+            image,
+            settings.isPython()
+                ? "Name the image's Python as the interpreter, or use an image that has one."
+                : "The image's entry point is not run: if it sets up the PATH, put it before the command.");
   }
 
   private Container create(Containers containers) {

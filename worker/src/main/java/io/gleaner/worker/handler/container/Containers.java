@@ -36,6 +36,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Containers {
   private static final AtomicLong NUMBERS = new AtomicLong();
+  private static final Path VAR_TMP = Path.of("/var/tmp");
 
   /** The variables that a command gets from the worker although --env does not name them. */
   private static final Pattern INHERITED =
@@ -168,9 +169,7 @@ public final class Containers {
     if (engine.needsPasswd()) {
       Files.writeString(folder.resolve("passwd"), user.passwd(home));
     }
-    for (Path needed : engine.temporaryFolders(folder, mounts)) {
-      Files.createDirectories(needed);
-    }
+    engine.createTmp(folder);
     Files.createFile(folder.resolve(Container.ALLOWED));
     List<String> options = new ArrayList<>(gpus.options());
     if (memoryBytes > 0) {
@@ -203,6 +202,10 @@ public final class Containers {
     Mounts mounts = new Mounts(workingFolder);
     mounts.add(workingFolder);
     mounts.add(host.control().workerFolder());
+    // Files there are meant to last. On macOS, it is behind a link and not shared with the engine.
+    if (Files.isDirectory(VAR_TMP) && VAR_TMP.toRealPath().equals(VAR_TMP)) {
+      mounts.add(VAR_TMP);
+    }
     words.forEach(mounts::addWithScripts);
     inherited.forEach(mounts::addMentioned);
     settings.send().files().stream()

@@ -3,6 +3,8 @@ package io.gleaner.worker.handler.container;
 import io.gleaner.container.Engine;
 import io.gleaner.container.Image;
 import io.gleaner.disk.RawPath;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,8 +22,7 @@ record EngineLine(Image image, HostUser user, boolean rootless, String worker, L
   private static final Pattern MOUNT_TARGET =
       Pattern.compile("(?::|target=|dst=|destination=|^--(?:tmpfs|volume|bind)=(?!.*:/))(/[^:,]*)");
 
-  /** These are private to each container, and the only writable folders that are not the host's. */
-  private static final List<Path> TEMPORARY = List.of(Path.of("/tmp"), Path.of("/var/tmp"));
+  private static final Path TMP = Path.of("/tmp");
 
   /** Returns the name of the container with this folder. */
   String name(Path folder) {
@@ -37,30 +38,35 @@ record EngineLine(Image image, HostUser user, boolean rootless, String worker, L
   }
 
   /**
-   * Returns the folders that must exist before the container starts: its temporary ones, and the
-   * parents of the mount points in them. The user could not delete folders that the engine creates.
+   * Creates the container's own /tmp, with the parents of the user's mount points in it. The user
+   * could not delete the folders that the engine would create there.
    */
-  List<Path> temporaryFolders(Path folder, Mounts mounts) {
-    return privateTemporaries(mounts)
-        .flatMap(
-            temporary ->
-                Stream.concat(
-                    Stream.of(temporary),
-                    Stream.concat(mounts.paths().stream(), targetsOfUser())
-                        .filter(target -> target.startsWith(temporary))
-                        .map(target -> target.resolveSibling(""))))
-        .map(inside -> onHost(folder, inside))
+  void createTmp(Path folder) throws IOException {
+    Path tmp = Files.createDirectories(ownTmp(folder));
+    for (Path target : targetsOfUser().filter(EngineLine::isBelowTmp).toList()) {
+      Files.createDirectories(tmp.resolve(TMP.relativize(target)).resolveSibling(""));
+    }
+  }
+
+  /** Apptainer uses this folder of its {@code --workdir}. */
+  private static Path ownTmp(Path folder) {
+    return folder.resolve("tmp");
+  }
+
+  private static boolean isBelowTmp(Path path) {
+    return path.startsWith(TMP) && !path.equals(TMP);
+  }
+
+  /**
+   * Returns what to mount. A project in /tmp comes whole, because a file beside its mounted folders
+   * would be written to the container's own /tmp, and be lost.
+   */
+  private List<Path> targets(Mounts mounts) {
+    return mounts.paths().stream()
+        .filter(path -> !isMountedByUser(path))
+        .map(path -> isBelowTmp(path) ? TMP.resolve(path.getName(1)) : path)
+        .distinct()
         .toList();
-  }
-
-  /** Apptainer makes these itself, in its {@code --workdir}. */
-  private Stream<Path> privateTemporaries(Mounts mounts) {
-    return TEMPORARY.stream()
-        .filter(it -> !image.engine().usesFiles() && !mounts.covers(it) && !isMountedByUser(it));
-  }
-
-  private static Path onHost(Path folder, Path inside) {
-    return folder.resolve(Path.of("/").relativize(inside));
   }
 
   /** Returns the line for the container with this folder, with further options for the engine. */
@@ -80,13 +86,12 @@ record EngineLine(Image image, HostUser user, boolean rootless, String worker, L
             : runOptions(folder));
     words.add("--env=GLEANER_WORKER=" + worker);
     words.add("--env=" + ContainerProcesses.MARKER + "=" + name(folder));
-    privateTemporaries(mounts)
-        .forEach(it -> words.add(bind(onHost(folder, it).toString(), it.toString())));
-    for (Path path : mounts.paths()) {
-      if (!isMountedByUser(path)) {
-        String name = RawPath.name(path).text();
-        words.add(apptainer ? "--bind=" + name : bind(name, name));
-      }
+    if (!apptainer && !mounts.covers(TMP) && !isMountedByUser(TMP)) {
+      words.add(bind(ownTmp(folder).toString(), TMP.toString()));
+    }
+    for (Path path : targets(mounts)) {
+      String name = RawPath.name(path).text();
+      words.add(apptainer ? "--bind=" + name : bind(name, name));
     }
     words.addAll(options);
     words.addAll(extra);
