@@ -51,9 +51,14 @@ public record Software(Path root, Kind kind) {
 
   /** Refuses a folder that cannot be the software of a run in the current folder. */
   public static void check(String folder) {
+    Path root = at(folder).root();
+    GleanerException.refuseIf(
+        root.endsWith("bin") && !Files.isDirectory(root.resolve("bin")),
+        "--software needs the folder that contains bin, such as %s, and not bin itself."
+            .formatted(root.getParent()));
     try {
       GleanerException.refuseIf(
-          Path.of("").toRealPath().startsWith(at(folder).root().toRealPath()),
+          Path.of("").toRealPath().startsWith(root.toRealPath()),
           "--software %s contains the current folder, so every input and output would count as software. Keep the software in a folder of its own."
               .formatted(folder));
     } catch (IOException e) {

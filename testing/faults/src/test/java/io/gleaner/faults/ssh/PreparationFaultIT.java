@@ -80,6 +80,15 @@ class PreparationFaultIT {
     assertThat(here.text("err")).contains("--software", "changed");
   }
 
+  @Test
+  void theFolderBinIsRefusedBecauseTheHostsProgramsWouldRunInstead() {
+    here.write("sw/bin/echo", "#!/bin/sh\n");
+
+    here.run(2, "--software sw/bin -- echo ::: 1");
+
+    assertThat(here.text("err")).contains("the folder that contains bin");
+  }
+
   private void prepareWith(String line) {
     here.write(
         "sw/prepare",

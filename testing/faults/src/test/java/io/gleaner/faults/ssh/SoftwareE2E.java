@@ -123,6 +123,19 @@ class SoftwareE2E {
   }
 
   @Test
+  void aHostThatIsStillWaitingForTheSoftwareIsNamedAtTheEnd() {
+    here.write("env/conda-meta/history", "");
+    here.write(
+        "env/bin/conda-pack",
+        "#!/bin/sh\ntouch '%s/packing'; exec tail -f /dev/null".formatted(folder));
+
+    here.run(
+        0, "--ssh host2,: --software env -- 'until [ -e {} ]; do sleep 0.2; done' ::: packing");
+
+    assertThat(here.text("err")).contains("host2 had not finished preparing");
+  }
+
+  @Test
   void nothingIsSentToAHostWithoutRoom() {
     here.sh("mkdir sw; truncate -s 8T sw/data");
 

@@ -256,6 +256,13 @@ final class HostPool implements WorkerPool {
           "%s had not answered when the Job ended, and ran no items."
               .formatted(String.join(", ", silent)));
     }
+    List<String> receiving =
+        hosts.stream().filter(HostWorkers::isReceiving).map(it -> it.host.name()).toList();
+    if (!receiving.isEmpty() && !launcher.usesInstalledPrograms()) {
+      notices.accept(
+          "%s had not finished preparing when the Job ended, and ran no items. To prepare a host for later runs, run one item on it alone."
+              .formatted(String.join(", ", receiving)));
+    }
   }
 
   private void abandonSilentHosts() {

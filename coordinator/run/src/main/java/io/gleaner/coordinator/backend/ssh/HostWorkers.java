@@ -113,6 +113,11 @@ final class HostWorkers {
     }
   }
 
+  /** Returns whether the host has answered, but has yet to receive what its workers need. */
+  boolean isReceiving() {
+    return current == null && connector.hasAnswered() && state() instanceof HostConnector.Starting;
+  }
+
   /** Returns how many slots the host should have. */
   int slots() {
     return slots;
@@ -268,8 +273,10 @@ final class HostWorkers {
 
   private String explain(String error, HostConnection connection) {
     String reason = error.isEmpty() ? "its worker cannot start" : error;
+    if (reason.contains("--software") || reason.contains("software=")) {
+      return reason;
+    }
     if (launcher.usesInstalledPrograms()
-        && !reason.contains("software")
         && reason.matches(".*(there is no command|in its first line|/bin/\\S+ does not exist).*")) {
       return reason.replaceFirst("\\.$", "")
           + ". --software DIR brings a conda or virtual environment along";
