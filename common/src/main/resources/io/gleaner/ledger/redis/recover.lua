@@ -37,7 +37,7 @@ if Job.runId ~= Request.runId then
       lease.expiresAt = lease.expiresAt + Clock.now - restartedAt
       Leases.put(Keys.LEASES, index, lease)
     else
-      local reason = alone and 'the previous run was killed' or 'its lease ended while Redis was down'
+      local reason = alone and 'the previous run was killed' or 'its lease ended while the run or Redis was down'
       DroppedWork.add(index, lease, lastUsed, reason)
       Restarts.drop(index, lease, alone)
       redis.call('HDEL', Keys.LEASES, index)

@@ -55,7 +55,10 @@ public final class SpecDifference {
 
   private static String describe(String name, Map<String, String> before, Map<String, String> now) {
     return "%s was %s and is now %s"
-        .formatted(name, before.getOrDefault(name, "not set"), now.getOrDefault(name, "not set"));
+        .formatted(
+            name.equals("style") ? "the way to run the command" : name,
+            before.getOrDefault(name, "not set"),
+            now.getOrDefault(name, "not set"));
   }
 
   private static void check(
