@@ -167,6 +167,15 @@ final class AllocationRules {
     }
   }
 
+  /**
+   * Returns true while a worker that has yet to succeed delays the commit of a failure. It must
+   * claim nothing then, or a bad host would fail dozens of items before the ledger could pause it.
+   */
+  static boolean hidesFailure(WorkerDraft draft) {
+    return draft.workload.done() == 0
+        && draft.items.inStep(Step.ENDED).stream().anyMatch(item -> item.due != 0);
+  }
+
   /** Notes that the worker has been asked to stop. */
   static void stopAsked(WorkerDraft draft) {
     if (draft.lifetime.allocation() != null) {

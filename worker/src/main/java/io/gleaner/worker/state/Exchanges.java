@@ -40,7 +40,9 @@ final class Exchanges {
     }
     List<Commit> commits = commits(draft);
     List<Claim> claims = new ArrayList<>();
-    if (draft.working() && draft.due(draft.admission.claimsPausedUntil())) {
+    if (draft.working()
+        && draft.due(draft.admission.claimsPausedUntil())
+        && !AllocationRules.hidesFailure(draft)) {
       List<InFlightItem> waiting = inClaimOrder(draft);
       // Do not prefetch while claiming a suspect item, which may crash this worker.
       boolean suspect = !waiting.isEmpty() && waiting.get(0).suspect;

@@ -119,6 +119,33 @@ class AllocationRulesTest extends MachineCase {
   }
 
   @Test
+  void aWorkerWithoutASuccessClaimsNothingUntilItsFailureIsCommitted() {
+    begin(new AllocationLimits(NONE, NONE, true, false));
+    start(0);
+    end(0, Kind.FAILED, 1, 5);
+
+    advance(delivered(1, ++tag));
+    assertThat(sent(LedgerRequest.Exchange.class)).isEmpty();
+    passUntil(() -> sent(LedgerRequest.Exchange.class).findAny().isPresent());
+
+    assertThat(exchange().commits()).hasSize(1);
+    assertThat(exchange().claims()).hasSize(1);
+  }
+
+  @Test
+  void aWorkerThatHasSucceededGoesOnWhileAFailureWaits() {
+    begin(new AllocationLimits(NONE, NONE, true, false));
+    finish(0, 1_000);
+    start(1);
+    end(1, Kind.FAILED, 1, 5);
+
+    advance(delivered(2, ++tag));
+
+    assertThat(exchange().commits()).isEmpty();
+    assertThat(exchange().claims()).hasSize(1);
+  }
+
+  @Test
   void aCommandThatDiesJustBeforeItsWorkerIsSignalledIsReleased() {
     begin(new AllocationLimits(NONE, NONE, true, false));
     start(0);

@@ -31,6 +31,7 @@ class BadNodeE2E {
       assertThat(cluster.sh("sort -u bad").lines())
           .as("the first allocation on node1, and perhaps one for its trial")
           .hasSizeBetween(1, 2);
+      assertThat(cluster.lines("bad")).as("the attempts that node1 failed").hasSizeLessThan(20);
       assertThat(cluster.sh("cut -f2 log").lines()).isSubsetOf("Host", "node2", "node3");
     } finally {
       cluster.clear();
