@@ -74,7 +74,7 @@ def test_a_missing_interpreter_is_explained(chosen: list[str], folder: Path, mon
 
 
 def test_a_wrong_local_interpreter_is_explained() -> None:
-    with pytest.raises(gleaner.GleanerError, match=r"/no/python does not exist.*software="):
+    with pytest.raises(gleaner.GleanerError, match=r"no interpreter /no/python.*software="):
         list(gleaner.map(abs, [1], python="/no/python"))
 
 

@@ -16,6 +16,10 @@ public final class PythonHandler {
   /** The interpreter that is used if no command is given. */
   public static final String DEFAULT_INTERPRETER = "python3";
 
+  /** Follows an error about an interpreter that a machine lacks. */
+  public static final String MISSING_INTERPRETER_ADVICE =
+      "Name another interpreter, or use --software DIR to bring a conda or virtual environment along.";
+
   /** Precedes MODULE:FUNCTION, the value of {@code --python}. */
   static final String NAMED = "python:";
 

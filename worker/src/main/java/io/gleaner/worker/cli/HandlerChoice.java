@@ -8,6 +8,7 @@ import io.gleaner.item.TerminalText;
 import io.gleaner.resources.ControlGroups;
 import io.gleaner.settings.HandlerSettings;
 import io.gleaner.settings.OutputSettings;
+import io.gleaner.settings.PythonHandler;
 import io.gleaner.worker.handler.AttemptStreams;
 import io.gleaner.worker.handler.Handler;
 import io.gleaner.worker.handler.container.ContainerTrial;
@@ -84,8 +85,7 @@ public interface HandlerChoice {
     } catch (GleanerException e) {
       throw settings.isPython() && !settings.hasSoftware()
           ? GleanerException.configuration(
-              e.getMessage()
-                  + ". Name another interpreter, or use --software DIR to bring a conda or virtual environment along.")
+              e.getMessage() + ". " + PythonHandler.MISSING_INTERPRETER_ADVICE)
           : e;
     }
   }

@@ -6,6 +6,8 @@ import io.gleaner.placeholder.CommandWords;
 import io.gleaner.process.Executables;
 import io.gleaner.process.ImpliedShell;
 import io.gleaner.process.UserShell;
+import io.gleaner.settings.HandlerSettings;
+import io.gleaner.settings.PythonHandler;
 import io.gleaner.shell.ShellCall;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
@@ -83,7 +85,7 @@ final class CommandAdvice {
 
   /** Refuses a command whose program is missing, unless the program depends on the item. */
   static void requireProgram(
-      List<String> command, CommandWords words, boolean stream, Map<String, String> env) {
+      List<String> command, CommandWords words, HandlerSettings handler, Map<String, String> env) {
     int first = ImpliedShell.assignments(command, env);
     String program = command.get(first);
     if (words.style().shell()) {
@@ -92,12 +94,16 @@ final class CommandAdvice {
         return;
       }
       program = start.group(1);
-    } else if (!stream && !words.isConstant(first)) {
+    } else if (!handler.isStream() && !words.isConstant(first)) {
       return;
     }
     try {
       if (!Executables.exists(program, env)) {
-        throw GleanerException.configuration(missing(program));
+        throw GleanerException.configuration(
+            handler.isPython()
+                ? "There is no interpreter %s. %s"
+                    .formatted(program, PythonHandler.MISSING_INTERPRETER_ADVICE)
+                : missing(program));
       }
     } catch (InvalidPathException e) {
       // This locale has no such characters. The worker looks again, with the bytes as given.

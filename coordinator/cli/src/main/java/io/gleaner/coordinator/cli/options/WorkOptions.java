@@ -210,7 +210,7 @@ public final class WorkOptions extends HandlerOptions {
         && !settings().needsPreparation()
         && style().workdir() == null
         && !decodedCommand().isEmpty()) {
-      CommandAdvice.requireProgram(decodedCommand(), words(), settings().isStream(), env);
+      CommandAdvice.requireProgram(decodedCommand(), words(), settings(), env);
     }
   }
 
