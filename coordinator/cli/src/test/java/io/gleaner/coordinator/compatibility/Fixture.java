@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gleaner.coordinator.cli.GleanerMain;
 import io.gleaner.coordinator.cli.context.CliContext;
+import io.gleaner.item.Bytes;
+import io.gleaner.item.Fingerprint;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.File;
@@ -53,7 +55,12 @@ final class Fixture implements AutoCloseable {
     try (ZipInputStream zip = new ZipInputStream(Files.newInputStream(archive))) {
       for (ZipEntry entry = zip.getNextEntry(); entry != null; entry = zip.getNextEntry()) {
         String name =
-            entry.getName().replace(checkpointName(RECORDED_ROOT), checkpointName(root.toString()));
+            entry
+                .getName()
+                .replace(commandName(RECORDED_ROOT), commandName(root.toString()))
+                .replace(
+                    workName(RECORDED_ROOT, RECORDED_ROOT + "/work"),
+                    workName(root.toString(), System.getProperty("user.dir")));
         Path file = root.resolve(relocated(name));
         if (entry.isDirectory()) {
           Files.createDirectories(file);
@@ -81,9 +88,16 @@ final class Fixture implements AutoCloseable {
   }
 
   /** Release feed6a64 named a checkpoint after its command, which contains the root. */
-  private static String checkpointName(String root) {
+  private static String commandName(String root) {
     byte[] command = ("sh\0" + root + "/work/steps\0{}\0").getBytes(UTF_8);
     return Long.toHexString(UUID.nameUUIDFromBytes(command).getMostSignificantBits());
+  }
+
+  /** Since 0.3.0, a checkpoint's name ends in a fingerprint of its command and working folder. */
+  private static String workName(String root, String folder) {
+    long command = Fingerprint.of(Bytes.utf8(commandName(root)));
+    Path fromCheckpoints = Path.of(root, "work").relativize(Path.of(folder));
+    return Long.toHexString(Fingerprint.add(command, Bytes.utf8(fromCheckpoints.toString())));
   }
 
   private String relocated(String text) {
