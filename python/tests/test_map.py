@@ -156,7 +156,7 @@ def test_leaving_the_loop_stops_the_work(capfd: pytest.CaptureFixture[str]) -> N
         ({"retry_on": [OSError]}, "exception class"),
         ({"args": ["--results=x"]}, "cannot have --results"),
         ({"item_memory": "lots"}, "--item-memory"),
-        ({"python": "no-such-python"}, "no command no-such-python"),
+        ({"python": "no-such-python"}, "no interpreter no-such-python"),
     ],
 )
 def test_a_mistake_is_explained(options: dict[str, Any], message: str) -> None:
