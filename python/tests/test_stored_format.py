@@ -50,7 +50,7 @@ SCRIPT = """
     print(*[it.number if type(it) is Sample else "failed" for it in results])
 """
 
-each_release = pytest.mark.parametrize("release", ["018647d0", "feed6a64"])
+each_release = pytest.mark.parametrize("release", ["018647d0", "feed6a64", "88cdfe12"])
 
 
 def store_with(release: str, source: str, job: str) -> str:
