@@ -613,7 +613,7 @@ metadata:
 apiVersion: v1
 data:
   parallelism: "4"
-  worker-image: gleaner-worker:0.3.0
+  worker-image: gleaner-worker:0.4.0
 kind: ConfigMap
 metadata:
   labels:
@@ -728,7 +728,7 @@ spec:
               value: /run/secrets/gleaner/ledger
             - name: XDG_STATE_HOME
               value: /tmp/state
-            image: gleaner-coordinator:0.3.0
+            image: gleaner-coordinator:0.4.0
             imagePullPolicy: IfNotPresent
             name: run
             ports:

@@ -944,7 +944,7 @@ spec:
           value: /run/secrets/gleaner/ledger
         - name: XDG_STATE_HOME
           value: /tmp/state
-        image: gleaner-coordinator:0.3.0
+        image: gleaner-coordinator:0.4.0
         imagePullPolicy: IfNotPresent
         name: coordinator
         ports:
@@ -1071,7 +1071,7 @@ spec:
           value: /dev/termination-log
         - name: XDG_STATE_HOME
           value: /tmp/state
-        image: gleaner-worker:0.3.0
+        image: gleaner-worker:0.4.0
         imagePullPolicy: IfNotPresent
         name: worker
         ports:
