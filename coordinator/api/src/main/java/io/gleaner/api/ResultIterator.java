@@ -2,6 +2,7 @@ package io.gleaner.api;
 
 import io.gleaner.coordinator.concurrent.Background;
 import io.gleaner.coordinator.job.session.JobSession;
+import io.gleaner.coordinator.plan.ItemNumbering;
 import io.gleaner.coordinator.store.ResultCursor;
 import io.gleaner.coordinator.store.ResultLog;
 import io.gleaner.ledger.ItemResult;
@@ -130,11 +131,12 @@ final class ResultIterator implements Iterator<Result> {
 
   /** Reads the error output of failed items from the ledger, as the log does not keep it. */
   static Map<Long, String> errorOutput(JobSession session, ResultLog log, Set<Long> indexes) {
-    // After an update of the list, the log's indexes continue behind those of the earlier lists.
-    long first = log.earlier().count();
+    ItemNumbering numbering = log.numbering();
     return indexes.stream()
-        .filter(index -> index >= first)
-        .collect(Collectors.toMap(index -> index, index -> session.errorTail(index - first)));
+        .filter(numbering::isInLedger)
+        .collect(
+            Collectors.toMap(
+                index -> index, index -> session.errorTail(numbering.toLedger(index))));
   }
 
   private List<ItemResult> readAvailable(boolean finished) {

@@ -10,6 +10,7 @@ import io.gleaner.coordinator.input.Spool;
 import io.gleaner.coordinator.job.session.JobFiles;
 import io.gleaner.coordinator.job.session.JobSession;
 import io.gleaner.coordinator.job.session.PlanNote;
+import io.gleaner.coordinator.plan.ItemNumbering;
 import io.gleaner.coordinator.results.output.Results;
 import io.gleaner.coordinator.revision.NewList;
 import io.gleaner.coordinator.revision.PlanReport;
@@ -69,7 +70,9 @@ record Comparison(
 
   private ItemCursor openList() {
     if (session != null && input.isLeftOut()) {
-      if (refreshes() && results.log().earlier().count() == 0 && Spool.hasEnd(files.items())) {
+      if (refreshes()
+          && results.log().numbering().equals(ItemNumbering.SAME)
+          && Spool.hasEnd(files.items())) {
         session.tell("no list was given, so the list of the last run is used.");
         Spool stored = new Spool(files.items());
         return stored.bufferedItems().closing(stored::close);

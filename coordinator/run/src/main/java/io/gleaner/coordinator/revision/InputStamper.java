@@ -3,6 +3,7 @@ package io.gleaner.coordinator.revision;
 import io.gleaner.coordinator.job.session.JobFiles;
 import io.gleaner.coordinator.job.session.JobSession;
 import io.gleaner.coordinator.plan.FileState;
+import io.gleaner.coordinator.plan.ItemNumbering;
 import io.gleaner.coordinator.store.StampJournal;
 import io.gleaner.item.Bytes;
 import io.gleaner.item.Chunk;
@@ -26,7 +27,7 @@ public final class InputStamper implements Consumer<WorkItem> {
   private final StampJournal journal;
   private final Stamps stamps;
   private final FileSurvey survey;
-  private final long firstIndex;
+  private final ItemNumbering numbering;
 
   /** The items that have ended, may be running, or have been seen. */
   private final BitSet ignored;
@@ -36,7 +37,7 @@ public final class InputStamper implements Consumer<WorkItem> {
     this.session = session;
     this.work = work;
     this.journal = files.stamps();
-    this.firstIndex = files.earlier().count();
+    this.numbering = files.earlier().numbering();
     this.ignored = session.endedItems();
     // A worker of a killed run may go on with the inputs that were recorded then.
     session.read(ledger -> ledger.leasedItems(Integer.MAX_VALUE)).stream()
@@ -44,7 +45,8 @@ public final class InputStamper implements Consumer<WorkItem> {
         .forEach(item -> ignored.set(Math.toIntExact(item.index())));
     this.stamps =
         Stamps.read(
-            journal, index -> index >= firstIndex && !ignored.get((int) (index - firstIndex)));
+            journal,
+            index -> numbering.isInLedger(index) && !ignored.get((int) numbering.toLedger(index)));
     this.survey = new FileSurvey(work, List.of(stamps.ownFiles()));
   }
 
@@ -54,7 +56,7 @@ public final class InputStamper implements Consumer<WorkItem> {
       return;
     }
     ignored.set((int) item.index());
-    int index = Math.toIntExact(firstIndex + item.index());
+    int index = numbering.toLog(item.index());
     for (Bytes name : work.files().inputs(item)) {
       FileState.Input input = survey.input(name);
       long version = input.version().orElse(MISSING);

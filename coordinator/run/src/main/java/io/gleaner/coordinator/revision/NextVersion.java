@@ -6,6 +6,7 @@ import io.gleaner.coordinator.job.session.JobFiles;
 import io.gleaner.coordinator.job.session.PlanNote;
 import io.gleaner.coordinator.plan.Decision;
 import io.gleaner.coordinator.plan.FingerprintIndex;
+import io.gleaner.coordinator.plan.ItemNumbering;
 import io.gleaner.coordinator.plan.LongColumn;
 import io.gleaner.coordinator.plan.Plan;
 import io.gleaner.coordinator.plan.Policy;
@@ -97,7 +98,7 @@ public final class NextVersion {
             while (all.hasNext()) {
               WorkItem item = all.next();
               if (!plan.at((int) item.index()).keeps()) {
-                guard(item, results.count() + spool.count());
+                guard(item, results.numbering().toLog(spool.count()));
                 return new WorkItem(spool.count(), item.body());
               }
             }
@@ -222,8 +223,8 @@ public final class NextVersion {
     LogFolder past = draft.pastLogs();
     LogCarrier logs =
         new LogCarrier(index -> rewritten != null && index < rewritten.listed() ? listed : past);
-    long first = revision.log.earlier().count();
+    ItemNumbering numbering = revision.log.numbering();
     logs.carry(revision.files.pastLogs(), index -> moves.get((int) index) - 1);
-    logs.carry(revision.files.logs(), index -> moves.get((int) (first + index)) - 1);
+    logs.carry(revision.files.logs(), index -> moves.get(numbering.toLog(index)) - 1);
   }
 }

@@ -106,7 +106,7 @@ final class RecordTable extends AbstractList<ItemRecord> {
     large.set(size(), result.large().isThere());
     // An item that the current ledger does not have has no number.
     long position =
-        index < log.earlier().count() ? Integer.MAX_VALUE : index - log.earlier().count();
+        log.numbering().isInLedger(index) ? log.numbering().toLedger(index) : Integer.MAX_VALUE;
     identities.add(work.identify(new WorkItem(position, result.item()), output));
   }
 

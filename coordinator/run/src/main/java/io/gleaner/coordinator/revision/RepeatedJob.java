@@ -4,6 +4,7 @@ import io.gleaner.coordinator.input.ItemCursor;
 import io.gleaner.coordinator.job.session.JobFiles;
 import io.gleaner.coordinator.plan.Decision;
 import io.gleaner.coordinator.plan.Identity;
+import io.gleaner.coordinator.plan.ItemNumbering;
 import io.gleaner.coordinator.plan.ItemRecord;
 import io.gleaner.coordinator.plan.Planner;
 import io.gleaner.coordinator.store.ResultLog;
@@ -29,7 +30,7 @@ public final class RepeatedJob {
   private final Stamps stamps;
   private final Explanation explanation;
   private final KeptResults kept;
-  private final long firstIndex;
+  private final ItemNumbering numbering;
   private long lostResults;
   private boolean hasItemsToRun;
 
@@ -38,7 +39,7 @@ public final class RepeatedJob {
     this.explanation =
         new Explanation(work, new FileSurvey(work, List.of(stamps.ownFiles())), work.updating());
     this.kept = new KeptResults(explanation);
-    this.firstIndex = log.earlier().count();
+    this.numbering = log.numbering();
   }
 
   /** Looks at the files of all items that are done. */
@@ -60,7 +61,9 @@ public final class RepeatedJob {
   private void judge(ItemResult result) {
     lostResults += RecordTable.hasLostItsOutput(result) ? 1 : 0;
     int index = Math.toIntExact(result.index());
-    WorkItem item = new WorkItem(index < firstIndex ? index : index - firstIndex, result.item());
+    WorkItem item =
+        new WorkItem(
+            numbering.isInLedger(index) ? numbering.toLedger(index) : index, result.item());
     Identity same = new Identity(0, 0, 0);
     ItemRecord record =
         new ItemRecord(

@@ -159,7 +159,7 @@ public final class Revision {
    * into place.
    */
   private ItemResult asCollected(ItemResult result, Map<Bytes, Long> arriving) {
-    long position = result.index() - log.earlier().count();
+    long position = log.numbering().toLedger(result.index());
     Bytes name = work.files().output(new WorkItem(position, result.item()));
     if (name == null || !result.done() || !result.file().isThere()) {
       return result.with(OutputFile.NONE);

@@ -3,6 +3,7 @@ package io.gleaner.coordinator.store;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonParser;
+import io.gleaner.coordinator.plan.ItemNumbering;
 import io.gleaner.coordinator.plan.KeptItems;
 import io.gleaner.disk.FileErrors;
 import java.io.IOException;
@@ -28,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * {@link Rewritten}: the Job has the whole list, and an index is a position in it.
  *
  * @param uid the uid that every line carries
- * @param count what is added to an index of the ledger to get the index in the log
+ * @param count how many indexes of the log belong to earlier lists; see {@link #numbering}
  * @param bytes the offset at which the results of the current Job's items begin
  * @param shown the byte offset up to which runs that reached their end have printed the log
  * @param standing the indexes of the items of the current list that were done when it began
@@ -118,8 +119,9 @@ public record EarlierResults(
     return text.toString();
   }
 
-  boolean has(long index) {
-    return index < count;
+  /** Returns the translation between the indexes of the ledger and those of the log. */
+  public ItemNumbering numbering() {
+    return new ItemNumbering(count);
   }
 
   /** Returns whether the result with this index belongs to an item of the current list. */
@@ -127,14 +129,14 @@ public record EarlierResults(
     if (rewritten != null) {
       return index < rewritten.listed || index >= endOfIndexes();
     }
-    return !has(index) || standing.get(Math.toIntExact(index));
+    return numbering().isInLedger(index) || standing.get(Math.toIntExact(index));
   }
 
   /** Returns the items of the current list that were done when it began. */
   public KeptItems kept() {
     return new KeptItems(
         standing,
-        count,
+        numbering(),
         rewritten == null ? OptionalLong.empty() : OptionalLong.of(rewritten.listed));
   }
 

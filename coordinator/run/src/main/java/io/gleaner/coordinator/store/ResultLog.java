@@ -1,6 +1,7 @@
 package io.gleaner.coordinator.store;
 
 import io.gleaner.coordinator.concurrent.ParallelMap;
+import io.gleaner.coordinator.plan.ItemNumbering;
 import io.gleaner.disk.AppendChannel;
 import io.gleaner.disk.FileErrors;
 import io.gleaner.disk.LineReader;
@@ -335,7 +336,7 @@ public final class ResultLog implements ResultSink {
   private void note(long offset, String status, long index, long number) {
     long failure = status.equals("failed") ? offset : ItemOffsets.NONE;
     // Every failure from an earlier list was retried by the update, so it is superseded.
-    long superseded = earlier.has(index) ? failure : failures.put(index, failure);
+    long superseded = numbering().isInLedger(index) ? failures.put(index, failure) : failure;
     if (superseded != ItemOffsets.NONE && written != null) {
       written.overwrite(superseded, ResultEncoder.retried(index));
     }
@@ -356,6 +357,11 @@ public final class ResultLog implements ResultSink {
   /** Returns the log's file. */
   public Path file() {
     return file;
+  }
+
+  /** Returns the translation between the indexes of the ledger and those of this log. */
+  public ItemNumbering numbering() {
+    return earlier.numbering();
   }
 
   public String job() {

@@ -187,7 +187,7 @@ public final class AttachCommand extends CommonOptions implements Callable<Integ
               from,
               entry -> {
                 if (log.isNewest(entry)) {
-                  failures.accept(entry.outcome().moved(0, -log.earlier().count()));
+                  failures.accept(log.numbering().toLedger(entry.outcome()));
                 }
               });
     }

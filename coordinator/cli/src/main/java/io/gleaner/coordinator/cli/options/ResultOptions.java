@@ -8,6 +8,7 @@ import io.gleaner.coordinator.cli.context.CliContext;
 import io.gleaner.coordinator.cli.context.ShellWords;
 import io.gleaner.coordinator.input.ItemSource;
 import io.gleaner.coordinator.job.session.JobFiles;
+import io.gleaner.coordinator.plan.ItemNumbering;
 import io.gleaner.coordinator.results.joblog.SkippedItems;
 import io.gleaner.coordinator.results.output.Decoration;
 import io.gleaner.coordinator.results.output.LiveLines;
@@ -432,14 +433,14 @@ public final class ResultOptions {
       kept.decorate(outcome -> decorate(outcome, job));
     }
     if (isLive()) {
-      long first = kept.log().earlier().count();
+      ItemNumbering numbering = kept.log().numbering();
       // Gleaner keeps a file for each worker whose standard error it passes on.
       Path relayed = job.files().folder().file("logs");
       kept.printLive(
           new LiveLines.Display(
               new OutputPrinter(job.context().out(), false, job.screen(), OutputPlace.UNKNOWN),
               tag || customTag != null
-                  ? item -> label(new WorkItem(first + item.index(), item.body()))
+                  ? item -> label(new WorkItem(numbering.toLog(item.index()), item.body()))
                   : null,
               job.context().isOwnOutput() && Terminal.isStandardOutput(),
               job.context()::sayVerbatim,

@@ -77,7 +77,7 @@ public final class CheckpointPlaces {
             log.read(
                 log.earlier().bytes(),
                 entry -> {
-                  long index = entry.outcome().index() - log.earlier().count();
+                  long index = log.numbering().toLedger(entry.outcome().index());
                   if (entry.outcome().done() && saved.remove(index)) {
                     list.remove(index);
                   } else if (saved.contains(index)) {

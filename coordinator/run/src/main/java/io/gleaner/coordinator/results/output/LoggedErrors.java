@@ -53,7 +53,7 @@ final class LoggedErrors implements AutoCloseable {
     this.feed = feed;
     this.reader =
         new LogReader(
-            logs, attempt -> listener(results.earlier().count() + attempt.index(), attempt));
+            logs, attempt -> listener(results.numbering().toLog(attempt.index()), attempt));
     this.pastReader = new LogReader(pastLogs, attempt -> listener(attempt.index(), attempt));
   }
 
@@ -75,7 +75,7 @@ final class LoggedErrors implements AutoCloseable {
       readBelow = results.next();
       reader.poll(feed);
     }
-    boolean earlier = result.index() < results.earlier().count();
+    boolean earlier = !results.numbering().isInLedger(result.index());
     if (earlier && !pastRead) {
       pastReader.poll(LogFeed.NONE);
       pastRead = true;

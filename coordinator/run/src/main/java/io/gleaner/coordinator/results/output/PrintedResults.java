@@ -70,7 +70,7 @@ final class PrintedResults implements AutoCloseable {
     try {
       if (!closed) {
         if (live != null) {
-          live.update(index -> !keepOrder || index + log.earlier().count() == shown.next());
+          live.update(index -> !keepOrder || log.numbering().toLog(index) == shown.next());
         }
         at = log.read(at, keepOrder ? this::inOrder : this::asItEnded);
         if (over) {
@@ -95,7 +95,7 @@ final class PrintedResults implements AutoCloseable {
 
   private void inOrder(ResultLog.Entry entry) {
     long index = entry.outcome().index();
-    long first = log.earlier().count();
+    long first = log.numbering().toLog(0);
     if (index >= first && shown.next() < first) {
       // No more results of earlier lists will follow.
       releaseBelow(first);
@@ -142,7 +142,7 @@ final class PrintedResults implements AutoCloseable {
       printer.pass(shown);
       return;
     }
-    long skip = live == null ? 0 : live.finish(outcome.index() - log.earlier().count(), outcome);
+    long skip = live == null ? 0 : live.finish(log.numbering().toLedger(outcome.index()), outcome);
     if (outcome.large().isThere() && skip < outcome.outputSize()) {
       printer.printLarge(outcome, skip, decoration.apply(outcome), shown);
     } else {

@@ -5,6 +5,7 @@ import io.gleaner.config.OutputFolders;
 import io.gleaner.coordinator.job.session.JobFiles;
 import io.gleaner.coordinator.job.session.JobSession;
 import io.gleaner.coordinator.owner.Ownership;
+import io.gleaner.coordinator.plan.ItemNumbering;
 import io.gleaner.coordinator.results.joblog.ContinuedJobLog;
 import io.gleaner.coordinator.results.joblog.JobLog;
 import io.gleaner.coordinator.results.joblog.SkippedItems;
@@ -40,8 +41,7 @@ public final class Results implements AutoCloseable {
   private final AttemptFolder attempts;
   private final ItemNames itemNames;
 
-  /** The index in the log that corresponds to 0 in the current ledger. */
-  private final long first;
+  private final ItemNumbering numbering;
 
   /** The number in the log that corresponds to 0 in the current ledger. */
   private final long firstNumber;
@@ -81,7 +81,7 @@ public final class Results implements AutoCloseable {
     this.log = log;
     this.attempts = attempts;
     this.itemNames = itemNames;
-    this.first = log.earlier().count();
+    this.numbering = log.numbering();
     this.firstNumber = log.earlier().firstNumber();
     this.listedFrom = log.earlier().rewritten() == null ? 0 : log.earlier().bytes();
     this.recalled = listedFrom;
@@ -104,7 +104,7 @@ public final class Results implements AutoCloseable {
     if (log.file().equals(files.results())
         && (!files.folder().job().isGenerated() || files.plan().isPresent())) {
       results.outputStamps =
-          new OutputStamps(files.stamps(), results.first, /* acceptsLosses= */ false);
+          new OutputStamps(files.stamps(), results.numbering, /* acceptsLosses= */ false);
     }
     return results;
   }
@@ -126,14 +126,14 @@ public final class Results implements AutoCloseable {
 
   /** Lets the collector go on without an output that was deleted before it was put into place. */
   public void acceptLostOutputs() {
-    outputStamps = new OutputStamps(outputStamps.journal(), first, /* acceptsLosses= */ true);
+    outputStamps = new OutputStamps(outputStamps.journal(), numbering, /* acceptsLosses= */ true);
   }
 
   /** Keeps another file of JSON Lines up to date with the log. */
   public void copyTo(Path file) {
     ResultLog copy = log.copy(file);
     // The results of earlier lists are skipped if the copy has them already.
-    copies.add(new Copy(copy, copy.next() < first ? 0 : log.earlier().bytes()));
+    copies.add(new Copy(copy, copy.next() < numbering.toLog(0) ? 0 : log.earlier().bytes()));
   }
 
   /**
@@ -253,8 +253,8 @@ public final class Results implements AutoCloseable {
             recalled,
             entry -> {
               ItemResult result = entry.outcome();
-              if (result.index() >= first || log.isNewest(entry)) {
-                who.accept(result.moved(0, -first));
+              if (numbering.isInLedger(result.index()) || log.isNewest(entry)) {
+                who.accept(numbering.toLedger(result));
               }
             });
   }
@@ -281,13 +281,13 @@ public final class Results implements AutoCloseable {
 
   /** Returns a result of the ledger with the number and the index that it has in the log. */
   public ItemResult inLog(ItemResult outcome) {
-    return outcome.moved(firstNumber, first);
+    return outcome.moved(firstNumber, numbering.earlierItems());
   }
 
   /** Adds a result that was fetched from the ledger. */
   public void add(ItemResult outcome) {
     GleanerException.refuseIf(
-        !log.earlier().stands(first + outcome.index()),
+        !log.earlier().stands(numbering.toLog(outcome.index())),
         "An item has added others, which a refreshed Job cannot have. Run the list under another --job, without --refresh.");
     log.accept(inLog(outcome));
     listener.accept(outcome);
@@ -352,7 +352,7 @@ public final class Results implements AutoCloseable {
 
   /** Marks which failed items are being retried, so that their failures no longer count. */
   public void putBack(LongPredicate items) {
-    log.putBack(index -> index >= first && items.test(index - first));
+    log.putBack(index -> numbering.isInLedger(index) && items.test(numbering.toLedger(index)));
   }
 
   /** Returns whether outputs are printed. */

@@ -101,7 +101,7 @@ public final class OverviewReader {
   public synchronized List<String> log(long number) {
     if (number < 0) {
       LogSource past = LogSource.past(files.pastLogs(), names, earlier);
-      return new ItemLog(past, earlier.count() + number + 1).read(LogFeed.NONE, List::of);
+      return new ItemLog(past, earlier.numbering().toLog(number) + 1L).read(LogFeed.NONE, List::of);
     }
     if (openLog == null || openLog.number() != number) {
       openLog = new ItemLog(LogSource.current(files.logs(), names), number);

@@ -25,9 +25,10 @@ public final class MemoryAdvice {
       return Optional.empty();
     }
     UsageHistory history = new UsageHistory(names);
-    long first = log.earlier().count();
     long unused =
-        log.read(log.earlier().bytes(), entry -> history.accept(entry.outcome().moved(0, -first)));
+        log.read(
+            log.earlier().bytes(),
+            entry -> history.accept(log.numbering().toLedger(entry.outcome())));
     return of(history.usage(), given);
   }
 

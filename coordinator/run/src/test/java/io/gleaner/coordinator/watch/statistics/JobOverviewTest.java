@@ -2,6 +2,7 @@ package io.gleaner.coordinator.watch.statistics;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.gleaner.coordinator.plan.ItemNumbering;
 import io.gleaner.coordinator.plan.KeptItems;
 import io.gleaner.coordinator.plan.ListCounts;
 import io.gleaner.coordinator.watch.statistics.FailedItems.FailedItem;
@@ -40,7 +41,10 @@ class JobOverviewTest {
   @Test
   void theCountsIncludeTheItemsThatAnUpdateHasKept() {
     BitSet three = BitSet.valueOf(new long[] {0b1011});
-    history = new JobHistory(ItemNames.WITHOUT_KEY, new KeptItems(three, 4, OptionalLong.empty()));
+    history =
+        new JobHistory(
+            ItemNames.WITHOUT_KEY,
+            new KeptItems(three, new ItemNumbering(4), OptionalLong.empty()));
     ended(10, 1_000);
 
     assertThat(picture(List.of()).counts())
@@ -50,7 +54,9 @@ class JobOverviewTest {
   @Test
   void aRefreshedJobHasItsCountsBeforeItIsFilled() {
     BitSet three = BitSet.valueOf(new long[] {0b1011});
-    history = new JobHistory(ItemNames.WITHOUT_KEY, new KeptItems(three, 0, OptionalLong.of(5)));
+    history =
+        new JobHistory(
+            ItemNames.WITHOUT_KEY, new KeptItems(three, ItemNumbering.SAME, OptionalLong.of(5)));
     total = -1;
 
     assertThat(picture(List.of()).counts())
