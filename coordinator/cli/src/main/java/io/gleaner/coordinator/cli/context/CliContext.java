@@ -4,6 +4,7 @@ import io.gleaner.config.ComposeEnvironment;
 import io.gleaner.coordinator.concurrent.StoppedException;
 import io.gleaner.coordinator.control.Caller;
 import io.gleaner.coordinator.control.ControlPlane;
+import io.gleaner.coordinator.control.ServerConnector;
 import io.gleaner.coordinator.terminal.Terminal;
 import io.gleaner.coordinator.watch.progress.Progress;
 import io.gleaner.disk.FileErrors;
@@ -41,7 +42,8 @@ public record CliContext(
     OutputStream out,
     PrintStream err,
     @Nullable ControlPlane control,
-    AtomicReference<Progress> drawn)
+    AtomicReference<Progress> drawn,
+    ServerConnector connector)
     implements Caller {
   /** The name by which the user called the program, as the launcher script reports it. */
   public static final String PROGRAM = System.getProperty("gleaner.called", "gleaner");
@@ -51,6 +53,17 @@ public record CliContext(
   /** Creates a context that finds applied objects on the servers. */
   public CliContext(Map<String, String> env, InputStream in, OutputStream out, PrintStream err) {
     this(env, in, out, err, null, new AtomicReference<>());
+  }
+
+  /** Creates a context that reaches the servers over the network. */
+  public CliContext(
+      Map<String, String> env,
+      InputStream in,
+      OutputStream out,
+      PrintStream err,
+      @Nullable ControlPlane control,
+      AtomicReference<Progress> drawn) {
+    this(env, in, out, err, control, drawn, ServerConnector.NETWORK);
   }
 
   /**
