@@ -26,7 +26,7 @@ public record CheckpointFolder(Path path) {
   private static final String LATER_LIST = "list-";
 
   /** The file in the state folder that has the URI of one checkpoint folder on each line. */
-  private static final String LIST = "checkpoint-folders";
+  private static final String LIST = StateEntry.CHECKPOINT_FOLDERS.fileName();
 
   /** Returns a Job's folder inside {@code parent}, without creating it. */
   public static CheckpointFolder of(Path parent, JobName job, String uid) {
@@ -41,7 +41,7 @@ public record CheckpointFolder(Path path) {
         .note(LIST)
         .orElse("")
         .lines()
-        .filter(line -> line.startsWith("file:///") && line.contains("/" + PREFIX))
+        .filter(line -> line.matches("file:///\\p{Graph}*") && line.contains("/" + PREFIX))
         .map(line -> Path.of(URI.create(line)))
         .filter(path -> String.valueOf(path.getFileName()).startsWith(PREFIX))
         .map(CheckpointFolder::new)

@@ -8,7 +8,7 @@ public final class EmbeddedRun {
    * The file that holds the pid of the process that has locked the folder. The lock file cannot
    * hold it, because closing any handle of that file would release the lock (fcntl).
    */
-  public static final String OWNER_FILE = "coordinator.pid";
+  public static final String OWNER_FILE = StateEntry.OWNER_PID.fileName();
 
   private EmbeddedRun() {}
 

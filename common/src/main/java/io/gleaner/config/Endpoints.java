@@ -45,7 +45,7 @@ public record Endpoints(URI broker, URI ledger) {
    * including the password. A coordinator that is killed leaves the file behind, so its presence
    * does not prove that the server is running.
    */
-  public static final String EMBEDDED_FILE = "redis.uri";
+  public static final String EMBEDDED_FILE = StateEntry.REDIS_URI.fileName();
 
   /** The size limit for a file that holds a URI. A larger file was most likely named by mistake. */
   private static final long MAX_FILE_BYTES = 64 * 1024;

@@ -27,7 +27,7 @@ public final class FolderRemoval {
    * The name prefix of folders that are being removed. It cannot collide with a Job's folder,
    * because Job names never begin with a dot.
    */
-  private static final String PREFIX = ".gleaner-removed-";
+  private static final String PREFIX = StateEntry.BEING_REMOVED.prefix();
 
   /** Deletes one file or empty folder. Tests replace it to imitate NFS. */
   @FunctionalInterface

@@ -19,7 +19,7 @@ import java.util.stream.Stream;
  */
 public record LocalWorkers(Path folder) {
   /** The name of the records' folder in a state folder. */
-  public static final String FOLDER = "local-workers";
+  public static final String FOLDER = StateEntry.LOCAL_WORKERS.fileName();
 
   /** A process must not probe its own locks, because closing the probe would release them. */
   private static final Set<String> IN_THIS_PROCESS = ConcurrentHashMap.newKeySet();

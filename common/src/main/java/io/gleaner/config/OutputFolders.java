@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class OutputFolders {
   /** The file in the state folder. A NUL precedes each path, so a torn entry harms no later one. */
-  private static final String LIST = "output-folders";
+  private static final String LIST = StateEntry.OUTPUT_FOLDERS.fileName();
 
   private final StateFolder state;
   private @Nullable Set<Long> listed;

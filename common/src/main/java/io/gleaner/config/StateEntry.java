@@ -15,8 +15,6 @@ import static io.gleaner.config.StateEntry.Fate.REMOVED_ON_TAKEOVER;
 
 import java.util.List;
 import java.util.Optional;
-import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -149,7 +147,15 @@ public enum StateEntry {
     /** Data that its owner syncs before anything depends on it. */
     SYNCED,
     /** Data that is not synced as a whole, and whose readers expect gaps. */
-    UNSYNCED
+    UNSYNCED;
+
+    public boolean hasChecksum() {
+      return this == CHECKED_NOTE || this == CHECKED_HINT;
+    }
+
+    boolean isSynced() {
+      return this == CHECKED_NOTE || this == NOTE || this == SYNCED;
+    }
   }
 
   /**
@@ -180,11 +186,15 @@ public enum StateEntry {
   @SuppressWarnings("ImmutableEnumChecker") // List.of returns an immutable list.
   private final List<Fate> fates;
 
+  @SuppressWarnings("ImmutableEnumChecker") // List.of returns an immutable list.
+  private final List<String> fixedParts;
+
   StateEntry(String pattern, Durability durability, String purpose, Fate... fates) {
     this.pattern = pattern;
     this.durability = durability;
     this.purpose = purpose;
     this.fates = List.of(fates);
+    this.fixedParts = List.of(pattern.replace(UID, "*").split("\\*", -1));
   }
 
   /** Returns the entry to which a file name belongs, or empty if the name is not declared. */
@@ -193,16 +203,18 @@ public enum StateEntry {
   }
 
   private boolean matches(String name) {
-    String wildcards = pattern.replace(UID, "*");
-    int first = wildcards.indexOf('*');
-    if (first < 0) {
-      return name.equals(pattern);
+    int at = -1;
+    for (String part : fixedParts) {
+      // A part that varies has at least one character.
+      int found = at < 0 ? (name.startsWith(part) ? 0 : -1) : name.indexOf(part, at + 1);
+      if (found < 0) {
+        return false;
+      }
+      at = found + part.length();
     }
-    return name.startsWith(wildcards.substring(0, first))
-        && name.matches(
-            Stream.of(wildcards.split("\\*", -1))
-                .map(Pattern::quote)
-                .collect(Collectors.joining(".+")));
+    return fixedParts.size() == 1
+        ? name.equals(pattern)
+        : name.endsWith(fixedParts.get(fixedParts.size() - 1));
   }
 
   /** Returns the name, with {@code UID} and {@code *} for the parts that vary. */
@@ -218,6 +230,11 @@ public enum StateEntry {
   /** Returns the file name that has {@code detail} in place of the star, and this uid. */
   public String fileName(String detail, String uid) {
     return pattern.replace(UID, uid).replace("*", detail);
+  }
+
+  /** Returns the text with which all of the entry's names begin. */
+  public String prefix() {
+    return fixedParts.get(0);
   }
 
   /** Returns whether the entry belongs to one version of the Job, and has its uid in its name. */

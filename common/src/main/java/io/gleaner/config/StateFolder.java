@@ -1,16 +1,12 @@
 package io.gleaner.config;
 
-import io.gleaner.disk.AppendChannel;
 import io.gleaner.disk.DiskSpace;
-import io.gleaner.disk.DraftFile;
 import io.gleaner.disk.FileErrors;
 import io.gleaner.failure.GleanerException;
 import java.io.IOException;
-import java.nio.channels.FileChannel;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -18,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -32,8 +29,7 @@ public record StateFolder(JobName job, Path path) {
   private static final Set<PosixFilePermission> PRIVATE =
       PosixFilePermissions.fromString("rwx------");
 
-  /** The subfolder that belongs to the Python package. */
-  private static final String CLIENT_FILES = "python";
+  private static final String CLIENT_FILES = StateEntry.PYTHON.fileName();
 
   /**
    * Returns a Job's state folder as determined by XDG_STATE_HOME or HOME. Throws a configuration
@@ -91,50 +87,53 @@ public record StateFolder(JobName job, Path path) {
     return makePrivate(file(name));
   }
 
+  /** Reads a note, and tells one that is absent from one that is damaged. */
+  public Note read(String name) {
+    return NoteFiles.read(file(name));
+  }
+
   /**
-   * Reads a small, optional text file and strips surrounding white space. Returns empty if the file
-   * is missing, unreadable or blank.
+   * Returns the text of a note that may be lost without harm, without surrounding white space. It
+   * is empty if the note is absent, damaged or blank.
    */
   public Optional<String> note(String name) {
-    try {
-      String text = new String(Files.readAllBytes(file(name)), StandardCharsets.UTF_8);
-      return text.isBlank() ? Optional.empty() : Optional.of(text.strip());
+    return read(name).text().map(String::strip).filter(text -> !text.isEmpty());
+  }
+
+  /** Returns the names of the folder's entries, or none if it does not exist. */
+  public List<String> names() {
+    try (Stream<Path> files = Files.list(path)) {
+      return files.map(file -> String.valueOf(file.getFileName())).sorted().toList();
+    } catch (NoSuchFileException e) {
+      return List.of();
     } catch (IOException e) {
-      return Optional.empty();
+      throw FileErrors.reading(path, e);
     }
+  }
+
+  /** Returns the names that belong to the selected entries. */
+  public List<String> names(Predicate<StateEntry> selected) {
+    return names().stream()
+        .filter(name -> StateEntry.of(name).filter(selected).isPresent())
+        .toList();
+  }
+
+  /** Writes one note like {@link #write(Map)}. */
+  public void write(String name, String content) {
+    write(Map.of(name, content));
   }
 
   /**
-   * Atomically writes a file that only its owner can access. If the disk is full, this waits until
-   * there is space.
+   * Atomically replaces notes, by their names, with files that only their owner can access. Each is
+   * as durable as its {@link StateEntry} declares. If the disk is full, this waits for space.
    */
-  public void write(String name, String content) {
+  public void write(Map<String, String> notes) {
     requireNotReplaced();
-    Path target = file(name);
+    Path first = notes.keySet().stream().findFirst().map(this::file).orElse(path);
     try {
-      DiskSpace.insist(target, () -> replace(target, content));
+      DiskSpace.insist(first, () -> NoteFiles.write(path, notes));
     } catch (IOException e) {
-      throw notWritable(target, e);
-    }
-  }
-
-  /** Writes a file like {@link #write}, so that it also survives a power cut. */
-  public void writeDurably(String name, String content) {
-    write(name, content);
-    try (FileChannel written = FileChannel.open(file(name), StandardOpenOption.WRITE)) {
-      written.force(true);
-      AppendChannel.syncFolder(path);
-    } catch (IOException e) {
-      throw FileErrors.writing(file(name), e);
-    }
-  }
-
-  private static Path replace(Path target, String content) throws IOException {
-    // Files.createTempFile gives access only to the owner.
-    Path temporary =
-        Files.createTempFile(target.getParent(), String.valueOf(target.getFileName()), ".new");
-    try (DraftFile draft = new DraftFile(temporary, target)) {
-      return draft.commit(content);
+      throw notWritable(first, e);
     }
   }
 
@@ -201,20 +200,20 @@ public record StateFolder(JobName job, Path path) {
 
   /** Returns whether the folder holds the Python package's files and nothing else. */
   public boolean hasOnlyClientFiles() {
-    return hasClientFiles() && ownEntries().isEmpty();
+    return names().equals(List.of(CLIENT_FILES));
   }
 
-  /**
-   * Removes the checkpoints, the partial outputs, and everything in this folder but the Python
-   * package's files.
-   */
-  public void removeOwnFiles() {
+  /** Removes the checkpoints, the partial outputs, and all entries but the selected ones. */
+  public void removeAllBut(Predicate<StateEntry> kept) {
+    List<String> keptNames = names(kept);
     removeListedFiles();
-    for (Path entry : ownEntries()) {
+    for (String name : names()) {
       try {
-        new FolderRemoval(Files::deleteIfExists).remove(entry, () -> {});
+        if (!keptNames.contains(name)) {
+          new FolderRemoval(Files::deleteIfExists).remove(file(name), () -> {});
+        }
       } catch (IOException e) {
-        throw notWritable(entry, e);
+        throw notWritable(file(name), e);
       }
     }
   }
@@ -222,14 +221,6 @@ public record StateFolder(JobName job, Path path) {
   private void removeListedFiles() {
     CheckpointFolder.listedIn(this).forEach(CheckpointFolder::remove);
     new OutputFolders(this).removeHiddenFiles();
-  }
-
-  private List<Path> ownEntries() {
-    try (Stream<Path> entries = Files.list(path)) {
-      return entries.filter(entry -> !entry.endsWith(CLIENT_FILES)).toList();
-    } catch (IOException e) {
-      throw FileErrors.reading(path, e);
-    }
   }
 
   private static Path makePrivate(Path folder) {

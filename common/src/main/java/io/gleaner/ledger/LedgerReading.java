@@ -55,8 +55,10 @@ public interface LedgerReading {
    */
   BitSet settled();
 
-  /** What remains to be done after a user has retried or cancelled an item. */
+  /** What has to happen next to an item that has failed, or was retried or cancelled. */
   enum PendingStep {
+    /** The dead letter stays one until a user retries it. */
+    RETRY,
     /** The retried dead letter has to be published. */
     REPUBLISH,
     /** The cancelled item has to become a dead letter. */

@@ -182,7 +182,12 @@ public final class MemoryLedger implements Ledger, LedgerReading {
 
   @Override
   public List<Long> indexesAwaiting(PendingStep step) {
-    return List.copyOf(step == PendingStep.CANCEL ? read().cancelling : read().republish.keySet());
+    return List.copyOf(
+        switch (step) {
+          case RETRY -> read().dead.keySet();
+          case REPUBLISH -> read().republish.keySet();
+          case CANCEL -> read().cancelling;
+        });
   }
 
   @Override

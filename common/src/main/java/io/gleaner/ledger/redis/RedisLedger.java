@@ -248,7 +248,13 @@ public final class RedisLedger implements Ledger, LedgerReading {
 
   @Override
   public List<Long> indexesAwaiting(PendingStep step) {
-    return indexes(step == PendingStep.CANCEL ? "cancelling" : "republish").sorted().toList();
+    String hash =
+        switch (step) {
+          case RETRY -> "dead";
+          case REPUBLISH -> "republish";
+          case CANCEL -> "cancelling";
+        };
+    return indexes(hash).sorted().toList();
   }
 
   @Override

@@ -8,8 +8,8 @@ import io.gleaner.coordinator.concurrent.StoppedException;
 import io.gleaner.coordinator.control.ItemCancellation;
 import io.gleaner.coordinator.control.JobAttachment;
 import io.gleaner.coordinator.control.JobLocator;
+import io.gleaner.coordinator.control.ResultAccess;
 import io.gleaner.coordinator.control.ResultReader;
-import io.gleaner.coordinator.results.output.Results;
 import io.gleaner.coordinator.store.ResultLog;
 import io.gleaner.failure.ExitCode;
 import java.time.Duration;
@@ -50,8 +50,8 @@ final class AttachedJob implements Job {
         new ResultReader(
             locator,
             name,
-            /* follow= */ true,
-            files -> Results.follow(files, files.results()),
+            new ResultAccess.Wish(/* follow= */ true, /* takeOver= */ false),
+            ResultReader.Destinations.NONE,
             (servers, session) -> workers());
   }
 
@@ -114,17 +114,7 @@ final class AttachedJob implements Job {
 
   private void read() {
     ExitCode unused = reader.read(closed);
-    ResultLog log = reader.log();
-    if (log != null) {
-      locator
-          .reading()
-          .use(
-              name,
-              servers ->
-                  servers
-                      .summary("results", closed)
-                      .ifPresent(job -> StartedJob.requireAllResults(log, job)));
-    }
+    reader.gap().ifPresent(StartedJob::requireAllResults);
   }
 
   @Override

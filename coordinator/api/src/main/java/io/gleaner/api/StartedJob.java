@@ -22,6 +22,7 @@ import io.gleaner.coordinator.lifecycle.JobRun;
 import io.gleaner.coordinator.lifecycle.RunEnd;
 import io.gleaner.coordinator.lifecycle.RunOwner;
 import io.gleaner.coordinator.lifecycle.ScaleClient;
+import io.gleaner.coordinator.results.collect.ResultGap;
 import io.gleaner.coordinator.results.output.Results;
 import io.gleaner.coordinator.store.ResultLog;
 import io.gleaner.coordinator.transfer.FileSender;
@@ -159,16 +160,15 @@ final class StartedJob implements Job, ResultIterator.Source {
       run.discardIfUnsortable(e);
       throw owner.withWorkerError(e);
     }
-    requireAllResults(run.results().log(), run.session().summary());
+    requireAllResults(run.findGap());
     run.files().noteShown(run.results().bytes());
   }
 
-  /** Throws if some results are not in the log, because another machine has collected them. */
-  static void requireAllResults(ResultLog log, io.gleaner.ledger.JobSummary job) {
-    GleanerException.refuseIf(
-        log.next() - log.earlier().firstNumber() < job.resultsFrom() || log.missing() > 0,
-        "Some results of Job %s are not on this machine: they were collected elsewhere."
-            .formatted(job.job()));
+  /** Throws if some results are missing. */
+  static void requireAllResults(ResultGap gap) {
+    if (!gap.isEmpty()) {
+      throw GleanerException.configuration(gap.describe());
+    }
   }
 
   @Override

@@ -1,5 +1,6 @@
 package io.gleaner.api;
 
+import io.gleaner.config.StateEntry;
 import io.gleaner.coordinator.backend.OpenJob;
 import io.gleaner.coordinator.backend.local.WorkerProgram;
 import io.gleaner.worker.cli.WorkerMain;
@@ -38,12 +39,14 @@ record WorkerJvm(@Nullable Class<?> handler, List<String> options) {
   WorkerProgram program(OpenJob job) {
     String joined = String.join(File.pathSeparator, classPath());
     String quoted = joined.replace("\\", "\\\\").replace("\"", "\\\"").replace("\n", "\\n");
-    job.files().folder().write("class-path", "-cp \"" + quoted + "\"\n");
+    job.files().folder().write(StateEntry.CLASS_PATH.fileName(), "-cp \"" + quoted + "\"\n");
     List<String> command = new ArrayList<>();
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
     command.addAll(javaOptions());
     command.addAll(
-        List.of("@" + job.files().folder().file("class-path"), WorkerMain.class.getName()));
+        List.of(
+            "@" + job.files().folder().file(StateEntry.CLASS_PATH.fileName()),
+            WorkerMain.class.getName()));
     return new WorkerProgram(command);
   }
 

@@ -11,7 +11,9 @@ import io.gleaner.coordinator.job.session.JobFiles;
 import io.gleaner.coordinator.job.session.JobSession;
 import io.gleaner.coordinator.job.session.PlanNote;
 import io.gleaner.coordinator.plan.ItemNumbering;
+import io.gleaner.coordinator.results.collect.ResultCheck;
 import io.gleaner.coordinator.results.output.Results;
+import io.gleaner.coordinator.results.place.ResultPlace;
 import io.gleaner.coordinator.revision.NewList;
 import io.gleaner.coordinator.revision.PlanReport;
 import io.gleaner.coordinator.revision.Redo;
@@ -29,6 +31,7 @@ import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.FutureTask;
@@ -50,8 +53,17 @@ record Comparison(
   static final String NO_JOB = "none";
 
   private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
-  private static final int PAGE_ITEMS = 1_000;
+
   private static final long PAGE_BYTES = 4L << 20;
+
+  /** Throws a configuration error if results are missing, unless their items are to be redone. */
+  static void requireResults(
+      RerunOptions options, JobSession session, Results results, Optional<Path> resultFile) {
+    resultFile.ifPresent(results::name);
+    options.requireResults(
+        new ResultCheck(session, results).findLost(),
+        results.log().numbering().equals(ItemNumbering.SAME));
+  }
 
   /**
    * Copies the list to a file. That takes a thread of its own, because a read from a terminal or a
@@ -107,9 +119,15 @@ record Comparison(
 
   /** Returns what a refresh has to ask about. Other runs have their own checks. */
   List<String> changes() {
-    return session == null || !refreshes()
-        ? List.of()
-        : options.changesSince(session.spec(), files);
+    if (session == null || !refreshes()) {
+      return List.of();
+    }
+    List<String> changes = new ArrayList<>(options.changesSince(session.spec(), files));
+    if (!files.knowSources()
+        && ResultPlace.of(session).stream().anyMatch(place -> !place.hasPathOf(files.results()))) {
+      changes.add("the scripts and variables that made them are not recorded on this machine");
+    }
+    return changes;
   }
 
   /** Returns the plan and its notices. */
@@ -140,10 +158,10 @@ record Comparison(
 
   private List<ItemResult> uncollected(JobSession job) {
     List<ItemResult> waiting = new ArrayList<>();
-    for (OptionalLong next = OptionalLong.of(results.next()); next.isPresent(); ) {
+    for (OptionalLong next = OptionalLong.of(0); next.isPresent(); ) {
       long from = next.getAsLong();
       ResultPage page = job.read(ledger -> ledger.results(from, PAGE_BYTES));
-      page.stream().map(results::inLog).forEach(waiting::add);
+      page.stream().filter(results::lacks).map(results::inLog).forEach(waiting::add);
       next = page.rest();
     }
     return waiting;
@@ -154,7 +172,10 @@ record Comparison(
    * list begins as it did.
    */
   private BitSet unstored(JobSession job, NewList list) {
-    if (results.log().missing() == 0 || options.redo().all()) {
+    if (!results.log().beganWithoutLog()
+        || !results.isIncomplete()
+        || options.redo().all()
+        || options.redo().missing()) {
       return new BitSet();
     }
     Iterator<WorkItem> items = list.items();
@@ -169,12 +190,7 @@ record Comparison(
           e);
     }
     BitSet done = job.endedItems();
-    for (long next = 0; next >= 0; ) {
-      long from = next;
-      var page = job.read(ledger -> ledger.deadLetters(from, PAGE_ITEMS));
-      page.forEach(dead -> done.clear(Math.toIntExact(dead.index())));
-      next = page.isEmpty() ? -1 : page.get(page.size() - 1).index() + 1;
-    }
+    done.andNot(job.failedItems());
     return done;
   }
 

@@ -89,6 +89,9 @@ public record DryRun(
   private void compare(@Nullable JobSession session, JobFiles files, StateFolder scratch) {
     Caller caller = locator.caller();
     try (Results results = Results.follow(files, files.results())) {
+      if (session != null && options.mode() != Mode.REPEAT) {
+        Comparison.requireResults(options, session, results, input.resultFile());
+      }
       Comparison comparison =
           new Comparison(options, input, session, files, results, new StopSignal());
       try (NewList list = comparison.readList(scratch.file("whole-list"))) {

@@ -6,12 +6,8 @@ import io.gleaner.coordinator.job.description.JobParameters;
 import io.gleaner.coordinator.job.session.JobFiles;
 import io.gleaner.coordinator.job.session.JobSession;
 import io.gleaner.coordinator.job.session.QueueAccess;
-import io.gleaner.disk.FileErrors;
 import io.gleaner.ledger.JobSummary;
 import io.gleaner.ledger.LedgerSpec;
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.util.Optional;
 
 /**
@@ -75,13 +71,9 @@ public record EarlierJob(
   }
 
   private static String keptParameters(JobFiles left, LedgerSpec asked) {
-    try {
-      return Files.readString(left.parameters());
-    } catch (NoSuchFileException e) {
-      return JobParameters.withInputRule(asked.parameters(), InputRule.RAW.forUpdate());
-    } catch (IOException e) {
-      throw FileErrors.reading(left.parameters(), e);
-    }
+    return left.nextParameters()
+        .orElseGet(
+            () -> JobParameters.withInputRule(asked.parameters(), InputRule.RAW.forUpdate()));
   }
 
   private static boolean neverHadItems(JobServers servers, JobSummary job) {

@@ -4,11 +4,13 @@ import io.gleaner.coordinator.backend.WorkerPool;
 import io.gleaner.coordinator.concurrent.StopSignal;
 import io.gleaner.coordinator.concurrent.StopToken;
 import io.gleaner.coordinator.concurrent.StoppedException;
+import io.gleaner.coordinator.job.session.JobFiles;
 import io.gleaner.coordinator.job.session.JobSession;
 import io.gleaner.coordinator.job.session.LastSeen;
 import io.gleaner.coordinator.lifecycle.PollingLoop;
 import io.gleaner.coordinator.lifecycle.ScaleClient;
 import io.gleaner.coordinator.lifecycle.leftovers.Leftovers;
+import io.gleaner.coordinator.results.place.ResultPlace;
 import io.gleaner.coordinator.service.objects.ObjectKey;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.ledger.JobSummary;
@@ -145,7 +147,10 @@ public record JobAttachment(JobServers servers, JobSession session) implements A
         "Job %s has registered workers (%s): stop them first, or give --force."
             .formatted(servers.job(), workers));
     stopLeftovers("the Job was deleted");
+    List<ResultPlace> places = ResultPlace.of(session);
     session.delete();
+    JobFiles files = servers.files(session.uid());
+    places.forEach(place -> files.deleteIfHiddenLog(place.log()));
   }
 
   /**

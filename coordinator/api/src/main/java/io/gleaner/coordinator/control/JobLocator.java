@@ -3,6 +3,7 @@ package io.gleaner.coordinator.control;
 import io.gleaner.config.EmbeddedRun;
 import io.gleaner.config.Endpoints;
 import io.gleaner.config.JobName;
+import io.gleaner.config.StateEntry;
 import io.gleaner.config.StateFolder;
 import io.gleaner.coordinator.backend.WorkerBackend;
 import io.gleaner.coordinator.backend.kubernetes.server.ClusterServers;
@@ -11,6 +12,7 @@ import io.gleaner.coordinator.concurrent.StopToken;
 import io.gleaner.coordinator.embedded.CopiedServers;
 import io.gleaner.coordinator.embedded.EmbeddedServers;
 import io.gleaner.coordinator.embedded.PrivateServers;
+import io.gleaner.coordinator.job.session.UnknownResults;
 import io.gleaner.coordinator.owner.FolderInUseException;
 import io.gleaner.coordinator.owner.Owner;
 import io.gleaner.coordinator.owner.Ownership;
@@ -25,6 +27,7 @@ import io.gleaner.reconnect.ServerWait;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -125,13 +128,31 @@ public record JobLocator(
   }
 
   /**
-   * Removes a Job's state folder and its server in a cluster, unless a run is using them. If that
-   * server cannot be deleted, the folder is kept and the user is told.
+   * Removes a discarded Job's state folder and its server in a cluster, unless a run is using them.
+   * If that server cannot be deleted, the folder is kept and the user is told. What belongs to a
+   * Job of the same name in another ledger stays.
    */
   void forget(JobName job) {
+    StateFolder folder = folder(job);
     try {
-      ClusterServers.forget(folder(job), clusters());
-      EmbeddedServers.forget(folder(job));
+      if (configured.isEmpty()) {
+        ClusterServers.forget(folder, clusters());
+      }
+      if (!new UnknownResults(folder).exist()) {
+        EmbeddedServers.forget(folder);
+        return;
+      }
+      Set<StateEntry> kept =
+          configured.isEmpty()
+              ? Set.of(StateEntry.SET_ASIDE)
+              : Set.of(
+                  StateEntry.SET_ASIDE,
+                  StateEntry.REDIS,
+                  StateEntry.REDIS_PROGRAM,
+                  StateEntry.CLUSTER_SERVER);
+      try (StateLock lock = StateLock.take(folder)) {
+        lock.removeAllBut(kept::contains);
+      }
     } catch (GleanerException e) {
       caller.say(
           "%s Run gleaner delete %s later to remove what is left.".formatted(e.getMessage(), job));
@@ -248,10 +269,17 @@ public record JobLocator(
             .toList();
     return GleanerException.configuration(
         ("Job %s is not known on this machine; gleaner status lists the known jobs.%s A"
-                + " job run without --job is removed once it is complete. If the job is on other"
-                + " servers, give --broker and --ledger, or set GLEANER_BROKER and"
-                + " GLEANER_LEDGER. If it was applied, start gleaner coordinator.")
-            .formatted(job, Spelling.nearest(job, others)));
+                    + " job run without --job is removed once it is complete. If the job is on other"
+                    + " servers, give --broker and --ledger, or set GLEANER_BROKER and"
+                    + " GLEANER_LEDGER. If it was applied, start gleaner coordinator.")
+                .formatted(job, Spelling.nearest(job, others))
+            + new UnknownResults(folder)
+                .latest()
+                .map(
+                    files ->
+                        " The results that it has stored are in %s, as JSON Lines, and gleaner delete --force %s removes them."
+                            .formatted(files.results(), job))
+                .orElse(""));
   }
 
   private JobServers remote(JobName job, Endpoints endpoints) {

@@ -81,7 +81,7 @@ public record NamedJobHome(
 
     @Override
     public OpenJob locate(JobSession session) {
-      JobFiles files = servers.files(session.uid()).prepare();
+      JobFiles files = servers.files(session.uid()).prepare(servers.caller()::say);
       boolean afterCrash = !session.opened().created() && LastSeen.read(files.folder()).isEmpty();
       return new OpenJob(servers.job(), session.uid(), servers.endpoints(), files, afterCrash);
     }

@@ -2,6 +2,7 @@ package io.gleaner.coordinator.control;
 
 import io.gleaner.coordinator.concurrent.StopToken;
 import io.gleaner.coordinator.job.session.JobFiles;
+import io.gleaner.coordinator.job.session.JobNotes;
 import io.gleaner.coordinator.job.session.JobSession;
 import io.gleaner.coordinator.job.session.SpecDifference;
 import io.gleaner.coordinator.lifecycle.leftovers.Leftovers;
@@ -10,11 +11,9 @@ import io.gleaner.coordinator.lifecycle.notify.EndNotice.EndListener;
 import io.gleaner.coordinator.results.collect.Collector;
 import io.gleaner.coordinator.results.output.Results;
 import io.gleaner.coordinator.revision.RepeatedJob;
-import io.gleaner.coordinator.terminal.Texts;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.ledger.JobSummary;
 import io.gleaner.ledger.LedgerRequest;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
@@ -63,11 +62,13 @@ final class ReplacedJob implements AutoCloseable {
         SpecDifference.checkCommand(servers.job(), session.spec(), options.asked());
       }
       session.lead(servers.files(session.uid()));
-      JobFiles files = servers.files(session.uid()).prepare();
+      JobFiles files = servers.files(session.uid()).prepare(servers.caller()::say);
+      JobNotes notes = files.notes();
       options
           .workingFolder()
           .filter(here -> checks)
-          .ifPresent(here -> files.runIn(here.toString(), options.newCommand()));
+          .ifPresent(here -> files.runIn(here.toString(), options.newCommand(), notes));
+      notes.write();
       return new ReplacedJob(servers, session, files, options, stop);
     } catch (RuntimeException e) {
       try (session) {
@@ -98,26 +99,15 @@ final class ReplacedJob implements AutoCloseable {
   }
 
   /**
-   * Collects the Job's results. Throws a configuration error if some are not on this machine.
+   * Collects the Job's results. Throws a configuration error if some are missing.
    *
-   * @param resultFile the user's file of JSON Lines, from which a refresh takes what the first
-   *     release has delivered
+   * @param resultFile the user's file of JSON Lines, which may have results that the log lacks
    */
   void collect(Optional<Path> resultFile) {
-    boolean refreshes = options.mode() == RerunOptions.Mode.REFRESH;
-    if (refreshes) {
+    if (options.mode() == RerunOptions.Mode.REFRESH) {
       results.acceptLostOutputs();
     }
-    if (refreshes && results.log().missing() > 0) {
-      resultFile.filter(Files::exists).ifPresent(file -> results.log().copy(file).close());
-    } else {
-      long lacking =
-          Math.max(session.summary().resultsFrom() - results.next(), results.log().missing());
-      GleanerException.refuseIf(
-          lacking > 0 && !options.redo().all(),
-          "What job %s has done is not known here. It lacks %s, which may have been deleted, or collected on another machine or into a file. Run it there, or take another --job."
-              .formatted(servers.job(), Texts.count(lacking, "stored result")));
-    }
+    Comparison.requireResults(options, session, results, resultFile);
     Collector.showNow(session, results);
   }
 

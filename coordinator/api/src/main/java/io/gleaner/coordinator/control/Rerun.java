@@ -8,6 +8,7 @@ import io.gleaner.coordinator.input.Spool;
 import io.gleaner.coordinator.job.description.JobParameters;
 import io.gleaner.coordinator.job.session.CheckpointPlaces;
 import io.gleaner.coordinator.job.session.JobFiles;
+import io.gleaner.coordinator.job.session.JobNotes;
 import io.gleaner.coordinator.job.session.JobSession;
 import io.gleaner.coordinator.job.session.QueueAccess;
 import io.gleaner.coordinator.job.session.ResultSources;
@@ -200,19 +201,17 @@ public final class Rerun {
   private void leave(Revision revision, JobFiles files, JobFiles draft, InputRule rule) {
     EarlierResults results = NextVersion.write(revision, draft);
     if (options.mode() == Mode.REFRESH) {
-      files.deleteWorkerLogs();
-      ResultSources.accept(draft, options.sources());
-      if (!options.newCommand() && !options.redo().all()) {
-        Map<String, Set<String>> ofHosts = ResultSources.images(files);
-        ofHosts
-            .entrySet()
-            .removeIf(it -> options.sources().containsKey(it.getKey()) || it.getValue().size() > 1);
-        ResultSources.add(draft, ofHosts);
-      }
-      draft.keepDeclaredInputs(options.work().inputTemplates());
+      files.clearForRefresh();
+      Map<String, Set<String>> ofHosts = ResultSources.images(files);
+      boolean accepted = options.newCommand() || options.redo().all();
+      ofHosts.values().removeIf(digests -> accepted || digests.size() > 1);
+      JobNotes notes = draft.notes();
+      ResultSources.accept(notes, options.sources(), ofHosts);
+      notes.putDeclaredInputs(options.work().inputTemplates());
       options
           .workingFolder()
-          .ifPresent(here -> draft.runIn(here.toString(), /* mayChange= */ true));
+          .ifPresent(here -> draft.runIn(here.toString(), /* mayChange= */ true, notes));
+      notes.write();
     }
     files.keepParameters(spec(rule).parameters());
     files.leave(results);

@@ -4,6 +4,7 @@ import io.gleaner.config.JobName;
 import io.gleaner.coordinator.job.session.JobFiles;
 import io.gleaner.coordinator.job.session.ResultSources;
 import io.gleaner.coordinator.job.session.SpecDifference;
+import io.gleaner.coordinator.results.collect.ResultGap;
 import io.gleaner.coordinator.revision.Redo;
 import io.gleaner.coordinator.revision.Work;
 import io.gleaner.coordinator.terminal.Texts;
@@ -12,6 +13,7 @@ import io.gleaner.ledger.LedgerSpec;
 import io.gleaner.settings.Naming;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -90,7 +92,8 @@ public record RerunOptions(
                         before ->
                             changes.add(
                                 "its folder was %s and is now %s".formatted(before, here))));
-    ResultSources.changed(files, sources).forEach(name -> changes.add(name + " has changed"));
+    changes.addAll(ResultSources.changes(files, sources));
+    changes.addAll(files.damagedRecords());
     // An input that was forgotten or mistyped would otherwise never be checked again.
     files.declaredInputs().stream()
         .filter(input -> !work.inputTemplates().contains(input))
@@ -113,6 +116,36 @@ public record RerunOptions(
                 String.join(", and ", changes),
                 spell(naming, "--redo-all", "redoAll()"),
                 spell(naming, "--new-command", "newCommand()")));
+  }
+
+  /**
+   * Throws a configuration error if items would run again only because their results are missing,
+   * and the user has not asked for that.
+   *
+   * @param numbered whether the ledger has the whole list, so that the gap names positions in it
+   */
+  void requireResults(ResultGap gap, boolean numbered) {
+    boolean refreshes = mode == Mode.REFRESH;
+    BitSet lost = gap.lostSuccesses();
+    boolean named =
+        lost.stream().allMatch(index -> numbered && redo.numbers().contains(index + 1L));
+    if (redo.all()
+        || redo.missing()
+        || (named && !gap.lacksEarlier())
+        || (refreshes && gap.excuse() == ResultGap.Excuse.FIRST_RELEASE)) {
+      return;
+    }
+    throw GleanerException.configuration(
+        "What job %s has done is not known here. %s To run those items again, %s."
+            .formatted(
+                gap.job(),
+                gap.describe(),
+                spell(
+                    naming,
+                    refreshes
+                        ? "add --redo missing"
+                        : "use gleaner run with --refresh --redo missing",
+                    "use refresh() with redo() for each of them, counting from 0, or with redoAll()")));
   }
 
   /** Returns the notice that a redo is continued instead of begun. */

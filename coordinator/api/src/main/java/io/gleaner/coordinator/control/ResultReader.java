@@ -4,38 +4,40 @@ import io.gleaner.config.JobName;
 import io.gleaner.coordinator.backend.WorkerPool;
 import io.gleaner.coordinator.concurrent.StopSignal;
 import io.gleaner.coordinator.controller.job.JobCondition.ConditionType;
+import io.gleaner.coordinator.embedded.EmbeddedServers;
 import io.gleaner.coordinator.job.session.JobFiles;
 import io.gleaner.coordinator.job.session.JobSession;
+import io.gleaner.coordinator.job.session.UnknownResults;
 import io.gleaner.coordinator.owner.Ownership;
-import io.gleaner.coordinator.results.collect.Collector;
+import io.gleaner.coordinator.results.collect.ResultGap;
 import io.gleaner.coordinator.results.output.Results;
+import io.gleaner.coordinator.results.place.ResultPlace;
 import io.gleaner.coordinator.service.objects.StoredObject;
 import io.gleaner.coordinator.store.ResultLog;
-import io.gleaner.coordinator.terminal.Texts;
 import io.gleaner.failure.ExitCode;
 import io.gleaner.failure.GleanerException;
+import io.gleaner.itemlog.LogFeed;
 import io.gleaner.ledger.JobSummary;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
-import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the results of a Job from outside its run. It collects them from the ledger if no other
- * process does, and otherwise follows the log that the other process writes.
+ * Reads the results of a Job from outside its run. It opens the log that has them, and leaves it to
+ * {@link ResultAccess} whether to follow that log or to collect into it.
  */
 public final class ResultReader implements AutoCloseable {
-  private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
   private static final Duration STORE_POLL_INTERVAL = Duration.ofMillis(300);
 
   private final JobLocator locator;
   private final JobName job;
-  private final boolean follow;
-  private final Function<JobFiles, Results> opener;
+  private final ResultAccess.Wish wish;
+  private final Destinations destinations;
   private final BiFunction<JobServers, JobSession, WorkerPool> workers;
 
   /**
@@ -44,27 +46,47 @@ public final class ResultReader implements AutoCloseable {
    */
   private volatile @Nullable Results opened;
 
+  private volatile Optional<ResultGap> gap = Optional.empty();
+  private ResultAccess.Right right = ResultAccess.Right.NONE;
+  private boolean hasDestinations;
   private String uid = "";
   private ExitCode verdict = ExitCode.COMPLETE;
   private BiConsumer<JobSession, JobSummary> whenRead = (session, summary) -> {};
 
+  /** Where a reader delivers the results. */
+  public interface Destinations {
+    /** Delivers nothing, for a caller that reads the log. */
+    Destinations NONE = (results, files) -> {};
+
+    /** Adds the destinations to the results of the Job that has these files on this machine. */
+    void addTo(Results results, JobFiles files);
+
+    /** Returns the file that holds the log if this reader collects the results. */
+    default Path ownLog(JobFiles files) {
+      return files.results();
+    }
+
+    /** Returns the user's file of JSON Lines, if that is a destination. */
+    default Optional<Path> namedFile() {
+      return Optional.empty();
+    }
+  }
+
   /**
    * Creates a reader that has not connected yet.
    *
-   * @param follow whether to continue until the Job has ended
-   * @param opener opens the Job's log together with the places that show it
    * @param workers watches the workers that some other process keeps running
    */
   public ResultReader(
       JobLocator locator,
       JobName job,
-      boolean follow,
-      Function<JobFiles, Results> opener,
+      ResultAccess.Wish wish,
+      Destinations destinations,
       BiFunction<JobServers, JobSession, WorkerPool> workers) {
     this.locator = locator.reading();
     this.job = job;
-    this.follow = follow;
-    this.opener = opener;
+    this.wish = wish;
+    this.destinations = destinations;
     this.workers = workers;
   }
 
@@ -73,10 +95,23 @@ public final class ResultReader implements AutoCloseable {
     whenRead = listener;
   }
 
-  /** Reads the results. When following, the returned code says whether the Job is complete. */
+  /**
+   * Reads the results. When following, the returned code says whether the Job is complete. The
+   * caller must also look at the {@link #gap}.
+   */
   public ExitCode read(StopSignal stop) {
-    locator.use(job, it -> verdict = it.haveApplied() ? readApplied(it, stop) : collect(it, stop));
+    try {
+      locator.use(job, it -> verdict = it.haveApplied() ? readApplied(it, stop) : read(it, stop));
+    } catch (EmbeddedServers.NotStartedException e) {
+      showWithoutLedger(String.valueOf(e.getMessage()));
+      throw e;
+    }
     return verdict;
+  }
+
+  /** Returns the results that {@link #read} could not deliver, if there were any. */
+  public Optional<ResultGap> gap() {
+    return gap.filter(found -> !found.isEmpty());
   }
 
   /** Returns the log of results, or null before it is open. May be called from any thread. */
@@ -85,10 +120,11 @@ public final class ResultReader implements AutoCloseable {
     return results == null ? null : results.log();
   }
 
-  private Results open(JobFiles files) {
+  private Results open(JobFiles files, Supplier<Results> opener) {
     Results results = opened;
     if (results == null) {
-      results = opener.apply(files);
+      results = opener.get();
+      destinations.namedFile().ifPresent(results::name);
       opened = results;
       uid = files.uid();
     }
@@ -96,6 +132,39 @@ public final class ResultReader implements AutoCloseable {
         !uid.equals(files.uid()),
         "Job " + job + " was replaced by a new job of the same name. Run the command again.");
     return results;
+  }
+
+  private void addDestinations(Results results, JobFiles files) {
+    if (!hasDestinations) {
+      hasDestinations = true;
+      destinations.addTo(results, files);
+    }
+  }
+
+  /** Opens the place of the results if it is visible, or else this machine's own log. */
+  private Results openLog(JobSession session, JobFiles files) {
+    Path own = destinations.ownLog(files);
+    boolean isPrivate = locator.configured().isEmpty();
+    Optional<ResultPlace> place =
+        ResultPlace.newest(ResultPlace.of(session))
+            .filter(it -> !it.hasPathOf(own) && !files.hasLog() && Files.isRegularFile(it.log()))
+            .filter(it -> !(wish.follow() || wish.takeOver()) || canCollectInto(it));
+    if (place.isPresent()) {
+      try {
+        right = isPrivate ? ResultAccess.Right.OWNER : ResultAccess.Right.VISITOR;
+        return Results.follow(place.get().stateFiles(session).orElse(files), place.get().log());
+      } catch (GleanerException e) {
+        // This machine has something else under that path.
+      }
+    }
+    right = isPrivate ? ResultAccess.Right.OWNER : ResultAccess.Right.OWN_LOG;
+    return Results.follow(files, own);
+  }
+
+  /** Returns whether results and sent files would end up where the place's collector puts them. */
+  private static boolean canCollectInto(ResultPlace place) {
+    return Files.isWritable(place.log())
+        && ResultPlace.isSameFile(place.workingFolder(), Path.of(""));
   }
 
   /**
@@ -108,18 +177,22 @@ public final class ResultReader implements AutoCloseable {
         // Read the Job's state before its results: if it has ended, the results are then complete.
         StoredObject object = control.object(ControlPlane.key(job));
         boolean over = object.end().isPresent();
+        boolean last = over || !wish.follow();
         JobFiles files = ControlPlane.files(object);
         if (files != null) {
           GleanerException.refuseIf(
               opened == null && !Files.exists(files.results()),
               "The results file %s is not on this machine. Run this command on the coordinator's machine."
                   .formatted(files.results()));
-          Results collected = open(files);
-          collected.refresh();
-          collected.print(over);
+          Results results = open(files, () -> Results.follow(files, files.results()));
+          if (last || !hasDestinations) {
+            checkApplied(servers, files, results, last, stop);
+          }
+          results.refresh();
+          results.print(over);
         }
-        if (over || !follow) {
-          boolean failed = follow && object.end().equals(Optional.of(ConditionType.FAILED));
+        if (last) {
+          boolean failed = wish.follow() && object.end().equals(Optional.of(ConditionType.FAILED));
           return failed ? ExitCode.JOB_FAILED : ExitCode.COMPLETE;
         }
         stop.goOnOrThrow(STORE_POLL_INTERVAL);
@@ -127,39 +200,68 @@ public final class ResultReader implements AutoCloseable {
     }
   }
 
-  private ExitCode collect(JobServers servers, StopSignal stop) {
+  private void checkApplied(
+      JobServers servers, JobFiles files, Results results, boolean last, StopSignal stop) {
+    try (JobAttachment attached = servers.attach("results", stop);
+        ResultAccess access = new ResultAccess(attached, results, wish, ResultAccess.Right.NONE)) {
+      addDestinations(results, files);
+      if (last) {
+        JobSummary summary = attached.session().summary();
+        gap = access.showRest(summary, stop);
+        whenRead.accept(attached.session(), summary);
+      }
+      // The logs of the items cannot be read through a closed session.
+      results.readLogsFrom(LogFeed.NONE);
+    }
+  }
+
+  private ExitCode read(JobServers servers, StopSignal stop) {
+    if (servers.own() && servers.summary("results", stop).isEmpty()) {
+      showWithoutLedger("The embedded Redis of job %s has lost its data.".formatted(job));
+    }
     try (JobAttachment attached = servers.attach("results", stop)) {
       JobSession session = attached.session();
-      Results results = open(servers.files(session.uid()).takeOver());
-      RunWatch run = new RunWatch(servers, session);
-      JobSummary summary =
-          follow && !servers.own() ? awaitEnd(attached, run, stop, results) : session.summary();
-      if (summary.waitingResults() > 0
-          && (summary.ended() || !follow)
-          && hasSilentOwner(attached)) {
-        preview(session, results);
-      }
-      lead(attached, run, results);
-      if (summary.ended() && summary.view().quiescent()) {
-        Collector.showAll(session, results);
-      } else {
-        Collector.showNow(session, results);
+      JobFiles files = servers.files(session.uid()).takeOver();
+      Results results = open(files, () -> openLog(session, files));
+      JobSummary summary;
+      try (ResultAccess access = new ResultAccess(attached, results, wish, right)) {
+        addDestinations(results, files);
+        summary =
+            wish.follow() && !servers.own() ? awaitEnd(attached, access, stop) : session.summary();
+        gap = access.showRest(summary, stop);
       }
       whenRead.accept(session, summary);
-      if (results.log().missing() > 0) {
-        locator
-            .caller()
-            .say(
-                "not shown: %s that an older version of Gleaner delivered without keeping a copy."
-                    .formatted(Texts.count(results.log().missing(), "result")));
+      if (gap().filter(it -> !it.waiting().isEmpty()).isPresent() && hasSilentOwner(attached)) {
+        throw GleanerException.permanent(
+            "The last results of job %1$s are missing, because its silent owner has not put their files in place. To take the Job over, run: gleaner resume %1$s"
+                .formatted(job));
       }
-      if (!follow) {
+      if (!wish.follow()) {
         return ExitCode.COMPLETE;
       }
       servers.requireRun(summary);
-      run.awaitFiles(stop);
+      new RunWatch(servers, session).awaitFiles(stop);
       return Verdict.exitCode(summary);
     }
+  }
+
+  /**
+   * If the state folder has a log, delivers it and throws, because nothing says that it is whole.
+   */
+  private void showWithoutLedger(String cause) {
+    Optional<JobFiles> stored = new UnknownResults(locator.folder(job)).latest();
+    if (stored.isEmpty() || opened != null) {
+      return;
+    }
+    JobFiles files = stored.get();
+    Results results = open(files, () -> Results.follow(files, files.results()));
+    results.setIncomplete(true);
+    addDestinations(results, files);
+    results.refresh();
+    results.print(/* over= */ true);
+    throw GleanerException.permanent(
+        "%s\nThe results in %s are shown, but without the ledger some may be missing."
+            .formatted(cause, files.results()));
   }
 
   private static boolean hasSilentOwner(JobAttachment attached) {
@@ -169,22 +271,7 @@ public final class ResultReader implements AutoCloseable {
             && Ownership.silent(servers.folder()).isPresent());
   }
 
-  /** Adds the results that a silent owner has left in the ledger, without collecting them. */
-  private void preview(JobSession session, Results results) {
-    if (Collector.preview(session, results)) {
-      return;
-    }
-    String sentence =
-        "The last results of job %1$s cannot be shown, because its silent owner has not put their files in place. To take the Job over, run: gleaner resume %1$s"
-            .formatted(job);
-    if (follow) {
-      throw GleanerException.permanent(sentence);
-    }
-    locator.caller().say(sentence);
-  }
-
-  private JobSummary awaitEnd(
-      JobAttachment attached, RunWatch run, StopSignal stop, Results results) {
+  private JobSummary awaitEnd(JobAttachment attached, ResultAccess access, StopSignal stop) {
     if (hasSilentOwner(attached)) {
       locator
           .caller()
@@ -192,43 +279,9 @@ public final class ResultReader implements AutoCloseable {
               "new results of job %1$s wait in the ledger, because the process that collects them is silent. To take the Job over, run: gleaner resume %1$s"
                   .formatted(job));
     }
-    JobSession session = attached.session();
-    BiConsumer<JobSummary, OptionalLong> onPoll =
-        (seen, total) -> {
-          lead(attached, run, results);
-          Collector.showNow(session, results);
-        };
-    try (WorkerPool pool = workers.apply(attached.servers(), session)) {
-      JobSummary end = attached.awaitEnd(pool, stop, onPoll);
-      while (!claim(attached, run, results)
-          && session.summary().waitingResults() > 0
-          && !hasSilentOwner(attached)) {
-        // Another process is collecting, and has not reached the last results yet.
-        stop.goOnOrThrow(POLL_INTERVAL);
-      }
-      return end;
+    try (WorkerPool pool = workers.apply(attached.servers(), attached.session())) {
+      return attached.awaitEnd(pool, stop, (seen, total) -> access.showNew(seen));
     }
-  }
-
-  /**
-   * Becomes the Job's leader if this process is the one that collects. That may mean waiting for
-   * another run to end.
-   */
-  private static void lead(JobAttachment attached, RunWatch run, Results results) {
-    if (claim(attached, run, results)) {
-      attached.session().lead();
-    }
-  }
-
-  /**
-   * Tries to become the log's writer, unless the log is that of a live run. Its lock does not tell:
-   * it may be local to the run's node, and is released before the end notification.
-   */
-  private static boolean claim(JobAttachment attached, RunWatch run, Results results) {
-    results.followOnly(
-        attached.servers().areCopied()
-            || (Files.exists(results.log().file()) && run.isCollecting()));
-    return results.claim(attached.session());
   }
 
   @Override

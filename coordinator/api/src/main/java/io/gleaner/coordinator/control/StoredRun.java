@@ -5,6 +5,7 @@ import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import io.gleaner.config.StateEntry;
 import io.gleaner.config.StateFolder;
 import io.gleaner.item.Bytes;
 import java.io.IOException;
@@ -41,7 +42,7 @@ public record StoredRun(
   /** The {@link #input} of a run whose items came from a pipe or a terminal. */
   public static final String PIPE = "-";
 
-  private static final String FILE = "run.json";
+  private static final String FILE = StateEntry.STORED_RUN.fileName();
 
   /** Returns the stored run, or empty if there is none or it is damaged. */
   public static Optional<StoredRun> read(StateFolder folder) {

@@ -1,12 +1,14 @@
 package io.gleaner.coordinator.embedded;
 
 import io.gleaner.config.Endpoints;
+import io.gleaner.config.StateEntry;
 import io.gleaner.config.StateFolder;
 import io.gleaner.coordinator.concurrent.StopSignal;
 import io.gleaner.coordinator.owner.Ownership;
 import io.gleaner.coordinator.owner.RedisData;
 import io.gleaner.coordinator.owner.StateLock;
 import io.gleaner.disk.DiskSpace;
+import io.gleaner.failure.ErrorKind;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.process.DaemonThreads;
 import io.gleaner.process.ThisHost;
@@ -87,7 +89,9 @@ public final class EmbeddedServers implements PrivateServers {
       return servers;
     } catch (RuntimeException e) {
       lock.close();
-      throw e;
+      throw e instanceof GleanerException known && known.kind() == ErrorKind.CONFIGURATION
+          ? new NotStartedException(known)
+          : e;
     }
   }
 
@@ -252,7 +256,10 @@ public final class EmbeddedServers implements PrivateServers {
   private void rotateLog() {
     Path log = folder.file(RedisConfiguration.LOG);
     try {
-      Files.move(log, folder.file("redis.log.1"), StandardCopyOption.REPLACE_EXISTING);
+      Files.move(
+          log,
+          folder.file(StateEntry.REDIS_OLD_LOG.fileName()),
+          StandardCopyOption.REPLACE_EXISTING);
     } catch (IOException e) {
       LOG.debug("The old log {} does not exist or could not be renamed", log, e);
     }
@@ -267,7 +274,16 @@ public final class EmbeddedServers implements PrivateServers {
     String last =
         String.join("\n  ", lines.subList(Math.max(0, lines.size() - LINES_SHOWN), lines.size()));
     return GleanerException.configuration(
-        "The embedded Redis of Job %s did not start; the end of its log %s:\n  %s"
+        "The embedded Redis of Job %1$s did not start. If its data is damaged, gleaner results %1$s still prints the stored results, and gleaner delete --force %1$s removes the Job. The end of its log %2$s:\n  %3$s"
             .formatted(folder.job(), folder.file(RedisConfiguration.LOG), last));
+  }
+
+  /** The server cannot be started on the folder's data. */
+  public static final class NotStartedException extends GleanerException {
+    private static final long serialVersionUID = 1L;
+
+    NotStartedException(GleanerException cause) {
+      super(cause.kind(), String.valueOf(cause.getMessage()), cause);
+    }
   }
 }

@@ -1,5 +1,6 @@
 package io.gleaner.coordinator.embedded;
 
+import io.gleaner.config.StateEntry;
 import io.gleaner.config.StateFolder;
 import io.gleaner.coordinator.owner.RedisData;
 import io.gleaner.failure.ExitCode;
@@ -31,7 +32,7 @@ final class RedisBinary {
   private static final String BUNDLED_SERVER = "valkey/bin/valkey-server";
 
   /** The file in a state folder that records which server program wrote the Job's data. */
-  static final String PROGRAM_FILE = "redis.program";
+  static final String PROGRAM_FILE = StateEntry.REDIS_PROGRAM.fileName();
 
   /**
    * The minimum Redis version. Older versions use another file layout, and would ignore the data

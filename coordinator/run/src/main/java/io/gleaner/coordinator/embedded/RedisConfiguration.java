@@ -1,5 +1,6 @@
 package io.gleaner.coordinator.embedded;
 
+import io.gleaner.config.StateEntry;
 import io.gleaner.config.StateFolder;
 import io.gleaner.failure.GleanerException;
 import java.io.IOException;
@@ -19,12 +20,12 @@ record RedisConfiguration(int port, String password) {
    * The name of the configuration file. Its path on a command line also identifies the Job's server
    * process.
    */
-  static final String FILE = "redis.conf";
+  static final String FILE = StateEntry.REDIS_CONFIGURATION.fileName();
 
-  static final String LOG = "redis.log";
+  static final String LOG = StateEntry.REDIS_LOG.fileName();
 
   /** The name of the file that holds the pid of the running server. */
-  static final String PID = "redis.pid";
+  static final String PID = StateEntry.REDIS_PID.fileName();
 
   /** A password has 192 random bits, which make 32 characters of base64. */
   private static final int PASSWORD_BYTES = 24;

@@ -2,6 +2,7 @@ package io.gleaner.coordinator.gateway;
 
 import io.gleaner.config.Authority;
 import io.gleaner.config.Endpoints;
+import io.gleaner.config.StateEntry;
 import io.gleaner.config.StateFolder;
 import io.gleaner.config.TlsFiles;
 import io.gleaner.coordinator.concurrent.StoppedException;
@@ -24,7 +25,7 @@ import javax.net.ssl.SSLSocket;
  * and counts only while the embedded Redis has the same password, so nobody needs to remove it.
  */
 public final class GatewayNote {
-  private static final String FOLDER = "gateway";
+  private static final String FOLDER = StateEntry.GATEWAY.fileName();
   private static final String AUTHORITY = "authority";
   private static final String SERVER = "The run's gateway";
   private static final int TIMEOUT_MILLIS = 5_000;

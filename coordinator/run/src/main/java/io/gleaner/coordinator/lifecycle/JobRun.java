@@ -15,6 +15,7 @@ import io.gleaner.coordinator.job.description.JobDescription;
 import io.gleaner.coordinator.job.session.CheckpointPlaces;
 import io.gleaner.coordinator.job.session.CollectingRun;
 import io.gleaner.coordinator.job.session.JobFiles;
+import io.gleaner.coordinator.job.session.JobNotes;
 import io.gleaner.coordinator.job.session.JobSession;
 import io.gleaner.coordinator.job.session.LastSeen;
 import io.gleaner.coordinator.job.session.QueueAccess;
@@ -23,7 +24,10 @@ import io.gleaner.coordinator.lifecycle.leftovers.Leftovers;
 import io.gleaner.coordinator.lifecycle.notify.EndNotice;
 import io.gleaner.coordinator.lifecycle.notify.EndNotice.EndListener;
 import io.gleaner.coordinator.results.collect.Collector;
+import io.gleaner.coordinator.results.collect.ResultCheck;
+import io.gleaner.coordinator.results.collect.ResultGap;
 import io.gleaner.coordinator.results.output.Results;
+import io.gleaner.coordinator.results.place.PlaceRecorder;
 import io.gleaner.coordinator.revision.InputStamper;
 import io.gleaner.coordinator.revision.RepeatedJob;
 import io.gleaner.coordinator.revision.Work;
@@ -160,7 +164,8 @@ public final class JobRun implements AutoCloseable {
     sizeItemsBy(description.handler());
     pipeline.watchImage(description.handler());
     EngineCall.in(description.command()).map(EngineCall::notice).ifPresent(owner::notice);
-    backend.workingFolder().ifPresent(here -> files().runIn(here.toString(), newCommand));
+    JobNotes notes = files().notes();
+    backend.workingFolder().ifPresent(here -> files().runIn(here.toString(), newCommand, notes));
     boolean checkpoints =
         CheckpointPlaces.record(
             files(), session().spec().lineage(files().uid()), description.handler(), owner::notice);
@@ -170,7 +175,9 @@ public final class JobRun implements AutoCloseable {
             session().summary(),
             CommandSources.of(description, env),
             newCommand,
-            checkpoints);
+            checkpoints,
+            notes);
+    notes.write();
     LastSeen.remove(files().folder());
     adopted = description;
     this.env = env;
@@ -197,9 +204,7 @@ public final class JobRun implements AutoCloseable {
     if (adopted != null) {
       Work work = new Work(adopted.handler(), adopted.command(), List.of(), owner.destinations());
       if (!owner.isPlanned()) {
-        RepeatedJob.check(files(), opened.log(), work)
-            .notices(opened.log(), job)
-            .forEach(owner::notice);
+        RepeatedJob.check(files(), opened.log(), work).notices(opened.log()).forEach(owner::notice);
       }
       if (!job.ended() && work.hasInputs() && (owner.isPlanned() || !home.job().isGenerated())) {
         pipeline.watchItems(() -> new InputStamper(session(), files(), work));
@@ -406,13 +411,21 @@ public final class JobRun implements AutoCloseable {
     }
   }
 
-  /** Tells the ledger which items of a refreshed list are done, before any is published. */
+  /**
+   * Tells the ledger where the earlier results are and, before any item of a refreshed list is
+   * published, which are done.
+   */
   private void keepEarlierResults() {
     if (session().opened().total() >= 0) {
       return;
     }
     EarlierResults earlier = files().earlier();
-    if (earlier.rewritten() == null || earlier.standing().isEmpty()) {
+    if (earlier.standing().isEmpty()) {
+      return;
+    }
+    new PlaceRecorder(files().results(), earlier)
+        .record(session(), /* hasResults= */ true, /* addsOutput= */ false);
+    if (earlier.rewritten() == null) {
       return;
     }
     session().asLeaderDurably(token -> new LedgerRequest.Keep(token, earlier.standing()));
@@ -487,7 +500,27 @@ public final class JobRun implements AutoCloseable {
     Results opened = owner.openResults(files());
     inputAndResults.add(opened::close);
     results = opened;
+    ResultGap before = findGap();
+    owner.addDestinations(opened);
+    if (!session().summary().ended()) {
+      opened.recordPlace(session());
+      if (before.isError()) {
+        // The destinations may have more results than the log, or may not need them.
+        Optional.of(findGap())
+            .filter(gap -> !gap.isEmpty())
+            .map(ResultGap::describe)
+            .ifPresent(owner::notice);
+      }
+    }
     return opened;
+  }
+
+  /**
+   * Returns the results that the run lacks. Call it after the Job has ended, before {@link
+   * #finish}.
+   */
+  public ResultGap findGap() {
+    return new ResultCheck(session(), results()).findLost();
   }
 
   private void openInput(RunOwner owner) {

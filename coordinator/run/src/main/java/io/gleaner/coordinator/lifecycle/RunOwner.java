@@ -19,8 +19,13 @@ public interface RunOwner {
   /** Opens the items. The run closes them. */
   ItemSource openInput(JobFiles files);
 
-  /** Opens the results, once this process leads the Job. The run closes them. */
+  /** Opens the log of results, once this process leads the Job. The run closes it. */
   Results openResults(JobFiles files);
+
+  /**
+   * Adds the places to which the results are delivered, once it is known whether any are missing.
+   */
+  default void addDestinations(Results results) {}
 
   /**
    * Returns whether the input of a Job that has already ended is compared with the Job's items, so

@@ -1,6 +1,7 @@
 package io.gleaner.coordinator.owner;
 
 import io.gleaner.config.FolderRemoval;
+import io.gleaner.config.StateEntry;
 import io.gleaner.config.StateFolder;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -27,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * @param claim null if there is none, or if it is damaged
  */
 record Generation(StateFolder folder, long number, @Nullable Claim claim) {
-  private static final String OWNERS = "owners";
+  private static final String OWNERS = StateEntry.OWNERS.fileName();
   private static final String CLAIM = "claim";
   private static final String HEARTBEAT = "heartbeat";
 

@@ -1,5 +1,6 @@
 package io.gleaner.coordinator.owner;
 
+import io.gleaner.config.StateEntry;
 import io.gleaner.config.StateFolder;
 import io.gleaner.coordinator.concurrent.StopSignal;
 import io.gleaner.coordinator.concurrent.StopToken;
@@ -17,7 +18,8 @@ import java.util.Optional;
  * @param beatInterval the time between two heartbeats of an owner
  */
 record Node(Machine machine, String lockName, Duration beatInterval) {
-  static final Node THIS = new Node(Machine.current(), "lock", Duration.ofSeconds(1));
+  static final Node THIS =
+      new Node(Machine.current(), StateEntry.LOCK.fileName(), Duration.ofSeconds(1));
 
   /** An owner is silent when it has missed this many heartbeats. */
   static final int BEATS_UNTIL_SILENT = 5;

@@ -1,6 +1,7 @@
 package io.gleaner.coordinator.owner;
 
 import io.gleaner.config.FolderRemoval;
+import io.gleaner.config.StateEntry;
 import io.gleaner.config.StateFolder;
 import io.gleaner.disk.BulkFile;
 import io.gleaner.disk.FileErrors;
@@ -13,10 +14,10 @@ import java.util.UUID;
 /** The working folder of a Job's embedded Redis, which passes from one owner to the next. */
 public record RedisData(StateFolder folder) {
   /** The name of the working folder in the state folder. */
-  public static final String NAME = "redis";
+  public static final String NAME = StateEntry.REDIS.fileName();
 
   /** The name that the working folder has for a moment, while it is replaced with its copy. */
-  private static final String REPLACED = "redis.replaced";
+  private static final String REPLACED = StateEntry.REDIS_REPLACED.fileName();
 
   private static final String COPY_MARK = "copied";
 

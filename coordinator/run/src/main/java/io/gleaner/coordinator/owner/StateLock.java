@@ -2,6 +2,7 @@ package io.gleaner.coordinator.owner;
 
 import io.gleaner.config.EmbeddedRun;
 import io.gleaner.config.FolderFence;
+import io.gleaner.config.StateEntry;
 import io.gleaner.config.StateFolder;
 import io.gleaner.coordinator.concurrent.Background;
 import io.gleaner.coordinator.concurrent.StopSignal;
@@ -14,6 +15,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -212,10 +214,10 @@ public final class StateLock implements AutoCloseable {
     folder().remove(this::close);
   }
 
-  /** Removes everything but the Python package's files, and releases the folder. */
-  public void removeOwnFiles() {
+  /** Removes all entries but the selected ones, and releases the folder. */
+  public void removeAllBut(Predicate<StateEntry> kept) {
     beginRemoval();
-    folder().removeOwnFiles();
+    folder().removeAllBut(kept);
     close();
   }
 

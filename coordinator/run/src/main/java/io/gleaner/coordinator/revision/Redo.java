@@ -11,12 +11,18 @@ import java.util.stream.Collectors;
  * The finished items that the user wants to run again.
  *
  * @param numbers positions in the list, from 1
+ * @param missing whether to run the items whose results are missing
  */
-public record Redo(boolean all, Set<Long> numbers) {
+public record Redo(boolean all, Set<Long> numbers, boolean missing) {
   /** Redoes nothing. */
   public static final Redo NOTHING = new Redo(false, Set.of());
 
   private static final String ALL = "all";
+
+  /** Creates a request that names its items. */
+  public Redo(boolean all, Set<Long> numbers) {
+    this(all, numbers, /* missing= */ false);
+  }
 
   /**
    * Returns the words by which a later run recognizes this request. Throws if the list lacks an
@@ -34,7 +40,8 @@ public record Redo(boolean all, Set<Long> numbers) {
         all && !begun.contains(ALL),
         numbers.stream()
             .filter(number -> !begun.contains(mark(number, list)))
-            .collect(Collectors.toSet()));
+            .collect(Collectors.toSet()),
+        missing);
   }
 
   boolean covers(int position) {

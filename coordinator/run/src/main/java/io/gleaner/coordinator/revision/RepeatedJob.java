@@ -7,6 +7,7 @@ import io.gleaner.coordinator.plan.Identity;
 import io.gleaner.coordinator.plan.ItemNumbering;
 import io.gleaner.coordinator.plan.ItemRecord;
 import io.gleaner.coordinator.plan.Planner;
+import io.gleaner.coordinator.store.OutputFolder;
 import io.gleaner.coordinator.store.ResultLog;
 import io.gleaner.coordinator.store.StampJournal;
 import io.gleaner.coordinator.terminal.Texts;
@@ -14,7 +15,6 @@ import io.gleaner.disk.RawPath;
 import io.gleaner.item.Bytes;
 import io.gleaner.item.WorkItem;
 import io.gleaner.ledger.ItemResult;
-import io.gleaner.ledger.JobSummary;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
@@ -85,21 +85,15 @@ public final class RepeatedJob {
     return hasItemsToRun;
   }
 
-  /** Returns a notice for each kind of result that is out of date or missing. */
-  public List<String> notices(ResultLog log, JobSummary job) {
+  /** Returns a notice for each kind of result that is out of date, or has lost its large output. */
+  public List<String> notices(ResultLog log) {
     List<String> notices = new ArrayList<>(kept.notices());
-    long missing =
-        lostResults
-            + (log.beganWithoutLog()
-                ? 0
-                : Math.max(0, job.done() - job.waitingResults() - log.doneCount()));
-    if (missing > 0) {
+    if (lostResults > 0) {
       notices.add(
-          "%s missing from %s: deleted, or collected on another machine. Finished items do not run again. To start anew, run gleaner delete %s."
+          "%s missing from %s. Finished items do not run again. To run these, use gleaner run --refresh."
               .formatted(
-                  Texts.count(missing, "stored result") + (missing == 1 ? " is" : " are"),
-                  log.file().getParent(),
-                  job.job()));
+                  Texts.count(lostResults, "large output") + (lostResults == 1 ? " is" : " are"),
+                  OutputFolder.beside(log.file()).path()));
     }
     return notices;
   }

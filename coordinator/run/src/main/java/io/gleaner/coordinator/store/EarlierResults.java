@@ -5,12 +5,9 @@ import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonParser;
 import io.gleaner.coordinator.plan.ItemNumbering;
 import io.gleaner.coordinator.plan.KeptItems;
-import io.gleaner.disk.FileErrors;
 import java.io.IOException;
 import java.io.StringWriter;
 import java.io.UncheckedIOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.Base64;
 import java.util.BitSet;
 import java.util.HashMap;
@@ -63,16 +60,10 @@ public record EarlierResults(
     return new EarlierResults(uid, 0, 0, 0, new BitSet());
   }
 
-  /**
-   * Reads a file written from {@link #json}. A missing file means that there are no earlier
-   * results.
-   */
-  public static EarlierResults read(Path file, String uid) {
-    if (!Files.exists(file)) {
-      return none(uid);
-    }
+  /** Reads what {@link #json} has written, or throws an {@link IllegalArgumentException}. */
+  public static EarlierResults parse(String text) {
     // A JsonMapper would take longer to create than a short list takes to plan.
-    try (JsonParser json = JSON.createParser(file.toFile())) {
+    try (JsonParser json = JSON.createParser(text)) {
       Map<String, String> fields = new HashMap<>();
       for (json.nextToken(); json.nextFieldName() != null; ) {
         json.nextToken();
@@ -80,7 +71,7 @@ public record EarlierResults(
       }
       ToLongFunction<String> number = name -> Long.parseLong(fields.getOrDefault(name, "0"));
       if (!fields.containsKey("uid")) {
-        throw new IOException("it is damaged");
+        throw new IllegalArgumentException("there is no uid");
       }
       return new EarlierResults(
           fields.get("uid"),
@@ -92,13 +83,11 @@ public record EarlierResults(
               ? new Rewritten((int) number.applyAsLong("listed"), (int) number.applyAsLong("gone"))
               : null);
     } catch (IOException e) {
-      throw FileErrors.reading(file, e);
-    } catch (IllegalArgumentException e) {
-      throw FileErrors.reading(file, new IOException("it is damaged", e));
+      throw new IllegalArgumentException(e);
     }
   }
 
-  /** Returns this value as JSON, for {@link #read}. */
+  /** Returns this value as JSON, for {@link #parse}. */
   public String json() {
     StringWriter text = new StringWriter();
     try (JsonGenerator json = JSON.createGenerator(text)) {

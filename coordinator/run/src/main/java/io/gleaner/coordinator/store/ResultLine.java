@@ -54,7 +54,12 @@ record ResultLine(String uid, long index, long number, String status) {
       String status = isNext(json, "status", JsonToken.VALUE_STRING) ? json.getText() : "";
       String uid = isNext(json, "uid", JsonToken.VALUE_STRING) ? json.getText() : "";
       long number = isNext(json, "number", JsonToken.VALUE_NUMBER_INT) ? json.getLongValue() : -1;
-      boolean ours = index >= 0 && number >= 0 && STATUSES.contains(status) && !uid.isEmpty();
+      boolean ours =
+          index >= 0
+              && index <= Integer.MAX_VALUE
+              && number >= 0
+              && STATUSES.contains(status)
+              && !uid.isEmpty();
       return ours ? new ResultLine(uid, index, number, status) : null;
     } catch (IOException e) {
       return null;
@@ -70,6 +75,21 @@ record ResultLine(String uid, long index, long number, String status) {
     // Inside a string these quotes would be escaped.
     String text = new String(line, StandardCharsets.ISO_8859_1);
     return text.contains(",\"file\":") || text.contains("{\"path\":");
+  }
+
+  /** Returns the length of a line without the white space at its end. */
+  static int lengthWithoutBlanks(byte[] line) {
+    int length = line.length;
+    while (length > 0 && (line[length - 1] == ' ' || line[length - 1] == '\r')) {
+      length--;
+    }
+    return length;
+  }
+
+  /** Returns whether a line ends as a result does. */
+  static boolean isClosed(byte[] line) {
+    int length = lengthWithoutBlanks(line);
+    return length > 0 && line[length - 1] == '}';
   }
 
   /** Returns whether the bytes are a complete JSON object. */

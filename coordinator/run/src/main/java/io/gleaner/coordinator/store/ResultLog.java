@@ -10,7 +10,7 @@ import io.gleaner.failure.GleanerException;
 import io.gleaner.item.Bytes;
 import io.gleaner.ledger.ItemResult;
 import java.io.IOException;
-import java.io.OutputStream;
+import java.io.RandomAccessFile;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -21,6 +21,7 @@ import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
@@ -34,6 +35,9 @@ import org.jspecify.annotations.Nullable;
  * and ends again, its new line is appended and the old line's status becomes "retried", so that
  * every item counts once. {@code --update} marks all failures in the same way, and continues the
  * same log. The line of a large output has the path of a file in the log's {@link OutputFolder}.
+ *
+ * <p>The log recognizes a result by its item, because a ledger that was rolled back hands out the
+ * same numbers again. It skips {@link DamagedLines}, and never removes a sound one.
  */
 public final class ResultLog implements ResultSink {
   private static final int BATCH_BYTES = 1 << 19;
@@ -41,68 +45,85 @@ public final class ResultLog implements ResultSink {
   private final Path file;
   private final String job;
   private final EarlierResults earlier;
+
+  /** Whether Gleaner has named the file, so that anything in it that is not a result is damage. */
+  private final boolean own;
+
   private final ResultEncoder encoder;
   private final OutputFolder outputs;
-
-  /** For each item whose newest result is a failure, the offset of that result's line. */
-  private final ItemOffsets failures = new ItemOffsets();
-
+  private final LoggedItems items;
+  private final DamagedLines damaged = new DamagedLines();
   private final RecentEntries recent = new RecentEntries();
-  private final BitSet putBack = new BitSet();
-  private final BitSet done = new BitSet();
 
-  /** Files that were followed earlier. They stay open, because another thread may be reading. */
+  /** Files that were read earlier. They stay open, because another thread may be reading. */
   private final List<FileChannel> replacedFiles = new ArrayList<>();
 
   private @Nullable AppendChannel written;
   private @Nullable FileChannel followed;
   private @Nullable LineReader anywhere;
+  private @Nullable FileChannel anywhereIn;
   private @Nullable DeliveredResults delivered;
   private @Nullable Object followedKey;
-  private boolean copied;
+
+  /** The offset from which a follower has its lines in a temporary file, or -1 if it has none. */
+  private long privateFrom = -1;
+
+  /** The offset at which the lines of the current Job's items begin. */
+  private long currentFrom;
+
   private long lines;
-  private long outcomes;
-  private long highest;
   private long next;
   private long end;
 
-  /** Creates a log that skips the first {@code known} results, which fill {@code bytes} bytes. */
-  private ResultLog(Path file, String job, EarlierResults earlier, long known, long bytes) {
+  private ResultLog(Path file, String job, EarlierResults earlier, boolean own) {
     this.file = file;
     this.job = job;
     this.earlier = earlier;
+    this.own = own;
     this.encoder = new ResultEncoder(job, earlier.uid());
     this.outputs = OutputFolder.beside(file);
-    this.highest = known - 1;
-    this.next = known;
-    this.end = bytes;
+    this.items = new LoggedItems(earlier);
+  }
+
+  /** Lets the log continue after the results of earlier lists, even if it has lost those. */
+  private ResultLog continued() {
+    currentFrom = earlier.bytes();
+    next = earlier.firstNumber();
+    return this;
+  }
+
+  /**
+   * Opens a file that the user has named, like {@link #open(Path, String, EarlierResults,
+   * boolean)}.
+   */
+  public static ResultLog open(Path file, String job, EarlierResults earlier) {
+    return open(file, job, earlier, /* own= */ false);
   }
 
   /**
    * Opens or creates a Job's log for writing. An incomplete last line is removed.
    *
+   * @param own whether Gleaner has named the file, and not the user
    * @throws GleanerException a configuration error if the file holds anything but this Job's
    *     results, or a transient one if another process is writing it
    */
-  public static ResultLog open(Path file, String job, EarlierResults earlier) {
-    return new ResultLog(file, job, earlier, earlier.firstNumber(), earlier.bytes()).opened();
+  public static ResultLog open(Path file, String job, EarlierResults earlier, boolean own) {
+    return new ResultLog(file, job, earlier, own).continued().after(ResultLog::write);
   }
 
-  private ResultLog opened() {
+  /** Opens a log for reading while another process may write it. The file need not exist yet. */
+  public static ResultLog follow(Path file, String job, EarlierResults earlier, boolean own) {
+    return new ResultLog(file, job, earlier, own).continued().after(ResultLog::refresh);
+  }
+
+  private ResultLog after(Consumer<ResultLog> opening) {
     try {
-      write();
+      opening.accept(this);
       return this;
     } catch (RuntimeException e) {
       close();
       throw e;
     }
-  }
-
-  /** Opens a log for reading while another process may write it. The file need not exist yet. */
-  public static ResultLog follow(Path file, String job, EarlierResults earlier) {
-    ResultLog log = new ResultLog(file, job, earlier, earlier.firstNumber(), earlier.bytes());
-    log.refresh();
-    return log;
   }
 
   /**
@@ -120,9 +141,7 @@ public final class ResultLog implements ResultSink {
         OutputFolder.beside(to).clear();
       }
     }
-    ResultLog copy = new ResultLog(to, job, earlier, 0, 0).opened();
-    adoptDelivered(copy);
-    return copy;
+    return new ResultLog(to, job, earlier, /* own= */ false).after(ResultLog::write);
   }
 
   /** Returns whether {@link #copy} would empty a file in which some result has output. */
@@ -139,21 +158,12 @@ public final class ResultLog implements ResultSink {
     return false;
   }
 
-  /** The user's file is the only copy of what was delivered before the Job was upgraded. */
-  private synchronized void adoptDelivered(ResultLog copy) {
-    if (delivered != null && written != null && outcomes == next && next < copy.next()) {
-      long unused = copy.read(0, entry -> accept(entry.outcome()));
-      sync();
-    }
-  }
-
   /**
    * Notes what an older release had delivered before the Job was upgraded. An output that it had
    * printed is not accepted again.
    */
   public synchronized void continueAfter(DeliveredResults results) {
     delivered = results;
-    done.or(results.printedDone());
   }
 
   /** Returns true if the Job was begun by a release that kept no log of results. */
@@ -166,9 +176,9 @@ public final class ResultLog implements ResultSink {
     return delivered == null ? 0 : delivered.printed().nextClearBit(0);
   }
 
-  /** Returns how many results were delivered before the Job was upgraded and are not in the log. */
-  public synchronized long missing() {
-    return delivered == null ? 0 : Math.max(next, delivered.count()) - outcomes;
+  /** Returns how many results a release that kept no log had delivered. */
+  public synchronized long deliveredWithoutLog() {
+    return delivered == null ? 0 : delivered.count();
   }
 
   private synchronized void write() {
@@ -180,43 +190,92 @@ public final class ResultLog implements ResultSink {
     }
     written = opened;
     LineReader rest = note(opened.channel());
+    if (!own) {
+      requireNoForeignLine();
+      damaged.blank(opened);
+    }
     if (end < opened.length()) {
       repairLastLine(opened, rest);
     }
+    DamagedLines.pad(opened, currentFrom);
     sync();
   }
 
   /**
    * Repairs a last line without a newline: a complete one gets its newline back, and a partial one
-   * is removed.
+   * is removed. Either may be followed by the zeros of a power cut.
    */
   private void repairLastLine(AppendChannel opened, LineReader rest) {
-    if (ResultLine.isWhole(rest.line())) {
-      note(rest);
+    byte[] line = Bytes.latin1(Bytes.wrap(rest.line()).latin1().split("\0", 2)[0]).array();
+    if (ResultLine.isWhole(line) && parseHead(line, lines + 1) != null) {
+      opened.truncate(end + line.length);
       opened.append(new byte[] {'\n'});
-    } else if (rest.isTorn(ResultLine.BEGINNING)) {
+      opened.flush();
+      var unused = note(opened.channel());
+    } else if (own || (rest.isTorn(ResultLine.BEGINNING) && !ResultLine.isWhole(line))) {
       opened.truncate(end);
     } else {
       throw refused("line " + (lines + 1) + " is not a result line.");
     }
   }
 
+  private void requireNoForeignLine() {
+    if (damaged.firstForeign() > 0) {
+      throw refused("line " + damaged.firstForeign() + " is not a result line.");
+    }
+  }
+
   /**
    * Becomes the log's writer if no other process is. Returns whether this process is the writer
-   * now.
+   * now. What it has {@linkplain #continueInCopy added privately} is moved to the file, unless
+   * another process has written there meanwhile.
    */
   public synchronized boolean claim() {
     try {
       if (written == null) {
         write();
+      } else if (isCopied()) {
+        publishCopy(written);
       }
-      return !copied;
+      return !isCopied();
     } catch (GleanerException e) {
       if (e.kind() != ErrorKind.TRANSIENT) {
         throw e;
       }
       return false;
     }
+  }
+
+  private void publishCopy(AppendChannel copy) {
+    sync();
+    AppendChannel opened = new AppendChannel(file);
+    try {
+      if (opened.length() < privateFrom || opened.lines(privateFrom).next()) {
+        return;
+      }
+      opened.truncate(privateFrom);
+      for (LineReader added = copy.lines(privateFrom); added.next(); ) {
+        if (ResultLine.mayNameFile(added.line())) {
+          var unused = outputs.keep(ResultLine.decode(added.line()));
+        }
+        opened.append(added.line(), new byte[] {'\n'});
+      }
+      opened.sync();
+      replacedFiles.add(copy.channel());
+      written = opened;
+      privateFrom = -1;
+    } catch (IOException e) {
+      throw FileErrors.writing(file, e);
+    } finally {
+      if (isCopied()) {
+        opened.close();
+      }
+    }
+  }
+
+  /** Returns whether this follower has added results that are not in the file. */
+  public synchronized boolean isCopied() {
+    return privateFrom >= 0;
   }
 
   /**
@@ -236,12 +295,12 @@ public final class ResultLog implements ResultSink {
 
   /** Returns whether this process is the log's writer. */
   public synchronized boolean isClaimed() {
-    return written != null && !copied;
+    return written != null && !isCopied();
   }
 
   /**
-   * Makes a follower continue in a temporary copy, to which it can add results. It no longer sees
-   * the file change, and cannot claim it.
+   * Lets a follower add results of its own, which go to a temporary file. It then no longer sees
+   * what other processes add.
    */
   public synchronized void continueInCopy() {
     if (written != null) {
@@ -250,19 +309,17 @@ public final class ResultLog implements ResultSink {
     refresh();
     try {
       Path temporary = Files.createTempFile("gleaner-results", "");
-      try (OutputStream out = Files.newOutputStream(temporary)) {
-        if (followed != null) {
-          Files.copy(file, out);
-        }
+      try (RandomAccessFile sparse = new RandomAccessFile(temporary.toFile(), "rw")) {
+        // The hole gives the new lines the offsets that they would have in the file.
+        sparse.setLength(end);
         written = new AppendChannel(temporary);
-        copied = true;
-        anywhere = null;
-        written.truncate(Math.min(end, written.length()));
       } finally {
         Files.delete(temporary);
       }
+      privateFrom = end;
+      DamagedLines.pad(written, currentFrom);
     } catch (IOException e) {
-      throw FileErrors.writing("a temporary copy of " + file, e);
+      throw FileErrors.writing("a temporary file for the results of job " + job, e);
     }
   }
 
@@ -274,6 +331,9 @@ public final class ResultLog implements ResultSink {
       }
       if (written == null && followed != null) {
         var unused = note(followed);
+        if (!own && items.highest() < 0) {
+          requireNoForeignLine();
+        }
       }
     } catch (IOException e) {
       throw FileErrors.reading(file, e);
@@ -291,7 +351,6 @@ public final class ResultLog implements ResultSink {
         }
         followed = current;
         followedKey = key;
-        anywhere = null;
       }
     } catch (NoSuchFileException e) {
       // Nothing has been collected yet, or the Job has been deleted.
@@ -314,44 +373,45 @@ public final class ResultLog implements ResultSink {
    */
   private LineReader note(FileChannel channel) {
     LineReader reader = new LineReader(file, channel, end);
-    while (reader.next() && !reader.hasZeros()) {
-      note(reader);
+    while (reader.next()) {
+      lines++;
+      ResultLine line = reader.hasZeros() ? null : parseHead(reader.line(), lines);
+      if (line == null) {
+        damaged.add(reader, lines);
+      } else {
+        note(reader.offset(), line.status(), line.index(), line.number());
+      }
       end = reader.end();
     }
     return reader;
   }
 
-  private void note(LineReader reader) {
-    ResultLine line = ResultLine.parse(reader.line());
-    lines++;
-    if (line == null && UnnumberedResults.uidOf(reader.line()).isEmpty()) {
-      throw refused("line " + lines + " is not a result line.");
+  /** Returns null for a line that is not a result, and throws for the result of another Job. */
+  private @Nullable ResultLine parseHead(byte[] bytes, long number) {
+    ResultLine line = ResultLine.parse(bytes);
+    if (line == null
+        ? UnnumberedResults.uidOf(bytes).isPresent()
+        : !line.uid().equals(earlier.uid())) {
+      throw refused("it has the results of another job (line " + number + ").");
     }
-    if (line == null || !line.uid().equals(earlier.uid())) {
-      throw refused("it has the results of another job (line " + lines + ").");
-    }
-    note(reader.offset(), line.status(), line.index(), line.number());
+    return ResultLine.isClosed(bytes) ? line : null;
   }
 
   private void note(long offset, String status, long index, long number) {
-    long failure = status.equals("failed") ? offset : ItemOffsets.NONE;
-    // Every failure from an earlier list was retried by the update, so it is superseded.
-    long superseded = numbering().isInLedger(index) ? failures.put(index, failure) : failure;
+    long superseded = items.add(offset, status, index);
     if (superseded != ItemOffsets.NONE && written != null) {
       written.overwrite(superseded, ResultEncoder.retried(index));
     }
-    int bit = Math.toIntExact(index);
-    highest = Math.max(highest, index);
-    putBack.clear(bit);
-    done.set(bit, status.equals("done"));
-    next = number + 1;
-    outcomes++;
+    next = Math.max(next, number + 1);
   }
 
   private GleanerException refused(String why) {
     return GleanerException.configuration(
-        ("Cannot append results to " + file + ": " + why)
-            + " Name another file with --results, or move this one away.");
+        own
+            ? "Cannot use the stored results in %s: %s Move that file away, or start anew with gleaner delete %s."
+                .formatted(file, why, job)
+            : "Cannot append results to %s: %s Name another file with --results, or move this one away."
+                .formatted(file, why));
   }
 
   /** Returns the log's file. */
@@ -368,36 +428,72 @@ public final class ResultLog implements ResultSink {
     return job;
   }
 
+  /** Returns a number above those of all results. */
   public synchronized long next() {
     return next;
   }
 
   /**
-   * Adds a result, which {@link #sync} makes durable. It is ignored if its item has left the list,
-   * or is already done and ran again only because the ledger lost data.
+   * Adds a result if the log {@linkplain #lacks lacks} it. {@link #sync} makes it durable. It keeps
+   * its number unless that has been used.
    */
   @Override
   public void accept(ItemResult outcome) {
-    // Keeping a large output may mean copying it, which must not hold up readers.
-    append(outcome.large().isThere() && isWanted(outcome) ? outputs.keep(outcome) : outcome);
-  }
-
-  private synchronized boolean isWanted(ItemResult outcome) {
-    long index = outcome.index();
-    return outcome.number() >= next && !done.get(Math.toIntExact(index)) && earlier.stands(index);
-  }
-
-  private synchronized void append(ItemResult outcome) {
-    long index = outcome.index();
-    if (!isWanted(outcome)) {
-      next = Math.max(next, outcome.number() + 1);
-      return;
+    if (lacks(outcome)) {
+      // Keeping a large output may mean copying it, which must not hold up readers.
+      append(outcome.large().isThere() && !isCopied() ? outputs.keep(outcome) : outcome);
     }
+  }
+
+  /**
+   * Returns whether a result is new. It is not if its item has left the list, or is already done
+   * and ran again only because the ledger lost data, or if the log has this failure or a later one.
+   */
+  public synchronized boolean lacks(ItemResult outcome) {
+    long index = outcome.index();
+    if (items.isDone(index)
+        || !earlier.stands(index)
+        || (delivered != null && delivered.printedDone().get(Math.toIntExact(index)))) {
+      return false;
+    }
+    long offset = items.failureOf(index);
+    if (outcome.done() || offset == ItemOffsets.NONE) {
+      return true;
+    }
+    if (written != null) {
+      written.flush();
+    }
+    Entry logged = decode(nextLine(reader(offset)));
+    return logged == null || isLater(outcome, logged.outcome());
+  }
+
+  /** Numbers may be handed out twice and clocks may differ, so either one makes a failure later. */
+  private static boolean isLater(ItemResult failure, ItemResult logged) {
+    boolean same =
+        failure.startedAt() == logged.startedAt()
+            && failure.durationMillis() == logged.durationMillis()
+            && failure.worker().equals(logged.worker())
+            && failure.output().equals(logged.output());
+    return !same
+        && (failure.number() >= logged.number() || failure.startedAt() > logged.startedAt());
+  }
+
+  /**
+   * Returns those of the ended items that have no current result.
+   *
+   * @param failed the ended items for which a failure is enough
+   */
+  public synchronized BitSet lacking(BitSet ended, BitSet failed) {
+    return items.lacking(ended, failed);
+  }
+
+  private synchronized void append(ItemResult given) {
+    ItemResult outcome = given.moved(Math.max(0, next - given.number()), 0);
     AppendChannel out = writer();
     long offset = out.length();
     encoder.append(outcome, out);
     recent.add(offset, out.length(), outcome);
-    note(offset, outcome.done() ? "done" : "failed", index, outcome.number());
+    note(offset, outcome.done() ? "done" : "failed", outcome.index(), outcome.number());
   }
 
   /**
@@ -451,30 +547,48 @@ public final class ResultLog implements ResultSink {
 
   /**
    * Reads like {@link #read}, but stops after the entry that reaches {@code bytes} bytes past the
-   * offset.
+   * offset. It passes on at least one entry, unless there are no more.
    */
   long readSome(long from, int bytes, Consumer<Entry> reader) {
-    return parse(from, Math.min(end(), from + bytes), reader);
+    List<Entry> some = new ArrayList<>();
+    long at = from;
+    while (some.isEmpty() && at < end()) {
+      at = parse(at, Math.min(end(), at + bytes), some::add);
+    }
+    some.forEach(reader);
+    return at;
   }
 
   private long parse(long from, long to, Consumer<Entry> reader) {
-    if (from >= to) {
-      return from;
-    }
-    LineReader some = reader(from);
-    while (some.end() < to) {
-      List<Line> batch = new ArrayList<>();
-      for (long last = Math.min(to, some.end() + BATCH_BYTES); some.end() < last; ) {
-        batch.add(nextLine(some));
+    long at = from;
+    while (at < to) {
+      LineReader some = reader(at);
+      for (long last = endOfFileAt(at, to); at < last; at = some.end()) {
+        List<Line> batch = new ArrayList<>();
+        for (long full = Math.min(last, at + BATCH_BYTES); some.end() < full; ) {
+          batch.add(nextLine(some));
+        }
+        for (Optional<Entry> entry :
+            ParallelMap.apply(batch, line -> Optional.ofNullable(decode(line)))) {
+          entry.ifPresent(reader);
+        }
       }
-      ParallelMap.apply(batch, this::decode).forEach(reader);
     }
-    return some.end();
+    return at;
+  }
+
+  /** Returns how far towards an offset one reader gets before the temporary file begins. */
+  private synchronized long endOfFileAt(long from, long to) {
+    return from < privateFrom ? Math.min(to, privateFrom) : to;
   }
 
   /** Returns the result at a byte offset. Only one thread may call this method. */
   public ItemResult at(long offset) {
-    return decode(nextLine(readerAt(offset))).outcome();
+    Entry entry = decode(nextLine(readerAt(offset)));
+    if (entry == null) {
+      throw noResultAt(offset);
+    }
+    return entry.outcome();
   }
 
   /** Returns the line of the result that {@link #at} would return. */
@@ -483,7 +597,8 @@ public final class ResultLog implements ResultSink {
   }
 
   private synchronized LineReader readerAt(long offset) {
-    if (anywhere == null) {
+    if (anywhere == null || !channelAt(offset).equals(anywhereIn)) {
+      anywhereIn = channelAt(offset);
       anywhere = reader(offset);
     }
     anywhere.seek(offset);
@@ -491,26 +606,53 @@ public final class ResultLog implements ResultSink {
   }
 
   private synchronized LineReader reader(long from) {
-    return written != null
-        ? written.lines(from)
-        : new LineReader(file, Objects.requireNonNull(followed), from);
+    return new LineReader(file, channelAt(from), from);
+  }
+
+  private FileChannel channelAt(long offset) {
+    return written != null && offset >= privateFrom
+        ? written.channel()
+        : Objects.requireNonNull(followed);
+  }
+
+  private GleanerException noResultAt(long offset) {
+    return FileErrors.reading(file, new IOException("there is no result at byte " + offset));
   }
 
   /** The lock keeps a status from being overwritten while its line is read. */
   private synchronized Line nextLine(LineReader reader) {
     if (!reader.next()) {
-      throw FileErrors.reading(file, new IOException("no outcome at byte " + reader.offset()));
+      throw noResultAt(reader.offset());
     }
-    return new Line(reader.offset(), reader.end(), Bytes.wrap(reader.line()));
+    long offset = reader.offset();
+    return new Line(
+        offset,
+        reader.end(),
+        Bytes.wrap(reader.line()),
+        damaged.contains(offset),
+        isCopied() && offset >= privateFrom);
   }
 
-  private Entry decode(Line line) {
+  /** Returns null for a damaged line, whose item then counts as having no result. */
+  private @Nullable Entry decode(Line line) {
+    if (line.isDamaged()) {
+      return null;
+    }
     try {
+      ItemResult result = ResultLine.decode(line.bytes().array());
       // The log and its folder may have been renamed since the line was written.
       return new Entry(
-          line.offset(), line.end(), outputs.locate(ResultLine.decode(line.bytes().array())));
-    } catch (IOException e) {
-      throw FileErrors.reading(file, e);
+          line.offset(), line.end(), line.isPrivate() ? result : outputs.locate(result));
+    } catch (IOException | RuntimeException e) {
+      forget(line);
+      return null;
+    }
+  }
+
+  private synchronized void forget(Line line) {
+    ResultLine head = ResultLine.parse(line.bytes().array());
+    if (head != null) {
+      items.remove(line.offset(), head);
     }
   }
 
@@ -526,8 +668,7 @@ public final class ResultLog implements ResultSink {
   public synchronized boolean isNewest(Entry entry) {
     long index = entry.outcome().index();
     return earlier.stands(index)
-        && (entry.outcome().done()
-            || (failures.get(index) == entry.offset() && !putBack.get(Math.toIntExact(index))));
+        && (entry.outcome().done() || items.isCurrentFailure(index, entry.offset()));
   }
 
   /** Returns the description of the results that earlier Jobs of this name left in the log. */
@@ -542,51 +683,44 @@ public final class ResultLog implements ResultSink {
    * @param standing the indexes of the items that are done and in the next Job's list
    */
   public synchronized EarlierResults toNext(long shown, BitSet standing) {
-    long count = Math.max(Math.max(next, highest + 1), earlier.endOfIndexes());
+    long count = Math.max(Math.max(next, items.highest() + 1), earlier.endOfIndexes());
     long printed = Math.max(shown, earlier.shown());
     return new EarlierResults(earlier.uid(), count, end, printed, standing);
   }
 
   /**
-   * Visits the current results of done items.
+   * Visits the current results of done items. Only the log's writer may call it.
    *
    * @param onlyWithFiles whether to visit only those with an --output file or a large output, which
    *     is much faster
    */
   public void doneResults(boolean onlyWithFiles, Consumer<ItemResult> reader) {
-    if (end() == 0) {
-      return;
-    }
-    try {
-      LineReader some = reader(0);
-      while (some.end() < end() && some.next()) {
-        if (!onlyWithFiles || ResultLine.mayNameFile(some.line())) {
-          ItemResult result = outputs.locate(ResultLine.decode(some.line()));
-          if (result.done() && earlier.stands(result.index())) {
-            reader.accept(result);
-          }
-        }
+    long to = end();
+    for (LineReader some = reader(0); some.end() < to; ) {
+      Line line = nextLine(some);
+      Entry entry =
+          !onlyWithFiles || ResultLine.mayNameFile(line.bytes().array()) ? decode(line) : null;
+      if (entry != null && entry.outcome().done() && earlier.stands(entry.outcome().index())) {
+        reader.accept(entry.outcome());
       }
-    } catch (IOException e) {
-      throw FileErrors.reading(file, e);
     }
   }
 
-  /** Returns how many items of the current Job are logged as done. */
+  /** Returns how many items are logged as done. */
   public synchronized long doneCount() {
-    return done.cardinality();
+    return items.doneCount();
   }
 
   public synchronized boolean hasFailures() {
-    return !failures.isEmpty();
+    return items.hasFailures();
   }
 
   /**
    * Marks which failed items are being retried, so that their failures no longer count as their
    * results.
    */
-  public synchronized void putBack(LongPredicate items) {
-    failures.forEach(index -> putBack.set(Math.toIntExact(index), items.test(index)));
+  public synchronized void putBack(LongPredicate retried) {
+    items.putBack(retried);
   }
 
   @Override
@@ -603,7 +737,7 @@ public final class ResultLog implements ResultSink {
     }
   }
 
-  private record Line(long offset, long end, Bytes bytes) {}
+  private record Line(long offset, long end, Bytes bytes, boolean isDamaged, boolean isPrivate) {}
 
   /** A result, with the byte offsets at which its line begins and ends. */
   public record Entry(long offset, long end, ItemResult outcome) {}

@@ -26,6 +26,16 @@ public final class Texts {
     return number(number) + " " + noun + (number == 1 ? "" : "s");
   }
 
+  /** Formats a number of bytes, as in "512 bytes" and "1.5 MiB". */
+  public static String size(long bytes) {
+    if (bytes < 1024) {
+      return count(bytes, "byte");
+    }
+    int power = Math.min(4, (63 - Long.numberOfLeadingZeros(bytes)) / 10);
+    return String.format(
+        Locale.US, "%.1f %siB", bytes / Math.pow(1024, power), "KMGT".charAt(power - 1));
+  }
+
   /** Returns why an attempt failed: the error, followed by the last line of its standard error. */
   public static String reason(String error, String errorTail) {
     String last = OneLine.last(errorTail, LONGEST_REASON);

@@ -34,14 +34,14 @@ class HostImagesTest {
   void aTagThatHasMovedOnAHostCountsAsAChangedSource() {
     assertThat(run(report("lab1", "aa"))).isEmpty();
     assertThat(run(report("lab1", "aa"), report("lab2", "aa"))).isEmpty();
-    assertThat(ResultSources.changed(files(), Map.of())).isEmpty();
+    assertThat(ResultSources.changes(files(), Map.of())).isEmpty();
 
     assertThat(run(report("lab1", "bb")))
         .singleElement()
         .asString()
         .contains("on lab1 has changed");
-    assertThat(ResultSources.changed(files(), Map.of()))
-        .containsExactly("the image tools:1 on lab1");
+    assertThat(ResultSources.changes(files(), Map.of()))
+        .containsExactly("the image tools:1 on lab1 has changed");
   }
 
   @Test

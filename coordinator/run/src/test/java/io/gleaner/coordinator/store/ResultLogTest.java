@@ -16,6 +16,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.LongStream;
@@ -172,7 +173,8 @@ class ResultLogTest {
 
   @Test
   void anotherProcessReadsAlongAndTakesOverWhenTheWriterIsGone() {
-    try (ResultLog reader = ResultLog.follow(file(), "pi", EarlierResults.none("u-1"))) {
+    try (ResultLog reader =
+        ResultLog.follow(file(), "pi", EarlierResults.none("u-1"), /* own= */ false)) {
       assertThat(outcomes(reader)).isEmpty();
       try (ResultLog writer = open()) {
         ItemResults.add(writer, OUTCOMES[0]);
@@ -242,20 +244,67 @@ class ResultLogTest {
 
   /** File systems leave zeros where a power cut kept the data from the disk, before others too. */
   @Test
-  void fromWhereAPowerCutHasLeftZerosAllIsCutOffAndComesAgain() throws IOException {
+  void whatZerosHaveDestroyedComesAgainAndTheFileIsJsonLinesAgain() throws IOException {
     write(OUTCOMES);
     byte[] whole = Files.readAllBytes(file());
     int second = new String(whole, StandardCharsets.ISO_8859_1).indexOf('\n') + 1;
-    for (int from : new int[] {second - 1, second, second + 5, second + 100, whole.length}) {
+
+    for (int from : new int[] {second, second + 5, second + 100, whole.length}) {
       byte[] spoilt = Arrays.copyOf(whole, whole.length + 4096);
       Arrays.fill(spoilt, from, Math.min(from + 40, spoilt.length), (byte) 0);
       Files.write(file(), spoilt);
-      try (ResultLog log = open()) {
-        int next = Math.toIntExact(log.next());
-        ItemResults.add(log, Arrays.copyOfRange(OUTCOMES, next, OUTCOMES.length));
-      }
-      assertThat(Files.readAllBytes(file())).as("zeros from %d", from).isEqualTo(whole);
+      write(OUTCOMES);
+      assertThat(statuses())
+          .as("zeros from %d", from)
+          .containsExactlyInAnyOrder("3 done", "1 failed", "0 done");
     }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"\0\0\0", "garbage"})
+  void theSoundLinesAfterADamagedOneStayAndCount(String damage) throws IOException {
+    write(ItemResults.done(0, "a"), ItemResults.done(1, "b"), ItemResults.done(2, "c"));
+    String spoilt = Files.readString(file()).replace("{\"index\":1", damage);
+    Files.writeString(file(), spoilt);
+    BitSet all = BitSet.valueOf(new long[] {0b111});
+
+    try (ResultLog log =
+        ResultLog.open(file(), "pi", EarlierResults.none("u-1"), /* own= */ true)) {
+      assertThat(outcomes(log)).map(it -> it.output().text()).containsExactly("a", "c");
+      assertThat(log.lacking(all, new BitSet()).stream()).containsExactly(1);
+    }
+    assertThat(file()).hasContent(spoilt);
+  }
+
+  @Test
+  void aNumberThatIsHandedOutTwiceLosesNoResult() {
+    try (ResultLog log = open()) {
+      log.accept(ItemResults.numbered(0, ItemResults.done(7, "before the rollback")));
+      log.accept(ItemResults.numbered(0, ItemResults.done(3, "after it")));
+      log.accept(ItemResults.numbered(1, ItemResults.done(7, "again")));
+      log.sync();
+
+      assertThat(outcomes(log))
+          .map(it -> it.number() + " " + it.output().text())
+          .containsExactly("0 before the rollback", "1 after it");
+    }
+  }
+
+  @Test
+  void whatAFollowerAddsPrivatelyReachesTheFileOnlyWhenItBecomesTheWriter() throws IOException {
+    write(ItemResults.done(0, "a"));
+    try (ResultLog log =
+        ResultLog.follow(file(), "pi", EarlierResults.none("u-1"), /* own= */ true)) {
+      log.continueInCopy();
+      ItemResults.add(log, ItemResults.done(1, "b"));
+      assertThat(outcomes(log)).map(it -> it.output().text()).containsExactly("a", "b");
+      assertThat(statuses()).containsExactly("0 done");
+
+      assertThat(log.claim()).isTrue();
+      ItemResults.add(log, ItemResults.done(2, "c"));
+      assertThat(outcomes(log)).map(it -> it.output().text()).containsExactly("a", "b", "c");
+    }
+    assertThat(statuses()).containsExactly("0 done", "1 done", "2 done");
   }
 
   @Test

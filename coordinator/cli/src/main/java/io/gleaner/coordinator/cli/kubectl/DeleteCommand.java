@@ -1,6 +1,7 @@
 package io.gleaner.coordinator.cli.kubectl;
 
 import io.gleaner.config.JobName;
+import io.gleaner.config.StateEntry;
 import io.gleaner.config.StateFolder;
 import io.gleaner.coordinator.backend.kubernetes.ClusterServer;
 import io.gleaner.coordinator.cli.context.CommonOptions;
@@ -61,7 +62,7 @@ public final class DeleteCommand extends CommonOptions implements Callable<Integ
   @Option(
       names = "--force",
       description =
-          "Delete a Job started by run or fill even if it still has registered workers, or its run on another node has stopped responding.")
+          "Delete a Job started by run or fill even if it still has registered workers, its run on another node has stopped responding, or its embedded Redis cannot start.")
   private boolean force;
 
   @Option(names = "--keep-client-files", hidden = true)
@@ -100,7 +101,7 @@ public final class DeleteCommand extends CommonOptions implements Callable<Integ
         if (isOnNoServer(folder(name))) {
           context.say("job " + name + " is deleted.");
         } else if (!deletedFromCluster(name)) {
-          locator().use(name, this::deleteRun);
+          deleteFromServers(name);
         }
         removeFiles(folder(name));
       } catch (GleanerException e) {
@@ -141,7 +142,7 @@ public final class DeleteCommand extends CommonOptions implements Callable<Integ
       EmbeddedServers.forget(folder);
     } else if (folder.exists()) {
       try (StateLock lock = StateLock.take(folder)) {
-        lock.removeOwnFiles();
+        lock.removeAllBut(entry -> entry.is(StateEntry.Fate.KEPT_FOR_CLIENT));
       }
     }
   }
@@ -220,6 +221,26 @@ public final class DeleteCommand extends CommonOptions implements Callable<Integ
               .formatted(e.getMessage(), name, ClusterServer.name(name)));
     }
     return true;
+  }
+
+  /** With --force, a state folder goes even if it has no ledger that works. */
+  private void deleteFromServers(JobName name) {
+    try {
+      locator().use(name, this::deleteRun);
+    } catch (GleanerException e) {
+      StateFolder folder = folder(name);
+      boolean mayBeApplied =
+          !(e instanceof EmbeddedServers.NotStartedException) && hasControlPlane();
+      if (!force
+          || mayBeApplied
+          || !folder.exists()
+          || !(Ownership.of(folder) instanceof Ownership.Free)) {
+        throw e;
+      }
+      context.say(
+          "job %s is deleted from this machine, where it has no ledger that works. If it is on other servers, delete it there too."
+              .formatted(name));
+    }
   }
 
   private void deleteRun(JobServers servers) {

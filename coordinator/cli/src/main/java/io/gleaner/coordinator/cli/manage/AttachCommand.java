@@ -11,23 +11,27 @@ import io.gleaner.coordinator.cli.relaunch.Handover;
 import io.gleaner.coordinator.concurrent.StopSignal;
 import io.gleaner.coordinator.control.JobAttachment;
 import io.gleaner.coordinator.control.JobServers;
+import io.gleaner.coordinator.control.ResultAccess;
 import io.gleaner.coordinator.control.ResultReader;
 import io.gleaner.coordinator.control.RunElsewhereException;
 import io.gleaner.coordinator.control.Verdict;
+import io.gleaner.coordinator.job.session.CollectingRun;
 import io.gleaner.coordinator.job.session.JobFiles;
 import io.gleaner.coordinator.job.session.JobSession;
+import io.gleaner.coordinator.results.collect.ResultGap;
 import io.gleaner.coordinator.results.output.OutputPrinter.OutputClosedException;
 import io.gleaner.coordinator.results.output.Results;
+import io.gleaner.coordinator.results.place.ResultPlace;
 import io.gleaner.coordinator.store.ResultLog;
 import io.gleaner.coordinator.watch.progress.FailureTally;
 import io.gleaner.coordinator.watch.progress.Progress;
 import io.gleaner.failure.ExitCode;
 import io.gleaner.failure.GleanerException;
-import io.gleaner.ledger.ItemResult;
 import io.gleaner.ledger.JobSummary;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.Callable;
@@ -129,12 +133,18 @@ public final class AttachCommand extends CommonOptions implements Callable<Integ
       }
       try (JobAttachment other = servers.attach("attach", stop)) {
         JobSummary seen = other.session().summary();
+        List<ResultPlace> places = ResultPlace.of(other.session());
         collectedElsewhere =
-            servers.hasRun(seen) && !Files.exists(servers.files(seen.uid()).results());
+            servers.hasRun(seen)
+                && !servers.files(seen.uid()).hasLog()
+                && (!places.isEmpty() || CollectingRun.read(other.session()).isPresent())
+                && places.stream().noneMatch(place -> Files.isReadable(place.log()));
         if (collectedElsewhere) {
           progress.tell(
-              "showing only the progress, because %s collects the results."
-                  .formatted(seen.leader()));
+              "showing only the progress, because %s collects the results%s."
+                  .formatted(
+                      seen.leader(),
+                      ResultPlace.newest(places).map(place -> " in " + place.log()).orElse("")));
           try (WorkerPool workers = watch(servers, other.session())) {
             last = other.awaitEnd(workers, stop, (state, total) -> {});
           }
@@ -144,18 +154,23 @@ public final class AttachCommand extends CommonOptions implements Callable<Integ
     }
 
     private ExitCode read() {
-      try (ResultReader reader = new ResultReader(locator(), job, true, this::open, this::watch)) {
+      try (ResultReader reader =
+          new ResultReader(
+              locator(),
+              job,
+              new ResultAccess.Wish(/* follow= */ true, /* takeOver= */ false),
+              options.forReader(context, options.screen(progress), opened -> results = opened),
+              this::watch)) {
         reader.whenRead(this::seen);
-        return reader.read(stop);
+        ExitCode code = reader.read(stop);
+        return reader.gap().map(gap -> report(gap, code)).orElse(code);
       }
     }
 
-    private Results open(JobFiles files) {
-      results =
-          options.openAgain(
-              new ResultOptions.ShownJob(
-                  files, context, options.screen(progress), ItemResult::item));
-      return results;
+    /** On another machine, this command is for following the Job, and so keeps its exit code. */
+    private ExitCode report(ResultGap gap, ExitCode code) {
+      ExitCode reported = options.report(gap, code, context);
+      return options.toStandardOutput() && !Files.exists(gap.log()) ? code : reported;
     }
 
     private WorkerPool watch(JobServers servers, JobSession current) {

@@ -2,6 +2,7 @@ package io.gleaner.coordinator.cli.manage;
 
 import io.gleaner.config.Endpoints;
 import io.gleaner.config.JobName;
+import io.gleaner.config.StateEntry;
 import io.gleaner.config.StateFolder;
 import io.gleaner.coordinator.cli.context.ShellWords;
 import io.gleaner.coordinator.concurrent.Background;
@@ -44,7 +45,7 @@ import org.jspecify.annotations.Nullable;
  * c732534, which left no note.
  */
 public record JobList(Map<String, String> env, Optional<Endpoints> configured) {
-  private static final String CALL = "call";
+  private static final String CALL = StateEntry.CALL.fileName();
   private static final String INTERRUPTED = LastSeen.INTERRUPTED;
   private static final String RUNNING = "Running";
   private static final LastSeen UNKNOWN = new LastSeen("Unknown", "-", 0);

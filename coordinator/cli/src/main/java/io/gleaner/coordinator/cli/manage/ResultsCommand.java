@@ -6,9 +6,15 @@ import io.gleaner.coordinator.cli.context.CommonOptions;
 import io.gleaner.coordinator.cli.context.Interruption;
 import io.gleaner.coordinator.cli.options.ResultOptions;
 import io.gleaner.coordinator.concurrent.StopSignal;
+import io.gleaner.coordinator.control.ResultAccess;
 import io.gleaner.coordinator.control.ResultReader;
+import io.gleaner.coordinator.results.output.OutputPrinter.Screen;
+import io.gleaner.coordinator.terminal.Texts;
 import io.gleaner.failure.ExitCode;
+import io.gleaner.ledger.JobSummary;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -18,7 +24,10 @@ import picocli.CommandLine.Parameters;
 
 @Command(
     name = "results",
-    description = {"Print a Job's results so far.", "You can print them any number of times."},
+    description = {
+      "Print a Job's results so far.",
+      "You can print them any number of times. The exit code is 1 if the result of an item that has ended is missing."
+    },
     footer = {
       "  gleaner results thumbs --tag",
       "  gleaner results thumbs --results out.jsonl --follow"
@@ -34,6 +43,12 @@ public final class ResultsCommand extends CommonOptions implements Callable<Inte
 
   @Option(names = "--follow", description = "Keep printing new results until the Job ends.")
   private boolean follow;
+
+  @Option(
+      names = "--take-over",
+      description =
+          "Collect the waiting results and their files here, although the Job collects them elsewhere. Its coordinator will lack them unless it can read them here.")
+  private boolean takeOver;
 
   @Override
   public Integer call() {
@@ -53,10 +68,30 @@ public final class ResultsCommand extends CommonOptions implements Callable<Inte
         new ResultReader(
             locator(),
             job,
-            follow,
-            files -> options.openAgain(ResultOptions.ShownJob.of(files, context)),
+            new ResultAccess.Wish(follow, takeOver),
+            options.forReader(context, Screen.NONE, results -> {}),
             (servers, session) -> cluster.workers(servers, session, seen -> Optional.empty()))) {
-      return reader.read(stop);
+      reader.whenRead((session, summary) -> reportUnfinished(summary));
+      ExitCode code = reader.read(stop);
+      return reader.gap().map(gap -> options.report(gap, code, context)).orElse(code);
+    }
+  }
+
+  /** Says how many items have no successful result, so that a part is not taken for the whole. */
+  private void reportUnfinished(JobSummary summary) {
+    long open = Math.max(0, summary.filled() - summary.done() - summary.failed());
+    List<String> parts = new ArrayList<>();
+    if (summary.failed() > 0) {
+      parts.add(Texts.count(summary.failed(), "item") + " failed");
+    }
+    if (open > 0) {
+      parts.add(Texts.count(open, "item") + (open == 1 ? " has" : " have") + " not ended");
+    }
+    if (summary.total() < 0) {
+      parts.add("more items may come");
+    }
+    if (!parts.isEmpty()) {
+      context.say("in job %s, %s.".formatted(job, String.join(", and ", parts)));
     }
   }
 }

@@ -3,12 +3,15 @@ package io.gleaner.coordinator.cli.options;
 import static io.gleaner.coordinator.cli.context.CommonOptions.require;
 
 import io.gleaner.config.JobName;
+import io.gleaner.config.StateEntry;
 import io.gleaner.config.StateFolder;
 import io.gleaner.coordinator.cli.context.CliContext;
 import io.gleaner.coordinator.cli.context.ShellWords;
+import io.gleaner.coordinator.control.ResultReader;
 import io.gleaner.coordinator.input.ItemSource;
 import io.gleaner.coordinator.job.session.JobFiles;
 import io.gleaner.coordinator.plan.ItemNumbering;
+import io.gleaner.coordinator.results.collect.ResultGap;
 import io.gleaner.coordinator.results.joblog.SkippedItems;
 import io.gleaner.coordinator.results.output.Decoration;
 import io.gleaner.coordinator.results.output.LiveLines;
@@ -22,15 +25,19 @@ import io.gleaner.coordinator.store.OutputFolder;
 import io.gleaner.coordinator.terminal.Terminal;
 import io.gleaner.coordinator.terminal.Texts;
 import io.gleaner.coordinator.watch.progress.Progress;
+import io.gleaner.disk.FileErrors;
+import io.gleaner.failure.ExitCode;
 import io.gleaner.item.Bytes;
 import io.gleaner.item.WorkItem;
 import io.gleaner.ledger.ItemResult;
 import java.io.File;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
@@ -194,6 +201,17 @@ public final class ResultOptions {
     }
   }
 
+  /**
+   * Tells the user which results are missing, if any, and returns the exit code of a command that
+   * was to deliver them.
+   */
+  public ExitCode report(ResultGap gap, ExitCode otherwise, CliContext context) {
+    if (!gap.isEmpty()) {
+      context.say(hasClient() ? gap.describe() : gap.describeWithRedo());
+    }
+    return gap.isError() && otherwise == ExitCode.COMPLETE ? ExitCode.ERROR : otherwise;
+  }
+
   public boolean given() {
     return results != null || keepOrder || tag || jobLog != null || isLive();
   }
@@ -265,16 +283,19 @@ public final class ResultOptions {
         .orElse("");
   }
 
-  /**
-   * Opens the destinations of a run's results. A terminal is shown each result only once over all
-   * runs.
-   */
+  /** Opens the log of a run's results, which is always in the state folder. */
   public Results openForRun(ShownJob job) {
     Path log = job.files().results();
     if (resume != null && jobLog != null && !Files.exists(log) && !Files.exists(skipNote(job))) {
       beginResumedJob(resume, jobLog, job);
     }
-    return shown(log, Results.open(job.files(), log), job, false);
+    return open(job.files(), log);
+  }
+
+  private Results open(JobFiles files, Path log) {
+    Results opened = Results.open(files, log);
+    jsonLines().ifPresent(opened::name);
+    return opened;
   }
 
   private static void beginResumedJob(Resume resume, Path jobLog, ShownJob job) {
@@ -324,56 +345,88 @@ public final class ResultOptions {
     return skipped != null && skipped.count() > 0;
   }
 
-  /** Opens the destinations of results for {@code fill --follow}, whose workers run elsewhere. */
+  /** Opens the log of results for {@code fill --follow}, whose workers run elsewhere. */
   public Results openForFill(ShownJob job) {
-    Path log = log(job.files());
-    return shown(log, Results.open(job.files(), log), job, false);
+    return open(job.files(), log(job.files(), job.context()));
   }
 
   /**
-   * Opens the destinations for {@code results}, which shows all results each time. Another process
-   * may be collecting them.
+   * Returns the destinations for {@code results} and {@code attach}, which show all results each
+   * time.
+   *
+   * @param opened receives the results once they are open
    */
-  public Results openAgain(ShownJob job) {
-    Path log = log(job.files());
-    return shown(log, Results.follow(job.files(), log), job, true);
+  public ResultReader.Destinations forReader(
+      CliContext context, Screen screen, Consumer<Results> opened) {
+    return new ResultReader.Destinations() {
+      @Override
+      public void addTo(Results kept, JobFiles files) {
+        addDestinations(
+            kept, new ShownJob(files, context, screen, ItemResult::item), /* again= */ true);
+        opened.accept(kept);
+      }
+
+      @Override
+      public Path ownLog(JobFiles files) {
+        return log(files, context);
+      }
+
+      @Override
+      public Optional<Path> namedFile() {
+        return jsonLines();
+      }
+    };
   }
 
   /**
    * Returns the file that holds the log. For a Job that was not run here, that is the user's own
-   * file, because a pod may have no room for two copies.
+   * file, because a pod may have no room for two copies. A pod's state folder may end with it, so
+   * there the log of a table or a folder is kept with those.
    */
-  private Path log(JobFiles files) {
-    return results == null || table() || folder || Files.exists(files.results())
-        ? files.results()
-        : results;
+  private Path log(JobFiles files, CliContext context) {
+    if (results == null || files.hasLog()) {
+      return files.results();
+    }
+    if (!table() && !folder) {
+      return results;
+    }
+    if (!PodLog.isInPod(context.env())) {
+      return files.results();
+    }
+    if (!folder) {
+      return results.resolveSibling(files.hiddenLogName());
+    }
+    try {
+      return Files.createDirectories(results).resolve(files.hiddenLogName());
+    } catch (IOException e) {
+      throw FileErrors.opening(results, e);
+    }
   }
 
-  private Results shown(Path log, Results kept, ShownJob job, boolean again) {
-    try {
-      skipped = SkippedItems.load(skipNote(job));
-      if (commandsToStandardError) {
-        kept.tell(outcome -> job.context().trace(job.command().apply(outcome).text()));
-      }
-      if (toStandardOutput()) {
-        print(kept, job, again);
-      }
-      if (results != null && folder) {
-        copyToFolder(kept, results, job, again);
-      } else if (results != null && table()) {
-        kept.tabulateIn(new ResultTable(results, rawCells, job.files()::shown, job.context()::say));
-      } else if (results != null && !log.equals(results)) {
-        kept.copyTo(results);
-      }
-      if (jobLog != null && skipped != null) {
-        kept.continueList(jobLog, job.command(), parallelExitValues, skipped);
-      } else if (jobLog != null) {
-        kept.listIn(jobLog, job.command(), parallelExitValues);
-      }
-      return kept;
-    } catch (RuntimeException e) {
-      kept.close();
-      throw e;
+  /**
+   * Opens the destinations of the results.
+   *
+   * @param again whether a terminal or a folder gets the results that it has had before
+   */
+  public void addDestinations(Results kept, ShownJob job, boolean again) {
+    skipped = SkippedItems.load(skipNote(job));
+    if (commandsToStandardError) {
+      kept.tell(outcome -> job.context().trace(job.command().apply(outcome).text()));
+    }
+    if (toStandardOutput()) {
+      print(kept, job, again);
+    }
+    if (results != null && folder) {
+      copyToFolder(kept, results, job, again);
+    } else if (results != null && table()) {
+      kept.tabulateIn(new ResultTable(results, rawCells, job.files()::shown, job.context()::say));
+    } else if (results != null && !kept.isLogNamed()) {
+      kept.copyTo(results);
+    }
+    if (jobLog != null && skipped != null) {
+      kept.continueList(jobLog, job.command(), parallelExitValues, skipped);
+    } else if (jobLog != null) {
+      kept.listIn(jobLog, job.command(), parallelExitValues);
     }
   }
 
@@ -405,8 +458,11 @@ public final class ResultOptions {
               "the results are Python objects, which a terminal cannot show. To read them, " + how);
       return;
     }
+    // The notes refer to offsets, which hold only if every command finds the same lines there.
+    boolean hasStableOffsets =
+        !kept.log().isCopied() && (!kept.isIncomplete() || job.files().hasLog());
     OutputPlace place =
-        job.context().isOwnOutput()
+        job.context().isOwnOutput() && hasStableOffsets
             ? OutputPlace.ofStandardOutput(job.files()::shown, again)
             : OutputPlace.UNKNOWN;
     if (!again && place.hasOther() && kept.bytes() > 0 && !job.files().haveEarlier()) {
@@ -427,6 +483,12 @@ public final class ResultOptions {
               "only the new results are printed. For those of the whole list, use gleaner run --refresh or gleaner results %s."
                   .formatted(state.job()));
     }
+    if (results == null && jobLog == null && !hasClient() && !commandsToStandardOutput) {
+      kept.deliverOnlyOutput();
+    }
+    if (results == null && !again && !keepOrder && PodLog.isStandardOutput(job.context())) {
+      kept.place().printToPodLog();
+    }
     if (hasClient()) {
       kept.decorate(ClientProtocol::frame);
     } else if (decorated) {
@@ -435,7 +497,7 @@ public final class ResultOptions {
     if (isLive()) {
       ItemNumbering numbering = kept.log().numbering();
       // Gleaner keeps a file for each worker whose standard error it passes on.
-      Path relayed = job.files().folder().file("logs");
+      Path relayed = job.files().folder().file(StateEntry.WORKER_LOGS.fileName());
       kept.printLive(
           new LiveLines.Display(
               new OutputPrinter(job.context().out(), false, job.screen(), OutputPlace.UNKNOWN),

@@ -1,6 +1,7 @@
 package io.gleaner.coordinator.cli.relaunch;
 
 import io.gleaner.config.JobName;
+import io.gleaner.config.StateEntry;
 import io.gleaner.config.StateFolder;
 import io.gleaner.disk.FileErrors;
 import java.io.IOException;
@@ -18,10 +19,10 @@ import java.util.UUID;
  */
 public record Handover(StateFolder folder) {
   /** The file that holds a detached run's standard error. */
-  public static final String LOG = "run.log";
+  public static final String LOG = StateEntry.DETACHED_LOG.fileName();
 
   /** The file that holds a copy of the pipe from which a detached run got its items. */
-  static final String INPUT = "input";
+  static final String INPUT = StateEntry.DETACHED_INPUT.fileName();
 
   /** Returns the handover with this id, whose folder need not exist. */
   static Handover of(UUID id, JobName job, Map<String, String> env) {

@@ -3,6 +3,7 @@ package io.gleaner.coordinator.cli.run;
 import io.gleaner.coordinator.cli.context.CliContext;
 import io.gleaner.coordinator.cli.context.Interruption;
 import io.gleaner.coordinator.cli.options.FillOptions;
+import io.gleaner.coordinator.cli.options.ResultOptions;
 import io.gleaner.coordinator.concurrent.StopSignal;
 import io.gleaner.coordinator.input.ItemSource;
 import io.gleaner.coordinator.input.Spool;
@@ -11,6 +12,7 @@ import io.gleaner.coordinator.lifecycle.JobRun;
 import io.gleaner.coordinator.lifecycle.RunEnd;
 import io.gleaner.coordinator.lifecycle.RunOwner;
 import io.gleaner.coordinator.lifecycle.notify.EndNotice.EndListener;
+import io.gleaner.coordinator.results.collect.ResultGap;
 import io.gleaner.coordinator.results.output.Results;
 import io.gleaner.coordinator.watch.progress.FailureTally;
 import io.gleaner.coordinator.watch.progress.JobMetrics;
@@ -45,8 +47,8 @@ abstract class Foreground implements RunOwner {
         new FailureTally(run.files().itemNames(), progress::tell, run.session()::errorTail);
   }
 
-  /** Opens the places to which the options send the results. */
-  abstract Results openDestinations(JobFiles files);
+  /** Returns the Job as its destinations show it. */
+  abstract ResultOptions.ShownJob shownJob();
 
   @Override
   public final ItemSource openInput(JobFiles files) {
@@ -61,12 +63,11 @@ abstract class Foreground implements RunOwner {
   }
 
   @Override
-  public final Results openResults(JobFiles files) {
-    Results results = openDestinations(files);
+  public final void addDestinations(Results results) {
+    options.results.addDestinations(results, shownJob(), /* again= */ false);
     if (!options.results.hasClient()) {
       results.tell(failures);
     }
-    return results;
   }
 
   @Override
@@ -124,23 +125,26 @@ abstract class Foreground implements RunOwner {
   }
 
   /**
-   * Completes the results, and sends the {@code --on-end} notification if the Job has ended.
-   * Returns the verdict, or an error code if the notification failed.
+   * Checks and completes the results, and sends the {@code --on-end} notification if the Job has
+   * ended. Returns the verdict, or an error code if results are missing or the notification failed.
    *
+   * @param shown false if the reader of standard output has closed it, and wants no more results
    * @param again returns the command that repeats the notification
    */
-  final ExitCode end(ExitCode verdict, Supplier<String> again) {
+  final ExitCode end(ExitCode verdict, boolean shown, Supplier<String> again) {
+    boolean ended = verdict == ExitCode.COMPLETE || verdict == ExitCode.JOB_FAILED;
+    ExitCode code = ended && shown ? checkResults(verdict) : verdict;
     run.finish();
     EndListener listener = options.endListener();
-    if (listener == null || (verdict != ExitCode.COMPLETE && verdict != ExitCode.JOB_FAILED)) {
-      return verdict;
+    if (listener == null || !ended) {
+      return code;
     }
     // A reader such as head that closes the pipe also requests a stop, which must not cancel the
     // notification.
     boolean left = interruption.stop.requested() && !interruption.signalled();
     StopSignal stop = left ? new StopSignal() : interruption.stop;
     if (run.tellEnd(listener, stop, context::say)) {
-      return verdict;
+      return code;
     }
     if (interruption.signalled()) {
       return interruption.code;
@@ -148,5 +152,13 @@ abstract class Foreground implements RunOwner {
     context.sayVerbatim(
         "the --on-end notification could not be delivered. To try again, run: " + again.get());
     return ExitCode.ERROR;
+  }
+
+  private ExitCode checkResults(ExitCode verdict) {
+    ResultGap gap = run.findGap();
+    // The release that kept no log has delivered those results to this same command.
+    return gap.excuse() == ResultGap.Excuse.FIRST_RELEASE
+        ? verdict
+        : options.results.report(gap, verdict, context);
   }
 }

@@ -75,7 +75,7 @@ final class ForegroundFill extends Foreground {
       reports.show(newReports());
     }
     earlier.ifPresent(context::say);
-    return end(verdict(end), () -> "the same command.");
+    return end(verdict(end), end.shown(), () -> "the same command.");
   }
 
   /** Says that results may be older than this command, which cannot know what has made them. */
@@ -136,14 +136,17 @@ final class ForegroundFill extends Foreground {
   }
 
   @Override
-  Results openDestinations(JobFiles files) {
-    ResultOptions.ShownJob shown =
-        new ResultOptions.ShownJob(
-            files, context, options.results.screen(progress), ItemResult::item);
+  ResultOptions.ShownJob shownJob() {
+    return new ResultOptions.ShownJob(
+        run.files(), context, options.results.screen(progress), ItemResult::item);
+  }
+
+  @Override
+  public Results openResults(JobFiles files) {
     // The next --update needs this machine's own log of what was done.
     return options.items.update
-        ? options.results.openForRun(shown)
-        : options.results.openForFill(shown);
+        ? options.results.openForRun(shownJob())
+        : options.results.openForFill(shownJob());
   }
 
   /** These notices are never a worker's own lines, so the commands in them can be adapted. */

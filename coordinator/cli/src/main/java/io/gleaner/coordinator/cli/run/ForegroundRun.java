@@ -95,17 +95,21 @@ final class ForegroundRun extends Foreground {
     if (code == ExitCode.COMPLETE || code == ExitCode.JOB_FAILED) {
       files.noteShown(run.results().bytes());
     }
-    return end(code, again);
+    return end(code, end.shown(), again);
   }
 
   @Override
-  Results openDestinations(JobFiles jobFiles) {
-    return options.results.openForRun(
-        new ResultOptions.ShownJob(
-            jobFiles,
-            context,
-            options.results.screen(progress),
-            outcome -> lines.apply(new WorkItem(outcome.index(), outcome.item()))));
+  ResultOptions.ShownJob shownJob() {
+    return new ResultOptions.ShownJob(
+        files,
+        context,
+        options.results.screen(progress),
+        outcome -> lines.apply(new WorkItem(outcome.index(), outcome.item())));
+  }
+
+  @Override
+  public Results openResults(JobFiles jobFiles) {
+    return options.results.openForRun(shownJob());
   }
 
   @Override

@@ -1,13 +1,16 @@
 package io.gleaner.coordinator.cli.run;
 
 import io.gleaner.coordinator.revision.Redo;
+import io.gleaner.failure.GleanerException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
+import java.util.stream.Collectors;
 import picocli.CommandLine.Option;
 
 /** The options that say what becomes of a Job's finished items. */
 public final class RedoOptions {
+  private static final String MISSING = "missing";
+
   @Option(
       names = "--new-command",
       description =
@@ -19,8 +22,8 @@ public final class RedoOptions {
       paramLabel = "N",
       split = ",",
       description =
-          "With --refresh, run the finished item at this position of the list again, counting from 1. Can be repeated.")
-  private List<Long> numbers = new ArrayList<>();
+          "With --refresh, run the finished item at this position of the list again, counting from 1. Can be repeated. The word missing stands for the items whose results are lost.")
+  private List<String> items = new ArrayList<>();
 
   @Option(
       names = "--redo-all",
@@ -29,6 +32,23 @@ public final class RedoOptions {
   private boolean all;
 
   Redo redo() {
-    return new Redo(all, Set.copyOf(numbers));
+    return new Redo(
+        all,
+        items.stream()
+            .filter(it -> !it.equals(MISSING))
+            .map(RedoOptions::number)
+            .collect(Collectors.toSet()),
+        items.contains(MISSING));
+  }
+
+  private static long number(String text) {
+    try {
+      return Long.parseLong(text);
+    } catch (NumberFormatException e) {
+      throw GleanerException.configuration(
+          "--redo takes the number of an item or the word %s, but got '%s'."
+              .formatted(MISSING, text),
+          e);
+    }
   }
 }

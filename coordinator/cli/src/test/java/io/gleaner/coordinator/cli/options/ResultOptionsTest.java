@@ -43,7 +43,7 @@ class ResultOptionsTest {
   void theFileIsTheOnlyCopyOfTheResultsOfAJobThatRunsElsewhere() throws IOException {
     ResultOptions options = options("--results", file.toString());
     for (int i = 0; i < 2; i++) {
-      try (Results results = options.openForFill(job())) {
+      try (Results results = open(options)) {
         add(results);
       }
     }
@@ -53,12 +53,12 @@ class ResultOptionsTest {
 
   @Test
   void whatWasShownOnStandardOutputBeforeComesIntoTheFileToo() throws IOException {
-    try (Results results = options().openForFill(job())) {
+    try (Results results = open(options())) {
       add(results);
       results.print(false);
     }
     assertThat(out.toString(StandardCharsets.UTF_8)).isEqualTo("0\n");
-    try (Results results = options("--results", file.toString()).openForFill(job())) {
+    try (Results results = open(options("--results", file.toString()))) {
       add(results);
     }
     assertThat(Files.readAllLines(file)).hasSize(2);
@@ -68,12 +68,12 @@ class ResultOptionsTest {
   void aTableHasAllThatWasCollectedBefore() throws IOException {
     Path table = folder.resolve("out.csv");
     for (int i = 1; i <= 2; i++) {
-      try (Results results = options("--results", table.toString()).openForFill(job())) {
+      try (Results results = open(options("--results", table.toString()))) {
         add(results);
       }
       assertThat(table).content().hasLineCount(1 + i);
     }
-    try (Results results = options("--results", table.toString()).openForFill(job())) {
+    try (Results results = open(options("--results", table.toString()))) {
       // Refused before anything was done: what is there stays.
       Files.delete(table);
     }
@@ -100,6 +100,12 @@ class ResultOptionsTest {
   void standardOutputIsNoFile() {
     assertThatThrownBy(() -> options("--results", "-").check())
         .hasMessageContaining("without it, results go to standard output");
+  }
+
+  private Results open(ResultOptions options) {
+    Results results = options.openForFill(job());
+    options.addDestinations(results, job(), /* again= */ false);
+    return results;
   }
 
   private static void add(Results results) {

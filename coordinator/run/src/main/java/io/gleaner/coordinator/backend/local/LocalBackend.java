@@ -1,5 +1,6 @@
 package io.gleaner.coordinator.backend.local;
 
+import io.gleaner.config.StateEntry;
 import io.gleaner.coordinator.backend.OpenJob;
 import io.gleaner.coordinator.backend.ReconciledPool;
 import io.gleaner.coordinator.backend.SlotPlan;
@@ -30,7 +31,7 @@ public record LocalBackend(
     ProcessLauncher launcher =
         new ProcessLauncher(
             program.apply(job),
-            job.files().folder().createFolder("logs"),
+            job.files().folder().createFolder(StateEntry.WORKER_LOGS.fileName()),
             ProcessLauncher.grace(description.handler().maxStopTime()),
             listener);
     return new ReconciledPool(

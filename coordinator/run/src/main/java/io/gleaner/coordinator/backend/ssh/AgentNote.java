@@ -1,11 +1,12 @@
 package io.gleaner.coordinator.backend.ssh;
 
+import io.gleaner.config.StateEntry;
 import io.gleaner.config.StateFolder;
 import java.io.IOException;
 import java.io.Reader;
+import java.io.StringReader;
 import java.io.StringWriter;
 import java.io.UncheckedIOException;
-import java.nio.file.Files;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -13,14 +14,13 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Properties;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
  * An agent and those of its workers whose end is not known. While there are any, the note is a file
  * in the Job's state folder, from which a later process adopts or stops them. It is thread-safe.
  */
 final class AgentNote {
-  private static final String PREFIX = "ssh-";
+  private static final String PREFIX = StateEntry.SSH_WORKERS.prefix();
   private static final String FACT = "agent.";
   private static final String WORKER = "worker.";
 
@@ -47,18 +47,13 @@ final class AgentNote {
 
   /** Reads a folder's notes. A damaged one is skipped, and its workers end with their leases. */
   static List<AgentNote> readAll(StateFolder folder) {
-    String[] names =
-        folder
-            .path()
-            .toFile()
-            .list((in, name) -> name.startsWith(PREFIX) && !name.endsWith(".new"));
-    return names == null
-        ? List.of()
-        : Stream.of(names).sorted().flatMap(name -> read(folder, name).stream()).toList();
+    return folder.names(StateEntry.SSH_WORKERS::equals).stream()
+        .flatMap(name -> read(folder, name).stream())
+        .toList();
   }
 
   private static Optional<AgentNote> read(StateFolder folder, String name) {
-    try (Reader file = Files.newBufferedReader(folder.file(name))) {
+    try (Reader file = new StringReader(folder.note(name).orElse(""))) {
       Properties stored = new Properties();
       stored.load(file);
       List<String> login = List.of(stored.getProperty("login", "").split(" ", -1));
@@ -126,6 +121,6 @@ final class AgentNote {
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
-    folder.writeDurably(name, text.toString());
+    folder.write(name, text.toString());
   }
 }

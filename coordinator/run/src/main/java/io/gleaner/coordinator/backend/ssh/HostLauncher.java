@@ -4,6 +4,7 @@ import static io.gleaner.settings.JobSettings.CHECKPOINTS;
 import static io.gleaner.settings.JobSettings.LOCAL_CHECKPOINTS;
 
 import io.gleaner.agent.HostCapacity;
+import io.gleaner.config.StateEntry;
 import io.gleaner.coordinator.backend.OpenJob;
 import io.gleaner.coordinator.backend.SlotRange;
 import io.gleaner.coordinator.backend.WorkerListener;
@@ -72,7 +73,7 @@ final class HostLauncher implements AutoCloseable {
     this.launcher =
         new ProcessLauncher(
             local,
-            job.files().folder().createFolder("logs"),
+            job.files().folder().createFolder(StateEntry.WORKER_LOGS.fileName()),
             ProcessLauncher.grace(handler.maxStopTime()),
             new Reports());
   }

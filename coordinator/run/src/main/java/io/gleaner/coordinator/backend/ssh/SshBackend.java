@@ -3,6 +3,7 @@ package io.gleaner.coordinator.backend.ssh;
 import io.gleaner.agent.HostCapacity;
 import io.gleaner.config.Endpoints;
 import io.gleaner.config.JobName;
+import io.gleaner.config.StateEntry;
 import io.gleaner.coordinator.backend.Leftover;
 import io.gleaner.coordinator.backend.OpenJob;
 import io.gleaner.coordinator.backend.WorkDigest;
@@ -88,7 +89,12 @@ public final class SshBackend implements WorkerBackend {
     StartedWorker.Starter local = software.local().apply(job);
     HostLauncher launcher =
         new HostLauncher(description, settings.fixedConcurrency(), job, local, listener);
-    shipment = Shipment.of(description, job.files().folder().file("packed"), env, notices);
+    shipment =
+        Shipment.of(
+            description,
+            job.files().folder().file(StateEntry.PACKED_SOFTWARE.fileName()),
+            env,
+            notices);
     Connections connections = connections(job, local, notices);
     List<HostWorkers> hosts = new ArrayList<>();
     List<AgentNote> adopted =

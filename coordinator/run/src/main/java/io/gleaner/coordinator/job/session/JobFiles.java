@@ -1,5 +1,8 @@
 package io.gleaner.coordinator.job.session;
 
+import io.gleaner.config.FolderRemoval;
+import io.gleaner.config.Note;
+import io.gleaner.config.StateEntry;
 import io.gleaner.config.StateFolder;
 import io.gleaner.coordinator.input.ItemDigest;
 import io.gleaner.coordinator.input.Spool;
@@ -30,6 +33,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -42,20 +48,14 @@ import org.jspecify.annotations.Nullable;
  * @param deliveredBeforeUpgrade see {@link io.gleaner.ledger.redis.StoredJob}
  */
 public record JobFiles(StateFolder folder, String uid, OptionalLong deliveredBeforeUpgrade) {
-  private static final Pattern JOB_FILE_NAME =
-      Pattern.compile(
-          "(items|shown|republish|results|command|cluster|earlier|ended|known|list|next|folder|attempts|sources|order|sorting|past|stamps|plan|inputs)-.*");
-
-  /**
-   * The prefix of the file that tells the next Job of this name to inherit an earlier Job's files.
-   */
-  private static final String NEXT = "next-";
 
   /** The uid of the {@linkplain #newDraft drafts}. */
   private static final String DRAFT = "draft";
 
-  /** The file that lists the key columns, one on each line. It outlasts updates of the Job. */
-  private static final String KEY_COLUMNS = "key-columns";
+  private static final String KEY_COLUMNS = StateEntry.KEY_COLUMNS.fileName();
+
+  /** What precedes the name of an entry that is kept beside the user's results instead. */
+  private static final String HIDDEN = ".gleaner-";
 
   private static final int MAX_OUTPUT_FILES = 20;
 
@@ -68,17 +68,17 @@ public record JobFiles(StateFolder folder, String uid, OptionalLong deliveredBef
 
   /** Returns the file with the copy of an input that can be read only once, such as a pipe. */
   public Path items() {
-    return file("items");
+    return entries().file(StateEntry.ITEMS);
   }
 
   /** Returns the file with the order in which the items start, if the Job sorts them. */
   public Path order() {
-    return file("order");
+    return entries().file(StateEntry.ORDER);
   }
 
   /** Returns true if a folder has a log of results, which runs of release c732534 did not keep. */
   public static boolean keepResults(StateFolder folder) {
-    return names(folder).stream().anyMatch(name -> name.startsWith("results-"));
+    return !folder.names(StateEntry.RESULTS::equals).isEmpty();
   }
 
   /** Returns whether a folder has a complete copy of its last Job's input. */
@@ -88,15 +88,12 @@ public record JobFiles(StateFolder folder, String uid, OptionalLong deliveredBef
 
   /** Returns the files in which a folder keeps inputs that could be read only once. */
   public static List<Path> keptInputs(StateFolder folder) {
-    return names(folder).stream()
-        .filter(name -> name.startsWith("items-"))
-        .map(folder::file)
-        .toList();
+    return folder.names(StateEntry.ITEMS::equals).stream().map(folder::file).toList();
   }
 
   /** Returns the folder that holds the streams of the Job's attempts. It may not exist. */
   public AttemptFolder attempts() {
-    return new AttemptFolder(file("attempts"));
+    return new AttemptFolder(entries().file(StateEntry.ATTEMPTS));
   }
 
   /** Returns the folder that holds the logs of the Job's attempts. It may not exist. */
@@ -109,7 +106,7 @@ public record JobFiles(StateFolder folder, String uid, OptionalLong deliveredBef
    * the ledger does not have. Their indexes are those in the log of results. It may not exist.
    */
   public LogFolder pastLogs() {
-    return new LogFolder(new AttemptFolder(file("past")));
+    return new LogFolder(new AttemptFolder(entries().file(StateEntry.PAST_LOGS)));
   }
 
   /** Returns how the Job's items are named for people. */
@@ -131,14 +128,38 @@ public record JobFiles(StateFolder folder, String uid, OptionalLong deliveredBef
 
   /** Returns the file that holds the log of collected results. */
   public Path results() {
-    return file("results");
+    return entries().file(StateEntry.RESULTS);
+  }
+
+  /** Returns whether the Job's log is in this folder, or was meant to continue one here. */
+  public boolean hasLog() {
+    return Files.exists(results()) || Files.exists(entries().file(StateEntry.EARLIER));
+  }
+
+  /** Returns the name of a log that is kept beside the user's results instead of in this folder. */
+  public String hiddenLogName() {
+    return HIDDEN + entries().name(StateEntry.RESULTS);
+  }
+
+  /**
+   * Deletes a log with its large outputs, if it has the {@linkplain #hiddenLogName hidden name}.
+   */
+  public void deleteIfHiddenLog(Path log) {
+    try {
+      if (log.endsWith(hiddenLogName())) {
+        FolderRemoval.delete(OutputFolder.beside(log).path());
+        Files.deleteIfExists(log);
+      }
+    } catch (IOException e) {
+      throw FileErrors.writing(log, e);
+    }
   }
 
   /**
    * Opens a result log for appending. {@code file} is {@link #results} or a file that replaces it.
    */
   public ResultLog openLog(Path file) {
-    return upgraded(ResultLog.open(file, folder.job().value(), earlier()));
+    return upgraded(ResultLog.open(file, folder.job().value(), earlier(), isOwnLog(file)));
   }
 
   /**
@@ -158,7 +179,11 @@ public record JobFiles(StateFolder folder, String uid, OptionalLong deliveredBef
 
   /** Opens a result log for reading while another process may be appending to it. */
   public ResultLog followLog(Path file) {
-    return upgraded(ResultLog.follow(file, folder.job().value(), earlier()));
+    return upgraded(ResultLog.follow(file, folder.job().value(), earlier(), isOwnLog(file)));
+  }
+
+  private boolean isOwnLog(Path file) {
+    return file.equals(results()) || file.endsWith(hiddenLogName());
   }
 
   private ResultLog upgraded(ResultLog log) {
@@ -169,17 +194,19 @@ public record JobFiles(StateFolder folder, String uid, OptionalLong deliveredBef
   /** Returns the folder in which large outputs wait until they are added to this log. */
   public AttemptFolder attemptsOf(ResultLog log) {
     // If the user's own file is the log, the state folder may be small or may not last.
-    Path hidden = log.file().toAbsolutePath().resolveSibling(".gleaner-" + named("attempts"));
+    Path hidden =
+        log.file().toAbsolutePath().resolveSibling(HIDDEN + entries().name(StateEntry.ATTEMPTS));
     return log.file().equals(results()) ? attempts() : new AttemptFolder(hidden);
   }
 
   private FolderUpgrade upgrade() {
-    return new FolderUpgrade(folder, safeUid());
+    return new FolderUpgrade(folder, entries().uid());
   }
 
   /** Describes what the Job's log has from earlier versions of its list. */
   public EarlierResults earlier() {
-    return EarlierResults.read(file("earlier"), uid);
+    return required(StateEntry.EARLIER, EarlierResults::parse)
+        .orElseGet(() -> EarlierResults.none(uid));
   }
 
   /**
@@ -188,7 +215,9 @@ public record JobFiles(StateFolder folder, String uid, OptionalLong deliveredBef
    */
   public boolean haveEarlier() {
     EarlierResults earlier = earlier();
-    return earlier.rewritten() == null ? Files.exists(file("earlier")) : earlier.firstNumber() > 0;
+    return earlier.rewritten() == null
+        ? Files.exists(entries().file(StateEntry.EARLIER))
+        : earlier.firstNumber() > 0;
   }
 
   /** Returns how many items of the list were done by earlier Jobs with the same name. */
@@ -203,25 +232,40 @@ public record JobFiles(StateFolder folder, String uid, OptionalLong deliveredBef
 
   /** Returns the journal of what the results were made from. */
   public StampJournal stamps() {
-    return new StampJournal(file("stamps"));
+    return new StampJournal(entries().file(StateEntry.STAMPS));
   }
 
   /** Returns the inputs, with their placeholders, that the last refresh has declared. */
   public List<String> declaredInputs() {
-    return read("inputs")
+    return entries()
+        .read(StateEntry.INPUTS)
+        .text()
         .filter(text -> !text.isEmpty())
         .map(text -> List.of(text.split("\0", -1)))
         .orElse(List.of());
   }
 
-  /** Stores what {@link #declaredInputs} returns. */
-  public void keepDeclaredInputs(List<String> templates) {
-    folder.write(named("inputs"), String.join("\0", templates));
+  /** Returns a clause for each damaged note about what the results were made from. */
+  public List<String> damagedRecords() {
+    return Stream.of(StateEntry.WORKING_FOLDER, StateEntry.INPUTS)
+        .filter(entry -> entries().read(entry).isDamaged())
+        .map(this::describeDamage)
+        .toList();
+  }
+
+  String describeDamage(StateEntry entry) {
+    return "its record of %s is missing or damaged (%s)"
+        .formatted(entry.purpose(), entries().file(entry));
+  }
+
+  /** Returns an empty set of notes, which are written together. */
+  public JobNotes notes() {
+    return new JobNotes(entries());
   }
 
   /** Returns what the Job remembers of its plan, if it was made from one. */
   public Optional<PlanNote> plan() {
-    return read("plan").map(PlanNote::parse);
+    return required(StateEntry.PLAN, PlanNote::parse);
   }
 
   /**
@@ -233,24 +277,22 @@ public record JobFiles(StateFolder folder, String uid, OptionalLong deliveredBef
 
   /** Durably stores the note that {@link #plan} returns. */
   public void keepPlan(PlanNote note) {
-    folder.writeDurably(named("plan"), note.text());
+    entries().write(Map.of(StateEntry.PLAN, note.text()));
   }
 
   /** Returns whether {@code --refresh} has made any version of a folder's Job. */
   public static boolean wereRefreshed(StateFolder folder) {
-    return names(folder).stream()
-            .filter(name -> name.startsWith("plan-") && !name.endsWith(".new"))
-            .flatMap(name -> folder.note(name).stream())
-            .anyMatch(note -> PlanNote.parse(note).refreshed())
-        || left(folder)
-            .flatMap(files -> files.draft().plan())
-            .filter(PlanNote::refreshed)
-            .isPresent();
+    return Stream.concat(
+            JobEntries.having(StateEntry.PLAN, folder).stream()
+                .map(it -> new JobFiles(folder, it.uid())),
+            left(folder).map(JobFiles::draft).stream())
+        .flatMap(files -> files.plan().stream())
+        .anyMatch(PlanNote::refreshed);
   }
 
   /** Records that a run has finished, and how many bytes of the result log it has printed. */
   public void noteShown(long bytes) {
-    folder.write(named("ended"), Long.toString(bytes));
+    entries().write(Map.of(StateEntry.ENDED, Long.toString(bytes)));
   }
 
   /**
@@ -260,7 +302,12 @@ public record JobFiles(StateFolder folder, String uid, OptionalLong deliveredBef
   public long shownBytes() {
     // A power cut may have left the file empty. Printing results twice is better than not printing
     // them.
-    return read("ended").filter(it -> it.matches("[0-9]+")).map(Long::parseLong).orElse(0L);
+    return entries()
+        .read(StateEntry.ENDED)
+        .text()
+        .filter(it -> it.matches("[0-9]{1,18}"))
+        .map(Long::parseLong)
+        .orElse(0L);
   }
 
   /**
@@ -275,21 +322,24 @@ public record JobFiles(StateFolder folder, String uid, OptionalLong deliveredBef
 
   /** Removes what was prepared for the next Job of this name. */
   public void discardDraft() {
-    Stream.of("next", "list", "list-draft").map(this::named).forEach(folder::delete);
+    Stream.of(StateEntry.NEXT, StateEntry.NEXT_LIST, StateEntry.NEXT_FILES)
+        .map(entries()::name)
+        .forEach(folder::delete);
   }
 
   private JobFiles draft() {
-    return new JobFiles(new StateFolder(folder.job(), file("list-draft")), DRAFT);
+    return new JobFiles(
+        new StateFolder(folder.job(), entries().file(StateEntry.NEXT_FILES)), DRAFT);
   }
 
-  /** Returns the file that holds the parameters of the next Job of this name, until that exists. */
-  public Path parameters() {
-    return file("list-parameters");
+  /** Returns the parameters of the next Job of this name, which early releases did not store. */
+  public Optional<String> nextParameters() {
+    return required(StateEntry.NEXT_PARAMETERS, text -> text);
   }
 
-  /** Durably keeps the next Job's parameters in {@link #parameters}. */
+  /** Durably stores what {@link #nextParameters} returns. */
   public void keepParameters(String parameters) {
-    folder.writeDurably(named("list-parameters"), parameters);
+    entries().write(Map.of(StateEntry.NEXT_PARAMETERS, parameters));
   }
 
   /**
@@ -298,20 +348,19 @@ public record JobFiles(StateFolder folder, String uid, OptionalLong deliveredBef
    */
   public void leave(EarlierResults results) {
     AppendChannel.syncFolder(draft().folder.create().path());
-    folder.writeDurably(named("next"), results.json());
+    entries().write(Map.of(StateEntry.NEXT, results.json()));
   }
 
   /** Returns the files that a Job has left for its successor, if no Job has taken them over yet. */
   public static Optional<JobFiles> left(StateFolder folder) {
-    return names(folder).stream()
-        .filter(name -> name.startsWith(NEXT) && !name.endsWith(".new"))
-        .map(name -> new JobFiles(folder, name.substring(NEXT.length())))
+    return JobEntries.having(StateEntry.NEXT, folder).stream()
+        .map(it -> new JobFiles(folder, it.uid()))
         .findFirst();
   }
 
   /** Returns the file from which workers read the command for each item. */
   public Path command() {
-    return file("command");
+    return entries().file(StateEntry.COMMAND);
   }
 
   /**
@@ -330,11 +379,16 @@ public record JobFiles(StateFolder folder, String uid, OptionalLong deliveredBef
   }
 
   /**
-   * Records the working folder of the Job's commands. Unless {@code mayChange} is set, throws a
-   * configuration error if an earlier run used another folder, where the same command may refer to
-   * other files.
+   * Adds the working folder of the Job's commands to the notes. Unless {@code mayChange} is set,
+   * throws a configuration error if an earlier run may have used another folder, where the same
+   * command may refer to other files.
    */
-  public void runIn(String here, boolean mayChange) {
+  public void runIn(String here, boolean mayChange, JobNotes notes) {
+    boolean unknown = entries().read(StateEntry.WORKING_FOLDER).isDamaged();
+    GleanerException.refuseIf(
+        unknown && !mayChange,
+        "Job %s cannot go on, because %s. If it was started in this folder, add --new-command once."
+            .formatted(folder.job(), describeDamage(StateEntry.WORKING_FOLDER)));
     String before = workingFolder().orElse(here);
     GleanerException.refuseIf(
         !mayChange && !before.equals(here),
@@ -343,37 +397,37 @@ public record JobFiles(StateFolder folder, String uid, OptionalLong deliveredBef
     if (!before.equals(here)) {
       CheckpointPlaces.leaveFolder(folder);
     }
-    folder.write(named("folder"), here);
+    notes.put(StateEntry.WORKING_FOLDER, here);
   }
 
   /** Returns the folder that {@link #runIn} has recorded, if any. */
   public Optional<String> workingFolder() {
-    return read("folder").filter(it -> !it.isEmpty());
+    return entries().read(StateEntry.WORKING_FOLDER).text().filter(it -> !it.isEmpty());
   }
 
-  /** Returns what {@link #keepSources} has stored, if anything. */
-  Optional<String> sources() {
-    return read("sources");
+  /** Returns the digests of the scripts and variables with which the results were made. */
+  Note sources() {
+    return entries().read(StateEntry.SOURCES);
   }
 
-  /** Stores the digests of the scripts and variables with which the results were made. */
-  void keepSources(String digests) {
-    folder.write(named("sources"), digests);
+  /** Returns whether a run of this Job has recorded here what it made the results from. */
+  public boolean knowSources() {
+    return !(sources() instanceof Note.Absent);
   }
 
   /** Returns the file that records which cluster runs the Job's workers. It may not exist. */
   public Path cluster() {
-    return file("cluster");
+    return entries().file(StateEntry.CLUSTER);
   }
 
   /** Records which cluster runs the Job's workers. */
   public void keepCluster(String note) {
-    folder.write(named("cluster"), note);
+    entries().write(Map.of(StateEntry.CLUSTER, note));
   }
 
   /** Returns the file that records which results were printed to an output destination. */
   public Path shown(String place) {
-    return file("shown-" + place);
+    return folder.file(StateEntry.OLD_SHOWN.fileName("", place + "-" + entries().uid()));
   }
 
   /**
@@ -381,8 +435,12 @@ public record JobFiles(StateFolder folder, String uid, OptionalLong deliveredBef
    * given.
    */
   public List<String> outputPlaces() {
-    return kinds("shown-(terminal|file.*)").stream()
-        .map(kind -> kind.substring("shown-".length()))
+    int begin = StateEntry.OLD_SHOWN.prefix().length();
+    int end = StateEntry.OLD_SHOWN.ending(entries().uid()).length();
+    return entries()
+        .names(it -> it == StateEntry.SHOWN_TERMINAL || it == StateEntry.SHOWN_FILE)
+        .stream()
+        .map(name -> name.substring(begin, name.length() - end))
         .toList();
   }
 
@@ -391,16 +449,16 @@ public record JobFiles(StateFolder folder, String uid, OptionalLong deliveredBef
    * run to a new file would otherwise leave a note each time.
    */
   public void forgetOldOutputFiles() {
-    kinds("shown-file.*").stream()
-        .map(kind -> Map.entry(named(kind), file(kind).toFile().lastModified()))
+    entries().names(StateEntry.SHOWN_FILE::equals).stream()
+        .map(name -> Map.entry(name, folder.file(name).toFile().lastModified()))
         .sorted(Map.Entry.comparingByValue(Comparator.reverseOrder()))
         .skip(MAX_OUTPUT_FILES)
         .forEach(note -> folder.delete(note.getKey()));
   }
 
-  /** Deletes what the workers themselves have printed. Call it only when none is running. */
-  public void deleteWorkerLogs() {
-    folder.delete("logs");
+  /** Deletes what a refresh does not keep. Call it only when no worker is running. */
+  public void clearForRefresh() {
+    folder.names(it -> it.is(StateEntry.Fate.REMOVED_ON_REFRESH)).forEach(folder::delete);
   }
 
   /**
@@ -408,128 +466,117 @@ public record JobFiles(StateFolder folder, String uid, OptionalLong deliveredBef
    * set until they have been published again.
    */
   public boolean mayMissItems() {
-    return Files.exists(file("republish"));
+    return Files.exists(entries().file(StateEntry.REPUBLISH));
   }
 
   /** Sets or clears the flag that says that published items may be missing from the queue. */
   public void mayMissItems(boolean possible) {
     if (possible) {
-      folder.write(named("republish"), "The queue was new although items had been published.\n");
+      entries()
+          .write(
+              Map.of(
+                  StateEntry.REPUBLISH, "The queue was new although items had been published.\n"));
     } else {
-      folder.delete(named("republish"));
+      folder.delete(entries().name(StateEntry.REPUBLISH));
     }
   }
 
-  /**
-   * Calls {@link #takeOver()}, and then removes the remaining files of earlier Jobs with this name.
-   */
+  /** Does what {@link #prepare(Consumer)} does, in a folder that no other Job has ever used. */
   public JobFiles prepare() {
+    return prepare(notice -> {});
+  }
+
+  /**
+   * Calls {@link #takeOver()}, and then clears the folder of other Jobs with this name. Those with
+   * results are set aside, and the files of the rest are removed.
+   */
+  public JobFiles prepare(Consumer<String> notices) {
     takeOver();
-    names(folder).stream()
-        .filter(name -> JOB_FILE_NAME.matcher(name).matches() && !isOwn(name))
-        .forEach(folder::delete);
+    new UnknownResults(folder).setAsideAllBut(entries(), notices);
+    List<String> all = folder.names(StateEntry::hasUid);
+    List<String> own = entries().names(entry -> true);
+    all.stream().filter(name -> !own.contains(name)).forEach(folder::delete);
     return this;
   }
 
   /**
    * Creates the folder if necessary, converts files of older releases, and takes over the files
-   * that an earlier Job left for this one.
+   * that were set aside or that an earlier Job left for this one.
    */
   public JobFiles takeOver() {
     folder.create();
+    new UnknownResults(folder).restore(entries());
     upgrade().run();
-    left(folder).filter(other -> !other.named("").equals(named(""))).ifPresent(this::takeOver);
+    left(folder).filter(other -> !other.entries().equals(entries())).ifPresent(this::takeOver);
     return this;
   }
 
-  private boolean isOwn(String name) {
-    return name.endsWith(named("")) || name.equals(named("results") + OutputFolder.SUFFIX);
-  }
-
   private void takeOver(JobFiles other) {
-    Optional<String> note = other.read("next");
-    if (note.isEmpty()) {
+    Optional<EarlierResults> left = other.required(StateEntry.NEXT, EarlierResults::parse);
+    if (left.isEmpty()) {
       // Another process of this Job has just completed the takeover.
       return;
     }
+    JobEntries old = other.entries();
+    JobEntries drafts = other.draft().entries();
     // Write this first, because a process that finds the inherited results needs it to interpret
     // them.
-    folder.writeDurably(named("earlier"), note.get());
+    entries().write(Map.of(StateEntry.EARLIER, left.get().json()));
     // A rewritten log has other offsets and numbers, so its drafts replace all that refers to
     // those.
-    String inherited =
-        earlier().rewritten() == null
-            ? "results|folder|sources|inputs|shown-.*"
-            : "folder|sources|shown-table-.*";
-    moveFrom(other, inherited);
-    moveFrom(other.draft(), ".*");
-    // Earlier releases left the next list beside the other files.
-    rename(other.file("list"), items());
+    StateEntry.Fate kept =
+        left.get().rewritten() == null
+            ? StateEntry.Fate.KEPT_ON_UPDATE
+            : StateEntry.Fate.KEPT_ON_REFRESH;
+    old.moveTo(entries(), entry -> entry.is(kept));
+    drafts.moveTo(entries(), entry -> entry != StateEntry.NOTES);
+    adoptOldList(old);
     AppendChannel.syncFolder(folder.path());
+    Set<StateEntry> inherited = drafts.listed();
+    old.listed().stream().filter(entry -> entry.is(kept)).forEach(inherited::add);
+    entries().write(Map.of(), inherited);
+    old.delete(entry -> entry != StateEntry.NEXT);
     // Delete this last, so that the next process completes the takeover if this one is killed.
-    folder.delete(other.named("next"));
+    old.delete(StateEntry.NEXT::equals);
   }
 
-  /** Moves those files of another Job here whose kinds match a regular expression. */
-  private void moveFrom(JobFiles other, String kinds) {
-    other.kinds(kinds).forEach(kind -> rename(other.file(kind), file(kind)));
-    if ("results".matches(kinds)) {
-      rename(OutputFolder.beside(other.results()).path(), OutputFolder.beside(results()).path());
-    }
-  }
-
-  private List<String> kinds(String regex) {
-    String end = named("");
-    return names(folder).stream()
-        .filter(name -> name.endsWith(end))
-        .map(name -> name.substring(0, name.length() - end.length()))
-        .filter(kind -> kind.matches(regex))
-        .toList();
-  }
-
-  private static void rename(Path from, Path to) {
+  /** Earlier releases left the next list beside the other files. */
+  private void adoptOldList(JobEntries old) {
     try {
-      Files.move(from, to, StandardCopyOption.ATOMIC_MOVE);
+      Files.move(old.file(StateEntry.NEXT_LIST), items(), StandardCopyOption.ATOMIC_MOVE);
     } catch (NoSuchFileException e) {
       // The file never existed, or another process of this Job has already renamed it.
     } catch (IOException e) {
-      throw FileErrors.writing(from, e);
+      throw FileErrors.writing(items(), e);
     }
-  }
-
-  private static List<String> names(StateFolder folder) {
-    try (Stream<Path> files = Files.list(folder.path())) {
-      return files.map(file -> String.valueOf(file.getFileName())).toList();
-    } catch (NoSuchFileException e) {
-      return List.of();
-    } catch (IOException e) {
-      throw FileErrors.reading(folder.path(), e);
-    }
-  }
-
-  private Optional<String> read(String what) {
-    try {
-      return Optional.of(Files.readString(file(what)));
-    } catch (NoSuchFileException e) {
-      return Optional.empty();
-    } catch (IOException e) {
-      throw FileErrors.reading(file(what), e);
-    }
-  }
-
-  private Path file(String what) {
-    return folder.file(named(what));
-  }
-
-  private String named(String what) {
-    return what + "-" + safeUid();
   }
 
   /**
-   * Returns the uid in a form that is safe in a file name. It comes from the ledger, which other
-   * programs can write to.
+   * Reads a note without which the Job's files cannot be understood, and throws if it is damaged.
+   *
+   * @param parser throws an {@link IllegalArgumentException} for a text that is not valid
    */
-  private String safeUid() {
-    return UNSAFE.matcher(uid).replaceAll("_");
+  private <T> Optional<T> required(StateEntry entry, Function<String, T> parser) {
+    Note note = entries().read(entry);
+    if (note.isDamaged()) {
+      throw damaged(entry, null);
+    }
+    try {
+      return note.text().map(parser);
+    } catch (IllegalArgumentException e) {
+      throw damaged(entry, e);
+    }
+  }
+
+  private GleanerException damaged(StateEntry entry, @Nullable Throwable cause) {
+    return GleanerException.permanent(
+        "The file %s of job %s is missing or damaged. Restore it from a backup, or start anew with gleaner delete %2$s. Until then, the Job's results stay in %s, as JSON Lines."
+            .formatted(entries().file(entry), folder.job(), results()),
+        cause);
+  }
+
+  /** The uid comes from the ledger, which other programs can write to, so it is made safe. */
+  private JobEntries entries() {
+    return new JobEntries(folder, UNSAFE.matcher(uid).replaceAll("_"));
   }
 }

@@ -309,6 +309,14 @@ public record JobSession(
     return ended;
   }
 
+  /** Returns the indexes of the dead letters. */
+  public BitSet failedItems() {
+    BitSet failed = new BitSet();
+    read(ledger -> ledger.indexesAwaiting(LedgerReading.PendingStep.RETRY))
+        .forEach(index -> failed.set(Math.toIntExact(index)));
+    return failed;
+  }
+
   /** Makes the ledger check the Job's deadline, which it does only when it handles a request. */
   public void checkDeadline() {
     present(calls.send(new LedgerRequest.CheckDeadline(0)));

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import io.gleaner.config.StateEntry;
 import io.gleaner.config.StateFolder;
 import io.gleaner.coordinator.owner.Owner;
 import io.gleaner.coordinator.plan.ListCounts;
@@ -35,7 +36,7 @@ public record LastProgress(
     String status,
     long openedAt,
     String slurmNode) {
-  private static final String FILE = "progress.json";
+  private static final String FILE = StateEntry.PROGRESS.fileName();
 
   /** Describes a Job that this process runs. */
   public static LastProgress of(JobSummary job, ListCounts counts) {

@@ -1,5 +1,6 @@
 package io.gleaner.coordinator.job.session;
 
+import io.gleaner.config.StateEntry;
 import io.gleaner.config.StateFolder;
 import io.gleaner.coordinator.plan.ListCounts;
 import io.gleaner.coordinator.terminal.Texts;
@@ -22,7 +23,7 @@ public record LastSeen(String status, String done, long openedAt) {
   public static final String INTERRUPTED = "Interrupted";
 
   private static final LastSeen NEWER = new LastSeen("NewerVersion", "-", 0);
-  private static final String FILE = "last-seen";
+  private static final String FILE = StateEntry.LAST_SEEN.fileName();
 
   public static LastSeen of(StateFolder folder, JobSummary job) {
     return of(Texts.status(job), new JobFiles(folder, job.uid()).counts(job), job.openedAt());

@@ -14,6 +14,9 @@ import java.util.Set;
 public record PlanNote(HighWaterMark list, boolean refreshed, Set<String> redo) {
   static PlanNote parse(String text) {
     List<String> words = List.of(text.strip().split(" ", -1));
+    if (words.size() < 3 || !words.get(2).matches("true|false")) {
+      throw new IllegalArgumentException("a plan has at least three words");
+    }
     return new PlanNote(
         new HighWaterMark(Long.parseLong(words.get(0)), words.get(1)),
         Boolean.parseBoolean(words.get(2)),

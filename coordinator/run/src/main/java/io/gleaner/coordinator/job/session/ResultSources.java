@@ -2,6 +2,8 @@ package io.gleaner.coordinator.job.session;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.gleaner.config.Note;
+import io.gleaner.config.StateEntry;
 import io.gleaner.coordinator.job.description.CommandSources;
 import io.gleaner.ledger.JobSummary;
 import java.net.URLDecoder;
@@ -32,6 +34,7 @@ public final class ResultSources {
    * @param now the digest of each source, by the name under which the user knows it
    * @param accept whether the user has accepted a change, so that later runs need not mention it
    * @param checkpoints whether items may continue from the checkpoints of an earlier run
+   * @param notes receives the new record
    * @return a notice for the user, if something has changed
    */
   public static Optional<String> compare(
@@ -39,9 +42,17 @@ public final class ResultSources {
       JobSummary job,
       Map<String, String> now,
       boolean accept,
-      boolean checkpoints) {
+      boolean checkpoints,
+      JobNotes notes) {
     boolean hasResults = job.done() > 0 || files.haveEarlier() || checkpoints;
-    Optional<String> stored = files.sources().filter(text -> hasResults);
+    Note note = files.sources();
+    if (note.isDamaged() && hasResults && !accept) {
+      // The note stays damaged, so that no later run takes the results for those of this one.
+      return Optional.of(
+          "Gleaner cannot tell whether the results of job %s are up to date, because %s. To run all items again, use --refresh --redo-all. To keep their results, add --new-command once."
+              .formatted(job.job(), files.describeDamage(StateEntry.SOURCES)));
+    }
+    Optional<String> stored = note.text().filter(text -> hasResults);
     Map<String, Set<String>> seen = stored.map(ResultSources::parse).orElseGet(TreeMap::new);
     Map<String, String> current = new TreeMap<>(now);
     List<String> changed = align(seen, current, stored.isPresent());
@@ -51,42 +62,54 @@ public final class ResultSources {
     if (accept || !job.ended()) {
       (accept ? now : current)
           .forEach((name, digest) -> seen.computeIfAbsent(name, n -> new TreeSet<>()).add(digest));
-      files.keepSources(format(seen));
+      notes.put(StateEntry.SOURCES, format(seen));
     }
     return changed.isEmpty()
         ? Optional.empty()
         : Optional.of(notice(job.job(), changed, accept, checkpoints));
   }
 
-  /** Returns the names of the sources that differ from those of any earlier run. */
-  public static List<String> changed(JobFiles files, Map<String, String> now) {
-    return files
-        .sources()
-        .map(text -> align(parse(text), new TreeMap<>(now), true))
-        .orElse(List.of());
+  /** Returns a clause for each source that differs, or may differ, from that of an earlier run. */
+  public static List<String> changes(JobFiles files, Map<String, String> now) {
+    Note note = files.sources();
+    if (note.isDamaged()) {
+      return List.of(files.describeDamage(StateEntry.SOURCES));
+    }
+    return note.text().stream()
+        .flatMap(text -> align(parse(text), new TreeMap<>(now), true).stream())
+        .map(name -> name + " has changed")
+        .toList();
   }
 
-  /** Records that all of a Job's results count as made from these sources. */
-  public static void accept(JobFiles files, Map<String, String> now) {
-    Map<String, Set<String>> seen = new TreeMap<>();
+  /**
+   * Records that all of a Job's results count as made from these sources.
+   *
+   * @param ofHosts further digests, which only workers could find out
+   */
+  public static void accept(
+      JobNotes notes, Map<String, String> now, Map<String, Set<String>> ofHosts) {
+    Map<String, Set<String>> seen = new TreeMap<>(ofHosts);
     now.forEach((name, digest) -> seen.put(name, Set.of(digest)));
-    files.keepSources(format(seen));
+    notes.put(StateEntry.SOURCES, format(seen));
   }
 
   /** Returns the digests that each source has had whose name is that of an image. */
   public static Map<String, Set<String>> images(JobFiles files) {
-    Map<String, Set<String>> seen = parse(files.sources().orElse(""));
+    Map<String, Set<String>> seen = parse(files.sources().text().orElse(""));
     seen.keySet().removeIf(name -> !name.startsWith(CommandSources.IMAGE));
     return seen;
   }
 
-  /** Records further digests, which only workers could find out. */
+  /** Records further digests, which only workers could find out. A damaged record stays so. */
   public static void add(JobFiles files, Map<String, Set<String>> digests) {
-    if (!digests.isEmpty()) {
-      Map<String, Set<String>> seen = parse(files.sources().orElse(""));
+    Note note = files.sources();
+    if (!note.isDamaged()) {
+      Map<String, Set<String>> seen = parse(note.text().orElse(""));
       digests.forEach(
           (name, more) -> seen.computeIfAbsent(name, n -> new TreeSet<>()).addAll(more));
-      files.keepSources(format(seen));
+      JobNotes notes = files.notes();
+      notes.put(StateEntry.SOURCES, format(seen));
+      notes.write();
     }
   }
 

@@ -1,5 +1,6 @@
 package io.gleaner.coordinator.job.upgrade;
 
+import io.gleaner.config.StateEntry;
 import io.gleaner.config.StateFolder;
 import io.gleaner.coordinator.input.ItemCursor;
 import io.gleaner.coordinator.input.Spool;
@@ -49,14 +50,16 @@ public record FolderUpgrade(StateFolder folder, String uid) {
    */
   public void run() {
     try {
-      if (!hasOldSpool() && !Files.exists(file("held"))) {
+      if (!hasOldSpool() && !Files.exists(file(StateEntry.OLD_HELD))) {
         return;
       }
       // File locks exclude other processes, but not other threads.
       synchronized (FolderUpgrade.class) {
         try (FileChannel lock =
             FileChannel.open(
-                folder.file("upgrade.lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
+                folder.file(StateEntry.UPGRADE_LOCK.fileName()),
+                StandardOpenOption.CREATE,
+                StandardOpenOption.WRITE)) {
           lock.lock();
           convertSpool();
           convertHeldOutputs();
@@ -76,23 +79,23 @@ public record FolderUpgrade(StateFolder folder, String uid) {
     try {
       return readShown(count);
     } catch (IOException e) {
-      throw FileErrors.reading(file("shown"), e);
+      throw FileErrors.reading(file(StateEntry.OLD_SHOWN), e);
     }
   }
 
   private boolean hasOldSpool() throws IOException {
-    try (FrameReader old = FrameReader.open(file("items"), SPOOL_TITLE)) {
+    try (FrameReader old = FrameReader.open(file(StateEntry.ITEMS), SPOOL_TITLE)) {
       return old != null;
     }
   }
 
   /** The old spool has a frame for each item, and a last one if the input's end was seen. */
   private void convertSpool() throws IOException {
-    try (FrameReader old = FrameReader.open(file("items"), SPOOL_TITLE)) {
+    try (FrameReader old = FrameReader.open(file(StateEntry.ITEMS), SPOOL_TITLE)) {
       if (old == null) {
         return;
       }
-      try (DraftFile draft = draftOf("items");
+      try (DraftFile draft = draftOf(StateEntry.ITEMS);
           Spool spool = new Spool(draft.path())) {
         SingleItem input = new SingleItem();
         ItemCursor recording = spool.record(input).items();
@@ -114,10 +117,10 @@ public record FolderUpgrade(StateFolder folder, String uid) {
    * no longer has them. A frame holds an index, the item's length, the item and the output.
    */
   private void convertHeldOutputs() throws IOException {
-    try (FrameReader old = FrameReader.open(file("held"), HELD_TITLE)) {
-      if (old != null && !Files.exists(file("results"))) {
+    try (FrameReader old = FrameReader.open(file(StateEntry.OLD_HELD), HELD_TITLE)) {
+      if (old != null && !Files.exists(file(StateEntry.RESULTS))) {
         DeliveredResults shown = readShown(0);
-        try (DraftFile draft = draftOf("results");
+        try (DraftFile draft = draftOf(StateEntry.RESULTS);
             ResultLog log =
                 ResultLog.open(draft.path(), folder.job().value(), EarlierResults.none(uid))) {
           long number = 0;
@@ -135,7 +138,7 @@ public record FolderUpgrade(StateFolder folder, String uid) {
         }
       }
     }
-    Files.deleteIfExists(file("held"));
+    Files.deleteIfExists(file(StateEntry.OLD_HELD));
   }
 
   private static ItemResult heldResult(long number, Frame frame) {
@@ -163,7 +166,7 @@ public record FolderUpgrade(StateFolder folder, String uid) {
   private DeliveredResults readShown(long count) throws IOException {
     BitSet printed = new BitSet();
     BitSet printedDone = new BitSet();
-    try (FrameReader old = FrameReader.open(file("shown"), SHOWN_TITLE)) {
+    try (FrameReader old = FrameReader.open(file(StateEntry.OLD_SHOWN), SHOWN_TITLE)) {
       if (old == null) {
         return new DeliveredResults(count, printed, printedDone);
       }
@@ -187,12 +190,12 @@ public record FolderUpgrade(StateFolder folder, String uid) {
     return Bytes.wrap(bytes);
   }
 
-  private DraftFile draftOf(String kind) throws IOException {
-    return DraftFile.beside(file(kind), "upgrade.new");
+  private DraftFile draftOf(StateEntry entry) throws IOException {
+    return DraftFile.beside(file(entry), "upgrade.new");
   }
 
-  private Path file(String kind) {
-    return folder.file(kind + "-" + uid);
+  private Path file(StateEntry entry) {
+    return folder.file(entry.fileName("", uid));
   }
 
   /**

@@ -15,7 +15,6 @@ import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
-import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
@@ -27,8 +26,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The steps are, in this order: read a page of results, wait until Redis has made it durable,
  * move the items' output files into place, append to the log, sync the log, and discard the page
- * from the ledger. If the process is killed at any point, the next collector continues after the
- * last result in the log.
+ * from the ledger. If the process is killed at any point, the next collector reads what is still in
+ * the ledger, and skips the results that the log has.
  *
  * <p>Large outputs reach the disk before their results are committed: a {@link StreamReceiver} on
  * another thread writes those that workers send. The log takes over only the file that a result
@@ -38,7 +37,7 @@ import org.jspecify.annotations.Nullable;
  * of an interrupted run.
  */
 public final class Collector {
-  private static final long PAGE_BYTES = 4L << 20;
+  static final long PAGE_BYTES = 4L << 20;
 
   private static final Duration SWEEP_INTERVAL = Duration.ofSeconds(5);
   private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
@@ -62,8 +61,6 @@ public final class Collector {
   private @Nullable Thread collecting;
   private @Nullable Thread receiving;
   private @Nullable Thread printing;
-  private long discarded;
-  private long breaksAtDiscard;
 
   public Collector(JobSession session, Results results, Consumer<RuntimeException> failed) {
     this.session = session;
@@ -78,10 +75,10 @@ public final class Collector {
   }
 
   /**
-   * Collects and prints the results that are available now, on the calling thread. If another
-   * process is collecting, prints what that process has written to the log.
+   * Collects the results that are available now, on the calling thread. If another process is
+   * collecting, reads what that process has written to the log.
    */
-  public static void showNow(JobSession session, Results results) {
+  public static void collectNow(JobSession session, Results results) {
     if (results.claim(session)) {
       Collector collector = new Collector(session, results, error -> {});
       collector.receiver.receiveBriefly();
@@ -93,6 +90,11 @@ public final class Collector {
         notePutBack(session, results);
       }
     }
+  }
+
+  /** Calls {@link #collectNow}, and prints the results. */
+  public static void showNow(JobSession session, Results results) {
+    collectNow(session, results);
     results.print(false);
   }
 
@@ -110,34 +112,6 @@ public final class Collector {
       return true;
     } catch (OutputClosedException e) {
       return false;
-    }
-  }
-
-  /**
-   * Adds the results that a silent owner has not collected to a private copy of its log, and leaves
-   * them in the ledger. It stops at the first result with a file, which only the owner may move.
-   *
-   * @return whether all waiting results were added
-   */
-  public static boolean preview(JobSession session, Results results) {
-    results.log().continueInCopy();
-    try {
-      OptionalLong from = OptionalLong.of(0);
-      while (from.isPresent()) {
-        ResultPage page = read(session, from.getAsLong());
-        for (ItemResult result : page.stream().toList()) {
-          if (result.number() >= results.next()) {
-            if (result.file().isThere() || AttemptOutputs.areUsedBy(result)) {
-              return false;
-            }
-            results.add(result);
-          }
-        }
-        from = page.rest();
-      }
-      return true;
-    } finally {
-      results.sync();
     }
   }
 
@@ -199,34 +173,37 @@ public final class Collector {
    * Collects the results that are waiting now, and returns false if there were none. A backlog is
    * pipelined in three stages: one page is read while another is appended and a third is synced and
    * discarded.
+   *
+   * <p>Each round begins with the ledger's first result, because a position means nothing after a
+   * rollback.
    */
   private boolean collectOnce() {
-    long before = discarded;
-    ResultPage page = read(session, before);
+    Round round = new Round(session.calls().breaks());
+    ResultPage page = read(session, 0);
     Future<?> syncing = CompletableFuture.completedFuture(null);
     Runnable last;
     try {
       while (page.rest().isPresent()) {
         long rest = page.rest().getAsLong();
         Future<ResultPage> ahead = Background.begin("collector's read", () -> read(session, rest));
-        Runnable syncAndDiscard = append(page);
+        Runnable syncAndDiscard = append(page, round);
         Background.result(syncing);
         syncing = Background.begin("collector's sync", Executors.callable(syncAndDiscard));
         page = Background.result(ahead);
       }
-      last = append(page);
+      last = append(page, round);
     } finally {
       Background.result(syncing);
     }
     last.run();
-    return discarded > before;
+    return round.through > 0;
   }
 
   /**
    * Reads a page of results durably. A result may be logged only when no crash of Redis can undo
    * it.
    */
-  private static ResultPage read(JobSession session, long from) {
+  static ResultPage read(JobSession session, long from) {
     return session.durably(() -> session.read(ledger -> ledger.results(from, PAGE_BYTES)));
   }
 
@@ -234,56 +211,57 @@ public final class Collector {
    * Appends a page to the log. Returns a task that syncs the log and then discards the page from
    * the ledger.
    */
-  private Runnable append(ResultPage page) {
+  private Runnable append(ResultPage page, Round round) {
     // The page is durable, so a successor that takes over after this check finds it in the ledger.
     results.requireNotReplaced();
-    // The page may begin with results that are already logged, by a collector that was killed
-    // before it could discard them.
-    long firstNew = results.next();
+    long before = round.through;
+    boolean hadResults = results.bytes() > 0;
     // From the first result with a file onwards, results are batched so that each folder is synced
     // only once.
     List<ItemResult> withFiles = new ArrayList<>();
     page.stream()
         .forEach(
             result -> {
-              if (result.file().isThere()
-                  || AttemptOutputs.areUsedBy(result)
-                  || !withFiles.isEmpty()) {
+              round.through = result.number() + 1;
+              round.hasOutput |= result.outputSize() > 0;
+              if (needsCollector(result) || !withFiles.isEmpty()) {
                 withFiles.add(result);
-              } else if (result.number() >= firstNew) {
+              } else if (results.lacks(result)) {
                 results.add(result);
               }
             });
     files
-        .place(
-            withFiles.stream()
-                .filter(result -> result.number() >= firstNew)
-                .map(outputs::locate)
-                .toList())
+        .place(withFiles.stream().filter(results::lacks).map(outputs::locate).toList())
         .forEach(results::add);
-    long through = results.next();
+    long through = round.through;
+    boolean hasOutput = round.hasOutput;
+    if (through == before) {
+      return () -> {};
+    }
     return () -> {
-      if (through > firstNew) {
-        results.sync();
-        // A successor that takes over after this check finds the page in the log.
-        results.requireNotReplaced();
-        resultsLogged.signal();
+      results.sync();
+      // A successor that takes over after this check finds the page in the log.
+      results.requireNotReplaced();
+      resultsLogged.signal();
+      if (results.place().printsToPodLog()) {
+        // The log of results ends with the pod, so the pod's log is the only copy that lasts.
+        results.print(false);
       }
       files.clean(withFiles);
       outputs.clean(withFiles);
-      discard(through);
+      results.place().record(session, hadResults, hasOutput);
+      // After a lost connection, these positions may be those of other results. A restart of Redis
+      // also ends the lead, so the request is made anew if the connection breaks after this check.
+      session.asLeader(
+          token ->
+              new LedgerRequest.Discard(
+                  token, session.calls().breaks() == round.breaks ? through : 0));
     };
   }
 
-  private void discard(long through) {
-    long breaks = session.calls().breaks();
-    // A restart of Redis can bring discarded results back, and they would count against the limit
-    // on waiting results. So discard again after a lost connection.
-    if (through > discarded || (through > 0 && breaks != breaksAtDiscard)) {
-      session.asLeader(token -> new LedgerRequest.Discard(token, through));
-      discarded = through;
-      breaksAtDiscard = breaks;
-    }
+  /** Returns whether a result has files, which only the process that collects may move. */
+  static boolean needsCollector(ItemResult result) {
+    return result.file().isThere() || AttemptOutputs.areUsedBy(result);
   }
 
   /** Removes what attempts that were not committed have left. */
@@ -343,5 +321,20 @@ public final class Collector {
       throw failure;
     }
     return failure == null;
+  }
+
+  /** What one call of {@link #collectOnce} has read. */
+  private static final class Round {
+    /** How often the ledger's connection had broken when the round began. */
+    final long breaks;
+
+    /** The position after the last result, or 0 if there was none. */
+    long through;
+
+    boolean hasOutput;
+
+    Round(long breaks) {
+      this.breaks = breaks;
+    }
   }
 }

@@ -21,16 +21,22 @@ public final class CollectorHint implements Consumer<JobSummary> {
     this.notices = notices;
   }
 
+  /** Returns whether pieces of a large output wait in the ledger. */
+  public static boolean isOutputWaiting(JobSession session) {
+    return session
+        .calls()
+        .streams(streams -> streams.list(LargeOutput.KIND + "/", "", 100))
+        .stream()
+        .anyMatch(stream -> stream.start() < stream.end());
+  }
+
   @Override
   public void accept(JobSummary job) {
     if (job.now() < nextCheckAt || job.ended() || !job.leader().isEmpty()) {
       return;
     }
     nextCheckAt = job.now() + CHECK_INTERVAL_MILLIS;
-    boolean waits =
-        session.calls().streams(streams -> streams.list(LargeOutput.KIND + "/", "", 100)).stream()
-            .anyMatch(stream -> stream.start() < stream.end());
-    if (waits) {
+    if (isOutputWaiting(session)) {
       nextCheckAt = Long.MAX_VALUE;
       notices.accept(
           "an output is too large to keep in Redis, and its item waits for a collector: run gleaner results %s --follow."

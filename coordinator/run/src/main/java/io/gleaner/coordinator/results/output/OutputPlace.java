@@ -12,8 +12,10 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.util.Arrays;
@@ -110,15 +112,51 @@ public final class OutputPlace implements AutoCloseable {
     try {
       if (output.isPresent()) {
         Object key = Files.readAttributes(output.get(), BasicFileAttributes.class).fileKey();
-        String name = String.valueOf(key).replaceAll("[^0-9A-Za-z]+", "-");
+        Path note = notes.apply("file" + String.valueOf(key).replaceAll("[^0-9A-Za-z]+", "-"));
+        adoptNoteOfOtherDevice(output.get(), note);
         FileChannel writer = new FileOutputStream(FileDescriptor.out).getChannel();
-        return file(output.get(), writer, notes.apply("file" + name));
+        return file(output.get(), writer, note);
       }
       return !again && Terminal.isStandardOutput() ? terminal(notes.apply("terminal")) : UNKNOWN;
     } catch (IOException e) {
       // A file that cannot be read cannot be compared with the note.
       return UNKNOWN;
     }
+  }
+
+  /**
+   * A shared folder has another device number on each node. So of all notes about this inode, the
+   * one that matches most of the file's content counts.
+   */
+  static void adoptNoteOfOtherDevice(Path output, Path note) throws IOException {
+    String glob = String.valueOf(note.getFileName()).replaceFirst("-dev-[0-9a-f]+-", "-dev-*-");
+    Path best = note;
+    try (FileChannel content = FileChannel.open(output, StandardOpenOption.READ);
+        DirectoryStream<Path> notes = Files.newDirectoryStream(note.resolveSibling(""), glob)) {
+      long most = matchingBytes(content, note);
+      for (Path other : notes) {
+        long matching = matchingBytes(content, other);
+        if (matching > most) {
+          most = matching;
+          best = other;
+        }
+      }
+    }
+    if (!best.equals(note)) {
+      Files.copy(best, note, StandardCopyOption.REPLACE_EXISTING);
+    }
+  }
+
+  /** Returns the length that a note has recorded, if the file still has those bytes, or else 0. */
+  private static long matchingBytes(FileChannel content, Path note) throws IOException {
+    if (note.toFile().length() < NOTE_BYTES) {
+      return 0;
+    }
+    ByteBuffer numbers = ByteBuffer.wrap(Files.readAllBytes(note)).position(3 * Long.BYTES);
+    long length = numbers.getLong();
+    boolean matches =
+        length > 0 && length <= content.size() && numbers.getLong() == tail(content, length);
+    return matches ? length : 0;
   }
 
   /** Says whether a destination has the result at an offset of the log. */

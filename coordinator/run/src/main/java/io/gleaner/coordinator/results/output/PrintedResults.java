@@ -42,9 +42,12 @@ final class PrintedResults implements AutoCloseable {
     this.keepOrder = keepOrder;
     Shown before = printer.shown();
     long next = Math.max(before.next(), log.firstUnprinted());
-    this.shown = new Shown(Math.max(before.all(), from), next, before.seen());
+    // A log that was cut short gets new results at offsets that were shown before.
+    long end = log.isClaimed() ? log.end() : Long.MAX_VALUE;
+    this.shown =
+        new Shown(Math.min(end, Math.max(before.all(), from)), next, Math.min(end, before.seen()));
     // In input order, the log is read again from the start to find the results that are waiting.
-    this.at = keepOrder ? from : shown.all();
+    this.at = keepOrder ? Math.min(end, from) : shown.all();
   }
 
   /** Sets what is printed along with each output. */

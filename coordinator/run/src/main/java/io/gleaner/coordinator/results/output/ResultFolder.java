@@ -1,12 +1,14 @@
 package io.gleaner.coordinator.results.output;
 
 import io.gleaner.config.JobName;
+import io.gleaner.coordinator.store.EarlierResults;
 import io.gleaner.coordinator.store.ResultOutput;
 import io.gleaner.coordinator.store.ResultSink;
 import io.gleaner.disk.DiskSpace;
 import io.gleaner.disk.DraftFile;
 import io.gleaner.disk.FileErrors;
 import io.gleaner.failure.GleanerException;
+import io.gleaner.item.Bytes;
 import io.gleaner.ledger.ItemResult;
 import java.io.IOException;
 import java.io.InputStream;
@@ -16,9 +18,8 @@ import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.util.BitSet;
 import java.util.List;
-import java.util.UUID;
-import java.util.function.LongConsumer;
 import java.util.stream.Stream;
 
 /**
@@ -35,7 +36,8 @@ final class ResultFolder implements ResultSink {
   private final Path folder;
   private final String owner;
   private final LoggedErrors errors;
-  private final LongConsumer missing;
+  private final EarlierResults earlier;
+  private final BitSet gone = new BitSet();
 
   /** The number of the first result that the folder does not have. */
   private long next;
@@ -43,11 +45,11 @@ final class ResultFolder implements ResultSink {
   private long marked = -1;
 
   private ResultFolder(
-      Path folder, String owner, LoggedErrors errors, LongConsumer missing, long next) {
+      Path folder, String owner, LoggedErrors errors, EarlierResults earlier, long next) {
     this.folder = folder;
     this.owner = owner;
     this.errors = errors;
-    this.missing = missing;
+    this.earlier = earlier;
     this.next = next;
   }
 
@@ -74,37 +76,50 @@ final class ResultFolder implements ResultSink {
   }
 
   /**
-   * Opens the folder, and creates it if necessary.
+   * Opens the folder, and creates it if necessary. The uid of the log tells its Job from other Jobs
+   * with the same name, on every machine.
    *
-   * @param note a file of the Job that tells it from other Jobs with the same name
+   * @param note the file in which an earlier release may have kept another id
    * @param again whether to write all results again, even those that the folder has
-   * @param missing receives the index of each result that was written earlier and is gone
+   * @param whole whether the log has all results, so that any others can be replaced
    */
   static ResultFolder open(
       Path folder,
       JobName job,
       Path note,
+      EarlierResults earlier,
       LoggedErrors errors,
       boolean again,
-      LongConsumer missing) {
+      boolean whole) {
     check(folder, job);
     try {
-      if (!Files.exists(note)) {
-        Files.writeString(note, UUID.randomUUID().toString());
-      }
-      String owner = job + "\n" + Files.readString(note);
       List<String> marker = readMarker(folder);
-      boolean own = owner.equals(marker.get(0) + "\n" + marker.get(1));
+      String id = marker.get(1);
+      boolean own =
+          marker.get(0).equals(job.value())
+              && (id.equals(earlier.uid())
+                  || (Files.exists(note)
+                      && Bytes.wrap(Files.readAllBytes(note)).text().equals(id)));
       Files.createDirectories(folder);
       if (!own) {
-        for (Path item : itemFolders(folder)) {
+        List<Path> others = itemFolders(folder);
+        if (!whole && !others.isEmpty()) {
+          throw GleanerException.permanent(
+              "Results of job %s are missing here, and %s/ may have the only copy of them. Name another folder for --results."
+                  .formatted(job, folder));
+        }
+        for (Path item : others) {
           remove(item);
         }
       }
       boolean continues = own && !again && marker.get(2).matches("[0-9]{1,18}");
       ResultFolder opened =
           new ResultFolder(
-              folder, owner, errors, missing, continues ? Long.parseLong(marker.get(2)) : 0);
+              folder,
+              job + "\n" + earlier.uid(),
+              errors,
+              earlier,
+              continues ? Long.parseLong(marker.get(2)) : 0);
       opened.sync();
       return opened;
     } catch (IOException e) {
@@ -112,22 +127,46 @@ final class ResultFolder implements ResultSink {
     }
   }
 
+  /** Returns whether the folder has an item's success, or any result if a failure is enough. */
+  boolean has(long index, boolean failureIsEnough) {
+    Path exitCode = folder.resolve((index + 1) + "/exitcode");
+    try {
+      String code = Bytes.wrap(Files.readAllBytes(exitCode)).text().strip();
+      return failureIsEnough ? !code.isEmpty() : code.equals("0");
+    } catch (NoSuchFileException e) {
+      return false;
+    } catch (IOException e) {
+      throw FileErrors.reading(exitCode, e);
+    }
+  }
+
+  /** Returns how many results of earlier lists the folder had, and no longer has. */
+  int goneCount() {
+    return gone.cardinality();
+  }
+
   @Override
   public void accept(ItemResult result) {
-    if (result.number() < next) {
+    long index = result.index();
+    boolean writtenBefore = result.number() < next;
+    // A failure never replaces the success that another collector has written.
+    if (writtenBefore ? has(index, !result.done()) : !result.done() && has(index, false)) {
       errors.skip(result);
-      if (!Files.exists(folder.resolve((result.index() + 1) + "/exitcode"))) {
-        missing.accept(result.index());
-      }
       return;
     }
-    Path item = folder.resolve(Long.toString(result.index() + 1));
+    if (writtenBefore && !earlier.numbering().isInLedger(index)) {
+      // An update delivers only new results, and the user may have processed and removed the old.
+      errors.skip(result);
+      gone.set(Math.toIntExact(index), earlier.stands(index));
+      return;
+    }
+    Path item = folder.resolve(Long.toString(index + 1));
     try {
       Path unused = DiskSpace.insist(item, () -> write(item, result));
     } catch (IOException e) {
       throw FileErrors.writing(item, e);
     }
-    next = result.number() + 1;
+    next = Math.max(next, result.number() + 1);
   }
 
   private Path write(Path item, ItemResult result) throws IOException {

@@ -1,5 +1,7 @@
 package io.gleaner.coordinator.results.output;
 
+import de.siegmar.fastcsv.reader.CsvReader;
+import de.siegmar.fastcsv.reader.CsvRecord;
 import de.siegmar.fastcsv.writer.CsvWriter;
 import de.siegmar.fastcsv.writer.LineDelimiter;
 import io.gleaner.coordinator.store.ItemOffsets;
@@ -19,11 +21,13 @@ import java.io.StringWriter;
 import java.math.BigDecimal;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFilePermission;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -58,6 +62,7 @@ public final class ResultTable {
   private final char separator;
   private final boolean rawCells;
   private final TableOwnership ownership;
+  private final Function<String, Path> notes;
   private final Consumer<String> notices;
 
   /** Whether the file holds a table that this Job did not write. */
@@ -76,6 +81,7 @@ public final class ResultTable {
     this.separator = separator(file);
     this.rawCells = rawCells;
     this.ownership = new TableOwnership(this.file, notes);
+    this.notes = notes;
     this.notices = notices;
   }
 
@@ -152,8 +158,24 @@ public final class ResultTable {
     }
   }
 
-  /** Writes the table atomically, and reports any cells that it had to alter. */
-  void write(ResultLog log) {
+  /**
+   * Writes the table atomically, and reports any cells that it had to alter.
+   *
+   * @param whole false if results are missing. A table that has any of them then stays as it is.
+   */
+  void write(ResultLog log, boolean whole) {
+    if (!whole && hasRowsBeyond(log)) {
+      String name = String.valueOf(file.getFileName());
+      int dot = Math.max(0, name.lastIndexOf('.'));
+      Path beside =
+          file.resolveSibling(
+              name.substring(0, dot) + ".partial." + (separator == ',' ? "csv" : "tsv"));
+      new ResultTable(beside, rawCells, notes, notices).write(log, /* whole= */ true);
+      notices.accept(
+          "%s has rows that are missing here, so it stays as it is. The results that are here are in %s."
+              .formatted(file, beside.getFileName()));
+      return;
+    }
     try {
       check(file, separator);
       announceReplacement(log);
@@ -165,6 +187,30 @@ public final class ResultTable {
           "%s The results are kept: gleaner results %s --results FILE writes them."
               .formatted(e.getMessage(), log.job()),
           e);
+    }
+  }
+
+  /** Returns whether the existing table has a result that the log lacks, or cannot be read. */
+  private boolean hasRowsBeyond(ResultLog log) {
+    BitSet rows = new BitSet();
+    BitSet failed = new BitSet();
+    try (CsvReader<CsvRecord> table =
+        CsvReader.builder()
+            .fieldSeparator(separator)
+            .ofCsvRecord(file, StandardCharsets.ISO_8859_1)) {
+      table.stream()
+          .skip(1)
+          .forEach(
+              row -> {
+                int index = Integer.parseInt(row.getField(0)) - 1;
+                rows.set(index);
+                failed.set(index, !row.getField(1).equals("done"));
+              });
+      return !log.lacking(rows, failed).isEmpty();
+    } catch (NoSuchFileException e) {
+      return false;
+    } catch (IOException | RuntimeException e) {
+      return true;
     }
   }
 

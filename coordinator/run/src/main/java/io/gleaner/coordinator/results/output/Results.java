@@ -9,6 +9,9 @@ import io.gleaner.coordinator.plan.ItemNumbering;
 import io.gleaner.coordinator.results.joblog.ContinuedJobLog;
 import io.gleaner.coordinator.results.joblog.JobLog;
 import io.gleaner.coordinator.results.joblog.SkippedItems;
+import io.gleaner.coordinator.results.place.PlaceRecorder;
+import io.gleaner.coordinator.results.place.ResultPlace;
+import io.gleaner.coordinator.store.EarlierResults;
 import io.gleaner.coordinator.store.ResultLog;
 import io.gleaner.coordinator.store.ResultSink;
 import io.gleaner.disk.AttemptFolder;
@@ -18,17 +21,19 @@ import io.gleaner.item.ItemNames;
 import io.gleaner.itemlog.LogFeed;
 import io.gleaner.itemlog.LogFolder;
 import io.gleaner.ledger.ItemResult;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.function.LongConsumer;
 import java.util.function.LongPredicate;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -42,6 +47,7 @@ public final class Results implements AutoCloseable {
   private final ItemNames itemNames;
 
   private final ItemNumbering numbering;
+  private final PlaceRecorder place;
 
   /** The number in the log that corresponds to 0 in the current ledger. */
   private final long firstNumber;
@@ -60,6 +66,11 @@ public final class Results implements AutoCloseable {
   private @Nullable JobFiles files;
   private boolean current;
   private boolean followOnly;
+  private @Nullable Path namedFile;
+  private @Nullable ResultFolder folder;
+  private boolean onlyPrints;
+  private boolean reordered;
+  private volatile boolean incomplete;
   private Consumer<ItemResult> listener = outcome -> {};
   private long recalled;
   private volatile LogFeed feed = LogFeed.NONE;
@@ -85,6 +96,7 @@ public final class Results implements AutoCloseable {
     this.firstNumber = log.earlier().firstNumber();
     this.listedFrom = log.earlier().rewritten() == null ? 0 : log.earlier().bytes();
     this.recalled = listedFrom;
+    this.place = new PlaceRecorder(log.file(), log.earlier());
   }
 
   /** Opens a Job's results for collecting. {@code file} is its log, or a file that replaces it. */
@@ -129,11 +141,40 @@ public final class Results implements AutoCloseable {
     outputStamps = new OutputStamps(outputStamps.journal(), numbering, /* acceptsLosses= */ true);
   }
 
+  /** Notes the user's file of JSON Lines, which may have results that the log lacks. */
+  public void name(Path file) {
+    namedFile = file;
+  }
+
+  /** Returns the user's file of JSON Lines, unless it is open as the log or as a copy. */
+  public Optional<Path> unopenedFile() {
+    return Optional.ofNullable(namedFile).filter(file -> !isWriting(file));
+  }
+
+  /**
+   * Returns whether the log is the user's file, so that a result counts only if it is written
+   * there.
+   */
+  public boolean isLogNamed() {
+    return namedFile != null && ResultPlace.isSameFile(namedFile, log.file());
+  }
+
+  /** Returns whether this process has locked a file, which it must therefore not open again. */
+  public boolean isWriting(Path file) {
+    return Stream.concat(Stream.of(log), copies.stream().map(copy -> copy.file))
+        .anyMatch(
+            sink ->
+                sink instanceof ResultLog lines
+                    && lines.isClaimed()
+                    && ResultPlace.isSameFile(lines.file(), file));
+  }
+
   /** Keeps another file of JSON Lines up to date with the log. */
   public void copyTo(Path file) {
     ResultLog copy = log.copy(file);
     // The results of earlier lists are skipped if the copy has them already.
-    copies.add(new Copy(copy, copy.next() < numbering.toLog(0) ? 0 : log.earlier().bytes()));
+    boolean hasEarlier = copy.lacking(log.earlier().standing(), new BitSet()).isEmpty();
+    copies.add(new Copy(copy, hasEarlier ? log.earlier().bytes() : 0));
   }
 
   /**
@@ -144,10 +185,10 @@ public final class Results implements AutoCloseable {
     JobLog list = new JobLog(file, command, parallelExitValues);
     Copy copy = new Copy(list, listedFrom);
     copies.add(copy);
-    if (log.earlier().wasEverRewritten()) {
+    if (log.earlier().wasEverRewritten() || reordered) {
       list.allowRewriting();
     }
-    if (log.beganWithoutLog()) {
+    if (log.beganWithoutLog() || incomplete) {
       list.keepAll();
       copy.update();
     } else {
@@ -167,30 +208,31 @@ public final class Results implements AutoCloseable {
   }
 
   /**
-   * Keeps a folder per item up to date. Throws a configuration error if {@code folder} holds the
+   * Keeps a folder per item up to date. Throws a configuration error if {@code path} holds the
    * results of another Job.
    *
-   * @param note a file in the Job's state folder, in which the folder's ownership is kept
+   * @param note the file in which an earlier release may have kept the folder's ownership
    * @param pastLogs the logs of the items that were done before an update
    * @param again whether to write the results that the folder already has again
-   * @return how many results of the current list were written earlier and are gone from the folder
+   * @return how many results of earlier lists were written before and are gone from the folder
    */
-  public int copyToFolder(Path folder, JobName job, Path note, LogFolder pastLogs, boolean again) {
+  public int copyToFolder(Path path, JobName job, Path note, LogFolder pastLogs, boolean again) {
     LoggedErrors errors =
         new LoggedErrors(
-            folder.resolve(".gleaner-stderr"),
+            path.resolve(".gleaner-stderr"),
             log,
             new LogFolder(attempts),
             pastLogs,
             this::feedAfter);
-    BitSet gone = new BitSet();
-    LongConsumer missing = index -> gone.set(Math.toIntExact(index), log.earlier().stands(index));
-    Copy copy = new Copy(ResultFolder.open(folder, job, note, errors, again, missing), listedFrom);
+    ResultFolder opened =
+        ResultFolder.open(path, job, note, log.earlier(), errors, again, !incomplete);
+    folder = opened;
+    Copy copy = new Copy(opened, listedFrom);
     copies.add(copy);
     if (!again) {
       copy.update();
     }
-    return gone.cardinality();
+    return opened.goneCount();
   }
 
   /** Gives a sink each current result once it is durable, beginning with the stored ones. */
@@ -217,7 +259,11 @@ public final class Results implements AutoCloseable {
 
   /** Writes a table of all results on closing, provided that {@link #refresh} has been called. */
   public void tabulateIn(ResultTable file) {
-    file.announceReplacement(log);
+    // This finds the lines that are damaged within, before the results are checked.
+    long unused = log.read(0, entry -> {});
+    if (!incomplete) {
+      file.announceReplacement(log);
+    }
     table = file;
   }
 
@@ -228,6 +274,16 @@ public final class Results implements AutoCloseable {
   public void printTo(OutputPrinter printer, boolean keepOrder, boolean whole) {
     printed =
         new PrintedResults(log, printer, keepOrder, whole ? listedFrom : log.earlier().shown());
+  }
+
+  /** Notes that nothing but the standard output of the items is delivered. */
+  public void deliverOnlyOutput() {
+    onlyPrints = true;
+  }
+
+  /** Returns whether a result without a standard output leaves no trace in any destination. */
+  public boolean deliversOnlyOutput() {
+    return onlyPrints;
   }
 
   /** Sets what is printed along with each output. Call it after {@link #printTo}. */
@@ -274,7 +330,7 @@ public final class Results implements AutoCloseable {
     return log.end();
   }
 
-  /** Returns the number of the next result to fetch from the ledger. */
+  /** Returns about how many results have come from the current ledger. */
   public long next() {
     return Math.max(0, log.next() - firstNumber);
   }
@@ -284,13 +340,107 @@ public final class Results implements AutoCloseable {
     return outcome.moved(firstNumber, numbering.earlierItems());
   }
 
-  /** Adds a result that was fetched from the ledger. */
-  public void add(ItemResult outcome) {
+  /** Returns whether a result of the ledger is not in the log yet. */
+  public boolean lacks(ItemResult outcome) {
     GleanerException.refuseIf(
         !log.earlier().stands(numbering.toLog(outcome.index())),
         "An item has added others, which a refreshed Job cannot have. Run the list under another --job, without --refresh.");
+    return log.lacks(inLog(outcome));
+  }
+
+  /** Adds a result that was fetched from the ledger, and that the log {@linkplain #lacks lacks}. */
+  public void add(ItemResult outcome) {
     log.accept(inLog(outcome));
     listener.accept(outcome);
+  }
+
+  /**
+   * Prepares a process that does not collect for adding results, which only it will see. Returns
+   * false if they would have to go into the user's file, which another process is writing.
+   */
+  public boolean beginAdding() {
+    if (isLogNamed()) {
+      return log.isClaimed();
+    }
+    log.continueInCopy();
+    return true;
+  }
+
+  /**
+   * Adds the current results of another log of this Job that this one lacks, from a byte offset on.
+   * Returns the offset at which to continue.
+   */
+  public long addFrom(ResultLog other, long from) {
+    boolean sameIndexes = other.earlier().uid().equals(log.earlier().uid());
+    long before = log.next();
+    long end =
+        other.read(
+            from,
+            entry -> {
+              ItemResult found = entry.outcome();
+              if (other.isNewest(entry)
+                  && (sameIndexes || other.numbering().isInLedger(found.index()))
+                  && !(found.large().isThere() && Files.notExists(Path.of(found.large().name())))) {
+                ItemResult result = sameIndexes ? found : inLog(other.numbering().toLedger(found));
+                if (log.lacks(result) && beginAdding()) {
+                  log.accept(result);
+                }
+              }
+            });
+    if (log.next() > before) {
+      reordered = true;
+      log.sync();
+    }
+    return end;
+  }
+
+  /**
+   * Returns those of the ledger's ended items of which the destinations have no result.
+   *
+   * @param failed the ended items for which a failure is enough
+   */
+  public BitSet lacking(BitSet ended, BitSet failed) {
+    BitSet inLog = log.lacking(numbering.toLog(ended), numbering.toLog(failed));
+    int first = numbering.toLog(0);
+    BitSet lacking = inLog.get(first, Math.max(first, inLog.length()));
+    ResultFolder written = folder;
+    if (written != null && printed == null) {
+      for (int index = lacking.nextSetBit(0); index >= 0; index = lacking.nextSetBit(index + 1)) {
+        lacking.set(index, !written.has(numbering.toLog(index), failed.get(index)));
+      }
+    }
+    return lacking;
+  }
+
+  /** Returns whether the log has lost results of earlier lists that the ledger does not count. */
+  public boolean lacksEarlier() {
+    EarlierResults earlier = log.earlier();
+    return earlier.doneOutsideLedger() > 0
+        && !log.lacking(earlier.standing(), new BitSet()).isEmpty();
+  }
+
+  /** Sets whether results are missing, so that no fuller file may be replaced. */
+  public void setIncomplete(boolean missing) {
+    incomplete = missing;
+  }
+
+  public boolean isIncomplete() {
+    return incomplete;
+  }
+
+  /** Notes that files which other processes have written may have the results in another order. */
+  public void allowOtherOrder() {
+    reordered = true;
+  }
+
+  /** Returns the record of this log as the place where results are collected. */
+  public PlaceRecorder place() {
+    return place;
+  }
+
+  /** Records in the ledger that results are collected in this log. */
+  public void recordPlace(JobSession session) {
+    place.record(session, bytes() > 0, /* addsOutput= */ false);
   }
 
   /**
@@ -382,7 +532,7 @@ public final class Results implements AutoCloseable {
       copies.forEach(copy -> copy.file.close());
       if (table != null && current) {
         requireNotReplaced();
-        table.write(log);
+        table.write(log, !incomplete);
       }
     }
   }

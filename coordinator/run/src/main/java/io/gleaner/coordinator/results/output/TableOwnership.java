@@ -1,6 +1,7 @@
 package io.gleaner.coordinator.results.output;
 
 import io.gleaner.disk.FileErrors;
+import io.gleaner.item.Bytes;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -41,7 +42,8 @@ final class TableOwnership {
         return false;
       }
       String digest = digestOfTable();
-      String own = Files.exists(note) ? Files.readString(note) : digestOf(ownTable);
+      String own =
+          Files.exists(note) ? Bytes.wrap(Files.readAllBytes(note)).text() : digestOf(ownTable);
       boolean discovered = !digest.equals(own) && !digest.equals(reportedDigest);
       reportedDigest = digest;
       return discovered;

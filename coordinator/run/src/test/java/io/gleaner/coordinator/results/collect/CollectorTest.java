@@ -85,7 +85,7 @@ class CollectorTest {
       try (Results results = Results.follow(stage.files, log)) {
         results.printTo(
             new OutputPrinter(out, false, Screen.NONE, OutputPlace.UNKNOWN), false, false);
-        assertThat(Collector.preview(session, results)).isTrue();
+        assertThat(new Preview(session, results).addWaiting()).isTrue();
         Collector.showNow(session, results);
       }
       assertThat(log).hasBinaryContent(before);

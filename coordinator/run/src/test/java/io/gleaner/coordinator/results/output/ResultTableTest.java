@@ -288,7 +288,7 @@ class ResultTableTest {
       ResultTable table =
           new ResultTable(file, rawCells, name -> notes.resolve(name + uid), notices::add);
       table.announceReplacement(log);
-      table.write(log);
+      table.write(log, /* whole= */ true);
     }
   }
 

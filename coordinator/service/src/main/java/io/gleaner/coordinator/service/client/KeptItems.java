@@ -1,6 +1,7 @@
 package io.gleaner.coordinator.service.client;
 
 import io.gleaner.config.JobName;
+import io.gleaner.config.StateEntry;
 import io.gleaner.config.StateFolder;
 import io.gleaner.coordinator.input.FileItemSource;
 import io.gleaner.coordinator.input.ItemCursor;
@@ -35,7 +36,7 @@ public record KeptItems(Path folder, Consumer<String> notices) {
    * The name of the file that lists, separated by NUL, the JSON keys that the command refers to and
    * at least one item has.
    */
-  private static final String KEYS = "keys";
+  private static final String KEYS = StateEntry.ITEM_KEYS.fileName();
 
   /** Creates an instance that discards notices. */
   public KeptItems(Path folder) {

@@ -131,6 +131,7 @@ public final class Description {
                   items.path("done").asLong(),
                   items.path("failed").asLong()));
       field("Results", items.path("results").asText());
+      ifSet("Missing Results", items.path("missingResults"), "");
     }
     ifSet("Trouble", status.path("trouble"), "");
   }

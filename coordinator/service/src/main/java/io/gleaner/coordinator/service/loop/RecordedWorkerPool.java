@@ -69,6 +69,7 @@ final class RecordedWorkerPool implements WorkerPool {
   private final ReportedSize size = new ReportedSize();
   private Instant written = Instant.MIN;
   private Status status = new Status(0, false, Optional.empty());
+  private long missingResults;
   private @Nullable ObjectNode answer;
   private @Nullable WorkQueueJob job;
   private @Nullable ObjectNode manifest;
@@ -129,6 +130,11 @@ final class RecordedWorkerPool implements WorkerPool {
    */
   void hold(@Nullable String problem) {
     look(null, false, true, problem);
+  }
+
+  /** Sets how many results the status reports as missing from this coordinator's file. */
+  void lacks(long results) {
+    missingResults = results;
   }
 
   /**
@@ -326,6 +332,9 @@ final class RecordedWorkerPool implements WorkerPool {
     ObjectNode json = JsonNodeFactory.instance.objectNode();
     json.put("done", summary.done()).put("failed", summary.failed());
     json.put("filled", summary.filled()).put("results", context.files(job).results().toString());
+    if (missingResults > 0) {
+      json.put("missingResults", missingResults);
+    }
     if (summary.view().suspended()) {
       json.put("suspended", true);
     }

@@ -2,6 +2,7 @@ package io.gleaner.coordinator.service.loop;
 
 import io.gleaner.config.Endpoints;
 import io.gleaner.config.JobName;
+import io.gleaner.config.StateEntry;
 import io.gleaner.coordinator.backend.WorkerOrder;
 import io.gleaner.coordinator.backend.local.ProcessLauncher;
 import io.gleaner.coordinator.concurrent.StopToken;
@@ -86,7 +87,7 @@ public record WorkQueueContext(
     if (command.equals(job.container().command())) {
       return files.command();
     }
-    String name = "worker-%s.command".formatted(workerId);
+    String name = StateEntry.WORKER_COMMAND.fileName(workerId, "");
     byte[] words = RawArguments.join(command.stream().map(Bytes::utf8).toList());
     files.folder().create().write(name, new String(words, StandardCharsets.UTF_8));
     return files.folder().file(name);

@@ -15,6 +15,7 @@ import io.gleaner.coordinator.lifecycle.JobHome;
 import io.gleaner.coordinator.lifecycle.JobRun;
 import io.gleaner.coordinator.lifecycle.RunOwner;
 import io.gleaner.coordinator.lifecycle.notify.EndNotice.EndListener;
+import io.gleaner.coordinator.results.collect.ResultGap;
 import io.gleaner.coordinator.results.output.Results;
 import io.gleaner.coordinator.service.objects.ObjectKey;
 import io.gleaner.coordinator.service.objects.StoredObject;
@@ -147,6 +148,7 @@ final class WorkQueueRun implements Runnable, RecordedWorkerPool.AppliedLedger {
       session = run.session();
       JobSummary end = runToEnd(run, new Owner(job, object));
       if (end.view().isOver()) {
+        noteGap(run.findGap());
         tellEnd(job, run);
       }
       while (end.view().isOver() && !pool.settle(end)) {
@@ -162,6 +164,16 @@ final class WorkQueueRun implements Runnable, RecordedWorkerPool.AppliedLedger {
       return run.runToEnd(owner).job();
     } finally {
       run.endFiller(Duration.ZERO);
+    }
+  }
+
+  /**
+   * A standby coordinator completes the Job although the earlier results are on another machine.
+   */
+  private void noteGap(ResultGap gap) {
+    pool.lacks(gap.lost().cardinality());
+    if (!gap.isEmpty()) {
+      notices.accept(gap.describe());
     }
   }
 

@@ -1,6 +1,7 @@
 package io.gleaner.coordinator.backend.kubernetes.server;
 
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import io.gleaner.config.StateEntry;
 import io.gleaner.config.StateFolder;
 import io.gleaner.coordinator.backend.kubernetes.Cluster.ClusterAddress;
 import io.gleaner.coordinator.backend.kubernetes.ClusterServer.Login;
@@ -15,7 +16,7 @@ import java.util.Objects;
  * cluster. It contains the server's password.
  */
 record ClusterServerNote(ClusterAddress address, Login login) {
-  private static final String FILE = "kubernetes-server.json";
+  private static final String FILE = StateEntry.CLUSTER_SERVER.fileName();
 
   static boolean isIn(StateFolder folder) {
     return Files.exists(folder.file(FILE));

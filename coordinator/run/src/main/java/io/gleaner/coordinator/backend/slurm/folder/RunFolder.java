@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.gleaner.config.Authority;
 import io.gleaner.config.Endpoints;
 import io.gleaner.config.PackagedFile;
+import io.gleaner.config.StateEntry;
 import io.gleaner.config.StateFolder;
 import io.gleaner.coordinator.backend.OpenJob;
 import io.gleaner.coordinator.backend.slurm.command.DeathCheck;
@@ -42,7 +43,7 @@ import org.slf4j.LoggerFactory;
 public record RunFolder(StateFolder state, StateFolder files, boolean followsUnfinishedRun) {
   private static final Logger LOG = LoggerFactory.getLogger(RunFolder.class);
   private static final String SCRIPT = "allocation.sh";
-  private static final String NOTE_PREFIX = "slurm-run-";
+  private static final String NOTE_PREFIX = StateEntry.SLURM_RUN.prefix();
   private static final String WORK = "work";
   private static final String REQUEST = ".request";
   private static final String TIMES = ".times";

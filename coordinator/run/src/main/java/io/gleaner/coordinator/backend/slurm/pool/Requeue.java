@@ -1,6 +1,7 @@
 package io.gleaner.coordinator.backend.slurm.pool;
 
 import io.gleaner.config.JobName;
+import io.gleaner.config.StateEntry;
 import io.gleaner.config.StateFolder;
 import io.gleaner.coordinator.backend.NoWorkersLeftException;
 import io.gleaner.coordinator.backend.slurm.command.SlurmCommands;
@@ -24,7 +25,7 @@ public final class Requeue {
   static final int MAX_IDLE_ROUNDS = 3;
 
   /** The file in the state folder that counts the batch jobs without progress. */
-  private static final String NOTE = "slurm-requeue";
+  private static final String NOTE = StateEntry.SLURM_REQUEUE.fileName();
 
   /**
    * The most time that a run keeps for closing its files and requeuing, before Slurm may kill it.

@@ -2,6 +2,7 @@ package io.gleaner.coordinator.backend.slurm.pool;
 
 import io.gleaner.config.Authority;
 import io.gleaner.config.Endpoints;
+import io.gleaner.config.StateEntry;
 import io.gleaner.coordinator.backend.OpenJob;
 import io.gleaner.coordinator.backend.WorkerListener;
 import io.gleaner.coordinator.backend.WorkerOrder;
@@ -65,7 +66,7 @@ public final class RunSetup {
     this.gateway = gateway;
     this.optionsHash = settings.options().words().hashCode() ^ Long.hashCode(settings.cpuMemory());
     this.itemCommand = folder.writeItemCommand(worker.job().command());
-    this.logs = job.files().folder().createFolder("logs");
+    this.logs = job.files().folder().createFolder(StateEntry.WORKER_LOGS.fileName());
   }
 
   /** Opens the run's folder, and a gateway unless the user has configured servers. */

@@ -1,0 +1,298 @@
+package io.gleaner.coordinator.control;
+
+import io.gleaner.coordinator.concurrent.StopSignal;
+import io.gleaner.coordinator.concurrent.StopToken;
+import io.gleaner.coordinator.job.session.CollectingRun;
+import io.gleaner.coordinator.job.session.JobSession;
+import io.gleaner.coordinator.results.collect.Collector;
+import io.gleaner.coordinator.results.collect.CollectorHint;
+import io.gleaner.coordinator.results.collect.OtherLogs;
+import io.gleaner.coordinator.results.collect.Preview;
+import io.gleaner.coordinator.results.collect.ResultCheck;
+import io.gleaner.coordinator.results.collect.ResultGap;
+import io.gleaner.coordinator.results.output.Results;
+import io.gleaner.coordinator.results.place.ResultPlace;
+import io.gleaner.failure.GleanerException;
+import io.gleaner.ledger.JobSummary;
+import io.gleaner.ledger.LedgerSpec;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Decides how a reader gets a Job's results without taking them from anyone. It collects them only
+ * if its log is where they are collected, if they have no such place and cannot stay in the ledger,
+ * if workers would otherwise wait, or if the user asks for that. Not thread-safe.
+ */
+public final class ResultAccess implements AutoCloseable {
+  /** While a Job has no place for its results, readers leave this many bytes in the ledger. */
+  private static final long MAX_BYTES_LEFT = 1 << 20;
+
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
+
+  /** How long a reader that does not follow waits for a live collector to catch up. */
+  private static final Duration COLLECTOR_TIMEOUT = Duration.ofSeconds(5);
+
+  private final JobServers servers;
+  private final JobSession session;
+  private final Results results;
+  private final Wish wish;
+  private final Right right;
+  private final RunWatch run;
+  private final Preview preview;
+  private final OtherLogs others;
+
+  /** Whether the log had all results that had left the ledger when the reader began. */
+  private final boolean wasWhole;
+
+  private boolean collecting;
+  private boolean metFiles;
+  private boolean namedPlace;
+
+  /**
+   * What the user wants of a reader.
+   *
+   * @param follow whether it continues until the Job has ended
+   * @param takeOver whether it collects the results even if they have another place
+   */
+  public record Wish(boolean follow, boolean takeOver) {}
+
+  /** What the reader's log is to the Job. */
+  enum Right {
+    /** It is in the state folder that also has the Job's private servers. */
+    OWNER,
+    /** It is the reader's own file, which may be where the results are collected. */
+    OWN_LOG,
+    /** It is a place that another command has made. */
+    VISITOR,
+    /** It belongs to the coordinator of an applied Job, which alone collects. */
+    NONE
+  }
+
+  /** Checks what the log holds. Call it before the destinations are added. */
+  ResultAccess(JobAttachment attached, Results results, Wish wish, Right right) {
+    this.servers = attached.servers();
+    this.session = attached.session();
+    this.results = results;
+    this.wish = wish;
+    this.right = right;
+    this.run = new RunWatch(servers, session);
+    this.preview = new Preview(session, results);
+    this.others = new OtherLogs(session, results);
+    claimNamedFile();
+    this.wasWhole = new ResultCheck(session, results).findLost().isEmpty();
+    results.allowOtherOrder();
+    if (unseenPlace(ResultPlace.of(session)).isPresent()) {
+      results.setIncomplete(true);
+    }
+  }
+
+  /** The user's file is written at once, unless a live collector has it as its log. */
+  private void claimNamedFile() {
+    if (results.isLogNamed() && !servers.areCopied()) {
+      Path file = results.log().file();
+      Optional<ResultPlace> place = ResultPlace.newest(ResultPlace.of(session));
+      boolean inUse =
+          place.isPresent()
+              ? place.get().hasPathOf(file) && collectorLives(session.summary())
+              : run.isCollecting();
+      if (!inUse || !Files.exists(file)) {
+        boolean unused = results.log().claim();
+      }
+    }
+  }
+
+  /** Shows the results that have come since the last call, for a reader that follows the Job. */
+  void showNew(JobSummary job) {
+    if (!tryToCollect(job)) {
+      List<ResultPlace> places = ResultPlace.of(session);
+      others.addNew(places);
+      boolean hasPlace = hasPlace(job, places);
+      boolean collectorLives = hasPlace && collectorLives(job);
+      boolean readsPlace =
+          ResultPlace.newest(places).filter(it -> it.hasPathOf(results.log().file())).isPresent();
+      if (hasPlace) {
+        namePlace(job, places, collectorLives);
+      }
+      // A reader of the place waits for its collector, because a preview would stop it following.
+      if (!collectorLives && !readsPlace) {
+        previewOrCollect(job);
+      }
+    }
+    Collector.showNow(session, results);
+  }
+
+  /**
+   * Shows all results that can be had now, and returns which are missing. It returns nothing if the
+   * program that reads standard output has closed it.
+   */
+  Optional<ResultGap> showRest(JobSummary job, StopToken stop) {
+    ResultCheck check = new ResultCheck(session, results);
+    JobSummary now = session.summary();
+    awaitCollector(now, stop);
+    if (!tryToCollect(now)) {
+      results.log().refresh();
+      previewOrCollect(now);
+    }
+    others.close();
+    Collector.collectNow(session, results);
+    ResultGap gap = check.findMissing();
+    if (job.ended() && job.view().quiescent()) {
+      if (!Collector.showAll(session, results)) {
+        return Optional.empty();
+      }
+    } else {
+      Collector.showNow(session, results);
+    }
+    // Printing may have found a damaged line.
+    return Optional.of(gap.isEmpty() ? check.findMissing() : gap);
+  }
+
+  /** Waits until a live collector has taken the results that the ledger has now. */
+  private void awaitCollector(JobSummary start, StopToken stop) {
+    long added = start.resultsFrom() + start.waitingResults();
+    StopSignal timeout = wish.follow() ? new StopSignal() : new StopSignal(COLLECTOR_TIMEOUT);
+    JobSummary job = start;
+    while (job.waitingResults() > 0
+        && job.resultsFrom() < added
+        && hasPlace(job, ResultPlace.of(session))
+        && collectorLives(job)
+        && !timeout.requested()) {
+      stop.goOnOrThrow(POLL_INTERVAL);
+      job = session.summary();
+    }
+  }
+
+  private void previewOrCollect(JobSummary job) {
+    if (!preview.addWaiting()) {
+      metFiles = true;
+      boolean unused = tryToCollect(job);
+    }
+  }
+
+  /** Becomes the collector if this reader should be, which may mean waiting for the lead. */
+  private boolean tryToCollect(JobSummary job) {
+    if (collecting) {
+      return true;
+    }
+    results.followOnly(true);
+    if (right == Right.NONE || servers.areCopied()) {
+      return false;
+    }
+    List<ResultPlace> places = ResultPlace.of(session);
+    boolean isPlace = isPlace(job, places);
+    // The lock of a live run's log does not tell: it may be local to the run's node, and is
+    // released before the end notification.
+    if (!(isPlace || mustTakeOver(job, places)) || run.isCollecting()) {
+      return false;
+    }
+    others.close();
+    results.followOnly(false);
+    collecting = results.claim(session);
+    results.followOnly(!collecting);
+    if (collecting) {
+      session.lead();
+      if (!isPlace) {
+        servers
+            .caller()
+            .say(
+                "the results of job %s are now collected in %s, and leave the ledger. Other commands get them only where they can read that file."
+                    .formatted(session.job(), results.log().file().toAbsolutePath()));
+      }
+      if (!isPlace || !job.ended()) {
+        results.recordPlace(session);
+      }
+    } else if (wish.follow()
+        && results.log().isCopied()
+        && !collectorLives(job)
+        && areWorkersBlocked(job)) {
+      throw GleanerException.permanent(
+          "The workers of job %s wait for a collector, but another process has used %s. Run this command again."
+              .formatted(session.job(), results.log().file()));
+    }
+    return collecting;
+  }
+
+  /** Returns whether the reader's own log is where the results are collected. */
+  private boolean isPlace(JobSummary job, List<ResultPlace> places) {
+    Path file = results.log().file();
+    if (right != Right.OWN_LOG || !Files.exists(file)) {
+      return right == Right.OWNER;
+    }
+    return ResultPlace.newest(places)
+        .map(place -> place.isAt(file) || (wasWhole && place.hasPathOf(file)))
+        // A release before 0.4.0 has recorded no place.
+        .orElseGet(() -> wasWhole && (job.resultsFrom() > 0 || !results.isLogNamed()));
+  }
+
+  private boolean mustTakeOver(JobSummary job, List<ResultPlace> places) {
+    if (wish.takeOver()) {
+      return true;
+    }
+    boolean isMovedPlace =
+        wasWhole
+            && job.resultsFrom() > 0
+            && results.isLogNamed()
+            && unseenPlace(places).isPresent();
+    if (hasPlace(job, places) && !isMovedPlace) {
+      return wish.follow() && !collectorLives(job) && areWorkersBlocked(job);
+    }
+    // Only the leader can collect, and a filler may lead for long.
+    if (collectorLives(job)) {
+      return false;
+    }
+    return metFiles || job.waitingResultBytes() > MAX_BYTES_LEFT || areWorkersBlocked(job);
+  }
+
+  private boolean areWorkersBlocked(JobSummary job) {
+    long limit = job.spec().maxWaitingResultBytes();
+    return !job.ended()
+        && ((limit != LedgerSpec.UNSET && job.waitingResultBytes() >= limit)
+            || CollectorHint.isOutputWaiting(session));
+  }
+
+  private boolean hasPlace(JobSummary job, List<ResultPlace> places) {
+    return !places.isEmpty() || job.resultsFrom() > 0 || CollectingRun.read(session).isPresent();
+  }
+
+  private boolean collectorLives(JobSummary job) {
+    return !servers.areCopied()
+        && ((servers.hasRun(job) && session.isLedByAnother(job)) || run.isCollecting());
+  }
+
+  /** Tells a user who follows the Job, once, why new results do not appear. */
+  private void namePlace(JobSummary job, List<ResultPlace> places, boolean collectorLives) {
+    Optional<ResultPlace> unseen = unseenPlace(places);
+    if (namedPlace || job.ended() || right == Right.OWNER) {
+      return;
+    }
+    if (unseen.isPresent()) {
+      namedPlace = true;
+      servers
+          .caller()
+          .say(
+              "the results of job %s are collected in %s, which cannot be read here."
+                  .formatted(session.job(), unseen.get().describe()));
+    } else if (!collectorLives && job.waitingResults() > 0) {
+      namedPlace = true;
+      servers
+          .caller()
+          .say(
+              "no process collects the results of job %1$s now, so new ones may wait in the ledger until its run or coordinator continues. To collect them here instead, run gleaner results %1$s --follow --take-over."
+                  .formatted(session.job()));
+    }
+  }
+
+  /** Returns the place where results are collected, if this machine has no such file. */
+  private Optional<ResultPlace> unseenPlace(List<ResultPlace> places) {
+    return ResultPlace.newest(places)
+        .filter(place -> !Files.isReadable(place.log()) && !place.isAt(results.log().file()));
+  }
+
+  @Override
+  public void close() {
+    others.close();
+  }
+}

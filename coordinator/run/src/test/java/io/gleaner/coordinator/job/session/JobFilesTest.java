@@ -1,0 +1,87 @@
+package io.gleaner.coordinator.job.session;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.gleaner.config.JobName;
+import io.gleaner.config.StateFolder;
+import io.gleaner.failure.GleanerException;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class JobFilesTest {
+  @TempDir Path path;
+  private final List<String> notices = new ArrayList<>();
+
+  @ParameterizedTest
+  @ValueSource(strings = {"", "{}", "{'uid':'u','count':'x'}", "{'uid':'u','standing':'%'}"})
+  void theErrorForADamagedDescriptionOfTheLogNamesTheFile(String json) throws IOException {
+    Path file = Files.writeString(path.resolve("earlier-u"), json.replace('\'', '"'));
+
+    assertThatThrownBy(() -> files("u").earlier())
+        .isInstanceOf(GleanerException.class)
+        .hasMessageContainingAll(file.toString(), "damaged");
+  }
+
+  @Test
+  void theEmptySourcesOfAnEarlierReleaseAreValid() throws IOException {
+    Files.createFile(path.resolve("sources-u"));
+
+    assertThat(ResultSources.changes(files("u"), Map.of("./script", "1"))).isEmpty();
+  }
+
+  @Test
+  void sourcesThatWereCutShortOrRemovedNeverMeanUnchanged() throws IOException {
+    Map<String, String> sources = Map.of("./script", "1");
+    JobNotes notes = files("u").notes();
+    ResultSources.accept(notes, sources, Map.of());
+    notes.write();
+    Path note = path.resolve("sources-u");
+    byte[] whole = Files.readAllBytes(note);
+    assertThat(ResultSources.changes(files("u"), sources)).isEmpty();
+
+    for (int length = 0; length < whole.length; length++) {
+      Files.write(note, Arrays.copyOf(whole, length));
+      assertThat(ResultSources.changes(files("u"), sources))
+          .singleElement()
+          .asString()
+          .contains("damaged");
+    }
+    Files.delete(note);
+    assertThat(ResultSources.changes(files("u"), sources))
+        .singleElement()
+        .asString()
+        .contains("missing");
+  }
+
+  @Test
+  void resultsThatTheLedgerDoesNotKnowAreSetAsideUntilTheirLedgerIsBack() throws IOException {
+    Files.writeString(files("old").results(), "precious\n");
+    Files.writeString(files("old").items(), "list");
+    Files.writeString(files("idle").items(), "a Job without results");
+
+    JobFiles other = files("new").prepare(notices::add);
+
+    assertThat(other.folder().names()).containsExactly("set-aside");
+    assertThat(notices).singleElement().asString().contains("set-aside/results-old", "9 bytes");
+
+    JobFiles back = files("old").prepare(notices::add);
+
+    assertThat(back.folder().names()).containsExactly("items-old", "results-old");
+    assertThat(back.results()).hasContent("precious");
+    assertThat(notices).hasSize(1);
+  }
+
+  private JobFiles files(String uid) {
+    return new JobFiles(new StateFolder(new JobName("n"), path), uid);
+  }
+}
