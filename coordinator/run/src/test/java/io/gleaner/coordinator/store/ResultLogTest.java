@@ -151,7 +151,7 @@ class ResultLogTest {
     try (ResultLog log = open()) {
       ItemResults.add(log, first, ItemResults.done(0, "again"), ItemResults.done(1, "next"));
       assertThat(outcomes(log))
-          .containsExactly(first, ItemResults.numbered(2, ItemResults.done(1, "next")));
+          .containsExactly(first, ItemResults.numbered(1, ItemResults.done(1, "next")));
     }
   }
 
@@ -253,7 +253,11 @@ class ResultLogTest {
       byte[] spoilt = Arrays.copyOf(whole, whole.length + 4096);
       Arrays.fill(spoilt, from, Math.min(from + 40, spoilt.length), (byte) 0);
       Files.write(file(), spoilt);
-      write(OUTCOMES);
+      try (ResultLog log = open()) {
+        for (int number = 0; number < OUTCOMES.length; number++) {
+          log.accept(ItemResults.numbered(number, OUTCOMES[number]));
+        }
+      }
       assertThat(statuses())
           .as("zeros from %d", from)
           .containsExactlyInAnyOrder("3 done", "1 failed", "0 done");

@@ -129,6 +129,7 @@ class ResultsCommandIT {
             "results",
             job,
             "--follow",
+            "--take-over",
             "--broker=amqp://127.0.0.1:1",
             "--ledger=" + ledger);
     program.environment().put("XDG_STATE_HOME", home.toString());

@@ -20,6 +20,7 @@ import io.gleaner.ledger.Commit;
 import io.gleaner.ledger.Grant;
 import io.gleaner.ledger.LedgerReply.Exchanged;
 import io.gleaner.ledger.LedgerRequest;
+import io.gleaner.ledger.LedgerState;
 import io.gleaner.ledger.Samples;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -85,6 +86,7 @@ class CollectorTest {
       try (Results results = Results.follow(stage.files, log)) {
         results.printTo(
             new OutputPrinter(out, false, Screen.NONE, OutputPlace.UNKNOWN), false, false);
+        results.followOnly(true);
         assertThat(new Preview(session, results).addWaiting()).isTrue();
         Collector.showNow(session, results);
       }
@@ -92,6 +94,32 @@ class CollectorTest {
       assertThat(session.summary().waitingResults()).isEqualTo(1);
     }
     assertThat(out.toString(StandardCharsets.UTF_8)).isEqualTo("logged waiting");
+  }
+
+  @Test
+  void resultsThatGetThePositionsOfOthersInARollbackAreNotDiscardedUnread() {
+    try (JobSession session = stage.open("run");
+        LedgerCalls worker = stage.connect();
+        Results results = Results.open(stage.files, folder.resolve("results"))) {
+      worker.send(new LedgerRequest.Register(Samples.worker("w")));
+      LedgerState empty = stage.server.state();
+      commit(worker, 1, Bytes.utf8("after the rollback"));
+      LedgerState other = stage.server.state();
+      stage.server.replace(empty);
+      commit(worker, 0, Bytes.utf8("before it"));
+      results.tell(
+          result -> {
+            if (result.index() == 0) {
+              stage.server.replace(other);
+              stage.server.restart();
+            }
+          });
+
+      Collector.collectNow(session, results);
+
+      assertThat(results.log().doneCount()).isEqualTo(2);
+      assertThat(session.summary().waitingResults()).isZero();
+    }
   }
 
   @Test

@@ -322,6 +322,22 @@ class PrintedResultsTest {
     }
   }
 
+  @Test
+  void aFileIsRecognizedUnderAnotherDeviceNumberByTheNoteThatMatchesMostOfIt() throws IOException {
+    Path file = folder.resolve("out");
+    for (int device = 1; device <= 3; device++) {
+      Path note = folder.resolve("shown-file-dev-%s-ino-7-".formatted(device % 2));
+      try (FileOutputStream out = new FileOutputStream(file.toFile(), true)) {
+        OutputPlace.adoptNoteOfOtherDevice(file, note);
+        try (OutputPlace place = OutputPlace.file(file, out.getChannel(), note)) {
+          assertThat(place.shown().all()).isEqualTo(device - 1);
+          out.write('x');
+          place.wrote(new OutputPlace.Shown(device, 0, 0));
+        }
+      }
+    }
+  }
+
   private OutputPrinter printer(OutputStream out, FileOutputStream file) throws IOException {
     OutputPlace place =
         OutputPlace.file(folder.resolve("out"), file.getChannel(), folder.resolve("shown"));

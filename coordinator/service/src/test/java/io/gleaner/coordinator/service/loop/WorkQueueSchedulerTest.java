@@ -16,8 +16,17 @@ import io.gleaner.coordinator.service.objects.StoredObject;
 import io.gleaner.coordinator.service.objects.StoredObject.Deletion;
 import io.gleaner.coordinator.service.objects.WorkerRecord;
 import io.gleaner.failure.GleanerException;
+import io.gleaner.item.Bytes;
+import io.gleaner.item.OutputFile;
+import io.gleaner.ledger.AttemptOutcome;
+import io.gleaner.ledger.ClaimOutcome;
+import io.gleaner.ledger.Commit;
+import io.gleaner.ledger.Grant;
 import io.gleaner.ledger.JobSummary;
+import io.gleaner.ledger.LedgerReply;
 import io.gleaner.ledger.LedgerRequest;
+import io.gleaner.ledger.MemoryLedger;
+import io.gleaner.ledger.Samples;
 import io.gleaner.ledger.Specs;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -261,6 +270,52 @@ class WorkQueueSchedulerTest {
 
     assertThat(town.running()).containsAll(workers);
     assertThat(town.queue.size()).as("nothing is published twice").isEqualTo(2);
+  }
+
+  @Test
+  void aStandbyThatLacksResultsCompletesTheJobAndCountsThemInItsStatus() {
+    apply("");
+    until(() -> town.running().size() == 3 && town.ledger.state().total == 2);
+    MemoryLedger worker = town.ledger.connect();
+    send(worker, new LedgerRequest.Open(UID, summary().spec()));
+    commit(worker, 0);
+    until(() -> summary().resultsFrom() == 1);
+
+    town.stepDown();
+    kept().drop(UID);
+    town.replaceBy(new CrashingStores(Integer.MAX_VALUE, false));
+    commit(worker, 1);
+    town.running().forEach(running -> town.runner.end(running, 0));
+    until(() -> is(ConditionType.COMPLETE));
+
+    assertThat(stored().status().at("/items/missingResults").asInt()).isOne();
+    assertThat(String.join("\n", town.said)).contains("missing here: item 1.");
+  }
+
+  private static void commit(MemoryLedger worker, int index) {
+    LedgerReply.Exchanged claimed =
+        (LedgerReply.Exchanged)
+            send(worker, new LedgerRequest.Exchange("w", List.of(), List.of(Samples.claim(index))));
+    Grant grant = new Grant(index, ((ClaimOutcome.Granted) claimed.claims().get(0)).token());
+    AttemptOutcome done =
+        new AttemptOutcome(
+            AttemptOutcome.Kind.DONE,
+            0,
+            Bytes.utf8("out"),
+            "",
+            "",
+            1,
+            1,
+            List.of(),
+            OutputFile.NONE);
+    send(
+        worker,
+        new LedgerRequest.Exchange(
+            "w", List.of(new Commit(grant, 1, Bytes.EMPTY, done, 0)), List.of()));
+  }
+
+  private static LedgerReply send(MemoryLedger worker, LedgerRequest request) {
+    return worker.send(request).toCompletableFuture().join();
   }
 
   @Test
