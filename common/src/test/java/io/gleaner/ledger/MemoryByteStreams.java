@@ -31,6 +31,18 @@ public final class MemoryByteStreams implements ByteStreams {
     streams.clear();
   }
 
+  /** Returns an action that gives the streams their present content again, as a backup does. */
+  public synchronized Runnable snapshot() {
+    NavigableMap<String, Stream> saved = new TreeMap<>();
+    streams.forEach((name, stream) -> saved.put(name, stream.copy()));
+    return () -> {
+      synchronized (this) {
+        streams.clear();
+        saved.forEach((name, stream) -> streams.put(name, stream.copy()));
+      }
+    };
+  }
+
   /** Returns the largest number of bytes that were ever waiting in the streams of one kind. */
   public synchronized long mostWaiting() {
     return mostWaiting;
@@ -164,6 +176,14 @@ public final class MemoryByteStreams implements ByteStreams {
     final NavigableMap<Long, Bytes> pieces = new TreeMap<>();
     long end;
     String note = "";
+
+    Stream copy() {
+      Stream copy = new Stream();
+      copy.pieces.putAll(pieces);
+      copy.end = end;
+      copy.note = note;
+      return copy;
+    }
 
     void drop(long through) {
       pieces.entrySet().removeIf(piece -> piece.getKey() + piece.getValue().size() <= through);

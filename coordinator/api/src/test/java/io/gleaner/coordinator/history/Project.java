@@ -181,7 +181,7 @@ public final class Project {
   }
 
   /** Deletes a file or a folder, if it exists. */
-  static void delete(Path path) {
+  public static void delete(Path path) {
     try (Stream<Path> tree = Files.exists(path) ? Files.walk(path) : Stream.empty()) {
       for (Path entry : tree.sorted(Comparator.reverseOrder()).toList()) {
         Files.delete(entry);
