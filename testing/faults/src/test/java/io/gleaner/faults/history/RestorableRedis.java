@@ -51,7 +51,7 @@ final class RestorableRedis implements AutoCloseable {
 
   /** Returns whether a connection has a name that begins like this. */
   boolean hasClient(String name) throws IOException {
-    try (Socket socket = new Socket("127.0.0.1", port);
+    try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port);
         BufferedReader reply =
             new BufferedReader(new InputStreamReader(socket.getInputStream(), UTF_8))) {
       socket.getOutputStream().write("CLIENT LIST\r\nQUIT\r\n".getBytes(UTF_8));

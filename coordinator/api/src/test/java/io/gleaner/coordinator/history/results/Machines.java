@@ -4,7 +4,9 @@ import io.gleaner.coordinator.history.Project;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.EnumMap;
 import java.util.HashSet;
+import java.util.Map;
 import java.util.Set;
 
 /** The state folders of two machines. A folder is hidden from the other machine by renaming it. */
@@ -23,7 +25,7 @@ final class Machines {
 
   private final Path root;
   private final boolean apart;
-  private final int[] losses = new int[Machine.values().length];
+  private final Map<Machine, Integer> losses = new EnumMap<>(Machine.class);
 
   Machines(Path root, boolean apart) {
     this.root = root;
@@ -35,7 +37,7 @@ final class Machines {
   }
 
   State state(Machine machine) {
-    return new State(machine, losses[machine.ordinal()]);
+    return new State(machine, losses.getOrDefault(machine, 0));
   }
 
   /**
@@ -59,7 +61,7 @@ final class Machines {
   void loseState(Machine machine) {
     Project.delete(home(machine));
     Project.delete(hidden(machine));
-    losses[machine.ordinal()]++;
+    losses.merge(machine, 1, Integer::sum);
   }
 
   private Path hidden(Machine machine) {

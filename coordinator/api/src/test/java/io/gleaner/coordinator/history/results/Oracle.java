@@ -8,6 +8,7 @@ import java.util.TreeSet;
 
 /** The rules by which a command's exit code and its destination are compared with the model. */
 record Oracle(Setup setup, Items items) {
+  @SuppressWarnings("AnnotateFormatMethod") // The annotation would be a new dependency.
   static void require(boolean holds, String otherwise, Object... details) {
     if (!holds) {
       throw new AssertionError(otherwise.formatted(details));
@@ -34,10 +35,10 @@ record Oracle(Setup setup, Items items) {
     }
   }
 
-  /** Checks that a file has kept the results that it had before a command. */
+  /** Checks that a file has kept the results that it had, unless a rollback has undone them. */
   void checkKept(Delivery before, Delivery after) {
     require(
-        after.done().containsAll(before.done()),
+        before.done().stream().filter(items.done::contains).allMatch(after.done()::contains),
         "the destination has lost results: it had %s, and has %s",
         before.done(),
         after.done());

@@ -1,5 +1,6 @@
 package io.gleaner.coordinator.history.results;
 
+import java.util.List;
 import java.util.SplittableRandom;
 
 /**
@@ -17,8 +18,9 @@ public record Setup(
   private static final int LONG_PADDING = 300_000;
 
   static Setup of(int seed, SplittableRandom random) {
+    List<Destination> destinations = List.of(Destination.values());
     return new Setup(
-        Destination.values()[seed % Destination.values().length],
+        destinations.get(seed % destinations.size()),
         random.nextInt(3) == 0,
         random.nextInt(3) == 0,
         random.nextBoolean(),
