@@ -145,6 +145,10 @@ public final class ResultJudge {
   }
 
   private void update() throws IOException {
+    if (!items.done.containsAll(items.everDone)) {
+      // An update may adopt results that a rollback has undone, which the model cannot predict.
+      return;
+    }
     Machine machine = coordinators.machine().orElseGet(this::anyMachine);
     coordinators.kill(/* abruptly= */ false);
     coordinators.start(machine, random.nextInt(1, 4));
