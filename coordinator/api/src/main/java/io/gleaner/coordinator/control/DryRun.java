@@ -13,6 +13,7 @@ import io.gleaner.coordinator.job.session.SpecDifference;
 import io.gleaner.coordinator.plan.Decision;
 import io.gleaner.coordinator.plan.Plan;
 import io.gleaner.coordinator.results.output.Results;
+import io.gleaner.coordinator.results.place.EarlierRecord;
 import io.gleaner.coordinator.revision.NewList;
 import io.gleaner.coordinator.revision.PlanReport;
 import io.gleaner.coordinator.revision.Revision;
@@ -82,7 +83,8 @@ public record DryRun(
         SpecDifference.checkCommand(servers.job(), session.spec(), options.asked());
       }
       input.follow(JobParameters.inputRule(session.spec().parameters()));
-      compare(session, servers.files(session.uid()).takeOver(), scratch);
+      compare(
+          session, EarlierRecord.adopt(session, servers.files(session.uid()).takeOver()), scratch);
     }
   }
 

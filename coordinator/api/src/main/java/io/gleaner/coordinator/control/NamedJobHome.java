@@ -10,6 +10,7 @@ import io.gleaner.coordinator.job.session.LastSeen;
 import io.gleaner.coordinator.job.session.LedgerCalls;
 import io.gleaner.coordinator.job.session.QueueAccess;
 import io.gleaner.coordinator.lifecycle.JobHome;
+import io.gleaner.coordinator.results.place.EarlierRecord;
 import io.gleaner.ledger.LedgerReading;
 import io.gleaner.ledger.LedgerSpec;
 import java.util.function.Function;
@@ -81,7 +82,8 @@ public record NamedJobHome(
 
     @Override
     public OpenJob locate(JobSession session) {
-      JobFiles files = servers.files(session.uid()).prepare(servers.caller()::say);
+      JobFiles files =
+          EarlierRecord.adopt(session, servers.files(session.uid()).prepare(servers.caller()::say));
       boolean afterCrash = !session.opened().created() && LastSeen.read(files.folder()).isEmpty();
       return new OpenJob(servers.job(), session.uid(), servers.endpoints(), files, afterCrash);
     }

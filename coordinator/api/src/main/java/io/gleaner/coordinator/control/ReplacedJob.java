@@ -10,6 +10,7 @@ import io.gleaner.coordinator.lifecycle.notify.EndNotice;
 import io.gleaner.coordinator.lifecycle.notify.EndNotice.EndListener;
 import io.gleaner.coordinator.results.collect.Collector;
 import io.gleaner.coordinator.results.output.Results;
+import io.gleaner.coordinator.results.place.EarlierRecord;
 import io.gleaner.coordinator.revision.RepeatedJob;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.ledger.JobSummary;
@@ -62,7 +63,8 @@ final class ReplacedJob implements AutoCloseable {
         SpecDifference.checkCommand(servers.job(), session.spec(), options.asked());
       }
       session.lead(servers.files(session.uid()));
-      JobFiles files = servers.files(session.uid()).prepare(servers.caller()::say);
+      JobFiles files =
+          EarlierRecord.adopt(session, servers.files(session.uid()).prepare(servers.caller()::say));
       JobNotes notes = files.notes();
       options
           .workingFolder()

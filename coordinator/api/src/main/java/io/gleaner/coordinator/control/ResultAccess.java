@@ -80,7 +80,7 @@ public final class ResultAccess implements AutoCloseable {
     this.right = right;
     this.run = new RunWatch(servers, session);
     this.preview = new Preview(session, results);
-    this.others = new OtherLogs(session, results);
+    this.others = new OtherLogs(results);
     claimNamedFile();
     this.wasWhole = new ResultCheck(session, results).findLost().isEmpty();
     results.allowOtherOrder();
@@ -144,7 +144,8 @@ public final class ResultAccess implements AutoCloseable {
         return Optional.empty();
       }
     } else {
-      Collector.showNow(session, results);
+      // In the order of the input, a single look also shows what follows an unfinished item.
+      results.print(/* over= */ !wish.follow());
     }
     // Printing may have found a damaged line.
     return Optional.of(gap.isEmpty() ? check.findMissing() : gap);

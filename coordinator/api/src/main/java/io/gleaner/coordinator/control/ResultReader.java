@@ -11,6 +11,7 @@ import io.gleaner.coordinator.job.session.UnknownResults;
 import io.gleaner.coordinator.owner.Ownership;
 import io.gleaner.coordinator.results.collect.ResultGap;
 import io.gleaner.coordinator.results.output.Results;
+import io.gleaner.coordinator.results.place.EarlierRecord;
 import io.gleaner.coordinator.results.place.ResultPlace;
 import io.gleaner.coordinator.service.objects.StoredObject;
 import io.gleaner.coordinator.store.ResultLog;
@@ -221,7 +222,7 @@ public final class ResultReader implements AutoCloseable {
     }
     try (JobAttachment attached = servers.attach("results", stop)) {
       JobSession session = attached.session();
-      JobFiles files = servers.files(session.uid()).takeOver();
+      JobFiles files = EarlierRecord.adopt(session, servers.files(session.uid()).takeOver());
       Results results = open(files, () -> openLog(session, files));
       JobSummary summary;
       try (ResultAccess access = new ResultAccess(attached, results, wish, right)) {

@@ -420,16 +420,17 @@ public final class JobRun implements AutoCloseable {
       return;
     }
     EarlierResults earlier = files().earlier();
-    if (earlier.standing().isEmpty()) {
-      return;
+    if (!earlier.uid().equals(session().uid()) && files().hasLog()) {
+      new PlaceRecorder(files().results(), earlier)
+          .record(
+              session(), /* hasResults= */ !earlier.standing().isEmpty(), /* addsOutput= */ false);
     }
-    new PlaceRecorder(files().results(), earlier)
-        .record(session(), /* hasResults= */ true, /* addsOutput= */ false);
-    if (earlier.rewritten() == null) {
+    Optional<ItemDigest.HighWaterMark> planned = files().plannedList();
+    if (planned.isEmpty() || earlier.standing().isEmpty()) {
       return;
     }
     session().asLeaderDurably(token -> new LedgerRequest.Keep(token, earlier.standing()));
-    ItemDigest.HighWaterMark list = files().plan().orElseThrow().list();
+    ItemDigest.HighWaterMark list = planned.get();
     if (earlier.standing().cardinality() == list.items()) {
       // With nothing to publish, the Job ends before any worker is started.
       session().asLeader(token -> new LedgerRequest.Filled(token, list.items(), list.digest()));

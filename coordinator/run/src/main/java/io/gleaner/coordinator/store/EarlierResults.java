@@ -108,6 +108,11 @@ public record EarlierResults(
     return text.toString();
   }
 
+  /** Returns this description for another log of the same Job, whose lines are at other offsets. */
+  public EarlierResults withoutOffsets() {
+    return new EarlierResults(uid, count, 0, 0, standing, rewritten);
+  }
+
   /** Returns the translation between the indexes of the ledger and those of the log. */
   public ItemNumbering numbering() {
     return new ItemNumbering(count);

@@ -8,6 +8,7 @@ import java.util.TreeSet;
 final class Items {
   int total;
   int updates;
+  boolean wereRolledBack;
   final Set<Integer> done = new TreeSet<>();
   final Set<Integer> failed = new TreeSet<>();
 
@@ -50,6 +51,7 @@ final class Items {
   }
 
   void rollBackTo(Items snapshot) {
+    wereRolledBack = true;
     done.clear();
     done.addAll(snapshot.done);
     failed.clear();

@@ -85,6 +85,10 @@ record Oracle(Setup setup, Items items) {
     Set<Integer> lacking = lacking(log, /* showsFailures= */ true, items.inherited);
     require(lacking.isEmpty(), "the job log lacks items: %s", lacking);
     List<Integer> done = log.done();
-    require(Set.copyOf(done).size() == done.size(), "the job log repeats items: %s", done);
+    // A job log lists every run of an item, and a rollback makes some run twice.
+    require(
+        items.wereRolledBack || Set.copyOf(done).size() == done.size(),
+        "the job log repeats items: %s",
+        done);
   }
 }

@@ -619,7 +619,7 @@ metadata:
   labels:
     app.kubernetes.io/name: gleaner
     app.kubernetes.io/part-of: gleaner
-  name: gleaner-nightly-5cfg6286bt
+  name: gleaner-nightly-5gtc2hg56h
   namespace: gleaner
 ---
 apiVersion: v1
@@ -712,12 +712,12 @@ spec:
               valueFrom:
                 configMapKeyRef:
                   key: worker-image
-                  name: gleaner-nightly-5cfg6286bt
+                  name: gleaner-nightly-5gtc2hg56h
             - name: PARALLELISM
               valueFrom:
                 configMapKeyRef:
                   key: parallelism
-                  name: gleaner-nightly-5cfg6286bt
+                  name: gleaner-nightly-5gtc2hg56h
             - name: NAMESPACE
               valueFrom:
                 fieldRef:

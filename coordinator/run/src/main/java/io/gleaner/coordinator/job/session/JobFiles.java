@@ -133,7 +133,7 @@ public record JobFiles(StateFolder folder, String uid, OptionalLong deliveredBef
 
   /** Returns whether the Job's log is in this folder, or was meant to continue one here. */
   public boolean hasLog() {
-    return Files.exists(results()) || Files.exists(entries().file(StateEntry.EARLIER));
+    return Files.exists(results()) || earlier().bytes() > 0;
   }
 
   /** Returns the name of a log that is kept beside the user's results instead of in this folder. */
@@ -207,6 +207,11 @@ public record JobFiles(StateFolder folder, String uid, OptionalLong deliveredBef
   public EarlierResults earlier() {
     return required(StateEntry.EARLIER, EarlierResults::parse)
         .orElseGet(() -> EarlierResults.none(uid));
+  }
+
+  /** Durably stores what {@link #earlier} returns. */
+  public void keepEarlier(EarlierResults earlier) {
+    entries().write(Map.of(StateEntry.EARLIER, earlier.json()));
   }
 
   /**
@@ -521,7 +526,7 @@ public record JobFiles(StateFolder folder, String uid, OptionalLong deliveredBef
     JobEntries drafts = other.draft().entries();
     // Write this first, because a process that finds the inherited results needs it to interpret
     // them.
-    entries().write(Map.of(StateEntry.EARLIER, left.get().json()));
+    keepEarlier(left.get());
     // A rewritten log has other offsets and numbers, so its drafts replace all that refers to
     // those.
     StateEntry.Fate kept =

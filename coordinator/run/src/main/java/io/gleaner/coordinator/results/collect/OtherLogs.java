@@ -1,71 +1,45 @@
 package io.gleaner.coordinator.results.collect;
 
-import io.gleaner.coordinator.job.session.JobSession;
 import io.gleaner.coordinator.results.output.Results;
 import io.gleaner.coordinator.results.place.ResultPlace;
-import io.gleaner.coordinator.store.EarlierResults;
 import io.gleaner.coordinator.store.ResultLog;
 import io.gleaner.failure.GleanerException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /** Reads the other files in which this machine can see a Job's results. Not thread-safe. */
 public final class OtherLogs implements AutoCloseable {
-  private final JobSession session;
+
   private final Results results;
   private final Map<Path, Source> sources = new HashMap<>();
 
-  public OtherLogs(JobSession session, Results results) {
-    this.session = session;
+  public OtherLogs(Results results) {
     this.results = results;
   }
 
   /** Adds the results that the log lacks, and that these places or the user's file have gained. */
   public void addNew(List<ResultPlace> places) {
     ResultLog log = results.log();
-    Map<Path, Supplier<ResultLog>> others = new LinkedHashMap<>();
-    for (ResultPlace place : places) {
-      if (!place.hasPathOf(log.file())) {
-        others.put(place.log(), () -> follow(place));
-      }
-    }
-    results.unopenedFile().ifPresent(file -> others.put(file, () -> followLike(log, file)));
-    if (log.isCopied()) {
-      others.put(log.file(), () -> followLike(log, log.file()));
-    }
-    others.forEach(
-        (file, opener) -> {
-          if (!results.isWriting(file)) {
-            open(file, opener).ifPresent(Source::addNew);
-          }
-        });
+    Stream.of(
+            places.stream().filter(place -> !place.hasPathOf(log.file())).map(ResultPlace::log),
+            results.unopenedFile().stream(),
+            Stream.of(log.file()).filter(file -> log.isCopied()))
+        .flatMap(files -> files)
+        .toList()
+        .forEach(file -> open(file).ifPresent(Source::addNew));
   }
 
-  private ResultLog follow(ResultPlace place) {
-    return place
-        .stateFiles(session)
-        .map(files -> files.followLog(place.log()))
-        .orElseGet(() -> follow(place.log(), EarlierResults.none(session.uid())));
-  }
-
-  private ResultLog followLike(ResultLog log, Path file) {
-    return follow(file, log.earlier());
-  }
-
-  private ResultLog follow(Path file, EarlierResults earlier) {
-    return ResultLog.follow(file, session.job().value(), earlier, /* own= */ false);
-  }
-
-  private Optional<Source> open(Path file, Supplier<ResultLog> opener) {
+  private Optional<Source> open(Path file) {
+    ResultLog own = results.log();
     try {
-      if (!sources.containsKey(file) && Files.isRegularFile(file)) {
-        sources.put(file, new Source(opener.get()));
+      if (!sources.containsKey(file) && Files.isRegularFile(file) && !results.isWriting(file)) {
+        sources.put(
+            file, new Source(ResultLog.follow(file, own.job(), own.earlier(), /* own= */ false)));
       }
     } catch (GleanerException e) {
       // The file cannot be read or holds something else, so the place is not visible here.

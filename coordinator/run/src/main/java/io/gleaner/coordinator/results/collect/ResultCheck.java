@@ -52,7 +52,7 @@ public final class ResultCheck {
     if (!lost.isEmpty() || results.lacksEarlier()) {
       results.log().revalidate();
       results.log().refresh();
-      try (OtherLogs others = new OtherLogs(session, results)) {
+      try (OtherLogs others = new OtherLogs(results)) {
         others.addNew(places);
       }
       // An item may have failed or been retried since the first look.
@@ -65,10 +65,7 @@ public final class ResultCheck {
     if (!waitingIsMissing) {
       waiting.clear();
     }
-    boolean lacksEarlier =
-        results.lacksEarlier()
-            || (results.log().earlier().doneOutsideLedger() == 0
-                && places.stream().anyMatch(ResultPlace::hasEarlier));
+    boolean lacksEarlier = results.lacksEarlier();
     ResultGap gap =
         new ResultGap(
             session.job(),

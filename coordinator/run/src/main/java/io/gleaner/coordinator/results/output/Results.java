@@ -371,20 +371,17 @@ public final class Results implements AutoCloseable {
    * Returns the offset at which to continue.
    */
   public long addFrom(ResultLog other, long from) {
-    boolean sameIndexes = other.earlier().uid().equals(log.earlier().uid());
     long before = log.next();
     long end =
         other.read(
             from,
             entry -> {
-              ItemResult found = entry.outcome();
+              ItemResult result = entry.outcome();
               if (other.isNewest(entry)
-                  && (sameIndexes || other.numbering().isInLedger(found.index()))
-                  && !(found.large().isThere() && Files.notExists(Path.of(found.large().name())))) {
-                ItemResult result = sameIndexes ? found : inLog(other.numbering().toLedger(found));
-                if (log.lacks(result) && beginAdding()) {
-                  log.accept(result);
-                }
+                  && log.lacks(result)
+                  && !(result.large().isThere() && Files.notExists(Path.of(result.large().name())))
+                  && beginAdding()) {
+                log.accept(result);
               }
             });
     if (log.next() > before) {

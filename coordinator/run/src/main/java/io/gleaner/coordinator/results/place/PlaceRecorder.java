@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 /** Makes sure that the ledger names a log as the newest {@link ResultPlace}. Thread-safe. */
 public final class PlaceRecorder {
   private final Path log;
-  private final boolean hasEarlier;
+  private final EarlierResults earlier;
   private long lacked;
   private boolean inPodLog;
   private @Nullable ResultPlace recorded;
@@ -21,7 +21,7 @@ public final class PlaceRecorder {
   /** Creates a recorder for a log that continues these earlier results. */
   public PlaceRecorder(Path log, EarlierResults earlier) {
     this.log = log.toAbsolutePath().normalize();
-    this.hasEarlier = earlier.doneOutsideLedger() > 0;
+    this.earlier = earlier;
   }
 
   /** Sets how many results the log lacks. */
@@ -59,10 +59,12 @@ public final class PlaceRecorder {
             log,
             Path.of("").toAbsolutePath(),
             before.map(ResultPlace::lacked).orElse(lacked),
-            hasEarlier,
             addsOutput || before.map(ResultPlace::hasOutput).orElse(hasResults),
             inPodLog && before.map(ResultPlace::inPodLog).orElse(true));
     if (places.isEmpty() || !places.get(places.size() - 1).equals(now)) {
+      if (before.isEmpty() && !earlier.uid().equals(session.uid())) {
+        EarlierRecord.store(session, earlier);
+      }
       before.ifPresent(places::remove);
       places.add(now);
       ResultPlace.store(session, places);

@@ -21,25 +21,19 @@ import java.util.stream.Stream;
  * @param log its absolute path on that host
  * @param workingFolder where that process puts the output files that workers send
  * @param lacked how many results the log lacked when it became a place
- * @param hasEarlier whether it has results of earlier lists, of which the ledger knows nothing
  * @param hasOutput whether any of its results may have a standard output
  * @param inPodLog whether each result was printed to a pod's log before it left the ledger
  */
 public record ResultPlace(
-    String host,
-    Path log,
-    Path workingFolder,
-    long lacked,
-    boolean hasEarlier,
-    boolean hasOutput,
-    boolean inPodLog) {
+    String host, Path log, Path workingFolder, long lacked, boolean hasOutput, boolean inPodLog) {
+
   /**
    * The stream whose note has a line for each place, oldest first. Redis stores writes in order, so
    * no crash keeps the removal of results and loses the note that says where they are.
    */
   private static final String STREAM = "run/results";
 
-  private static final int FIELDS = 8;
+  private static final int FIELDS = 7;
 
   /** Returns a Job's places, oldest first. Releases before 0.4.0 have recorded none. */
   public static List<ResultPlace> of(JobSession session) {
@@ -68,8 +62,7 @@ public record ResultPlace(
               RawPath.of(Bytes.wrap(Base64.getDecoder().decode(words.get(3)))),
               Long.parseLong(words.get(4)),
               Boolean.parseBoolean(words.get(5)),
-              Boolean.parseBoolean(words.get(6)),
-              Boolean.parseBoolean(words.get(7))));
+              Boolean.parseBoolean(words.get(6))));
     } catch (IllegalArgumentException e) {
       // Other programs can write to the ledger. Without its record, a place only goes unnamed.
       return Optional.empty();
@@ -84,8 +77,7 @@ public record ResultPlace(
   }
 
   private String line(String uid) {
-    return Stream.of(
-            uid, host, encode(log), encode(workingFolder), lacked, hasEarlier, hasOutput, inPodLog)
+    return Stream.of(uid, host, encode(log), encode(workingFolder), lacked, hasOutput, inPodLog)
         .map(String::valueOf)
         .collect(Collectors.joining(" "));
   }

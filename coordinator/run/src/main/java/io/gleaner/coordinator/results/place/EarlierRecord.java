@@ -1,0 +1,44 @@
+package io.gleaner.coordinator.results.place;
+
+import io.gleaner.coordinator.job.session.JobFiles;
+import io.gleaner.coordinator.job.session.JobSession;
+import io.gleaner.coordinator.store.EarlierResults;
+import io.gleaner.item.Bytes;
+import java.util.Optional;
+
+/**
+ * The ledger's copy of what a Job has kept from earlier versions of its list. With it, another
+ * machine can read the Job's logs, and tell which of those results it lacks.
+ */
+public final class EarlierRecord {
+  private static final String STREAM = "run/earlier";
+
+  private EarlierRecord() {}
+
+  static void store(JobSession session, EarlierResults earlier) {
+    String note = session.uid() + " " + earlier.withoutOffsets().json();
+    var unused =
+        session.calls().streams(it -> it.append(STREAM, 0, Bytes.EMPTY, note, Integer.MAX_VALUE));
+  }
+
+  /** Gives the record to a state folder that has no log of the Job yet, and returns the files. */
+  public static JobFiles adopt(JobSession session, JobFiles files) {
+    if (!files.hasLog() && files.earlier().uid().equals(session.uid())) {
+      String[] note = session.calls().streams(it -> it.drop(STREAM, 0)).note().split(" ", 2);
+      if (note.length == 2 && note[0].equals(session.uid())) {
+        parse(note[1]).ifPresent(files::keepEarlier);
+      }
+    }
+    return files;
+  }
+
+  /** Other programs can write to the ledger, and the uid goes into every line unescaped. */
+  private static Optional<EarlierResults> parse(String json) {
+    try {
+      return Optional.of(EarlierResults.parse(json).withoutOffsets())
+          .filter(earlier -> earlier.uid().matches("[A-Za-z0-9.-]+"));
+    } catch (IllegalArgumentException e) {
+      return Optional.empty();
+    }
+  }
+}
