@@ -15,6 +15,7 @@ public final class Invariants {
           new LiveEnd(),
           new DoubtIsNeverSuccess(),
           new Order(),
+          new WholeResults(),
           new NoOverlap(),
           new NothingLeft(),
           new TakenOverInTime(),

@@ -19,6 +19,7 @@ import java.util.stream.Stream;
  * @param fates the expected outcome of items that always fail
  * @param events the journal
  * @param results the results that all coordinators have written
+ * @param deliveries what each coordinator had delivered when it exited
  * @param files the name and content of everything in the items' output folder
  * @param ledger the ledger's state at the end
  * @param left the Job's processes that are still alive after every worker has exited
@@ -34,12 +35,14 @@ public record Evidence(
     Fates fates,
     List<JournalEvent> events,
     List<Result> results,
+    List<Delivery> deliveries,
     Map<String, String> files,
     LedgerEnd ledger,
     List<String> left) {
   public Evidence {
     events = List.copyOf(events);
     results = List.copyOf(results);
+    deliveries = List.copyOf(deliveries);
     files = Map.copyOf(files);
     left = List.copyOf(left);
   }

@@ -3,6 +3,7 @@ package io.gleaner.faults.run;
 import io.gleaner.faults.check.Invariants;
 import io.gleaner.faults.check.Takeovers;
 import io.gleaner.faults.check.Violation;
+import io.gleaner.faults.evidence.Delivery;
 import io.gleaner.faults.evidence.EventKind;
 import io.gleaner.faults.evidence.Evidence;
 import io.gleaner.faults.evidence.JournalEvent;
@@ -105,7 +106,7 @@ public final class FaultedJob {
         throw new CancellationException("run " + run + " was given up");
       }
       journal.note(EventKind.OVER, "-", ended ? "ended" : "late");
-      Evidence evidence = collect(shape, items, folder, job);
+      Evidence evidence = collect(shape, items, folder, job, stage.deliveries());
       List<Violation> violations = Invariants.check(evidence);
       if (violations.isEmpty()) {
         await(stage.delete());
@@ -127,7 +128,12 @@ public final class FaultedJob {
     }
   }
 
-  private Evidence collect(Shape shape, List<Shape.Item> items, RunFolder folder, String job) {
+  private Evidence collect(
+      Shape shape,
+      List<Shape.Item> items,
+      RunFolder folder,
+      String job,
+      List<Delivery> deliveries) {
     List<String> left = processesWith("GLEANER_JOB=" + job);
     return new Evidence(
         shape.all(),
@@ -140,6 +146,7 @@ public final class FaultedJob {
         shape.fates(),
         ExitsInLogs.added(RunFiles.journal(folder.journal()), folder.workerLogs(job)),
         RunFiles.results(folder.results()),
+        deliveries,
         RunFiles.contents(folder.files()),
         ledger(job),
         Stream.concat(left.stream(), leftBehind(folder).stream()).toList());

@@ -1,5 +1,7 @@
 package io.gleaner.faults.run;
 
+import io.gleaner.faults.evidence.Delivery;
+import io.gleaner.faults.evidence.DeliveryReader;
 import io.gleaner.faults.evidence.EventKind;
 import io.gleaner.faults.evidence.JournalEvent;
 import io.gleaner.faults.evidence.LedgerReader;
@@ -20,6 +22,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -42,6 +45,7 @@ final class JobProcesses implements FaultSite, AutoCloseable {
   private final List<Wires> loneWires = new ArrayList<>();
   private final List<Kept> lone = new ArrayList<>();
   private final List<Kept> coordinators = new ArrayList<>();
+  private final List<Delivery> deliveries = new CopyOnWriteArrayList<>();
   private final LaunchedWorkers launched;
   private final UserCommands user;
   private final int verdict;
@@ -88,7 +92,17 @@ final class JobProcesses implements FaultSite, AutoCloseable {
   }
 
   private Kept coordinator(String name) {
-    return new Kept(name, journal, id -> program.coordinator(id, coordinatorWires));
+    return new Kept(
+        name, journal, id -> program.coordinator(id, coordinatorWires), this::recordDelivery);
+  }
+
+  private void recordDelivery(String id, int exitCode) {
+    deliveries.add(DeliveryReader.read(id, exitCode, folder.results(), folder.log(id)));
+  }
+
+  /** Returns what each coordinator had delivered when it exited. */
+  List<Delivery> deliveries() {
+    return List.copyOf(deliveries);
   }
 
   void start() {

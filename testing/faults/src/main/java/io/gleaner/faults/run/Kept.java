@@ -5,6 +5,7 @@ import io.gleaner.faults.fault.Target;
 import io.gleaner.faults.process.Polling;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.ObjIntConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,6 +20,7 @@ final class Kept {
   private final String name;
   private final Journal journal;
   private final Function<String, Process> starting;
+  private final ObjIntConsumer<String> onExit;
   private int starts;
   private @Nullable Process process;
   private int verdict = NONE;
@@ -26,9 +28,19 @@ final class Kept {
   private volatile boolean held;
 
   Kept(String name, Journal journal, Function<String, Process> starting) {
+    this(name, journal, starting, (id, code) -> {});
+  }
+
+  /** Also passes the id and the code of each exit to {@code onExit}, before any restart. */
+  Kept(
+      String name,
+      Journal journal,
+      Function<String, Process> starting,
+      ObjIntConsumer<String> onExit) {
     this.name = name;
     this.journal = journal;
     this.starting = starting;
+    this.onExit = onExit;
   }
 
   /** Starts the process, and a thread that restarts it. */
@@ -85,6 +97,7 @@ final class Kept {
     verdict = speaksOfTheEnd(code) ? code : NONE;
     if (!dismissed) {
       journal.ended(id(), pid, code);
+      onExit.accept(id(), code);
     }
   }
 

@@ -26,7 +26,8 @@ class InvariantsTest {
             "4 Quiet end",
             "5 Live end",
             "6 Doubt is never success",
-            "7 Order");
+            "7 Order",
+            "8 Whole results");
   }
 
   @Test

@@ -1,5 +1,6 @@
 package io.gleaner.faults.check;
 
+import io.gleaner.faults.evidence.Delivery;
 import io.gleaner.faults.evidence.EventKind;
 import io.gleaner.faults.evidence.Evidence;
 import io.gleaner.faults.evidence.Fates;
@@ -25,6 +26,7 @@ final class Plot {
 
   private final List<JournalEvent> events = new ArrayList<>();
   private final List<Result> results = new ArrayList<>();
+  private final List<Delivery> deliveries = new ArrayList<>();
   private final Map<String, String> files = new HashMap<>();
   private final List<String> left = new ArrayList<>();
   private final Set<Integer> done = new HashSet<>(Set.of(0, 1));
@@ -195,6 +197,18 @@ final class Plot {
     return this;
   }
 
+  /** Records that a coordinator exited while the results file had these items. */
+  Plot delivered(String coordinator, int code, Integer... items) {
+    deliveries.add(new Delivery(coordinator, code, Set.of(items), false));
+    return this;
+  }
+
+  /** Records that a coordinator exited after it had said that results are missing. */
+  Plot reportedMissing(String coordinator, int code) {
+    deliveries.add(new Delivery(coordinator, code, Set.of(0, 1), true));
+    return this;
+  }
+
   Plot left(String process) {
     left.add(process);
     return this;
@@ -213,6 +227,7 @@ final class Plot {
         fates,
         events,
         results,
+        deliveries,
         files,
         ledger,
         left);
