@@ -51,7 +51,7 @@ final class Fixture implements AutoCloseable {
     Files.createDirectory(root);
     env.put("GLEANER_HOME", distribution().toString());
     env.put("GLEANER_JAVA_FLAGS", "-XX:TieredStopAtLevel=1");
-    Path archive = RECORDINGS.resolve(release + "-" + backend + ".zip");
+    Path archive = archive(release, backend);
     try (ZipInputStream zip = new ZipInputStream(Files.newInputStream(archive))) {
       for (ZipEntry entry = zip.getNextEntry(); entry != null; entry = zip.getNextEntry()) {
         String name =
@@ -73,6 +73,11 @@ final class Fixture implements AutoCloseable {
         }
       }
     }
+  }
+
+  /** Returns the archive of a release's recording. */
+  static Path archive(String release, String backend) {
+    return RECORDINGS.resolve(release + "-" + backend + ".zip");
   }
 
   /** Returns the names of all releases that were recorded. */
