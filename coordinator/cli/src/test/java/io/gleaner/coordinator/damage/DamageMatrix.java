@@ -49,7 +49,7 @@ final class DamageMatrix {
       scenario.build(space);
       assertThat(Folders.names(space.stateFolder()))
           .allMatch(name -> StateEntry.of(name).isPresent(), "is declared");
-      assertThat(StoredResults.sound(space.stateFolder())).isNotEmpty();
+      assertThat(StoredResults.sound(space.stateFolder(), line -> true)).isNotEmpty();
       space.save();
       spaces.put(scenario, space);
     }

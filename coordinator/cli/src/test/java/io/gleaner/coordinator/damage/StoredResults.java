@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 
@@ -20,8 +21,8 @@ final class StoredResults {
 
   private StoredResults() {}
 
-  /** Returns a mark for each undamaged line of an item that is done. */
-  static List<String> sound(Path stateFolder) throws IOException {
+  /** Returns a mark for each wanted and undamaged line of an item that is done. */
+  static List<String> sound(Path stateFolder, Predicate<String> wanted) throws IOException {
     List<String> marks = new ArrayList<>();
     for (String name : Folders.names(stateFolder)) {
       if (StateEntry.of(name).equals(Optional.of(StateEntry.RESULTS))) {
@@ -29,6 +30,7 @@ final class StoredResults {
         log.substring(0, log.lastIndexOf('\n') + 1)
             .lines()
             .filter(line -> line.contains("\"status\":\"done\"") && !line.contains("\0"))
+            .filter(wanted)
             .flatMap(line -> ATTEMPT.matcher(line).results())
             .map(MatchResult::group)
             .forEach(marks::add);

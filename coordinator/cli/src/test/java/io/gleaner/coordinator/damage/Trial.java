@@ -15,6 +15,9 @@ final class Trial {
   private static final Pattern CRASH =
       Pattern.compile("(?i:internal error)|\\n\\s+at [\\w.$/]+\\(|\\w(Exception|Error)\\b");
 
+  /** Matches a quoted line of Redis' log, which calls a damaged file an internal error. */
+  private static final Pattern REDIS_LOG_LINE = Pattern.compile("(?m)^ +\\d+:[A-Z] .*$");
+
   private final Scenario scenario;
   private final Workspace space;
   private final Damage damage;
@@ -60,10 +63,12 @@ final class Trial {
   }
 
   private void deliver() throws IOException, InterruptedException, TimeoutException {
-    List<String> stored = StoredResults.sound(space.stateFolder());
+    List<String> stored = StoredResults.sound(space.stateFolder(), this::staysValid);
     int verdict = step == Step.RESULTS ? 0 : scenario.verdict();
     Outcome outcome = checked(takeStep(), verdict);
-    boolean succeeded = outcome.code() == 0 || outcome.code() == verdict;
+    // The exit code of a failed Job takes precedence over that for missing results.
+    boolean succeeded =
+        outcome.code() == 0 || (outcome.code() == verdict && !outcome.err().contains("missing"));
     if (succeeded) {
       compareWithSerialRun(outcome);
     }
@@ -104,13 +109,19 @@ final class Trial {
     }
   }
 
+  /** Returns false for the line of an item whose input the step edits. */
+  private boolean staysValid(String line) {
+    return step != Step.REFRESH || !line.contains(space.file(Scenario.EDITED).toString());
+  }
+
   private boolean refreshes() {
     return step != Step.RESULTS && (step != Step.REPEAT || scenario == Scenario.REFRESHED);
   }
 
   /** Checks that a command has either ended with the expected code or given a clear error. */
   private Outcome checked(Outcome outcome, int expected) {
-    if (CRASH.matcher(outcome.err()).find()) {
+    String ownWords = REDIS_LOG_LINE.matcher(outcome.err()).replaceAll("");
+    if (CRASH.matcher(ownWords).find()) {
       report("crashes", outcome);
     } else if (outcome.code() != expected) {
       boolean mustSucceed = damage.equals(Damage.NONE) && step != Step.REFRESH_WITH_EDITED_SCRIPT;
