@@ -29,7 +29,11 @@ public enum StateEntry {
   DRAFT("*.new", UNSYNCED, "the next content of a note, until it is renamed"),
   BEING_REMOVED(".gleaner-removed-*", UNSYNCED, "an entry that is being deleted"),
 
-  LARGE_OUTPUTS("results-UID.files", SYNCED, "the large outputs of the results", KEPT_ON_UPDATE),
+  LARGE_OUTPUTS(
+      "results-UID.files",
+      SYNCED,
+      "the large outputs of the results, each with its CRC-32C",
+      KEPT_ON_UPDATE),
   RESULTS("results-UID", SYNCED, "the log of results", KEPT_ON_UPDATE, COPIED_ON_TAKEOVER),
   EARLIER("earlier-UID", CHECKED_NOTE, "what the log has from earlier versions of the list"),
   ITEMS("items-UID", SYNCED, "the copy of a piped or planned list", COPIED_ON_TAKEOVER),
@@ -93,6 +97,7 @@ public enum StateEntry {
       KEPT_ON_UPDATE,
       COPIED_ON_TAKEOVER),
   OLD_SHOWN("shown-UID", SYNCED, "what release c732534 had printed", COPIED_ON_TAKEOVER),
+  OLD_COMMAND("command", UNSYNCED, "the command, as release c732534 left it"),
   OLD_HELD("held-UID", SYNCED, "the outputs that release c732534 held back"),
   OLD_KNOWN("known-UID", UNSYNCED, "an index that releases before 0.3.0 made for an update"),
 

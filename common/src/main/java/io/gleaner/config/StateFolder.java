@@ -97,7 +97,10 @@ public record StateFolder(JobName job, Path path) {
    * is empty if the note is absent, damaged or blank.
    */
   public Optional<String> note(String name) {
-    return read(name).text().map(String::strip).filter(text -> !text.isEmpty());
+    return read(name)
+        .text()
+        .map(String::strip)
+        .filter(text -> !text.isEmpty() && text.indexOf('\0') < 0);
   }
 
   /** Returns the names of the folder's entries, or none if it does not exist. */

@@ -19,7 +19,7 @@ public final class LogRewriter implements AutoCloseable {
   public LogRewriter(Path file, String job, String uid) {
     this.out = new AppendChannel(file);
     this.encoder = new ResultEncoder(job, uid);
-    this.outputs = OutputFolder.beside(file);
+    this.outputs = OutputFolder.beside(file, /* own= */ true);
   }
 
   /** Appends a result as that of the given item. */

@@ -19,8 +19,11 @@ import java.util.stream.Stream;
 /**
  * The folder {@code FILE.files}, which holds the outputs that are too large for the lines or cells
  * of a file of results. It is created only for the first such output.
+ *
+ * @param own whether it belongs to a log that Gleaner has named, and keeps a checksum of each
+ *     output
  */
-public record OutputFolder(Path path) {
+public record OutputFolder(Path path, boolean own) {
   /** What is appended to the name of a file of results to name its folder. */
   public static final String SUFFIX = ".files";
 
@@ -28,7 +31,11 @@ public record OutputFolder(Path path) {
 
   /** Returns the folder that belongs to a file of results. */
   public static OutputFolder beside(Path file) {
-    return new OutputFolder(file.toAbsolutePath().resolveSibling(file.getFileName() + SUFFIX));
+    return beside(file, /* own= */ false);
+  }
+
+  static OutputFolder beside(Path file, boolean own) {
+    return new OutputFolder(file.toAbsolutePath().resolveSibling(file.getFileName() + SUFFIX), own);
   }
 
   /** Returns the result with the path that its large output has, or would have, in this folder. */
@@ -55,7 +62,17 @@ public record OutputFolder(Path path) {
         BulkFile.syncFolder(Objects.requireNonNull(path.getParent()));
       }
       if (!Files.exists(target) || Files.size(target) != result.large().size()) {
-        linkOrCopy(Path.of(result.large().name()), target);
+        Path source = Path.of(result.large().name());
+        if (own) {
+          String checksum = ResultOutput.storedChecksum(source).orElse(null);
+          String text = checksum == null ? ResultOutput.checksumOf(source) : checksum;
+          Path unused =
+              DiskSpace.insist(
+                  path, () -> Files.writeString(ResultOutput.checksumFile(target), text));
+        } else {
+          ResultOutput.verify(result);
+        }
+        linkOrCopy(source, target);
       }
       BulkFile.syncFolder(path);
       return kept;

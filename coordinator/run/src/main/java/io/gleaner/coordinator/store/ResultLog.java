@@ -81,7 +81,7 @@ public final class ResultLog implements ResultSink {
     this.earlier = earlier;
     this.own = own;
     this.encoder = new ResultEncoder(job, earlier.uid());
-    this.outputs = OutputFolder.beside(file);
+    this.outputs = OutputFolder.beside(file, own);
     this.items = new LoggedItems(earlier);
   }
 

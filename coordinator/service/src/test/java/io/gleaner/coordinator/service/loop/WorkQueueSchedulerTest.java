@@ -282,6 +282,7 @@ class WorkQueueSchedulerTest {
     until(() -> summary().resultsFrom() == 1);
 
     town.stepDown();
+    Awaitility.await().atMost(Duration.ofMinutes(1)).until(() -> summary().leader().isEmpty());
     kept().drop(UID);
     town.replaceBy(new CrashingStores(Integer.MAX_VALUE, false));
     commit(worker, 1);
