@@ -83,7 +83,7 @@ public final class ResultAccess implements AutoCloseable {
     this.others = new OtherLogs(results);
     claimNamedFile();
     this.wasWhole = new ResultCheck(session, results).findLost().isEmpty();
-    results.allowOtherOrder();
+
     if (unseenPlace(ResultPlace.of(session)).isPresent()) {
       results.setIncomplete(true);
     }

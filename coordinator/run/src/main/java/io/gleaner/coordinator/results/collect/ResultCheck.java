@@ -80,9 +80,7 @@ public final class ResultCheck {
                 : excuse(lost, places, waitingHasOutput, waiting.isEmpty()));
     results.setIncomplete(!gap.isEmpty());
     results.place().lacks(lost.cardinality());
-    if (places.size() > 1) {
-      results.allowOtherOrder();
-    }
+
     return gap;
   }
 

@@ -51,8 +51,10 @@ public final class JobLog implements ResultSink {
   /** The reader of the lines that earlier runs wrote, or null once all are read. */
   private @Nullable LineReader earlier;
 
-  /** The leading columns of all existing lines, if {@link #keepAll} was called. */
-  private @Nullable Set<String> listed;
+  /** The leading columns of the existing lines that are kept in their own order. */
+  private final Set<String> listed = new HashSet<>();
+
+  private boolean keepsLines;
 
   /** Opens or creates a job log. Call {@link #goOn} or {@link #keepAll} next. */
   public JobLog(Path file, Function<ItemResult, Bytes> commands, boolean parallelExitValues) {
@@ -64,7 +66,7 @@ public final class JobLog implements ResultSink {
 
   /**
    * Continues after the lines of earlier runs. Throws a configuration error if the file is not a
-   * job log, or was edited.
+   * job log.
    *
    * @param outcomes passes all of the Job's results so far to this log
    */
@@ -77,23 +79,26 @@ public final class JobLog implements ResultSink {
   }
 
   /**
-   * Keeps all lines that are there, for a Job that an older release began: it listed outcomes that
-   * the Job's results no longer have, or have without their start times. Replaces {@link #goOn}.
+   * Keeps all lines that are there, for a log of results that may lack some of them, or have them
+   * without their start times. Replaces {@link #goOn}.
    */
   public void keepAll() {
-    Set<String> identities = new HashSet<>();
     LineReader found = earlier;
-    if (found == null || !isThere(HEADER)) {
-      lines.append((HEADER + "\n").getBytes(StandardCharsets.US_ASCII));
+    if (found != null && isThere(HEADER)) {
+      keepRest(found);
     } else {
-      while (found.next()) {
-        String[] columns = new String(found.line(), StandardCharsets.UTF_8).split("\t", -1);
-        identities.add(Stream.of(columns).limit(4).collect(Collectors.joining("\t", "", "\t")));
-      }
-      lines.truncate(found.offset());
+      lines.append((HEADER + "\n").getBytes(StandardCharsets.US_ASCII));
     }
+  }
+
+  private void keepRest(LineReader found) {
+    while (found.next()) {
+      String[] columns = new String(found.line(), StandardCharsets.UTF_8).split("\t", -1);
+      listed.add(Stream.of(columns).limit(4).collect(Collectors.joining("\t", "", "\t")));
+    }
+    lines.truncate(found.offset());
     earlier = null;
-    listed = identities;
+    keepsLines = true;
   }
 
   /**
@@ -108,7 +113,7 @@ public final class JobLog implements ResultSink {
   public void accept(ItemResult outcome) {
     String identity = identity(outcome);
     boolean kept =
-        listed != null
+        keepsLines
             && (outcome.startedAt() == DeliveredResults.UNKNOWN_START || listed.contains(identity));
     if (!kept && !isThere(identity)) {
       lines.append(line(outcome, commands.apply(outcome), parallelExitValues));
@@ -128,10 +133,16 @@ public final class JobLog implements ResultSink {
     String line = new String(found.line(), StandardCharsets.UTF_8);
     byte[] expected = beginning.getBytes(StandardCharsets.UTF_8);
     if (whole ? !line.startsWith(beginning) : !found.isTorn(expected)) {
-      if ((ours && !mayRewrite) || !LINE.matcher(line).lookingAt()) {
+      if (!LINE.matcher(line).lookingAt()) {
         throw GleanerException.configuration(
             "Cannot append to the job log %s: it is not this job's. Name another file with --joblog, or move this one away."
                 .formatted(lines.path()));
+      }
+      if (ours && !mayRewrite) {
+        // Another collector has written these lines, from a log with another order.
+        found.seek(found.offset());
+        keepRest(found);
+        return listed.contains(beginning);
       }
       whole = false;
     }

@@ -69,7 +69,7 @@ public final class Results implements AutoCloseable {
   private @Nullable Path namedFile;
   private @Nullable ResultFolder folder;
   private boolean onlyPrints;
-  private boolean reordered;
+
   private volatile boolean incomplete;
   private Consumer<ItemResult> listener = outcome -> {};
   private long recalled;
@@ -185,7 +185,7 @@ public final class Results implements AutoCloseable {
     JobLog list = new JobLog(file, command, parallelExitValues);
     Copy copy = new Copy(list, listedFrom);
     copies.add(copy);
-    if (log.earlier().wasEverRewritten() || reordered) {
+    if (log.earlier().wasEverRewritten()) {
       list.allowRewriting();
     }
     if (log.beganWithoutLog() || incomplete) {
@@ -385,7 +385,6 @@ public final class Results implements AutoCloseable {
               }
             });
     if (log.next() > before) {
-      reordered = true;
       log.sync();
     }
     return end;
@@ -423,11 +422,6 @@ public final class Results implements AutoCloseable {
 
   public boolean isIncomplete() {
     return incomplete;
-  }
-
-  /** Notes that files which other processes have written may have the results in another order. */
-  public void allowOtherOrder() {
-    reordered = true;
   }
 
   /** Returns the record of this log as the place where results are collected. */

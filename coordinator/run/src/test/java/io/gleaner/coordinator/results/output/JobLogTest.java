@@ -103,14 +103,16 @@ class JobLogTest {
   }
 
   @Test
-  void aFileThatWasChangedIsRefused() throws IOException {
-    writeOfSameJob(ItemResults.done(0, ""), ItemResults.done(1, ""));
+  void theLinesOfAnotherCollectorStayAndOnlyTheMissingOnesAreAdded() throws IOException {
+    writeOfSameJob(ItemResults.done(0, ""), ItemResults.done(1, ""), ItemResults.done(2, ""));
     List<String> lines = Files.readAllLines(file());
-    Files.write(file(), List.of(lines.get(0), lines.get(1), lines.get(1)));
-    assertThatThrownBy(() -> writeOfSameJob())
-        .isInstanceOf(GleanerException.class)
-        .hasMessageContaining("not this job's")
-        .hasMessageContaining("--joblog");
+    String other = lines.get(2).replaceFirst("^2", "9");
+    Files.write(file(), List.of(lines.get(0), lines.get(1), other, lines.get(3)));
+
+    writeOfSameJob();
+
+    assertThat(Files.readAllLines(file()))
+        .containsExactly(lines.get(0), lines.get(1), other, lines.get(3), lines.get(2));
   }
 
   @Test
