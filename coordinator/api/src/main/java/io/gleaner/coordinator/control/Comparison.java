@@ -53,7 +53,6 @@ record Comparison(
   static final String NO_JOB = "none";
 
   private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
-
   private static final long PAGE_BYTES = 4L << 20;
 
   /** Throws a configuration error if results are missing, unless their items are to be redone. */

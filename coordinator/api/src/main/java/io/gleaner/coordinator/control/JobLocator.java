@@ -267,19 +267,21 @@ public record JobLocator(
             .flatMap(Stream::of)
             .filter(name -> !name.equals(job))
             .toList();
+    String stored =
+        new UnknownResults(folder)
+            .latest()
+            .map(
+                files ->
+                    " The results that it has stored are in %s, as JSON Lines, and gleaner delete --force %s removes them."
+                        .formatted(files.results(), job))
+            .orElse("");
     return GleanerException.configuration(
         ("Job %s is not known on this machine; gleaner status lists the known jobs.%s A"
                     + " job run without --job is removed once it is complete. If the job is on other"
                     + " servers, give --broker and --ledger, or set GLEANER_BROKER and"
                     + " GLEANER_LEDGER. If it was applied, start gleaner coordinator.")
                 .formatted(job, Spelling.nearest(job, others))
-            + new UnknownResults(folder)
-                .latest()
-                .map(
-                    files ->
-                        " The results that it has stored are in %s, as JSON Lines, and gleaner delete --force %s removes them."
-                            .formatted(files.results(), job))
-                .orElse(""));
+            + stored);
   }
 
   private JobServers remote(JobName job, Endpoints endpoints) {

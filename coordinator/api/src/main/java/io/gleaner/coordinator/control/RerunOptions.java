@@ -13,7 +13,6 @@ import io.gleaner.ledger.LedgerSpec;
 import io.gleaner.settings.Naming;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -126,12 +125,12 @@ public record RerunOptions(
    */
   void requireResults(ResultGap gap, boolean numbered) {
     boolean refreshes = mode == Mode.REFRESH;
-    BitSet lost = gap.lostSuccesses();
+
     boolean named =
-        lost.stream().allMatch(index -> numbered && redo.numbers().contains(index + 1L));
+        gap.forgotten().stream().allMatch(index -> numbered && redo.numbers().contains(index + 1L));
     if (redo.all()
         || redo.missing()
-        || (named && !gap.lacksEarlier())
+        || named
         || (refreshes && gap.excuse() == ResultGap.Excuse.FIRST_RELEASE)) {
       return;
     }

@@ -51,6 +51,9 @@ public final class ResultAccess implements AutoCloseable {
   private boolean metFiles;
   private boolean namedPlace;
 
+  /** Whether the reader is about to end, so that it would not keep a coordinator waiting. */
+  private boolean ending;
+
   /**
    * What the user wants of a reader.
    *
@@ -89,19 +92,30 @@ public final class ResultAccess implements AutoCloseable {
     }
   }
 
-  /** The user's file is written at once, unless a live collector has it as its log. */
+  /**
+   * Locks the user's file, so that results can be added to it. A coordinator's own file is left
+   * alone while that lives, and also while this reader would keep its successor out.
+   */
   private void claimNamedFile() {
-    if (results.isLogNamed() && !servers.areCopied()) {
-      Path file = results.log().file();
-      Optional<ResultPlace> place = ResultPlace.newest(ResultPlace.of(session));
-      boolean inUse =
-          place.isPresent()
-              ? place.get().hasPathOf(file) && collectorLives(session.summary())
-              : run.isCollecting();
-      if (!inUse || !Files.exists(file)) {
-        boolean unused = results.log().claim();
-      }
+    if (!results.isLogNamed() || servers.areCopied()) {
+      return;
     }
+    Path file = results.log().file();
+    Optional<ResultPlace> place = ResultPlace.newest(ResultPlace.of(session));
+    boolean inUse =
+        place.isPresent()
+            ? place.get().hasPathOf(file)
+                && ((!ending && hasCoordinator()) || collectorLives(session.summary()))
+            : run.isCollecting();
+    if (!inUse || !Files.exists(file)) {
+      others.close();
+      boolean unused = results.log().claim();
+    }
+  }
+
+  /** Returns whether a run or a coordinator has ever collected the Job's results. */
+  private boolean hasCoordinator() {
+    return CollectingRun.read(session).isPresent();
   }
 
   /** Shows the results that have come since the last call, for a reader that follows the Job. */
@@ -112,9 +126,10 @@ public final class ResultAccess implements AutoCloseable {
       boolean hasPlace = hasPlace(job, places);
       boolean collectorLives = hasPlace && collectorLives(job);
       boolean readsPlace =
-          ResultPlace.newest(places).filter(it -> it.hasPathOf(results.log().file())).isPresent();
+          ResultPlace.newest(places).filter(it -> it.hasPathOf(results.log().file())).isPresent()
+              && (right == Right.VISITOR || results.isLogNamed());
       if (hasPlace) {
-        namePlace(job, places, collectorLives);
+        namePlace(job, places, collectorLives || !(readsPlace || metFiles));
       }
       // A reader of the place waits for its collector, because a preview would stop it following.
       if (!collectorLives && !readsPlace) {
@@ -132,6 +147,8 @@ public final class ResultAccess implements AutoCloseable {
     ResultCheck check = new ResultCheck(session, results);
     JobSummary now = session.summary();
     awaitCollector(now, stop);
+    ending = true;
+    claimNamedFile();
     if (!tryToCollect(now)) {
       results.log().refresh();
       previewOrCollect(now);
@@ -183,7 +200,7 @@ public final class ResultAccess implements AutoCloseable {
       return false;
     }
     List<ResultPlace> places = ResultPlace.of(session);
-    boolean isPlace = isPlace(job, places);
+    boolean isPlace = isPlace(job, places) && disturbsNoCoordinator(job, places);
     // The lock of a live run's log does not tell: it may be local to the run's node, and is
     // released before the end notification.
     if (!(isPlace || mustTakeOver(job, places)) || run.isCollecting()) {
@@ -199,10 +216,14 @@ public final class ResultAccess implements AutoCloseable {
         servers
             .caller()
             .say(
-                "the results of job %s are now collected in %s, and leave the ledger. Other commands get them only where they can read that file."
-                    .formatted(session.job(), results.log().file().toAbsolutePath()));
-      }
-      if (!isPlace || !job.ended()) {
+                "the results of job %s are now collected in %s, and leave the ledger. Other commands get them only where they can read that file.%s"
+                    .formatted(
+                        session.job(),
+                        results.log().file().toAbsolutePath(),
+                        isInOtherFolder(places)
+                            ? " Files that workers send now go to %s."
+                                .formatted(Path.of("").toAbsolutePath())
+                            : ""));
         results.recordPlace(session);
       }
     } else if (wish.follow()
@@ -226,6 +247,24 @@ public final class ResultAccess implements AutoCloseable {
         .map(place -> place.isAt(file) || (wasWhole && place.hasPathOf(file)))
         // A release before 0.4.0 has recorded no place.
         .orElseGet(() -> wasWhole && (job.resultsFrom() > 0 || !results.isLogNamed()));
+  }
+
+  /**
+   * Returns whether collecting into a coordinator's log changes nothing for that coordinator. A
+   * follower would hold the lead that it needs, and sent files would land in the wrong folder.
+   */
+  private boolean disturbsNoCoordinator(JobSummary job, List<ResultPlace> places) {
+    if (!hasCoordinator()) {
+      return true;
+    }
+    return ending
+        && (!isInOtherFolder(places)
+            || ((servers.own() || job.ended() || job.workers().stream().noneMatch(job::isLive))
+                && !preview.hasSentFiles()));
+  }
+
+  private static boolean isInOtherFolder(List<ResultPlace> places) {
+    return ResultPlace.newest(places).filter(place -> !place.worksHere()).isPresent();
   }
 
   private boolean mustTakeOver(JobSummary job, List<ResultPlace> places) {
@@ -264,7 +303,7 @@ public final class ResultAccess implements AutoCloseable {
   }
 
   /** Tells a user who follows the Job, once, why new results do not appear. */
-  private void namePlace(JobSummary job, List<ResultPlace> places, boolean collectorLives) {
+  private void namePlace(JobSummary job, List<ResultPlace> places, boolean resultsArrive) {
     Optional<ResultPlace> unseen = unseenPlace(places);
     if (namedPlace || job.ended() || right == Right.OWNER) {
       return;
@@ -276,7 +315,7 @@ public final class ResultAccess implements AutoCloseable {
           .say(
               "the results of job %s are collected in %s, which cannot be read here."
                   .formatted(session.job(), unseen.get().describe()));
-    } else if (!collectorLives && job.waitingResults() > 0) {
+    } else if (!resultsArrive && job.waitingResults() > 0) {
       namedPlace = true;
       servers
           .caller()

@@ -104,7 +104,7 @@ public final class ResultReader implements AutoCloseable {
     try {
       locator.use(job, it -> verdict = it.haveApplied() ? readApplied(it, stop) : read(it, stop));
     } catch (EmbeddedServers.NotStartedException e) {
-      showWithoutLedger(String.valueOf(e.getMessage()));
+      showWithoutLedger(e.reason());
       throw e;
     }
     return verdict;
@@ -164,8 +164,7 @@ public final class ResultReader implements AutoCloseable {
 
   /** Returns whether results and sent files would end up where the place's collector puts them. */
   private static boolean canCollectInto(ResultPlace place) {
-    return Files.isWritable(place.log())
-        && ResultPlace.isSameFile(place.workingFolder(), Path.of(""));
+    return Files.isWritable(place.log()) && place.worksHere();
   }
 
   /**

@@ -19,6 +19,7 @@ import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -90,7 +91,7 @@ public final class EmbeddedServers implements PrivateServers {
     } catch (RuntimeException e) {
       lock.close();
       throw e instanceof GleanerException known && known.kind() == ErrorKind.CONFIGURATION
-          ? new NotStartedException(known)
+          ? new NotStartedException(known, folder)
           : e;
     }
   }
@@ -274,7 +275,7 @@ public final class EmbeddedServers implements PrivateServers {
     String last =
         String.join("\n  ", lines.subList(Math.max(0, lines.size() - LINES_SHOWN), lines.size()));
     return GleanerException.configuration(
-        "The embedded Redis of Job %1$s did not start. If its data is damaged, gleaner results %1$s still prints the stored results, and gleaner delete --force %1$s removes the Job. The end of its log %2$s:\n  %3$s"
+        "The embedded Redis of Job %s did not start; the end of its log %s:\n  %s"
             .formatted(folder.job(), folder.file(RedisConfiguration.LOG), last));
   }
 
@@ -282,8 +283,20 @@ public final class EmbeddedServers implements PrivateServers {
   public static final class NotStartedException extends GleanerException {
     private static final long serialVersionUID = 1L;
 
-    NotStartedException(GleanerException cause) {
-      super(cause.kind(), String.valueOf(cause.getMessage()), cause);
+    NotStartedException(GleanerException cause, StateFolder folder) {
+      super(cause.kind(), cause.getMessage() + advice(folder), cause);
+    }
+
+    private static String advice(StateFolder folder) {
+      return folder.names(StateEntry.RESULTS::equals).isEmpty()
+          ? ""
+          : "\ngleaner results %1$s still prints the stored results, and gleaner delete --force %1$s removes the Job."
+              .formatted(folder.job());
+    }
+
+    /** Returns the message without advice on how to save the Job's results. */
+    public String reason() {
+      return String.valueOf(Objects.requireNonNull(getCause()).getMessage());
     }
   }
 }

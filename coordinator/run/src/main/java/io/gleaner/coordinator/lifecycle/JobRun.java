@@ -204,7 +204,7 @@ public final class JobRun implements AutoCloseable {
     if (adopted != null) {
       Work work = new Work(adopted.handler(), adopted.command(), List.of(), owner.destinations());
       if (!owner.isPlanned()) {
-        RepeatedJob.check(files(), opened.log(), work).notices(opened.log()).forEach(owner::notice);
+        RepeatedJob.check(files(), opened.log(), work).notices().forEach(owner::notice);
       }
       if (!job.ended() && work.hasInputs() && (owner.isPlanned() || !home.job().isGenerated())) {
         pipeline.watchItems(() -> new InputStamper(session(), files(), work));
@@ -422,8 +422,7 @@ public final class JobRun implements AutoCloseable {
     EarlierResults earlier = files().earlier();
     if (!earlier.uid().equals(session().uid()) && files().hasLog()) {
       new PlaceRecorder(files().results(), earlier)
-          .record(
-              session(), /* hasResults= */ !earlier.standing().isEmpty(), /* addsOutput= */ false);
+          .record(session(), /* hasResults= */ !earlier.standing().isEmpty());
     }
     Optional<ItemDigest.HighWaterMark> planned = files().plannedList();
     if (planned.isEmpty() || earlier.standing().isEmpty()) {
@@ -505,21 +504,16 @@ public final class JobRun implements AutoCloseable {
     owner.addDestinations(opened);
     if (!session().summary().ended()) {
       opened.recordPlace(session());
-      if (before.isError()) {
-        // The destinations may have more results than the log, or may not need them.
-        Optional.of(findGap())
-            .filter(gap -> !gap.isEmpty())
-            .map(ResultGap::describe)
-            .ifPresent(owner::notice);
+      // The destinations may have more results than the log, or may not need them.
+      ResultGap gap = before.isEmpty() ? before : findGap();
+      if (!gap.isEmpty() && gap.excuse() != ResultGap.Excuse.FIRST_RELEASE) {
+        owner.notice(gap.describe());
       }
     }
     return opened;
   }
 
-  /**
-   * Returns the results that the run lacks. Call it after the Job has ended, before {@link
-   * #finish}.
-   */
+  /** Returns the results that the run lacks now. Call it before {@link #finish}. */
   public ResultGap findGap() {
     return new ResultCheck(session(), results()).findLost();
   }

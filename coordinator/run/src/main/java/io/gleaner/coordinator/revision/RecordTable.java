@@ -9,12 +9,11 @@ import io.gleaner.coordinator.plan.LongColumn;
 import io.gleaner.coordinator.store.DeliveredResults;
 import io.gleaner.coordinator.store.LogRewriter;
 import io.gleaner.coordinator.store.ResultLog;
+import io.gleaner.coordinator.store.ResultOutput;
 import io.gleaner.coordinator.store.StampJournal;
 import io.gleaner.disk.RawPath;
 import io.gleaner.item.WorkItem;
 import io.gleaner.ledger.ItemResult;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.AbstractList;
 import java.util.BitSet;
@@ -66,7 +65,7 @@ final class RecordTable extends AbstractList<ItemRecord> {
               ItemResult result = entry.outcome();
               if (result.done() || log.isNewest(entry)) {
                 table.offsets.set(table.size(), entry.offset());
-                table.lost.set(table.size(), hasLostItsOutput(result));
+                table.lost.set(table.size(), ResultOutput.isLost(result));
                 table.append(result);
               }
             });
@@ -81,10 +80,6 @@ final class RecordTable extends AbstractList<ItemRecord> {
       }
     }
     return table;
-  }
-
-  static boolean hasLostItsOutput(ItemResult result) {
-    return result.large().isThere() && !Files.exists(Path.of(result.large().name()));
   }
 
   private void append(ItemResult result) {

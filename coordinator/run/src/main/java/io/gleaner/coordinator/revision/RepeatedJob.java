@@ -7,15 +7,12 @@ import io.gleaner.coordinator.plan.Identity;
 import io.gleaner.coordinator.plan.ItemNumbering;
 import io.gleaner.coordinator.plan.ItemRecord;
 import io.gleaner.coordinator.plan.Planner;
-import io.gleaner.coordinator.store.OutputFolder;
 import io.gleaner.coordinator.store.ResultLog;
 import io.gleaner.coordinator.store.StampJournal;
-import io.gleaner.coordinator.terminal.Texts;
 import io.gleaner.disk.RawPath;
 import io.gleaner.item.Bytes;
 import io.gleaner.item.WorkItem;
 import io.gleaner.ledger.ItemResult;
-import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.SortedMap;
@@ -31,7 +28,7 @@ public final class RepeatedJob {
   private final Explanation explanation;
   private final KeptResults kept;
   private final ItemNumbering numbering;
-  private long lostResults;
+
   private boolean hasItemsToRun;
 
   private RepeatedJob(JobFiles files, ResultLog log, Work work) {
@@ -59,7 +56,7 @@ public final class RepeatedJob {
   }
 
   private void judge(ItemResult result) {
-    lostResults += RecordTable.hasLostItsOutput(result) ? 1 : 0;
+
     int index = Math.toIntExact(result.index());
     WorkItem item =
         new WorkItem(
@@ -85,17 +82,9 @@ public final class RepeatedJob {
     return hasItemsToRun;
   }
 
-  /** Returns a notice for each kind of result that is out of date, or has lost its large output. */
-  public List<String> notices(ResultLog log) {
-    List<String> notices = new ArrayList<>(kept.notices());
-    if (lostResults > 0) {
-      notices.add(
-          "%s missing from %s. Finished items do not run again. To run these, use gleaner run --refresh."
-              .formatted(
-                  Texts.count(lostResults, "large output") + (lostResults == 1 ? " is" : " are"),
-                  OutputFolder.beside(log.file()).path()));
-    }
-    return notices;
+  /** Returns a notice for each kind of result that is out of date. */
+  public List<String> notices() {
+    return kept.notices();
   }
 
   /** Returns the items of the current list that have ended, for a run that is given no input. */

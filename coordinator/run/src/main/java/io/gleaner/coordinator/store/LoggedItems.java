@@ -14,6 +14,10 @@ final class LoggedItems {
 
   private final BitSet putBack = new BitSet();
   private final BitSet done = new BitSet();
+
+  /** The items whose newest result has lost the file with its large output. */
+  private final BitSet withoutOutput = new BitSet();
+
   private long highest = -1;
 
   LoggedItems(EarlierResults earlier) {
@@ -27,6 +31,7 @@ final class LoggedItems {
     int bit = Math.toIntExact(index);
     highest = Math.max(highest, index);
     putBack.clear(bit);
+    withoutOutput.clear(bit);
     done.set(bit, status.equals("done"));
     long failure = status.equals("failed") ? offset : ItemOffsets.NONE;
     // Every failure from an earlier list was retried by the update, so it is superseded.
@@ -40,6 +45,14 @@ final class LoggedItems {
     } else if (failures.get(line.index()) == offset) {
       long unused = failures.put(line.index(), ItemOffsets.NONE);
     }
+  }
+
+  void loseOutput(long index) {
+    withoutOutput.set(Math.toIntExact(index));
+  }
+
+  boolean hasLostOutput(long index) {
+    return withoutOutput.get(Math.toIntExact(index));
   }
 
   boolean isDone(long index) {
@@ -63,6 +76,7 @@ final class LoggedItems {
     failed.stream()
         .filter(index -> failures.get(index) != ItemOffsets.NONE && !putBack.get(index))
         .forEach(lacking::clear);
+    withoutOutput.stream().filter(ended::get).forEach(lacking::set);
     return lacking;
   }
 

@@ -12,6 +12,7 @@ import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
@@ -68,7 +69,14 @@ public record OutputFolder(Path path, boolean own) {
           String text = checksum == null ? ResultOutput.checksumOf(source) : checksum;
           Path unused =
               DiskSpace.insist(
-                  path, () -> Files.writeString(ResultOutput.checksumFile(target), text));
+                  path,
+                  () ->
+                      Files.writeString(
+                          ResultOutput.checksumFile(target),
+                          text,
+                          StandardOpenOption.CREATE,
+                          StandardOpenOption.TRUNCATE_EXISTING,
+                          StandardOpenOption.DSYNC));
         } else {
           ResultOutput.verify(result);
         }

@@ -77,6 +77,11 @@ record ResultLine(String uid, long index, long number, String status) {
     return text.contains(",\"file\":") || text.contains("{\"path\":");
   }
 
+  /** Returns false if the line cannot refer to a large output. */
+  static boolean mayNameLargeOutput(byte[] line) {
+    return new String(line, StandardCharsets.ISO_8859_1).contains("{\"path\":");
+  }
+
   /** Returns the length of a line without the white space at its end. */
   static int lengthWithoutBlanks(byte[] line) {
     int length = line.length;

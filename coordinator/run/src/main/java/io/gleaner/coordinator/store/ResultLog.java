@@ -10,17 +10,10 @@ import io.gleaner.failure.GleanerException;
 import io.gleaner.item.Bytes;
 import io.gleaner.ledger.ItemResult;
 import java.io.IOException;
-import java.io.RandomAccessFile;
-import java.nio.channels.FileChannel;
-import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.BasicFileAttributes;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.LongPredicate;
@@ -49,24 +42,14 @@ public final class ResultLog implements ResultSink {
   /** Whether Gleaner has named the file, so that anything in it that is not a result is damage. */
   private final boolean own;
 
+  private final LogFile files;
   private final ResultEncoder encoder;
   private final OutputFolder outputs;
   private final LoggedItems items;
   private final DamagedLines damaged = new DamagedLines();
   private final RecentEntries recent = new RecentEntries();
 
-  /** Files that were read earlier. They stay open, because another thread may be reading. */
-  private final List<FileChannel> replacedFiles = new ArrayList<>();
-
-  private @Nullable AppendChannel written;
-  private @Nullable FileChannel followed;
-  private @Nullable LineReader anywhere;
-  private @Nullable FileChannel anywhereIn;
   private @Nullable DeliveredResults delivered;
-  private @Nullable Object followedKey;
-
-  /** The offset from which a follower has its lines in a temporary file, or -1 if it has none. */
-  private long privateFrom = -1;
 
   /** The offset at which the lines of the current Job's items begin. */
   private long currentFrom;
@@ -80,6 +63,7 @@ public final class ResultLog implements ResultSink {
     this.job = job;
     this.earlier = earlier;
     this.own = own;
+    this.files = new LogFile(file, job, earlier.uid());
     this.encoder = new ResultEncoder(job, earlier.uid());
     this.outputs = OutputFolder.beside(file, own);
     this.items = new LoggedItems(earlier);
@@ -182,14 +166,8 @@ public final class ResultLog implements ResultSink {
   }
 
   private synchronized void write() {
-    AppendChannel opened = new AppendChannel(file);
-    if (end == 0 && UnnumberedResults.begin(opened.lines(0), earlier.uid())) {
-      opened.close();
-      UnnumberedResults.convert(file, job, earlier.uid());
-      opened = new AppendChannel(file);
-    }
-    written = opened;
-    LineReader rest = note(opened.channel());
+    AppendChannel opened = files.openForWriting();
+    LineReader rest = noteNewLines();
     if (!own) {
       requireNoForeignLine();
       damaged.blank(opened);
@@ -211,7 +189,7 @@ public final class ResultLog implements ResultSink {
       opened.truncate(end + line.length);
       opened.append(new byte[] {'\n'});
       opened.flush();
-      var unused = note(opened.channel());
+      var unused = noteNewLines();
     } else if (own || (rest.isTorn(ResultLine.BEGINNING) && !ResultLine.isWhole(line))) {
       opened.truncate(end);
     } else {
@@ -232,10 +210,11 @@ public final class ResultLog implements ResultSink {
    */
   public synchronized boolean claim() {
     try {
-      if (written == null) {
+      if (!files.isWritable()) {
         write();
       } else if (isCopied()) {
-        publishCopy(written);
+        sync();
+        files.publishContinuation(outputs);
       }
       return !isCopied();
     } catch (GleanerException e) {
@@ -246,56 +225,19 @@ public final class ResultLog implements ResultSink {
     }
   }
 
-  private void publishCopy(AppendChannel copy) {
-    sync();
-    AppendChannel opened = new AppendChannel(file);
-    try {
-      if (opened.length() < privateFrom || opened.lines(privateFrom).next()) {
-        return;
-      }
-      opened.truncate(privateFrom);
-      for (LineReader added = copy.lines(privateFrom); added.next(); ) {
-        if (ResultLine.mayNameFile(added.line())) {
-          var unused = outputs.keep(ResultLine.decode(added.line()));
-        }
-        opened.append(added.line(), new byte[] {'\n'});
-      }
-      opened.sync();
-      replacedFiles.add(copy.channel());
-      written = opened;
-      privateFrom = -1;
-    } catch (IOException e) {
-      throw FileErrors.writing(file, e);
-    } finally {
-      if (isCopied()) {
-        opened.close();
-      }
-    }
-  }
-
   /** Returns whether this follower has added results that are not in the file. */
   public synchronized boolean isCopied() {
-    return privateFrom >= 0;
+    return files.hasContinuation();
   }
 
-  /**
-   * Makes NFS show what another machine has added, which it promises only when a file is opened.
-   */
+  /** Makes {@link #refresh} see what another machine has added over NFS. */
   public synchronized void revalidate() {
-    try {
-      if (written == null) {
-        FileChannel.open(file).close();
-      }
-    } catch (NoSuchFileException e) {
-      // The run of an unnamed Job deletes its log at the end.
-    } catch (IOException e) {
-      throw FileErrors.reading(file, e);
-    }
+    files.revalidate();
   }
 
   /** Returns whether this process is the log's writer. */
   public synchronized boolean isClaimed() {
-    return written != null && !isCopied();
+    return files.isWritable() && !isCopied();
   }
 
   /**
@@ -303,76 +245,29 @@ public final class ResultLog implements ResultSink {
    * what other processes add.
    */
   public synchronized void continueInCopy() {
-    if (written != null) {
-      return;
-    }
-    refresh();
-    try {
-      Path temporary = Files.createTempFile("gleaner-results", "");
-      try (RandomAccessFile sparse = new RandomAccessFile(temporary.toFile(), "rw")) {
-        // The hole gives the new lines the offsets that they would have in the file.
-        sparse.setLength(end);
-        written = new AppendChannel(temporary);
-      } finally {
-        Files.delete(temporary);
-      }
-      privateFrom = end;
-      DamagedLines.pad(written, currentFrom);
-    } catch (IOException e) {
-      throw FileErrors.writing("a temporary file for the results of job " + job, e);
+    if (!files.isWritable()) {
+      refresh();
+      files.continueAt(end);
+      DamagedLines.pad(files.writer(), currentFrom);
     }
   }
 
   /** Reads the lines that another process has added since the last call. */
   public synchronized void refresh() {
-    try {
-      if (written == null) {
-        followCurrentFile();
+    if (!files.isWritable() && files.follow()) {
+      var unused = noteNewLines();
+      if (!own && items.highest() < 0) {
+        requireNoForeignLine();
       }
-      if (written == null && followed != null) {
-        var unused = note(followed);
-        if (!own && items.highest() < 0) {
-          requireNoForeignLine();
-        }
-      }
-    } catch (IOException e) {
-      throw FileErrors.reading(file, e);
     }
-  }
-
-  /** Opens the file once it exists, and again when a takeover has replaced it with a copy. */
-  private void followCurrentFile() throws IOException {
-    try {
-      Object key = Files.readAttributes(file, BasicFileAttributes.class).fileKey();
-      if (followed == null || !Objects.equals(key, followedKey)) {
-        FileChannel current = openToFollow();
-        if (followed != null) {
-          replacedFiles.add(followed);
-        }
-        followed = current;
-        followedKey = key;
-      }
-    } catch (NoSuchFileException e) {
-      // Nothing has been collected yet, or the Job has been deleted.
-    }
-  }
-
-  private FileChannel openToFollow() throws IOException {
-    FileChannel channel = FileChannel.open(file, StandardOpenOption.READ);
-    if (end > 0 || !UnnumberedResults.begin(new LineReader(file, channel, 0), earlier.uid())) {
-      return channel;
-    }
-    channel.close();
-    UnnumberedResults.convert(file, job, earlier.uid());
-    return FileChannel.open(file, StandardOpenOption.READ);
   }
 
   /**
    * Records the complete lines from {@link #end} on, and returns the reader positioned after the
    * last one.
    */
-  private LineReader note(FileChannel channel) {
-    LineReader reader = new LineReader(file, channel, end);
+  private LineReader noteNewLines() {
+    LineReader reader = files.reader(end);
     while (reader.next()) {
       lines++;
       ResultLine line = reader.hasZeros() ? null : parseHead(reader.line(), lines);
@@ -380,10 +275,27 @@ public final class ResultLog implements ResultSink {
         damaged.add(reader, lines);
       } else {
         note(reader.offset(), line.status(), line.index(), line.number());
+        if (ResultLine.mayNameLargeOutput(reader.line())) {
+          checkLargeOutput(reader);
+        }
       }
       end = reader.end();
     }
     return reader;
+  }
+
+  private void checkLargeOutput(LineReader reader) {
+    Entry entry =
+        decode(
+            new Line(
+                reader.offset(),
+                reader.end(),
+                Bytes.wrap(reader.line()),
+                /* isDamaged= */ false,
+                /* isPrivate= */ false));
+    if (entry != null && ResultOutput.isLost(entry.outcome())) {
+      items.loseOutput(entry.outcome().index());
+    }
   }
 
   /** Returns null for a line that is not a result, and throws for the result of another Job. */
@@ -399,8 +311,8 @@ public final class ResultLog implements ResultSink {
 
   private void note(long offset, String status, long index, long number) {
     long superseded = items.add(offset, status, index);
-    if (superseded != ItemOffsets.NONE && written != null) {
-      written.overwrite(superseded, ResultEncoder.retried(index));
+    if (superseded != ItemOffsets.NONE && files.isWritable()) {
+      files.writer().overwrite(superseded, ResultEncoder.retried(index));
     }
     next = Math.max(next, number + 1);
   }
@@ -460,8 +372,8 @@ public final class ResultLog implements ResultSink {
     if (outcome.done() || offset == ItemOffsets.NONE) {
       return true;
     }
-    if (written != null) {
-      written.flush();
+    if (files.isWritable()) {
+      files.writer().flush();
     }
     Entry logged = decode(nextLine(reader(offset)));
     return logged == null || isLater(outcome, logged.outcome());
@@ -478,6 +390,11 @@ public final class ResultLog implements ResultSink {
         && (failure.number() >= logged.number() || failure.startedAt() > logged.startedAt());
   }
 
+  /** Returns whether an item's result was found without the file that has its large output. */
+  public synchronized boolean hasLostOutput(long index) {
+    return items.hasLostOutput(index);
+  }
+
   /**
    * Returns those of the ended items that have no current result.
    *
@@ -489,7 +406,7 @@ public final class ResultLog implements ResultSink {
 
   private synchronized void append(ItemResult given) {
     ItemResult outcome = given.moved(Math.max(0, next - given.number()), 0);
-    AppendChannel out = writer();
+    AppendChannel out = files.writer();
     long offset = out.length();
     encoder.append(outcome, out);
     recent.add(offset, out.length(), outcome);
@@ -505,8 +422,8 @@ public final class ResultLog implements ResultSink {
     long length;
     List<Entry> entries;
     synchronized (this) {
-      force = writer().beginSync();
-      length = writer().length();
+      force = files.writer().beginSync();
+      length = files.writer().length();
       entries = recent.cut();
     }
     force.run();
@@ -514,13 +431,6 @@ public final class ResultLog implements ResultSink {
       end = length;
       recent.synced(entries, length);
     }
-  }
-
-  private AppendChannel writer() {
-    if (written == null) {
-      throw new IllegalStateException("another process writes " + file);
-    }
-    return written;
   }
 
   /**
@@ -563,7 +473,7 @@ public final class ResultLog implements ResultSink {
     long at = from;
     while (at < to) {
       LineReader some = reader(at);
-      for (long last = endOfFileAt(at, to); at < last; at = some.end()) {
+      for (long last = endOfReader(at, to); at < last; at = some.end()) {
         List<Line> batch = new ArrayList<>();
         for (long full = Math.min(last, at + BATCH_BYTES); some.end() < full; ) {
           batch.add(nextLine(some));
@@ -577,9 +487,8 @@ public final class ResultLog implements ResultSink {
     return at;
   }
 
-  /** Returns how far towards an offset one reader gets before the temporary file begins. */
-  private synchronized long endOfFileAt(long from, long to) {
-    return from < privateFrom ? Math.min(to, privateFrom) : to;
+  private synchronized long endOfReader(long from, long to) {
+    return files.endOfReader(from, to);
   }
 
   /** Returns the result at a byte offset. Only one thread may call this method. */
@@ -597,22 +506,11 @@ public final class ResultLog implements ResultSink {
   }
 
   private synchronized LineReader readerAt(long offset) {
-    if (anywhere == null || !channelAt(offset).equals(anywhereIn)) {
-      anywhereIn = channelAt(offset);
-      anywhere = reader(offset);
-    }
-    anywhere.seek(offset);
-    return anywhere;
+    return files.sharedReader(offset);
   }
 
   private synchronized LineReader reader(long from) {
-    return new LineReader(file, channelAt(from), from);
-  }
-
-  private FileChannel channelAt(long offset) {
-    return written != null && offset >= privateFrom
-        ? written.channel()
-        : Objects.requireNonNull(followed);
+    return files.reader(from);
   }
 
   private GleanerException noResultAt(long offset) {
@@ -630,7 +528,7 @@ public final class ResultLog implements ResultSink {
         reader.end(),
         Bytes.wrap(reader.line()),
         damaged.contains(offset),
-        isCopied() && offset >= privateFrom);
+        files.isPrivate(offset));
   }
 
   /** Returns null for a damaged line, whose item then counts as having no result. */
@@ -663,11 +561,12 @@ public final class ResultLog implements ResultSink {
 
   /**
    * Returns whether an entry is its item's current result: it is not superseded, the item is not
-   * being retried, and the item is still in the list.
+   * being retried, the item is still in the list, and its output can be read.
    */
   public synchronized boolean isNewest(Entry entry) {
     long index = entry.outcome().index();
     return earlier.stands(index)
+        && !items.hasLostOutput(index)
         && (entry.outcome().done() || items.isCurrentFailure(index, entry.offset()));
   }
 
@@ -725,16 +624,7 @@ public final class ResultLog implements ResultSink {
 
   @Override
   public synchronized void close() {
-    // Both handles are closed together, because closing either one releases the writer's lock.
-    try (FileChannel reading = followed;
-        AppendChannel writing = written) {
-      anywhere = null;
-      for (FileChannel replaced : replacedFiles) {
-        replaced.close();
-      }
-    } catch (IOException e) {
-      throw FileErrors.reading(file, e);
-    }
+    files.close();
   }
 
   private record Line(long offset, long end, Bytes bytes, boolean isDamaged, boolean isPrivate) {}

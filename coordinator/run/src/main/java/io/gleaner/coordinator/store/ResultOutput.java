@@ -45,18 +45,24 @@ public final class ResultOutput {
     }
   }
 
+  /** Returns whether a result has a large output whose file is gone or has another size. */
+  public static boolean isLost(ItemResult result) {
+    return result.large().isThere()
+        && Path.of(result.large().name()).toFile().length() != result.large().size();
+  }
+
   /** Returns the file that has the CRC-32C of a large output in one of Gleaner's own folders. */
   static Path checksumFile(Path output) {
     return output.resolveSibling(output.getFileName() + ".crc32c");
   }
 
   /**
-   * Earlier releases stored no checksums, and one that is damaged says nothing about the output.
+   * Returns the stored text, which no output matches if it is damaged. Earlier releases stored
+   * none.
    */
   static Optional<String> storedChecksum(Path output) throws IOException {
     try {
-      return Optional.of(Files.readString(checksumFile(output), StandardCharsets.ISO_8859_1))
-          .filter(text -> text.matches("[0-9a-f]{8}"));
+      return Optional.of(Files.readString(checksumFile(output), StandardCharsets.ISO_8859_1));
     } catch (NoSuchFileException e) {
       return Optional.empty();
     }
@@ -105,7 +111,7 @@ public final class ResultOutput {
 
     private int checkAtEnd(int read) throws IOException {
       if (read < 0 && !text(getChecksum()).equals(expected)) {
-        throw new IOException("it is not what the item wrote" + ADVICE);
+        throw new IOException("it fails its checksum" + ADVICE);
       }
       return read;
     }

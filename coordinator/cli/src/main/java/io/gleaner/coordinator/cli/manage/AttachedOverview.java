@@ -64,11 +64,11 @@ public final class AttachedOverview implements AutoCloseable {
    */
   public JobOverview lookToEnd() {
     JobHistory known = history();
-    OptionalLong rest = OptionalLong.of(kept.next());
+    OptionalLong rest = OptionalLong.of(0);
     while (rest.isPresent()) {
       long from = rest.getAsLong();
       ResultPage page = session.read(ledger -> ledger.results(from, PAGE_BYTES));
-      page.stream().forEach(known);
+      page.stream().filter(kept::lacks).forEach(known);
       rest = page.rest();
     }
     return reader.look();

@@ -13,6 +13,7 @@ import io.gleaner.coordinator.job.session.JobFiles;
 import io.gleaner.coordinator.plan.ItemNumbering;
 import io.gleaner.coordinator.results.collect.ResultGap;
 import io.gleaner.coordinator.results.joblog.SkippedItems;
+import io.gleaner.coordinator.results.output.AppendedFile;
 import io.gleaner.coordinator.results.output.Decoration;
 import io.gleaner.coordinator.results.output.LiveLines;
 import io.gleaner.coordinator.results.output.OutputPlace;
@@ -21,6 +22,7 @@ import io.gleaner.coordinator.results.output.OutputPrinter.Screen;
 import io.gleaner.coordinator.results.output.ResultBackups;
 import io.gleaner.coordinator.results.output.ResultTable;
 import io.gleaner.coordinator.results.output.Results;
+import io.gleaner.coordinator.results.place.LastingOutput;
 import io.gleaner.coordinator.store.OutputFolder;
 import io.gleaner.coordinator.terminal.Terminal;
 import io.gleaner.coordinator.terminal.Texts;
@@ -289,12 +291,15 @@ public final class ResultOptions {
     if (resume != null && jobLog != null && !Files.exists(log) && !Files.exists(skipNote(job))) {
       beginResumedJob(resume, jobLog, job);
     }
-    return open(job.files(), log);
+    return open(job, log);
   }
 
-  private Results open(JobFiles files, Path log) {
-    Results opened = Results.open(files, log);
+  private Results open(ShownJob job, Path log) {
+    Results opened = Results.open(job.files(), log);
     jsonLines().ifPresent(opened::name);
+    if (printsOnlyOutput() && !keepOrder && PodLog.isStandardOutput(job.context())) {
+      opened.place().printTo(LastingOutput.POD_LOG);
+    }
     return opened;
   }
 
@@ -347,7 +352,15 @@ public final class ResultOptions {
 
   /** Opens the log of results for {@code fill --follow}, whose workers run elsewhere. */
   public Results openForFill(ShownJob job) {
-    return open(job.files(), log(job.files(), job.context()));
+    Results opened = open(job, log(job.files(), job.context()));
+    if (printsOnlyOutput() && !keepOrder && job.context().isOwnOutput()) {
+      AppendedFile.ofStandardOutput().ifPresent(opened.place()::printTo);
+    }
+    return opened;
+  }
+
+  private boolean printsOnlyOutput() {
+    return results == null && !hasClient() && !commandsToStandardOutput;
   }
 
   /**
@@ -460,7 +473,9 @@ public final class ResultOptions {
     }
     // The notes refer to offsets, which hold only if every command finds the same lines there.
     boolean hasStableOffsets =
-        !kept.log().isCopied() && (!kept.isIncomplete() || job.files().hasLog());
+        job.files().hasLog()
+            ? !kept.log().isCopied()
+            : !kept.isIncomplete() && !(kept.log().isCopied() && job.files().haveEarlier());
     OutputPlace place =
         job.context().isOwnOutput() && hasStableOffsets
             ? OutputPlace.ofStandardOutput(job.files()::shown, again)
@@ -483,12 +498,10 @@ public final class ResultOptions {
               "only the new results are printed. For those of the whole list, use gleaner run --refresh or gleaner results %s."
                   .formatted(state.job()));
     }
-    if (results == null && jobLog == null && !hasClient() && !commandsToStandardOutput) {
+    if (printsOnlyOutput() && jobLog == null) {
       kept.deliverOnlyOutput();
     }
-    if (results == null && !again && !keepOrder && PodLog.isStandardOutput(job.context())) {
-      kept.place().printToPodLog();
-    }
+
     if (hasClient()) {
       kept.decorate(ClientProtocol::frame);
     } else if (decorated) {

@@ -8,10 +8,12 @@ import io.gleaner.config.StateFolder;
 import io.gleaner.coordinator.cli.GleanerMain;
 import io.gleaner.coordinator.cli.context.CliContext;
 import io.gleaner.coordinator.concurrent.StopSignal;
+import io.gleaner.coordinator.job.session.CollectingRun;
 import io.gleaner.coordinator.job.session.JobFiles;
 import io.gleaner.coordinator.job.session.JobSession;
 import io.gleaner.coordinator.job.session.LedgerCalls;
 import io.gleaner.coordinator.results.output.Results;
+import io.gleaner.ledger.LedgerRequest;
 import io.gleaner.ledger.redis.InstalledRedis;
 import io.gleaner.ledger.redis.RedisLedgers;
 import io.gleaner.process.DaemonThreads;
@@ -192,6 +194,44 @@ class ResultPlacesIT {
   }
 
   @Test
+  void aResultWhoseLargeOutputIsGoneIsMissingAndTheOthersAreDelivered() throws IOException {
+    assertThat(
+            on(
+                    "a",
+                    "run",
+                    "--job=j",
+                    "--",
+                    "sh",
+                    "-c",
+                    "test $0 = 1 || exec echo $0; " + LARGE,
+                    "{}",
+                    ":::",
+                    "1",
+                    "2")
+                .code)
+        .isZero();
+    StateFolder state = StateFolder.of(new JobName("j"), env("a"));
+    state.names(StateEntry.LARGE_OUTPUTS::equals).forEach(state::delete);
+
+    Outcome read = on("a", "results", "j");
+
+    assertThat(read.code).isEqualTo(1);
+    assertThat(read.out).isEqualTo("2\n");
+    assertThat(read.err).contains("missing here: item 1.", "large outputs are gone");
+  }
+
+  @Test
+  void resultsThatAnEarlierReleaseHasTakenAreNotTakenForEmpty() {
+    leavePlace("1");
+    work("--", "echo");
+    try (JobSession session = attach()) {
+      session.asLeader(token -> new LedgerRequest.Discard(token, 1));
+    }
+
+    assertThat(on("b", "results", "j").code).isEqualTo(1);
+  }
+
+  @Test
   void storedResultsSurviveARunWithoutTheirServersAndComeBackWithThem() {
     assertThat(on("a", "run", "--job=j", "--", "echo", ":::", "precious").code).isZero();
     Map<String, String> withoutServers =
@@ -210,16 +250,21 @@ class ResultPlacesIT {
         "a",
         Stream.concat(Stream.of("fill", "--job=j", ":::"), Stream.of(items))
             .toArray(String[]::new));
-    LedgerCalls calls =
-        new LedgerCalls(
-            RedisLedgers.connect(redis.uri(), "j", "test"), false, new StopSignal(), notice -> {});
-    try (JobSession session = JobSession.attach(calls, new JobName("j"), "coordinator");
+    try (JobSession session = attach();
         Results results =
             Results.open(
                 new JobFiles(StateFolder.of(session.job(), env("a")), session.uid()),
                 folder.resolve("all.jsonl"))) {
+      CollectingRun.announce(session, /* hasOpenFiles= */ true);
       results.recordPlace(session);
     }
+  }
+
+  private JobSession attach() {
+    LedgerCalls calls =
+        new LedgerCalls(
+            RedisLedgers.connect(redis.uri(), "j", "test"), false, new StopSignal(), notice -> {});
+    return JobSession.attach(calls, new JobName("j"), "coordinator");
   }
 
   private void hide(String machine) throws IOException {

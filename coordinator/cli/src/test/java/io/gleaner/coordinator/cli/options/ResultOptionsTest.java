@@ -81,6 +81,15 @@ class ResultOptionsTest {
   }
 
   @Test
+  void aFileThatIsDeletedWhileResultsAreWrittenIsNoSuccess() throws IOException {
+    Results results = open(options("--results", file.toString()));
+    add(results);
+    Files.delete(file);
+
+    assertThatThrownBy(results::close).hasMessageContaining("Results are missing from " + file);
+  }
+
+  @Test
   void resultsDoNotReplaceTheItems() throws IOException {
     Files.writeString(file, "a\n");
     ItemOptions items =

@@ -196,7 +196,7 @@ public final class Collector {
       Background.result(syncing);
     }
     last.run();
-    return round.through > 0;
+    return round.count > 0;
   }
 
   /**
@@ -214,7 +214,7 @@ public final class Collector {
   private Runnable append(ResultPage page, Round round) {
     // The page is durable, so a successor that takes over after this check finds it in the ledger.
     results.requireNotReplaced();
-    long before = round.through;
+    long before = round.count;
     boolean hadResults = results.bytes() > 0;
     // From the first result with a file onwards, results are batched so that each folder is synced
     // only once.
@@ -223,6 +223,7 @@ public final class Collector {
         .forEach(
             result -> {
               round.through = result.number() + 1;
+              round.count++;
               round.hasOutput |= result.outputSize() > 0;
               if (needsCollector(result) || !withFiles.isEmpty()) {
                 withFiles.add(result);
@@ -235,7 +236,8 @@ public final class Collector {
         .forEach(results::add);
     long through = round.through;
     boolean hasOutput = round.hasOutput;
-    if (through == before) {
+    long count = round.count - before;
+    if (count == 0) {
       return () -> {};
     }
     return () -> {
@@ -243,13 +245,13 @@ public final class Collector {
       // A successor that takes over after this check finds the page in the log.
       results.requireNotReplaced();
       resultsLogged.signal();
-      if (results.place().printsToPodLog()) {
-        // The log of results ends with the pod, so the pod's log is the only copy that lasts.
+      if (results.place().printsBeforeDiscarding()) {
+        // The state folder may end with this process, so standard output is the copy that lasts.
         results.print(false);
       }
       files.clean(withFiles);
       outputs.clean(withFiles);
-      results.place().record(session, hadResults, hasOutput);
+      results.place().record(session, hadResults, count, hasOutput);
       // After a lost connection, these positions may be those of other results. A restart of Redis
       // also ends the lead, so the request is made anew if the connection breaks after this check.
       session.asLeader(
@@ -328,8 +330,10 @@ public final class Collector {
     /** How often the ledger's connection had broken when the round began. */
     final long breaks;
 
-    /** The position after the last result, or 0 if there was none. */
+    /** The position after the last result. */
     long through;
+
+    long count;
 
     boolean hasOutput;
 

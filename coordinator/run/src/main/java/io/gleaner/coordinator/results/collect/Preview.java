@@ -19,6 +19,19 @@ public final class Preview {
     this.results = results;
   }
 
+  /** Returns whether any waiting result has a file that lands in the collector's working folder. */
+  public boolean hasSentFiles() {
+    for (OptionalLong from = OptionalLong.of(0); from.isPresent(); ) {
+      long first = from.getAsLong();
+      ResultPage page = session.read(ledger -> ledger.results(first, Collector.PAGE_BYTES));
+      if (page.stream().anyMatch(result -> result.file().isSent())) {
+        return true;
+      }
+      from = page.rest();
+    }
+    return false;
+  }
+
   /**
    * Adds the waiting results that the log lacks. It stops at the first one with a file, which only
    * a collector may move, and then returns false.

@@ -49,11 +49,14 @@ public final class ResultCheck {
     // A collector records its place and logs a result before it discards that, so read these last.
     List<ResultPlace> places = ResultPlace.of(session);
     lost.andNot(waiting);
-    if (!lost.isEmpty() || results.lacksEarlier()) {
-      results.log().revalidate();
-      results.log().refresh();
+    ResultLog log = results.log();
+    if (!lost.isEmpty() || !results.lackingEarlier().isEmpty()) {
+      log.revalidate();
+      log.refresh();
       try (OtherLogs others = new OtherLogs(results)) {
-        others.addNew(places);
+        // Results that standard output already has would be printed twice.
+        others.addNew(
+            places.stream().filter(it -> !results.place().continuesOutputOf(it)).toList());
       }
       // An item may have failed or been retried since the first look.
       failed.or(session.failedItems());
@@ -65,22 +68,25 @@ public final class ResultCheck {
     if (!waitingIsMissing) {
       waiting.clear();
     }
-    boolean lacksEarlier = results.lacksEarlier();
+    BitSet lostInLog = log.numbering().toLog(lost);
+    lostInLog.or(results.lackingEarlier());
+    BitSet forgotten = new BitSet();
+    BitSet failedInLog = log.numbering().toLog(failed);
+    lostInLog.stream()
+        .filter(index -> !failedInLog.get(index) && !log.hasLostOutput(index))
+        .forEach(forgotten::set);
     ResultGap gap =
         new ResultGap(
             session.job(),
-            results.log().file().toAbsolutePath(),
-            lost,
-            failed,
-            waiting,
-            lacksEarlier,
+            log.file().toAbsolutePath(),
+            lostInLog,
+            forgotten,
+            lostInLog.stream().anyMatch(log::hasLostOutput),
+            log.numbering().toLog(waiting),
             places,
-            lacksEarlier
-                ? ResultGap.Excuse.NONE
-                : excuse(lost, places, waitingHasOutput, waiting.isEmpty()));
+            excuse(lostInLog, places, waitingHasOutput, waiting.isEmpty()));
     results.setIncomplete(!gap.isEmpty());
-    results.place().lacks(lost.cardinality());
-
+    results.place().lacks(lostInLog.cardinality());
     return gap;
   }
 
@@ -120,21 +126,25 @@ public final class ResultCheck {
     if (noneWaits && log.beganWithoutLog() && count <= log.deliveredWithoutLog()) {
       return ResultGap.Excuse.FIRST_RELEASE;
     }
-    // If every place lacked results, some are where a release before 0.4.0 has put them.
-    boolean allAreKnown = count == 0 || places.stream().anyMatch(place -> place.lacked() == 0);
-    if (!results.deliversOnlyOutput() || waitingHasOutput || !allAreKnown) {
+    if (!results.deliversOnlyOutput()
+        || waitingHasOutput
+        || lost.stream().anyMatch(log::hasLostOutput)) {
       return ResultGap.Excuse.NONE;
     }
-    List<ResultPlace> withOutput =
+    List<ResultPlace> holders =
         places.stream()
             .filter(place -> count > (place.isAt(log.file()) ? place.lacked() : 0))
-            .filter(ResultPlace::hasOutput)
             .toList();
+    // Any others are where a release before 0.4.0 has put them, and may have any output.
+    if (holders.stream().mapToLong(ResultPlace::collected).sum() < count) {
+      return ResultGap.Excuse.NONE;
+    }
+    List<ResultPlace> withOutput = holders.stream().filter(ResultPlace::hasOutput).toList();
     if (withOutput.isEmpty()) {
       return ResultGap.Excuse.EMPTY;
     }
-    return results.place().printsToPodLog() && withOutput.stream().allMatch(ResultPlace::inPodLog)
-        ? ResultGap.Excuse.IN_POD_LOG
+    return withOutput.stream().allMatch(results.place()::continuesOutputOf)
+        ? ResultGap.Excuse.PRINTED
         : ResultGap.Excuse.NONE;
   }
 }

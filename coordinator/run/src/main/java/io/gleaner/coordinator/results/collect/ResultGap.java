@@ -2,31 +2,34 @@ package io.gleaner.coordinator.results.collect;
 
 import io.gleaner.config.JobName;
 import io.gleaner.coordinator.results.place.ResultPlace;
+import io.gleaner.coordinator.store.OutputFolder;
 import io.gleaner.coordinator.terminal.Texts;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /**
  * The results that a command lacks, as a {@link ResultCheck} has found them. The indexes are those
- * of the ledger.
+ * of the log, which a table of results shows too.
  *
  * @param log the command's own log
- * @param lost the items whose results have left the ledger
- * @param failed the dead letters, whether or not their results are missing
+ * @param lost the items whose results are not in the ledger
+ * @param forgotten those of them that are done and have no line, so that a refresh would take them
+ *     for new
+ * @param lacksLargeOutputs whether some have a line, but not the file with their output
  * @param waiting the items whose results only a collector can fetch from the ledger
- * @param lacksEarlier whether results of earlier versions of the list are missing
  * @param places where the Job's results have been collected
  */
 public record ResultGap(
     JobName job,
     Path log,
     BitSet lost,
-    BitSet failed,
+    BitSet forgotten,
+    boolean lacksLargeOutputs,
     BitSet waiting,
-    boolean lacksEarlier,
     List<ResultPlace> places,
     Excuse excuse) {
   private static final int MAX_RANGES_SHOWN = 10;
@@ -39,24 +42,17 @@ public record ResultGap(
     FIRST_RELEASE,
     /** Only standard output is delivered, and they have none. */
     EMPTY,
-    /** They are in the log of an earlier coordinator's pod, as the others are in this pod's. */
-    IN_POD_LOG
+    /** An earlier coordinator has printed them to a pod's log, or to the same file. */
+    PRINTED
   }
 
   public boolean isEmpty() {
-    return lost.isEmpty() && waiting.isEmpty() && !lacksEarlier;
+    return lost.isEmpty() && waiting.isEmpty();
   }
 
   /** Returns whether the command must not exit 0. */
   public boolean isError() {
     return !isEmpty() && excuse == Excuse.NONE;
-  }
-
-  /** Returns the done items whose results are lost, and which a refresh would have to run again. */
-  public BitSet lostSuccesses() {
-    BitSet done = (BitSet) lost.clone();
-    done.andNot(failed);
-    return done;
   }
 
   /** Returns sentences that say which results are missing, where they are, and how to get them. */
@@ -68,12 +64,6 @@ public record ResultGap(
     List<String> sentences = new ArrayList<>();
     if (!lost.isEmpty()) {
       sentences.add(count(lost) + " missing here: " + numbers(lost) + ".");
-    }
-    if (lacksEarlier) {
-      sentences.add(
-          "Results from earlier versions of the list of job %s are missing here.".formatted(job));
-    }
-    if (!sentences.isEmpty()) {
       sentences.add(whereabouts());
     }
     if (!waiting.isEmpty()) {
@@ -86,7 +76,7 @@ public record ResultGap(
 
   /** Returns {@link #describe()}, and for lost results how to make them again. */
   public String describeWithRedo() {
-    return isError() && (!lost.isEmpty() || lacksEarlier)
+    return isError() && !lost.isEmpty()
         ? describe() + " To run those items again, use gleaner run with --refresh --redo missing."
         : describe();
   }
@@ -99,28 +89,44 @@ public record ResultGap(
 
   private String whereabouts() {
     List<ResultPlace> others = places.stream().filter(place -> !place.isAt(log)).toList();
-    String named =
-        others.stream()
-            .skip(Math.max(0, others.size() - MAX_PLACES_SHOWN))
-            .map(ResultPlace::describe)
-            .collect(Collectors.joining(", and in "));
-    if (excuse == Excuse.IN_POD_LOG) {
-      return "An earlier coordinator has printed them to its pod's log, on %s."
-          .formatted(others.stream().map(ResultPlace::host).collect(Collectors.joining(", ")));
+    if (excuse == Excuse.PRINTED) {
+      return "An earlier coordinator has printed them, on %s."
+          .formatted(list(others, ResultPlace::host));
     }
     if (excuse == Excuse.EMPTY) {
       return "None of them has any standard output."
-          + (others.isEmpty() ? "" : " They were collected in " + named + ".");
+          + (others.isEmpty()
+              ? ""
+              : " Any files that workers sent for them are in %s."
+                  .formatted(list(others, it -> it.workingFolder() + " on " + it.host())));
     }
-    if (!others.isEmpty()) {
+    if (lacksLargeOutputs) {
+      return "Their large outputs are gone from %s. If that folder has been moved, move it back."
+          .formatted(OutputFolder.beside(log).path());
+    }
+    // A file that was read here and has the place's path is most likely that place.
+    boolean hasOwn = places.size() > others.size();
+    List<ResultPlace> unseen =
+        others.stream()
+            .filter(place -> place.log().toFile().length() == 0 || (hasOwn && place.hasPathOf(log)))
+            .toList();
+    if (!unseen.isEmpty()) {
       return "They were collected in %s. Run this command where it can read that file, or name the file with --results if it has been moved."
-          .formatted(named);
+          .formatted(list(unseen, ResultPlace::describe));
     }
     return places.isEmpty()
         ? "They were collected on another machine or into another file, or %s has lost them. Run this command on that machine, or name that file with --results."
             .formatted(log)
-        : "They were collected in %s, which has since been damaged, moved or deleted. Restore it, or name a copy with --results."
-            .formatted(log);
+        : "They were collected in %s, which does not have them now. If it was damaged, moved or deleted, restore it, or name a copy with --results."
+            .formatted(list(places, ResultPlace::describe));
+  }
+
+  private static String list(List<ResultPlace> places, Function<ResultPlace, String> name) {
+    return places.stream()
+        .skip(Math.max(0, places.size() - MAX_PLACES_SHOWN))
+        .map(name)
+        .distinct()
+        .collect(Collectors.joining(" and "));
   }
 
   /** Returns a phrase such as "items 1-4, 7". */

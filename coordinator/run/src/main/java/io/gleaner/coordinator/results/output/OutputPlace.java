@@ -334,7 +334,8 @@ public final class OutputPlace implements AutoCloseable {
     int unused = DiskSpace.insist(noted, () -> to.write(out.flip(), 0));
   }
 
-  private static long tail(FileChannel place, long length) throws IOException {
+  /** Returns the checksum of the bytes just before an offset. */
+  static long tail(FileChannel place, long length) throws IOException {
     ByteBuffer tail = ByteBuffer.allocate((int) Math.min(length, TAIL_BYTES));
     int unused = place.read(tail, length - tail.capacity());
     CRC32C checksum = new CRC32C();

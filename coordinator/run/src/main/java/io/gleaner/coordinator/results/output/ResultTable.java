@@ -15,6 +15,7 @@ import io.gleaner.failure.GleanerException;
 import io.gleaner.item.Bytes;
 import io.gleaner.item.Columns;
 import io.gleaner.ledger.ItemResult;
+import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.StringWriter;
@@ -150,11 +151,33 @@ public final class ResultTable {
 
   /** Gives a notice if the file holds a table that this Job did not write; once for each table. */
   public void announceReplacement(ResultLog log) {
-    if (ownership.discoversForeignTable(out -> render(log, new Rows(out, /* raw= */ true)))) {
+    if (ownership.discoversForeignTable(out -> render(log, new Rows(out, /* raw= */ true)))
+        && !hasOnlyRowsOf(log)) {
       foreign = true;
       notices.accept(
           "%s holds the results of another Job, or was edited: this Job's table replaces it, and the old one is kept as %s."
               .formatted(file, ResultBackups.backupOf(file).getFileName()));
+    }
+  }
+
+  /** Returns whether the file is an earlier table of this log, as another machine may have left. */
+  private boolean hasOnlyRowsOf(ResultLog log) {
+    try (BufferedInputStream old = new BufferedInputStream(Files.newInputStream(file))) {
+      render(log, new Rows(row -> skipIfNext(old, row), rawCells));
+      return old.read() < 0;
+    } catch (IOException e) {
+      throw FileErrors.reading(file, e);
+    }
+  }
+
+  private void skipIfNext(BufferedInputStream in, byte[] row) {
+    try {
+      in.mark(row.length);
+      if (!Arrays.equals(in.readNBytes(row.length), row)) {
+        in.reset();
+      }
+    } catch (IOException e) {
+      throw FileErrors.reading(file, e);
     }
   }
 

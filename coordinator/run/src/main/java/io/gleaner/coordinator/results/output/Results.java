@@ -13,6 +13,7 @@ import io.gleaner.coordinator.results.place.PlaceRecorder;
 import io.gleaner.coordinator.results.place.ResultPlace;
 import io.gleaner.coordinator.store.EarlierResults;
 import io.gleaner.coordinator.store.ResultLog;
+import io.gleaner.coordinator.store.ResultOutput;
 import io.gleaner.coordinator.store.ResultSink;
 import io.gleaner.disk.AttemptFolder;
 import io.gleaner.failure.GleanerException;
@@ -21,7 +22,6 @@ import io.gleaner.item.ItemNames;
 import io.gleaner.itemlog.LogFeed;
 import io.gleaner.itemlog.LogFolder;
 import io.gleaner.ledger.ItemResult;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.ArrayList;
@@ -161,12 +161,7 @@ public final class Results implements AutoCloseable {
 
   /** Returns whether this process has locked a file, which it must therefore not open again. */
   public boolean isWriting(Path file) {
-    return Stream.concat(Stream.of(log), copies.stream().map(copy -> copy.file))
-        .anyMatch(
-            sink ->
-                sink instanceof ResultLog lines
-                    && lines.isClaimed()
-                    && ResultPlace.isSameFile(lines.file(), file));
+    return openLogs().anyMatch(it -> it.isClaimed() && ResultPlace.isSameFile(it.file(), file));
   }
 
   /** Keeps another file of JSON Lines up to date with the log. */
@@ -367,8 +362,8 @@ public final class Results implements AutoCloseable {
   }
 
   /**
-   * Adds the current results of another log of this Job that this one lacks, from a byte offset on.
-   * Returns the offset at which to continue.
+   * Adds the results of another log of this Job that this one lacks, from a byte offset on. Returns
+   * the offset at which to continue.
    */
   public long addFrom(ResultLog other, long from) {
     long before = log.next();
@@ -377,10 +372,7 @@ public final class Results implements AutoCloseable {
             from,
             entry -> {
               ItemResult result = entry.outcome();
-              if (other.isNewest(entry)
-                  && log.lacks(result)
-                  && !(result.large().isThere() && Files.notExists(Path.of(result.large().name())))
-                  && beginAdding()) {
+              if (log.lacks(result) && !ResultOutput.isLost(result) && beginAdding()) {
                 log.accept(result);
               }
             });
@@ -397,6 +389,9 @@ public final class Results implements AutoCloseable {
    */
   public BitSet lacking(BitSet ended, BitSet failed) {
     BitSet inLog = log.lacking(numbering.toLog(ended), numbering.toLog(failed));
+    if (printed == null) {
+      openLogs().forEach(lines -> inLog.and(lines.lacking(inLog, numbering.toLog(failed))));
+    }
     int first = numbering.toLog(0);
     BitSet lacking = inLog.get(first, Math.max(first, inLog.length()));
     ResultFolder written = folder;
@@ -408,11 +403,15 @@ public final class Results implements AutoCloseable {
     return lacking;
   }
 
-  /** Returns whether the log has lost results of earlier lists that the ledger does not count. */
-  public boolean lacksEarlier() {
+  /**
+   * Returns the results of earlier lists that the log lacks and the ledger does not count, by their
+   * indexes in the log.
+   */
+  public BitSet lackingEarlier() {
     EarlierResults earlier = log.earlier();
-    return earlier.doneOutsideLedger() > 0
-        && !log.lacking(earlier.standing(), new BitSet()).isEmpty();
+    return earlier.doneOutsideLedger() == 0
+        ? new BitSet()
+        : log.lacking(earlier.standing(), new BitSet());
   }
 
   /** Sets whether results are missing, so that no fuller file may be replaced. */
@@ -431,7 +430,7 @@ public final class Results implements AutoCloseable {
 
   /** Records in the ledger that results are collected in this log. */
   public void recordPlace(JobSession session) {
-    place.record(session, bytes() > 0, /* addsOutput= */ false);
+    place.record(session, bytes() > 0);
   }
 
   /**
@@ -525,7 +524,28 @@ public final class Results implements AutoCloseable {
         requireNotReplaced();
         table.write(log, !incomplete);
       }
+      requireNamedFileInPlace();
     }
+  }
+
+  /** Throws if the user's file no longer has what was written to it. */
+  private void requireNamedFileInPlace() {
+    for (ResultLog lines : openLogs().toList()) {
+      if (namedFile != null
+          && lines.isClaimed()
+          && lines.file().equals(namedFile)
+          && lines.file().toFile().length() < lines.end()) {
+        throw GleanerException.permanent(
+            "Results are missing from %s, because it was moved, deleted or emptied while they were written. To see what can be restored, run gleaner results %s --results FILE."
+                .formatted(namedFile, log.job()));
+      }
+    }
+  }
+
+  private Stream<ResultLog> openLogs() {
+    return Stream.concat(Stream.of(log), copies.stream().map(copy -> copy.file))
+        .filter(ResultLog.class::isInstance)
+        .map(ResultLog.class::cast);
   }
 
   private final class Copy {
@@ -534,7 +554,7 @@ public final class Results implements AutoCloseable {
     private long at;
 
     Copy(ResultSink file, long at) {
-      this(file, at, entry -> true);
+      this(file, at, entry -> !log.hasLostOutput(entry.outcome().index()));
     }
 
     Copy(ResultSink file, long at, Predicate<ResultLog.Entry> wanted) {

@@ -14,8 +14,11 @@ public final class PlaceRecorder {
   private final Path log;
   private final EarlierResults earlier;
   private long lacked;
-  private boolean inPodLog;
-  private @Nullable ResultPlace recorded;
+  private @Nullable LastingOutput output;
+
+  /** The places as this process has last recorded them, with its own at the end. */
+  private List<ResultPlace> recorded = List.of();
+
   private long breaksWhenRecorded;
 
   /** Creates a recorder for a log that continues these earlier results. */
@@ -29,47 +32,65 @@ public final class PlaceRecorder {
     lacked = results;
   }
 
-  /** Notes that each result is printed to a pod's log before it leaves the ledger. */
-  public synchronized void printToPodLog() {
-    inPodLog = true;
+  /** Notes that each result is printed to this output before it leaves the ledger. */
+  public synchronized void printTo(LastingOutput lasting) {
+    output = lasting;
   }
 
-  public synchronized boolean printsToPodLog() {
-    return inPodLog;
+  public synchronized boolean printsBeforeDiscarding() {
+    return output != null;
+  }
+
+  /** Returns whether standard output continues one that has all results of another place. */
+  public synchronized boolean continuesOutputOf(ResultPlace place) {
+    return output != null && output.continues(place.printedTo());
   }
 
   /**
-   * Records the place, unless that was done on the current connection. The caller must lead the
-   * Job, and must call this before it discards results.
+   * Records the place before it has collected anything. The caller must lead the Job.
    *
    * @param hasResults whether the log has results already, which may have any output
-   * @param addsOutput whether results with a standard output are about to be discarded
    */
-  public synchronized void record(JobSession session, boolean hasResults, boolean addsOutput) {
+  public void record(JobSession session, boolean hasResults) {
+    record(session, hasResults, 0, /* addsOutput= */ false);
+  }
+
+  /**
+   * Records the place before results are discarded from the ledger.
+   *
+   * @param hadResults whether the log had results before these, which may have any output
+   * @param addsOutput whether any of them has a standard output
+   */
+  public synchronized void record(
+      JobSession session, boolean hadResults, long results, boolean addsOutput) {
     long breaks = session.calls().breaks();
-    ResultPlace known = recorded;
-    if (known != null && breaks == breaksWhenRecorded && (known.hasOutput() || !addsOutput)) {
-      return;
-    }
-    List<ResultPlace> places = new ArrayList<>(ResultPlace.of(session));
-    Optional<ResultPlace> before = places.stream().filter(it -> it.isAt(log)).findFirst();
-    ResultPlace now =
+    List<ResultPlace> stored =
+        recorded.isEmpty() || breaks != breaksWhenRecorded ? ResultPlace.of(session) : recorded;
+    Optional<ResultPlace> before = stored.stream().filter(it -> it.isAt(log)).findFirst();
+    boolean hasOutput = addsOutput || before.map(ResultPlace::hasOutput).orElse(hadResults);
+    String printedTo =
+        results == 0
+            ? before.map(ResultPlace::printedTo).orElse(ResultPlace.NOWHERE)
+            : output == null ? ResultPlace.NOWHERE : output.mark();
+    List<ResultPlace> places = new ArrayList<>(stored);
+    before.ifPresent(places::remove);
+    places.add(
         new ResultPlace(
             ThisHost.name(),
             log,
             Path.of("").toAbsolutePath(),
             before.map(ResultPlace::lacked).orElse(lacked),
-            addsOutput || before.map(ResultPlace::hasOutput).orElse(hasResults),
-            inPodLog && before.map(ResultPlace::inPodLog).orElse(true));
-    if (places.isEmpty() || !places.get(places.size() - 1).equals(now)) {
+            hasOutput,
+            before.map(ResultPlace::collected).orElse(0L)
+                + (hasOutput && output == null ? 0 : results),
+            printedTo));
+    if (!places.equals(stored)) {
       if (before.isEmpty() && !earlier.uid().equals(session.uid())) {
         EarlierRecord.store(session, earlier);
       }
-      before.ifPresent(places::remove);
-      places.add(now);
       ResultPlace.store(session, places);
     }
-    recorded = now;
+    recorded = places;
     breaksWhenRecorded = breaks;
   }
 }

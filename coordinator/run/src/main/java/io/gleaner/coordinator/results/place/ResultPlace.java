@@ -22,10 +22,21 @@ import java.util.stream.Stream;
  * @param workingFolder where that process puts the output files that workers send
  * @param lacked how many results the log lacked when it became a place
  * @param hasOutput whether any of its results may have a standard output
- * @param inPodLog whether each result was printed to a pod's log before it left the ledger
+ * @param collected how many results it has taken from the ledger. It is kept up to date only while
+ *     none has an output or all are printed, because only then can it excuse their absence.
+ * @param printedTo the {@link LastingOutput#mark} of an output that has all its results, or {@link
+ *     #NOWHERE}
  */
 public record ResultPlace(
-    String host, Path log, Path workingFolder, long lacked, boolean hasOutput, boolean inPodLog) {
+    String host,
+    Path log,
+    Path workingFolder,
+    long lacked,
+    boolean hasOutput,
+    long collected,
+    String printedTo) {
+  /** The mark of a place whose results are only in its log. */
+  public static final String NOWHERE = "-";
 
   /**
    * The stream whose note has a line for each place, oldest first. Redis stores writes in order, so
@@ -33,7 +44,7 @@ public record ResultPlace(
    */
   private static final String STREAM = "run/results";
 
-  private static final int FIELDS = 7;
+  private static final int FIELDS = 8;
 
   /** Returns a Job's places, oldest first. Releases before 0.4.0 have recorded none. */
   public static List<ResultPlace> of(JobSession session) {
@@ -62,7 +73,8 @@ public record ResultPlace(
               RawPath.of(Bytes.wrap(Base64.getDecoder().decode(words.get(3)))),
               Long.parseLong(words.get(4)),
               Boolean.parseBoolean(words.get(5)),
-              Boolean.parseBoolean(words.get(6))));
+              Long.parseLong(words.get(6)),
+              words.get(7)));
     } catch (IllegalArgumentException e) {
       // Other programs can write to the ledger. Without its record, a place only goes unnamed.
       return Optional.empty();
@@ -77,7 +89,8 @@ public record ResultPlace(
   }
 
   private String line(String uid) {
-    return Stream.of(uid, host, encode(log), encode(workingFolder), lacked, hasOutput, inPodLog)
+    return Stream.of(
+            uid, host, encode(log), encode(workingFolder), lacked, hasOutput, collected, printedTo)
         .map(String::valueOf)
         .collect(Collectors.joining(" "));
   }
@@ -103,6 +116,11 @@ public record ResultPlace(
     } catch (IOException e) {
       return false;
     }
+  }
+
+  /** Returns whether this process has the place's working folder. */
+  public boolean worksHere() {
+    return isSameFile(workingFolder, Path.of(""));
   }
 
   /** Returns the files of the state folder that holds the log, if it is in one. */
