@@ -76,8 +76,8 @@ class RepeatedJobIT extends ShellLines {
   @Test
   void aDeletedLogOfResultsIsNoticed() {
     run(0, "", "-- echo ::: a b");
-    assertThat(run(0, "rm state/gleaner/jobs/*/results-*;", "-- echo ::: a b"))
-        .contains("2 stored results are missing");
+    assertThat(run(1, "rm state/gleaner/jobs/*/results-*;", "-- echo ::: a b"))
+        .contains("2 results of job", "missing here: items 1-2");
   }
 
   @Test
