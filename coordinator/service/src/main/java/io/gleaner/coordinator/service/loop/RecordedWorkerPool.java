@@ -194,6 +194,7 @@ final class RecordedWorkerPool implements WorkerPool {
     boolean killed = killCutOff();
     Set<String> ends = workers.uncounted(before);
     if (seen != null) {
+      workers.forgetVanished(seen, now);
       deaths.notice(workers.observed(job.container().container()), spec, before, seen, now);
     }
     if (killed || !known.containsAll(ends) || (seen == null && !ends.isEmpty())) {

@@ -16,6 +16,8 @@ import io.gleaner.coordinator.service.objects.StoredObject;
 import io.gleaner.coordinator.service.objects.StoredObject.Deletion;
 import io.gleaner.coordinator.service.objects.WorkerRecord;
 import io.gleaner.coordinator.service.objects.WorkerRecord.ProgramRun;
+import io.gleaner.ledger.JobSummary;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -35,6 +37,9 @@ final class RecordedWorkers {
 
   /** The exit code to assume when a worker's real one is unknown (128 + SIGKILL). */
   private static final int KILLED = 137;
+
+  /** How long a new worker may take to register with the ledger. */
+  private static final Duration REGISTRATION_TIME = Duration.ofSeconds(30);
 
   private final Leader leader;
   private final WorkerSupervisor supervisor;
@@ -75,6 +80,27 @@ final class RecordedWorkers {
    */
   void look(WorkerPrograms programs, boolean restarts, Instant now) {
     all().replaceAll(worker -> supervisor.look(worker, programs, restarts, now));
+  }
+
+  /**
+   * Removes the records of another machine's workers that the ledger no longer hears from, as
+   * Kubernetes removes the pods of a lost node. This coordinator cannot see their processes, so
+   * they would count as active for ever.
+   */
+  void forgetVanished(JobSummary job, Instant now) {
+    Set<String> live =
+        job.workers().stream()
+            .filter(job::isLive)
+            .map(it -> it.info().id())
+            .collect(Collectors.toSet());
+    List<WorkerRecord> vanished =
+        all().stream()
+            .filter(
+                it -> !it.phase().isEnd() && !live.contains(it.uid()) && !supervisor.isLocal(it))
+            .filter(it -> job.ended() || now.isAfter(it.createdAt().plus(REGISTRATION_TIME)))
+            .toList();
+    vanished.forEach(leader::forget);
+    all().removeAll(vanished);
   }
 
   List<ObservedWorker> observed(String container) {

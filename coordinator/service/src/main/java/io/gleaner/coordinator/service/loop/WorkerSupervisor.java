@@ -102,7 +102,7 @@ final class WorkerSupervisor {
    * Returns true if the worker belongs to this machine and state folder, and warns once if not. Any
    * other worker must not be started here, because it may still be running elsewhere.
    */
-  private boolean isLocal(WorkerRecord worker) {
+  boolean isLocal(WorkerRecord worker) {
     String log = leader.runner().logFile(worker.uid());
     boolean here = worker.node().equals(leader.node()) && worker.logFile().equals(log);
     if (!here && reportedForeign.add(worker.uid())) {

@@ -49,6 +49,7 @@ final class Town {
   final FakeRunner runner = new FakeRunner(() -> now);
   final List<String> said = new CopyOnWriteArrayList<>();
   Path folder = Path.of("/no/such/folder");
+  String node = "host";
   private int coordinators;
   private CoordinatorService service = coordinator();
 
@@ -76,7 +77,7 @@ final class Town {
         new KeptItems(folder),
         List.of("gleaner"),
         "coordinator " + coordinators,
-        "host");
+        node);
   }
 
   /** Takes over the leadership, and returns the stores with the new token. */

@@ -293,6 +293,30 @@ class WorkQueueSchedulerTest {
     assertThat(String.join("\n", town.said)).contains("missing here: item 1.");
   }
 
+  @Test
+  void aStandbyOnAnotherMachineReplacesTheWorkersThatItCannotSeeAndCompletesTheJob() {
+    apply("");
+    until(() -> town.running().size() == 3 && town.ledger.state().total == 2);
+    List<String> first = town.running().stream().map(WorkerRecord::uid).toList();
+    town.stepDown();
+    town.node = "another machine";
+    town.replaceBy(new CrashingStores(Integer.MAX_VALUE, false));
+
+    town.now = town.now.plusSeconds(31);
+    until(
+        () ->
+            town.running().size() == 3
+                && town.running().stream().noneMatch(it -> first.contains(it.uid())));
+    MemoryLedger worker = town.ledger.connect();
+    send(worker, new LedgerRequest.Open(UID, summary().spec()));
+    commit(worker, 0);
+    commit(worker, 1);
+    town.running().forEach(running -> town.runner.end(running, 0));
+
+    until(() -> is(ConditionType.COMPLETE));
+    assertThat(stored().status().path("failed").asInt()).isZero();
+  }
+
   private static void commit(MemoryLedger worker, int index) {
     LedgerReply.Exchanged claimed =
         (LedgerReply.Exchanged)
