@@ -50,6 +50,7 @@ public final class ResultReader implements AutoCloseable {
   private volatile Optional<ResultGap> gap = Optional.empty();
   private ResultAccess.Right right = ResultAccess.Right.NONE;
   private boolean hasDestinations;
+  private boolean isApplied;
   private String uid = "";
   private ExitCode verdict = ExitCode.COMPLETE;
   private BiConsumer<JobSession, JobSummary> whenRead = (session, summary) -> {};
@@ -115,6 +116,11 @@ public final class ResultReader implements AutoCloseable {
     return gap.filter(found -> !found.isEmpty());
   }
 
+  /** Returns how the user can make the Job's lost results again. */
+  public ResultGap.Remedy remedy() {
+    return isApplied ? ResultGap.Remedy.APPLY_AGAIN : ResultGap.Remedy.REDO;
+  }
+
   /** Returns the log of results, or null before it is open. May be called from any thread. */
   public @Nullable ResultLog log() {
     Results results = opened;
@@ -172,6 +178,8 @@ public final class ResultReader implements AutoCloseable {
    * can be read any number of times.
    */
   private ExitCode readApplied(JobServers servers, StopSignal stop) {
+    isApplied = true;
+    Path current = null;
     try (ControlPlane control = servers.control()) {
       while (true) {
         // Read the Job's state before its results: if it has ended, the results are then complete.
@@ -184,6 +192,14 @@ public final class ResultReader implements AutoCloseable {
               opened == null && !Files.exists(files.results()),
               "The results file %s is not on this machine. Run this command on the coordinator's machine."
                   .formatted(files.results()));
+          if (current != null && !current.equals(files.results()) && !last) {
+            servers
+                .caller()
+                .say(
+                    "another coordinator now collects the results of job %s, in %s. Those that can be read here follow when the Job has ended."
+                        .formatted(job, files.results()));
+          }
+          current = files.results();
           Results results = open(files, () -> Results.follow(files, files.results()));
           if (last || !hasDestinations) {
             checkApplied(servers, files, results, last, stop);

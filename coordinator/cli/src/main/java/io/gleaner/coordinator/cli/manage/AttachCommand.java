@@ -163,14 +163,16 @@ public final class AttachCommand extends CommonOptions implements Callable<Integ
               this::watch)) {
         reader.whenRead(this::seen);
         ExitCode code = reader.read(stop);
-        return reader.gap().map(gap -> report(gap, code)).orElse(code);
+        return reader.gap().map(gap -> report(gap, reader.remedy(), code)).orElse(code);
       }
     }
 
     /** On another machine, this command is for following the Job, and so keeps its exit code. */
-    private ExitCode report(ResultGap gap, ExitCode code) {
-      ExitCode reported = options.report(gap, code, context);
-      return options.toStandardOutput() && !Files.exists(gap.log()) ? code : reported;
+    private ExitCode report(ResultGap gap, ResultGap.Remedy remedy, ExitCode code) {
+      ExitCode reported = options.report(gap, remedy, code, context);
+      boolean isElsewhere =
+          !Files.exists(gap.log()) && gap.places().stream().noneMatch(it -> it.isAt(gap.log()));
+      return options.toStandardOutput() && isElsewhere ? code : reported;
     }
 
     private WorkerPool watch(JobServers servers, JobSession current) {

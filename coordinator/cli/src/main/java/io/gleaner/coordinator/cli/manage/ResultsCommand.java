@@ -73,7 +73,10 @@ public final class ResultsCommand extends CommonOptions implements Callable<Inte
             (servers, session) -> cluster.workers(servers, session, seen -> Optional.empty()))) {
       reader.whenRead((session, summary) -> reportUnfinished(summary));
       ExitCode code = reader.read(stop);
-      return reader.gap().map(gap -> options.report(gap, code, context)).orElse(code);
+      return reader
+          .gap()
+          .map(gap -> options.report(gap, reader.remedy(), code, context))
+          .orElse(code);
     }
   }
 

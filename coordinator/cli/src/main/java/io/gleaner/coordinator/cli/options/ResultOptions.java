@@ -207,9 +207,10 @@ public final class ResultOptions {
    * Tells the user which results are missing, if any, and returns the exit code of a command that
    * was to deliver them.
    */
-  public ExitCode report(ResultGap gap, ExitCode otherwise, CliContext context) {
+  public ExitCode report(
+      ResultGap gap, ResultGap.Remedy remedy, ExitCode otherwise, CliContext context) {
     if (!gap.isEmpty()) {
-      context.say(hasClient() ? gap.describe() : gap.describeWithRedo());
+      context.say(gap.describeWith(hasClient() ? ResultGap.Remedy.DELETE_IN_PYTHON : remedy));
     }
     return gap.isError() && otherwise == ExitCode.COMPLETE ? ExitCode.ERROR : otherwise;
   }

@@ -159,6 +159,6 @@ abstract class Foreground implements RunOwner {
     // The release that kept no log has delivered those results to this same command.
     return gap.excuse() == ResultGap.Excuse.FIRST_RELEASE
         ? verdict
-        : options.results.report(gap, verdict, context);
+        : options.results.report(gap, ResultGap.Remedy.REDO, verdict, context);
   }
 }

@@ -73,6 +73,19 @@ class ResultPlacesIT {
   }
 
   @Test
+  void attachFailsIfTheLogOfItsOwnMachineIsGone() throws IOException {
+    on("a", "fill", "--job=j", ":::", "1");
+    work("--", "echo", "{}");
+    assertThat(on("a", "results", "j", "--take-over").code).isZero();
+    hide("a");
+
+    Outcome attached = on("a", "attach", "j");
+
+    assertThat(attached.code).isEqualTo(1);
+    assertThat(attached.err).contains("missing here: item 1.");
+  }
+
+  @Test
   void aFullerTableStaysAndTheShorterOneIsWrittenBesideIt() throws IOException {
     String[] run = {"run", "--job=j", "--results", path("all.csv"), "--", "echo", ":::", "1", "2"};
     assertThat(on("a", run).code).isZero();

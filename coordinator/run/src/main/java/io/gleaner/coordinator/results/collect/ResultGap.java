@@ -46,6 +46,13 @@ public record ResultGap(
     PRINTED
   }
 
+  /** How lost results can be made again, which depends on how the Job was started. */
+  public enum Remedy {
+    REDO,
+    APPLY_AGAIN,
+    DELETE_IN_PYTHON
+  }
+
   public boolean isEmpty() {
     return lost.isEmpty() && waiting.isEmpty();
   }
@@ -57,6 +64,10 @@ public record ResultGap(
 
   /** Returns sentences that say which results are missing, where they are, and how to get them. */
   public String describe() {
+    return describe(/* hasOptions= */ true);
+  }
+
+  private String describe(boolean hasOptions) {
     if (excuse == Excuse.FIRST_RELEASE) {
       return "not shown: %s that an older version of Gleaner delivered without keeping a copy."
           .formatted(Texts.count(lost.cardinality(), "result"));
@@ -64,7 +75,7 @@ public record ResultGap(
     List<String> sentences = new ArrayList<>();
     if (!lost.isEmpty()) {
       sentences.add(count(lost) + " missing here: " + numbers(lost) + ".");
-      sentences.add(whereabouts());
+      sentences.add(whereabouts(hasOptions));
     }
     if (!waiting.isEmpty()) {
       sentences.add(
@@ -75,10 +86,18 @@ public record ResultGap(
   }
 
   /** Returns {@link #describe()}, and for lost results how to make them again. */
-  public String describeWithRedo() {
-    return isError() && !lost.isEmpty()
-        ? describe() + " To run those items again, use gleaner run with --refresh --redo missing."
-        : describe();
+  public String describeWith(Remedy remedy) {
+    String description = describe(/* hasOptions= */ remedy != Remedy.DELETE_IN_PYTHON);
+    if (!isError() || lost.isEmpty()) {
+      return description;
+    }
+    return description
+        + switch (remedy) {
+          case REDO -> " To run those items again, use gleaner run with --refresh --redo missing.";
+          case APPLY_AGAIN -> " To run all items again, delete the Job and apply it again.";
+          case DELETE_IN_PYTHON ->
+              " To compute all results again, call gleaner.delete(\"%s\") first.".formatted(job);
+        };
   }
 
   private String count(BitSet items) {
@@ -87,7 +106,7 @@ public record ResultGap(
         .formatted(Texts.count(count, "result"), job, count == 1 ? "is" : "are");
   }
 
-  private String whereabouts() {
+  private String whereabouts(boolean hasOptions) {
     List<ResultPlace> others = places.stream().filter(place -> !place.isAt(log)).toList();
     if (excuse == Excuse.PRINTED) {
       return "An earlier coordinator has printed them, on %s."
@@ -111,14 +130,18 @@ public record ResultGap(
             .filter(place -> place.log().toFile().length() == 0 || (hasOwn && place.hasPathOf(log)))
             .toList();
     if (!unseen.isEmpty()) {
-      return "They were collected in %s. Run this command where it can read that file, or name the file with --results if it has been moved."
-          .formatted(list(unseen, ResultPlace::describe));
+      return "They were collected in %s. Run this command where it can read that file%s."
+          .formatted(
+              list(unseen, ResultPlace::describe),
+              hasOptions ? ", or name the file with --results if it has been moved" : "");
     }
     return places.isEmpty()
-        ? "They were collected on another machine or into another file, or %s has lost them. Run this command on that machine, or name that file with --results."
-            .formatted(log)
-        : "They were collected in %s, which does not have them now. If it was damaged, moved or deleted, restore it, or name a copy with --results."
-            .formatted(list(places, ResultPlace::describe));
+        ? "They were collected on another machine or into another file, or %s has lost them. Run this command on that machine%s."
+            .formatted(log, hasOptions ? ", or name that file with --results" : "")
+        : "They were collected in %s, which does not have them now. If it was damaged, moved or deleted, restore it%s."
+            .formatted(
+                list(places, ResultPlace::describe),
+                hasOptions ? ", or name a copy with --results" : "");
   }
 
   private static String list(List<ResultPlace> places, Function<ResultPlace, String> name) {
