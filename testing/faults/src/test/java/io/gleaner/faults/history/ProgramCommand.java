@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
+import java.util.function.BooleanSupplier;
 import org.awaitility.Awaitility;
 
 /** A process of the assembled program, whose standard output and error go to new files. */
@@ -21,14 +22,20 @@ final class ProgramCommand implements ResultDriver.Command {
 
   private final RestorableRedis redis;
   private final boolean coordinates;
+  private final BooleanSupplier allCollected;
   private final Path out;
   private final Path err;
   private final Process process;
 
   ProgramCommand(
-      List<String> arguments, Map<String, String> variables, Path folder, RestorableRedis redis)
+      List<String> arguments,
+      Map<String, String> variables,
+      Path folder,
+      RestorableRedis redis,
+      BooleanSupplier allCollected)
       throws IOException {
     this.redis = redis;
+    this.allCollected = allCollected;
     coordinates = arguments.get(0).equals("fill");
     out = Files.createTempFile(folder, "out", "");
     err = Files.createTempFile(folder, "err", "");
@@ -51,19 +58,19 @@ final class ProgramCommand implements ResultDriver.Command {
   /** A reader reports no progress, so it is only known to have connected. */
   @Override
   public boolean catchUp() {
-    long reports = progressReports();
+
     waitUntil(
         () ->
             !process.isAlive()
                 || (coordinates
-                    ? progressReports() > reports
+                    ? hasReportedProgress() && allCollected.getAsBoolean()
                     : redis.hasClient("gleaner-results")));
     return process.isAlive();
   }
 
-  /** Counts the lines of {@code --progress json} since the size of the Job has been known. */
-  private long progressReports() {
-    return read(err).lines().filter(line -> line.matches("\\{.*\"total\":\\d.*")).count();
+  /** Returns whether {@code --progress json} has printed a line with the size of the Job. */
+  private boolean hasReportedProgress() {
+    return read(err).lines().anyMatch(line -> line.matches("\\{.*\"total\":\\d.*"));
   }
 
   @Override

@@ -2,7 +2,10 @@ package io.gleaner.faults.history;
 
 import io.gleaner.coordinator.history.results.ResultDriver;
 import io.gleaner.coordinator.history.results.Setup;
+import io.gleaner.ledger.redis.RedisLedger;
+import io.gleaner.ledger.redis.RedisLedgers;
 import java.io.IOException;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -44,7 +47,13 @@ final class ProgramResultDriver implements ResultDriver, AutoCloseable {
     Map<String, String> all = new HashMap<>(variables);
     all.put("GLEANER_BROKER", broker);
     all.put("GLEANER_LEDGER", redis.uri());
-    return new ProgramCommand(arguments, all, folder, redis);
+    return new ProgramCommand(arguments, all, folder, redis, this::isAllCollected);
+  }
+
+  private boolean isAllCollected() {
+    try (RedisLedger ledger = RedisLedgers.connect(URI.create(redis.uri()), job, "test")) {
+      return ledger.summary().filter(it -> it.total() >= 0 && it.waitingResults() == 0).isPresent();
+    }
   }
 
   @Override
