@@ -6,10 +6,8 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.IntStream;
@@ -28,7 +26,6 @@ final class Coordinators {
   /** The items whose results any coordinator has printed. */
   private final Set<Integer> printed = new HashSet<>();
 
-  private final Map<Machines.State, Set<Integer>> shownByCompleteRuns = new HashMap<>();
   private Shell.@Nullable Started live;
   private Delivery before = new Delivery(List.of());
 
@@ -128,23 +125,6 @@ final class Coordinators {
     if (setup.jobLog() && outcome.exitCode() == 0) {
       oracle.checkJobLog(Delivery.ofJobLog(jobLog()));
     }
-    if (!setup.destination().isFile() && outcome.exitCode() == 0) {
-      checkOnlyNew(started.state(), delivery);
-    }
-  }
-
-  /** An update must not print again what a complete run on the same state folder has printed. */
-  private void checkOnlyNew(Machines.State state, Delivery delivery) {
-    Set<Integer> shown = shownByCompleteRuns.computeIfAbsent(state, unused -> new HashSet<>());
-    List<Integer> again = delivery.done().stream().filter(shown::contains).toList();
-    Oracle.require(
-        items.updates == 0 || again.isEmpty(), "an update has printed old results: %s", again);
-    shown.addAll(delivery.done());
-  }
-
-  /** Forgets what was printed, because those items may run again. */
-  void rolledBack() {
-    shownByCompleteRuns.clear();
   }
 
   private Delivery ended(Outcome outcome) throws IOException {

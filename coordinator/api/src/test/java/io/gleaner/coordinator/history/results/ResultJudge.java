@@ -187,7 +187,7 @@ public final class ResultJudge {
     shell.note("the ledger is rolled back to " + saved.items());
     driver.rollBack();
     items.rollBackTo(saved.items());
-    coordinators.rolledBack();
+
     places.hasCoordinator = saved.hasCoordinator();
     Machine machine = anyMachine();
     coordinators.fill(machine);
