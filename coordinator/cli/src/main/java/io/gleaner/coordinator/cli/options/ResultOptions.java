@@ -499,7 +499,7 @@ public final class ResultOptions {
               "only the new results are printed. For those of the whole list, use gleaner run --refresh or gleaner results %s."
                   .formatted(state.job()));
     }
-    if (printsOnlyOutput() && jobLog == null) {
+    if (printsOnlyOutput()) {
       kept.deliverOnlyOutput();
     }
 

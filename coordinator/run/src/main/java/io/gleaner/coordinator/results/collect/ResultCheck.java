@@ -84,7 +84,7 @@ public final class ResultCheck {
             lostInLog.stream().anyMatch(log::hasLostOutput),
             log.numbering().toLog(waiting),
             places,
-            excuse(lostInLog, places, waitingHasOutput, waiting.isEmpty()));
+            excuse(lostInLog, places, waitingHasOutput, log.numbering().toLog(waiting)));
     results.setIncomplete(!gap.isEmpty());
     results.place().lacks(lostInLog.cardinality());
     return gap;
@@ -120,13 +120,14 @@ public final class ResultCheck {
   }
 
   private ResultGap.Excuse excuse(
-      BitSet lost, List<ResultPlace> places, boolean waitingHasOutput, boolean noneWaits) {
+      BitSet lost, List<ResultPlace> places, boolean waitingHasOutput, BitSet waiting) {
     ResultLog log = results.log();
     int count = lost.cardinality();
-    if (noneWaits && log.beganWithoutLog() && count <= log.deliveredWithoutLog()) {
+    if (waiting.isEmpty() && log.beganWithoutLog() && count <= log.deliveredWithoutLog()) {
       return ResultGap.Excuse.FIRST_RELEASE;
     }
-    if (!results.deliversOnlyOutput()
+    if (!results.lacksOnlyOutput(lost)
+        || !results.lacksOnlyOutput(waiting)
         || waitingHasOutput
         || lost.stream().anyMatch(log::hasLostOutput)) {
       return ResultGap.Excuse.NONE;

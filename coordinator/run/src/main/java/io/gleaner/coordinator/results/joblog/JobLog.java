@@ -10,6 +10,7 @@ import io.gleaner.ledger.ItemResult;
 import java.math.BigDecimal;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.BitSet;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.function.Function;
@@ -33,6 +34,8 @@ public final class JobLog implements ResultSink {
 
   private static final Pattern LINE = Pattern.compile("[0-9]+\t[^\t]+\t[0-9]+\\.[0-9]{3}\t");
 
+  private static final Pattern SEQ = Pattern.compile("[1-9][0-9]{0,8}");
+
   /** A prefix that no line has. */
   private static final String NOTHING = "\0";
 
@@ -55,6 +58,9 @@ public final class JobLog implements ResultSink {
   private final Set<String> listed = new HashSet<>();
 
   private boolean keepsLines;
+
+  /** The indexes of the items that those lines are for. */
+  private final BitSet listedItems = new BitSet();
 
   /** Opens or creates a job log. Call {@link #goOn} or {@link #keepAll} next. */
   public JobLog(Path file, Function<ItemResult, Bytes> commands, boolean parallelExitValues) {
@@ -95,10 +101,18 @@ public final class JobLog implements ResultSink {
     while (found.next()) {
       String[] columns = new String(found.line(), StandardCharsets.UTF_8).split("\t", -1);
       listed.add(Stream.of(columns).limit(4).collect(Collectors.joining("\t", "", "\t")));
+      if (SEQ.matcher(columns[0]).matches()) {
+        listedItems.set(Integer.parseInt(columns[0]) - 1);
+      }
     }
     lines.truncate(found.offset());
     earlier = null;
     keepsLines = true;
+  }
+
+  /** Returns whether the lines that other collectors have written cover all these items. */
+  public boolean hasKeptLinesFor(BitSet items) {
+    return items.stream().allMatch(listedItems::get);
   }
 
   /**

@@ -69,6 +69,7 @@ public final class Results implements AutoCloseable {
   private @Nullable Path namedFile;
   private @Nullable ResultFolder folder;
   private boolean onlyPrints;
+  private Predicate<BitSet> jobLogHas = items -> true;
 
   private volatile boolean incomplete;
   private Consumer<ItemResult> listener = outcome -> {};
@@ -178,6 +179,7 @@ public final class Results implements AutoCloseable {
    */
   public void listIn(Path file, Function<ItemResult, Bytes> command, boolean parallelExitValues) {
     JobLog list = new JobLog(file, command, parallelExitValues);
+    jobLogHas = list::hasKeptLinesFor;
     Copy copy = new Copy(list, listedFrom);
     copies.add(copy);
     if (log.earlier().wasEverRewritten()) {
@@ -198,6 +200,7 @@ public final class Results implements AutoCloseable {
       boolean parallelExitValues,
       SkippedItems skipped) {
     ContinuedJobLog list = new ContinuedJobLog(file, command, parallelExitValues, skipped);
+    jobLogHas = BitSet::isEmpty;
     copies.add(new Copy(list, 0));
     list.readExistingLines();
   }
@@ -271,14 +274,14 @@ public final class Results implements AutoCloseable {
         new PrintedResults(log, printer, keepOrder, whole ? listedFrom : log.earlier().shown());
   }
 
-  /** Notes that nothing but the standard output of the items is delivered. */
+  /** Notes that nothing but the standard output of the items and a job log is delivered. */
   public void deliverOnlyOutput() {
     onlyPrints = true;
   }
 
-  /** Returns whether a result without a standard output leaves no trace in any destination. */
-  public boolean deliversOnlyOutput() {
-    return onlyPrints;
+  /** Returns whether no destination but standard output lacks these results of the log. */
+  public boolean lacksOnlyOutput(BitSet lost) {
+    return onlyPrints && jobLogHas.test(lost);
   }
 
   /** Sets what is printed along with each output. Call it after {@link #printTo}. */
