@@ -161,7 +161,7 @@ final class StartedJob implements Job, ResultIterator.Source {
       throw owner.withWorkerError(e);
     }
     requireAllResults(run.findGap());
-    run.files().noteShown(run.results().bytes());
+    run.noteShown(/* all= */ true);
   }
 
   /** Throws if some results are missing. */

@@ -83,7 +83,8 @@ public record NamedJobHome(
     @Override
     public OpenJob locate(JobSession session) {
       JobFiles files =
-          EarlierRecord.adopt(session, servers.files(session.uid()).prepare(servers.caller()::say));
+          EarlierRecord.adopt(session, servers.files(session.uid()).takeOver())
+              .prepare(servers.caller()::say);
       boolean afterCrash = !session.opened().created() && LastSeen.read(files.folder()).isEmpty();
       return new OpenJob(servers.job(), session.uid(), servers.endpoints(), files, afterCrash);
     }

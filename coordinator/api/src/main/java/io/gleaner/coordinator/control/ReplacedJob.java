@@ -11,6 +11,7 @@ import io.gleaner.coordinator.lifecycle.notify.EndNotice.EndListener;
 import io.gleaner.coordinator.results.collect.Collector;
 import io.gleaner.coordinator.results.output.Results;
 import io.gleaner.coordinator.results.place.EarlierRecord;
+import io.gleaner.coordinator.results.place.PrintedRecord;
 import io.gleaner.coordinator.revision.RepeatedJob;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.ledger.JobSummary;
@@ -64,7 +65,8 @@ final class ReplacedJob implements AutoCloseable {
       }
       session.lead(servers.files(session.uid()));
       JobFiles files =
-          EarlierRecord.adopt(session, servers.files(session.uid()).prepare(servers.caller()::say));
+          EarlierRecord.adopt(session, servers.files(session.uid()).takeOver())
+              .prepare(servers.caller()::say);
       JobNotes notes = files.notes();
       options
           .workingFolder()
@@ -111,6 +113,9 @@ final class ReplacedJob implements AutoCloseable {
     }
     Comparison.requireResults(options, session, results, resultFile);
     Collector.showNow(session, results);
+    if (!servers.own() && PrintedRecord.coversAllResults(session)) {
+      files.noteShown(results.bytes());
+    }
   }
 
   /**

@@ -28,6 +28,7 @@ import io.gleaner.coordinator.results.collect.ResultCheck;
 import io.gleaner.coordinator.results.collect.ResultGap;
 import io.gleaner.coordinator.results.output.Results;
 import io.gleaner.coordinator.results.place.PlaceRecorder;
+import io.gleaner.coordinator.results.place.PrintedRecord;
 import io.gleaner.coordinator.revision.InputStamper;
 import io.gleaner.coordinator.revision.RepeatedJob;
 import io.gleaner.coordinator.revision.Work;
@@ -296,6 +297,16 @@ public final class JobRun implements AutoCloseable {
       throw e;
     }
     return work(owner, workers);
+  }
+
+  /**
+   * Records that this run has reached its end and printed the results, which an update then skips.
+   */
+  public void noteShown(boolean all) {
+    files().noteShown(results().bytes());
+    if (all && !pipeline.ownsServers() && !results().isIncomplete()) {
+      PrintedRecord.store(session());
+    }
   }
 
   /** Closes the input and the results, which completes the files that results are written to. */

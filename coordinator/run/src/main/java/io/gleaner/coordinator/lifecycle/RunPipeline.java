@@ -94,6 +94,10 @@ final class RunPipeline {
     return job;
   }
 
+  boolean ownsServers() {
+    return ownsServers;
+  }
+
   boolean isStopped() {
     return stop.requested();
   }

@@ -405,7 +405,11 @@ public final class ResultLog implements ResultSink {
   }
 
   private synchronized void append(ItemResult given) {
-    ItemResult outcome = given.moved(Math.max(0, next - given.number()), 0);
+    // A result of an earlier list has its number already, and must not use up one of this list.
+    ItemResult outcome =
+        earlier.numbering().isInLedger(given.index())
+            ? given.moved(Math.max(0, next - given.number()), 0)
+            : given;
     AppendChannel out = files.writer();
     long offset = out.length();
     encoder.append(outcome, out);

@@ -93,7 +93,7 @@ final class ForegroundRun extends Foreground {
         before.ended() ? endedBefore(before, work) : verdict(before, end.job(), began, work);
     ExitCode code = unlessUnread(verdict, end.shown());
     if (code == ExitCode.COMPLETE || code == ExitCode.JOB_FAILED) {
-      files.noteShown(run.results().bytes());
+      run.noteShown(end.shown());
     }
     return end(code, end.shown(), again);
   }

@@ -27,6 +27,7 @@ import java.io.StringWriter;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -122,6 +123,26 @@ class ResultPlacesIT {
 
     assertThat(folder.resolve("each/2/stdout")).hasContent("2");
     assertThat(folder.resolve("log")).content().hasLineCount(3);
+  }
+
+  @Test
+  void updatesFromTwoStateFoldersPrintEachResultOnceAndNumberThemInOrder() throws IOException {
+    List<String> words =
+        new ArrayList<>(List.of("run", "--job=j", "--update", "--", "echo", ":::"));
+    for (int night = 1; night <= 4; night++) {
+      words.add("item" + night);
+
+      Outcome update = on(night % 2 == 0 ? "b" : "a", words.toArray(String[]::new));
+
+      assertThat(update.code).as(update.err).isZero();
+      assertThat(update.out).isEqualTo("item" + night + "\n");
+      assertThat(update.err).doesNotContain("set aside");
+    }
+    hide("a");
+    assertThat(on("b", "results", "j", "--results", path("all.csv")).code).isZero();
+    assertThat(Files.readAllLines(folder.resolve("all.csv")).stream().skip(1))
+        .map(row -> row.split(",", 2)[0])
+        .containsExactly("1", "2", "3", "4");
   }
 
   @Test

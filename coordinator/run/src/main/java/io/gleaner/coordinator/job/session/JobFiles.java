@@ -581,7 +581,7 @@ public record JobFiles(StateFolder folder, String uid, OptionalLong deliveredBef
   }
 
   /** The uid comes from the ledger, which other programs can write to, so it is made safe. */
-  private JobEntries entries() {
+  JobEntries entries() {
     return new JobEntries(folder, UNSAFE.matcher(uid).replaceAll("_"));
   }
 }

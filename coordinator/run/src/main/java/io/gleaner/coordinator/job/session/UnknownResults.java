@@ -11,6 +11,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -32,7 +33,7 @@ public record UnknownResults(StateFolder folder) {
     for (JobEntries other : withResults(folder)) {
       if (!other.equals(own)) {
         JobEntries kept = new JobEntries(aside().create(), other.uid());
-        move(other, kept);
+        move(other, kept, entry -> true);
         Path log = kept.file(StateEntry.RESULTS);
         notices.accept(
             "the ledger does not know the stored results of an earlier job %s, which may have run on other servers. They are set aside in %s (%s), and are used again when a command finds their ledger. gleaner delete %1$s removes them too."
@@ -49,7 +50,7 @@ public record UnknownResults(StateFolder folder) {
     JobEntries kept = new JobEntries(aside(), own.uid());
     // A log in the folder is newer, and is in use.
     if (own.file(StateEntry.RESULTS).toFile().length() == 0) {
-      move(kept, own);
+      move(kept, own, entry -> true);
     }
     if (aside().names().isEmpty()) {
       folder.delete(StateEntry.SET_ASIDE.fileName());
@@ -57,8 +58,8 @@ public record UnknownResults(StateFolder folder) {
   }
 
   /** The log moves last, so that the next process completes the move if this one is killed. */
-  private static void move(JobEntries from, JobEntries to) {
-    from.moveTo(to, entry -> entry != StateEntry.RESULTS);
+  static void move(JobEntries from, JobEntries to, Predicate<StateEntry> selected) {
+    from.moveTo(to, entry -> entry != StateEntry.RESULTS && selected.test(entry));
     from.moveTo(to, StateEntry.RESULTS::equals);
     AppendChannel.syncFolder(to.folder().path());
   }

@@ -2,6 +2,7 @@ package io.gleaner.coordinator.results.place;
 
 import io.gleaner.coordinator.job.session.JobFiles;
 import io.gleaner.coordinator.job.session.JobSession;
+import io.gleaner.coordinator.job.session.UpdateElsewhere;
 import io.gleaner.coordinator.store.EarlierResults;
 import io.gleaner.item.Bytes;
 import java.util.Optional;
@@ -21,12 +22,15 @@ public final class EarlierRecord {
         session.calls().streams(it -> it.append(STREAM, 0, Bytes.EMPTY, note, Integer.MAX_VALUE));
   }
 
-  /** Gives the record to a state folder that has no log of the Job yet, and returns the files. */
+  /**
+   * Gives the record to a state folder that has no log of the Job yet, and returns the files. Call
+   * it before {@link JobFiles#prepare}, which would set the log of an earlier version aside.
+   */
   public static JobFiles adopt(JobSession session, JobFiles files) {
     if (!files.hasLog() && files.earlier().uid().equals(session.uid())) {
       String[] note = session.calls().streams(it -> it.drop(STREAM, 0)).note().split(" ", 2);
       if (note.length == 2 && note[0].equals(session.uid())) {
-        parse(note[1]).ifPresent(files::keepEarlier);
+        parse(note[1]).ifPresent(earlier -> new UpdateElsewhere(files, earlier).join());
       }
     }
     return files;

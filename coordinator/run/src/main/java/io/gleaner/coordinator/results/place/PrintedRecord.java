@@ -1,0 +1,29 @@
+package io.gleaner.coordinator.results.place;
+
+import io.gleaner.coordinator.job.session.JobSession;
+import io.gleaner.item.Bytes;
+import io.gleaner.ledger.JobSummary;
+
+/**
+ * The ledger's record of how many results the last finished run has printed. With it, an update
+ * from another state folder does not print them again.
+ */
+public final class PrintedRecord {
+  private static final String STREAM = "run/printed";
+
+  private PrintedRecord() {}
+
+  /** Records that all results that have left the ledger were printed. */
+  public static void store(JobSession session) {
+    String note = session.uid() + " " + session.summary().resultsFrom();
+    var unused =
+        session.calls().streams(it -> it.append(STREAM, 0, Bytes.EMPTY, note, Integer.MAX_VALUE));
+  }
+
+  /** Returns whether a run has finished, and the Job has gained no result since. */
+  public static boolean coversAllResults(JobSession session) {
+    JobSummary job = session.summary();
+    String note = session.calls().streams(it -> it.drop(STREAM, 0)).note();
+    return note.equals(session.uid() + " " + (job.resultsFrom() + job.waitingResults()));
+  }
+}
