@@ -40,6 +40,17 @@ public final class LedgerReader {
     }
   }
 
+  /** Returns whether no result of the Job waits for a collector. */
+  public static boolean isAllCollected(int port, String secret, String job) {
+    try (RespClient redis = new RespClient(port, secret)) {
+      List<String> counts =
+          redis.ask("HMGET", "gleaner:{" + job + "}:job", "resultsFrom", "resultsAdded");
+      return Math.max(0, number(counts.get(0))) >= number(counts.get(1));
+    } catch (IOException e) {
+      throw new UncheckedIOException("the ledger of " + job + " cannot be read", e);
+    }
+  }
+
   /** Returns the positions of the set bits. Redis counts from the highest bit of the first byte. */
   static Set<Integer> bits(String bitmap) {
     Set<Integer> set = new HashSet<>();

@@ -26,7 +26,9 @@ final class RespClient implements AutoCloseable {
     socket.setSoTimeout(MILLIS);
     socket.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), port), MILLIS);
     in = new DataInputStream(new BufferedInputStream(socket.getInputStream()));
-    ask("AUTH", secret);
+    if (!secret.isEmpty()) {
+      ask("AUTH", secret);
+    }
   }
 
   /**

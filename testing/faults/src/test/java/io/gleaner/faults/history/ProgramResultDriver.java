@@ -2,8 +2,7 @@ package io.gleaner.faults.history;
 
 import io.gleaner.coordinator.history.results.ResultDriver;
 import io.gleaner.coordinator.history.results.Setup;
-import io.gleaner.ledger.redis.RedisLedger;
-import io.gleaner.ledger.redis.RedisLedgers;
+import io.gleaner.faults.evidence.LedgerReader;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
@@ -51,9 +50,7 @@ final class ProgramResultDriver implements ResultDriver, AutoCloseable {
   }
 
   private boolean isAllCollected() {
-    try (RedisLedger ledger = RedisLedgers.connect(URI.create(redis.uri()), job, "test")) {
-      return ledger.summary().filter(it -> it.total() >= 0 && it.waitingResults() == 0).isPresent();
-    }
+    return LedgerReader.isAllCollected(URI.create(redis.uri()).getPort(), "", job);
   }
 
   @Override
