@@ -369,7 +369,7 @@ public final class Results implements AutoCloseable {
    * the offset at which to continue.
    */
   public long addFrom(ResultLog other, long from) {
-    long before = log.next();
+    AtomicBoolean added = new AtomicBoolean();
     long end =
         other.read(
             from,
@@ -377,9 +377,10 @@ public final class Results implements AutoCloseable {
               ItemResult result = entry.outcome();
               if (log.lacks(result) && !ResultOutput.isLost(result) && beginAdding()) {
                 log.accept(result);
+                added.set(true);
               }
             });
-    if (log.next() > before) {
+    if (added.get()) {
       log.sync();
     }
     return end;
