@@ -86,6 +86,8 @@ final class InProcessCommand implements ResultDriver.Command {
   }
 
   private Outcome outcome() {
+    // The ledger's clock stands still, so a lead that the command has left would never expire.
+    connector.expireLeadership();
     return new Outcome(Background.result(exitCode), out.toString(UTF_8), err.toString(UTF_8));
   }
 
@@ -94,7 +96,6 @@ final class InProcessCommand implements ResultDriver.Command {
   public Outcome kill(boolean abruptly) {
     connector.kill();
     Waiting.until("a killed command has exited", exitCode::isDone);
-    connector.expireLeadership();
     return outcome();
   }
 }

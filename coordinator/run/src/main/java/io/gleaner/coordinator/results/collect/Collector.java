@@ -155,10 +155,18 @@ public final class Collector {
   private void catchUp() {
     // Bring up to date any output file that has fewer results than the log.
     results.sync();
+    collectAllWaiting();
+    if (results.hasFailures()) {
+      notePutBack(session, results);
+      // An item that has just ended again is not put back, so its old failure must be superseded.
+      collectAllWaiting();
+    }
+  }
+
+  private void collectAllWaiting() {
     while (collectOnce()) {
       // Repeat until no result is waiting.
     }
-    notePutBack(session, results);
   }
 
   /** Marks the logged failures whose items have since been put back for a retry. */
