@@ -40,12 +40,13 @@ public final class LedgerReader {
     }
   }
 
-  /** Returns whether no result of the Job waits for a collector. */
+  /** Returns whether the Job is sealed, and none of its results waits for a collector. */
   public static boolean isAllCollected(int port, String secret, String job) {
     try (RespClient redis = new RespClient(port, secret)) {
       List<String> counts =
-          redis.ask("HMGET", "gleaner:{" + job + "}:job", "resultsFrom", "resultsAdded");
-      return Math.max(0, number(counts.get(0))) >= number(counts.get(1));
+          redis.ask("HMGET", "gleaner:{" + job + "}:job", "total", "resultsFrom", "resultsAdded");
+      return number(counts.get(0)) >= 0
+          && Math.max(0, number(counts.get(1))) >= number(counts.get(2));
     } catch (IOException e) {
       throw new UncheckedIOException("the ledger of " + job + " cannot be read", e);
     }
