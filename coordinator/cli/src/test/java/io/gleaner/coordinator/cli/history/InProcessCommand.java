@@ -86,7 +86,9 @@ final class InProcessCommand implements ResultDriver.Command {
   }
 
   private Outcome outcome() {
-    // The ledger's clock stands still, so a lead that the command has left would never expire.
+    // A process would end its threads here. They could take a lead that never expires, because the
+    // ledger's clock stands still.
+    connector.kill();
     connector.expireLeadership();
     return new Outcome(Background.result(exitCode), out.toString(UTF_8), err.toString(UTF_8));
   }

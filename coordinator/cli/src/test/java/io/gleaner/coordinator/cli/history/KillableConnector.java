@@ -70,6 +70,9 @@ final class KillableConnector implements ServerConnector {
                 && !reply.isCompletedExceptionally()
                 && reply.join() instanceof LedgerReply.Leading lead) {
               endLeadership = () -> stepDown(ledger, lead.token());
+              if (killed) {
+                expireLeadership();
+              }
             }
             return answer;
           } catch (InvocationTargetException e) {
