@@ -64,6 +64,8 @@ services:
     volumes:
       - gleaner-secrets:/run/secrets:ro
       - "${FOLDER:-.}:/work"
+    # What /dev/shm holds counts towards the memory limit. Its default of 64 MB is too small for PyTorch's loaders.
+    shm_size: "${WORKER_MEMORY:-512M}"
     deploy:
       replicas: ${PARALLELISM:-4}
       resources: {limits: {memory: "${WORKER_MEMORY:-512M}", pids: 256}}
@@ -73,7 +75,8 @@ services:
     stop_grace_period: 45s
 
   rabbitmq:
-    image: ${RABBITMQ_IMAGE:-rabbitmq:4-management}
+    # The minor version is pinned, because RabbitMQ cannot skip one when it opens an existing volume.
+    image: ${RABBITMQ_IMAGE:-rabbitmq:4.3-management}
     user: rabbitmq
     cap_drop: [ALL]
     security_opt: [no-new-privileges:true]
@@ -121,7 +124,7 @@ services:
 
   # Makes passwords and certificates at the first start, each server's and the clients' in a volume of their own. Then there is nothing to do.
   secrets:
-    image: ${RABBITMQ_IMAGE:-rabbitmq:4-management}
+    image: ${RABBITMQ_IMAGE:-rabbitmq:4.3-management}
     user: root
     read_only: true
     tmpfs: /tmp

@@ -1,5 +1,5 @@
-# kubectl apply -k k8s-manifests: everything in one namespace, RabbitMQ and Redis included. The passwords come first:
-# see docs/guides/kubernetes.md.
+# The servers and a sample Job in one piece, for overlays that are based on this folder. Deleting it deletes the namespace.
+# For new work, use install and job: see docs/guides/kubernetes.md.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 resources:

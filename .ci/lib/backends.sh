@@ -70,6 +70,15 @@ start_engines() {
   require software
 }
 
+# The bucket example needs rclone. Without micromamba, its test is skipped.
+use_rclone() {
+  local folder=$PWD/.gleaner/rclone
+  command -v micromamba >/dev/null || return 0
+  [[ -x $folder/bin/rclone ]] || micromamba create -qy -p "$folder" -c conda-forge rclone
+  export GLEANER_TEST_RCLONE=$folder/bin/rclone
+  require rclone
+}
+
 start_kubernetes() {
   require kubernetes
   [[ -z ${KUBECONFIG:-} ]] || return 0

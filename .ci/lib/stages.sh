@@ -141,6 +141,7 @@ stage_compose() {
 
 stage_kubernetes() {
   use_docker
+  use_rclone
   start_kubernetes
   check junit_tagged
 }

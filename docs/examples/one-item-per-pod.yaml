@@ -1,10 +1,13 @@
-# One item per pod: every worker runs one item and is one of the completions. Fill the Job first:
-#   seq 8 | gleaner fill --job squares
-# completions here and --completions there are the number of items (19 items, 8 completions: the workers exit with 2).
+# One item per pod: every worker runs one item and is one of the completions. Both counts below must be the number of items.
+#
+#   seq 8 | k8s-manifests/run-in-cluster gleaner fill --job doubles
+#   kubectl apply -f docs/examples/one-item-per-pod.yaml
+#   k8s-manifests/run-in-cluster gleaner results doubles --follow --keep-order
 apiVersion: batch/v1
 kind: Job
 metadata:
-  name: squares
+  name: doubles
+  namespace: gleaner
 spec:
   completions: 8
   parallelism: 2
@@ -15,13 +18,22 @@ spec:
     - action: Ignore
       onExitCodes: {operator: In, values: [75]}
   template:
+    metadata:
+      # The installation's network policies let pods with these labels reach the servers.
+      labels: {app.kubernetes.io/part-of: gleaner, app.kubernetes.io/component: worker}
     spec:
       restartPolicy: Never
+      securityContext: {runAsNonRoot: true, seccompProfile: {type: RuntimeDefault}}
       containers:
       - name: worker
-        image: gleaner
+        image: gleaner-worker:0.4.0
+        args: [--job, doubles, --max-items, "1", --completions, "8", --, expr, "{}", "*", "2"]
         env:
-        - {name: GLEANER_BROKER_FILE, value: /etc/gleaner/broker}   # amqp://user:password@host:5672
-        - {name: GLEANER_LEDGER_FILE, value: /etc/gleaner/ledger}   # redis://:password@host:6379
-        command: [gleaner, worker, --job, squares, --max-items, "1", --completions, "8", --,
-                  sh, -c, 'echo $(($1 * $1))', sh, "{}"]
+        - {name: GLEANER_BROKER_FILE, value: /etc/gleaner/broker}
+        - {name: GLEANER_LEDGER_FILE, value: /etc/gleaner/ledger}
+        securityContext: {allowPrivilegeEscalation: false, capabilities: {drop: [ALL]}}
+        volumeMounts:
+        - {name: servers, mountPath: /etc/gleaner, readOnly: true}
+      volumes:
+      - name: servers
+        secret: {secretName: gleaner-servers}

@@ -34,6 +34,9 @@ spec:
         prometheus.io/scrape: "true"
         prometheus.io/port: "9464"
         kubectl.kubernetes.io/default-container: coordinator
+        # Autoscalers would otherwise evict this pod from a node whose pods request little.
+        karpenter.sh/do-not-disrupt: "true"
+        cluster-autoscaler.kubernetes.io/safe-to-evict: "false"
     spec:
       restartPolicy: Never
       serviceAccountName: gleaner-coordinator
@@ -53,6 +56,8 @@ spec:
       - name: coordinator
         image: gleaner-coordinator
         imagePullPolicy: IfNotPresent
+        # The files that workers send are saved below this folder.
+        workingDir: /results
         # The ledger's own deadline comes before Kubernetes': it ends the Job with a reason and with its results. Without
         # --on=kubernetes nobody would notice that the cluster starts no workers any more.
         args:

@@ -1,5 +1,5 @@
-# Workers, coordinator and reader answer Prometheus alone, wherever it is in the cluster, and speak to name servers, RabbitMQ and Redis only. What the handler needs besides is
-# for you to add.
+# Workers, coordinators and readers accept connections only for their metrics, and reach only name servers, RabbitMQ and Redis.
+# components/egress lets them reach other services.
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:
@@ -23,11 +23,16 @@ spec:
   - ports:
     - {protocol: UDP, port: 53}
     - {protocol: TCP, port: 53}
+    # OpenShift's name servers listen on this port.
+    - {protocol: UDP, port: 5353}
+    - {protocol: TCP, port: 5353}
   - ports:
     - {protocol: TCP, port: 5671}
     - {protocol: TCP, port: 5672}
     - {protocol: TCP, port: 6379}
     - {protocol: TCP, port: 6380}
+    # Redis Sentinel.
+    - {protocol: TCP, port: 26379}
 ---
 # The coordinator speaks to the API server too.
 apiVersion: networking.k8s.io/v1

@@ -15,3 +15,8 @@ patches:
     - {op: remove, path: /spec/jobTemplate/spec/template/spec/securityContext/runAsUser}
     - {op: remove, path: /spec/jobTemplate/spec/template/spec/securityContext/runAsGroup}
     - {op: remove, path: /spec/jobTemplate/spec/template/spec/securityContext/fsGroup}
+- target: {kind: PodTemplate}
+  patch: |-
+    - {op: remove, path: /template/spec/securityContext/runAsUser}
+    - {op: remove, path: /template/spec/securityContext/runAsGroup}
+    - {op: remove, path: /template/spec/securityContext/fsGroup}

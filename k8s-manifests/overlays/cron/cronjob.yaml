@@ -40,6 +40,9 @@ spec:
           annotations:
             prometheus.io/scrape: "true"
             prometheus.io/port: "9464"
+            # Autoscalers would otherwise evict this pod from a node whose pods request little.
+            karpenter.sh/do-not-disrupt: "true"
+            cluster-autoscaler.kubernetes.io/safe-to-evict: "false"
         spec:
           restartPolicy: Never
           serviceAccountName: gleaner-coordinator
@@ -58,6 +61,8 @@ spec:
           - name: run
             image: gleaner-coordinator
             imagePullPolicy: IfNotPresent
+            # The files that workers send are saved below this folder.
+            workingDir: /results
             # Each night has a name of its own, from its Job: gleaner-nightly-29401560. The Job of its workers needs another one.
             args:
             - run

@@ -6,6 +6,7 @@ namespace: gleaner
 resources:
 - ../existing
 - cronjob.yaml
+- launcher.yaml
 labels:
 - pairs:
     app.kubernetes.io/name: gleaner
@@ -20,7 +21,6 @@ configMapGenerator:
   - worker-image=gleaner-worker:0.4.0
   - parallelism=4
 patches:
-- path: launcher.yaml
 - patch: |-
     {apiVersion: batch/v1, kind: Job, metadata: {name: gleaner-coordinator, namespace: gleaner}, $patch: delete}
 - patch: |-

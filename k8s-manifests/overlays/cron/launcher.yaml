@@ -1,9 +1,9 @@
 # What `gleaner run --on kubernetes` may do, in this namespace and no other: the first four rules of ../../launcher-rbac.yaml.
+# This is a Role of its own, because the other overlays replace the Role gleaner-coordinator.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
 metadata:
-  name: gleaner-coordinator
-  namespace: gleaner
+  name: gleaner-cron
 rules:
 - apiGroups: [batch]
   resources: [jobs]
@@ -23,3 +23,16 @@ rules:
 - apiGroups: [""]
   resources: [limitranges, resourcequotas]
   verbs: [list]
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: RoleBinding
+metadata:
+  name: gleaner-cron
+roleRef:
+  apiGroup: rbac.authorization.k8s.io
+  kind: Role
+  name: gleaner-cron
+subjects:
+- kind: ServiceAccount
+  name: gleaner-coordinator
+  namespace: gleaner

@@ -4,5 +4,5 @@ apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 resources:
 - ../existing
-patches:
-- path: worker.yaml
+components:
+- ../../components/kueue

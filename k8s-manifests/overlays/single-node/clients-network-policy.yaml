@@ -8,6 +8,9 @@ spec:
   - ports:
     - {protocol: UDP, port: 53}
     - {protocol: TCP, port: 53}
+    # OpenShift's name servers listen on this port.
+    - {protocol: UDP, port: 5353}
+    - {protocol: TCP, port: 5353}
   - to:
     - podSelector:
         matchLabels:

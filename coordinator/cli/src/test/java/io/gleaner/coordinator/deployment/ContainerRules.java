@@ -19,13 +19,15 @@ final class ContainerRules {
               "the root file system is read-only",
               (p, c) -> c.at("/securityContext/readOnlyRootFilesystem").asBoolean()),
           containers(
-              "Gleaner's programs can write to /tmp", (p, c) -> !p.isGleaner() || scratch(p, c)),
+              "Gleaner's programs can write to /tmp",
+              (p, c) -> !runsGleaner(p, c) || scratch(p, c)),
           containers(
               "an image has a tag, and not latest",
               (p, c) -> PINNED.matcher(c.path("image").asText()).matches()),
           containers("room is asked for and limited", (p, c) -> sized(c.path("resources"))),
           containers(
-              "a worker's reason is in its pod's status", (p, c) -> !p.isWorker() || tells(c)),
+              "a worker's reason is in its pod's status",
+              (p, c) -> !p.isWorker() || !runsGleaner(p, c) || tells(c)),
           containers(
               "an error is in the pod's status",
               (p, c) ->
@@ -36,19 +38,20 @@ final class ContainerRules {
           containers(
               "servers that start late are waited for",
               (p, c) ->
-                  !p.isGleaner()
+                  !runsGleaner(p, c)
                       || Manifests.texts(c.path("args")).stream()
                           .anyMatch(word -> word.startsWith("--await-servers="))),
           containers(
               "the addresses of servers come from files",
               (p, c) ->
-                  !p.isGleaner()
+                  !runsGleaner(p, c)
                       || (value(c, "GLEANER_BROKER_FILE").startsWith("/run/secrets/")
                           && value(c, "GLEANER_LEDGER_FILE").startsWith("/run/secrets/"))),
           containers(
-              "the Job's name comes from the pod's label",
+              "the Job's name comes from the pod's label, or from the Job's values",
               (p, c) ->
-                  !p.isGleaner()
+                  !runsGleaner(p, c)
+                      || c.at("/command/1").asText().startsWith("/job/")
                       || (c.path("args").toString().contains("$(JOB)")
                           && c.path("env").toString().contains("metadata.labels["))));
 
@@ -64,6 +67,11 @@ final class ContainerRules {
                         pod.containers().stream()
                             .filter(container -> !kept.test(pod, container))
                             .map(c -> pod.owner() + " " + c.path("name").asText())));
+  }
+
+  /** Init containers only prepare a pod. */
+  private static boolean runsGleaner(Part pod, JsonNode container) {
+    return pod.isGleaner() && container.equals(pod.node().at("/spec/containers/0"));
   }
 
   private static boolean confined(JsonNode container) {

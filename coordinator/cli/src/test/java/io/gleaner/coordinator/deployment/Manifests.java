@@ -48,7 +48,7 @@ record Manifests(List<ObjectNode> objects) {
   List<Part> podTemplates() {
     List<Part> all = new ArrayList<>();
     jobs().forEach(job -> all.add(new Part(job.owner(), (ObjectNode) job.node().at("/template"))));
-    all.addAll(parts("StatefulSet", "/spec/template", "Pod", ""));
+    all.addAll(parts("StatefulSet", "/spec/template", "PodTemplate", "/template"));
     return all;
   }
 

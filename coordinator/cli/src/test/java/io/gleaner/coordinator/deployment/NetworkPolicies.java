@@ -41,7 +41,7 @@ final class NetworkPolicies {
     return true;
   }
 
-  private static boolean selects(JsonNode selector, JsonNode labels) {
+  static boolean selects(JsonNode selector, JsonNode labels) {
     for (JsonNode expression : selector.path("matchExpressions")) {
       String value = labels.path(expression.path("key").asText()).asText();
       if (!expression.path("operator").asText().equals("In")

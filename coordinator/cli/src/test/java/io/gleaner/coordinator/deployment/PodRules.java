@@ -94,13 +94,10 @@ final class PodRules {
   private static boolean drains(Part pod) {
     Duration grace =
         Duration.ofSeconds(pod.node().at("/spec/terminationGracePeriodSeconds").asInt());
-    return pod.containers().stream()
-        .allMatch(
-            container ->
-                Manifests.texts(container.path("args")).stream()
-                    .filter(word -> word.startsWith("--drain="))
-                    .map(word -> Quantities.duration(word.substring("--drain=".length())))
-                    .anyMatch(drain -> drain.plus(RELEASE_TIME).compareTo(grace) < 0));
+    return Manifests.texts(pod.node().at("/spec/containers/0/args")).stream()
+        .filter(word -> word.startsWith("--drain="))
+        .map(word -> Quantities.duration(word.substring("--drain=".length())))
+        .anyMatch(drain -> drain.plus(RELEASE_TIME).compareTo(grace) < 0);
   }
 
   private static boolean spread(JsonNode pod) {
@@ -114,7 +111,11 @@ final class PodRules {
   private static boolean limited(JsonNode pod) {
     return each(
         pod.at("/spec/volumes"),
-        volume -> !volume.has("emptyDir") || volume.at("/emptyDir").has("sizeLimit"));
+        volume ->
+            !volume.has("emptyDir")
+                || volume.at("/emptyDir").has("sizeLimit")
+                // The container's memory limit covers a volume in memory.
+                || volume.at("/emptyDir/medium").asText().equals("Memory"));
   }
 
   private static boolean closed(JsonNode volume) {

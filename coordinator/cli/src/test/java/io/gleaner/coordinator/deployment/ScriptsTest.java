@@ -23,7 +23,13 @@ class ScriptsTest {
 
   @ParameterizedTest
   @ValueSource(
-      strings = {"compose/make-secrets", "k8s-manifests/new-secrets", "packaging/images/build"})
+      strings = {
+        "compose/make-secrets",
+        "k8s-manifests/new-secrets",
+        "k8s-manifests/fetch",
+        "k8s-manifests/run-in-cluster",
+        "packaging/images/build"
+      })
   void helpIsPrintedAndNothingIsMade(String script) throws Exception {
     for (String word : List.of("--help", "-h")) {
       Ended ended = run(script, word);

@@ -161,8 +161,10 @@ class ComposeE2E {
       assertThat(folder.resolve("out/item-0.txt")).hasContent("1180591620717411303424");
       assertThat(
               project.docker(
-                  "inspect", "--format={{.HostConfig.Memory}}", project.container("worker", 1)))
-          .contains(String.valueOf(1 << 30));
+                  "inspect",
+                  "--format={{.HostConfig.Memory}} {{.HostConfig.ShmSize}}",
+                  project.container("worker", 1)))
+          .contains((1 << 30) + " " + (1 << 30));
     }
   }
 

@@ -26,7 +26,7 @@ record Example(String where, String line) {
       Map.of(
           Pattern.compile("\\bdocker |^packaging/images/build|^compose/|^exit "),
           "containers: ComposeE2E",
-          Pattern.compile("\\bkubectl |--on kubernetes| cached$"),
+          Pattern.compile("\\bkubectl |^k8s-manifests/|--on kubernetes| cached$"),
           "a cluster: PagesE2E, LauncherE2E",
           Pattern.compile(" --container "),
           "a container engine: ContainerContractE2E",

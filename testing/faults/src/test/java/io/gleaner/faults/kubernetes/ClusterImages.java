@@ -31,7 +31,7 @@ public final class ClusterImages {
     return command.isEmpty() ? "true" : command;
   }
 
-  private static void load(List<String> images) {
+  static void load(List<String> images) {
     List<String> command = new ArrayList<>(List.of("sh", "-c", loadCommand() + " \"$@\"", "sh"));
     command.addAll(images);
     Programs.run("", command).orThrow();

@@ -58,8 +58,8 @@ class PagesE2E {
         """
             .formatted(ClusterImages.tag(), ClusterImages.loadCommand());
     String install = page.block("new-secrets").replace("packaging/images/build --tag", "images");
-    paste("images() {\n" + images + "}\n" + install + page.block("reader.yaml"));
-    assertThat(Files.readAllLines(folder.resolve("results.jsonl"))).hasSize(500);
+    paste("images() {\n" + images + "}\n" + install + page.block("examples/factor"));
+    assertThat(Files.readAllLines(folder.resolve("factors/results.jsonl"))).hasSize(100);
     assertThat(paste(page.block("custom-columns"))).contains("The Job is complete.");
   }
 
@@ -73,11 +73,25 @@ class PagesE2E {
   }
 
   private void ownOverlay(Page page) throws IOException {
-    Path overlay = Files.createDirectory(folder.resolve("thumbs"));
-    Files.writeString(overlay.resolve("kustomization.yaml"), page.block("# thumbs/kustomization"));
+    Page production = Page.read("guides/production.md");
+    String deadline = production.block("activeDeadlineSeconds").replace("patches:\n", "");
+    writeOverlay(
+        "thumbs", page.block("# thumbs/kustomization") + page.block("thumbs-worker") + deadline);
+    paste(page.block("apply -k thumbs") + page.block("dead-letters"));
+    assertGreetsEveryName("fetched/results.jsonl");
+    assertThat(folder.resolve("fetched/out/ada.txt")).hasContent("hello ada");
+    assertThat(paste(production.block("gleaner delete thumbs"))).contains("factor", "thumbs");
+
+    writeOverlay("gleaner", page.block("# gleaner/kustomization"));
+    writeOverlay("reports", page.block("# reports/kustomization"));
+    paste(page.block("apply -k gleaner") + page.block("apply -k reports"));
+    assertGreetsEveryName("last-night/results.jsonl");
+  }
+
+  private void writeOverlay(String name, String text) throws IOException {
+    Path overlay = Files.createDirectory(folder.resolve(name));
+    Files.writeString(overlay.resolve("kustomization.yaml"), text);
     Files.write(overlay.resolve("names.txt"), NAMES);
-    paste(page.block("apply -k thumbs") + page.block("reader.yaml").replace("sample", "thumbs-2"));
-    assertGreetsEveryName("results.jsonl");
   }
 
   private void fromThisMachine(Page guide, Page reference) throws IOException {

@@ -47,6 +47,35 @@ rules:
   resources:
   - jobs
   verbs:
+  - list
+- apiGroups:
+  - ""
+  resources:
+  - pods
+  - events
+  verbs:
+  - list
+- apiGroups:
+  - ""
+  resources:
+  - pods
+  verbs:
+  - watch
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: Role
+metadata:
+  labels:
+    app.kubernetes.io/name: gleaner
+    app.kubernetes.io/part-of: gleaner
+  name: gleaner-cron
+  namespace: gleaner
+rules:
+- apiGroups:
+  - batch
+  resources:
+  - jobs
+  verbs:
   - get
   - list
   - create
@@ -93,6 +122,23 @@ roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: Role
   name: gleaner-coordinator
+subjects:
+- kind: ServiceAccount
+  name: gleaner-coordinator
+  namespace: gleaner
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: RoleBinding
+metadata:
+  labels:
+    app.kubernetes.io/name: gleaner
+    app.kubernetes.io/part-of: gleaner
+  name: gleaner-cron
+  namespace: gleaner
+roleRef:
+  apiGroup: rbac.authorization.k8s.io
+  kind: Role
+  name: gleaner-cron
 subjects:
 - kind: ServiceAccount
   name: gleaner-coordinator
@@ -679,6 +725,8 @@ spec:
       template:
         metadata:
           annotations:
+            cluster-autoscaler.kubernetes.io/safe-to-evict: "false"
+            karpenter.sh/do-not-disrupt: "true"
             prometheus.io/port: "9464"
             prometheus.io/scrape: "true"
           labels:
@@ -758,6 +806,7 @@ spec:
               readOnly: true
             - mountPath: /tmp
               name: tmp
+            workingDir: /results
           enableServiceLinks: false
           restartPolicy: Never
           securityContext:
@@ -806,6 +855,10 @@ spec:
       protocol: UDP
     - port: 53
       protocol: TCP
+    - port: 5353
+      protocol: UDP
+    - port: 5353
+      protocol: TCP
   - ports:
     - port: 5671
       protocol: TCP
@@ -814,6 +867,8 @@ spec:
     - port: 6379
       protocol: TCP
     - port: 6380
+      protocol: TCP
+    - port: 26379
       protocol: TCP
   ingress:
   - from:

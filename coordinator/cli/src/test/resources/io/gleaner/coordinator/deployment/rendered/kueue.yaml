@@ -642,6 +642,8 @@ spec:
   template:
     metadata:
       annotations:
+        cluster-autoscaler.kubernetes.io/safe-to-evict: "false"
+        karpenter.sh/do-not-disrupt: "true"
         kubectl.kubernetes.io/default-container: coordinator
         prometheus.io/port: "9464"
         prometheus.io/scrape: "true"
@@ -705,6 +707,7 @@ spec:
           readOnly: true
         - mountPath: /tmp
           name: tmp
+        workingDir: /results
       enableServiceLinks: false
       restartPolicy: Never
       securityContext:
@@ -886,6 +889,10 @@ spec:
       protocol: UDP
     - port: 53
       protocol: TCP
+    - port: 5353
+      protocol: UDP
+    - port: 5353
+      protocol: TCP
   - ports:
     - port: 5671
       protocol: TCP
@@ -894,6 +901,8 @@ spec:
     - port: 6379
       protocol: TCP
     - port: 6380
+      protocol: TCP
+    - port: 26379
       protocol: TCP
   ingress:
   - from:

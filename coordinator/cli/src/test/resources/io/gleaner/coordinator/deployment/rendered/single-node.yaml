@@ -911,6 +911,8 @@ spec:
   template:
     metadata:
       annotations:
+        cluster-autoscaler.kubernetes.io/safe-to-evict: "false"
+        karpenter.sh/do-not-disrupt: "true"
         kubectl.kubernetes.io/default-container: coordinator
         prometheus.io/port: "9464"
         prometheus.io/scrape: "true"
@@ -974,6 +976,7 @@ spec:
           readOnly: true
         - mountPath: /tmp
           name: tmp
+        workingDir: /results
       enableServiceLinks: false
       restartPolicy: Never
       securityContext:
@@ -1150,6 +1153,10 @@ spec:
     - port: 53
       protocol: UDP
     - port: 53
+      protocol: TCP
+    - port: 5353
+      protocol: UDP
+    - port: 5353
       protocol: TCP
   - ports:
     - port: 5672

@@ -21,6 +21,8 @@ import io.fabric8.kubernetes.api.model.ResourceRequirements;
 import io.fabric8.kubernetes.api.model.ResourceRequirementsBuilder;
 import io.fabric8.kubernetes.api.model.Secret;
 import io.fabric8.kubernetes.api.model.SecretBuilder;
+import io.fabric8.kubernetes.api.model.VolumeBuilder;
+import io.fabric8.kubernetes.api.model.VolumeMountBuilder;
 import io.fabric8.kubernetes.api.model.batch.v1.Job;
 import io.fabric8.kubernetes.api.model.batch.v1.JobBuilder;
 import io.fabric8.kubernetes.api.model.batch.v1.PodFailurePolicy;
@@ -62,6 +64,7 @@ public final class JobResources {
   private static final String VARIABLE_KEY = "env.";
 
   private static final String MAX_LEASE_KEY = "max-lease";
+  private static final String SHARED_MEMORY = "gleaner-shm";
   private static final String AWAIT_SERVERS = "--await-servers";
 
   private static final Pattern DOLLAR = Pattern.compile("\\$\\$\\(|\\$\\([-.\\w]+\\)|\\$");
@@ -113,6 +116,7 @@ public final class JobResources {
   private static void addSettingsForNewPods(ClusterJob job, PodTemplateSpec template) {
     EvictionProtection.addTo(template, job.pod().maxLease());
     Container worker = template.getSpec().getContainers().get(0);
+    addSharedMemory(template.getSpec(), worker);
     worker
         .getEnv()
         .add(
@@ -135,6 +139,27 @@ public final class JobResources {
     if (ClusterServer.name(job.name()).equals(job.endpoints().ledger().getHost())) {
       // The run's own server may be moving to another node. fetch-program.sh waits just as long.
       worker.getArgs().set(worker.getArgs().indexOf(AWAIT_SERVERS) + 1, "10m");
+    }
+  }
+
+  /**
+   * Lets /dev/shm grow up to the worker's memory limit, unless the template mounts it. It would
+   * otherwise have 64 MB.
+   */
+  private static void addSharedMemory(PodSpec pod, Container worker) {
+    if (worker.getVolumeMounts().stream()
+        .noneMatch(it -> String.valueOf(it.getMountPath()).matches("/dev/shm/*"))) {
+      pod.getVolumes()
+          .add(
+              new VolumeBuilder()
+                  .withName(SHARED_MEMORY)
+                  .withNewEmptyDir()
+                  .withMedium("Memory")
+                  .endEmptyDir()
+                  .build());
+      worker
+          .getVolumeMounts()
+          .add(new VolumeMountBuilder().withName(SHARED_MEMORY).withMountPath("/dev/shm").build());
     }
   }
 

@@ -25,6 +25,15 @@ class PermissionsTest {
   }
 
   @Test
+  void aNightlyJobsRoleAlsoCoversTheServerThatHandsOutTheProgram() throws IOException {
+    Stream<String> forServer =
+        Permissions.FOR_SERVER.stream().map(Permissions.Permission::toString);
+
+    assertThat(granted("nightly/objects/rights.yaml"))
+        .containsExactlyInAnyOrderElementsOf(Stream.concat(NEEDED.stream(), forServer).toList());
+  }
+
+  @Test
   void theLaunchersRoleAlsoCoversTheDocumentedKubectlCommands() throws IOException {
     List<String> used =
         Stream.of(

@@ -129,6 +129,30 @@ class JobResourcesTest {
   }
 
   @Test
+  void sharedMemoryIsAsLargeAsThePodsMemoryUnlessTheTemplateMountsIt() {
+    String own =
+        "{\"spec\": {\"containers\": [{\"volumeMounts\": [{\"name\": \"mine\", \"mountPath\": \"/dev/shm\"}]}]}}";
+
+    assertThat(sharedMemory(JobResources.of(Jobs.of(COMMAND, own)))).containsExactly("mine");
+    Job plain = JobResources.of(Jobs.of(COMMAND, "{}"));
+    assertThat(pod(plain).getVolumes())
+        .filteredOn(volume -> sharedMemory(plain).contains(volume.getName()))
+        .singleElement()
+        .satisfies(
+            volume -> {
+              assertThat(volume.getEmptyDir().getMedium()).isEqualTo("Memory");
+              assertThat(volume.getEmptyDir().getSizeLimit()).isNull();
+            });
+  }
+
+  private static List<String> sharedMemory(Job job) {
+    return pod(job).getContainers().get(0).getVolumeMounts().stream()
+        .filter(mount -> mount.getMountPath().equals("/dev/shm"))
+        .map(mount -> mount.getName())
+        .toList();
+  }
+
+  @Test
   void shortLeasesDoNotShortenTheTimeOnALostNode() {
     assertThat(pod(JobResources.of(Jobs.of(COMMAND, null, Duration.ofMinutes(1)))).getTolerations())
         .isEmpty();

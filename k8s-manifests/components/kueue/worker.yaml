@@ -2,7 +2,6 @@ apiVersion: batch/v1
 kind: Job
 metadata:
   name: gleaner-worker
-  namespace: gleaner
   labels:
     kueue.x-k8s.io/queue-name: gleaner
   annotations:

@@ -1,0 +1,167 @@
+package io.gleaner.coordinator.deployment;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Runs the scripts that start a coordinator's pod, with a stand-in for gleaner that records its
+ * arguments.
+ */
+@EnabledOnOs(
+    value = OS.LINUX,
+    disabledReason = "the scripts use GNU date and find, as the image has")
+class PodScriptsTest {
+  private static final String STAND_IN =
+      """
+     #!/bin/sh
+     if [ "$1" = delete ]; then eval echo "\\${$#}" >>"$TOP/deleted"; exit; fi
+     printf '%s\\n' "$@" >"$TOP/arguments"
+     if [ "$CODE" = wait ]; then trap 'exit 75' TERM; echo started; while :; do sleep 0.05; done; fi
+     exit "$CODE"
+     """;
+  private static final long FIFTH_OF_JANUARY_2027 = 29_985_240;
+
+  @TempDir private Path top;
+
+  @BeforeEach
+  void mountTheConfigMap() throws IOException {
+    Files.createDirectory(top.resolve("job"));
+    Files.createDirectory(top.resolve("results"));
+    for (String script : List.of("common", "coordinator", "nightly")) {
+      String name = "gleaner-" + script + ".sh";
+      Files.copy(
+          Kustomize.SOURCES.resolve("components/values").resolve(name),
+          top.resolve("job").resolve(name));
+    }
+    assertThat(Files.writeString(top.resolve("gleaner"), STAND_IN).toFile().setExecutable(true))
+        .isTrue();
+    value("JOB", "j");
+    value("PARALLELISM", "2");
+  }
+
+  @Test
+  void optionsAreSplitAsInAShellAndReplaceTheDefaults() throws Exception {
+    value("FILL_OPTIONS", "--results r.csv\n--csv=/t.csv --on-end \"echo 'a  b'\" --key '$x' *");
+
+    assertThat(start("coordinator", "3", "", "--results=results.jsonl", "--chunk=32").waitFor())
+        .isEqualTo(3);
+
+    assertThat(lines("arguments"))
+        .containsExactly(
+            "fill",
+            "--job=j",
+            "--follow",
+            "--on=kubernetes",
+            "--results",
+            "r.csv",
+            "--csv=/t.csv",
+            "--on-end",
+            "echo 'a  b'",
+            "--key",
+            "$x",
+            "*",
+            "--chunk=32");
+    assertThat(lines("results/j/.state/exit-code")).containsExactly("3");
+  }
+
+  @Test
+  void anUnclosedQuoteIsAConfigurationError() throws Exception {
+    value("FILL_OPTIONS", "--on-end 'echo");
+
+    Process script = start("coordinator", "0", "");
+
+    assertThat(script.inputReader().lines())
+        .anyMatch(line -> line.contains("FILL_OPTIONS is not a list of options"));
+    assertThat(script.waitFor()).isEqualTo(2);
+    assertThat(top.resolve("arguments")).doesNotExist();
+  }
+
+  @Test
+  void aSignalReachesGleanerAndNoEarlierExitCodeStays() throws Exception {
+    assertThat(start("coordinator", "0", "").waitFor()).isZero();
+    Process script = start("coordinator", "wait", "");
+    assertThat(script.inputReader().readLine()).isEqualTo("started");
+    assertThat(top.resolve("results/j/.state/exit-code")).doesNotExist();
+
+    script.toHandle().destroy();
+
+    assertThat(script.waitFor()).isEqualTo(75);
+  }
+
+  @Test
+  void onlyCompleteNightsBeforeTheLastThreeAreDeletedAndEachOnce() throws Exception {
+    List<String> codes = List.of("0", "3", "0", "75", "0", "0", "0");
+    for (int day = 0; day < codes.size(); day++) {
+      String name = "j-nightly-" + (FIFTH_OF_JANUARY_2027 + day * 24L * 60);
+      assertThat(start("nightly", codes.get(day), name).waitFor()).hasToString(codes.get(day));
+    }
+
+    assertThat(lines("deleted")).containsExactly("j-20270105-0200", "j-20270107-0200");
+    assertThat(lines("results/j/.state/latest")).containsExactly("20270111-0200");
+    assertThat(top.resolve("results/j/20270105-0200")).isDirectory();
+  }
+
+  @Test
+  void aNightThatIsStartedByHandIsNamedAfterItsUid() throws Exception {
+    value("COMMAND", "sh " + top + "/job/work {} >{output}");
+    value("work", "");
+
+    assertThat(start("nightly", "0", "j-nightly-again").waitFor()).isZero();
+
+    assertThat(lines("arguments"))
+        .contains("--job=j-manual-1a2b3c4d", "--parallelism=2")
+        .endsWith("--send=" + top + "/job/work", "--", "sh " + top + "/job/work {} >{output}");
+  }
+
+  @Test
+  void refreshedNightsContinueOneJob() throws Exception {
+    value("FILL_OPTIONS", "--refresh");
+
+    assertThat(start("nightly", "0", "j-nightly-" + FIFTH_OF_JANUARY_2027).waitFor()).isZero();
+
+    assertThat(lines("arguments")).contains("--job=j");
+    assertThat(lines("results/j/.state/exit-code")).containsExactly("0");
+  }
+
+  private void value(String name, String text) throws IOException {
+    Files.writeString(top.resolve("job").resolve(name), text);
+  }
+
+  private List<String> lines(String file) throws IOException {
+    return Files.readAllLines(top.resolve(file));
+  }
+
+  private Process start(String script, String code, String kubernetesJob, String... defaults)
+      throws IOException {
+    List<String> command =
+        new ArrayList<>(List.of("/bin/sh", top + "/job/gleaner-" + script + ".sh"));
+    command.addAll(List.of(defaults));
+    ProcessBuilder builder = new ProcessBuilder(command).directory(top.resolve("results").toFile());
+    builder
+        .environment()
+        .putAll(
+            Map.of(
+                "PATH",
+                top + ":" + System.getenv("PATH"),
+                "TOP",
+                top.toString(),
+                "CODE",
+                code,
+                "KUBERNETES_JOB",
+                kubernetesJob,
+                "KUBERNETES_JOB_UID",
+                "1a2b3c4d-0000"));
+    return builder.redirectErrorStream(true).start();
+  }
+}

@@ -1,0 +1,55 @@
+#!/bin/sh
+# Runs one night's Job in the subfolder JOB/NIGHT, and deletes older complete nights from the servers. The arguments are default
+# options. With --refresh or --update, all nights continue one Job, in the subfolder JOB.
+# shellcheck source=k8s-manifests/components/values/gleaner-common.sh
+. "${0%/*}/gleaner-common.sh"
+
+kept_nights=3
+top=$PWD/$gleaner_job
+
+# Prints a name that a pod shares with its replacements and with no other: the scheduled time in UTC, which the name of the
+# Kubernetes Job has in minutes, or a part of the uid of a Job that was created by hand.
+name_of_night() {
+  case ${KUBERNETES_JOB#"$gleaner_job-nightly-"} in
+    "$KUBERNETES_JOB" | *[!0-9]* | 0*) echo "manual-${KUBERNETES_JOB_UID%%-*}" ;;
+    *) date -u -d "@$((${KUBERNETES_JOB##*-} * 60))" +%Y%m%d-%H%M ;;
+  esac
+}
+
+# A night's .state/on-servers names its Job for as long as the servers have it. Its results and files stay.
+delete_old_nights() {
+  find "$top" -mindepth 3 -maxdepth 3 -path '*/.state/on-servers' -printf '%T@ %h\n' | sort -rn | while read -r _ state; do
+    ! grep -qsx 0 "$state/exit-code" || echo "$state"
+  done | tail -n "+$((kept_nights + 1))" | while read -r state; do
+    old=$(cat "$state/on-servers")
+    if XDG_STATE_HOME=$state gleaner delete --ignore-not-found "$old" </dev/null; then
+      rm "$state/on-servers"
+    else
+      echo "gleaner: job $old stays on the servers; the next night tries again to delete it." >&2
+    fi
+  done
+}
+
+gleaner_read_options FILL_OPTIONS
+gleaner_read_options WORKER_OPTIONS
+gleaner_add_list
+gleaner_add_defaults "$@" "--parallelism=$(gleaner_value PARALLELISM)"
+eval "set -- $gleaner_options"
+# These workers do not mount the ConfigMap, so they are sent the files of it that the command names.
+for file in "$gleaner_values"/*; do
+  case $gleaner_command in *"$file"*) set -- "$@" "--send=$file" ;; esac
+done
+
+if gleaner_has --refresh --update; then
+  night=. name=$gleaner_job
+else
+  night=$(name_of_night)
+  name=$gleaner_job-$night
+  mkdir -p "$top/$night/.state" && echo "$name" >"$top/$night/.state/on-servers" || exit 1
+fi
+mkdir -p "$top/.state" && echo "$night" >"$top/.state/latest" || exit 1
+
+gleaner_coordinate "$top/$night" run --on=kubernetes "--job=$name" "$@" ${gleaner_command:+-- "$gleaner_command"}
+code=$?
+[ "$code" != 0 ] || delete_old_nights
+exit "$code"

@@ -1,0 +1,12 @@
+#!/bin/sh
+# Becomes a worker of the Job. The arguments are default options.
+# shellcheck source=k8s-manifests/components/values/gleaner-common.sh
+. "${0%/*}/gleaner-common.sh"
+
+gleaner_read_options WORKER_OPTIONS
+gleaner_add_defaults "$@"
+# Only the coordinator has the volume.
+! gleaner_has --output || gleaner_add_defaults --send-output
+eval "set -- $gleaner_options"
+# The command is one argument, so the worker runs it in a shell and quotes each item for that shell.
+exec /bin/sh /opt/gleaner/worker-in-any-image "--job=$gleaner_job" "$@" ${gleaner_command:+-- "$gleaner_command"}

@@ -1,0 +1,9 @@
+# A part of both installations.
+apiVersion: kustomize.config.k8s.io/v1beta1
+kind: Kustomization
+namespace: gleaner
+resources:
+- pod-template.yaml
+images:
+- name: gleaner-coordinator
+  newTag: 0.4.0

@@ -1,0 +1,10 @@
+# As with-servers, for your own RabbitMQ and Redis. The Secret gleaner-servers has their URIs, in the keys broker and ledger.
+apiVersion: kustomize.config.k8s.io/v1beta1
+kind: Kustomization
+resources:
+- ../../overlays/existing
+- ../reader
+patches:
+# The sample Job is not part of the installation.
+- target: {kind: Job|ConfigMap, name: gleaner-(coordinator|worker|items)}
+  patch: "{apiVersion: v1, kind: Any, metadata: {name: any}, $patch: delete}"

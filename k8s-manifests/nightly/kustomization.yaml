@@ -1,0 +1,12 @@
+# As ../job, but as a CronJob, with the further value SCHEDULE. Its pod starts the workers itself, with gleaner run --on kubernetes.
+apiVersion: kustomize.config.k8s.io/v1alpha1
+kind: Component
+resources:
+- objects
+replacements:
+- source: {kind: ConfigMap, name: gleaner-job, fieldPath: data.SCHEDULE}
+  targets:
+  - select: {kind: CronJob, name: gleaner-nightly}
+    fieldPaths: [spec.schedule]
+components:
+- ../components/values
