@@ -135,7 +135,7 @@ public record RerunOptions(
       return;
     }
     throw GleanerException.configuration(
-        "What job %s has done is not known here. %s To run those items again, %s."
+        "Job %s cannot be brought up to date without its earlier results. %s To run those items again, %s."
             .formatted(
                 gap.job(),
                 gap.describe(),

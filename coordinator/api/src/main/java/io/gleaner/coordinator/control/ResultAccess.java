@@ -231,7 +231,7 @@ public final class ResultAccess implements AutoCloseable {
         && !collectorLives(job)
         && areWorkersBlocked(job)) {
       throw GleanerException.permanent(
-          "The workers of job %s wait for a collector, but another process has used %s. Run this command again."
+          "The workers of job %s wait until their results are read, but another process has used %s. Run this command again."
               .formatted(session.job(), results.log().file()));
     }
     return collecting;

@@ -249,7 +249,7 @@ public final class ResultReader implements AutoCloseable {
       whenRead.accept(session, summary);
       if (gap().filter(it -> !it.waiting().isEmpty()).isPresent() && hasSilentOwner(attached)) {
         throw GleanerException.permanent(
-            "The last results of job %1$s are missing, because its silent owner has not put their files in place. To take the Job over, run: gleaner resume %1$s"
+            "The last results of job %1$s are missing, because its run on another machine has stopped answering, and has not put their files in place. To take the Job over, run: gleaner resume %1$s"
                 .formatted(job));
       }
       if (!wish.follow()) {

@@ -265,7 +265,8 @@ abstract class UpgradeContract {
     stored.gleaner(0, run + COMMAND);
 
     assertThat(stored.gleaner(0, "results %killed").err()).contains("2 results", "older version");
-    assertThat(stored.gleaner(2, run + " --update" + COMMAND).err()).contains("is not known here");
+    assertThat(stored.gleaner(2, run + " --update" + COMMAND).err())
+        .contains("without its earlier results");
   }
 
   @EachRelease

@@ -1,6 +1,5 @@
 package io.gleaner.coordinator.job.session;
 
-import io.gleaner.item.Bytes;
 import java.util.Optional;
 
 /**
@@ -19,13 +18,12 @@ public record CollectingRun(String holder, boolean hasOpenFiles) {
   /** Notes that this process, which must lead the Job, collects its results. */
   public static void announce(JobSession session, boolean hasOpenFiles) {
     String note = (hasOpenFiles ? OPEN : "closed") + " " + session.leadership().holder;
-    var unused =
-        session.calls().streams(it -> it.append(STREAM, 0, Bytes.EMPTY, note, Integer.MAX_VALUE));
+    session.writeNote(STREAM, note);
   }
 
   /** Returns the note of the Job's latest run, if it has left one. */
   public static Optional<CollectingRun> read(JobSession session) {
-    String[] words = session.calls().streams(it -> it.drop(STREAM, 0)).note().split(" ", 2);
+    String[] words = session.readNote(STREAM).split(" ", 2);
     return words.length < 2
         ? Optional.empty()
         : Optional.of(new CollectingRun(words[1], words[0].equals(OPEN)));

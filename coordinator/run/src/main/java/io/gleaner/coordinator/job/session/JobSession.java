@@ -6,6 +6,7 @@ import io.gleaner.coordinator.owner.FolderInUseException;
 import io.gleaner.coordinator.owner.StateLock;
 import io.gleaner.failure.ErrorKind;
 import io.gleaner.failure.GleanerException;
+import io.gleaner.item.Bytes;
 import io.gleaner.itemlog.LogFeed;
 import io.gleaner.itemlog.StreamFeed;
 import io.gleaner.ledger.Backlog;
@@ -289,6 +290,19 @@ public record JobSession(
   /** Reads from the ledger, retrying after transient errors. */
   public <T> T read(Function<LedgerReading, T> question) {
     return calls.read(question);
+  }
+
+  /**
+   * Returns the note of one of the Job's streams in the ledger, or an empty text if it has none.
+   */
+  public String readNote(String stream) {
+    return calls().streams(streams -> streams.drop(stream, 0)).note();
+  }
+
+  /** Replaces the note of one of the Job's streams in the ledger. */
+  public void writeNote(String stream, String note) {
+    var unused =
+        calls().streams(streams -> streams.append(stream, 0, Bytes.EMPTY, note, Integer.MAX_VALUE));
   }
 
   /**

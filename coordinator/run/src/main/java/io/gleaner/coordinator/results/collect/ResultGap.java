@@ -79,7 +79,7 @@ public record ResultGap(
     }
     if (!waiting.isEmpty()) {
       sentences.add(
-          "%s missing, because only a collector can fetch them with their files: %s. They wait in the ledger until the Job's run or coordinator continues. To collect them here instead, run gleaner results %s --take-over."
+          "%s missing, because their output files or large outputs have not been collected yet: %s. They wait in the ledger until the Job's run or coordinator continues. To collect them here instead, run gleaner results %s --take-over."
               .formatted(count(waiting), numbers(waiting), job));
     }
     return String.join(" ", sentences);

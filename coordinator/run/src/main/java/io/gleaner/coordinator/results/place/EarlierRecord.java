@@ -4,7 +4,6 @@ import io.gleaner.coordinator.job.session.JobFiles;
 import io.gleaner.coordinator.job.session.JobSession;
 import io.gleaner.coordinator.job.session.UpdateElsewhere;
 import io.gleaner.coordinator.store.EarlierResults;
-import io.gleaner.item.Bytes;
 import java.util.Optional;
 
 /**
@@ -18,8 +17,7 @@ public final class EarlierRecord {
 
   static void store(JobSession session, EarlierResults earlier) {
     String note = session.uid() + " " + earlier.withoutOffsets().json();
-    var unused =
-        session.calls().streams(it -> it.append(STREAM, 0, Bytes.EMPTY, note, Integer.MAX_VALUE));
+    session.writeNote(STREAM, note);
   }
 
   /**
@@ -28,7 +26,7 @@ public final class EarlierRecord {
    */
   public static JobFiles adopt(JobSession session, JobFiles files) {
     if (!files.hasLog() && files.earlier().uid().equals(session.uid())) {
-      String[] note = session.calls().streams(it -> it.drop(STREAM, 0)).note().split(" ", 2);
+      String[] note = session.readNote(STREAM).split(" ", 2);
       if (note.length == 2 && note[0].equals(session.uid())) {
         parse(note[1]).ifPresent(earlier -> new UpdateElsewhere(files, earlier).join());
       }

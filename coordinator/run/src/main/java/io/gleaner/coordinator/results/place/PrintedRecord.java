@@ -1,7 +1,6 @@
 package io.gleaner.coordinator.results.place;
 
 import io.gleaner.coordinator.job.session.JobSession;
-import io.gleaner.item.Bytes;
 import io.gleaner.ledger.JobSummary;
 
 /**
@@ -16,14 +15,13 @@ public final class PrintedRecord {
   /** Records that all results that have left the ledger were printed. */
   public static void store(JobSession session) {
     String note = session.uid() + " " + session.summary().resultsFrom();
-    var unused =
-        session.calls().streams(it -> it.append(STREAM, 0, Bytes.EMPTY, note, Integer.MAX_VALUE));
+    session.writeNote(STREAM, note);
   }
 
   /** Returns whether a run has finished, and the Job has gained no result since. */
   public static boolean coversAllResults(JobSession session) {
     JobSummary job = session.summary();
-    String note = session.calls().streams(it -> it.drop(STREAM, 0)).note();
+    String note = session.readNote(STREAM);
     return note.equals(session.uid() + " " + (job.resultsFrom() + job.waitingResults()));
   }
 }

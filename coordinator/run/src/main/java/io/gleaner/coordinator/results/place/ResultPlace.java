@@ -49,9 +49,7 @@ public record ResultPlace(
   /** Returns a Job's places, oldest first. Releases before 0.4.0 have recorded none. */
   public static List<ResultPlace> of(JobSession session) {
     return session
-        .calls()
-        .streams(it -> it.drop(STREAM, 0))
-        .note()
+        .readNote(STREAM)
         .lines()
         .map(line -> List.of(line.split(" ", -1)))
         .filter(words -> words.size() >= FIELDS && words.get(0).equals(session.uid()))
@@ -84,8 +82,7 @@ public record ResultPlace(
   static void store(JobSession session, List<ResultPlace> places) {
     String note =
         places.stream().map(it -> it.line(session.uid())).collect(Collectors.joining("\n"));
-    var unused =
-        session.calls().streams(it -> it.append(STREAM, 0, Bytes.EMPTY, note, Integer.MAX_VALUE));
+    session.writeNote(STREAM, note);
   }
 
   private String line(String uid) {
