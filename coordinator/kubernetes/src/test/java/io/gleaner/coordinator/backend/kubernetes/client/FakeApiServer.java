@@ -19,6 +19,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -122,6 +123,11 @@ public final class FakeApiServer implements AutoCloseable {
 
   public synchronized @Nullable Job job() {
     return job;
+  }
+
+  /** Adds a label to the main Job, as a webhook or another client might. */
+  public synchronized void labelJob(String name, String value) {
+    Objects.requireNonNull(job).getMetadata().getLabels().put(name, value);
   }
 
   public synchronized List<Job> ownedJobs() {

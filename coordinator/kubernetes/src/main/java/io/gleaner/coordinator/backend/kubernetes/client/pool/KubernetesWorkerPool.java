@@ -94,7 +94,11 @@ public final class KubernetesWorkerPool implements WorkerPool {
   @Override
   public String scale(int count) {
     pods.scale(count);
-    return count + (count == 1 ? " pod" : " pods");
+    String phrase = count + (count == 1 ? " pod" : " pods");
+    return pods.isRequeuedByScaling(watcher.snapshot())
+        ? phrase
+            + ". Kueue requeues a Job whose parallelism changes, so all its pods stop and wait to be admitted again"
+        : phrase;
   }
 
   @Override
@@ -134,6 +138,7 @@ public final class KubernetesWorkerPool implements WorkerPool {
     }
     active = !seen.ended() && !deleted && !suspended;
     var workers = seen.workers().stream().map(JobSummary.RegisteredWorker::info).toList();
+    pods.observe(seen, now);
     if (active && !pods.reconcile(watcher.snapshot(), workers, now)) {
       resubmit();
     }

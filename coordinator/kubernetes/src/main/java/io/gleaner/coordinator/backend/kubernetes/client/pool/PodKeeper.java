@@ -4,6 +4,7 @@ import io.gleaner.coordinator.backend.kubernetes.ClusterJob;
 import io.gleaner.coordinator.backend.kubernetes.client.status.JobSnapshot;
 import io.gleaner.coordinator.backend.kubernetes.client.status.PodState;
 import io.gleaner.ledger.Backlog;
+import io.gleaner.ledger.JobSummary;
 import io.gleaner.ledger.WorkerInfo;
 import java.time.Instant;
 import java.util.List;
@@ -21,6 +22,9 @@ public interface PodKeeper {
   /** Records what the waiting items need. */
   default void observe(Backlog backlog) {}
 
+  /** Records how many items wait and run, before each call of {@link #reconcile}. */
+  default void observe(JobSummary job, Instant now) {}
+
   /**
    * Starts and retires pods for a Job that is neither suspended nor ended.
    *
@@ -35,6 +39,11 @@ public interface PodKeeper {
 
   /** Changes the limit on the number of pods. */
   void scale(int pods);
+
+  /** Returns true if Kueue stops all pods of this main Job when their number changes. */
+  default boolean isRequeuedByScaling(JobSnapshot snapshot) {
+    return false;
+  }
 
   /** Returns how many slots the workers should have. Those that are left out keep theirs. */
   Map<String, Integer> slots();

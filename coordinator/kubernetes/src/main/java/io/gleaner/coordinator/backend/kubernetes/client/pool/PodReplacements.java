@@ -4,6 +4,7 @@ import io.fabric8.kubernetes.api.model.batch.v1.Job;
 import io.gleaner.coordinator.backend.WorkerPool;
 import io.gleaner.coordinator.backend.kubernetes.client.status.JobSnapshot;
 import io.gleaner.coordinator.backend.kubernetes.client.status.PodState;
+import io.gleaner.coordinator.concurrent.StoppedException;
 import io.gleaner.failure.ExitCode;
 import io.gleaner.failure.GleanerException;
 import java.util.HashMap;
@@ -14,6 +15,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 
 /**
  * Replaces the pods that items kill, without waiting for the Job controller's back-off. Such a pod
@@ -26,6 +28,9 @@ import java.util.function.Consumer;
  */
 final class PodReplacements {
   static final String BACKOFF_LIMIT_EXCEEDED = "BackoffLimitExceeded";
+
+  /** Limits how long creating Jobs keeps the run's loop from its other work. */
+  private static final int MAX_STARTS = 20;
 
   private final Jobs jobs;
   private final String mainJob;
@@ -45,6 +50,7 @@ final class PodReplacements {
 
   private int parallelism;
   private boolean limitExceeded;
+  private boolean ownJobsRefused;
 
   /** The operations on one run's main Kubernetes Job and its replacement Jobs. */
   interface Jobs {
@@ -80,11 +86,51 @@ final class PodReplacements {
     jobs.resize(mainParallelism(), 0);
   }
 
-  /** Changes the number of pods of the main Job and the replacement Jobs together. */
-  void scale(int pods) {
-    if (pods != parallelism) {
-      parallelism = pods;
+  /**
+   * Changes the number of pods of the main Job and the replacement Jobs together.
+   *
+   * @param count at least the number of pods that run
+   * @param inOwnJobs whether further pods get Jobs of their own, which have no back-off. One call
+   *     creates a limited number of those.
+   */
+  void scale(int count, List<PodState> pods, boolean inOwnJobs) {
+    if (count > parallelism && inOwnJobs && !ownJobsRefused) {
+      addReplacements(Math.min(count - parallelism, MAX_STARTS));
+    } else if (count != parallelism) {
+      dropWaitingReplacements(parallelism - count, pods);
+      parallelism = count;
       jobs.resize(mainParallelism(), 0);
+    }
+  }
+
+  private void addReplacements(int count) {
+    Optional<Job> main = jobs.resize(mainParallelism(), 0);
+    try {
+      for (int i = 0; i < count && main.isPresent(); i++) {
+        replacements.add(jobs.createReplacement(main.get()));
+        parallelism++;
+      }
+    } catch (StoppedException e) {
+      throw e;
+    } catch (GleanerException e) {
+      ownJobsRefused = true;
+      notices.accept("further pods may take some minutes to start: " + e.getMessage());
+    }
+  }
+
+  /**
+   * Otherwise the main Job would lose their share, and its controller would delete running pods.
+   */
+  private void dropWaitingReplacements(int most, List<PodState> pods) {
+    Set<String> running =
+        pods.stream().filter(PodState::running).map(this::owner).collect(Collectors.toSet());
+    for (String name :
+        replacements.stream()
+            .filter(it -> !running.contains(it))
+            .limit(Math.max(0, most))
+            .toList()) {
+      jobs.deleteReplacement(name);
+      replacements.remove(name);
     }
   }
 

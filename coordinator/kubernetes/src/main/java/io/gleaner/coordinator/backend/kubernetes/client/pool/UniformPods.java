@@ -2,29 +2,41 @@ package io.gleaner.coordinator.backend.kubernetes.client.pool;
 
 import io.gleaner.coordinator.backend.kubernetes.ClusterJob;
 import io.gleaner.coordinator.backend.kubernetes.client.cluster.KubernetesCluster;
+import io.gleaner.coordinator.backend.kubernetes.client.spec.Labels;
 import io.gleaner.coordinator.backend.kubernetes.client.status.JobSnapshot;
 import io.gleaner.coordinator.backend.kubernetes.client.status.PodState;
+import io.gleaner.ledger.JobSummary;
 import io.gleaner.ledger.WorkerInfo;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 
-/** Keeps pods that are all alike, which the controller of the main Kubernetes Job creates. */
+/**
+ * Keeps pods that are all alike, which the controller of the main Kubernetes Job creates, and
+ * retires the idle ones near the end.
+ */
 public final class UniformPods implements PodKeeper {
   private final ReplacementJobs jobs;
   private final Consumer<String> notices;
   private final SurplusPods surplus = new SurplusPods();
+  private final IdlePods idle = new IdlePods();
   private PodReplacements replacements;
 
-  /** The number of pods that the run was scaled to, or null if it never was. */
-  private @Nullable Integer scaledTo;
+  /** The run's -p, or the number of pods that it was scaled to. */
+  private int limit;
+
+  /** Whether the number of pods was ever changed. Until then, the controller alone keeps it. */
+  private boolean resized;
+
+  /** Whether pods were retired for being idle. The controller then delays new ones for minutes. */
+  private boolean retired;
 
   public UniformPods(KubernetesCluster cluster, ClusterJob job, Consumer<String> notices) {
     this.jobs = new ReplacementJobs(cluster, job);
     this.notices = notices;
+    this.limit = job.parallelism();
     this.replacements = newReplacements();
   }
 
@@ -43,21 +55,43 @@ public final class UniformPods implements PodKeeper {
   }
 
   @Override
+  public void observe(JobSummary job, Instant now) {
+    idle.observe(job, now);
+  }
+
+  @Override
   public boolean reconcile(JobSnapshot snapshot, List<WorkerInfo> workers, Instant now) {
     if (!replacements.reconcile(snapshot.pods())) {
       replacements = newReplacements();
       return false;
     }
+    int wanted = mayRetirePods(snapshot) ? Math.min(limit, idle.needed()) : limit;
     // Until an ended pod is handled, it is not known which Kubernetes Job has one pod too many.
-    if (scaledTo != null && snapshot.job() != null && !isUndecided(snapshot.pods())) {
-      replacements.scale(surplus.reconcile(scaledTo, snapshot.pods(), workers));
+    if ((resized || wanted < limit) && snapshot.job() != null && !isUndecided(snapshot.pods())) {
+      resized = true;
+      retired |= wanted < limit;
+      int pods = surplus.reconcile(wanted, snapshot.pods(), workers);
+      replacements.scale(pods, snapshot.pods(), /* inOwnJobs= */ retired);
     }
     return true;
   }
 
+  /** An old cluster drops the failure policy, and would count each retired pod as a failure. */
+  private boolean mayRetirePods(JobSnapshot snapshot) {
+    return snapshot.job() != null
+        && snapshot.job().getSpec().getPodFailurePolicy() != null
+        && !isRequeuedByScaling(snapshot);
+  }
+
   @Override
   public void scale(int pods) {
-    scaledTo = pods;
+    limit = pods;
+    resized = true;
+  }
+
+  @Override
+  public boolean isRequeuedByScaling(JobSnapshot snapshot) {
+    return snapshot.job() != null && Labels.isQueued(snapshot.job());
   }
 
   @Override
