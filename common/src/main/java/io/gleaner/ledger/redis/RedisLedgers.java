@@ -13,6 +13,7 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SortedMap;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
@@ -68,6 +69,16 @@ public final class RedisLedgers implements AutoCloseable {
   public static Optional<StoredJob> peek(URI uri, String job, String clientName) {
     try (RedisKeyspace keys = RedisKeyspace.connect(uri, job, clientName)) {
       return StoredJob.read(keys.keeper());
+    }
+  }
+
+  /**
+   * Reads the basic facts of all Jobs without changing them, and returns them by name. The user
+   * needs the command SCAN, and in a cluster also CLUSTER NODES.
+   */
+  public static SortedMap<String, StoredJob> list(URI uri, String clientName) {
+    try (RedisLedgers own = new RedisLedgers(RedisOptions.of(uri, clientName))) {
+      return new JobScan(own.nodes).run();
     }
   }
 

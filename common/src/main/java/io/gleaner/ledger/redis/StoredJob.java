@@ -5,6 +5,7 @@ import io.gleaner.ledger.Phase;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -42,19 +43,30 @@ public record StoredJob(
 
   /** Reads the Job whose keys a connection uses; empty if there is none. */
   static Optional<StoredJob> read(SessionKeeper keeper) {
-    byte[] key = keeper.keys.named("job");
+    return keeper.await(keeper.call(it -> read(it.connection(), keeper.keys)));
+  }
+
+  /** Reads a Job from the node that holds its keys; empty if there is none. */
+  static CompletableFuture<Optional<StoredJob>> read(Connection connection, JobKeys keys) {
     byte[][] names =
         Stream.of(
                 "uid layout phase doneCount total openedAt deliveredBeforeUpgrade leaderHolder"
                     .split(" "))
             .map(name -> Bytes.utf8(name).array())
             .toArray(byte[][]::new);
-    List<String> values =
-        keeper
-            .await(keeper.call(it -> it.connection().command(redis -> redis.hmget(key, names))))
-            .stream()
-            .map(field -> field.hasValue() ? Bytes.wrap(field.getValue()).text() : "")
-            .toList();
+    return connection
+        .command(redis -> redis.hmget(keys.named("job"), names))
+        .thenCombine(
+            connection.command(redis -> redis.hlen(keys.named("workers"))),
+            (fields, workers) ->
+                of(
+                    fields.stream()
+                        .map(field -> field.hasValue() ? Bytes.wrap(field.getValue()).text() : "")
+                        .toList(),
+                    workers > 0));
+  }
+
+  private static Optional<StoredJob> of(List<String> values, boolean hasWorkers) {
     if (values.get(0).isEmpty()) {
       return Optional.empty();
     }
@@ -70,13 +82,8 @@ public record StoredJob(
             number(values.get(3)).orElse(0),
             number(values.get(4)).orElse(-1),
             number(values.get(5)).orElse(0),
-            !values.get(7).isEmpty() || hasWorkers(keeper),
+            !values.get(7).isEmpty() || hasWorkers,
             number(values.get(6))));
-  }
-
-  private static boolean hasWorkers(SessionKeeper keeper) {
-    byte[] key = keeper.keys.named("workers");
-    return keeper.await(keeper.call(it -> it.connection().command(redis -> redis.hlen(key)))) > 0;
   }
 
   private static OptionalLong number(String text) {

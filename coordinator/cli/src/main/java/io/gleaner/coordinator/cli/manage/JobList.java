@@ -39,10 +39,10 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lists the Jobs that have a state folder on this machine. A running Job's state comes from its
- * servers, or from its noted progress if it runs on another node, and any other's from the note
- * that its last run left. Listing upgrades no Job, and starts servers only for folders of release
- * c732534, which left no note.
+ * Lists the Jobs that have a state folder on this machine, or those on the servers. A running Job's
+ * state comes from its servers, or from its noted progress if it runs on another node, and any
+ * other's from the note that its last run left. Listing upgrades no Job, and starts servers only
+ * for folders of release c732534, which left no note.
  */
 public record JobList(Map<String, String> env, Optional<Endpoints> configured) {
   private static final String CALL = StateEntry.CALL.fileName();
@@ -97,6 +97,25 @@ public record JobList(Map<String, String> env, Optional<Endpoints> configured) {
         folder,
         known(folder).orElseGet(() -> JobFiles.keepResults(folder) ? KILLED : withoutNotes(folder)),
         Optional.empty());
+  }
+
+  /** Returns the Jobs that the servers have, whether or not they have a state folder here. */
+  List<Entry> entriesOn(Endpoints servers) {
+    return RedisLedgers.list(servers.ledger(), "gleaner-status").entrySet().stream()
+        .map(
+            job -> entryOn(servers, StateFolder.of(new JobName(job.getKey()), env), job.getValue()))
+        .toList();
+  }
+
+  private static Entry entryOn(Endpoints servers, StateFolder folder, StoredJob job) {
+    // Jobs that have ended may be thousands, so only the others get a connection of their own.
+    boolean active = job.phase() == Phase.ACTIVE;
+    Optional<LastSeen> exact = active ? ask(servers, folder) : Optional.empty();
+    return new Entry(folder, exact.orElseGet(() -> seen(job)), Optional.empty());
+  }
+
+  private static LastSeen seen(StoredJob job) {
+    return LastSeen.of(job, job.attended() ? RUNNING : INTERRUPTED);
   }
 
   static Table table(List<Entry> entries, long nowMillis) {
@@ -193,7 +212,7 @@ public record JobList(Map<String, String> env, Optional<Endpoints> configured) {
     try {
       Optional<StoredJob> stored = peek(servers, job);
       if (stored.isEmpty() || stored.get().layout() != StoredJob.CURRENT_LAYOUT) {
-        return stored.map(other -> LastSeen.of(other, other.attended() ? RUNNING : INTERRUPTED));
+        return stored.map(JobList::seen);
       }
       try (RedisLedger ledger =
           RedisLedgers.connect(servers.ledger(), job.value(), "gleaner-status-" + job)) {

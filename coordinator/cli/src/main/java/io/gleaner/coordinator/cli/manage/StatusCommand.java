@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.gleaner.config.Endpoints;
 import io.gleaner.config.JobName;
 import io.gleaner.coordinator.backend.kubernetes.Cluster.ClusterJobState;
 import io.gleaner.coordinator.cli.backend.kubernetes.AppliedCluster;
@@ -40,9 +41,11 @@ import picocli.CommandLine.Parameters;
 
 @Command(
     name = "status",
-    description = "Show a Job's progress and workers, or list this machine's Jobs.",
+    description =
+        "Show a Job's progress and workers, or list the Jobs of this machine or the servers.",
     footer = {
       "  gleaner status",
+      "  gleaner status --servers",
       "  gleaner status thumbs",
       "  gleaner status thumbs -o json | jq .done"
     })
@@ -61,12 +64,20 @@ public final class StatusCommand extends CommonOptions implements Runnable {
       description = "Output format: table or json. Default: table.")
   private Format format = Format.TABLE;
 
+  @Option(
+      names = "--servers",
+      description =
+          "List all Jobs on the configured servers, including those without a state folder on this machine. The Redis user needs SCAN, and in a cluster also CLUSTER NODES.")
+  private boolean onServers;
+
   /** Lets the Python package, which is about to run the Job, replace a silent owner. */
   @Option(names = "--take-over", hidden = true)
   private boolean takeOver;
 
   @Override
   public void run() {
+    require(
+        job == null || !onServers, "--servers lists all Jobs: leave out the name, or the option.");
     if (job != null) {
       try {
         (takeOver ? locator() : locator().reading()).use(job, this::show);
@@ -77,9 +88,20 @@ public final class StatusCommand extends CommonOptions implements Runnable {
     }
     require(format != Format.JSON, "-o json is for one job: give its name.");
     JobList jobs = new JobList(context.env(), endpoints());
-    List<JobList.Entry> entries = jobs.entries();
+    List<JobList.Entry> entries = onServers ? jobs.entriesOn(configuredServers()) : jobs.entries();
     context.print(JobList.table(entries, System.currentTimeMillis()).text(true, true, ""));
     entries.forEach(entry -> entry.whereabouts().ifPresent(context::say));
+    if (!onServers && endpoints().isPresent()) {
+      context.say(
+          "these Jobs have a state folder here. To list all Jobs on the servers, run: gleaner status --servers");
+    }
+  }
+
+  private Endpoints configuredServers() {
+    return endpoints()
+        .orElseThrow(
+            refusal(
+                "--servers needs configured servers: give --broker and --ledger, or set GLEANER_BROKER and GLEANER_LEDGER."));
   }
 
   private void show(JobServers servers) {
