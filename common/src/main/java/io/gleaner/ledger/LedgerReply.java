@@ -91,6 +91,13 @@ public sealed interface LedgerReply {
   record Released(JobView view) implements LedgerReply {}
 
   /**
+   * The reply to {@link LedgerRequest.TakeTurn}.
+   *
+   * @param waitMillis 0 if the item may start, and otherwise the time after which to ask again
+   */
+  record Turn(long waitMillis) implements LedgerReply {}
+
+  /**
    * The reply to {@link LedgerRequest.SeekStraggler}.
    *
    * @param index the item chosen for a backup attempt, whose holder has been asked to requeue its

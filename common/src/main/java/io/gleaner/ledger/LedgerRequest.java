@@ -193,6 +193,12 @@ public sealed interface LedgerRequest {
   record SeekStraggler(String worker, long longMillis) implements LedgerRequest {}
 
   /**
+   * Asks whether an item may start now although its grant is old, because it had to wait for its
+   * machine's resources. This counts as a start under the rate limit, and respects a pause.
+   */
+  record TakeTurn() implements LedgerRequest {}
+
+  /**
    * Deregisters a worker that is about to exit; the reply carries the Job's state. The request is
    * refused while the Job has ended but is not yet quiescent.
    */

@@ -99,6 +99,8 @@ public final class LedgerRules {
       return new Placements(draft).take(take);
     } else if (request instanceof LedgerRequest.TakeItems take) {
       return new Packing(draft, take).take();
+    } else if (request instanceof LedgerRequest.TakeTurn) {
+      return Pace.takeTurn(draft);
     } else if (request instanceof LedgerRequest.AddToBacklog add) {
       return new Backlogs(draft).feed(add);
     } else if (request instanceof LedgerRequest.ReadBacklog) {

@@ -158,6 +158,8 @@ public final class LedgerTraffic {
       return new LedgerRequest.Lead(name(client), seconds(5 + random.nextInt(50)));
     } else if (kind < 80) {
       return new LedgerRequest.Recover(random.nextInt(4) == 0);
+    } else if (kind < 81) {
+      return new LedgerRequest.TakeTurn();
     } else if (kind < 84) {
       return new LedgerRequest.SeekStraggler(name(client), seconds(random.nextInt(4)));
     } else if (kind < 86) {

@@ -47,6 +47,12 @@ final class Pace {
     return null;
   }
 
+  /** Records the start of an item that has waited since its grant, if one is allowed now. */
+  static LedgerReply takeTurn(LedgerDraft draft) {
+    ClaimOutcome.TooSoon tooSoon = start(draft);
+    return new LedgerReply.Turn(tooSoon == null ? 0 : tooSoon.waitMillis());
+  }
+
   /** Prevents all starts for the given duration. */
   static void pause(LedgerDraft draft, long millis) {
     if (millis > 0) {

@@ -48,6 +48,18 @@ abstract class PaceRules extends OneOfTwoRules {
   }
 
   @Test
+  void anItemThatHasWaitedSinceItsGrantTakesATurnLikeAClaim() {
+    Ledger ledger = opened(PACED);
+    granted(ledger, "a", 1);
+    assertThat(((LedgerReply.Turn) ask(ledger, new LedgerRequest.TakeTurn())).waitMillis())
+        .isBetween(1L, STEP);
+
+    pass(STEP);
+    assertThat(ask(ledger, new LedgerRequest.TakeTurn())).isEqualTo(new LedgerReply.Turn(0));
+    assertTooSoon(claimed(ledger, "b", claim(2)), 2 * STEP);
+  }
+
+  @Test
   void aClaimRepeatedByItsHolderIsNoStart() {
     Ledger ledger = opened(PACED);
     ClaimOutcome first = claimed(ledger, "a", claim(1));

@@ -17,6 +17,7 @@ enum LuaScript {
   COMMIT_CHUNK,
   TAKE_OFFERS,
   TAKE_ITEMS,
+  TAKE_TURN,
   RENEW,
   RELEASE,
   CANCEL,

@@ -45,6 +45,7 @@ final class ReplyDecoder {
       case "backlog" -> new LedgerReply.BacklogRead(BacklogCodec.backlog(in));
       case "released" -> new LedgerReply.Released(in.view());
       case "sought" -> new LedgerReply.Sought(in.number(), in.number(), in.view());
+      case "turn" -> new LedgerReply.Turn(in.number());
       case "revoked" -> new LedgerReply.Revoked(in.array().all(ReplyFields::number));
       case "left" -> new LedgerReply.Left(in.view());
       case "notQuiescent" -> new LedgerReply.NotQuiescent(in.view());

@@ -29,6 +29,8 @@ final class RequestEncoder {
     } else if (request instanceof LedgerRequest.TakeItems take) {
       return BacklogCodec.take(
           new ScriptCall(LuaScript.TAKE_ITEMS, uid).text(id(take.worker())), take);
+    } else if (request instanceof LedgerRequest.TakeTurn) {
+      return new ScriptCall(LuaScript.TAKE_TURN, uid);
     } else if (request instanceof LedgerRequest.Register register) {
       return worker(new ScriptCall(LuaScript.REGISTER, uid), register.worker());
     } else if (request instanceof LedgerRequest.Leave leave) {

@@ -59,6 +59,9 @@ public interface Handler extends AutoCloseable {
    */
   default void limitBy(ItemNeeds needs) {}
 
+  /** Makes later attempts that have waited for resources also wait for a turn. */
+  default void paceBy(Turns turns) {}
+
   /** Returns the logs to which the attempts report. */
   default AttemptLogs logs() {
     return AttemptLogs.NONE;

@@ -17,6 +17,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -58,6 +59,7 @@ public abstract class ThreadedHandler<R extends RunningAttempt> implements Handl
   private volatile @Nullable Checkpoints checkpoints;
   private volatile @Nullable ItemNeeds needs;
   private volatile boolean refusesFoundItems;
+  private volatile Turns turns = Turns.UNLIMITED;
   private volatile Consumer<Assignment> doneAfterWarning = assignment -> {};
 
   /**
@@ -105,6 +107,19 @@ public abstract class ThreadedHandler<R extends RunningAttempt> implements Handl
   @Override
   public final void limitBy(ItemNeeds stated) {
     needs = stated.isPerItem() ? stated : null;
+  }
+
+  @Override
+  public final void paceBy(Turns given) {
+    turns = given;
+  }
+
+  /**
+   * Waits until an attempt may start that has waited for its resources since this {@link
+   * System#nanoTime}. It keeps them meanwhile. Returns false if it is stopped first.
+   */
+  protected final boolean awaitTurn(long waitingSince, BooleanSupplier stopped) {
+    return turns.await(Duration.ofNanos(System.nanoTime() - waitingSince), stopped);
   }
 
   @Override

@@ -4,11 +4,15 @@ import io.gleaner.ledger.LedgerSpec;
 
 /** Follows the time for which a worker is part of a Job. It is called on the worker's thread. */
 public interface JobListener {
-  /** Does nothing. */
-  JobListener NONE = new JobListener() {};
+
+  /** Called each time that the worker looks for its Job and finds none. */
+  default void waiting() {}
 
   /** Called once, before the first item starts. It may throw to refuse the Job. */
   default void joined(String uid, LedgerSpec spec) {}
+
+  /** Called once, when the first item starts. It must not block. */
+  default void working() {}
 
   /** Called when the worker is about to exit, even if it has never joined. */
   default void leaving() {}

@@ -3,6 +3,7 @@ package io.gleaner.worker.runtime;
 import io.gleaner.failure.ExitCode;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.ledger.Ledger;
+import io.gleaner.ledger.LedgerReply;
 import io.gleaner.ledger.LedgerRequest;
 import io.gleaner.ledger.LedgerSpec;
 import io.gleaner.queue.ItemConsumer;
@@ -52,6 +53,7 @@ public final class Worker {
   private final LedgerSender sender;
   private final Function<LedgerSpec, ItemConsumer> queue;
   private final Slots slots;
+  private final Handler handler;
   private final AttemptLogs logs;
   private final Consumer<Duration> guard;
   private final long warningDelayMillis;
@@ -60,7 +62,8 @@ public final class Worker {
   private volatile WorkerState state = WorkerState.START;
 
   private ResultMemory memory = new ResultMemory();
-  private JobListener listener = JobListener.NONE;
+  private final List<JobListener> listeners = new ArrayList<>();
+  private boolean hasStartedItem;
   private Consumer<WorkerEffect.Discarded> discards = attempt -> {};
   private long wakeAt = Mailbox.now();
 
@@ -105,6 +108,7 @@ public final class Worker {
             settings.longestChunkMillis(),
             handler,
             mailbox);
+    this.handler = handler;
     this.logs = handler.logs();
     this.guard = guard;
     this.warningDelayMillis = POLLS_BEFORE_WARNING * settings.pollMillis();
@@ -118,9 +122,9 @@ public final class Worker {
     slotLimit = limit;
   }
 
-  /** Sets who is told when the worker joins and leaves its Job. Call it before {@link #run}. */
+  /** Adds someone to tell when the worker joins and leaves its Job. Call it before {@link #run}. */
   public void tell(JobListener told) {
-    listener = told;
+    listeners.add(told);
   }
 
   /** Sets who is told of attempts that end without an outcome. Call it before {@link #run}. */
@@ -186,7 +190,7 @@ public final class Worker {
       if (consumer != null) {
         consumer.close();
       }
-      listener.leaving();
+      listeners.forEach(JobListener::leaving);
     }
   }
 
@@ -251,7 +255,10 @@ public final class Worker {
     LedgerSpec spec = state.spec();
     if (spec != null) {
       if (consumer == null) {
-        listener.joined(state.uid(), spec);
+        listeners.forEach(listener -> listener.joined(state.uid(), spec));
+        if (spec.paced()) {
+          handler.paceBy(new LedgerTurns(ledger, spec));
+        }
         consumer = queue.apply(spec);
         consumer.start(mailbox);
       }
@@ -261,9 +268,16 @@ public final class Worker {
       long left = Math.max(0, state.guardDeadline(machine.settings().leases()) - now);
       guard.accept(Duration.ofMillis(Math.min(left, spec.shortLeaseMillis())));
       wakeAt = Math.min(wakeAt, now + spec.shortLeaseMillis() / 3);
+    } else if (events.stream().anyMatch(Worker::showsNoJob)) {
+      listeners.forEach(JobListener::waiting);
     }
     next.effects().forEach(this::carryOut);
     memory.recount(state::uncommittedBytes);
+  }
+
+  private static boolean showsNoJob(WorkerEvent event) {
+    return event instanceof WorkerEvent.Answered answered
+        && answered.reply() instanceof LedgerReply.Absent;
   }
 
   private void carryOut(WorkerEffect effect) {
@@ -277,6 +291,10 @@ public final class Worker {
       sender.barrier(barrier.number());
     } else if (effect instanceof WorkerEffect.StartHandler start) {
       warnAt = null;
+      if (!hasStartedItem) {
+        hasStartedItem = true;
+        listeners.forEach(JobListener::working);
+      }
       slots.start(
           start.item(), start.grant(), start.attempt(), start.startBy(), start.outOfMemory());
     } else if (effect instanceof WorkerEffect.WithdrawHandlers) {

@@ -32,6 +32,15 @@ class CombinationsServersIT {
                 Feature.RABBITMQ)));
   }
 
+  @Test
+  void workersThatShareAMachineKeepTheRate() {
+    Soak.run(
+        Feature.QUEUES.stream()
+            .map(
+                queue ->
+                    first(draw -> true, Feature.SIZES, Feature.RATE, Feature.OUTPUT_FILES, queue)));
+  }
+
   /** Returns the first suitable draw that has exactly these features. */
   private static Draw first(Predicate<Draw> suitable, Feature... features) {
     Set<Feature> wanted = Set.of(features);

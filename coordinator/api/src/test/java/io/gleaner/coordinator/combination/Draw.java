@@ -112,6 +112,18 @@ record Draw(long seed, Set<Feature> features) {
     return has(Feature.FAILOVER) && random("failover").nextBoolean();
   }
 
+  /**
+   * Returns whether a host has a second worker, so that an item may have to wait for resources
+   * after its grant. With sizes and a rate the largest host always has one unless it is bad,
+   * because that wait could break the rate.
+   */
+  boolean hasTwoWorkers(Host host) {
+    return host == Host.LARGE
+        && has(Feature.SIZES)
+        && !isBad(host)
+        && (has(Feature.RATE) || random("second worker").nextInt(4) == 0);
+  }
+
   /** Returns whether each host keeps its checkpoints on its own disk. */
   boolean hasLocalCheckpoints() {
     return has(Feature.CHECKPOINTS) && random("checkpoints").nextBoolean();

@@ -81,6 +81,11 @@ class DrawTest {
     }
   }
 
+  @Test
+  void aRateMeetsWorkersThatShareAMachine() {
+    assertThat(DRAWS).anyMatch(draw -> draw.has(Feature.RATE) && draw.hasTwoWorkers(Host.LARGE));
+  }
+
   private static DrawnOptions options(Draw draw) {
     return new DrawnOptions(draw, Path.of("/soak"));
   }

@@ -2,7 +2,7 @@ package io.gleaner.coordinator.combination;
 
 import java.util.List;
 
-/** The unequal hosts of a Job. Each has one worker at a time. */
+/** The unequal hosts of a Job. The run gives each one worker at a time. */
 enum Host {
   LARGE(8, 64, 2),
   MEDIUM(4, 32, 1),

@@ -77,7 +77,9 @@ final class IdleCheck implements Check {
       }
       return false;
     }
-    if (waitsForAnotherHost(row, host)) {
+    // One worker may be waiting for what the other holds, and later items then wait behind it.
+    boolean contended = seen.draw.hasTwoWorkers(host) && !seen.runningOn(host).isEmpty();
+    if (contended || waitsForAnotherHost(row, host)) {
       return false;
     }
     if (seen.draw.has(Feature.SIZES)) {

@@ -35,28 +35,44 @@ record LimitCheck(Observations seen) implements Check {
     if (!seen.draw.has(Feature.RATE)) {
       return;
     }
-    List<Attempt> starts =
-        seen.attempts.stream().sorted(Comparator.comparingLong(this::startOf)).toList();
-    for (int first = 0; first < starts.size(); first++) {
-      for (int last = first + 2; last < starts.size(); last++) {
-        long micros = startOf(starts.get(last)) - startOf(starts.get(first));
-        // The manual allows one start above the rate.
-        require(
-            micros >= (last - first - 1) * STEP_MICROS,
-            "Rate: these started within %s ms: %s",
-            micros / 1_000,
-            starts.subList(first, last + 1));
+    List<Start> starts = new ArrayList<>(seen.turns);
+    seen.attempts.forEach(it -> starts.add(new Start(it.host, startOf(it), startOf(it))));
+    starts.sort(Comparator.comparingLong(Start::latest));
+    for (Start first : starts) {
+      List<Start> within = new ArrayList<>();
+      for (Start last : starts) {
+        if (last.earliest() >= first.earliest()) {
+          within.add(last);
+          long micros = last.latest() - first.earliest();
+          // The manual allows one start above the rate.
+          require(
+              micros >= (within.size() - 2) * STEP_MICROS,
+              "Rate: these started within %s ms: %s",
+              micros / 1_000,
+              within);
+        }
       }
     }
   }
 
-  /** Returns the time of a command's start, without a delay that a busy machine explains. */
+  /**
+   * Returns the time of a command's start, without a delay that a busy machine or a turn explains.
+   */
   private long startOf(Attempt attempt) {
     // The rate applies to the starts of the engine, which may then take any time.
     boolean explained =
         attempt.inContainer
             || attempt.startMicros - attempt.token < SPAWN_MICROS
-            || seen.disturbed.contains(attempt);
+            || seen.disturbed.contains(attempt)
+            || seen.turns.stream().anyMatch(turn -> turn.precedes(attempt));
     return explained ? attempt.token : attempt.startMicros;
+  }
+
+  /** A start under the rate limit, whose time in microseconds is known to lie in a range. */
+  record Start(Host host, long earliest, long latest) {
+    boolean precedes(Attempt attempt) {
+      long micros = attempt.startMicros - latest;
+      return host == attempt.host && micros >= 0 && micros < SPAWN_MICROS;
+    }
   }
 }

@@ -44,6 +44,9 @@ final class Observations {
   final Set<Row> cancelled = new HashSet<>();
   final Set<Attempt> failedInOutage = new HashSet<>();
 
+  /** The turns of attempts that had missed the one of their grant. */
+  final List<LimitCheck.Start> turns = new CopyOnWriteArrayList<>();
+
   /** The attempts that began while the run was {@linkplain #isDisturbed disturbed}. */
   final Set<Attempt> disturbed = new HashSet<>();
 

@@ -80,7 +80,8 @@ final class Stepper {
   /** Ends no command until the workers have started all that they can. */
   void fillWorkers() {
     // With a rate, the pause is long enough to show grants whose commands start much later.
-    pass(seen.draw.has(Feature.RATE) && seen.draw.has(Feature.MEMORY_DOUBLING) ? 2_500 : 300, NONE);
+    boolean mayWait = seen.draw.has(Feature.MEMORY_DOUBLING) || seen.draw.has(Feature.SIZES);
+    pass(seen.draw.has(Feature.RATE) && mayWait ? 2_500 : 300, NONE);
     until("full workers", NONE, idle::isSettled);
   }
 

@@ -18,6 +18,8 @@ import io.gleaner.settings.SettingFlags;
 import io.gleaner.settings.Settings;
 import io.gleaner.worker.cli.HandlerChoice;
 import io.gleaner.worker.cli.WorkerRun;
+import io.gleaner.worker.handler.Handler;
+import io.gleaner.worker.handler.Turns;
 import io.gleaner.worker.handler.container.ContainerTrial;
 import io.gleaner.worker.handler.exec.CommandHandler;
 import io.gleaner.worker.handler.exec.CommandLine;
@@ -26,14 +28,20 @@ import io.gleaner.worker.handler.exec.OutputFiles;
 import io.gleaner.worker.handler.exec.Provisions;
 import io.gleaner.worker.runtime.Worker;
 import io.gleaner.worker.state.WorkerSettings;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.IntConsumer;
 
 /** Runs the real workers of a draw's hosts on threads of this process. */
 final class ThreadLauncher implements WorkerLauncher {
@@ -45,6 +53,7 @@ final class ThreadLauncher implements WorkerLauncher {
   private final Observations seen;
   private final Map<String, CompletableFuture<Worker>> workers = new ConcurrentHashMap<>();
   private final List<Thread> threads = new ArrayList<>();
+  private final Set<Host> hostsWithSecondWorker = EnumSet.noneOf(Host.class);
 
   ThreadLauncher(
       DrawnOptions options,
@@ -78,10 +87,20 @@ final class ThreadLauncher implements WorkerLauncher {
   @Override
   public String launch(WorkerOrder order) {
     Host host = Host.valueOf(order.options().get(0));
-    Settings own =
-        SettingFlags.parse(options.ofWorker(host, Integer.parseInt(order.options().get(1))));
-    HandlerSettings settings = new HandlerSettings(description.handler().values().withAll(own));
+    int slots = Integer.parseInt(order.options().get(1));
+    if (options.draw().hasTwoWorkers(host) && hostsWithSecondWorker.add(host)) {
+      // The pool does not know this worker, like one that a user has added.
+      start(host + "-second-" + UUID.randomUUID(), host, slots, code -> {});
+    }
     String id = host + "-" + UUID.randomUUID();
+    listener.mayVanish(id, "its host was lost");
+    start(id, host, slots, code -> listener.exited(id, code));
+    return id;
+  }
+
+  private void start(String id, Host host, int slots, IntConsumer exited) {
+    Settings own = SettingFlags.parse(options.ofWorker(host, slots));
+    HandlerSettings settings = new HandlerSettings(description.handler().values().withAll(own));
     WorkerRun run =
         new WorkerRun(
             job.name(),
@@ -90,7 +109,7 @@ final class ThreadLauncher implements WorkerLauncher {
             job.endpoints(),
             settings,
             description.command(),
-            handler(host, settings),
+            notingTurns(host, handler(host, settings)),
             WorkerSettings.UNLIMITED,
             WorkerSettings.DEFAULT_BATCH_MILLIS,
             1,
@@ -101,9 +120,40 @@ final class ThreadLauncher implements WorkerLauncher {
             /* suspendable= */ false);
     CompletableFuture<Worker> ready = new CompletableFuture<>();
     workers.put(id, ready);
-    listener.mayVanish(id, "its host was lost");
-    threads.add(DaemonThreads.start(id, () -> work(run, ready)));
-    return id;
+    threads.add(DaemonThreads.start(id, () -> work(run, ready, exited)));
+  }
+
+  /** Returns a handler that behaves like the given one, and records when its attempts may start. */
+  private HandlerChoice notingTurns(Host host, HandlerChoice choice) {
+    return (id, guard, err, streams, outputs) -> {
+      Handler real = choice.open(id, guard, err, streams, outputs);
+      InvocationHandler forward =
+          (proxy, method, arguments) -> {
+            if (arguments != null && arguments[0] instanceof Turns turns) {
+              real.paceBy(noting(host, turns));
+              return null;
+            }
+            return method.invoke(real, arguments);
+          };
+      return (Handler)
+          Proxy.newProxyInstance(
+              Handler.class.getClassLoader(), new Class<?>[] {Handler.class}, forward);
+    };
+  }
+
+  private Turns noting(Host host, Turns turns) {
+    return (delay, stopped) -> {
+      long askedAt = nowMicros();
+      boolean mayStart = turns.await(delay, stopped);
+      if (mayStart && delay.toNanos() / 1_000 > LimitCheck.STEP_MICROS) {
+        seen.turns.add(new LimitCheck.Start(host, askedAt, nowMicros()));
+      }
+      return mayStart;
+    };
+  }
+
+  private static long nowMicros() {
+    return ChronoUnit.MICROS.between(Instant.EPOCH, Instant.now());
   }
 
   /** The workers of one machine share its resources, unless they are in different Slurm jobs. */
@@ -131,7 +181,7 @@ final class ThreadLauncher implements WorkerLauncher {
             /* onlyOldCalls= */ false);
   }
 
-  private void work(WorkerRun run, CompletableFuture<Worker> ready) {
+  private void work(WorkerRun run, CompletableFuture<Worker> ready, IntConsumer exited) {
     ExitCode code = ExitCode.ERROR;
     try {
       code =
@@ -148,7 +198,7 @@ final class ThreadLauncher implements WorkerLauncher {
       seen.note(run.id() + " exits with " + code);
       seen.exits.add(code);
       workers.remove(run.id());
-      listener.exited(run.id(), code.code());
+      exited.accept(code.code());
     }
   }
 

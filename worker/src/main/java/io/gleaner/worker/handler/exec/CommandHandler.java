@@ -83,11 +83,15 @@ public final class CommandHandler extends ThreadedHandler<ProcessAttempt> {
 
   @Override
   protected AttemptOutcome run(ProcessAttempt attempt, Assignment assignment, Stopwatch watch) {
+    long waitingSince = System.nanoTime();
     Allocation allocation = provisions.allocator().allocate(assignment, attempt::stopRequested);
     if (allocation == null) {
       return watch.failed("stopped before it was started");
     }
     try (allocation) {
+      if (!awaitTurn(waitingSince, attempt::stopRequested)) {
+        return watch.failed("stopped before it was started");
+      }
       // The wait for resources is not part of the attempt's duration.
       Stopwatch running = Stopwatch.start();
       InputFiles inputs = provisions.inputs();

@@ -309,8 +309,13 @@ public final class StreamHandler extends ThreadedHandler<ProcessAttempt> {
   /** Waits for resources and starts a program. Returns null if the attempt is stopped first. */
   private @Nullable StreamChild start(ProcessAttempt run, Assignment assignment)
       throws SpawnException, IOException {
+    long waitingSince = System.nanoTime();
     Allocation allocation = allocate(run, assignment);
     if (allocation == null) {
+      return null;
+    }
+    if (!awaitTurn(waitingSince, run::stopRequested)) {
+      allocation.close();
       return null;
     }
     try {

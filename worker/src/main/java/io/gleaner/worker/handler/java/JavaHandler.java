@@ -129,8 +129,9 @@ public final class JavaHandler extends ThreadedHandler<JavaAttempt> {
     if (machine == null) {
       return runWithInput(run, assignment, watch);
     }
+    long waitingSince = System.nanoTime();
     try (Allocation room = machine.allocate(assignment, run::cancelled)) {
-      return room == null
+      return room == null || !awaitTurn(waitingSince, run::cancelled)
           ? watch.failed("stopped before it was started")
           : runWithInput(run, assignment, Stopwatch.start());
     }
