@@ -86,6 +86,11 @@ public record LedgerSpec(
     return parameters.contains("\"order\":{");
   }
 
+  /** Returns true if the {@link #parameters} say that the items are the rows of a CSV table. */
+  public boolean isTable() {
+    return parameters.startsWith("{\"items\":\"csv\"");
+  }
+
   /**
    * Returns the uid of the first version of the Job whose checkpoints this one may use, given this
    * Job's own uid.

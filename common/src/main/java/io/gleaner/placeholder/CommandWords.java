@@ -26,6 +26,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class CommandWords {
   private static final Pattern COLUMN = Pattern.compile("\\{[1-9][0-9]*(\\.|/|//|/\\.)?}");
+  private static final Pattern NUMBERED = Pattern.compile("(?<!\\$)\\{-?[1-9][0-9]*[./]{0,2}}");
   private static final Pattern FIRST = Pattern.compile("(?<!\\$)\\{1(|\\.|/|//|/\\.)}");
   private static final Pattern NO_NAME = Pattern.compile("(-?[0-9]+)?[./]{0,2}|#|%|output");
   private static final Pattern AWK = Pattern.compile("\\b[gmn]?awk\\b");
@@ -117,6 +118,28 @@ public final class CommandWords {
       }
     }
     return names;
+  }
+
+  /** Returns whether any of these texts has braces that could select a column. */
+  public static boolean mayNameColumn(List<Bytes> texts) {
+    return !namesIn(texts).isEmpty()
+        || texts.stream().anyMatch(text -> NUMBERED.matcher(text.latin1()).find());
+  }
+
+  /** Returns whether a word selects one of this item's columns, by its name or its number. */
+  public boolean namesColumnOf(Bytes item) {
+    return markedFor(item).namedColumn();
+  }
+
+  /** Returns the texts in braces that look like column names but match none of this item's. */
+  public List<String> unknownColumnsOf(Bytes item) {
+    return markedFor(item).unknownColumns();
+  }
+
+  private Expansion markedFor(Bytes item) {
+    Expansion expansion = new Expansion(this, new ReplacementValues(item, 0, 1), false);
+    words.forEach(expansion::mark);
+    return expansion;
   }
 
   /** Returns the item's column names that are also in {@code names}, ignoring case. */

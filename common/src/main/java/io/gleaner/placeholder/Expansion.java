@@ -55,6 +55,7 @@ final class Expansion {
   private @Nullable ColumnIndex index;
   private @Nullable ColumnIndex keys;
   private boolean usedItem;
+  private boolean namedColumn;
   private IntConsumer columnListener = position -> {};
 
   /**
@@ -93,6 +94,11 @@ final class Expansion {
    */
   boolean usedItem() {
     return usedItem;
+  }
+
+  /** Returns whether any text passed to {@link #mark} so far selected one of the item's columns. */
+  boolean namedColumn() {
+    return namedColumn;
   }
 
   /**
@@ -212,7 +218,9 @@ final class Expansion {
       at = position(part.group(1), anyCase);
       modifier = part.group(2);
     }
-    columnListener.accept(at >= 0 && at < item.values().size() ? at : NONE);
+    boolean exists = at >= 0 && at < item.values().size();
+    namedColumn |= exists;
+    columnListener.accept(exists ? at : NONE);
     String typed = "{" + between + "}";
     if (at == NONE) {
       if (NAME.matcher(between).matches() || NAME_WITH_SPACES.matcher(between).matches()) {
@@ -230,9 +238,7 @@ final class Expansion {
       throw noColumn(typed, "");
     }
     List<String> texts =
-        at >= 0 && at < item.values().size()
-            ? List.of(PathParts.part(modifier, item.values().get(at).latin1()))
-            : List.of();
+        exists ? List.of(PathParts.part(modifier, item.values().get(at).latin1())) : List.of();
     return new Values(texts, modifier.isEmpty(), false);
   }
 

@@ -394,12 +394,16 @@ public record HandlerSettings(Settings values) {
    * could mean.
    */
   public Set<String> columnNames(List<Bytes> command) {
+    return CommandWords.namesIn(textsWithPlaceholders(command));
+  }
+
+  /** Returns a command's words, followed by its folder, its files and its variables' values. */
+  public List<Bytes> textsWithPlaceholders(List<Bytes> command) {
     Stream<String> paths =
         Stream.concat(Stream.ofNullable(style().workdir()), pathTemplates().stream());
-    return CommandWords.namesIn(
-        Stream.of(command.stream(), paths.map(Bytes::utf8), setup().values())
-            .flatMap(some -> some)
-            .toList());
+    return Stream.of(command.stream(), paths.map(Bytes::utf8), setup().values())
+        .flatMap(some -> some)
+        .toList();
   }
 
   /**

@@ -143,7 +143,7 @@ public final class JobSettings {
               .method("columns")
               .resuming(NEW_COMMAND)
               .help(
-                  "Treat each item as a JSON array or object of columns: {1} is the first column, {name} the column with that name, and {} all columns. Use it with --jsonl, or for a separately started worker if the Job was filled with --csv, --colsep, -N or several ::: lists."));
+                  "Treat each item as a JSON array or object of columns: {1} is the first column, {name} the column with that name, and {} all columns. Use it with --jsonl. If the Job was filled with --csv, --colsep, -N or several ::: lists, a separately started worker needs it only for a command that names no column."));
 
   public static final Setting<Duration> ITEM_TIMEOUT =
       declare(

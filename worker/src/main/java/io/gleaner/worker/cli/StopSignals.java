@@ -24,6 +24,7 @@ record StopSignals(
     Handler handler,
     HandlerSettings handling,
     TerminationLog terminationLog,
+    WorkerLog log,
     CompletableFuture<ExitCode> ended) {
   /**
    * The time allowed for releasing items after the last handler has ended. If that takes longer,
@@ -120,10 +121,11 @@ record StopSignals(
     try {
       return ended.get(time.toMillis(), TimeUnit.MILLISECONDS);
     } catch (InterruptedException | ExecutionException | TimeoutException e) {
-      terminationLog.write(
-          "The worker was asked to stop but did not finish stopping within "
-              + time.toSeconds()
-              + " s.");
+      String sentence =
+          "The worker was asked to stop but did not finish stopping within %s s."
+              .formatted(time.toSeconds());
+      terminationLog.write(sentence);
+      log.ended(sentence);
       return ExitCode.TERMINATED;
     }
   }

@@ -11,6 +11,7 @@ import io.gleaner.disk.AttemptFolder;
 import io.gleaner.failure.ExitCode;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.item.Bytes;
+import io.gleaner.ledger.ColumnRecord;
 import io.gleaner.ledger.redis.RedisLedger;
 import io.gleaner.ledger.redis.RedisLedgers;
 import io.gleaner.metrics.MetricsServer;
@@ -27,6 +28,7 @@ import io.gleaner.settings.Naming;
 import io.gleaner.settings.ParallelTimeout;
 import io.gleaner.settings.ServerOptions;
 import io.gleaner.settings.SettingOptions;
+import io.gleaner.settings.Settings;
 import io.gleaner.settings.SettingsCheck;
 import io.gleaner.software.Software;
 import io.gleaner.worker.handler.Handler;
@@ -34,6 +36,7 @@ import io.gleaner.worker.runtime.Worker;
 import io.gleaner.worker.state.WorkerEffect;
 import io.gleaner.worker.state.WorkerSettings;
 import java.io.IOException;
+import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -79,6 +82,7 @@ final class WorkerCommand implements Callable<Integer> {
 
   private final Map<String, String> env;
   private final TerminationLog terminationLog;
+  private final PrintWriter err;
 
   @Option(
       names = "--job",
@@ -177,7 +181,8 @@ final class WorkerCommand implements Callable<Integer> {
       description = "Log debug messages, and print stack traces for errors.")
   boolean verbose;
 
-  WorkerCommand(Map<String, String> env, TerminationLog terminationLog) {
+  WorkerCommand(Map<String, String> env, TerminationLog terminationLog, PrintWriter err) {
+    this.err = err;
     this.env = env;
     this.terminationLog = terminationLog;
   }
@@ -191,7 +196,11 @@ final class WorkerCommand implements Callable<Integer> {
     List<Bytes> command = command();
     List<String> words = command.stream().map(Bytes::text).toList();
     handlerOptions.checkCommand(words, "Give a command after --, or --handler-classpath.");
-    SettingsCheck.run(handlerOptions.values(), words, Naming.FLAG, SettingOptions::refuse);
+    Settings typed = handlerOptions.values();
+    boolean needsColumns =
+        isSeparate() && ColumnUse.dependsOnJob(handlerOptions.settings(), command);
+    // Whatever is wrong with any columns is reported before the wait for the real ones.
+    check(needsColumns ? typed.with(JobSettings.COLUMNS, true) : typed, words);
     timeout.applyTo(handlerOptions);
     applyDefaultMaxLease();
     share.check();
@@ -216,31 +225,38 @@ final class WorkerCommand implements Callable<Integer> {
     if (handlerOptions.mayShare() && given.resources().isStated()) {
       given = given.withAsManyAsFit();
     }
-    HandlerSettings handling =
+    HandlerSettings fitted =
         (given.get(JobSettings.SEND_OUTPUT) ? given.sendingOutput() : given)
-            .fittedToThisMachine(
-                env, sentence -> System.err.println("gleaner worker: " + sentence));
-    ServerWait wait =
-        new ServerWait(
-            servers.awaitServers(), sentence -> System.err.println("gleaner worker: " + sentence));
-    Supplier<RedisLedger> files =
-        () ->
-            wait.connect(
-                () ->
-                    RedisLedgers.connect(
-                        endpoints(name).ledger(), name.value(), "gleaner-files-" + worker));
+            .fittedToThisMachine(env, this::say);
+    ColumnUse columnUse = new ColumnUse(fitted, command, this::say);
+
     HandlerChoice choice =
-        handling.hasSoftware()
-            ? new SoftwareChoice(handling, command, relocated -> choose(handling, relocated, files))
-            : choose(handling, command, files);
-    long batch = batchTime == null ? WorkerSettings.DEFAULT_BATCH_MILLIS : batchTime.toMillis();
+        choose(needsColumns ? columnUse.withColumns() : fitted, command, name, worker);
     Endpoints endpoints = endpoints(name);
     if (new ComposeEnvironment(env).updatesList()) {
       new JobContact(endpoints.ledger(), name, servers.awaitServers()).awaitReplacement();
     }
     StateFolder joined = servers.endpoints(env).isEmpty() ? StateFolder.of(name, env) : null;
     Optional<OrphanDetector> detector =
-        OrphanDetector.of(orphanTimeout, endpoints, joined, launched || !uid.isEmpty());
+        OrphanDetector.of(orphanTimeout, endpoints, joined, !isSeparate());
+    WorkerLog log = new WorkerLog(name, worker, endpoints, isSeparate() ? this::say : line -> {});
+    HandlerSettings handling;
+    if (needsColumns) {
+      try (MetricsServer answering = metrics.serve(() -> "");
+          RedisLedger ledger = connect(name, "gleaner-worker-" + worker)) {
+        ColumnWait wait = new ColumnWait(ledger, log, terminationLog);
+        Optional<ColumnRecord> columns = wait.await(detector);
+        if (columns.isEmpty()) {
+          return (wait.isCutOff() ? ExitCode.ERROR : ExitCode.STOPPED).code();
+        }
+        handling = columnUse.settingsFor(columns.get());
+      }
+      check(typed.with(JobSettings.COLUMNS, handling.columns()), words);
+      choice = choose(handling, command, name, worker);
+    } else {
+      handling = fitted;
+    }
+    long batch = batchTime == null ? WorkerSettings.DEFAULT_BATCH_MILLIS : batchTime.toMillis();
     WorkerRun run =
         new WorkerRun(
             name,
@@ -265,13 +281,54 @@ final class WorkerCommand implements Callable<Integer> {
     if (handling.needsPreparation()) {
       preparation.listen(launched);
     }
-    return run.run(
-            wait,
+    ExitCode code =
+        run.run(
+            serverWait(),
             System.err,
             preparation,
             /* leavesHostOut= */ checkScript && handling.isPython(),
-            (running, handler, ledger) -> work(running, handling, handler, ledger, detector))
-        .code();
+            (running, handler, ledger) -> {
+              if (isSeparate()) {
+                running.tell(
+                    new ColumnUse(handling, command, this::say).batchNotice(ledger.streams()));
+              }
+              return work(running, handling, handler, ledger, detector, log);
+            });
+    // Only a worker that has never joined its Job has yet to say why it ends.
+    log.ended(
+        (code == ExitCode.STOPPED ? "Stopped" : "The Job has ended")
+            + " while this host was being prepared.");
+    return code.code();
+  }
+
+  private static void check(Settings settings, List<String> words) {
+    SettingsCheck.run(settings, words, Naming.FLAG, SettingOptions::refuse);
+  }
+
+  /** Returns true if a user or a manifest has started this worker, and not a run. */
+  private boolean isSeparate() {
+    return uid.isEmpty() && !launched;
+  }
+
+  private void say(String sentence) {
+    err.println("gleaner worker: " + sentence);
+  }
+
+  private ServerWait serverWait() {
+    return new ServerWait(servers.awaitServers(), this::say);
+  }
+
+  private RedisLedger connect(JobName name, String clientName) {
+    return serverWait()
+        .connect(() -> RedisLedgers.connect(endpoints(name).ledger(), name.value(), clientName));
+  }
+
+  private HandlerChoice choose(
+      HandlerSettings handling, List<Bytes> command, JobName name, String worker) {
+    Supplier<RedisLedger> files = () -> connect(name, "gleaner-files-" + worker);
+    return handling.hasSoftware()
+        ? new SoftwareChoice(handling, command, relocated -> choose(handling, relocated, files))
+        : choose(handling, command, files);
   }
 
   private HandlerChoice choose(
@@ -333,11 +390,14 @@ final class WorkerCommand implements Callable<Integer> {
       HandlerSettings handling,
       Handler handler,
       RedisLedger ledger,
-      Optional<OrphanDetector> detector)
+      Optional<OrphanDetector> detector,
+      WorkerLog log)
       throws InterruptedException {
+    running.tell(log);
+    ledger.subscribe(log);
     CompletableFuture<ExitCode> ended = new CompletableFuture<>();
     allocation.applyTo(running, handling.warnSignal());
-    StopSignals signals = new StopSignals(running, handler, handling, terminationLog, ended);
+    StopSignals signals = new StopSignals(running, handler, handling, terminationLog, log, ended);
     signals.listen(launched);
     // An outage must not count towards the back-off limit of a run's workers.
     ExitCode unanswered = uid.isEmpty() ? ExitCode.ERROR : ExitCode.STOPPED;
@@ -350,6 +410,7 @@ final class WorkerCommand implements Callable<Integer> {
       // Write the message before completing "ended", because the shutdown hook then halts the
       // process.
       terminationLog.write(end.sentence());
+      log.ended(end.sentence());
       return code;
     } catch (GleanerException e) {
       terminationLog.write(String.valueOf(e.getMessage()));

@@ -39,7 +39,7 @@ public final class WorkerMain {
   /** Returns the configured picocli command line, for running the worker or printing its help. */
   public static CommandLine commandLine(Map<String, String> env, PrintWriter err) {
     TerminationLog terminationLog = new TerminationLog(env, err);
-    WorkerCommand command = new WorkerCommand(env, terminationLog);
+    WorkerCommand command = new WorkerCommand(env, terminationLog, err);
     CommandLine program = new CommandLine(command);
     program.getCommandSpec().version(PackagedFile.version(WorkerMain.class));
     return program

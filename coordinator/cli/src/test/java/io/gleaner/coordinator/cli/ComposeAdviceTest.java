@@ -3,7 +3,7 @@ package io.gleaner.coordinator.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gleaner.coordinator.cli.context.CliContext;
-import io.gleaner.coordinator.input.ItemDigest;
+import io.gleaner.coordinator.input.OtherInputException;
 import java.io.ByteArrayOutputStream;
 import java.io.InputStream;
 import java.io.PrintStream;
@@ -22,7 +22,7 @@ class ComposeAdviceTest {
 
   @Test
   void anotherListIsAnsweredWithVariables() {
-    context.say(String.valueOf(ItemDigest.HighWaterMark.otherInput("it is longer.").getMessage()));
+    context.say(String.valueOf(new OtherInputException("it is longer.").getMessage()));
 
     assertThat(said()).contains("FILL_OPTIONS=--update", "another JOB").doesNotContain("--refresh");
   }

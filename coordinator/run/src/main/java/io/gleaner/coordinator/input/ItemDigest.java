@@ -1,6 +1,5 @@
 package io.gleaner.coordinator.input;
 
-import io.gleaner.failure.GleanerException;
 import io.gleaner.item.Bytes;
 import io.gleaner.item.WorkItem;
 import java.nio.ByteBuffer;
@@ -78,7 +77,8 @@ public final class ItemDigest {
       while (read.count < items) {
         WorkItem item = cursor.next();
         if (item == null) {
-          throw otherInput("it has " + read.count + " items, and " + items + " were taken.");
+          throw new OtherInputException(
+              "it has " + read.count + " items, and " + items + " were taken.");
         }
         read.add(item.body());
         if (sha256 != null) {
@@ -89,20 +89,9 @@ public final class ItemDigest {
       String found = sha256 == null ? read.hex() : HexFormat.of().formatHex(sha256.digest());
       // A mark of zero items has no digest to compare.
       if (items > 0 && !found.equals(digest)) {
-        throw otherInput("something differs among its first " + items + " items.");
+        throw new OtherInputException("something differs among its first " + items + " items.");
       }
       return read;
-    }
-
-    /**
-     * Returns the error for an input that differs from the first run's. {@code why} is a clause
-     * that says how.
-     */
-    public static GleanerException otherInput(String why) {
-      return GleanerException.configuration(
-          ("This is not the input that this job was started with: " + why)
-              + " Give the same input to resume the job, --refresh or --update to go on with this one, or"
-              + " another --job for a new job.");
     }
   }
 }

@@ -58,6 +58,12 @@ public interface ItemSource extends AutoCloseable {
   /** Returns the number of items, once the end of the input has been read. */
   OptionalLong total();
 
+  /**
+   * Forgets what was copied from an input that the Job has refused, so that it cannot keep out the
+   * right one. The source can only be closed afterwards.
+   */
+  default void reject() {}
+
   /** Makes the items read so far durable, so that they can be read again after a power cut. */
   default void sync() {}
 

@@ -2,7 +2,6 @@ package io.gleaner.coordinator.input;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
-import io.gleaner.coordinator.input.ItemDigest.HighWaterMark;
 import io.gleaner.disk.AppendChannel;
 import io.gleaner.disk.FileErrors;
 import io.gleaner.disk.LineReader;
@@ -49,8 +48,19 @@ public final class Spool implements ItemSource {
   private final ItemDigest digest = new ItemDigest();
   private @Nullable ItemCursor input;
   private SpoolCursor repeated;
+  private volatile boolean mayGrow;
+
+  /** The length of the file before the input's first new item, or -1 if it has had none. */
+  private long lengthBeforeInput = -1;
+
+  /** The last line that the file had then, or null if it was not complete. */
+  private byte @Nullable [] endBeforeInput;
+
   private volatile long count;
   private volatile boolean complete;
+
+  /** Whether the input has been read to its end. */
+  private volatile boolean ended;
 
   /**
    * How many items may be read from the file. While an input is compared, these are only the ones
@@ -187,6 +197,25 @@ public final class Spool implements ItemSource {
     }
   }
 
+  /** Lets the input go on after the items of a complete spool. It may still be empty instead. */
+  public void allowMoreItems() {
+    mayGrow = true;
+  }
+
+  @Override
+  public void reject() {
+    synchronized (lines) {
+      if (lengthBeforeInput >= 0) {
+        lines.flush();
+        lines.truncate(lengthBeforeInput);
+        if (endBeforeInput != null) {
+          lines.append(endBeforeInput, NEWLINE);
+        }
+        lines.sync();
+      }
+    }
+  }
+
   /** Returns how many items are in the file. */
   public long count() {
     return count;
@@ -194,7 +223,7 @@ public final class Spool implements ItemSource {
 
   @Override
   public OptionalLong total() {
-    return complete ? OptionalLong.of(count) : OptionalLong.empty();
+    return complete && (ended || !mayGrow) ? OptionalLong.of(count) : OptionalLong.empty();
   }
 
   /**
@@ -241,14 +270,19 @@ public final class Spool implements ItemSource {
     if (taken < count) {
       Bytes before = repeated.kept().body();
       if (!before.equals(item.body())) {
-        throw HighWaterMark.otherInput(
+        throw new OtherInputException(
             "item %s was \"%s\", and now it is \"%s\".".formatted(taken + 1, before, item.body()));
       }
-    } else if (complete) {
-      throw HighWaterMark.otherInput("it has more than the " + count + " items of the first run.");
+    } else if (complete && !mayGrow) {
+      throw new OtherInputException("it has more than the " + count + " items of the first run.");
     } else {
       byte[] line = line(Base64.getEncoder().encode(item.body().array()));
       synchronized (lines) {
+        if (lengthBeforeInput < 0) {
+          endBeforeInput = complete ? line(summary()) : null;
+          removeEnd();
+          lengthBeforeInput = lines.length();
+        }
         lines.append(line, NEWLINE);
       }
       add(item.body());
@@ -262,7 +296,7 @@ public final class Spool implements ItemSource {
       taken = count;
     }
     if (taken < count) {
-      throw HighWaterMark.otherInput(
+      throw new OtherInputException(
           "it ends after " + taken + " items; there were " + count + " before.");
     }
     if (!complete) {
@@ -272,6 +306,7 @@ public final class Spool implements ItemSource {
       }
       complete = true;
     }
+    ended = true;
   }
 
   /** Syncs the recorded items to the disk, so that they survive a power cut. */

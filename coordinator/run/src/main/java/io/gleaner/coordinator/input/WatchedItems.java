@@ -34,4 +34,9 @@ public record WatchedItems(ItemSource input, Consumer<WorkItem> listener) implem
   public void sync() {
     input.sync();
   }
+
+  @Override
+  public void reject() {
+    input.reject();
+  }
 }

@@ -265,7 +265,9 @@ public final class JobRun implements AutoCloseable {
   public Filler startFilling(RunOwner owner) {
     openInput(owner);
     lead();
-    return pipeline.filler(input(), owner::notice);
+    Filler filler = pipeline.filler(input(), owner::notice);
+    owner.itemKind().ifPresent(filler::recordColumns);
+    return filler;
   }
 
   /**

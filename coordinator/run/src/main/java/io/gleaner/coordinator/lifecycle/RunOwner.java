@@ -4,9 +4,11 @@ import io.gleaner.coordinator.input.ItemSource;
 import io.gleaner.coordinator.job.session.JobFiles;
 import io.gleaner.coordinator.results.output.Results;
 import io.gleaner.failure.GleanerException;
+import io.gleaner.ledger.ColumnRecord;
 import io.gleaner.ledger.JobSummary;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Supplier;
 
@@ -59,6 +61,11 @@ public interface RunOwner {
   /** Returns whether the input may have further items after all those of the earlier runs. */
   default boolean extendsInput() {
     return false;
+  }
+
+  /** Returns what the items are made of, if workers that are started separately are to be told. */
+  default Optional<ColumnRecord.Kind> itemKind() {
+    return Optional.empty();
   }
 
   /** Reports the state in which {@link JobRun#start} found the Job, before the input is opened. */

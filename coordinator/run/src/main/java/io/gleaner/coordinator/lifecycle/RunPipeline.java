@@ -187,6 +187,7 @@ final class RunPipeline {
     Filler items = new Filler(session, queue, source, job.files(), whileRunning, owner::notice);
     filler = items;
     items.beforePublishing(publishing);
+    owner.itemKind().ifPresent(items::recordColumns);
     try (sender;
         TimeLeftReporter timeLeft = TimeLeftReporter.start(session, items.input(), results)) {
       return withWorkers(

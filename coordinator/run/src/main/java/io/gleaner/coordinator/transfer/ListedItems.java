@@ -105,4 +105,9 @@ final class ListedItems implements ItemSource {
   public void sync() {
     input.sync();
   }
+
+  @Override
+  public void reject() {
+    input.reject();
+  }
 }

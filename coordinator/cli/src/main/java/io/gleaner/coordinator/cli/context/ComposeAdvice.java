@@ -14,12 +14,20 @@ public final class ComposeAdvice {
 
   private static final Map<String, String> PHRASES =
       Map.of(
-          "--refresh or --update", "FILL_OPTIONS=--update",
-          "gleaner run --refresh with the same servers, or --update", "FILL_OPTIONS=--update",
-          "gleaner run --refresh or ", "",
-          "use gleaner run --refresh.", "use another JOB.",
-          "; --refresh keeps the order of the list", "",
-          "another --job", "another JOB");
+          "--refresh or --update",
+          "FILL_OPTIONS=--update",
+          ", --update to go on",
+          ", FILL_OPTIONS=--update to go on",
+          "gleaner run --refresh with the same servers, or --update",
+          "FILL_OPTIONS=--update",
+          "gleaner run --refresh or ",
+          "",
+          "use gleaner run --refresh.",
+          "use another JOB.",
+          "; --refresh keeps the order of the list",
+          "",
+          "another --job",
+          "another JOB");
 
   private ComposeAdvice() {}
 

@@ -24,6 +24,7 @@ import io.gleaner.coordinator.terminal.Terminal;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.item.Bytes;
 import io.gleaner.item.WorkItem;
+import io.gleaner.ledger.ColumnRecord;
 import io.gleaner.settings.ItemNeeds;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -196,6 +197,14 @@ public final class ItemOptions {
   /** Returns whether the input is cut into columns. */
   public boolean haveColumns() {
     return combined.size() > 1 || cut().hasColumns();
+  }
+
+  /** Returns what the items are made of. */
+  public ColumnRecord.Kind kind() {
+    if (!haveColumns()) {
+      return ColumnRecord.Kind.WHOLE;
+    }
+    return cutting.isBatched() ? ColumnRecord.Kind.BATCHES : ColumnRecord.Kind.ROWS;
   }
 
   public ItemFormat format() {
@@ -417,8 +426,11 @@ public final class ItemOptions {
    * copied to a spool. If an earlier run completed the spool, the input may be left out, but must
    * be the same if it is given. {@code endCheck} is called at the end of such an input, and throws
    * if it was cut short.
+   *
+   * @param mayGrow whether further items may follow those of a completed spool
    */
-  public ItemSource open(JobFiles files, CliContext context, LongConsumer endCheck) {
+  public ItemSource open(
+      JobFiles files, boolean mayGrow, CliContext context, LongConsumer endCheck) {
     notices.deliverTo(context::say);
     boolean listed = planned.getAsBoolean() && Spool.hasEnd(files.items());
     if (!listed && canReadAgain()) {
@@ -430,7 +442,11 @@ public final class ItemOptions {
         if (mayBeLonger()) {
           kept.removeEnd();
         }
-        say(kept, context);
+        if (mayGrow && kept.complete()) {
+          kept.allowMoreItems();
+        } else {
+          say(kept, context);
+        }
         kept.record(read(context, endCheck));
       }
       spool = kept;

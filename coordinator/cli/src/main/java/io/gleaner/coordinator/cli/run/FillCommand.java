@@ -12,6 +12,7 @@ import io.gleaner.coordinator.control.JobServers;
 import io.gleaner.coordinator.control.NamedJobHome;
 import io.gleaner.coordinator.control.RerunOptions;
 import io.gleaner.coordinator.control.RunRequest;
+import io.gleaner.coordinator.input.OtherInputException;
 import io.gleaner.coordinator.job.description.JobParameters;
 import io.gleaner.coordinator.lifecycle.JobRun;
 import io.gleaner.coordinator.revision.Redo;
@@ -53,7 +54,8 @@ public final class FillCommand extends CommonOptions implements Callable<Integer
 
   @Option(
       names = "--no-seal",
-      description = "Leave the Job unsealed, so that more items can be added later.")
+      description =
+          "Leave the Job unsealed. To add items later, fill it again with the earlier items followed by the new ones. It cannot complete before gleaner seal, or a fill without this option.")
   private boolean noSeal;
 
   @Option(
@@ -162,6 +164,8 @@ public final class FillCommand extends CommonOptions implements Callable<Integer
                 (open, listener) ->
                     cluster.workers(servers, run.session(), seen -> Optional.empty()))
             : shown.fill(!noSeal, missing);
+      } catch (OtherInputException e) {
+        throw shown.advise(e, !noSeal);
       } catch (GleanerException e) {
         run.discardIfUnsortable(e);
         throw e;

@@ -18,10 +18,12 @@ import io.gleaner.coordinator.watch.progress.FailureTally;
 import io.gleaner.coordinator.watch.progress.JobMetrics;
 import io.gleaner.coordinator.watch.progress.Progress;
 import io.gleaner.failure.ExitCode;
+import io.gleaner.ledger.ColumnRecord;
 import io.gleaner.ledger.JobSummary;
 import io.gleaner.metrics.MetricsServer;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Supplier;
 
@@ -50,9 +52,15 @@ abstract class Foreground implements RunOwner {
   /** Returns the Job as its destinations show it. */
   abstract ResultOptions.ShownJob shownJob();
 
+  /** Returns whether a pipe may have further items after all those that an earlier one had. */
+  boolean takesMoreItems() {
+    return false;
+  }
+
   @Override
   public final ItemSource openInput(JobFiles files) {
-    ItemSource input = options.items.open(files, context, bytes -> interruption.checkEnd());
+    ItemSource input =
+        options.items.open(files, takesMoreItems(), context, bytes -> interruption.checkEnd());
     if (options.sortsItems()
         && !options.results.hasClient()
         && input instanceof Spool pipe
@@ -68,6 +76,11 @@ abstract class Foreground implements RunOwner {
     if (!options.results.hasClient()) {
       results.tell(failures);
     }
+  }
+
+  @Override
+  public final Optional<ColumnRecord.Kind> itemKind() {
+    return Optional.of(options.items.kind());
   }
 
   @Override

@@ -8,6 +8,7 @@ import io.gleaner.coordinator.cli.context.Interruption;
 import io.gleaner.coordinator.cli.options.FillOptions;
 import io.gleaner.coordinator.cli.options.ResultOptions;
 import io.gleaner.coordinator.control.Verdict;
+import io.gleaner.coordinator.input.OtherInputException;
 import io.gleaner.coordinator.items.fill.Filler;
 import io.gleaner.coordinator.job.session.JobFiles;
 import io.gleaner.coordinator.lifecycle.JobRun;
@@ -27,6 +28,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Shows the filling of a Job whose workers others start, and works out the exit code. */
 final class ForegroundFill extends Foreground {
+  private static final String OTHER_INPUT_ADVICE =
+      "Give the same input to resume the job, --update to go on with this one, or another --job for a new job.";
+
   private final ComposeEnvironment compose;
   private @Nullable FollowedWorkers followed;
   private long reportsReadTo;
@@ -59,8 +63,35 @@ final class ForegroundFill extends Foreground {
     }
     String items = Texts.count(filled.items(), "item");
     context.say(
-        "job %s has %s and is %ssealed.".formatted(run.session().job(), items, seal ? "" : "not "));
+        "job %s has %s and is %ssealed."
+            .formatted(run.session().job(), items, seal || wasSealed() ? "" : "not "));
     return ExitCode.COMPLETE;
+  }
+
+  private boolean wasSealed() {
+    return run.session().opened().total() >= 0;
+  }
+
+  @Override
+  boolean takesMoreItems() {
+    return !wasSealed();
+  }
+
+  /** Returns the error for another input with advice that {@code fill} can follow. */
+  GleanerException advise(OtherInputException error, boolean seal) {
+    if (wasSealed()) {
+      return error.advising(
+          seal
+              ? OTHER_INPUT_ADVICE
+              : "The job is sealed, so no items can be added. Give the whole list with --update instead of --no-seal, or another --job for a new job.");
+    }
+    if (options.sortsItems() || run.files().haveEarlier()) {
+      return error.advising(OTHER_INPUT_ADVICE);
+    }
+    return error.advising(
+        (seal ? OTHER_INPUT_ADVICE + " " : "")
+            + "To add items, give the earlier items followed by the new ones, as in: cat earlier new | gleaner fill --job %s%s"
+                .formatted(run.session().job(), seal ? "" : " --no-seal"));
   }
 
   /** Publishes the items, and shows the results until the Job has ended. */

@@ -7,6 +7,7 @@ import io.gleaner.coordinator.input.ItemCursor;
 import io.gleaner.coordinator.input.ItemDigest;
 import io.gleaner.coordinator.input.ItemDigest.HighWaterMark;
 import io.gleaner.coordinator.input.ItemSource;
+import io.gleaner.coordinator.input.OtherInputException;
 import io.gleaner.coordinator.items.fill.LostItemsCheck.Audit;
 import io.gleaner.coordinator.items.order.SortedItems;
 import io.gleaner.coordinator.job.description.JobParameters;
@@ -15,6 +16,7 @@ import io.gleaner.coordinator.job.session.JobSession;
 import io.gleaner.coordinator.job.session.QueueAccess;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.item.WorkItem;
+import io.gleaner.ledger.ColumnRecord;
 import io.gleaner.ledger.JobSummary;
 import io.gleaner.ledger.LedgerReading;
 import io.gleaner.ledger.LedgerReply;
@@ -59,6 +61,7 @@ public final class Filler {
   private final RetryLoop retry;
   private final Audit audit;
   private final CancelledItems cancelled;
+  private final ColumnRecorder columns;
   private final Optional<HighWaterMark> planned;
   private HighWaterMark mark;
   private final Deque<HighWaterMark> unconfirmed = new ArrayDeque<>();
@@ -85,6 +88,7 @@ public final class Filler {
 
   private volatile long itemsRead;
 
+  private Optional<ColumnRecord.Kind> itemKind = Optional.empty();
   private Runnable declared = () -> {};
   private Consumer<WorkItem> publishing = item -> {};
   private LongConsumer marked = items -> {};
@@ -111,6 +115,7 @@ public final class Filler {
     this.retry = new RetryLoop(stopToken, notices);
     this.audit = new Audit(queue.admin());
     this.cancelled = new CancelledItems(session, input);
+    this.columns = new ColumnRecorder(session);
     this.returnCheck =
         new FutureTask<>(() -> retry.insistOn(queue.admin()::verifyRedelivery), true);
     this.mark = new HighWaterMark(session.opened().mark(), session.opened().digest());
@@ -133,6 +138,11 @@ public final class Filler {
   /** Sets the callback that sees each item of the input before it is published. */
   public void beforePublishing(Consumer<WorkItem> next) {
     publishing = next;
+  }
+
+  /** Makes {@link #fill} record the columns of items of this kind, for the Job's workers. */
+  public void recordColumns(ColumnRecord.Kind kind) {
+    itemKind = Optional.of(kind);
   }
 
   /** Returns the input. Its order of starts can be read once the queue has been declared. */
@@ -171,6 +181,7 @@ public final class Filler {
   public FillResult fill(boolean seal) {
     // Check before publishing anything, so that a wrong input changes nothing.
     requireSameInput();
+    itemKind.ifPresent(columns::begin);
     if (input instanceof SortedItems sorted) {
       sort(sorted);
     }
@@ -203,9 +214,12 @@ public final class Filler {
     try (ItemCursor cursor = input.items()) {
       ItemDigest unused = known.check(mark.items() == 0 ? cursor : cursor.watchedBy(this::count));
       if ((planned.isPresent() || session.opened().total() >= 0) && cursor.next() != null) {
-        throw HighWaterMark.otherInput(
+        throw new OtherInputException(
             "it has more than the " + known.items() + " items of before.");
       }
+    } catch (OtherInputException e) {
+      input.reject();
+      throw e;
     }
     checked = -1;
   }
@@ -324,7 +338,8 @@ public final class Filler {
   private ItemPublisher publisher() {
     int chunk = session.spec().paced() ? 0 : session.spec().chunk();
     ItemPublisher messages = queue.waitingPublisher(session, retry.stopToken());
-    return ChunkingPublisher.of(new WriteAheadPublisher(input, publishing, messages), chunk);
+    return ChunkingPublisher.of(
+        new WriteAheadPublisher(input, publishing.andThen(columns::publishing), messages), chunk);
   }
 
   /**
@@ -455,6 +470,7 @@ public final class Filler {
   private void advance(HighWaterMark to) {
     // The items below the mark must be readable again in case the queue is lost.
     input.sync();
+    columns.restore();
     session.asLeader(token -> new LedgerRequest.Filled(token, to.items(), to.digest()));
     mark = to;
     marked.accept(to.items());

@@ -91,4 +91,9 @@ public final class SortedItems implements ItemSource {
   public void sync() {
     input.sync();
   }
+
+  @Override
+  public void reject() {
+    input.reject();
+  }
 }

@@ -128,6 +128,11 @@ public final class SkippedItems {
       }
 
       @Override
+      public void reject() {
+        input.reject();
+      }
+
+      @Override
       public void close() {
         input.close();
       }

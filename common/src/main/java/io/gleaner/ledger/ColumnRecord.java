@@ -1,0 +1,65 @@
+package io.gleaner.ledger;
+
+import io.gleaner.item.Bytes;
+import io.gleaner.item.Columns;
+import java.util.Collections;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Tells the workers that are started separately whether a Job's items have columns, and which. It
+ * is the note of one of the Job's {@link ByteStreams}. A filler stores it before the first item.
+ *
+ * @param sample an item with the columns of the first one and dummy values, or null if the items
+ *     have no columns or none has been read yet
+ */
+public record ColumnRecord(Kind kind, @Nullable Bytes sample) {
+  /** The record of items that are taken whole. */
+  public static final ColumnRecord NONE = new ColumnRecord(Kind.WHOLE, null);
+
+  private static final String STREAM = "items/columns";
+
+  /** What the items are made of. */
+  public enum Kind {
+    /** The items have no columns. */
+    WHOLE,
+    /** Each item is a row of a table, or a combination of values. */
+    ROWS,
+    /** Each item has several lines of the input. */
+    BATCHES
+  }
+
+  /** Returns a copy with the columns of this item. */
+  public ColumnRecord withColumnsOf(Bytes item) {
+    Columns row = Columns.of(item);
+    return new ColumnRecord(
+        kind,
+        new Columns(row.names(), Collections.nCopies(row.values().size(), Bytes.utf8("x"))).item());
+  }
+
+  /** Returns true if the items have columns that are not known yet. */
+  public boolean awaitsFirstItem() {
+    return kind != Kind.WHOLE && sample == null;
+  }
+
+  /** Replaces the Job's record with this one. */
+  public CompletionStage<ByteStreams.State> storeIn(ByteStreams streams) {
+    String note = sample == null ? kind.name() : kind + " " + sample.text();
+    return streams.append(STREAM, 0, Bytes.EMPTY, note, Integer.MAX_VALUE);
+  }
+
+  /** Reads the Job's record, which is empty if there is none or its kind is unknown. */
+  public static CompletionStage<Optional<ColumnRecord>> read(ByteStreams streams) {
+    return streams.drop(STREAM, 0).thenApply(state -> parse(state.note()));
+  }
+
+  private static Optional<ColumnRecord> parse(String note) {
+    String[] fields = note.split(" ", 2);
+    return Stream.of(Kind.values())
+        .filter(kind -> kind.name().equals(fields[0]))
+        .findAny()
+        .map(kind -> new ColumnRecord(kind, fields.length < 2 ? null : Bytes.utf8(fields[1])));
+  }
+}

@@ -1,0 +1,27 @@
+package io.gleaner.coordinator.input;
+
+import io.gleaner.failure.ErrorKind;
+import io.gleaner.failure.GleanerException;
+
+/** The error for an input that differs from the one that its Job was started with. */
+public final class OtherInputException extends GleanerException {
+  private static final long serialVersionUID = 1L;
+  private static final String FACT = "This is not the input that this job was started with: ";
+
+  private final String difference;
+
+  /** Creates the error from a clause that says how the input differs. */
+  public OtherInputException(String difference) {
+    super(
+        ErrorKind.CONFIGURATION,
+        FACT
+            + difference
+            + " Give the same input to resume the job, --refresh or --update to go on with this one, or another --job for a new job.");
+    this.difference = difference;
+  }
+
+  /** Returns this error with other advice, for a command that the usual advice does not suit. */
+  public GleanerException advising(String advice) {
+    return configuration(FACT + difference + " " + advice, this);
+  }
+}

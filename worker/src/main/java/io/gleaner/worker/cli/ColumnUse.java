@@ -1,0 +1,85 @@
+package io.gleaner.worker.cli;
+
+import io.gleaner.item.Bytes;
+import io.gleaner.item.OneLine;
+import io.gleaner.ledger.ByteStreams;
+import io.gleaner.ledger.ColumnRecord;
+import io.gleaner.placeholder.CommandWords;
+import io.gleaner.settings.HandlerSettings;
+import io.gleaner.settings.JobSettings;
+import io.gleaner.worker.runtime.JobListener;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Consumer;
+
+/**
+ * Decides whether a worker without {@code --columns} reads its items as columns. It does if its
+ * command names one of those that the Job has recorded.
+ */
+record ColumnUse(HandlerSettings settings, List<Bytes> command, Consumer<String> notices) {
+  private static final int MAX_LIST_LENGTH = 200;
+
+  /** Returns whether the worker must know the Job's columns before it can open its handler. */
+  static boolean dependsOnJob(HandlerSettings settings, List<Bytes> command) {
+    return isUndecided(settings)
+        && CommandWords.mayNameColumn(settings.textsWithPlaceholders(command));
+  }
+
+  /** Only a command that is started for each item has placeholders. */
+  private static boolean isUndecided(HandlerSettings settings) {
+    return !settings.columns() && settings.classpath() == null && !settings.isStream();
+  }
+
+  HandlerSettings withColumns() {
+    return settings.with(JobSettings.COLUMNS, true);
+  }
+
+  /**
+   * Returns the settings for a Job with these columns. Throws a configuration error if the command
+   * names one of them, and also one that does not exist.
+   */
+  HandlerSettings settingsFor(ColumnRecord columns) {
+    Bytes sample = columns.sample();
+    if (sample == null) {
+      // Such a Job has ended without any item, so no column is missing.
+      return columns.awaitsFirstItem() ? withColumns() : settings;
+    }
+    CommandWords texts =
+        CommandWords.of(
+            settings.textsWithPlaceholders(command), true, true, settings.style(), Set.of());
+    if (texts.namesColumnOf(sample)) {
+      withColumns().checkFirst(command, sample).forEach(notices);
+      return withColumns();
+    }
+    List<String> unknown = texts.unknownColumnsOf(sample);
+    // Braces in a command that has {} too are usually meant for its program.
+    if (!unknown.isEmpty() && withColumns().words(command).addsItem()) {
+      notices.accept(
+          "No column matches %s, so the command gets that text as it is, and each item as JSON."
+              .formatted(OneLine.of(String.join(", ", unknown), MAX_LIST_LENGTH)));
+    }
+    return settings;
+  }
+
+  /** Returns a listener that says so if the command gets several lines as one JSON argument. */
+  JobListener batchNotice(ByteStreams streams) {
+    return new JobListener() {
+      @Override
+      public void working() {
+        if (isUndecided(settings) && !settings.stdin()) {
+          // The record is certain to be stored only once there is an item.
+          var unused =
+              ColumnRecord.read(streams)
+                  .thenAccept(read -> read.ifPresent(ColumnUse.this::noteBatches));
+        }
+      }
+    };
+  }
+
+  private void noteBatches(ColumnRecord columns) {
+    if (columns.kind() == ColumnRecord.Kind.BATCHES) {
+      notices.accept(
+          "Each item is a batch of lines, which the command gets as one JSON array. Add --columns to pass each line as an argument.");
+    }
+  }
+}

@@ -1,0 +1,69 @@
+package io.gleaner.worker.cli;
+
+import io.gleaner.config.Endpoints;
+import io.gleaner.config.JobName;
+import io.gleaner.ledger.Ledger;
+import io.gleaner.ledger.LedgerSpec;
+import io.gleaner.ledger.redis.RedisOptions;
+import io.gleaner.worker.runtime.JobListener;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+
+/**
+ * Says when a worker waits for its Job, joins it, regains the ledger and ends. Each step is
+ * reported once, even if the worker starts several connections. This class is thread-safe.
+ */
+final class WorkerLog implements JobListener, Ledger.Hints {
+  private final JobName job;
+  private final String worker;
+  private final Endpoints servers;
+  private final Consumer<String> lines;
+  private final AtomicBoolean saidWaiting = new AtomicBoolean();
+  private final AtomicBoolean saidEnd = new AtomicBoolean();
+  private final AtomicBoolean ledgerLost = new AtomicBoolean();
+
+  WorkerLog(JobName job, String worker, Endpoints servers, Consumer<String> lines) {
+    this.job = job;
+    this.worker = worker;
+    this.servers = servers;
+    this.lines = lines;
+  }
+
+  void say(String sentence) {
+    lines.accept(sentence);
+  }
+
+  @Override
+  public void waiting() {
+    if (!saidWaiting.getAndSet(true)) {
+      RedisOptions ledger = RedisOptions.of(servers.ledger(), worker);
+      String database =
+          ledger.database() == 0 ? "" : "database %s of ".formatted(ledger.database());
+      say("Waiting for Job %s, which does not exist yet in %s%s.".formatted(job, database, ledger));
+    }
+  }
+
+  @Override
+  public void joined(String uid, LedgerSpec spec) {
+    say("Joined Job %s as %s.".formatted(job, worker));
+  }
+
+  @Override
+  public void disconnected(String why) {
+    ledgerLost.set(true);
+  }
+
+  @Override
+  public void connected() {
+    if (ledgerLost.getAndSet(false)) {
+      say("The ledger is connected again.");
+    }
+  }
+
+  /** Says why the worker ends, unless that has been said. */
+  void ended(String sentence) {
+    if (!saidEnd.getAndSet(true)) {
+      say(sentence);
+    }
+  }
+}
