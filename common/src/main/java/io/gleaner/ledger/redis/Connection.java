@@ -7,6 +7,7 @@ import io.lettuce.core.RedisChannelHandler;
 import io.lettuce.core.RedisConnectionStateListener;
 import io.lettuce.core.ScriptOutputType;
 import io.lettuce.core.codec.ByteArrayCodec;
+import io.lettuce.core.output.ListOfMapsOutput;
 import io.lettuce.core.output.NestedMultiOutput;
 import io.lettuce.core.output.ValueListOutput;
 import io.lettuce.core.protocol.CommandArgs;
@@ -156,6 +157,39 @@ final class Connection {
                   Bytes.wrap(found.get(0)).text(),
                   Integer.parseInt(Bytes.wrap(found.get(1)).text()));
             });
+  }
+
+  /** Asks the sentinel on this connection how many replicas of a primary are not down. */
+  CompletableFuture<Long> liveReplicas(String name) {
+    CommandArgs<byte[], byte[]> arguments =
+        new CommandArgs<>(ByteArrayCodec.INSTANCE).add("REPLICAS").add(name);
+    return command(
+            redis ->
+                redis.dispatch(
+                    CommandType.SENTINEL,
+                    new ListOfMapsOutput<>(ByteArrayCodec.INSTANCE),
+                    arguments))
+        .thenApply(replicas -> replicas.stream().filter(replica -> !isDown(replica)).count());
+  }
+
+  private static boolean isDown(Map<byte[], byte[]> replica) {
+    return replica.entrySet().stream()
+        .filter(field -> Bytes.wrap(field.getKey()).text().equals("flags"))
+        .anyMatch(field -> Bytes.wrap(field.getValue()).text().contains("s_down"));
+  }
+
+  /**
+   * Waits for this connection's last write to reach a number of replicas. Completes with the number
+   * that have it, or at once with 0 if none is wanted.
+   */
+  CompletableFuture<Long> waitForReplicas(int wanted, long timeoutMillis) {
+    return wanted == 0
+        ? CompletableFuture.completedFuture(0L)
+        : command(redis -> redis.waitForReplication(wanted, timeoutMillis));
+  }
+
+  CompletableFuture<Map<String, String>> info(String section) {
+    return command(redis -> redis.info(section)).thenApply(Connection::fields);
   }
 
   CompletableFuture<Map<String, String>> info() {

@@ -48,6 +48,11 @@ record DurabilityPolicy(By by, int replicas) {
     };
   }
 
+  /** Returns true if a barrier waits for replicas, at least while there are any. */
+  boolean usesReplicas() {
+    return replicas != 0;
+  }
+
   /** Returns how many replicas must have a write, given the number of replicas that are online. */
   int wanted(int online) {
     return replicas == ANY ? Math.min(online, 1) : replicas;

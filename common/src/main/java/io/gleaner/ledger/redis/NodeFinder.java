@@ -8,6 +8,7 @@ import io.lettuce.core.RedisURI;
 import io.lettuce.core.codec.ByteArrayCodec;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
@@ -84,8 +85,7 @@ record NodeFinder(PubSubClient client, RedisOptions options) {
     Host node = nodes.get(0);
     CompletableFuture<T> used =
         options.sentinels()
-            ? retryOnClientRace(() -> primary(node), 1)
-                .thenCompose(named -> follow(named, true, 0, use))
+            ? primary(node).thenCompose(named -> follow(named, true, 0, use))
             : follow(node, false, 0, use);
     return nodes.size() == 1
         ? used
@@ -108,22 +108,56 @@ record NodeFinder(PubSubClient client, RedisOptions options) {
             });
   }
 
+  private CompletableFuture<Host> primary(Host sentinel) {
+    return ask(sentinel, connection -> connection.primary(options.primary()));
+  }
+
+  /** Completes with the view of the first sentinel that answers, or empty if none does. */
+  CompletableFuture<Optional<SentinelView>> askSentinels() {
+    CompletableFuture<Optional<SentinelView>> first =
+        CompletableFuture.completedFuture(Optional.empty());
+    for (Host sentinel : options.nodes()) {
+      first =
+          first.thenCompose(
+              view ->
+                  view.isPresent()
+                      ? CompletableFuture.completedFuture(view)
+                      : ask(sentinel, this::view).handle((own, error) -> Optional.ofNullable(own)));
+    }
+    return first;
+  }
+
+  private CompletableFuture<SentinelView> view(Connection sentinel) {
+    // The primary is read last, so the replicas cannot be those of its successor.
+    return sentinel
+        .liveReplicas(options.primary())
+        .exceptionally(refused -> SentinelView.UNKNOWN)
+        .thenCombine(
+            sentinel.primary(options.primary()),
+            (candidates, primary) -> new SentinelView(primary, candidates));
+  }
+
   /**
-   * Asks a sentinel for the address of the primary. Most sentinels have no users, so credentials
+   * Asks a sentinel a question on a new connection. Most sentinels have no users, so credentials
    * are sent only if the sentinel demands them.
    */
-  private CompletableFuture<Host> primary(Host sentinel) {
-    return open(options.uri(sentinel, false))
-        .exceptionallyCompose(
-            error ->
-                RedisErrors.requiresLogin(error)
-                    ? open(options.uri(sentinel, true))
-                    : CompletableFuture.failedFuture(error))
-        .thenCompose(
-            connection ->
-                connection
-                    .primary(options.primary())
-                    .whenComplete((found, error) -> connection.close()));
+  private <T> CompletableFuture<T> ask(
+      Host sentinel, Function<Connection, CompletableFuture<T>> question) {
+    return retryOnClientRace(
+        () ->
+            open(options.uri(sentinel, false))
+                .exceptionallyCompose(
+                    error ->
+                        RedisErrors.requiresLogin(error)
+                            ? open(options.uri(sentinel, true))
+                            : CompletableFuture.failedFuture(error))
+                .thenCompose(
+                    connection ->
+                        question
+                            .apply(connection)
+                            .orTimeout(options.timeout().toMillis(), TimeUnit.MILLISECONDS)
+                            .whenComplete((answer, error) -> connection.close())),
+        1);
   }
 
   CompletableFuture<Connection> open(Host node, Duration timeout) {

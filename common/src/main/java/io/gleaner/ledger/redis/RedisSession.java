@@ -28,6 +28,7 @@ final class RedisSession {
   private final Connection barrierConnection;
   private final String runId;
   private final Durability durability;
+  private final @Nullable FailoverGuard guard;
   private final SessionKeeper keeper;
 
   private CompletableFuture<@Nullable Void> last = CompletableFuture.completedFuture(null);
@@ -40,14 +41,17 @@ final class RedisSession {
 
   /**
    * Creates a session. Barriers run on {@code barrierConnection}, which may be the same object as
-   * {@code connection}.
+   * {@code connection}. {@code guard} is null unless barriers must survive the sentinels'
+   * failovers.
    */
   RedisSession(
       Connection connection,
       Connection barrierConnection,
       String runId,
       Durability durability,
+      @Nullable FailoverGuard guard,
       SessionKeeper keeper) {
+    this.guard = guard;
     this.connection = connection;
     this.barrierConnection = barrierConnection;
     this.runId = runId;
@@ -80,6 +84,10 @@ final class RedisSession {
 
   void close() {
     connections().forEach(Connection::close);
+  }
+
+  @Nullable FailoverGuard guard() {
+    return guard;
   }
 
   String runId() {
@@ -177,14 +185,13 @@ final class RedisSession {
         };
     int wanted = keeper.options.durability().wanted(replicas);
     String replicated = "copied the latest writes to " + wanted + " of its replicas";
-    return wanted == 0
-        ? local
-        : local
-            .thenCompose(
-                done ->
-                    barrierConnection.command(
-                        redis -> redis.waitForReplication(wanted, timeoutMillis)))
-            .thenAccept(count -> requireInTime(count, wanted, replicated));
+    return local
+        .thenCompose(
+            done ->
+                guard == null
+                    ? barrierConnection.waitForReplicas(wanted, timeoutMillis)
+                    : guard.replicate(wanted, timeoutMillis))
+        .thenAccept(count -> requireInTime(count, wanted, replicated));
   }
 
   /**

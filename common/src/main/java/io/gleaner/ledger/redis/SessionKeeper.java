@@ -34,6 +34,7 @@ final class SessionKeeper implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(SessionKeeper.class);
   private static final ExponentialBackoff BACKOFF =
       new ExponentialBackoff(Duration.ofMillis(50), Duration.ofSeconds(5));
+  private static final int FAILOVER_CHECK_SECONDS = 3;
 
   final JobKeys keys;
   final RedisOptions options;
@@ -117,12 +118,19 @@ final class SessionKeeper implements AutoCloseable {
       Host node, Connection connection, ServerFacts facts) {
     DurabilityPolicy policy = options.durability();
     Durability durability = Durability.of(facts, policy);
+    boolean guarded = options.sentinels() && policy.usesReplicas();
     Function<Connection, CompletableFuture<RedisSession>> session =
-        second -> new RedisSession(connection, second, facts.runId(), durability, this).checked();
+        second -> {
+          FailoverGuard guard = guarded ? new FailoverGuard(nodes, node, second) : null;
+          return new RedisSession(connection, second, facts.runId(), durability, guard, this)
+              .checked();
+        };
     // A slow sync or a stalled replica blocks all later commands on the waiting connection, so such
     // barriers get their own.
     boolean separate =
-        durability == Durability.WAITAOF_SEPARATE_CONNECTION || policy.wanted(facts.replicas()) > 0;
+        guarded
+            || durability == Durability.WAITAOF_SEPARATE_CONNECTION
+            || policy.wanted(facts.replicas()) > 0;
     return RequiredCommands.checkBarrier(connection, facts, policy)
         .thenCompose(checked -> separate ? opened(node, session) : session.apply(connection));
   }
@@ -270,6 +278,19 @@ final class SessionKeeper implements AutoCloseable {
     listeners.forEach(Ledger.Hints::connected);
     fresh.whenLost(() -> lost(fresh, "the connection to " + options + " broke"));
     watch(fresh);
+    watchForFailover(fresh);
+  }
+
+  /** Checks periodically, while the session lasts, that the sentinels still name its node. */
+  private synchronized void watchForFailover(RedisSession watched) {
+    FailoverGuard guard = watched.guard();
+    if (session == watched && guard != null) {
+      Runnable check =
+          () -> {
+            var unused = guard.check().whenComplete((done, error) -> watchForFailover(watched));
+          };
+      var unused = timer.schedule(check, FAILOVER_CHECK_SECONDS, TimeUnit.SECONDS);
+    }
   }
 
   /**

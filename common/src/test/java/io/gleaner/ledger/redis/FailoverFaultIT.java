@@ -10,6 +10,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import static org.awaitility.Awaitility.await;
 
+import io.gleaner.config.Authority.Host;
 import io.gleaner.failure.ErrorKind;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.ledger.ClaimOutcome.Granted;
@@ -23,6 +24,7 @@ import io.gleaner.ledger.LedgerRequest;
 import io.lettuce.core.ClientOptions;
 import io.lettuce.core.RedisClient;
 import io.lettuce.core.api.sync.RedisCommands;
+import io.lettuce.core.resource.ClientResources;
 import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -68,6 +70,64 @@ class FailoverFaultIT {
     RedisLedger ledger = connect("redis-sentinel://127.0.0.1:%d#main", sentinel);
     workThroughAFailover(ledger, primary::kill);
     assertThat(redis(replica).info("replication")).contains("role:master");
+  }
+
+  @Test
+  void noBarrierPassesOnAPrimaryThatTheSentinelsHaveReplaced() {
+    InstalledRedis primary = started();
+    InstalledRedis replica = replicaOf(primary);
+    InstalledRedis sentinel = patientSentinel(primary);
+    RedisLedger ledger = connect("redis-sentinel://127.0.0.1:%d#main", sentinel);
+    ask(ledger, OPEN);
+    join(ledger.barrier());
+    await().until(() -> sentinel.tell("SENTINEL FAILOVER main").equals("+OK"));
+    await().ignoreExceptions().until(() -> replica.tell("SET promoted 1").equals("+OK"));
+    assertThat(failure(ledger.barrier()).kind()).isEqualTo(ErrorKind.TRANSIENT);
+    await().ignoreExceptions().until(() -> ask(ledger, claiming(0)).equals(new Restarted()));
+  }
+
+  @Test
+  void aClientWithoutBarriersFollowsTheSentinelsBeforeTheOldPrimaryIsDemoted() {
+    InstalledRedis primary = started();
+    InstalledRedis replica = replicaOf(primary);
+    InstalledRedis sentinel = patientSentinel(primary);
+    RedisLedger ledger = connect("redis-sentinel://127.0.0.1:%d#main", sentinel);
+    ask(ledger, OPEN);
+    join(ledger.barrier());
+    // The sentinel now watches the replica alone, so it never demotes the old primary.
+    sentinel.tell("SENTINEL REMOVE main");
+    redis(replica).replicaofNoOne();
+    sentinel.tell("SENTINEL MONITOR main 127.0.0.1 " + replica.port() + " 1");
+    await().ignoreExceptions().until(() -> ask(ledger, claiming(0)).equals(new Restarted()));
+  }
+
+  @Test
+  void aSentinelCountsOnlyTheReplicasThatAreNotDown() {
+    InstalledRedis primary = started();
+    InstalledRedis replica = replicaOf(primary);
+    InstalledRedis sentinel = patientSentinel(primary);
+    RedisOptions options =
+        RedisOptions.of(URI.create("redis-sentinel://127.0.0.1:" + sentinel.port() + "#main"), "t");
+    ClientResources resources = ClientResources.create();
+    open.add(resources::shutdown);
+    NodeFinder nodes = new NodeFinder(closing(new PubSubClient(resources, options)), options);
+    Host named = new Host("127.0.0.1", primary.port());
+    assertThat(nodes.askSentinels().join()).contains(new SentinelView(named, 1));
+    sentinel.tell("SENTINEL SET main down-after-milliseconds 2000");
+    replica.kill();
+    await()
+        .untilAsserted(
+            () -> assertThat(nodes.askSentinels().join()).contains(new SentinelView(named, 0)));
+    sentinel.kill();
+    assertThat(nodes.askSentinels().join()).isEmpty();
+  }
+
+  /** Starts a sentinel that knows the one replica, and does not mistake a slow node for dead. */
+  private InstalledRedis patientSentinel(InstalledRedis primary) {
+    InstalledRedis sentinel = closing(InstalledRedis.startSentinel(primary));
+    sentinel.tell("SENTINEL SET main down-after-milliseconds 30000");
+    await().until(() -> redis(sentinel).info("sentinel").contains("slaves=1"));
+    return sentinel;
   }
 
   @Test

@@ -25,7 +25,7 @@ final class Coordinators {
         filler = publish(world, filler, whole ? chunk : 0);
       }
       case OPEN_BARRIER, SEAL_BARRIER -> {
-        if (filler.fresh()) {
+        if (filler.fresh() || model.voidsBarriers(world)) {
           filler = filler.broken();
         } else {
           model.sync(world);
@@ -63,7 +63,7 @@ final class Coordinators {
     switch (retrier.step()) {
       case RETRY, REPUBLISHED -> retrier = retrier.answered(ask(world, retrier.request()));
       case RETRY_BARRIER, OPEN_BARRIER -> {
-        if (retrier.fresh()) {
+        if (retrier.fresh() || model.voidsBarriers(world)) {
           boolean anew = retrier.step() == ModelRetrier.Step.RETRY_BARRIER;
           retrier = retrier.fresh(false);
           retrier = anew ? retrier.to(ModelRetrier.Step.RETRY) : retrier;

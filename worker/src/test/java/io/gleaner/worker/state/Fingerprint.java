@@ -31,6 +31,9 @@ final class Fingerprint {
     this.oldCopy = world.faults[ModelFault.OLD_COPY.ordinal()] > 0;
     this.rollback =
         oldCopy
+            || world.deposed
+            || world.faults[ModelFault.FAILOVER.ordinal()] > 0
+            || world.faults[ModelFault.UNNOTICED_FAILOVER.ordinal()] > 0
             || world.faults[ModelFault.ROLLBACK.ordinal()] > 0
             || world.faults[ModelFault.RUN_KILLED.ordinal()] > 0
             || world.faults[ModelFault.WRONGLY_ALONE.ordinal()] > 0;
@@ -51,6 +54,7 @@ final class Fingerprint {
     }
     print.add(oldCopy ? facts(world.older) : 0);
     print.add(world.expiredEarly && rollback);
+    print.add(world.deposed);
     print.add(world.oldCopy);
     print.add(world.ready.size());
     world.ready.forEach(print::item);

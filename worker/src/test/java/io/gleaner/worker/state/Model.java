@@ -189,12 +189,20 @@ final class Model {
     return applied.reply();
   }
 
-  /** Makes the current ledger durable. */
+  /** Makes the current ledger durable, unless a replica has taken over without it. */
   void sync(World world) {
+    if (world.deposed) {
+      return;
+    }
     if (setup.times(ModelFault.OLD_COPY) > 0 && !world.ledger.equals(world.durable)) {
       world.older = world.durable;
     }
     world.durable = world.ledger;
+  }
+
+  /** Returns true if barriers fail because a replica has been promoted. */
+  boolean voidsBarriers(World world) {
+    return world.deposed && setup.times(ModelFault.UNNOTICED_FAILOVER) == 0;
   }
 
   /** Lets the ledger answer a worker's oldest pending request or barrier. */
@@ -228,7 +236,7 @@ final class Model {
   }
 
   private WorkerEvent barrier(World world, ModelWorker worker, long number) {
-    if (worker.fresh()) {
+    if (worker.fresh() || voidsBarriers(world)) {
       return new WorkerEvent.BarrierBroken(number);
     }
     sync(world);

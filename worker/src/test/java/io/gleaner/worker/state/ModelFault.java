@@ -20,6 +20,10 @@ enum ModelFault {
   ROLLBACK,
   /** Redis restarts with all it had, and either a coordinator or a worker notices first. */
   RESTART,
+  /** A replica is promoted, while the old primary takes writes until it is demoted. */
+  FAILOVER,
+  /** A replica is promoted, and barriers still pass on the old primary until it is demoted. */
+  UNNOTICED_FAILOVER,
   /** Redis is restored from a backup that is older than the last barrier. */
   OLD_COPY,
   /** A run is killed together with its workers and its embedded Redis, and is then resumed. */

@@ -45,6 +45,7 @@ final class Moves {
     }
     moves.ofWorkers();
     moves.ofRedis();
+    moves.ofFailover();
     moves.ofCoordinators();
     moves.ofBacklog();
     return moves.moves;
@@ -166,6 +167,28 @@ final class Moves {
               model.ask(world, "u", ModelSizes.allowGrowth());
             });
       }
+    }
+  }
+
+  private void ofFailover() {
+    if (from.deposed) {
+      add(
+          () -> "the clients move to the new primary",
+          world -> {
+            world.deposed = false;
+            model.restart(world, world.durable);
+          });
+      return;
+    }
+    for (ModelFault kind : List.of(ModelFault.FAILOVER, ModelFault.UNNOTICED_FAILOVER)) {
+      fault(kind, () -> "a lagging replica is promoted", world -> world.deposed = true);
+      fault(
+          kind,
+          () -> "a replica is promoted",
+          world -> {
+            model.sync(world);
+            world.deposed = true;
+          });
     }
   }
 

@@ -8,6 +8,7 @@ import static io.gleaner.worker.state.ModelFault.DRAIN;
 import static io.gleaner.worker.state.ModelFault.EARLY_EXPIRY;
 import static io.gleaner.worker.state.ModelFault.EXCUSE;
 import static io.gleaner.worker.state.ModelFault.FAIL;
+import static io.gleaner.worker.state.ModelFault.FAILOVER;
 import static io.gleaner.worker.state.ModelFault.FAILURE;
 import static io.gleaner.worker.state.ModelFault.FEED;
 import static io.gleaner.worker.state.ModelFault.FILLER_CRASH;
@@ -69,6 +70,8 @@ class ProtocolModelFaultIT {
         // Several faults hit the same item.
         Setup.of(1, EARLY_EXPIRY, REDELIVERY, CUT),
         Setup.of(1, ROLLBACK, REDELIVERY, FAILURE),
+        Setup.of(1, FAILOVER, REDELIVERY),
+        Setup.of(1, FAILOVER).workers(1).overlapping(),
         Setup.of(1, CRASH, REDELIVERY, CUT).attempts(1),
         // Attempts are refunded.
         Setup.of(1, EXCUSE, CRASH, STOP).attempts(1).relaunching(),

@@ -9,6 +9,7 @@ import static io.gleaner.worker.state.ModelFault.CUT;
 import static io.gleaner.worker.state.ModelFault.DRAIN;
 import static io.gleaner.worker.state.ModelFault.EARLY_EXPIRY;
 import static io.gleaner.worker.state.ModelFault.EXCUSE;
+import static io.gleaner.worker.state.ModelFault.FAILOVER;
 import static io.gleaner.worker.state.ModelFault.FAILURE;
 import static io.gleaner.worker.state.ModelFault.FEED;
 import static io.gleaner.worker.state.ModelFault.FEED_FOUND;
@@ -33,6 +34,7 @@ import static io.gleaner.worker.state.ModelFault.RUN_KILLED;
 import static io.gleaner.worker.state.ModelFault.SCALE;
 import static io.gleaner.worker.state.ModelFault.STOP;
 import static io.gleaner.worker.state.ModelFault.SUSPEND;
+import static io.gleaner.worker.state.ModelFault.UNNOTICED_FAILOVER;
 import static io.gleaner.worker.state.ModelFault.WRONGLY_ALONE;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -187,6 +189,15 @@ class ProtocolModelTest {
     // The found item is counted in place of its lost finder, so the Job ends without the finder.
     assertThat(report.violation()).as("%s", report).startsWith(ProtocolInvariants.ORDER);
     explore(Setup.of(1, FEED, FEED_FOUND, ROLLBACK).workers(1).finding(1).needing(1, 1));
+  }
+
+  @Test
+  void noBarrierMayPassOnAPrimaryWhoseReplicaWasPromoted() {
+    Explorer.Report report =
+        Explorer.explore(Model.whole(Setup.of(1, UNNOTICED_FAILOVER).workers(1)));
+
+    assertThat(report.violation()).as("%s", report).startsWith(ProtocolInvariants.ORDER);
+    explore(Setup.of(1, FAILOVER).workers(1));
   }
 
   static void explore(Setup setup) {

@@ -79,6 +79,9 @@ final class World {
   /** True once a lease has expired early. */
   boolean expiredEarly;
 
+  /** True from a replica's promotion until the old primary is demoted. Nothing becomes durable. */
+  boolean deposed;
+
   /** True once Redis has been restored from an old backup. */
   boolean oldCopy;
 
@@ -123,6 +126,7 @@ final class World {
     copy.exitedZero = exitedZero;
     copy.deleted = deleted;
     copy.expiredEarly = expiredEarly;
+    copy.deposed = deposed;
     copy.oldCopy = oldCopy;
     copy.violation = violation;
     return copy;
