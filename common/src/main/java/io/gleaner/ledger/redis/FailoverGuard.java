@@ -70,9 +70,11 @@ final class FailoverGuard {
   }
 
   private CompletableFuture<@Nullable Void> ruleOutPromotion(Replicas now, long confirmed) {
-    return now.equals(trusted) && confirmed >= now.responsive()
-        ? CompletableFuture.completedFuture(null)
-        : pollSentinels(confirmed, System.nanoTime(), AT_ONCE).thenAccept(done -> trusted = now);
+    if (now.equals(trusted) && confirmed >= now.responsive()) {
+      return CompletableFuture.completedFuture(null);
+    }
+    return pollSentinels(now.stillHolding(confirmed), System.nanoTime(), AT_ONCE)
+        .thenAccept(done -> trusted = now);
   }
 
   private CompletableFuture<@Nullable Void> pollSentinels(
@@ -108,7 +110,7 @@ final class FailoverGuard {
    * Decides whether a primary has been replaced.
    *
    * @param view a sentinel's answer, or empty if none has answered
-   * @param confirmed the number of replicas that have the barrier's write
+   * @param confirmed the number of replicas that have the barrier's write and are still attached
    * @param waited the time from reading the replicas to asking the sentinels
    */
   static Verdict judge(Optional<SentinelView> view, Host primary, long confirmed, Duration waited) {

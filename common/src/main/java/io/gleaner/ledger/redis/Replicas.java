@@ -37,6 +37,14 @@ record Replicas(long joins, long attached, int responsive) {
     return responsive;
   }
 
+  /**
+   * Returns how many of the replicas that confirmed a write before this reading can still be
+   * counted. One that confirmed it and then left may have been promoted.
+   */
+  long stillHolding(long confirmed) {
+    return Math.min(confirmed, responsive);
+  }
+
   private static long number(Map<String, String> info, String field) {
     return Long.parseLong(info.getOrDefault(field, "0"));
   }

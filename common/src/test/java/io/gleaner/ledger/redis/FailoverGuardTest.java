@@ -39,6 +39,15 @@ class FailoverGuardTest {
   }
 
   @Test
+  void aReplicaThatConfirmedAndThenLeftDoesNotRuleOutAPromotion() {
+    Host primary = new Host("old", 1);
+    long confirmed = new Replicas(1, 0, 0).stillHolding(1);
+    Optional<SentinelView> view = Optional.of(new SentinelView(primary, 1));
+    assertThat(FailoverGuard.judge(view, primary, confirmed, Duration.ZERO))
+        .isEqualTo(Verdict.UNDECIDED);
+  }
+
+  @Test
   void silentAndLoadingReplicasAreAttachedButNotResponsive() {
     Map<String, String> replication =
         Map.of(

@@ -18,9 +18,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 
-/** A Job of the assembled program that gets 40 new items a second until it is told to finish. */
+/** A Job of the assembled program that gets up to 40 new items a second until it is finished. */
 final class SteadyJob implements AutoCloseable {
   private static final long ITEM_INTERVAL_MILLIS = 25;
+  private static final long MAX_BACKLOG_BYTES = 1_000;
 
   private final Path folder;
   private final Map<String, String> servers;
@@ -28,6 +29,7 @@ final class SteadyJob implements AutoCloseable {
   private final ScheduledExecutorService producer = Executors.newSingleThreadScheduledExecutor();
   private final AtomicInteger items = new AtomicInteger();
   private final PrintStream input;
+  private long inputBytes;
 
   private SteadyJob(Path folder, Map<String, String> servers, String coordinator)
       throws IOException {
@@ -36,10 +38,16 @@ final class SteadyJob implements AutoCloseable {
     input = new PrintStream(start("coordinator", coordinator).getOutputStream(), true, UTF_8);
     var unused =
         producer.scheduleWithFixedDelay(
-            () -> input.println(items.incrementAndGet()),
-            0,
-            ITEM_INTERVAL_MILLIS,
-            TimeUnit.MILLISECONDS);
+            this::produce, 0, ITEM_INTERVAL_MILLIS, TimeUnit.MILLISECONDS);
+  }
+
+  /** Adds an item unless the Job is far behind. A result is as long as its item. */
+  private void produce() {
+    if (inputBytes - folder.resolve("coordinator.out").toFile().length() < MAX_BACKLOG_BYTES) {
+      String line = items.incrementAndGet() + "\n";
+      inputBytes += line.length();
+      input.print(line);
+    }
   }
 
   /** Starts {@code gleaner fill} and two workers, with the variables that name the servers. */
