@@ -22,11 +22,11 @@ import org.jspecify.annotations.Nullable;
  * The URIs of the two servers that a Job uses. They may contain passwords, which {@link
  * #toString()} omits.
  *
- * @param broker the URI of RabbitMQ, or the same URI as {@code ledger} if that Redis also holds the
- *     queue
- * @param ledger the URI of a Redis server or of its sentinels
+ * @param brokerUri the URI of RabbitMQ, or the same as {@code ledgerUri} if that Redis also holds
+ *     the queue
+ * @param ledgerUri the URI of a Redis server or of its sentinels
  */
-public record Endpoints(URI broker, URI ledger) {
+public record Endpoints(ServerUri brokerUri, ServerUri ledgerUri) {
   // These environment variables hold the URIs, or the paths of files that contain them.
   public static final String BROKER_VARIABLE = "GLEANER_BROKER";
   public static final String LEDGER_VARIABLE = "GLEANER_LEDGER";
@@ -47,12 +47,14 @@ public record Endpoints(URI broker, URI ledger) {
    */
   public static final String EMBEDDED_FILE = StateEntry.REDIS_URI.fileName();
 
-  /** The size limit for a file that holds a URI. A larger file was most likely named by mistake. */
-  private static final long MAX_FILE_BYTES = 64 * 1024;
-
   private static final List<String> BROKER_SCHEMES = List.of("amqp", "amqps");
   private static final List<String> LEDGER_SCHEMES =
       List.of("redis", "rediss", "redis-sentinel", "rediss-sentinel");
+
+  /** Creates endpoints whose URIs never change. */
+  public Endpoints(URI broker, URI ledger) {
+    this(ServerUri.fixed(broker), ServerUri.fixed(ledger));
+  }
 
   /**
    * Parses the two URIs, and throws a configuration error if either is not valid for its kind of
@@ -60,14 +62,14 @@ public record Endpoints(URI broker, URI ledger) {
    */
   public static Endpoints of(String broker, String ledger) {
     return of(
-        new ConfiguredUri("The broker's URI", broker),
-        new ConfiguredUri("The ledger's URI", ledger));
+        new ConfiguredUri("The broker's URI", broker, null),
+        new ConfiguredUri("The ledger's URI", ledger, null));
   }
 
   private static Endpoints of(ConfiguredUri broker, ConfiguredUri ledger) {
-    URI redis = ledger.uri(LEDGER_SCHEMES);
+    ServerUri redis = ledger.server(LEDGER_SCHEMES);
     return new Endpoints(
-        broker.text.equals(ledger.text) ? redis : broker.uri(BROKER_SCHEMES), redis);
+        broker.text.equals(ledger.text) ? redis : broker.server(BROKER_SCHEMES), redis);
   }
 
   /**
@@ -110,7 +112,7 @@ public record Endpoints(URI broker, URI ledger) {
       String text = all.get(source);
       if (text != null) {
         boolean file = source.endsWith("-file") || source.endsWith("_FILE");
-        return file ? contentOf(source, text) : new ConfiguredUri(source, text);
+        return file ? contentOf(source, text) : new ConfiguredUri(source, text, null);
       }
     }
     return null;
@@ -119,10 +121,13 @@ public record Endpoints(URI broker, URI ledger) {
   private static ConfiguredUri contentOf(String source, String file) {
     String named = "The file %s (%s) ".formatted(file, source);
     try {
-      boolean large = Files.size(Path.of(file)) > MAX_FILE_BYTES;
+      boolean large = Files.size(Path.of(file)) > ServerUri.MAX_FILE_BYTES;
       refuseIf(large, named + "is too large to hold just a URI.");
       String content = Files.readString(Path.of(file)).stripTrailing();
-      return new ConfiguredUri("The content of %s (%s)".formatted(file, source), content);
+      return new ConfiguredUri(
+          "The content of %s (%s)".formatted(file, source),
+          content,
+          Path.of(file).toAbsolutePath());
     } catch (NoSuchFileException e) {
       throw GleanerException.configuration(named + "does not exist.", e);
     } catch (IOException | InvalidPathException e) {
@@ -155,35 +160,70 @@ public record Endpoints(URI broker, URI ledger) {
   }
 
   /**
+   * Returns the broker's URI with its current login. A client that reconnects needs {@link
+   * #brokerUri}.
+   */
+  public URI broker() {
+    return brokerUri.current();
+  }
+
+  /**
+   * Returns the ledger's URI with its current login. A client that reconnects needs {@link
+   * #ledgerUri}.
+   */
+  public URI ledger() {
+    return ledgerUri.current();
+  }
+
+  /**
+   * Returns the environment variables that give these servers to a process on this machine. They
+   * name the files where possible, so that the process follows a change of the logins.
+   */
+  public Map<String, String> localVariables() {
+    Map<String, String> variables = new HashMap<>();
+    addVariables(variables, brokerUri, BROKER_VARIABLE, BROKER_FILE_VARIABLE);
+    addVariables(variables, ledgerUri, LEDGER_VARIABLE, LEDGER_FILE_VARIABLE);
+    return variables;
+  }
+
+  private static void addVariables(
+      Map<String, String> variables, ServerUri server, String uriVariable, String fileVariable) {
+    Optional<Path> file = server.file();
+    // An inherited URI would take precedence over the file.
+    variables.put(uriVariable, file.isPresent() ? "" : server.current().toString());
+    file.ifPresent(path -> variables.put(fileVariable, path.toString()));
+  }
+
+  /**
    * Returns the base name of a Job's queue: the Job's name, plus {@code .dbN} if the ledger is in a
    * Redis database N other than 0. The suffix lets Jobs of the same name in different databases
    * share one broker.
    */
   public String queueOf(JobName job) {
-    String database = ledger.getRawPath().replaceFirst("^/0*", "");
+    String database = ledgerUri.initial().getRawPath().replaceFirst("^/0*", "");
     return database.isEmpty() ? job.value() : job.value() + ".db" + database;
   }
 
   /** Returns whether the ledger's Redis also holds the queue, as the embedded server does. */
   public boolean brokerIsRedis() {
-    return broker.equals(ledger);
+    return brokerUri.equals(ledgerUri);
   }
 
   /** Returns only the hosts and ports, because any other part of a URI may be secret. */
   @Override
   public String toString() {
-    return "broker " + hostsOf(broker) + ", ledger " + hostsOf(ledger);
-  }
-
-  private static String hostsOf(URI server) {
-    return server.getRawAuthority().replaceFirst(".*@", "");
+    return "broker " + brokerUri + ", ledger " + ledgerUri;
   }
 
   /**
    * An unvalidated URI, with the option, variable or file that it came from. Error messages name
    * the source and never quote the text, which may contain a password.
    */
-  private record ConfiguredUri(String source, String text) {
+  private record ConfiguredUri(String source, String text, @Nullable Path file) {
+    ServerUri server(List<String> schemes) {
+      return new ServerUri(uri(schemes), file, System::nanoTime);
+    }
+
     /**
      * Parses and validates the URI. The first two of the allowed {@code schemes} are used as
      * examples in error messages.

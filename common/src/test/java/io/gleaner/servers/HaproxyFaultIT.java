@@ -3,6 +3,7 @@ package io.gleaner.servers;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.gleaner.config.ServerUri;
 import io.gleaner.ledger.LedgerReply;
 import io.gleaner.ledger.LedgerReply.Opened;
 import io.gleaner.ledger.LedgerReply.Restarted;
@@ -58,7 +59,7 @@ class HaproxyFaultIT {
         String amqp = "amqp://guest:guest@127.0.0.1:" + broker;
         await()
             .ignoreExceptions()
-            .untilAsserted(() -> AmqpConnections.to(URI.create(amqp)).check());
+            .untilAsserted(() -> AmqpConnections.to(ServerUri.fixed(URI.create(amqp))).check());
         URI redis = URI.create("redis://:" + WORD + "@127.0.0.1:" + ledger);
         // Until its first checks have failed the replica is up for the proxy, and takes no writes.
         RedisLedger job = await().ignoreExceptions().until(() -> opened(redis), made -> true);

@@ -1,6 +1,7 @@
 package io.gleaner.ledger.redis;
 
 import io.gleaner.config.Authority.Host;
+import io.gleaner.config.ServerUri;
 import io.gleaner.failure.ErrorKind;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.reconnect.ExponentialBackoff;
@@ -21,8 +22,10 @@ import org.jspecify.annotations.Nullable;
  * Finds the Redis node that holds a Job's keys and accepts writes. It tries the configured nodes in
  * turn, asks sentinels, and follows cluster redirects. All keys of a Job are in one slot, so one
  * node of a cluster is enough. The result is not cached, because a failover can change it.
+ *
+ * @param server supplies the login for each connection; if it is null, that of the options is used
  */
-record NodeFinder(PubSubClient client, RedisOptions options) {
+record NodeFinder(PubSubClient client, RedisOptions options, @Nullable ServerUri server) {
   /**
    * The maximum number of attempts when connecting hits a race condition in the Redis client, which
    * can happen repeatedly on a busy machine. The pauses add up to at most 1.55 s.
@@ -42,19 +45,25 @@ record NodeFinder(PubSubClient client, RedisOptions options) {
   private static final int MAX_REDIRECTS = 5;
 
   /**
-   * Returns the finder for the next connection, after reading the {@link UriFile} if there is one.
+   * Returns the finder for the next connection, after reading the {@link UriFile} or the file of
+   * the login, if there is one.
    */
   NodeFinder current() {
     UriFile file = options.followed();
     if (file == null) {
-      return this;
+      return server == null
+          ? this
+          : new NodeFinder(
+              client,
+              RedisOptions.of(server.current(), options.clientName(), options.timeout()),
+              server);
     }
     try {
       RedisOptions latest =
           RedisOptions.of(file.read(), options.clientName(), options.timeout())
               .preferring(options.nodes().get(0).name());
       client.configure(latest);
-      return new NodeFinder(client, latest);
+      return new NodeFinder(client, latest, server);
     } catch (GleanerException e) {
       // A run may be replacing its files, or the shared filesystem may be away.
       return this;
@@ -66,18 +75,26 @@ record NodeFinder(PubSubClient client, RedisOptions options) {
    * fail with the error from Redis, so that a redirect can be followed.
    */
   <T> CompletableFuture<T> follow(Function<Host, CompletableFuture<T>> use) {
-    CompletableFuture<T> used = follow(options.nodes(), use);
-    return options.followed() == null
-        ? used
-        : used.exceptionallyCompose(error -> CompletableFuture.failedFuture(asOutage(error)));
+    return follow(options.nodes(), use)
+        .handle(
+            (value, error) -> {
+              if (error != null) {
+                throw classify(new RedisErrors(options.toString()).translate(error));
+              }
+              if (server != null) {
+                server.recordAccepted();
+              }
+              return value;
+            });
   }
 
-  /** A resumed run refuses the old password and key shortly before it publishes the new ones. */
-  private GleanerException asOutage(Throwable error) {
-    GleanerException known = new RedisErrors(options.toString()).translate(error);
-    return known.kind() == ErrorKind.CONFIGURATION
-        ? GleanerException.unreachable(String.valueOf(known.getMessage()), known.getCause())
-        : known;
+  /** Turns a refusal into an outage if a file may soon hold what Redis accepts. */
+  private GleanerException classify(GleanerException error) {
+    if (options.followed() != null && error.kind() == ErrorKind.CONFIGURATION) {
+      // A resumed run refuses the old password and key shortly before it publishes the new ones.
+      return GleanerException.unreachable(String.valueOf(error.getMessage()), error.getCause());
+    }
+    return server != null && RedisErrors.refusesLogin(error) ? server.recordRefused(error) : error;
   }
 
   private <T> CompletableFuture<T> follow(

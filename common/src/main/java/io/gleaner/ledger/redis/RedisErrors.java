@@ -203,6 +203,12 @@ record RedisErrors(String where) {
     return new Host(name, Integer.parseInt(moved.group(2)));
   }
 
+  /** Returns true if the server wants a password, or another one. */
+  static boolean refusesLogin(Throwable thrown) {
+    RedisCommandExecutionException refused = behind(thrown, RedisCommandExecutionException.class);
+    return refused != null && Set.of("NOAUTH", "WRONGPASS").contains(code(refused));
+  }
+
   static boolean requiresLogin(Throwable thrown) {
     RedisCommandExecutionException refused = behind(thrown, RedisCommandExecutionException.class);
     return refused != null && code(refused).equals("NOAUTH");

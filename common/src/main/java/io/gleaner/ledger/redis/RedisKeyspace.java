@@ -1,8 +1,8 @@
 package io.gleaner.ledger.redis;
 
+import io.gleaner.config.ServerUri;
 import io.gleaner.item.Bytes;
 import io.gleaner.ledger.Ledger;
-import java.net.URI;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
@@ -16,11 +16,11 @@ import java.util.stream.Stream;
  */
 public record RedisKeyspace(RedisLedgers owner, SessionKeeper keeper) implements AutoCloseable {
   /**
-   * Connects to a keyspace, with the same errors as {@link RedisLedgers#connect(URI, String,
+   * Connects to a keyspace, with the same errors as {@link RedisLedgers#connect(ServerUri, String,
    * String)}. A keyspace's name contains a colon, so that it cannot be the name of a Job.
    */
-  public static RedisKeyspace connect(URI uri, String name, String clientName) {
-    RedisLedgers owner = new RedisLedgers(RedisOptions.of(uri, clientName));
+  public static RedisKeyspace connect(ServerUri uri, String name, String clientName) {
+    RedisLedgers owner = new RedisLedgers(RedisOptions.of(uri.initial(), clientName), uri);
     try {
       return new RedisKeyspace(owner, owner.keeper(new JobKeys(name)));
     } catch (RuntimeException e) {

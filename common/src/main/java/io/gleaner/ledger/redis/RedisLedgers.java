@@ -1,5 +1,6 @@
 package io.gleaner.ledger.redis;
 
+import io.gleaner.config.ServerUri;
 import io.gleaner.failure.Finding;
 import io.lettuce.core.metrics.CommandLatencyRecorder;
 import io.lettuce.core.resource.ClientResources;
@@ -17,6 +18,7 @@ import java.util.SortedMap;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Opens ledgers in one Redis server. They share two daemon threads, one for network I/O and one for
@@ -30,6 +32,11 @@ public final class RedisLedgers implements AutoCloseable {
 
   /** Creates a client for the server, without connecting yet. */
   public RedisLedgers(RedisOptions options) {
+    this(options, null);
+  }
+
+  /** Creates a client that takes its login from {@code server}, unless that is null. */
+  RedisLedgers(RedisOptions options, @Nullable ServerUri server) {
     timers = new DefaultEventExecutorGroup(1, new DefaultThreadFactory("gleaner-ledger", true));
     resources =
         DefaultClientResources.builder()
@@ -38,7 +45,7 @@ public final class RedisLedgers implements AutoCloseable {
             .commandLatencyRecorder(CommandLatencyRecorder.disabled())
             .eventBus(PubSubClient.NO_EVENTS)
             .build();
-    nodes = new NodeFinder(new PubSubClient(resources, options), options);
+    nodes = new NodeFinder(new PubSubClient(resources, options), options, server);
   }
 
   /**
@@ -49,8 +56,13 @@ public final class RedisLedgers implements AutoCloseable {
    *     configuration error if Redis refuses the caller or is not safe for a ledger, or if the Job
    *     was stored by a newer version or is still in use by an older one
    */
-  public static RedisLedger connect(URI uri, String job, String clientName) {
+  public static RedisLedger connect(ServerUri uri, String job, String clientName) {
     return connect(uri, job, clientName, false, UpgradeListener.NONE);
+  }
+
+  /** Connects as {@link #connect(ServerUri, String, String)} does, with a fixed login. */
+  public static RedisLedger connect(URI uri, String job, String clientName) {
+    return connect(ServerUri.fixed(uri), job, clientName);
   }
 
   /**
@@ -60,14 +72,14 @@ public final class RedisLedgers implements AutoCloseable {
    *     upgrade need not wait for the leases of earlier workers
    */
   public static RedisLedger connect(
-      URI uri, String job, String clientName, boolean alone, UpgradeListener listener) {
+      ServerUri uri, String job, String clientName, boolean alone, UpgradeListener listener) {
     RedisKeyspace keys = RedisKeyspace.connect(uri, job, clientName);
     return upgraded(job, keys.keeper(), keys::close, alone, listener);
   }
 
   /** Reads the basic facts of a Job of any version without changing it; empty if there is none. */
   public static Optional<StoredJob> peek(URI uri, String job, String clientName) {
-    try (RedisKeyspace keys = RedisKeyspace.connect(uri, job, clientName)) {
+    try (RedisKeyspace keys = RedisKeyspace.connect(ServerUri.fixed(uri), job, clientName)) {
       return StoredJob.read(keys.keeper());
     }
   }

@@ -8,13 +8,13 @@ import com.rabbitmq.client.ShutdownSignalException;
 import com.rabbitmq.client.impl.DefaultExceptionHandler;
 import io.gleaner.config.Authority;
 import io.gleaner.config.Endpoints;
+import io.gleaner.config.ServerUri;
 import io.gleaner.failure.ErrorKind;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.process.DaemonThreads;
 import io.gleaner.process.UncaughtErrors;
 import io.gleaner.reconnect.ServerWait;
 import java.io.IOException;
-import java.net.URI;
 import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -34,7 +34,7 @@ import org.slf4j.LoggerFactory;
  * unique.
  */
 public record AmqpConnections(
-    BrokerAddress address, ConnectionFactory factory, String job, String id) {
+    ServerUri server, BrokerAddress address, ConnectionFactory factory, String job, String id) {
   /** The default heartbeat interval. Two missed heartbeats close the connection. */
   static final Duration HEARTBEAT = Duration.ofSeconds(5);
 
@@ -52,7 +52,7 @@ public record AmqpConnections(
    * @throws GleanerException a configuration error if the URI is invalid; the message does not
    *     quote the URI
    */
-  public static AmqpConnections to(URI uri) {
+  public static AmqpConnections to(ServerUri uri) {
     return to(uri, HEARTBEAT);
   }
 
@@ -60,11 +60,9 @@ public record AmqpConnections(
    * Prepares to connect to a broker with the given heartbeat interval, which should come from
    * {@link #heartbeat}.
    */
-  public static AmqpConnections to(URI uri, Duration heartbeat) {
-    BrokerAddress address = BrokerAddress.parse(uri);
+  public static AmqpConnections to(ServerUri uri, Duration heartbeat) {
+    BrokerAddress address = BrokerAddress.parse(uri.initial());
     ConnectionFactory factory = new ConnectionFactory();
-    factory.setUsername(address.user());
-    factory.setPassword(address.password());
     factory.setVirtualHost(address.virtualHost());
     factory.setAutomaticRecoveryEnabled(false);
     factory.setTopologyRecoveryEnabled(false);
@@ -79,7 +77,7 @@ public record AmqpConnections(
       factory.useSslProtocol(trust(address));
       factory.enableHostnameVerification();
     }
-    return new AmqpConnections(address, factory, "-", "-");
+    return new AmqpConnections(uri, address, factory, "-", "-");
   }
 
   /**
@@ -104,7 +102,7 @@ public record AmqpConnections(
    */
   public static void await(Endpoints servers, ServerWait wait) {
     if (!servers.brokerIsRedis()) {
-      wait.connect(to(servers.broker())::check);
+      wait.connect(to(servers.brokerUri())::check);
     }
   }
 
@@ -113,7 +111,7 @@ public record AmqpConnections(
    * clientId}.
    */
   public AmqpConnections of(String jobName, String clientId) {
-    return new AmqpConnections(address, factory, jobName, clientId);
+    return new AmqpConnections(server, address, factory, jobName, clientId);
   }
 
   QueueNames queues() {
@@ -158,17 +156,25 @@ public record AmqpConnections(
     List<Authority.Host> nodes = new ArrayList<>(address.nodes());
     Collections.shuffle(nodes);
     String name = String.join(" ", "gleaner", role, job, id);
+    BrokerAddress current = BrokerAddress.parse(server.current());
+    ConnectionFactory withLogin = factory.clone();
+    withLogin.setUsername(current.user());
+    withLogin.setPassword(current.password());
     @Nullable GleanerException why = null;
     for (Authority.Host node : nodes) {
       try {
-        return factory.newConnection(List.of(new Address(node.name(), node.port())), name);
+        Connection connection =
+            withLogin.newConnection(List.of(new Address(node.name(), node.port())), name);
+        server.recordAccepted();
+        return connection;
       } catch (IOException | TimeoutException | RuntimeException e) {
-        GleanerException error = AmqpErrors.connectFailed(address, e);
+        GleanerException error = AmqpErrors.connectFailed(current, e);
         // A refusal from a node that answered is more informative than another node being down.
         why = why == null || why.kind() == ErrorKind.TRANSIENT ? error : why;
       }
     }
-    throw Objects.requireNonNull(why);
+    GleanerException error = Objects.requireNonNull(why);
+    throw AmqpErrors.refusesLogin(error) ? server.recordRefused(error) : error;
   }
 
   /** Opens a channel. Throws if the connection has reached the broker's channel limit. */

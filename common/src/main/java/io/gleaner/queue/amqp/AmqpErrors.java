@@ -68,7 +68,7 @@ final class AmqpErrors {
     String broker = "The broker at " + address.place();
     String user = address.user();
     String why = reason(error);
-    if (behind(error, AuthenticationFailureException.class) != null) {
+    if (refusesLogin(error)) {
       return GleanerException.configuration(
           broker + " refuses the user " + user + ": check its name and password.", error);
     }
@@ -143,6 +143,10 @@ final class AmqpErrors {
             .formatted(
                 address.user(), permission, what, address.place(), why, permissionCommand(address)),
         error);
+  }
+
+  static boolean refusesLogin(Throwable error) {
+    return behind(error, AuthenticationFailureException.class) != null;
   }
 
   static boolean forbids(Throwable error) {

@@ -1,11 +1,11 @@
 package io.gleaner.queue.redis;
 
+import io.gleaner.config.ServerUri;
 import io.gleaner.failure.ErrorKind;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.ledger.Ledger;
 import io.gleaner.queue.adapter.SessionConsumer;
 import io.gleaner.reconnect.ExponentialBackoff;
-import java.net.URI;
 import java.time.Duration;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -25,7 +25,7 @@ public final class RedisItemConsumer extends SessionConsumer<StreamSession>
    */
   private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
 
-  private final URI redis;
+  private final ServerUri redis;
   private final String job;
   private final String worker;
   private final Duration livenessTimeout;
@@ -46,7 +46,7 @@ public final class RedisItemConsumer extends SessionConsumer<StreamSession>
    *     workers get its messages. This covers a worker that is still connected but frozen or cut
    *     off.
    */
-  public RedisItemConsumer(URI redis, String job, String worker, Duration livenessTimeout) {
+  public RedisItemConsumer(ServerUri redis, String job, String worker, Duration livenessTimeout) {
     super("gleaner-queue-" + worker, RECONNECT, StreamSession::poll, POLL_INTERVAL.toMillis());
     this.redis = redis;
     this.job = job;

@@ -1,11 +1,11 @@
 package io.gleaner.queue.redis;
 
 import io.gleaner.config.PackagedFile;
+import io.gleaner.config.ServerUri;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.ledger.redis.RedisKeyspace;
 import io.gleaner.queue.ItemPublisher;
 import io.gleaner.queue.QueueAdmin;
-import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -26,7 +26,7 @@ public record RedisQueue(String job, RedisKeyspace space) implements QueueAdmin 
    * Connects to a Job's queue. Throws a transient error if Redis does not answer, or a
    * configuration error if it refuses access.
    */
-  public static RedisQueue connect(URI redis, String job, String clientName) {
+  public static RedisQueue connect(ServerUri redis, String job, String clientName) {
     return new RedisQueue(job, RedisKeyspace.connect(redis, "queue:" + job, clientName));
   }
 

@@ -3,6 +3,7 @@ package io.gleaner.ledger.redis;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.gleaner.config.ServerUri;
 import io.gleaner.failure.ErrorKind;
 import io.gleaner.failure.GleanerException;
 import java.io.IOException;
@@ -58,7 +59,8 @@ class RestrictedRedisTest {
   @Test
   void aCommandThatScriptsMayNotCallIsExplained() {
     try (InstalledRedis redis = InstalledRedis.start();
-        RedisKeyspace keys = RedisKeyspace.connect(redis.uri(), "test:space", "test")) {
+        RedisKeyspace keys =
+            RedisKeyspace.connect(ServerUri.fixed(redis.uri()), "test:space", "test")) {
       assertRefused(
           () -> keys.run("return redis.call('AUTH', 'x')", List.of()),
           "forbids a command in Lua scripts");

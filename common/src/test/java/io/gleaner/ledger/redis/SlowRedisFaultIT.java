@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.gleaner.config.ServerUri;
 import io.gleaner.ledger.LedgerReply.Exchanged;
 import io.gleaner.ledger.LedgerReply.Opened;
 import io.gleaner.ledger.LedgerReply.Restarted;
@@ -73,7 +74,8 @@ class SlowRedisFaultIT extends OwnRedis {
 
   @Test
   void aKeyspaceRepeatsAScriptByItsDigestAndSurvivesAFlush() {
-    try (RedisKeyspace space = RedisKeyspace.connect(server.uri(), "test:space", "test")) {
+    try (RedisKeyspace space =
+        RedisKeyspace.connect(ServerUri.fixed(server.uri()), "test:space", "test")) {
       Callable<List<String>> call = () -> space.run("return {7}", List.of());
       redis.configResetstat();
       await().until(call, reply -> redis.info("commandstats").contains("cmdstat_evalsha:"));

@@ -4,6 +4,7 @@ import com.rabbitmq.client.AMQP.BasicProperties;
 import com.rabbitmq.client.Channel;
 import com.rabbitmq.client.Connection;
 import com.rabbitmq.client.GetResponse;
+import io.gleaner.config.ServerUri;
 import io.gleaner.item.Bytes;
 import io.gleaner.queue.ItemConsumer;
 import io.gleaner.queue.ItemPublisher;
@@ -53,7 +54,7 @@ final class AmqpBackend implements QueueBackend {
   }
 
   static AmqpConnections connections(String uri, CuttableSockets sockets) {
-    AmqpConnections connections = AmqpConnections.to(URI.create(uri));
+    AmqpConnections connections = AmqpConnections.to(ServerUri.fixed(URI.create(uri)));
     connections.factory().setSocketFactory(sockets);
     return connections;
   }
@@ -140,7 +141,7 @@ final class AmqpBackend implements QueueBackend {
   }
 
   private AmqpConnections uncut() {
-    return AmqpConnections.to(URI.create(uri));
+    return AmqpConnections.to(ServerUri.fixed(URI.create(uri)));
   }
 
   private static Map<String, String> asText(Map<String, Object> headers) {

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.rabbitmq.client.AMQP;
 import com.rabbitmq.client.ConnectionFactory;
 import com.rabbitmq.client.ShutdownSignalException;
+import io.gleaner.config.ServerUri;
 import io.gleaner.failure.ErrorKind;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.reconnect.ExponentialBackoff;
@@ -20,7 +21,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 class AmqpConnectionsTest {
   @Test
   void defaults() {
-    ConnectionFactory defaults = AmqpConnections.to(URI.create("amqp://localhost")).factory();
+    ConnectionFactory defaults =
+        AmqpConnections.to(ServerUri.fixed(URI.create("amqp://localhost"))).factory();
     assertThat(defaults.getRequestedHeartbeat()).isEqualTo(5);
     assertThat(defaults.getConnectionTimeout()).isEqualTo(10_000);
     assertThat(defaults.getHandshakeTimeout()).isEqualTo(10_000);

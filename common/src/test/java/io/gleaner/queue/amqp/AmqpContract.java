@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.rabbitmq.client.AMQP.BasicProperties;
 import com.rabbitmq.client.GetResponse;
+import io.gleaner.config.ServerUri;
 import io.gleaner.failure.ErrorKind;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.item.Bytes;
@@ -73,13 +74,14 @@ abstract class AmqpContract extends QueueContract {
 
   @Test
   void theRightAddressIsAccepted() {
-    assertThatCode(() -> AmqpConnections.to(URI.create(uri())).check()).doesNotThrowAnyException();
+    assertThatCode(() -> AmqpConnections.to(ServerUri.fixed(URI.create(uri()))).check())
+        .doesNotThrowAnyException();
   }
 
   @Test
   void ofSeveralNodesAnyThatIsUpWillDo() {
     String several = uri().replaceFirst("@", "@127.0.0.1:1,127.0.0.1:2,");
-    AmqpConnections connections = AmqpConnections.to(URI.create(several));
+    AmqpConnections connections = AmqpConnections.to(ServerUri.fixed(URI.create(several)));
     for (int i = 0; i < 5; i++) {
       assertThatCode(connections::check).doesNotThrowAnyException();
     }
@@ -304,7 +306,7 @@ abstract class AmqpContract extends QueueContract {
   }
 
   private static void assertFails(String uri, Consumer<GleanerException> check) {
-    assertThatThrownBy(() -> AmqpConnections.to(URI.create(uri)).check())
+    assertThatThrownBy(() -> AmqpConnections.to(ServerUri.fixed(URI.create(uri))).check())
         .isInstanceOfSatisfying(GleanerException.class, check)
         .hasMessageNotContaining("not-the-secret")
         .hasMessageContaining(BrokerAddress.parse(URI.create(uri)).place());

@@ -3,6 +3,7 @@ package io.gleaner.queue.amqp;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.gleaner.config.ServerUri;
 import io.gleaner.failure.ErrorKind;
 import io.gleaner.failure.GleanerException;
 import java.io.IOException;
@@ -68,7 +69,9 @@ class AmqpTlsTest {
       thread.setDaemon(true);
       thread.start();
       AmqpConnections connections =
-          AmqpConnections.to(URI.create("amqps://guest:guest@127.0.0.1:" + socket.getLocalPort()));
+          AmqpConnections.to(
+              ServerUri.fixed(
+                  URI.create("amqps://guest:guest@127.0.0.1:" + socket.getLocalPort())));
       assertThatThrownBy(connections::check)
           .isInstanceOfSatisfying(
               GleanerException.class, e -> assertThat(e.kind()).isEqualTo(ErrorKind.TRANSIENT));
@@ -91,7 +94,9 @@ class AmqpTlsTest {
       thread.setDaemon(true);
       thread.start();
       AmqpConnections connections =
-          AmqpConnections.to(URI.create("amqps://guest:guest@127.0.0.1:" + socket.getLocalPort()));
+          AmqpConnections.to(
+              ServerUri.fixed(
+                  URI.create("amqps://guest:guest@127.0.0.1:" + socket.getLocalPort())));
       connections.factory().useSslProtocol(trust);
       GleanerException[] thrown = new GleanerException[1];
       assertThatThrownBy(connections::check)

@@ -3,6 +3,7 @@ package io.gleaner.queue.amqp;
 import com.rabbitmq.client.AMQP;
 import com.rabbitmq.client.Channel;
 import com.rabbitmq.client.Connection;
+import io.gleaner.config.ServerUri;
 import io.gleaner.failure.GleanerException;
 import java.io.IOException;
 import java.net.URI;
@@ -24,7 +25,7 @@ public final class StoredQueue {
    */
   public static void restore(URI broker, String job, List<String> messages) throws Exception {
     String queue = "gleaner." + job;
-    try (Connection connection = AmqpConnections.to(broker).open("restore")) {
+    try (Connection connection = AmqpConnections.to(ServerUri.fixed(broker)).open("restore")) {
       Channel channel = connection.createChannel();
       Map<String, Object> arguments = new HashMap<>();
       arguments.put("x-queue-type", "quorum");
@@ -79,6 +80,8 @@ public final class StoredQueue {
 
   private static AmqpQueueAdmin admin(URI broker, String job) {
     return new AmqpQueueAdmin(
-        AmqpConnections.to(broker).of(job, "test"), QueueType.QUORUM, notice -> {});
+        AmqpConnections.to(ServerUri.fixed(broker)).of(job, "test"),
+        QueueType.QUORUM,
+        notice -> {});
   }
 }

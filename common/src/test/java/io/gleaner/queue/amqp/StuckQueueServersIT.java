@@ -3,6 +3,7 @@ package io.gleaner.queue.amqp;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.gleaner.config.ServerUri;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.item.Bytes;
 import io.gleaner.item.WorkItem;
@@ -99,7 +100,8 @@ class StuckQueueServersIT {
   }
 
   private static AmqpConnections to(String job) {
-    AmqpConnections connections = AmqpConnections.to(URI.create(broker.uri())).of(job, "test");
+    AmqpConnections connections =
+        AmqpConnections.to(ServerUri.fixed(URI.create(broker.uri()))).of(job, "test");
     connections.factory().setChannelRpcTimeout(REPLY_MILLIS);
     return connections;
   }

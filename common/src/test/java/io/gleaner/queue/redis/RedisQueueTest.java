@@ -3,6 +3,7 @@ package io.gleaner.queue.redis;
 import static io.gleaner.queue.redis.RedisQueue.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.gleaner.config.ServerUri;
 import io.gleaner.config.SizeLimits;
 import io.gleaner.item.Bytes;
 import io.gleaner.item.WorkItem;
@@ -49,7 +50,8 @@ class RedisQueueTest extends QueueContract {
   @Override
   protected QueueBackend backend(String job) {
     name = job;
-    return new Backend(job, RedisQueue.connect(REDIS.uri(), job, "raw"), new ArrayList<>());
+    return new Backend(
+        job, RedisQueue.connect(ServerUri.fixed(REDIS.uri()), job, "raw"), new ArrayList<>());
   }
 
   /** Whoever prints results in the order of the input waits for them. */
@@ -57,7 +59,7 @@ class RedisQueueTest extends QueueContract {
   void whatIsUnpackedComesBeforeAllThatWaitsAndSoItDoesWhenItsWorkerIsGone() {
     admin.create();
     fill(3);
-    try (RedisQueue killed = RedisQueue.connect(REDIS.uri(), name, "killed")) {
+    try (RedisQueue killed = RedisQueue.connect(ServerUri.fixed(REDIS.uri()), name, "killed")) {
       killed.appear("killed-1");
       List<?> taken = (List<?>) take(killed, "killed-1", 60_000, 1).get(0);
       List<byte[]> replace = new ArrayList<>();
@@ -84,7 +86,7 @@ class RedisQueueTest extends QueueContract {
   void whatAKilledWorkerHadIsTakenByOneThatWaits() {
     admin.create();
     fill(3);
-    try (RedisQueue killed = RedisQueue.connect(REDIS.uri(), name, "killed")) {
+    try (RedisQueue killed = RedisQueue.connect(ServerUri.fixed(REDIS.uri()), name, "killed")) {
       take(killed, "killed-1", 60_000, 2);
     }
     started().open(1, 10);
@@ -96,7 +98,7 @@ class RedisQueueTest extends QueueContract {
   void theMessagesOfAKilledWorkerCountAsReady() {
     admin.create();
     fill(3);
-    try (RedisQueue killed = RedisQueue.connect(REDIS.uri(), name, "killed")) {
+    try (RedisQueue killed = RedisQueue.connect(ServerUri.fixed(REDIS.uri()), name, "killed")) {
       killed.appear("killed-1");
       take(killed, "killed-1", 60_000, 2);
       assertThat(admin.depth().items()).isEqualTo(1);
@@ -110,7 +112,8 @@ class RedisQueueTest extends QueueContract {
   void whatAFrozenWorkerHasIsTakenByOneThatWaits() {
     admin.create();
     fill(3);
-    RedisQueue frozen = closedAtEnd(RedisQueue.connect(REDIS.uri(), name, "frozen"));
+    RedisQueue frozen =
+        closedAtEnd(RedisQueue.connect(ServerUri.fixed(REDIS.uri()), name, "frozen"));
     frozen.appear("frozen-1");
     take(frozen, "frozen-1", 1, 2);
     started().open(1, 10);
@@ -237,19 +240,20 @@ class RedisQueueTest extends QueueContract {
       implements QueueBackend {
     @Override
     public QueueAdmin admin() {
-      return RedisQueue.connect(REDIS.uri(), job, "admin");
+      return RedisQueue.connect(ServerUri.fixed(REDIS.uri()), job, "admin");
     }
 
     @Override
     public ItemPublisher publisher(String uid, int window) {
-      RedisQueue own = RedisQueue.connect(REDIS.uri(), job, "test");
+      RedisQueue own = RedisQueue.connect(ServerUri.fixed(REDIS.uri()), job, "test");
       opened.add(own);
       return new RedisItemPublisher(own, uid, window, true);
     }
 
     @Override
     public ItemConsumer consumer(String worker) {
-      return new RedisItemConsumer(REDIS.uri(), job, worker, Duration.ofSeconds(10));
+      return new RedisItemConsumer(
+          ServerUri.fixed(REDIS.uri()), job, worker, Duration.ofSeconds(10));
     }
 
     @Override

@@ -75,7 +75,7 @@ final class CheckpointSetup implements JobListener {
             uid,
             () ->
                 RedisLedgers.connect(
-                    run.endpoints().ledger(),
+                    run.endpoints().ledgerUri(),
                     run.job().value(),
                     "gleaner-checkpoints-" + run.id()));
     handler.keep(new Checkpoints(store, sweeper::watch, notices));

@@ -1,12 +1,12 @@
 package io.gleaner.worker.cli;
 
 import io.gleaner.config.JobName;
+import io.gleaner.config.ServerUri;
 import io.gleaner.ledger.JobSummary;
 import io.gleaner.ledger.WorkerReport;
 import io.gleaner.ledger.redis.RedisLedger;
 import io.gleaner.ledger.redis.RedisLedgers;
 import io.gleaner.process.ThisHost;
-import java.net.URI;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.locks.LockSupport;
@@ -18,7 +18,7 @@ import java.util.function.Predicate;
  *
  * @param timeout how long to wait for the coordinator
  */
-record JobContact(URI ledger, JobName job, Duration timeout) {
+record JobContact(ServerUri ledger, JobName job, Duration timeout) {
   private static final Duration POLL_INTERVAL = Duration.ofMillis(250);
 
   /** Reports why the worker cannot work. The report is lost if the Job is not opened in time. */

@@ -234,7 +234,7 @@ final class WorkerCommand implements Callable<Integer> {
         choose(needsColumns ? columnUse.withColumns() : fitted, command, name, worker);
     Endpoints endpoints = endpoints(name);
     if (new ComposeEnvironment(env).updatesList()) {
-      new JobContact(endpoints.ledger(), name, servers.awaitServers()).awaitReplacement();
+      new JobContact(endpoints.ledgerUri(), name, servers.awaitServers()).awaitReplacement();
     }
     StateFolder joined = servers.endpoints(env).isEmpty() ? StateFolder.of(name, env) : null;
     Optional<OrphanDetector> detector =
@@ -320,7 +320,7 @@ final class WorkerCommand implements Callable<Integer> {
 
   private RedisLedger connect(JobName name, String clientName) {
     return serverWait()
-        .connect(() -> RedisLedgers.connect(endpoints(name).ledger(), name.value(), clientName));
+        .connect(() -> RedisLedgers.connect(endpoints(name).ledgerUri(), name.value(), clientName));
   }
 
   private HandlerChoice choose(
@@ -366,7 +366,7 @@ final class WorkerCommand implements Callable<Integer> {
           .endpoints(env)
           .ifPresent(
               it ->
-                  new JobContact(it.ledger(), new JobName(job), timeout)
+                  new JobContact(it.ledgerUri(), new JobName(job), timeout)
                       .reportMisconfiguration(sentence));
     } catch (GleanerException | CompletionException e) {
       // The error has been printed, and a second one would only distract from it.

@@ -184,7 +184,9 @@ public record WorkerRun(
         Handler opened = open(() -> handler.open(id, guard, err, streams, outputs), preparation);
         RedisLedger ledger =
             wait.connect(
-                () -> RedisLedgers.connect(endpoints.ledger(), job.value(), "gleaner-worker-" + id),
+                () ->
+                    RedisLedgers.connect(
+                        endpoints.ledgerUri(), job.value(), "gleaner-worker-" + id),
                 launched ? OVERLOAD_WAIT : Duration.ZERO);
         LogShipper logs = LogShipper.start(id, logSink(ledger))) {
       opened.logTo(logs);
@@ -247,7 +249,7 @@ public record WorkerRun(
         ? preparation.open(
             opener,
             uid,
-            () -> RedisLedgers.connect(endpoints.ledger(), job.value(), "gleaner-prepare-" + id))
+            () -> RedisLedgers.connect(endpoints.ledgerUri(), job.value(), "gleaner-prepare-" + id))
         : opener.get();
   }
 
@@ -350,10 +352,10 @@ public record WorkerRun(
     Duration heartbeat = AmqpConnections.heartbeat(Duration.ofMillis(spec.shortLeaseMillis()));
     if (endpoints.brokerIsRedis()) {
       Duration silence = heartbeat.multipliedBy(2);
-      return new RedisItemConsumer(endpoints.broker(), job.value(), id, silence);
+      return new RedisItemConsumer(endpoints.brokerUri(), job.value(), id, silence);
     }
     return new AmqpItemConsumer(
-        AmqpConnections.to(endpoints.broker(), heartbeat).of(endpoints.queueOf(job), id));
+        AmqpConnections.to(endpoints.brokerUri(), heartbeat).of(endpoints.queueOf(job), id));
   }
 
   private Function<WorkItem, Needs> warningOnce(ItemNeeds needs, Size capacity, PrintStream err) {

@@ -3,6 +3,7 @@ package io.gleaner.worker.runtime;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.gleaner.config.ServerUri;
 import io.gleaner.failure.ExitCode;
 import io.gleaner.item.Bytes;
 import io.gleaner.item.Chunk;
@@ -90,17 +91,19 @@ class OverloadFaultIT {
 
   @Test
   void theJobCompletesWithTheQueueInRedis() throws Exception {
-    try (RedisQueue queue = RedisQueue.connect(redis.uri(), job, "test");
+    try (RedisQueue queue = RedisQueue.connect(ServerUri.fixed(redis.uri()), job, "test");
         ItemPublisher publisher = queue.publisher(UID, false)) {
       queue.create();
       assertCompletes(
-          publisher, id -> new RedisItemConsumer(proxy.uri(), job, id, Duration.ofSeconds(10)));
+          publisher,
+          id ->
+              new RedisItemConsumer(ServerUri.fixed(proxy.uri()), job, id, Duration.ofSeconds(10)));
     }
   }
 
   @Test
   void theJobCompletesWithRabbitMq() throws Exception {
-    AmqpConnections broker = AmqpConnections.to(URI.create(RealBroker.uri()));
+    AmqpConnections broker = AmqpConnections.to(ServerUri.fixed(URI.create(RealBroker.uri())));
     try (QueueAdmin queue =
         new AmqpQueueAdmin(broker.of(job, "test"), QueueType.QUORUM, notice -> {})) {
       queue.create();
@@ -119,14 +122,15 @@ class OverloadFaultIT {
     int items = 20;
     long leaseMillis = 3_000;
     Executor later = CompletableFuture.delayedExecutor(2 * leaseMillis, TimeUnit.MILLISECONDS);
-    try (RedisQueue queue = RedisQueue.connect(redis.uri(), job, "test");
+    try (RedisQueue queue = RedisQueue.connect(ServerUri.fixed(redis.uri()), job, "test");
         ItemPublisher publisher = queue.publisher(UID, false)) {
       queue.create();
       send(
           new LedgerRequest.Open(
               UID, Specs.of("p", leaseMillis, new RetryPolicy(1, 0, 0), -1, -1, -1, -1, false)));
       Function<String, ItemConsumer> consumers =
-          id -> new RedisItemConsumer(redis.uri(), job, id, Duration.ofSeconds(10));
+          id ->
+              new RedisItemConsumer(ServerUri.fixed(redis.uri()), job, id, Duration.ofSeconds(10));
       List<Future<ExitCode>> exits =
           IntStream.range(0, items)
               .mapToObj(i -> startWorker("worker-" + i, consumers, FakeHandler.endedBy(later)))

@@ -1,5 +1,6 @@
 package io.gleaner.worker.runtime;
 
+import io.gleaner.config.ServerUri;
 import io.gleaner.failure.ExitCode;
 import io.gleaner.item.Bytes;
 import io.gleaner.item.WorkItem;
@@ -65,13 +66,13 @@ public final class RealJob implements AutoCloseable {
     ledgers = new RedisLedgers(RedisOptions.of(ledger, "test"));
     coordinator = ledgers.connect(name);
     if (broker == null) {
-      RedisQueue queue = RedisQueue.connect(ledger, name, "test");
+      RedisQueue queue = RedisQueue.connect(ServerUri.fixed(ledger), name, "test");
       admin = queue;
       publishers = uid -> queue.publisher(uid, false);
-      consumers = worker -> new RedisItemConsumer(ledger, name, worker, LEASE);
+      consumers = worker -> new RedisItemConsumer(ServerUri.fixed(ledger), name, worker, LEASE);
     } else {
       AmqpConnections connections =
-          AmqpConnections.to(URI.create(broker), AmqpConnections.heartbeat(LEASE));
+          AmqpConnections.to(ServerUri.fixed(URI.create(broker)), AmqpConnections.heartbeat(LEASE));
       admin = new AmqpQueueAdmin(connections.of(name, "test"), QueueType.QUORUM, notice -> {});
       publishers = uid -> new AmqpItemPublisher(connections.of(name, "test"), uid, notice -> {});
       consumers = worker -> new AmqpItemConsumer(connections.of(name, worker));

@@ -30,7 +30,8 @@ public record ControlPlane(ObjectStore objects, WorkerStore workers, Runnable cl
     implements AutoCloseable {
 
   public static ControlPlane at(Endpoints servers, String role) {
-    RedisStore store = RedisStore.connect(servers.ledger(), RedisStore.DEFAULT, "gleaner-" + role);
+    RedisStore store =
+        RedisStore.connect(servers.ledgerUri(), RedisStore.DEFAULT, "gleaner-" + role);
     return new ControlPlane(store, store, store::close);
   }
 

@@ -18,7 +18,7 @@ public interface ServerConnector {
             JobServers servers, String name, StopToken stop, UpgradeListener listener) {
           RedisLedger ledger =
               RedisLedgers.connect(
-                  servers.endpoints().ledger(),
+                  servers.endpoints().ledgerUri(),
                   servers.job().value(),
                   name,
                   servers.own(),

@@ -112,7 +112,7 @@ final class DoctorCommand extends CommonOptions implements Callable<Integer> {
   }
 
   private List<Finding> broker(Endpoints servers) {
-    AmqpConnections.to(servers.broker()).check();
+    AmqpConnections.to(servers.brokerUri()).check();
     try {
       QueuePolicies.Effects effects =
           new QueuePolicies(servers.broker(), management)

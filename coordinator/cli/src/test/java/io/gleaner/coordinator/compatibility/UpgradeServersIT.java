@@ -3,6 +3,7 @@ package io.gleaner.coordinator.compatibility;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.gleaner.config.ServerUri;
 import io.gleaner.coordinator.service.redis.RedisStore;
 import io.gleaner.ledger.redis.InstalledRedis;
 import io.gleaner.ledger.redis.RedisKeyspace;
@@ -97,7 +98,7 @@ class UpgradeServersIT extends UpgradeContract {
 
     // Like every process of an older release, this listens to the Job's hints and does not upgrade.
     try (RedisKeyspace older =
-        RedisKeyspace.connect(ledger(stored), stored.job("interrupted"), "old")) {
+        RedisKeyspace.connect(ServerUri.fixed(ledger(stored)), stored.job("interrupted"), "old")) {
       assertThat(stored.gleaner(2, RESUME_INTERRUPTED).err())
           .contains("in use by an older version");
       assertThat(stored.gleaner(0, "status").out()).containsPattern("interrupted-.* 6/8");
@@ -111,7 +112,8 @@ class UpgradeServersIT extends UpgradeContract {
     String space = "control:" + RedisStore.DEFAULT;
     String renew =
         "return {redis.call('HSET', KEYS[1], 'holder', 'pid 1 on old', 'ends', (redis.call('TIME')[1] + 9) * 1000)}";
-    try (RedisKeyspace older = RedisKeyspace.connect(ledger(stored), space, "old")) {
+    try (RedisKeyspace older =
+        RedisKeyspace.connect(ServerUri.fixed(ledger(stored)), space, "old")) {
       Runnable lead = () -> assertThat(older.run(renew, List.of("meta"))).hasSize(1);
       lead.run();
       ScheduledExecutorService renewals = Executors.newSingleThreadScheduledExecutor();

@@ -148,7 +148,7 @@ public final class Crowd {
   private AmqpItemConsumer consumer(String id, LedgerSpec spec) {
     Duration heartbeat = AmqpConnections.heartbeat(Duration.ofMillis(spec.shortLeaseMillis()));
     return new AmqpItemConsumer(
-        AmqpConnections.to(servers.broker(), heartbeat).of(servers.queueOf(job), id));
+        AmqpConnections.to(servers.brokerUri(), heartbeat).of(servers.queueOf(job), id));
   }
 
   private static Needs needs(WorkItem work) {

@@ -41,6 +41,11 @@ public final class NativeBackend {
         secret);
   }
 
+  /** Changes the password of a broker from {@link #create}, and closes its connections. */
+  public static void changeBrokerPassword(Backend backend, String password) {
+    ((NativeRabbitMq) backend.broker()).changePassword(password);
+  }
+
   private static Optional<Path> rabbit() {
     return Files.isExecutable(BEHIND_DEBIANS_WRAPPER)
         ? Optional.of(BEHIND_DEBIANS_WRAPPER)

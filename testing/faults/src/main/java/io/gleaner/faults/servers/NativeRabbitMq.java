@@ -2,9 +2,12 @@ package io.gleaner.faults.servers;
 
 import io.gleaner.faults.process.ProcFs;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -63,6 +66,32 @@ final class NativeRabbitMq extends NativeProcess {
     variables.put("RABBITMQ_LOG_BASE", folder.resolve("log").toString());
     variables.put("RABBITMQ_PID_FILE", folder.resolve("pid").toString());
     return variables;
+  }
+
+  /** Changes the password of the user, and closes all connections. */
+  void changePassword(String password) {
+    control(password + "\n", "change_password", Backend.USER);
+    control("", "close_all_connections", "the password has changed");
+  }
+
+  private void control(String input, String... arguments) {
+    List<String> command = new ArrayList<>(List.of(arguments));
+    command.add(0, Path.of(program).resolveSibling("rabbitmqctl").toString());
+    Path log = folder.resolve("rabbitmqctl.log");
+    ProcessBuilder builder =
+        new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(log.toFile());
+    builder.environment().putAll(variables());
+    try {
+      Process process = builder.start();
+      try (OutputStream in = process.getOutputStream()) {
+        in.write(input.getBytes(StandardCharsets.UTF_8));
+      }
+      if (process.onExit().join().exitValue() != 0) {
+        throw new IllegalStateException("rabbitmqctl failed: " + Files.readString(log));
+      }
+    } catch (IOException e) {
+      throw new UncheckedIOException("cannot run rabbitmqctl", e);
+    }
   }
 
   @Override

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.gleaner.config.ServerUri;
 import io.gleaner.coordinator.cli.GleanerMain;
 import io.gleaner.coordinator.cli.context.CliContext;
 import io.gleaner.coordinator.service.objects.StoredObject;
@@ -90,7 +91,8 @@ class ResultsCommandIT {
         """;
     Path file = Files.writeString(home.resolve("job.yaml"), manifest);
     try (InstalledRedis redis = InstalledRedis.start();
-        RedisStore store = RedisStore.connect(redis.uri(), RedisStore.DEFAULT, "test")) {
+        RedisStore store =
+            RedisStore.connect(ServerUri.fixed(redis.uri()), RedisStore.DEFAULT, "test")) {
       assertThat(gleaner(redis, "apply", "-f", file.toString())).isZero();
       assertThat(gleaner(redis, "suspend", "applied")).isZero();
       StoredObject job = store.list().get(0);

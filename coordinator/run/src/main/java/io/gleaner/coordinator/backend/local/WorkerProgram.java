@@ -84,11 +84,8 @@ public record WorkerProgram(List<String> command) implements StartedWorker.Start
     words.addAll(order.command(command, id, true));
     ProcessBuilder builder =
         new ProcessBuilder(words).redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()));
-    // Pass the addresses themselves, because the files that the coordinator read them from may have
-    // changed.
-    builder.environment().remove(Endpoints.BROKER_FILE_VARIABLE);
-    builder.environment().remove(Endpoints.LEDGER_FILE_VARIABLE);
-    builder.environment().putAll(order.environment());
+    builder.environment().keySet().removeAll(Endpoints.VARIABLES);
+    builder.environment().putAll(order.endpoints().localVariables());
     return new OfProcess(builder.start());
   }
 

@@ -37,10 +37,11 @@ public record QueueAccess(QueueAdmin admin, Publishers publishers) implements Au
   public static QueueAccess to(
       Endpoints servers, JobName job, QueueType type, String id, Consumer<String> notices) {
     if (servers.brokerIsRedis()) {
-      RedisQueue queue = RedisQueue.connect(servers.broker(), job.value(), "gleaner-" + id);
+      RedisQueue queue = RedisQueue.connect(servers.brokerUri(), job.value(), "gleaner-" + id);
       return new QueueAccess(queue, queue::publisher);
     }
-    AmqpConnections connections = AmqpConnections.to(servers.broker()).of(servers.queueOf(job), id);
+    AmqpConnections connections =
+        AmqpConnections.to(servers.brokerUri()).of(servers.queueOf(job), id);
     return new QueueAccess(
         new AmqpQueueAdmin(connections, type, notices),
         (uid, awaitsRoom) -> {

@@ -107,14 +107,17 @@ public record WorkQueueContext(
                 .workerOptions(),
             container.command().isEmpty() ? null : commandFile(job, container.command(), workerId));
     Map<String, String> env = new LinkedHashMap<>(container.env());
-    env.putAll(order.environment());
+    List<Mount> mounts = mounts(job, container);
+    // An isolated worker cannot see the files that hold the servers' URIs.
+    boolean isolated = mounts.stream().anyMatch(Mount::needsIsolation);
+    env.putAll(isolated ? order.environment() : endpoints.localVariables());
     CallerEnvironment.prepareForWorker(env, job.spec().handler().classpath() != null);
     return new Program(
         container.container(),
         order.writingTo(files(job).attempts()).command(program, workerId, embeddedSince != null),
         env,
         container.workingDir(),
-        mounts(job, container),
+        mounts,
         graceSeconds(job),
         embeddedSince != null);
   }
@@ -172,7 +175,7 @@ public record WorkQueueContext(
         @Override
         public LedgerCalls ledger(JobName job, StopToken stopToken, Consumer<String> notices) {
           String client = "gleaner-coordinator-" + job.value();
-          RedisLedger ledger = RedisLedgers.connect(endpoints.ledger(), job.value(), client);
+          RedisLedger ledger = RedisLedgers.connect(endpoints.ledgerUri(), job.value(), client);
           return new LedgerCalls(ledger, alone, stopToken, notices);
         }
       };

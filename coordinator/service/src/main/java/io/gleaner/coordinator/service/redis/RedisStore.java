@@ -1,6 +1,7 @@
 package io.gleaner.coordinator.service.redis;
 
 import io.gleaner.config.PackagedFile;
+import io.gleaner.config.ServerUri;
 import io.gleaner.coordinator.service.objects.Event;
 import io.gleaner.coordinator.service.objects.Kind;
 import io.gleaner.coordinator.service.objects.ObjectKey;
@@ -11,7 +12,6 @@ import io.gleaner.coordinator.service.objects.WorkerStore;
 import io.gleaner.coordinator.service.objects.WorkerStore.LeadReply;
 import io.gleaner.ledger.Ledger;
 import io.gleaner.ledger.redis.RedisKeyspace;
-import java.net.URI;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
@@ -64,7 +64,7 @@ public final class RedisStore implements ObjectStore, WorkerStore, Ledger.Hints,
    * Connects to the store with this name. Throws a transient error if Redis does not answer, and a
    * configuration error if it refuses access.
    */
-  public static RedisStore connect(URI ledger, String name, String clientName) {
+  public static RedisStore connect(ServerUri ledger, String name, String clientName) {
     RedisStore store = new RedisStore(RedisKeyspace.connect(ledger, "control:" + name, clientName));
     store.space.subscribe(store);
     return store;

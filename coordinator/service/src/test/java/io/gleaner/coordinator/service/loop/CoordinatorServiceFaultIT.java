@@ -3,6 +3,7 @@ package io.gleaner.coordinator.service.loop;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gleaner.config.Endpoints;
+import io.gleaner.config.ServerUri;
 import io.gleaner.coordinator.controller.job.JobStatus;
 import io.gleaner.coordinator.controller.job.spec.JobStatusJson;
 import io.gleaner.coordinator.service.client.KeptItems;
@@ -224,7 +225,7 @@ class CoordinatorServiceFaultIT {
   }
 
   private RedisStore connect() {
-    return RedisStore.connect(redis.uri(), "it", "it");
+    return RedisStore.connect(ServerUri.fixed(redis.uri()), "it", "it");
   }
 
   private CoordinatorService service(String holder) {

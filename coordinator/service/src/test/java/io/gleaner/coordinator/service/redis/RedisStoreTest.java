@@ -2,6 +2,7 @@ package io.gleaner.coordinator.service.redis;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.gleaner.config.ServerUri;
 import io.gleaner.coordinator.service.objects.ObjectStore;
 import io.gleaner.coordinator.service.objects.StoreContract;
 import io.gleaner.coordinator.service.objects.WorkerStore;
@@ -20,7 +21,9 @@ class RedisStoreTest extends StoreContract {
 
   private final RedisStore store =
       RedisStore.connect(
-          REDIS.uri(), "contract-" + Long.toHexString(System.nanoTime()), "contract");
+          ServerUri.fixed(REDIS.uri()),
+          "contract-" + Long.toHexString(System.nanoTime()),
+          "contract");
 
   @Test
   void aDeadLeadersTimeIsNoLongerAfterTheClockWasSetBack() {
