@@ -167,13 +167,16 @@ final class BenchmarkCommand implements Callable<Integer> {
                 measure.name().toLowerCase(Locale.ROOT),
                 measure == Measure.UNEVEN ? Measure.UNEVEN_SEEDS : repetitions(),
                 site.quick() ? " --quick`: a tenth of the sizes" : "`");
-    // The work of servers, and of SSH hosts on this machine, cannot be told from other load.
+    // The work of servers, and of hosts or a cluster on this machine, cannot be told from other
+    // load.
     List<String> facts =
         new ArrayList<>(
             Facts.now(
                 how,
                 measure.usesServers() ? serverVersions : versions,
-                measure.usesHosts() || measure.usesServers() ? MachineLoad.NONE : load));
+                measure.usesHosts() || measure.usesServers() || measure == Measure.KUBERNETES
+                    ? MachineLoad.NONE
+                    : load));
     Contenders.note(measure, site).ifPresent(facts::add);
     return facts;
   }

@@ -26,6 +26,8 @@ public final class Contenders {
       case UNEVEN -> new UnevenRuns(site).all();
       case MEMORY -> List.of(new WholeRuns(site).withMemory());
       case CONTAINER -> new ContainerRuns(site).all();
+      case KUBERNETES -> List.of(new KubernetesRuns(site).workload());
+      case CELERY -> List.of(new PythonCalls(site).againstCelery());
       case FILL -> List.of(new QueueRates(site).fill());
       case DRAIN -> List.of(new QueueRates(site).drain());
       case WORKERS, QUIET -> throw new IllegalArgumentException(measure + " has no peers");
@@ -35,9 +37,10 @@ public final class Contenders {
   /** Returns what the report should say about a measure's programs or hosts, if anything. */
   public static Optional<String> note(Measure measure, Site site) throws IOException {
     return switch (measure) {
-      case PYTHON, LATENCY, JOBLIB -> new PythonCalls(site).versions();
+      case PYTHON, LATENCY, JOBLIB, CELERY -> new PythonCalls(site).versions();
       case REFRESH -> Refreshes.versions();
       case SSH, SOFTWARE, DISTANCE, TRANSFER, UNEVEN -> site.sshNote();
+      case KUBERNETES -> site.kubernetesImage().map(image -> "The image is " + image);
       case WHOLE, RUN, OUTPUT, MEMORY, CONTAINER, FILL, DRAIN, WORKERS, QUIET -> Optional.empty();
     };
   }

@@ -73,6 +73,26 @@ final class PythonCalls {
             site.peer("joblib's loky", noScikitLearn, script("search", fits, "loky"))));
   }
 
+  Workload againstCelery() {
+    int calls = site.size(20_000);
+    return Workload.of(
+        calls,
+        "tiny Python calls",
+        site.gleaners(missing("cloudpickle"), each -> timeOnServers(each, "gleaner", calls)),
+        new Contender(
+            "Celery",
+            missing("celery").or(() -> missing("redis")),
+            () -> timeOnServers(site.current(), "celery", calls)));
+  }
+
+  private Timing timeOnServers(Checkout checkout, String library, int calls)
+      throws IOException, InterruptedException {
+    Script script = script("announced-map", calls, library, TINY);
+    List<String> expected = List.of("last result", calls + " correct results");
+    return new Script(script.line(), script.input(), expected, /* onServers= */ true)
+        .timeToLine(1, site, checkout);
+  }
+
   /** Returns the versions of Python and of the libraries, or nothing if Python does not run. */
   Optional<String> versions() {
     return InstalledPrograms.output(List.of(site.python(), source.toString(), "versions"))

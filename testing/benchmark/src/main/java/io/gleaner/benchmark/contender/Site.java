@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -60,6 +61,13 @@ public final class Site {
 
   @Option(names = "--sif", paramLabel = "FILE", description = "BusyBox as an image for Apptainer.")
   private Path sif = Path.of("busybox.sif");
+
+  @Option(
+      names = "--kubernetes-image",
+      paramLabel = "IMAGE",
+      description =
+          "The image of the measure kubernetes, which needs glibc and a shell. The measure uses the cluster and namespace of KUBECONFIG.")
+  private @Nullable String kubernetesImage;
 
   @Option(
       names = "--ssh-note",
@@ -174,6 +182,10 @@ public final class Site {
     return sif.toAbsolutePath();
   }
 
+  Optional<String> kubernetesImage() {
+    return Optional.ofNullable(kubernetesImage);
+  }
+
   List<String> sshHosts() {
     return sshHosts;
   }
@@ -247,23 +259,27 @@ public final class Site {
    * hosts.
    */
   Running start(Checkout checkout, String line, Path input) throws IOException {
+    return start(checkout, line, input, /* onServers= */ false);
+  }
+
+  Running start(Checkout checkout, String line, Path input, boolean onServers) throws IOException {
     List<String> command = new ArrayList<>(List.of("sh", "-c", line, "sh"));
     command.addAll(sshHosts);
-    Map<String, String> variables =
-        Map.of(
-            "GLEANER_PROGRAM", checkout.program().toString(),
-            "PYTHON", python,
-            "PYTHONPATH", checkout.pythonSources().toString(),
-            "XDG_STATE_HOME", folder.resolve("state").toString());
+    Map<String, String> variables = new HashMap<>();
+    variables.put("GLEANER_PROGRAM", checkout.program().toString());
+    variables.put("PYTHON", python);
+    variables.put("PYTHONPATH", checkout.pythonSources().toString());
+    variables.put("XDG_STATE_HOME", folder.resolve("state").toString());
+    if (onServers) {
+      variables.put("GLEANER_BROKER", broker);
+      variables.put("GLEANER_LEDGER", ledger);
+    }
     return Running.start(command, variables, input, folder);
   }
 
   /** Like {@link #start}, but with the variables that name the benchmark's servers. */
   Running startOnServers(Checkout checkout, String line) throws IOException {
-    return start(
-        checkout,
-        "export GLEANER_BROKER='%s' GLEANER_LEDGER='%s'; %s".formatted(broker, ledger, line),
-        Script.NO_INPUT);
+    return start(checkout, line, Script.NO_INPUT, /* onServers= */ true);
   }
 
   /** Copies a resource of this package into the work folder, and returns the copy. */

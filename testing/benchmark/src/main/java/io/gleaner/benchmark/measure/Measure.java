@@ -72,6 +72,18 @@ Gleaner reserves that memory for each item, and `xargs` ignores it. The target i
 """
 Each item runs `echo` in a new container of BusyBox, two at a time, as in `cat items | gleaner run -p 2 --container busybox -- echo`. \
 `xargs` calls `docker run --rm --network host`, the same with Podman, or `apptainer exec --containall`. The image is already on the machine. The target is a ratio of at least 0.85."""),
+  KUBERNETES(
+      "Short items on Kubernetes",
+      """
+      Gleaner runs `gleaner run --on kubernetes -p 4 -- echo`, which first starts its own Redis in the namespace. \
+      The Indexed Job has a pod for each item and the same parallelism and image, and its results are read with `kubectl logs`. \
+      Both are timed from the start to the last result, which leaves out cleaning up. The target is a ratio of at least 5."""),
+  CELERY(
+      "Python calls on RabbitMQ and Redis",
+      """
+      `gleaner.map` and Celery use the same two servers and two worker processes, and return their results in order. A tiny call squares a number. \
+      Celery acknowledges late (`task_acks_late`) and stores its results in Redis, and otherwise has its defaults. \
+      Both are timed from the start, which includes that of their workers, to the last result. The target is a ratio of at least 10."""),
   FILL(
       "Filling a RabbitMQ queue",
 """
@@ -156,7 +168,7 @@ Without sizes, eight items run. With the sizes of the previous section, as many 
 
   /** Returns true if the measure runs on a RabbitMQ and a Redis that the benchmark has started. */
   public boolean usesServers() {
-    return this == FILL || this == DRAIN || this == WORKERS || this == QUIET;
+    return this == CELERY || this == FILL || this == DRAIN || this == WORKERS || this == QUIET;
   }
 
   /** Returns how often each program runs, given the value of {@code --repetitions}. */

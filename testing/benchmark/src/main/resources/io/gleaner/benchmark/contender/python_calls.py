@@ -1,16 +1,20 @@
 """Makes calls on two processes, and checks every result.
 
 Usage: python_calls.py map COUNT LIBRARY FUNCTION
+       python_calls.py announced-map COUNT LIBRARY FUNCTION
        python_calls.py latency COUNT LIBRARY QUIET_SECONDS
        python_calls.py search COUNT BACKEND
        python_calls.py versions
+       python_calls.py celery-worker
 
 Each library is imported only by the run that uses it, because its import is timed too.
 """
 
+import os
 import sys
 import time
 from collections.abc import Callable, Iterator
+from functools import partial
 from importlib import import_module
 from itertools import zip_longest
 from pathlib import Path
@@ -74,7 +78,32 @@ def with_dask(function: Function, items: range) -> Iterator[int]:
         yield from client.gather(client.map(function, items))
 
 
+def celery_app() -> Any:
+    app = import_module("celery").Celery(
+        broker=os.environ["GLEANER_BROKER"], backend=os.environ["GLEANER_LEDGER"]
+    )
+    app.conf.task_acks_late = True
+    for name, function in FUNCTIONS.items():
+        app.task(function, name=name)
+    return app
+
+
+def with_celery(function: Function, items: range) -> Iterator[int]:
+    command = [sys.executable, __file__, "celery-worker"]
+    with import_module("subprocess").Popen(command, stdout=sys.stderr) as worker:
+        try:
+            task = celery_app().tasks[function.__name__]
+            results = [task.delay(item) for item in items]
+            for result in results:
+                yield result.get()
+            for result in results:
+                result.forget()
+        finally:
+            worker.terminate()
+
+
 LIBRARIES = {
+    "celery": with_celery,
     "gleaner": with_gleaner,
     "gleaner-batches": with_batches,
     "joblib": with_joblib,
@@ -87,19 +116,22 @@ FUNCTIONS = {"square": square, "slow_square": slow_square}
 
 def versions() -> Iterator[str]:
     yield "Python " + sys.version.split()[0]
-    for name in ("cloudpickle", "joblib", "distributed", "sklearn"):
+    for name in ("cloudpickle", "joblib", "distributed", "sklearn", "celery"):
         try:
             yield f"{name} {import_module(name).__version__}"
         except ImportError:
             continue
 
 
-def run_map(count: int, library: str, function: str) -> None:
+def run_map(count: int, library: str, function: str, announce: bool = False) -> None:
+    """With `announce`, prints a line at the last result, before the library cleans up."""
     items = range(count)
     results = LIBRARIES[library](FUNCTIONS[function], items)
     for item, result in zip_longest(items, results):
         if item is None or result != item * item:
             sys.exit(f"The result for {item} is {result}.")
+        if announce and item == count - 1:
+            print("last result", flush=True)
 
 
 def run_latency(count: int, library: str, quiet_seconds: str) -> None:
@@ -139,6 +171,7 @@ def run_search(count: int, backend: str) -> None:
 
 RUNS: dict[str, Callable[..., None]] = {
     "map": run_map,
+    "announced-map": partial(run_map, announce=True),
     "latency": run_latency,
     "search": run_search,
 }
@@ -146,6 +179,8 @@ RUNS: dict[str, Callable[..., None]] = {
 if __name__ == "__main__":
     if sys.argv[1:] == ["versions"]:
         print(", ".join(versions()))
+    elif sys.argv[1:] == ["celery-worker"]:
+        celery_app().worker_main(["worker", f"--concurrency={PROCESSES}"])
     else:
         RUNS[sys.argv[1]](int(sys.argv[2]), *sys.argv[3:])
         print(sys.argv[2], "correct results")

@@ -43,6 +43,19 @@ class ContendersTest {
   }
 
   @Test
+  void aRunThatIsTimedToItsLastResultMustStillSucceed() throws Exception {
+    Site site = site();
+    Script good = new Script("echo 1", Script.NO_INPUT, List.of("1"));
+    Script bad = new Script("(echo 1; exit 3)", Script.NO_INPUT, List.of("1"));
+    Script silent = new Script("true", Script.NO_INPUT, List.of("1"));
+    assertThat(good.timeToLine(1, site, site.current()).seconds()).isPositive();
+    assertThatThrownBy(() -> bad.timeToLine(1, site, site.current()))
+        .hasMessageContaining("exit code 3");
+    assertThatThrownBy(() -> silent.timeToLine(1, site, site.current()))
+        .hasMessageContaining("results are wrong");
+  }
+
+  @Test
   void aRunIsStoppedAtItsTimeLimit() throws Exception {
     assertThat(time("exec tail -f /dev/null", Duration.ZERO).stopped()).isTrue();
   }
