@@ -109,7 +109,7 @@ class FailoverFaultIT {
     RedisOptions options =
         RedisOptions.of(URI.create("redis-sentinel://127.0.0.1:" + sentinel.port() + "#main"), "t");
     ClientResources resources = ClientResources.create();
-    open.add(resources::shutdown);
+    open.add(() -> resources.shutdown().get());
     NodeFinder nodes = new NodeFinder(closing(new PubSubClient(resources, options)), options, null);
     Host named = new Host("127.0.0.1", primary.port());
     assertThat(nodes.askSentinels().join()).contains(new SentinelView(named, 1));
