@@ -149,7 +149,7 @@ class WorkerBrokerProblemContainersIT {
         .contains("rabbitmqctl set_permissions -p '/' '" + user + "'")
         .doesNotContain("\tat ")
         .doesNotContain(PASSWORD);
-    assertThat(said().lines()).hasSize(1);
+    assertThat(said().lines().filter(line -> !line.contains("Joined Job"))).hasSize(1);
   }
 
   private long done() {

@@ -79,7 +79,7 @@ final class IdleCheck implements Check {
     }
     // One worker may be waiting for what the other holds, and later items then wait behind it.
     boolean contended = seen.draw.hasTwoWorkers(host) && !seen.runningOn(host).isEmpty();
-    if (contended || waitsForAnotherHost(row, host)) {
+    if (contended || seen.isGrantedOnSharedMachine(row) || waitsForAnotherHost(row, host)) {
       return false;
     }
     if (seen.draw.has(Feature.SIZES)) {

@@ -160,6 +160,18 @@ final class Observations {
         .orElse(0);
   }
 
+  /**
+   * Returns whether an item was granted to a worker that shares its machine. It stays there while
+   * it waits for resources, even if another host has room.
+   */
+  boolean isGrantedOnSharedMachine(Row row) {
+    String name = "name=" + row.name() + " ";
+    return workers()
+        .filter(it -> draw.hasTwoWorkers(Host.of(it.info().id())))
+        .flatMap(it -> it.info().items().values().stream())
+        .anyMatch(item -> item.startsWith(name));
+  }
+
   private Stream<JobSummary.RegisteredWorker> workers() {
     return job.stream().flatMap(it -> it.workers().stream());
   }
