@@ -172,7 +172,7 @@ class ProductionE2E {
       eventually().until(() -> cluster().hasCondition("often-n" + (nights.size() - 1), "Complete"));
     }
 
-    assertThat(site().script("run-in-cluster", "", "gleaner", "status", "--on-servers").orThrow())
+    assertThat(site().script("run-in-cluster", "", "gleaner", "status", "--servers").orThrow())
         .doesNotContain(nights.get(0))
         .contains(nights.subList(1, 4));
     fetch("often/" + nights.get(0), 0);
