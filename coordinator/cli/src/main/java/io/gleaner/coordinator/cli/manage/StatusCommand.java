@@ -41,8 +41,7 @@ import picocli.CommandLine.Parameters;
 
 @Command(
     name = "status",
-    description =
-        "Show a Job's progress and workers, or list the Jobs of this machine or the servers.",
+    description = "Show a Job's progress and workers, or list Jobs.",
     footer = {
       "  gleaner status",
       "  gleaner status --servers",
