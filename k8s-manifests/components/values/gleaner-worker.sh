@@ -7,6 +7,9 @@ gleaner_read_options WORKER_OPTIONS
 gleaner_add_defaults "$@"
 # Only the coordinator has the volume.
 ! gleaner_has --output || gleaner_add_defaults --send-output
+# With --update among these options, a worker waits for the new list instead of ending with the old one, as under compose.
+GLEANER_COMPOSE_FILL_OPTIONS=$(gleaner_value FILL_OPTIONS)
+export GLEANER_COMPOSE_FILL_OPTIONS
 eval "set -- $gleaner_options"
 # The command is one argument, so the worker runs it in a shell and quotes each item for that shell.
 exec /bin/sh /opt/gleaner/worker-in-any-image "--job=$gleaner_job" "$@" ${gleaner_command:+-- "$gleaner_command"}

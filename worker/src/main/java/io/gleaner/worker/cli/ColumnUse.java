@@ -14,7 +14,8 @@ import java.util.function.Consumer;
 
 /**
  * Decides whether a worker without {@code --columns} reads its items as columns. It does if its
- * command names one of those that the Job has recorded.
+ * command names one of those that the Job has recorded, unless the command asks for the whole item
+ * as well.
  */
 record ColumnUse(HandlerSettings settings, List<Bytes> command, Consumer<String> notices) {
   private static final int MAX_LIST_LENGTH = 200;
@@ -44,11 +45,23 @@ record ColumnUse(HandlerSettings settings, List<Bytes> command, Consumer<String>
       // Such a Job has ended without any item, so no column is missing.
       return columns.awaitsFirstItem() ? withColumns() : settings;
     }
-    CommandWords texts =
-        CommandWords.of(
-            settings.textsWithPlaceholders(command), true, true, settings.style(), Set.of());
+    CommandWords texts = words(settings.textsWithPlaceholders(command));
     if (texts.namesColumnOf(sample)) {
+      if (readsJson() && !namesColumn(settings.textsWithPlaceholders(List.of()), sample)) {
+        notices.accept(
+            "The command has a column's name in braces, but also takes the whole item, so it gets the braces as they are and the item as JSON. To fill in columns, add --columns.");
+        return settings;
+      }
       withColumns().checkFirst(command, sample).forEach(notices);
+      // An argument with spaces may be a program that has braces of its own, and expects the item
+      // after it.
+      if (!readsJson()
+          && namesColumn(
+              command.stream().skip(1).filter(word -> word.latin1().contains(" ")).toList(),
+              sample)) {
+        notices.accept(
+            "The command names columns of this Job, so they are filled in. If it reads the item as JSON instead, add {} where it expects the item.");
+      }
       return withColumns();
     }
     List<String> unknown = texts.unknownColumnsOf(sample);
@@ -59,6 +72,19 @@ record ColumnUse(HandlerSettings settings, List<Bytes> command, Consumer<String>
               .formatted(OneLine.of(String.join(", ", unknown), MAX_LIST_LENGTH)));
     }
     return settings;
+  }
+
+  /** Such a command may be a program for the item's JSON, with braces of its own, as in jq. */
+  private boolean readsJson() {
+    return settings.stdin() || command.stream().anyMatch(word -> word.latin1().contains("{}"));
+  }
+
+  private boolean namesColumn(List<Bytes> texts, Bytes sample) {
+    return !texts.isEmpty() && words(texts).namesColumnOf(sample);
+  }
+
+  private CommandWords words(List<Bytes> texts) {
+    return CommandWords.of(texts, true, true, settings.style(), Set.of());
   }
 
   /** Returns a listener that says so if the command gets several lines as one JSON argument. */

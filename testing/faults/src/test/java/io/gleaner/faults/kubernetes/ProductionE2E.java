@@ -87,7 +87,7 @@ class ProductionE2E {
   }
 
   @Test
-  void removingAJobKeepsItsResultsAndLeavesAnotherAlone() throws IOException {
+  void removingAJobKeepsItsResultsAndAnotherCanBeRetriedAndUpdated() throws IOException {
     String one =
         site()
             .apply(
@@ -131,6 +131,19 @@ class ProductionE2E {
     assertThat(Files.readString(fetched.resolve("results.jsonl")))
         .contains("bad again")
         .doesNotContain("good again");
+
+    cluster().kubectl("delete", "-k", two);
+    site()
+        .apply(
+            "job",
+            "two",
+            site().workerImage(),
+            List.of("name,code", "good,0", "bad,1", "new,0"),
+            "COMMAND=echo {name} too",
+            "PARALLELISM=1",
+            "FILL_OPTIONS=--csv /job/ITEMS --max-attempts 1 --update");
+    fetch("two", 0);
+    assertThat(Files.readString(fetched.resolve("results.jsonl"))).contains("new too", "bad again");
   }
 
   @Test
@@ -149,6 +162,53 @@ class ProductionE2E {
     assertThat(fetch("typo", 2)).contains("--no-such-option");
     assertThat(fetch("nothing", 2)).contains("has no job nothing");
     cluster().kubectl("delete", "-k", overlay);
+  }
+
+  @Test
+  void aJobThatIsDeletedBeforeItStartsDoesNotPassWithTheResultsOfAnEarlierOne() throws Exception {
+    site()
+        .script(
+            "run-in-cluster",
+            "",
+            "sh",
+            "-c",
+            "mkdir -p stale/.state && echo 0 >stale/.state/exit-code")
+        .orThrow();
+    cluster().kubectl("create", "job", "stale-coordinator", "--image=none");
+    cluster()
+        .kubectl(
+            "label",
+            "job",
+            "stale-coordinator",
+            "gleaner.io/job=stale",
+            "app.kubernetes.io/component=coordinator");
+    // The namespace refuses this Job's pods, and the script's kubectl deletes the Job once the
+    // script has found it.
+    Path kubectl =
+        Files.writeString(
+            Files.createDirectory(fetched.resolve("bin")).resolve("kubectl"),
+            """
+     #!/bin/sh
+     PATH=${PATH#*:}
+     [ "$2 $3" != "get job" ] || kubectl "$1" delete job stale-coordinator >&2
+     exec kubectl "$@"
+     """);
+    assertThat(kubectl.toFile().setExecutable(true)).isTrue();
+
+    Programs.Ended ended =
+        Programs.run(
+            "",
+            List.of(
+                "env",
+                "PATH=" + kubectl.getParent() + ":" + System.getenv("PATH"),
+                Overlay.MANIFESTS + "/fetch",
+                "-n",
+                cluster().namespace(),
+                "stale",
+                fetched.toString()));
+
+    assertThat(ended.errors()).contains("was deleted before it had ended");
+    assertThat(ended.code()).isEqualTo(1);
   }
 
   @Test
@@ -194,7 +254,7 @@ class ProductionE2E {
     eventually().until(() -> !cluster().get("jobs", "-l", "gleaner.io/job=perl").isEmpty());
     cluster().kubectl("patch", "cronjob", "perl-nightly", "-p", "{\"spec\":{\"suspend\":true}}");
 
-    assertThat(fetch("perl", 0)).containsPattern("perl-\\d{8}-\\d{4}");
+    assertThat(fetch("perl", 0)).containsPattern("perl/\\d{8}-\\d{4}");
     assertThat(outputs()).containsExactly(Map.entry("70", "1180591620717411303424"));
   }
 

@@ -34,6 +34,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs {@code fill} and {@code worker} as separate commands, with Redis as the queue. */
 @Timeout(120)
@@ -169,6 +170,27 @@ class SeparatePartsIT {
 
     assertThat(worker("--", "echo", "{nmae}")).isZero();
     assertThat(workerLog.toString()).contains("No column matches {nmae}");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"--stdin|--|sed|s/.*/{name}/", "--|printf|%s%.0s\\n|{name}|{}"})
+  void aCommandThatTakesTheWholeItemKeepsItsBraces(String words) {
+    assertThat(fill(TABLE, "--csv", "-").code).isZero();
+
+    assertThat(worker(words.split("\\|", -1))).isZero();
+
+    assertThat(String.join("", results())).isEqualTo("{name}{name}");
+    assertThat(workerLog.toString()).containsOnlyOnce("add --columns");
+  }
+
+  @Test
+  void columnsInsideAProgramsTextAreFilledInWithANotice() {
+    assertThat(fill(TABLE, "--csv", "-").code).isZero();
+
+    assertThat(worker("--", "echo", "hello {name}")).isZero();
+
+    assertThat(results()).containsExactly("hello ann", "hello bob");
+    assertThat(workerLog.toString()).containsOnlyOnce("add {} where it expects the item");
   }
 
   @Test
