@@ -35,6 +35,20 @@ gleaner_read_options WORKER_OPTIONS
 gleaner_add_list
 gleaner_add_defaults "$@" "--parallelism=$(gleaner_value PARALLELISM)"
 eval "set -- $gleaner_options"
+
+# These two options are meant for one run. In every night, they would hide each later change or repeat all work.
+accepted=$top/.state/accepted
+options=$(gleaner_value FILL_OPTIONS && gleaner_value WORKER_OPTIONS)
+if [ -e "$accepted" ] && [ "$(cat "$accepted")" = "$options" ]; then
+  echo "gleaner: --new-command and --redo-all count for one night, and are now ignored. To use them once more, run: k8s-manifests/run-in-cluster rm $accepted" >&2
+  for option; do
+    shift
+    case $option in --new-command | --redo-all) ;; *) set -- "$@" "$option" ;; esac
+  done
+else
+  rm -f "$accepted"
+fi
+
 # These workers do not mount the ConfigMap, so they are sent the files of it that the command names.
 for file in "$gleaner_values"/*; do
   case $gleaner_command in *"$file"*) set -- "$@" "--send=$file" ;; esac
@@ -51,5 +65,6 @@ mkdir -p "$top/.state" && echo "$night" >"$top/.state/latest" || exit 1
 
 gleaner_coordinate "$top/$night" run --on=kubernetes "--job=$name" "$@" ${gleaner_command:+-- "$gleaner_command"}
 code=$?
+case $code in 0 | 3) ! gleaner_has --new-command --redo-all || echo "$options" >"$accepted" ;; esac
 [ "$code" != 0 ] || delete_old_nights
 exit "$code"
