@@ -134,6 +134,32 @@ class PodScriptsTest {
     assertThat(lines("results/j/.state/exit-code")).containsExactly("0");
   }
 
+  @Test
+  void aChangeIsAcceptedForOneNightOnly() throws Exception {
+    value("FILL_OPTIONS", "--refresh --new-command --max-attempts 2");
+    List<Boolean> passedOn = new ArrayList<>();
+
+    for (String code : List.of("75", "3", "2", "0")) {
+      assertThat(start("nightly", code, "by-hand").waitFor()).hasToString(code);
+      assertThat(lines("arguments")).containsSubsequence("--refresh", "--max-attempts", "2");
+      passedOn.add(lines("arguments").contains("--new-command"));
+    }
+    value("FILL_OPTIONS", "--refresh --redo-all");
+    assertThat(start("nightly", "0", "by-hand").waitFor()).isZero();
+
+    assertThat(passedOn).containsExactly(true, true, false, false);
+    assertThat(lines("arguments")).contains("--redo-all");
+  }
+
+  @Test
+  void aJobThatWasNightlyNoLongerPointsToANight() throws Exception {
+    assertThat(start("nightly", "0", "by-hand").waitFor()).isZero();
+
+    assertThat(start("coordinator", "0", "").waitFor()).isZero();
+
+    assertThat(top.resolve("results/j/.state/latest")).doesNotExist();
+  }
+
   private void value(String name, String text) throws IOException {
     Files.writeString(top.resolve("job").resolve(name), text);
   }
