@@ -3,7 +3,14 @@
 # shellcheck source=k8s-manifests/components/values/gleaner-common.sh
 . "${0%/*}/gleaner-common.sh"
 
+# A command gets the columns of a table as it would from gleaner run, even if it also has {}.
+gleaner_read_options FILL_OPTIONS
+gleaner_columns=
+! gleaner_has --csv --colsep --header || gleaner_columns=${gleaner_command:+--columns}
+
+gleaner_options=
 gleaner_read_options WORKER_OPTIONS
+gleaner_has --handler --python || gleaner_add_defaults ${gleaner_columns:+"$gleaner_columns"}
 gleaner_add_defaults "$@"
 # Only the coordinator has the volume.
 ! gleaner_has --output || gleaner_add_defaults --send-output

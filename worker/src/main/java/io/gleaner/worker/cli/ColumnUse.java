@@ -53,12 +53,9 @@ record ColumnUse(HandlerSettings settings, List<Bytes> command, Consumer<String>
         return settings;
       }
       withColumns().checkFirst(command, sample).forEach(notices);
-      // An argument with spaces may be a program that has braces of its own, and expects the item
-      // after it.
+
       if (!readsJson()
-          && namesColumn(
-              command.stream().skip(1).filter(word -> word.latin1().contains(" ")).toList(),
-              sample)) {
+          && namesColumn(command.stream().filter(this::mayBeProgram).toList(), sample)) {
         notices.accept(
             "The command names columns of this Job, so they are filled in. If it reads the item as JSON instead, add {} where it expects the item.");
       }
@@ -77,6 +74,14 @@ record ColumnUse(HandlerSettings settings, List<Bytes> command, Consumer<String>
   /** Such a command may be a program for the item's JSON, with braces of its own, as in jq. */
   private boolean readsJson() {
     return settings.stdin() || command.stream().anyMatch(word -> word.latin1().contains("{}"));
+  }
+
+  /**
+   * An argument with spaces, or a quoted part of a shell command, may be a program that has braces
+   * of its own.
+   */
+  private boolean mayBeProgram(Bytes word) {
+    return word.latin1().matches(command.size() == 1 ? "(?s).*['\"].*" : "(?s).* .*");
   }
 
   private boolean namesColumn(List<Bytes> texts, Bytes sample) {

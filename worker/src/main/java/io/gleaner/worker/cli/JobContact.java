@@ -7,9 +7,12 @@ import io.gleaner.ledger.WorkerReport;
 import io.gleaner.ledger.redis.RedisLedger;
 import io.gleaner.ledger.redis.RedisLedgers;
 import io.gleaner.process.ThisHost;
+import io.gleaner.reconnect.ServerWait;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
@@ -32,11 +35,30 @@ record JobContact(ServerUri ledger, JobName job, Duration timeout) {
     }
   }
 
-  /** Waits for a Job that has ended to be replaced, because joining it would end the worker. */
-  void awaitReplacement() {
-    try (RedisLedger connected = connect()) {
-      await(connected, state -> state.filter(JobSummary::ended).isEmpty());
-    }
+  /**
+   * Waits for a Job that has ended to be replaced, because joining it would end the worker. The
+   * wait outlasts outages of the ledger.
+   */
+  void awaitReplacement(Consumer<String> notices) {
+    AtomicBoolean told = new AtomicBoolean();
+    Predicate<Optional<JobSummary>> replaced =
+        state -> {
+          boolean ended = state.filter(JobSummary::ended).isPresent();
+          if (ended && !told.getAndSet(true)) {
+            notices.accept(
+                "Job %s has ended. Waiting for the coordinator to update its list.".formatted(job));
+          }
+          return !ended;
+        };
+    boolean unused =
+        new ServerWait(timeout, notices)
+            .connect(
+                () -> {
+                  try (RedisLedger connected = connect()) {
+                    await(connected, replaced);
+                    return true;
+                  }
+                });
   }
 
   private RedisLedger connect() {

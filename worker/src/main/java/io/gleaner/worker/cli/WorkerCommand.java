@@ -234,7 +234,8 @@ final class WorkerCommand implements Callable<Integer> {
         choose(needsColumns ? columnUse.withColumns() : fitted, command, name, worker);
     Endpoints endpoints = endpoints(name);
     if (new ComposeEnvironment(env).updatesList()) {
-      new JobContact(endpoints.ledgerUri(), name, servers.awaitServers()).awaitReplacement();
+      new JobContact(endpoints.ledgerUri(), name, servers.awaitServers())
+          .awaitReplacement(this::say);
     }
     StateFolder joined = servers.endpoints(env).isEmpty() ? StateFolder.of(name, env) : null;
     Optional<OrphanDetector> detector =

@@ -124,7 +124,7 @@ class ProductionE2E {
             "two",
             site().workerImage(),
             List.of("name,code", "good,0", "bad,1"),
-            "COMMAND=echo {name} again",
+            "COMMAND=echo {name} again; : {}",
             "PARALLELISM=1",
             "FILL_OPTIONS=--csv /job/ITEMS --max-attempts 1");
     fetch("two", 0);

@@ -20,6 +20,7 @@ import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
@@ -79,6 +80,28 @@ class SeparatePartsIT {
             line -> assertThat(line).contains("Joined"),
             line -> assertThat(line).contains("connected again"),
             line -> assertThat(line).isEqualTo("gleaner worker: The Job is complete."));
+  }
+
+  @Test
+  void aWorkerThatExpectsAnUpdateWaitsForItThroughAnOutage() {
+    assertThat(fill("a\n", "--update").code).isZero();
+    assertThat(worker("--", "echo")).isZero();
+    Map<String, String> env = new HashMap<>(env());
+    env.put("GLEANER_COMPOSE_FILL_OPTIONS", "--update");
+    CompletableFuture<Integer> working =
+        inBackground(
+            () ->
+                WorkerMain.commandLine(env, new PrintWriter(workerLog, true))
+                    .execute("--job=" + job, "--await-servers=2m", "--", "echo"));
+    awaitLog("Waiting for the coordinator to update");
+
+    redis.kill();
+    awaitLog("Waiting for it");
+    redis.startAgain();
+    assertThat(fill("a\nb\n", "--update").code).isZero();
+
+    assertThat(working.join()).isZero();
+    assertThat(results()).containsExactly("a", "b");
   }
 
   @Test
@@ -183,11 +206,12 @@ class SeparatePartsIT {
     assertThat(workerLog.toString()).containsOnlyOnce("add --columns");
   }
 
-  @Test
-  void columnsInsideAProgramsTextAreFilledInWithANotice() {
+  @ParameterizedTest
+  @ValueSource(strings = {"--|echo|hello {name}", "--|echo 'hello {name}'"})
+  void columnsInsideAProgramsTextAreFilledInWithANotice(String words) {
     assertThat(fill(TABLE, "--csv", "-").code).isZero();
 
-    assertThat(worker("--", "echo", "hello {name}")).isZero();
+    assertThat(worker(words.split("\\|", -1))).isZero();
 
     assertThat(results()).containsExactly("hello ann", "hello bob");
     assertThat(workerLog.toString()).containsOnlyOnce("add {} where it expects the item");
