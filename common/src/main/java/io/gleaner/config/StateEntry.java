@@ -112,7 +112,11 @@ public enum StateEntry {
   CHECKPOINT_FOLDERS(
       "checkpoint-folders", CHECKED_NOTE, "the folders of checkpoints, which go with the Job"),
   OUTPUT_FOLDERS(
-      "output-folders", UNSYNCED, "the folders with partial outputs, which go with the Job"),
+      "output-folders",
+      UNSYNCED,
+      "the folders with partial outputs, which go with the Job, and the uids that mark those"),
+  PLACED_FILES(
+      "placed-files", UNSYNCED, "the files that items have put in place, with their versions"),
   WORKER_LOGS("logs", UNSYNCED, "what the workers themselves have printed", REMOVED_ON_REFRESH),
   LOCAL_WORKERS("local-workers", UNSYNCED, "the locks of local workers", REMOVED_ON_TAKEOVER),
   CLASS_PATH("class-path", HINT, "the class path of Java workers"),

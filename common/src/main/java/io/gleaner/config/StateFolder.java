@@ -223,7 +223,7 @@ public record StateFolder(JobName job, Path path) {
 
   private void removeListedFiles() {
     CheckpointFolder.listedIn(this).forEach(CheckpointFolder::remove);
-    new OutputFolders(this).removeHiddenFiles();
+    OutputFolders.removeHiddenFiles(this);
   }
 
   private static Path makePrivate(Path folder) {

@@ -5,7 +5,7 @@ import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.util.Objects;
+import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -13,11 +13,12 @@ import org.slf4j.LoggerFactory;
  * What the first and the last failed attempt at an item wrote at or beside its output. For the
  * target {@code FOLDER/NAME}, they are {@code first} and {@code last} in {@code
  * FOLDER/.gleaner-failed.JOB/NAME}. The path has no index, so it stays the same in later versions
- * of the list.
+ * of the list. Each of the two has the marker {@code .gleaner-job.UID}.
  */
 public record FailedOutputs(Path path) {
   private static final Logger LOG = LoggerFactory.getLogger(FailedOutputs.class);
-  private static final String PREFIX = ".gleaner-failed.";
+  static final String PREFIX = ".gleaner-failed.";
+  private static final String MARKER = ".gleaner-job.";
   private static final int MAX_TRIES = 3;
 
   /** Returns the place for the item that writes {@code target}. It need not exist. */
@@ -26,18 +27,22 @@ public record FailedOutputs(Path path) {
   }
 
   /** Moves the files of a failed attempt here, if it has written any. */
-  public void keep(PrivateFile attempt) {
+  public void keep(PrivateFile attempt, String uid) {
     for (int tries = 0; tries < MAX_TRIES; tries++) {
       try {
         if (Files.exists(attempt.path(), LinkOption.NOFOLLOW_LINKS)
             || !attempt.others().isEmpty()) {
           Path first = Files.createDirectories(path).resolve("first");
           Path last = path.resolve("last");
-          PrivateFile.remove(last);
-          Files.move(
-              attempt.attemptFolder(),
-              Files.exists(first) ? last : first,
-              StandardCopyOption.ATOMIC_MOVE);
+          Files.write(attempt.attemptFolder().resolve(MARKER + uid), new byte[0]);
+          ifKeptBy(last, uid).ifPresent(OwnPath::deleteQuietly);
+          Path free = Files.exists(first) ? last : first;
+          // An earlier version of the list, or another Job, has both names.
+          if (Files.exists(free)) {
+            free = path.resolve("last." + uid);
+            ifKeptBy(free, uid).ifPresent(OwnPath::deleteQuietly);
+          }
+          Files.move(attempt.attemptFolder(), free, StandardCopyOption.ATOMIC_MOVE);
         }
         return;
       } catch (IOException e) {
@@ -53,16 +58,11 @@ public record FailedOutputs(Path path) {
     return Files.exists(path);
   }
 
-  /** Removes what is kept for this item. */
-  public void remove() {
-    if (exist()) {
-      PrivateFile.remove(path);
-      PrivateFile.delete(Objects.requireNonNull(path.getParent()));
-    }
+  static Optional<OwnPath> ifKeptBy(Path attempt, String uid) {
+    return OwnPath.ifMarked(attempt, MARKER + uid);
   }
 
-  /** Removes from a folder what is kept for all items of a Job. */
-  public static void removeAll(Path folder, String job) {
-    PrivateFile.remove(folder.resolve(PREFIX + job));
+  static boolean isMarker(Path entry) {
+    return String.valueOf(entry.getFileName()).startsWith(MARKER);
   }
 }

@@ -1,37 +1,42 @@
 package io.gleaner.disk;
 
+import io.gleaner.item.Bytes;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;
-import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.UUID;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import java.util.stream.StreamSupport;
 
 /**
  * The temporary file to which one attempt writes an item's output file until the attempt is known
  * to count. For the target {@code FOLDER/NAME}, its path is {@code
- * FOLDER/.gleaner.JOB.INDEX/TOKEN/NAME}. It keeps the target's name because many programs choose
- * their output format by the extension, and it is on the same file system so that an atomic rename
- * can move it into place. It may also be a folder or a link, and have other files beside it.
+ * FOLDER/.gleaner.JOB.INDEX/UID.TOKEN/NAME}, without the uid for workers up to 0.3.0. It keeps the
+ * target's name because many programs choose their output format by the extension, and it is on the
+ * same file system so that an atomic rename can move it into place. It may also be a folder or a
+ * link, and have other files beside it.
  */
 public record PrivateFile(Path path) {
-  private static final String PREFIX = ".gleaner.";
+  static final String PREFIX = ".gleaner.";
   private static final int MAX_TRIES = 100;
 
   /**
    * Returns the temporary file for {@code target} that belongs to the attempt with the given item
    * index and fencing token.
    */
-  public static PrivateFile of(Path target, String job, long index, long token) {
+  public static PrivateFile of(Path target, String job, String uid, long index, long token) {
     Path itemFolder = target.resolveSibling(PREFIX + job + "." + index);
-    return new PrivateFile(itemFolder.resolve(Long.toString(token)).resolve(target.getFileName()));
+    return new PrivateFile(itemFolder.resolve(uid + "." + token).resolve(target.getFileName()));
   }
 
   /**
@@ -43,6 +48,23 @@ public record PrivateFile(Path path) {
         path.getNameCount() > 3
             && path.getName(path.getNameCount() - 3).toString().equals(PREFIX + job + "." + index);
     return ours ? Optional.of(new PrivateFile(path)) : Optional.empty();
+  }
+
+  /**
+   * Returns whether a path leads through the temporary folder of an item, whatever its form below
+   * that.
+   */
+  public static boolean isTemporary(Path path, String job, long index) {
+    return StreamSupport.stream(path.spliterator(), false)
+        .anyMatch(name -> name.toString().equals(PREFIX + job + "." + index));
+  }
+
+  /**
+   * Returns whether a worker of a release up to 0.3.0 has named this file, and so without the Job's
+   * uid.
+   */
+  public boolean lacksUid() {
+    return String.valueOf(attemptFolder().getFileName()).matches("[0-9]+");
   }
 
   /** Returns the final path to which this temporary file is moved. */
@@ -100,25 +122,49 @@ public record PrivateFile(Path path) {
    * attempt still uses it.
    */
   public void remove() {
-    remove(attemptFolder());
-    delete(itemFolder());
+    OwnPath.recorded(attemptFolder()).deleteQuietly();
+    OwnPath.recorded(inputsNote()).deleteQuietly();
+    OwnPath.deleteIfEmptyFolder(itemFolder());
   }
 
-  /** Removes the temporary files of all attempts at this item. */
-  public void removeAll() {
-    remove(itemFolder());
+  /**
+   * Tells the collector that these inputs of the item are at places which this attempt's files will
+   * take.
+   */
+  public void noteInputs(List<Path> inputs) throws IOException {
+    String names =
+        inputs.stream()
+            .map(input -> RawPath.name(input).latin1())
+            .collect(Collectors.joining("\0"));
+    Files.write(
+        inputsNote(),
+        Bytes.latin1(names).array(),
+        StandardOpenOption.CREATE,
+        StandardOpenOption.DSYNC);
   }
 
-  /** Removes from a folder the temporary files of all items of a Job. */
-  public static void removeAll(Path folder, String job) {
-    String prefix = PREFIX + job + ".";
-    try (DirectoryStream<Path> items =
-        Files.newDirectoryStream(
-            folder, entry -> String.valueOf(entry.getFileName()).startsWith(prefix))) {
-      items.forEach(PrivateFile::remove);
-    } catch (IOException e) {
-      // The folder cannot be listed, normally because it has been removed with everything in it.
-    }
+  /** Returns what {@link #noteInputs} was given, if it was called. */
+  public List<Path> notedInputs() throws IOException {
+    return Files.notExists(inputsNote())
+        ? List.of()
+        : Stream.of(Bytes.wrap(Files.readAllBytes(inputsNote())).latin1().split("\0", -1))
+            .filter(name -> !name.isEmpty())
+            .map(name -> RawPath.of(Bytes.latin1(name)))
+            .toList();
+  }
+
+  private Path inputsNote() {
+    return itemFolder().resolve(attemptFolder().getFileName() + ".inputs");
+  }
+
+  /**
+   * Removes a folder that equals one of this attempt's. It is first renamed, so that no part of it
+   * stays under its name.
+   */
+  public void discardEqual(Path folder) throws IOException {
+    Path discarded = itemFolder().resolve(attemptFolder().getFileName() + "." + UUID.randomUUID());
+    Files.move(folder, discarded, StandardCopyOption.ATOMIC_MOVE);
+    OwnPath.recorded(discarded).deleteQuietly();
   }
 
   /** Returns the folder that holds this file, and remains after the file has been moved. */
@@ -126,30 +172,7 @@ public record PrivateFile(Path path) {
     return Objects.requireNonNull(path.getParent());
   }
 
-  private Path itemFolder() {
+  Path itemFolder() {
     return Objects.requireNonNull(attemptFolder().getParent());
-  }
-
-  /**
-   * Deletes a file tree and ignores errors. An attempt that is still writing there has been
-   * superseded, and cleans up when it ends.
-   */
-  static void remove(Path tree) {
-    if (Files.isDirectory(tree, LinkOption.NOFOLLOW_LINKS)) {
-      try (DirectoryStream<Path> inside = Files.newDirectoryStream(tree)) {
-        inside.forEach(PrivateFile::remove);
-      } catch (IOException e) {
-        // Another process has removed the folder in the meantime.
-      }
-    }
-    delete(tree);
-  }
-
-  static void delete(Path file) {
-    try {
-      Files.deleteIfExists(file);
-    } catch (IOException e) {
-      // The folder is not empty, or permission is denied. A leftover hidden folder does no harm.
-    }
   }
 }

@@ -8,6 +8,7 @@ import io.gleaner.placeholder.PathTemplate;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -22,11 +23,22 @@ public final class ItemFiles {
 
   /** Reads the paths in valid settings. */
   public ItemFiles(HandlerSettings handler) {
+    this(handler, pattern -> true);
+  }
+
+  /** Reads the paths, with only some of the patterns of inputs. */
+  ItemFiles(HandlerSettings handler, Predicate<String> isWantedInput) {
     output = compile(Stream.ofNullable(handler.output()).map(OutputSettings::file), handler);
     List<String> compared = handler.get(JobSettings.WHEN_NEWER);
     whenNewer = compile(compared.stream(), handler);
     List<String> sent = handler.send().pickled() ? List.of() : handler.send().inputs();
-    inputs = compile(Stream.concat(compared.stream(), sent.stream()).distinct().sorted(), handler);
+    inputs =
+        compile(
+            Stream.concat(compared.stream(), sent.stream())
+                .filter(isWantedInput)
+                .distinct()
+                .sorted(),
+            handler);
   }
 
   private static List<Function<ReplacementValues, List<Bytes>>> compile(

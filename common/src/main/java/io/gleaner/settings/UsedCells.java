@@ -64,6 +64,20 @@ public final class UsedCells {
     return Optional.empty();
   }
 
+  /**
+   * Returns the used cells of an item, without those of the columns that {@code template} names.
+   */
+  List<Bytes> valuesApartFrom(String template, Bytes item) {
+    Columns row = Columns.of(item);
+    List<Integer> apart =
+        template.isEmpty()
+            ? List.of()
+            : CommandWords.of(List.of(Bytes.utf8(template)), true, true)
+                .columnsUsed(new ReplacementValues(item, 0, 1), List.of());
+    return (wholeItem ? all(row) : positions(item, row))
+        .stream().filter(at -> at >= 0 && !apart.contains(at)).map(row.values()::get).toList();
+  }
+
   private List<Integer> positions(Bytes item, Columns row) {
     Layout known = layout;
     if (known.size != row.values().size() || !known.names.equals(row.names())) {

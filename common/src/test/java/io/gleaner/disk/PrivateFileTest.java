@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -28,8 +29,8 @@ class PrivateFileTest {
   @Test
   void it_keeps_the_name_and_goes_home_once() throws IOException {
     Path target = folder.resolve("new/a.jpg");
-    PrivateFile file = PrivateFile.of(target, "thumbs", 17, 99);
-    assertThat(file.path()).isEqualTo(folder.resolve("new/.gleaner.thumbs.17/99/a.jpg"));
+    PrivateFile file = PrivateFile.of(target, "thumbs", "uid-1", 17, 99);
+    assertThat(file.path()).isEqualTo(folder.resolve("new/.gleaner.thumbs.17/uid-1.99/a.jpg"));
     assertThat(file.target()).isEqualTo(target);
     assertThat(PrivateFile.at(file.path(), "thumbs", 17)).isPresent();
     assertThat(PrivateFile.at(file.path(), "thumbs", 18)).isEmpty();
@@ -50,17 +51,19 @@ class PrivateFileTest {
     one.remove();
     assertThat(one.path().getParent()).doesNotExist();
     assertThat(other.path()).exists();
-    other.removeAll();
+    HiddenFiles own = new HiddenFiles("thumbs", Set.of("uid-1"), /* hadOldWorkers= */ false);
+    own.removeAttempts(other);
     assertThat(folder).isDirectoryNotContaining("glob:**.17");
     assertThat(neighbour.path()).exists();
-    PrivateFile.removeAll(folder, "thumbs-2");
+    new HiddenFiles("thumbs", Set.of("uid-2"), /* hadOldWorkers= */ true)
+        .removeAttemptsBelow(folder);
     assertThat(neighbour.path()).exists();
-    PrivateFile.removeAll(folder, "thumbs");
+    own.removeAttemptsBelow(folder);
     assertThat(folder).isEmptyDirectory();
   }
 
   private PrivateFile written(long index, long token) throws IOException {
-    PrivateFile file = PrivateFile.of(folder.resolve("a.jpg"), "thumbs", index, token);
+    PrivateFile file = PrivateFile.of(folder.resolve("a.jpg"), "thumbs", "uid-1", index, token);
     file.makeFolders();
     Files.writeString(file.path(), "half");
     return file;

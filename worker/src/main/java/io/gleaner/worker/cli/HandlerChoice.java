@@ -7,6 +7,7 @@ import io.gleaner.item.Bytes;
 import io.gleaner.item.TerminalText;
 import io.gleaner.resources.ControlGroups;
 import io.gleaner.settings.HandlerSettings;
+import io.gleaner.settings.ItemInputs;
 import io.gleaner.settings.OutputSettings;
 import io.gleaner.settings.PythonHandler;
 import io.gleaner.worker.handler.AttemptStreams;
@@ -121,7 +122,9 @@ public interface HandlerChoice {
             line,
             exec(settings, worker, outputs),
             provisions(settings).with(inputs).inside(containers),
-            output == null ? null : new OutputFiles(output, outputs),
+            output == null
+                ? null
+                : new OutputFiles(output, new ItemInputs(settings, command)::of, outputs),
             guard,
             printing(err),
             /* onlyOldCalls= */ false);

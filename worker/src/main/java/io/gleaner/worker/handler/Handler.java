@@ -44,6 +44,12 @@ public interface Handler extends AutoCloseable {
   /** Makes all later attempts report to these logs. Call it before the first attempt starts. */
   default void logTo(AttemptLogs logs) {}
 
+  /**
+   * Tells the handler the uid of its Job, which marks the attempts' files. Call it before the first
+   * attempt starts.
+   */
+  default void joined(String uid) {}
+
   /** Gives all later attempts a checkpoint folder. Call it before the first attempt starts. */
   default void keep(Checkpoints checkpoints) {}
 

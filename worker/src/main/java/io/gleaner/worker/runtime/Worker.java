@@ -255,6 +255,7 @@ public final class Worker {
     LedgerSpec spec = state.spec();
     if (spec != null) {
       if (consumer == null) {
+        handler.joined(state.uid());
         listeners.forEach(listener -> listener.joined(state.uid(), spec));
         if (spec.paced()) {
           handler.paceBy(new LedgerTurns(ledger, spec));

@@ -122,7 +122,8 @@ final class SimulatedWorker implements WorkerPool {
       outcome =
           execute(
               sample,
-              PrivateFile.of(target, job.name().value(), item.index(), grant.token()).path());
+              PrivateFile.of(target, job.name().value(), job.uid(), item.index(), grant.token())
+                  .path());
       servers.points().itemsBegin();
       boolean killed = servers.points().isKilledAt("the commit of " + sample);
       attempts.add(new Driver.Attempt(sample, !killed && outcome.exitCode() == 0, !killed));

@@ -161,7 +161,7 @@ public final class JobRun implements AutoCloseable {
       RunOwner owner, JobDescription description, Map<String, String> env, boolean newCommand) {
     resources.add(() -> leave(owner));
     pipeline.send(description.handler().send());
-    pipeline.listOutputFolders(description.handler());
+    pipeline.watchOutputs(description.handler(), description.command());
     sizeItemsBy(description.handler());
     pipeline.watchImage(description.handler());
     EngineCall.in(description.command()).map(EngineCall::notice).ifPresent(owner::notice);

@@ -19,16 +19,19 @@ import io.gleaner.coordinator.job.session.JobFiles;
 import io.gleaner.coordinator.job.session.JobSession;
 import io.gleaner.coordinator.job.session.QueueAccess;
 import io.gleaner.coordinator.results.collect.LogCollector;
+import io.gleaner.coordinator.results.output.OutputRules;
 import io.gleaner.coordinator.results.output.Results;
 import io.gleaner.coordinator.transfer.FileSender;
 import io.gleaner.disk.RawPath;
 import io.gleaner.failure.GleanerException;
+import io.gleaner.item.Bytes;
 import io.gleaner.item.WorkItem;
 import io.gleaner.ledger.JobSummary;
 import io.gleaner.ledger.LedgerReply;
 import io.gleaner.ledger.LedgerRequest;
 import io.gleaner.settings.HandlerSettings;
 import io.gleaner.settings.ItemFiles;
+import io.gleaner.settings.ItemInputs;
 import io.gleaner.settings.ItemNeeds;
 import io.gleaner.settings.JobSettings;
 import io.gleaner.settings.SendSettings;
@@ -41,6 +44,7 @@ import java.util.OptionalLong;
 import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -68,6 +72,7 @@ final class RunPipeline {
   private volatile @Nullable Filler filler;
   private volatile @Nullable PollingLoop loop;
   private volatile @Nullable WorkerPool pool;
+  private Function<WorkItem, List<Path>> inputs = OutputRules.NONE.inputs();
   private Consumer<WorkItem> publishing = item -> {};
 
   /**
@@ -151,12 +156,14 @@ final class RunPipeline {
   }
 
   /**
-   * Makes {@link #execute} list the folders of the items' outputs before any attempt writes there.
+   * Makes {@link #execute} list the folders of the items' outputs before any attempt writes there,
+   * and keep their inputs.
    */
-  void listOutputFolders(HandlerSettings handler) {
+  void watchOutputs(HandlerSettings handler, List<Bytes> command) {
     if (handler.output() != null) {
       ItemFiles names = new ItemFiles(handler);
-      OutputFolders folders = new OutputFolders(files().folder());
+      OutputFolders folders = new OutputFolders(files().folder(), files().uid());
+      inputs = new ItemInputs(handler, command)::of;
       publishing =
           item -> Optional.ofNullable(names.output(item)).map(RawPath::of).ifPresent(folders::add);
     }
@@ -176,6 +183,7 @@ final class RunPipeline {
       // Another list must be refused before the inputs of its items are recorded.
       filler(given, owner::notice).requireSameInput();
     }
+    results.protectInputs(inputs);
     ItemSource input = watched(given);
     StopSignal over = new StopSignal();
     StopToken whileRunning = time -> !over.requested() && stop.pause(time) && !over.requested();

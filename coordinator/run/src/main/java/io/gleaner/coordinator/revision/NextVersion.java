@@ -7,15 +7,20 @@ import io.gleaner.coordinator.job.session.PlanNote;
 import io.gleaner.coordinator.plan.Decision;
 import io.gleaner.coordinator.plan.FingerprintIndex;
 import io.gleaner.coordinator.plan.ItemNumbering;
+import io.gleaner.coordinator.plan.ItemRecord;
 import io.gleaner.coordinator.plan.LongColumn;
 import io.gleaner.coordinator.plan.Plan;
 import io.gleaner.coordinator.plan.Policy;
 import io.gleaner.coordinator.results.output.OutputPlace;
+import io.gleaner.coordinator.results.output.PlacedFiles;
 import io.gleaner.coordinator.store.EarlierResults;
 import io.gleaner.coordinator.store.LogRewriter;
 import io.gleaner.coordinator.store.StampJournal;
 import io.gleaner.disk.AppendChannel;
 import io.gleaner.disk.FileErrors;
+import io.gleaner.disk.FileStamp;
+import io.gleaner.disk.RawPath;
+import io.gleaner.disk.TreeVersion;
 import io.gleaner.item.Bytes;
 import io.gleaner.item.Fingerprint;
 import io.gleaner.item.WorkItem;
@@ -24,8 +29,10 @@ import io.gleaner.itemlog.LogFolder;
 import io.gleaner.ledger.ItemResult;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.BitSet;
 import java.util.Iterator;
+import java.util.List;
 
 /**
  * Writes the files of the Job that carries out a {@link Revision}. They are drafts, which count
@@ -60,6 +67,7 @@ public final class NextVersion {
           revision.policy.kind() == Policy.Kind.REFRESH || revision.work.isNumbered();
       EarlierResults results = wholeList ? next.rewriteLog() : next.continueLog();
       next.carryLogs(results);
+      next.recordEarlierOutputs();
       FingerprintIndex ownFiles = revision.stamps.ownFiles();
       revision.survey.addOwnFilesTo(ownFiles);
       ownFiles.forEachKey(
@@ -185,6 +193,39 @@ public final class NextVersion {
           .stateOf(item)
           .output()
           .ifPresent(version -> stamps.put(index, StampJournal.OUTPUT, version));
+    }
+  }
+
+  /**
+   * Tells the collector which outputs were edited, where only the stamps of an earlier release show
+   * it.
+   */
+  private void recordEarlierOutputs() {
+    PlacedFiles placed = new PlacedFiles(revision.files.placedFiles());
+    for (Iterator<WorkItem> items = revision.list.items();
+        revision.work.wantsOutput() && items.hasNext(); ) {
+      WorkItem item = items.next();
+      Bytes name = plan.at((int) item.index()).keeps() ? null : revision.work.files().output(item);
+      if (name == null) {
+        continue;
+      }
+      Path output = RawPath.of(name);
+      int writer = records.writers().peek(StampJournal.fingerprint(output));
+      long written =
+          writer == FingerprintIndex.ABSENT
+              ? ItemRecord.UNKNOWN
+              : revision.stamps.get(writer, StampJournal.OUTPUT);
+      if ((written < ItemRecord.UNKNOWN || written > ItemRecord.RESULT_LOST)
+          && placed.versionOf(output) == TreeVersion.NONE) {
+        FileStamp now = FileStamp.of(output);
+        // A stamp leaves out hidden folders, so it cannot prove that a folder is unedited.
+        if (now != null && (now.version() != written || !now.isFolder())) {
+          long version = now.version() == written ? TreeVersion.of(output) : PlacedFiles.EDITED;
+          placed.add(
+              new PlacedFiles.Placement(
+                  "earlier", List.of(new PlacedFiles.Placed(output, version))));
+        }
+      }
     }
   }
 

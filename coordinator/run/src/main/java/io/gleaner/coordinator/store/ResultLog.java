@@ -128,6 +128,25 @@ public final class ResultLog implements ResultSink {
     return new ResultLog(to, job, earlier, /* own= */ false).after(ResultLog::write);
   }
 
+  /**
+   * Returns whether {@link #copy} would empty a file of another Job in which a successful result
+   * has output.
+   */
+  public static boolean hasUnnamedSuccessOfOther(AppendChannel file, String uid)
+      throws IOException {
+    for (LineReader lines = file.lines(0); lines.next(); ) {
+      ResultLine line = ResultLine.parse(lines.line());
+      if (line == null || line.uid().equals(uid) || !ResultLine.isUnnamed(lines.line())) {
+        return false;
+      }
+      ItemResult result = ResultLine.decode(lines.line());
+      if (result.done() && result.outputSize() > 0) {
+        return true;
+      }
+    }
+    return false;
+  }
+
   /** Returns whether {@link #copy} would empty a file in which some result has output. */
   public static boolean hasUnnamedOutput(AppendChannel file) throws IOException {
     LineReader lines = file.lines(0);

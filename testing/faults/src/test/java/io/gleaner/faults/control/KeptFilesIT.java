@@ -73,6 +73,34 @@ class KeptFilesIT {
     assertThat(folder.resolve(needless)).doesNotExist();
   }
 
+  @Test
+  void twoSlipsDoNotCostAFileOfJsonLines() {
+    run(0, "--results=r.jsonl -- echo ::: precious");
+    run(3, "--results=r.jsonl --max-attempts=1 -- false ::: precious");
+    run(0, "--results=r.jsonl -- echo ::: slip");
+
+    assertThat(folder.resolve(".r.jsonl.replaced")).content().contains("precious\\n");
+    assertThat(folder.resolve(".r.jsonl.replaced.1")).doesNotExist();
+  }
+
+  @Test
+  void anInputIsKeptUnlessItIsEditedInPlace() {
+    here.write("program", "tr a-z A-Z <$1 >$2");
+    here.write("a.txt", "one");
+    here.write("b.txt", "two");
+    here.write("c.txt", "three");
+    here.write("sheet.csv", "from,to,unused\nb.txt,b.txt,\nb.txt,c.txt,c.txt");
+
+    assertThat(run(0, "--output={} -- sh program {} {output} ::: a.txt"))
+        .doesNotContain("replaced");
+    assertThat(run(0, "-p 1 --csv=sheet.csv --output={to} -- sh program {from} {output}"))
+        .contains("which was its own input");
+
+    assertThat(folder.resolve("a.txt")).hasContent("ONE");
+    assertThat(folder.resolve("b.txt.replaced")).hasContent("two");
+    assertThat(folder.toFile().list()).filteredOn(name -> name.contains("replaced")).hasSize(1);
+  }
+
   private String run(int exitCode, String line) {
     int code = here.exitOf(("run " + line).split(" ", -1));
     String said = String.join("\n", here.lines("command.log"));

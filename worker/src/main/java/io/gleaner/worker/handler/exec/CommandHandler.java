@@ -70,6 +70,13 @@ public final class CommandHandler extends ThreadedHandler<ProcessAttempt> {
   }
 
   @Override
+  public void joined(String uid) {
+    if (files != null) {
+      files.joined(uid);
+    }
+  }
+
+  @Override
   public void close() {
     super.close();
     provisions.allocator().close();

@@ -2,14 +2,18 @@ package io.gleaner.worker.handler.exec;
 
 import io.gleaner.disk.DiskSpace;
 import io.gleaner.disk.FailedOutputs;
+import io.gleaner.disk.OwnPath;
 import io.gleaner.disk.PrivateFile;
 import io.gleaner.disk.RawPath;
+import io.gleaner.disk.TreeVersion;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.item.Bytes;
 import io.gleaner.item.OutputFile;
+import io.gleaner.item.WorkItem;
 import io.gleaner.ledger.AttemptOutcome;
 import io.gleaner.ledger.AttemptOutcome.Kind;
 import io.gleaner.placeholder.CommandWords.ReplacementValues;
+import io.gleaner.settings.ItemInputs;
 import io.gleaner.settings.OutputSettings;
 import io.gleaner.transfer.FileArchive;
 import io.gleaner.worker.handler.Assignment;
@@ -19,8 +23,10 @@ import java.io.IOException;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
@@ -35,11 +41,28 @@ import org.jspecify.annotations.Nullable;
  * Implements --output in the worker. Each attempt writes to its own {@linkplain PrivateFile private
  * file}, and the result collector later moves the committed attempt's file to its final name.
  */
-public record OutputFiles(OutputSettings settings, Outputs outputs) {
+public final class OutputFiles {
   static final String MISSING = "exited with 0, but has not written {output}";
 
   private static final int MAX_FILES_LISTED = 3;
   private static final Path TEMPORARY = Path.of(System.getProperty("java.io.tmpdir"));
+
+  private final OutputSettings settings;
+  private final Function<WorkItem, List<Path>> inputs;
+  private final Outputs outputs;
+  private volatile String uid = "";
+
+  /** Creates it for a Job. {@code inputs} finds the files that an item's output must not cost. */
+  public OutputFiles(
+      OutputSettings settings, Function<WorkItem, List<Path>> inputs, Outputs outputs) {
+    this.settings = settings;
+    this.inputs = inputs;
+    this.outputs = outputs;
+  }
+
+  void joined(String jobUid) {
+    uid = jobUid;
+  }
 
   /**
    * Runs {@code command}, passing it the path to which it must write the item's output file. Skips
@@ -61,7 +84,7 @@ public record OutputFiles(OutputSettings settings, Outputs outputs) {
     try {
       name = settings.file(values);
       sources = settings.sources(values);
-      String problem = findProblem(name);
+      String problem = findProblem(name, assignment);
       if (problem != null) {
         throw GleanerException.configuration(
             "its --output, '%s', %s".formatted(name.text(), problem));
@@ -88,12 +111,39 @@ public record OutputFiles(OutputSettings settings, Outputs outputs) {
         return watch.failed(Kind.FAILED_FOR_GOOD, 1, error.formatted(gone.get(0).text()), "");
       }
     }
+    if (!settings.sent()) {
+      return attempt(target, name, assignment, watch, stopped, command);
+    }
+    OwnPath folder;
+    try {
+      // Other users of this host must not see the output.
+      folder = OwnPath.createTempFolder(TEMPORARY, "gleaner-output-");
+    } catch (IOException e) {
+      return cannotWrite(name, e, watch);
+    }
+    try {
+      return attempt(
+          folder.path().resolve(target.getFileName()), name, assignment, watch, stopped, command);
+    } finally {
+      folder.deleteQuietly();
+    }
+  }
+
+  private static AttemptOutcome cannotWrite(Bytes name, IOException error, Stopwatch watch) {
+    return watch.hostFailed(
+        "its --output, '%s', cannot be written: %s"
+            .formatted(name.text(), DiskSpace.reason(error)));
+  }
+
+  private AttemptOutcome attempt(
+      Path target,
+      Bytes name,
+      Assignment assignment,
+      Stopwatch watch,
+      BooleanSupplier stopped,
+      Function<Bytes, AttemptOutcome> command) {
     PrivateFile privateFile =
-        PrivateFile.of(
-            settings.sent() ? TEMPORARY.resolve(target.getFileName()) : target,
-            assignment.job(),
-            assignment.index(),
-            assignment.token());
+        PrivateFile.of(target, assignment.job(), uid, assignment.index(), assignment.token());
     AttemptOutcome outcome;
     try {
 
@@ -111,15 +161,15 @@ public record OutputFiles(OutputSettings settings, Outputs outputs) {
                       assignment,
                       watch,
                       stopped));
+      if (outcome.kind() == Kind.DONE && !settings.sent()) {
+        noteInputsInTheWay(privateFile, assignment);
+      }
     } catch (IOException e) {
-      String error = "its --output, '%s', cannot be written: %s";
-      outcome = watch.hostFailed(error.formatted(name.text(), DiskSpace.reason(e)));
+      outcome = cannotWrite(name, e, watch);
     }
-    if (settings.sent()) {
-      privateFile.remove();
-    } else if (outcome.kind() != Kind.DONE) {
+    if (!settings.sent() && outcome.kind() != Kind.DONE) {
       if (outcome.kind() != Kind.HOST_FAILED && !stopped.getAsBoolean()) {
-        FailedOutputs.of(target, assignment.job()).keep(privateFile);
+        FailedOutputs.of(target, assignment.job()).keep(privateFile, uid);
       }
       privateFile.remove();
       // The collector needs the path to name what is kept, and to remove what lost attempts have
@@ -129,15 +179,55 @@ public record OutputFiles(OutputSettings settings, Outputs outputs) {
     return outcome;
   }
 
+  /** A collector that follows a Job of separately started workers does not know their inputs. */
+  private void noteInputsInTheWay(PrivateFile written, Assignment assignment) throws IOException {
+    List<Path> taken = new ArrayList<>();
+    for (Path entry : TreeVersion.entries(written.attemptFolder())) {
+      Path place = written.target().resolveSibling(entry.getFileName());
+      if (Files.exists(place, LinkOption.NOFOLLOW_LINKS)) {
+        taken.add(ItemInputs.placeOf(place));
+      }
+    }
+    List<Path> inTheWay =
+        taken.isEmpty()
+            ? List.of()
+            : inputs.apply(assignment.workItem()).stream()
+                .filter(input -> taken.stream().anyMatch(input::startsWith))
+                .toList();
+    if (!inTheWay.isEmpty()) {
+      written.noteInputs(inTheWay);
+    }
+  }
+
+  /** Returns an input of the item that is inside the folder which its output would replace. */
+  private Optional<Path> inputInside(Path target, Assignment assignment) {
+    try {
+      if (!Files.isDirectory(target, LinkOption.NOFOLLOW_LINKS)) {
+        return Optional.empty();
+      }
+      Path folder = target.toRealPath();
+      return inputs.apply(assignment.workItem()).stream()
+          .filter(input -> input.startsWith(folder) && !input.equals(folder))
+          .findFirst();
+    } catch (IOException e) {
+      return Optional.empty();
+    }
+  }
+
   private static boolean isGone(Bytes input) {
     return input.latin1().indexOf('\0') < 0 && Files.notExists(RawPath.of(input));
   }
 
   /** Returns why this name cannot be used for an output file, or null if it can. */
-  private @Nullable String findProblem(Bytes name) {
+  private @Nullable String findProblem(Bytes name, Assignment assignment) {
     String text = name.latin1();
     if (text.matches("(?s)(.*/)?\\.{0,2}") || text.indexOf('\0') >= 0) {
       return "is not a valid file name";
+    }
+    Optional<Path> input = inputInside(RawPath.of(name), assignment);
+    if (input.isPresent()) {
+      return "is a folder that holds its input %s, and would replace it as a whole; name another folder"
+          .formatted(input.get());
     }
     if (!settings.sent()) {
       return settings.whenNewer().isEmpty()
@@ -177,6 +267,11 @@ public record OutputFiles(OutputSettings settings, Outputs outputs) {
     }
     if (settings.sent()) {
       return send(outcome, output, watch, sender);
+    }
+    if (OutputLinks.wouldLeadToItself(output)) {
+      String error =
+          "made {output} a symbolic link to %s, which is the output's own name; that file stays as it is";
+      return watch.rejected(outcome, Kind.FAILED_FOR_GOOD, error.formatted(output.target()));
     }
     if (!OutputLinks.adjust(output)) {
       String error = "made {output} a symbolic link to %s, which does not exist";

@@ -1,6 +1,7 @@
 package io.gleaner.worker.handler.exec;
 
 import io.gleaner.disk.PrivateFile;
+import io.gleaner.settings.ItemInputs;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -20,6 +21,20 @@ final class OutputLinks {
         .filter(link -> !Files.exists(link))
         .map(output.attemptFolder()::relativize)
         .findFirst();
+  }
+
+  /** Returns whether the output is a link to the place that it is going to take. */
+  static boolean wouldLeadToItself(PrivateFile output) throws IOException {
+    Path place = ItemInputs.placeOf(output.target());
+    Path link = output.path();
+    // A chain that ends at an existing file has no loop.
+    while (Files.isSymbolicLink(link) && Files.exists(link)) {
+      link = ItemInputs.placeOf(link.resolveSibling(Files.readSymbolicLink(link)));
+      if (link.equals(place)) {
+        return true;
+      }
+    }
+    return false;
   }
 
   /**

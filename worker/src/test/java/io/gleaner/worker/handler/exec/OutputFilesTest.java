@@ -2,6 +2,7 @@ package io.gleaner.worker.handler.exec;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.gleaner.disk.PrivateFile;
 import io.gleaner.disk.RawPath;
 import io.gleaner.item.Bytes;
 import io.gleaner.item.OutputFile;
@@ -31,7 +32,7 @@ class OutputFilesTest {
   @Test
   void theFileWaitsBesideItsNameWithWhatTheCommandHasWritten() throws Exception {
     AttemptOutcome done = run("x/a.png", null, "sh", "-c", "echo {} >\"$GLEANER_OUTPUT\"; echo $0");
-    Path waiting = folder.resolve("x/.gleaner.a job.4/99/a.jpg");
+    Path waiting = folder.resolve("x/.gleaner.a job.4/uid.99/a.jpg");
     assertThat(done.kind()).as("%s", done).isEqualTo(Kind.DONE);
     assertThat(waiting).hasContent(folder + "/x/a.png");
     assertThat(done.file()).isEqualTo(OutputFile.at(RawPath.name(waiting)));
@@ -133,9 +134,6 @@ class OutputFilesTest {
     for (String outside : List.of("../a", "x/../../a")) {
       assertThat(run(sent, outside, "true").error()).contains("is not below the folder");
     }
-    try (Stream<Path> left = Files.list(Path.of(System.getProperty("java.io.tmpdir")))) {
-      assertThat(left).noneMatch(file -> file.endsWith(".gleaner.a job.4"));
-    }
   }
 
   @Test
@@ -181,6 +179,53 @@ class OutputFilesTest {
   }
 
   @Test
+  void anOutputThatIsSentIsWrittenInAPrivateFolderWhichIsThenRemoved() throws Exception {
+    OutputSettings sent = new OutputSettings("{}", List.of(), false, true, false);
+    String script =
+        "touch \"$GLEANER_OUTPUT\"; cd \"${GLEANER_OUTPUT%/*}/../..\"; { ls -ld . | cut -c1-10; pwd; } >\"$0\"";
+
+    assertThat(run(sent, "a", "sh", "-c", script, folder + "/seen").kind()).isEqualTo(Kind.DONE);
+
+    List<String> seen = Files.readAllLines(folder.resolve("seen"));
+    assertThat(seen.get(0)).isEqualTo("drwx------");
+    assertThat(Path.of(seen.get(1))).doesNotExist();
+  }
+
+  @Test
+  void anInputInTheOutputsPlaceIsNotedForTheCollector() throws Exception {
+    folder = folder.toRealPath();
+    Path input = Files.createFile(folder.resolve("a.jpg"));
+
+    AttemptOutcome done = run("a.jpg", null, "sh", "-c", "touch \"$GLEANER_OUTPUT\"");
+
+    assertThat(new PrivateFile(RawPath.of(done.file().name())).notedInputs())
+        .containsExactly(input);
+  }
+
+  @Test
+  void anOutputFolderThatHoldsTheInputFailsTheItemBeforeItStarts() throws Exception {
+    Path input =
+        Files.createFile(Files.createDirectory(folder.toRealPath().resolve("raw")).resolve("a"));
+
+    AttemptOutcome outcome =
+        run(new OutputSettings("{//}", List.of(), false, false, true), input.toString(), "rm");
+
+    assertThat(outcome.kind()).isEqualTo(Kind.FAILED_FOR_GOOD);
+    assertThat(outcome.error()).contains("holds its input " + input);
+    assertThat(input).exists();
+  }
+
+  @Test
+  void aLinkToTheOutputsOwnNameFailsItsItem() throws Exception {
+    Files.createFile(folder.resolve("a.jpg"));
+
+    AttemptOutcome outcome = run("a.jpg", null, "ln", "-s", "{}", "{output}");
+
+    assertThat(outcome.kind()).isEqualTo(Kind.FAILED_FOR_GOOD);
+    assertThat(outcome.error()).contains("the output's own name");
+  }
+
+  @Test
   void aLinkThatLeadsNowhereFailsItsItem() throws Exception {
     String[] link = {"sh", "-c", "ln -s nothing \"$GLEANER_OUTPUT\""};
     assertThat(run("a.png", null, link).error()).contains("a symbolic link to nothing");
@@ -192,8 +237,7 @@ class OutputFilesTest {
   void filesBesideAnOutputThatIsSentTravelInAnArchive() throws Exception {
     OutputSettings sent = new OutputSettings("out/{}", List.of(), false, true, false);
     String script = "o=$GLEANER_OUTPUT; echo 1 >\"$o\"; chmod 700 \"$o\"; ln -s a \"$o.bai\"";
-    try (Commands commands =
-        Commands.writing(new OutputFiles(sent, Outputs.inline(1_000)), "sh", "-c", script)) {
+    try (Commands commands = Commands.writing(files(sent, 1_000), "sh", "-c", script)) {
       OutputFile file = commands.run("a").file();
       assertThat(file.name()).isEqualTo(OutputFile.archiveName(Bytes.utf8("out/a")));
       FileArchive.unpack(new ByteArrayInputStream(file.content().array()), folder);
@@ -210,10 +254,18 @@ class OutputFilesTest {
         words);
   }
 
+  /** Returns the outputs of a Job in which each item is its own input. */
+  private static OutputFiles files(OutputSettings settings, int maxResult) {
+    OutputFiles files =
+        new OutputFiles(
+            settings, item -> List.of(RawPath.of(item.body())), Outputs.inline(maxResult));
+    files.joined("uid");
+    return files;
+  }
+
   private static AttemptOutcome run(OutputSettings settings, String item, String... words)
       throws Exception {
-    try (Commands commands =
-        Commands.writing(new OutputFiles(settings, Outputs.inline(10)), words)) {
+    try (Commands commands = Commands.writing(files(settings, 10), words)) {
       return commands.run(item);
     }
   }

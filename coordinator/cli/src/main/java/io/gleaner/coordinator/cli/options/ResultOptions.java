@@ -109,6 +109,8 @@ public final class ResultOptions {
   @Nullable Resume resume;
 
   /** What {@code --resume} leaves out of the Job whose results were opened last. */
+  private boolean linesAreKept;
+
   private @Nullable SkippedItems skipped;
 
   /**
@@ -262,11 +264,8 @@ public final class ResultOptions {
     Optional.ofNullable(context.env().get("XDG_STATE_HOME"))
         .ifPresent(home -> paths.add(Path.of(home, "gleaner")));
     if (results != null) {
-      paths.addAll(
-          List.of(
-              results,
-              OutputFolder.beside(results).path(),
-              results.resolveSibling("." + results.getFileName() + ".replaced")));
+      paths.addAll(List.of(results, OutputFolder.beside(results).path()));
+      paths.addAll(folder ? List.of() : ResultBackups.placesOf(results));
     }
     return paths;
   }
@@ -334,6 +333,7 @@ public final class ResultOptions {
       backups.keepTable(results);
     } else {
       backups.keepLines(results);
+      linesAreKept = true;
     }
   }
 
@@ -435,6 +435,10 @@ public final class ResultOptions {
     } else if (results != null && table()) {
       kept.tabulateIn(new ResultTable(results, rawCells, job.files()::shown, job.context()::say));
     } else if (results != null && !kept.isLogNamed()) {
+      if (!linesAreKept) {
+        new ResultBackups(job.context()::say)
+            .keepReplacedLines(results, kept.log().earlier().uid());
+      }
       kept.copyTo(results);
     }
     if (jobLog != null && skipped != null) {

@@ -235,6 +235,13 @@ public record JobFiles(StateFolder folder, String uid, OptionalLong deliveredBef
     return ListCounts.of(job, OptionalLong.empty(), earlier().kept());
   }
 
+  /**
+   * Returns the record of the files that the items of all versions of the list have put in place.
+   */
+  public Path placedFiles() {
+    return folder.file(StateEntry.PLACED_FILES.fileName());
+  }
+
   /** Returns the journal of what the results were made from. */
   public StampJournal stamps() {
     return new StampJournal(entries().file(StateEntry.STAMPS));

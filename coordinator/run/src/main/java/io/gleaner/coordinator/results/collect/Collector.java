@@ -69,7 +69,7 @@ public final class Collector {
     this.failed = failed;
     this.files =
         new OutputFileMover(
-            session, results.itemNames(), results.outputStamps(), results::listFolderOf);
+            session, results.itemNames(), results.outputStamps(), results::outputRules);
     this.receiver = new StreamReceiver(session.calls(), results.attempts());
     this.outputs = new AttemptOutputs(session, results.attempts(), receiver, results.itemNames());
   }

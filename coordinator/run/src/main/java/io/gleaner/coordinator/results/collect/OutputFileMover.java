@@ -4,7 +4,9 @@ import static java.nio.file.StandardOpenOption.CREATE;
 import static java.nio.file.StandardOpenOption.DSYNC;
 import static java.nio.file.StandardOpenOption.TRUNCATE_EXISTING;
 
+import io.gleaner.config.OutputFolders;
 import io.gleaner.coordinator.job.session.JobSession;
+import io.gleaner.coordinator.results.output.OutputRules;
 import io.gleaner.coordinator.results.output.OutputStamps;
 import io.gleaner.coordinator.store.OutputFolder;
 import io.gleaner.coordinator.terminal.Texts;
@@ -12,11 +14,13 @@ import io.gleaner.disk.AppendChannel;
 import io.gleaner.disk.DiskSpace;
 import io.gleaner.disk.FailedOutputs;
 import io.gleaner.disk.FileErrors;
+import io.gleaner.disk.HiddenFiles;
 import io.gleaner.disk.PrivateFile;
 import io.gleaner.disk.RawPath;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.item.ItemNames;
 import io.gleaner.item.OutputFile;
+import io.gleaner.item.WorkItem;
 import io.gleaner.ledger.ItemResult;
 import io.gleaner.transfer.FileArchive;
 import java.io.ByteArrayInputStream;
@@ -28,8 +32,10 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
-import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Moves the output files of items from their temporary names to their final names. It runs after
@@ -48,17 +54,19 @@ final class OutputFileMover {
   private final String job;
   private final ItemNames names;
   private final OutputStamps stamps;
-  private final Consumer<Path> failedTargets;
+  private final Supplier<OutputRules> rules;
+  private final CopyReport copies;
   private final Set<Path> folders = new HashSet<>();
   private long openedAt = -1;
   private long upToDate;
   private long replaced;
-  private long setAside;
+  private @Nullable HiddenFiles hidden;
   private long keptFailures;
 
   OutputFileMover(
-      JobSession session, ItemNames names, OutputStamps stamps, Consumer<Path> failedTargets) {
-    this.failedTargets = failedTargets;
+      JobSession session, ItemNames names, OutputStamps stamps, Supplier<OutputRules> rules) {
+    this.rules = rules;
+    this.copies = new CopyReport(session::tell);
     this.stamps = stamps;
     this.session = session;
     this.names = names;
@@ -78,9 +86,14 @@ final class OutputFileMover {
         Path path = RawPath.of(result.file().path());
         PrivateFile temporary =
             result.file().isSent()
-                ? PrivateFile.of(path, job, result.index(), result.number())
+                ? PrivateFile.of(path, job, session.uid(), result.index(), result.number())
                 : PrivateFile.at(path, job, result.index()).orElse(null);
         if (temporary == null) {
+          if (PrivateFile.isTemporary(path, job, result.index())) {
+            throw GleanerException.permanent(
+                "Worker %s has written the output of %s to %s, which this version of Gleaner cannot put in place. Collect the results with the worker's version."
+                    .formatted(result.worker(), describe(result), path));
+          }
           upToDate++;
           stamps.notWritten(result.index());
         } else if (stamps.acceptsLosses()
@@ -117,7 +130,12 @@ final class OutputFileMover {
             temporary.attemptFolder(), session.calls().retry().stopToken(), session::tell);
       }
       OutputPlacement placement =
-          new OutputPlacement(temporary, result.file().isSent(), this::openedAt);
+          new OutputPlacement(
+              temporary,
+              result.file().isSent(),
+              this::openedAt,
+              rules.get(),
+              new WorkItem(result.index(), result.item()));
       report(result, DiskSpace.insist(target, placement::run));
       if (result.file().isSent()) {
         temporary.remove();
@@ -141,7 +159,7 @@ final class OutputFileMover {
   /** Says where the files of a failed item's attempts are, if they wrote any. */
   private void reportFailure(ItemResult result) {
     // The filler has not seen the output of a found item, or of a worker that was started by hand.
-    failedTargets.accept(target(result));
+    Optional.ofNullable(rules.get().folders()).ifPresent(list -> list.add(target(result)));
     FailedOutputs kept = FailedOutputs.of(target(result), job);
     if (kept.exist() && ++keptFailures <= MAX_FAILURES_NAMED) {
       session.tell(
@@ -164,14 +182,7 @@ final class OutputFileMover {
                 .formatted(describe(result), path));
       }
     }
-    placement.setAside.forEach(
-        (folder, kept) -> {
-          if (++setAside == 1) {
-            session.tell(
-                "%s has replaced the folder %s. The old one is kept as %s until you delete it."
-                    .formatted(describe(result), folder, kept.getFileName()));
-          }
-        });
+    placement.setAside.forEach(copy -> copies.add(describe(result), copy));
   }
 
   /** Writes a file that a remote worker has sent. Its path must be inside the current folder. */
@@ -217,12 +228,31 @@ final class OutputFileMover {
     for (ItemResult result : results) {
       if (result.file().isThere()) {
         PrivateFile.at(RawPath.of(result.file().path()), job, result.index())
-            .ifPresent(PrivateFile::removeAll);
+            .ifPresent(attempt -> hiddenFiles(attempt.lacksUid()).removeAttempts(attempt));
         if (result.done()) {
-          FailedOutputs.of(target(result), job).remove();
+          hiddenFiles(/* oldWorker= */ false).removeFailures(target(result));
         }
       }
     }
+  }
+
+  /**
+   * Returns what tells this Job's hidden files from others, after noting that a worker is of an old
+   * release.
+   */
+  private HiddenFiles hiddenFiles(boolean oldWorker) {
+    OutputFolders list = rules.get().folders();
+    if (hidden == null) {
+      hidden =
+          list == null
+              ? new HiddenFiles(job, Set.of(session.uid()), /* hadOldWorkers= */ false)
+              : list.hiddenFiles();
+    }
+    if (oldWorker && !hidden.hadOldWorkers()) {
+      Optional.ofNullable(list).ifPresent(OutputFolders::addOldWorkers);
+      hidden = new HiddenFiles(job, hidden.uids(), /* hadOldWorkers= */ true);
+    }
+    return hidden;
   }
 
   /**
@@ -239,16 +269,14 @@ final class OutputFileMover {
     if (replaced > 0) {
       session.tell("overwritten by other items' --output: " + Texts.count(replaced, "file") + ".");
     }
-    if (setAside > 1) {
-      session.tell("replaced, and kept as NAME.replaced: " + Texts.count(setAside, "folder") + ".");
-    }
+    copies.finish();
     if (keptFailures > MAX_FAILURES_NAMED) {
       session.tell(
           "the files of %s are kept in the same way."
               .formatted(Texts.count(keptFailures - MAX_FAILURES_NAMED, "more failed item")));
     }
     if (over) {
-      folders.forEach(folder -> PrivateFile.removeAll(folder, job));
+      folders.forEach(folder -> hiddenFiles(/* oldWorker= */ false).removeAttemptsBelow(folder));
     }
   }
 }

@@ -2,9 +2,15 @@ package io.gleaner.coordinator.results.collect;
 
 import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
 
+import io.gleaner.coordinator.results.output.OutputRules;
+import io.gleaner.coordinator.results.output.PlacedFiles;
+import io.gleaner.coordinator.store.StampJournal;
+import io.gleaner.disk.Copies;
+import io.gleaner.disk.OwnPath;
 import io.gleaner.disk.PrivateFile;
-import io.gleaner.disk.RawPath;
-import io.gleaner.item.Bytes;
+import io.gleaner.disk.TreeVersion;
+import io.gleaner.item.WorkItem;
+import io.gleaner.settings.ItemInputs;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
@@ -16,16 +22,35 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Moves what one attempt has written into place. Every step is an atomic rename, and the output
- * itself goes last, so whoever sees it also finds the files beside it. No folder with content is
- * ever deleted. After an error or a crash, the placement can be repeated.
+ * itself goes last, so whoever sees it also finds the files beside it. Whatever the user may still
+ * need is first set aside. After an error or a crash, the placement can be repeated.
  */
 final class OutputPlacement {
+  /** Why something was set aside, in words that follow its name. */
+  enum Reason {
+    INPUT("which was its own input"),
+    OTHER_KIND("which was of another kind (file, folder or link)"),
+    EDITED("which was edited after the Job had written it"),
+    FOLDER("which was a folder with content");
+
+    final String words;
+
+    Reason(String words) {
+      this.words = words;
+    }
+  }
+
+  /** Something that was set aside, and where it is now. */
+  record Copy(Path original, Path path, Reason reason, boolean forGood) {}
+
   private static final int PERMISSIONS = 0777;
   private static final int READ = 0444;
   private static final int EXECUTE = 0111;
@@ -34,8 +59,8 @@ final class OutputPlacement {
   /** The paths that were replaced although they had been written while the Job ran. */
   final List<Path> overwritten = new ArrayList<>();
 
-  /** The folders that were in the way, and their new names. */
-  final Map<Path, Path> setAside = new LinkedHashMap<>();
+  /** What was in the way, and has been kept. */
+  final List<Copy> setAside = new ArrayList<>();
 
   /** The folders whose entries have changed, and which the caller must sync. */
   final Set<Path> changed = new HashSet<>();
@@ -46,13 +71,23 @@ final class OutputPlacement {
   private final PrivateFile temporary;
   private final boolean sent;
   private final LongSupplier jobOpenedAt;
+  private final OutputRules rules;
+  private final WorkItem item;
+  private @Nullable List<Path> inputs;
 
   /**
    * Creates a placement without starting it.
    *
    * @param sent whether the files are this process's own copies of what a worker has sent
    */
-  OutputPlacement(PrivateFile temporary, boolean sent, LongSupplier jobOpenedAt) {
+  OutputPlacement(
+      PrivateFile temporary,
+      boolean sent,
+      LongSupplier jobOpenedAt,
+      OutputRules rules,
+      WorkItem item) {
+    this.rules = rules;
+    this.item = item;
     this.temporary = temporary;
     this.sent = sent;
     this.jobOpenedAt = jobOpenedAt;
@@ -62,48 +97,148 @@ final class OutputPlacement {
   OutputPlacement run() throws IOException {
     Path target = temporary.target();
     changed.add(target.getParent());
-    for (Path other : temporary.others()) {
-      merge(other, target.resolveSibling(other.getFileName()));
+    List<Path> others = temporary.others();
+    Map<Path, Path> moves = new LinkedHashMap<>();
+    for (Path other : others) {
+      merge(other, target.resolveSibling(other.getFileName()), moves);
     }
-    if (Files.exists(temporary.path(), NOFOLLOW_LINKS)) {
-      replace(temporary.path(), target);
+    beside.addAll(moves.values());
+    boolean hasOutput = Files.exists(temporary.path(), NOFOLLOW_LINKS);
+    if (hasOutput) {
+      moves.put(temporary.path(), target);
+    }
+
+    PlacedFiles record = rules.placed();
+    Optional<PlacedFiles.Placement> earlier =
+        record == null ? Optional.empty() : record.latest(target);
+    // The files are recorded before they move, so that a placement which is repeated after a crash
+    // has the whole list.
+    boolean repeated = !sent && earlier.filter(it -> it.attempt().equals(attempt())).isPresent();
+    for (Map.Entry<Path, Path> move : moves.entrySet()) {
+      makeRoom(
+          move.getKey(),
+          move.getValue(),
+          record == null || repeated ? TreeVersion.NONE : record.versionOf(move.getValue()));
+    }
+    if (record != null && hasOutput && !repeated) {
+      List<PlacedFiles.Placed> files =
+          new ArrayList<>(
+              List.of(new PlacedFiles.Placed(target, TreeVersion.of(temporary.path()))));
+      for (Path other : others) {
+        describe(other, target.resolveSibling(other.getFileName()), files);
+      }
+      if (earlier.isPresent()) {
+        removeNoLongerMade(earlier.get(), files, record);
+      }
+      record.add(new PlacedFiles.Placement(attempt(), files));
+    }
+
+    for (Map.Entry<Path, Path> move : moves.entrySet()) {
+      Path from = move.getKey();
+      if (isFolder(from) && !Files.isWritable(from)) {
+        // A rename needs to write the entry ".." of a folder.
+        Files.setAttribute(from, "unix:mode", number(from, "mode") | OWNER_WRITE);
+      }
+      Files.move(from, move.getValue(), StandardCopyOption.ATOMIC_MOVE);
     }
     return this;
   }
 
+  private String attempt() {
+    return String.valueOf(temporary.attemptFolder().getFileName());
+  }
+
   /** Adds to an existing folder instead of replacing it, because several items may write to it. */
-  private void merge(Path from, Path to) throws IOException {
+  private void merge(Path from, Path to, Map<Path, Path> moves) throws IOException {
     if (!isFolder(from) || !isFolder(to)) {
-      beside.add(to);
-      replace(from, to);
+      moves.put(from, to);
       return;
     }
     changed.add(to);
-    for (Path entry : entries(from)) {
-      merge(entry, to.resolve(entry.getFileName()));
+    for (Path entry : TreeVersion.entries(from)) {
+      merge(entry, to.resolve(entry.getFileName()), moves);
     }
   }
 
-  private void replace(Path from, Path to) throws IOException {
+  /** Lists the files beside the output under their final names, each folder after its entries. */
+  private static void describe(Path from, Path to, List<PlacedFiles.Placed> files)
+      throws IOException {
     boolean folder = isFolder(from);
-    if (Files.exists(to, NOFOLLOW_LINKS)) {
-      boolean fillsEmptyFolder = folder && isFolder(to) && entries(to).isEmpty();
-      if (!fillsEmptyFolder && wasWrittenDuringJob(from, to)) {
-        overwritten.add(to);
+    for (Path entry : folder ? TreeVersion.entries(from) : List.<Path>of()) {
+      describe(entry, to.resolve(entry.getFileName()), files);
+    }
+    files.add(new PlacedFiles.Placed(to, folder ? PlacedFiles.FOLDER : TreeVersion.of(from)));
+  }
+
+  private void removeNoLongerMade(
+      PlacedFiles.Placement earlier, List<PlacedFiles.Placed> made, PlacedFiles record)
+      throws IOException {
+    Set<Long> stillMade = new HashSet<>();
+    made.forEach(file -> stillMade.add(StampJournal.fingerprint(file.path())));
+    for (PlacedFiles.Placed old : earlier.files()) {
+      Path path = old.path();
+      if (stillMade.contains(StampJournal.fingerprint(path))
+          || record.hasSeveralWriters(path)
+          || !Files.exists(path, NOFOLLOW_LINKS)) {
+        continue;
       }
-      keepPermissions(from, to);
-      if (!fillsEmptyFolder && (isFolder(to) || (folder && Files.isDirectory(to)))) {
-        moveAside(to);
-      } else if (folder && !fillsEmptyFolder) {
-        // A rename cannot replace a file with a folder.
-        Files.delete(to);
+      if (old.version() == PlacedFiles.FOLDER) {
+        OwnPath.deleteIfEmptyFolder(path);
+      } else if (!holdsInput(path)) {
+        OwnPath.ifUnchanged(path, old.version()).ifPresent(OwnPath::deleteQuietly);
       }
     }
-    if (folder && !Files.isWritable(from)) {
-      // A rename needs to write the entry ".." of a folder.
-      Files.setAttribute(from, "unix:mode", number(from, "mode") | OWNER_WRITE);
+  }
+
+  /**
+   * Sets aside what is at {@code to}, unless a rename may simply replace it.
+   *
+   * @param recorded the version that the Job has written there, if that is known
+   */
+  private void makeRoom(Path from, Path to, long recorded) throws IOException {
+    if (!Files.exists(to, NOFOLLOW_LINKS)) {
+      return;
     }
-    Files.move(from, to, StandardCopyOption.ATOMIC_MOVE);
+    keepPermissions(from, to);
+    if (isFolder(from) && isFolder(to) && TreeVersion.entries(to).isEmpty()) {
+      return;
+    }
+    boolean unedited = OwnPath.ifUnchanged(to, recorded).isPresent();
+    Reason reason = reasonToKeep(from, to, recorded != TreeVersion.NONE && !unedited);
+    if (reason != Reason.EDITED && wasWrittenDuringJob(from, to)) {
+      overwritten.add(to);
+    }
+    if (reason == null || TreeVersion.haveEqualContent(from, to)) {
+      if (isFolder(to)) {
+        temporary.discardEqual(to);
+      }
+    } else {
+      Copies copies = new Copies(to);
+      boolean forGood = !rules.hidesCopies() || !unedited;
+      Path copy = rules.hidesCopies() ? copies.moveAsideHidden(forGood) : copies.moveAsideVisibly();
+      setAside.add(new Copy(to, copy, reason, forGood));
+      beside.addAll(List.of(copy, copies.list()));
+    }
+  }
+
+  private @Nullable Reason reasonToKeep(Path from, Path to, boolean edited) throws IOException {
+    if (holdsInput(to)) {
+      return Reason.INPUT;
+    }
+    if (isFolder(from) != isFolder(to) || Files.isSymbolicLink(from) != Files.isSymbolicLink(to)) {
+      return Reason.OTHER_KIND;
+    }
+    return edited ? Reason.EDITED : isFolder(to) ? Reason.FOLDER : null;
+  }
+
+  private boolean holdsInput(Path path) throws IOException {
+    if (inputs == null) {
+      inputs =
+          Stream.concat(temporary.notedInputs().stream(), rules.inputs().apply(item).stream())
+              .toList();
+    }
+    Path place = ItemInputs.placeOf(path);
+    return inputs.stream().anyMatch(input -> input.startsWith(place));
   }
 
   /** Judges by the time of the last status change, which a command cannot set as it likes. */
@@ -136,25 +271,8 @@ final class OutputPlacement {
     }
   }
 
-  private void moveAside(Path folder) throws IOException {
-    String name = RawPath.name(folder).latin1() + ".replaced";
-    Path free = RawPath.of(Bytes.latin1(name));
-    for (int number = 2; Files.exists(free, NOFOLLOW_LINKS); number++) {
-      free = RawPath.of(Bytes.latin1(name + "-" + number));
-    }
-    Files.move(folder, free, StandardCopyOption.ATOMIC_MOVE);
-    setAside.put(folder, free);
-    beside.add(free);
-  }
-
   private static boolean isFolder(Path path) {
     return Files.isDirectory(path, NOFOLLOW_LINKS);
-  }
-
-  private static List<Path> entries(Path folder) throws IOException {
-    try (Stream<Path> inside = Files.list(folder)) {
-      return inside.sorted().toList();
-    }
   }
 
   private static int number(Path path, String name) throws IOException {

@@ -3,41 +3,129 @@ package io.gleaner.coordinator.results.output;
 import io.gleaner.config.JobName;
 import io.gleaner.coordinator.store.OutputFolder;
 import io.gleaner.coordinator.store.ResultLog;
+import io.gleaner.coordinator.terminal.Texts;
 import io.gleaner.disk.AppendChannel;
+import io.gleaner.disk.Copies;
 import io.gleaner.disk.FileErrors;
+import io.gleaner.disk.TreeVersion;
+import io.gleaner.shell.ShellScript;
 import java.io.BufferedReader;
 import java.io.IOException;
+import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * Keeps the results of earlier runs that an unnamed run with {@code --when-newer} is about to
- * replace. That run has empty results for the items that it skips, so no backup is ever
- * overwritten. Runs in which nothing changes do not keep adding backups.
+ * Keeps the results of another Job that a run is about to replace. The last five files with a
+ * successful result are kept. An unnamed run with {@code --when-newer} has empty results for the
+ * items that it skips, so what it replaces is kept for good.
  */
 public record ResultBackups(Consumer<String> notices) {
+  private static final int KEPT_FILES = 5;
+
   /** Frees the name under which {@link ResultTable} will keep the table that it replaces. */
   public void keepTable(Path file) {
     try {
       if (!Files.isRegularFile(file) || Files.size(file) == 0) {
         return;
       }
-      Path backup = backupOf(file.toRealPath());
-      if (Files.exists(backup) && !differOnlyInTimes(file, backup)) {
-        Path older = Files.move(backup, freeName(backup));
+      Copies copies = new Copies(file.toRealPath());
+      Path backup = copies.first();
+      if (Files.isRegularFile(backup) && !differOnlyInTimes(file, backup)) {
+        Path older = copies.freeFirstName(/* forGood= */ true).orElseThrow();
         notices.accept(
             "the older table in %s is now kept as %s.".formatted(backup, older.getFileName()));
       }
     } catch (IOException e) {
       throw FileErrors.writing(file, e);
     }
+  }
+
+  /**
+   * Keeps a table that {@code next} is about to replace, unless that or the latest copy has the
+   * same results.
+   */
+  void keepReplacedTable(Path table, Path next) throws IOException {
+    Copies copies = new Copies(table);
+    if (!differOnlyInTimes(table, next)
+        && !(Files.isRegularFile(copies.first()) && differOnlyInTimes(table, copies.first()))) {
+      Optional<Path> unusedOlder = copies.freeFirstName(/* forGood= */ false);
+      Path unused = copies.keepAmongLatest(KEPT_FILES, copy -> copyDurably(table, copy));
+      tellSize(copies);
+    }
+  }
+
+  /**
+   * Keeps a file of JSON Lines that a Job with another uid is about to empty, if an unnamed run has
+   * left a successful result with output in it.
+   */
+  public void keepReplacedLines(Path file, String uid) {
+    if (!Files.isRegularFile(file)) {
+      return;
+    }
+    // The lock shows that no run is writing the file.
+    try (AppendChannel locked = new AppendChannel(file)) {
+      if (ResultLog.hasUnnamedSuccessOfOther(locked, uid)) {
+        Copies copies = new Copies(file);
+        Path copy = copies.keepAmongLatest(KEPT_FILES, path -> copyLines(file, path));
+        notices.accept(
+            "%s held the results of another Job, which are kept as %s."
+                .formatted(file, copy.getFileName()));
+        tellSize(copies);
+      }
+    } catch (IOException e) {
+      throw FileErrors.writing(file, e);
+    }
+  }
+
+  private static void copyLines(Path file, Path copy) throws IOException {
+    copyDurably(file, copy);
+    OutputFolder.beside(file).moveTo(OutputFolder.beside(copy));
+  }
+
+  private static void copyDurably(Path file, Path copy) throws IOException {
+    try (FileChannel written =
+        FileChannel.open(Files.copy(file, copy, StandardCopyOption.COPY_ATTRIBUTES))) {
+      written.force(true);
+    }
+  }
+
+  private void tellSize(Copies copies) throws IOException {
+    List<Path> kept = new ArrayList<>();
+    for (Path copy : copies.listed()) {
+      Stream.of(copy, OutputFolder.beside(copy).path()).filter(Files::exists).forEach(kept::add);
+    }
+    if (kept.size() > 1) {
+      notices.accept(
+          "the earlier versions of %s take %s; at most %s are kept. To free that space, run: rm -r %s"
+              .formatted(
+                  copies.original().getFileName(),
+                  Texts.size(kept.stream().mapToLong(TreeVersion::size).sum()),
+                  KEPT_FILES,
+                  kept.stream()
+                      .map(path -> ShellScript.quote(path.toString()))
+                      .collect(Collectors.joining(" "))));
+    }
+  }
+
+  /** Returns the paths that the copies of a file of results normally have. */
+  public static List<Path> placesOf(Path file) {
+    Copies copies = new Copies(file.toAbsolutePath());
+    return Stream.concat(
+            Stream.of(copies.list()),
+            IntStream.rangeClosed(0, 2 * KEPT_FILES).mapToObj(copies::hidden))
+        .toList();
   }
 
   private static boolean differOnlyInTimes(Path table, Path other) throws IOException {
@@ -64,13 +152,7 @@ public record ResultBackups(Consumer<String> notices) {
     // The lock shows that no run is writing the file.
     try (AppendChannel locked = new AppendChannel(file)) {
       if (ResultLog.hasUnnamedOutput(locked)) {
-        Path backup =
-            Files.copy(file, freeName(backupOf(file)), StandardCopyOption.COPY_ATTRIBUTES);
-        try (AppendChannel copy = new AppendChannel(backup)) {
-          copy.channel().force(true);
-        }
-        OutputFolder.beside(file).moveTo(OutputFolder.beside(backup));
-        tell(file, backup);
+        tell(file, new Copies(file).keepForGood(copy -> copyLines(file, copy)));
       }
     } catch (IOException e) {
       throw FileErrors.writing(file, e);
@@ -111,11 +193,6 @@ public record ResultBackups(Consumer<String> notices) {
     notices.accept(
         "the earlier results in %s are kept as %s, because items that --when-newer skips have empty results. To get all results each time, add --job NAME --refresh."
             .formatted(place, backup));
-  }
-
-  /** Returns where a replaced file is kept. It may be the only copy of an unnamed run's results. */
-  static Path backupOf(Path file) {
-    return file.resolveSibling("." + file.getFileName() + ".replaced");
   }
 
   private static Path freeName(Path backup) {

@@ -9,6 +9,7 @@ import io.gleaner.coordinator.store.OutputFolder;
 import io.gleaner.coordinator.store.ResultLog;
 import io.gleaner.coordinator.terminal.Texts;
 import io.gleaner.disk.AppendChannel;
+import io.gleaner.disk.Copies;
 import io.gleaner.disk.DraftFile;
 import io.gleaner.disk.FileErrors;
 import io.gleaner.failure.GleanerException;
@@ -24,7 +25,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFilePermission;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -152,11 +152,24 @@ public final class ResultTable {
   /** Gives a notice if the file holds a table that this Job did not write; once for each table. */
   public void announceReplacement(ResultLog log) {
     if (ownership.discoversForeignTable(out -> render(log, new Rows(out, /* raw= */ true)))
-        && !hasOnlyRowsOf(log)) {
+        && !hasOnlyRowsOf(log)
+        && hasSuccessfulRow()) {
       foreign = true;
       notices.accept(
-          "%s holds the results of another Job, or was edited: this Job's table replaces it, and the old one is kept as %s."
-              .formatted(file, ResultBackups.backupOf(file).getFileName()));
+          "%s holds the results of another Job, or was edited: this Job's table replaces it, and the old one is kept as %s if it differs."
+              .formatted(file, new Copies(file).first().getFileName()));
+    }
+  }
+
+  /** Returns false only if the file is a sound table in which every item has failed. */
+  private boolean hasSuccessfulRow() {
+    try (CsvReader<CsvRecord> table =
+        CsvReader.builder()
+            .fieldSeparator(separator)
+            .ofCsvRecord(file, StandardCharsets.ISO_8859_1)) {
+      return table.stream().skip(1).anyMatch(row -> !row.getField(1).equals("failed"));
+    } catch (IOException | RuntimeException e) {
+      return true;
     }
   }
 
@@ -254,11 +267,7 @@ public final class ResultTable {
       rows.largeOutputs.forEach(OutputFolder.beside(file)::keep);
       out.sync();
       if (foreign && Files.exists(file)) {
-        Files.copy(
-            file,
-            ResultBackups.backupOf(file),
-            StandardCopyOption.REPLACE_EXISTING,
-            StandardCopyOption.COPY_ATTRIBUTES);
+        new ResultBackups(notices).keepReplacedTable(file, path);
         foreign = false;
       }
       draft.commit();

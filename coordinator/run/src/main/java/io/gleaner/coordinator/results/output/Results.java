@@ -4,6 +4,7 @@ import io.gleaner.config.JobName;
 import io.gleaner.config.OutputFolders;
 import io.gleaner.coordinator.job.session.JobFiles;
 import io.gleaner.coordinator.job.session.JobSession;
+import io.gleaner.coordinator.job.session.PlanNote;
 import io.gleaner.coordinator.owner.Ownership;
 import io.gleaner.coordinator.plan.ItemNumbering;
 import io.gleaner.coordinator.results.joblog.ContinuedJobLog;
@@ -19,6 +20,7 @@ import io.gleaner.disk.AttemptFolder;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.item.Bytes;
 import io.gleaner.item.ItemNames;
+import io.gleaner.item.WorkItem;
 import io.gleaner.itemlog.LogFeed;
 import io.gleaner.itemlog.LogFolder;
 import io.gleaner.ledger.ItemResult;
@@ -58,7 +60,7 @@ public final class Results implements AutoCloseable {
   private final long listedFrom;
 
   private OutputStamps outputStamps = OutputStamps.NONE;
-  private Consumer<Path> outputFolders = output -> {};
+  private volatile OutputRules outputRules = OutputRules.NONE;
 
   private final List<Copy> copies = new ArrayList<>();
   private @Nullable PrintedResults printed;
@@ -113,12 +115,19 @@ public final class Results implements AutoCloseable {
   private static Results of(JobFiles files, ResultLog log) {
     Results results = new Results(log, files.attemptsOf(log), files.itemNames());
     results.files = files;
-    results.outputFolders = new OutputFolders(files.folder())::add;
+    PlacedFiles placed = null;
     if (log.file().equals(files.results())
         && (!files.folder().job().isGenerated() || files.plan().isPresent())) {
       results.outputStamps =
           new OutputStamps(files.stamps(), results.numbering, /* acceptsLosses= */ false);
+      placed = new PlacedFiles(files.placedFiles());
     }
+    results.outputRules =
+        new OutputRules(
+            placed,
+            files.plan().filter(PlanNote::refreshed).isPresent(),
+            OutputRules.NONE.inputs(),
+            new OutputFolders(files.folder(), files.uid()));
     return results;
   }
 
@@ -132,9 +141,18 @@ public final class Results implements AutoCloseable {
     return outputStamps;
   }
 
-  /** Has the hidden files beside an output removed when the Job is deleted. */
-  public void listFolderOf(Path output) {
-    outputFolders.accept(output);
+  /** Returns what the collector knows about the files that outputs replace. */
+  public OutputRules outputRules() {
+    return outputRules;
+  }
+
+  /**
+   * Tells the collector how to find the inputs of an item, which workers that send their outputs
+   * cannot see.
+   */
+  public void protectInputs(Function<WorkItem, List<Path>> inputs) {
+    OutputRules rules = outputRules;
+    outputRules = new OutputRules(rules.placed(), rules.hidesCopies(), inputs, rules.folders());
   }
 
   /** Lets the collector go on without an output that was deleted before it was put into place. */

@@ -107,8 +107,42 @@ class OutputFileMoverTest {
   }
 
   @Test
+  void anotherJobOfTheSameNameKeepsItsRunningOutput() throws IOException {
+    PrivateFile theirs = PrivateFile.of(folder.resolve("b.txt"), "primes", "other-uid", 0, 1);
+    theirs.makeFolders();
+    Files.writeString(theirs.path(), "half");
+    Path planted = Files.createDirectories(folder.resolve(".gleaner.primes.0/17"));
+    done(0, 1, OutputFile.at(name(written(folder.resolve("a.txt"), 0, 1, "whole").path())));
+
+    collect();
+
+    assertThat(theirs.path()).hasContent("half");
+    assertThat(planted).exists();
+  }
+
+  @Test
+  void theFilesOfAWorkerOfAnEarlierReleaseArePlacedAndRemoved() throws IOException {
+    Files.createFile(Files.createDirectories(folder.resolve(".gleaner.primes.0/1")).resolve("a"));
+    Path committed = Files.createDirectories(folder.resolve(".gleaner.primes.0/2")).resolve("a");
+    done(0, 2, OutputFile.at(name(Files.writeString(committed, "whole"))));
+
+    collect();
+
+    assertThat(names()).containsExactly("a");
+    assertThat(folder.resolve("a")).hasContent("whole");
+  }
+
+  @Test
+  void aTemporaryFileOfAnUnknownFormIsNotTakenAsUpToDate() {
+    done(0, 1, OutputFile.at(name(folder.resolve(".gleaner.primes.0/deeper/1/a"))));
+
+    assertThatThrownBy(this::collect).hasMessageContaining("cannot put in place");
+    assertThat(session.summary().waitingResults()).isEqualTo(1);
+  }
+
+  @Test
   void aFileThatIsNotHereIsNotForgotten() {
-    Path elsewhere = PrivateFile.of(folder.resolve("a.txt"), "primes", 0, 7).path();
+    Path elsewhere = PrivateFile.of(folder.resolve("a.txt"), "primes", session.uid(), 0, 7).path();
     done(0, 1, OutputFile.at(name(elsewhere)));
     assertThatThrownBy(this::collect)
         .hasMessageContaining(elsewhere + " that worker w wrote for item 1")
@@ -176,7 +210,7 @@ class OutputFileMoverTest {
   void aFolderInTheWayIsKeptUnderAnotherName() throws IOException {
     Path target = Files.createDirectory(folder.resolve("a.asm"));
     Files.writeString(target.resolve("notes"), "precious");
-    PrivateFile made = PrivateFile.of(target, "primes", 0, 1);
+    PrivateFile made = PrivateFile.of(target, "primes", session.uid(), 0, 1);
     Files.writeString(Files.createDirectories(made.path()).resolve("contigs"), "new");
     done(0, 1, OutputFile.at(name(made.path())));
     done(1, 1, OutputFile.at(name(written(target, 1, 1, "a file").path())));
@@ -224,9 +258,9 @@ class OutputFileMoverTest {
     assertThat(collected.get(0).file()).isEqualTo(OutputFile.at(name(here.resolve("a.asm"))));
   }
 
-  private static PrivateFile written(Path target, long index, long token, String content)
+  private PrivateFile written(Path target, long index, long token, String content)
       throws IOException {
-    PrivateFile file = PrivateFile.of(target, "primes", index, token);
+    PrivateFile file = PrivateFile.of(target, "primes", session.uid(), index, token);
     file.makeFolders();
     Files.writeString(file.path(), content);
     return file;

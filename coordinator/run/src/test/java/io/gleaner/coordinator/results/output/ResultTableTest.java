@@ -11,6 +11,7 @@ import io.gleaner.failure.GleanerException;
 import io.gleaner.item.Bytes;
 import io.gleaner.ledger.ItemResult;
 import java.io.IOException;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermission;
@@ -80,6 +81,31 @@ class ResultTableTest {
     assertThat(notices).singleElement().asString().contains("out.csv", "another Job", "replaces");
     assertThat(folder.resolve(".out.csv.replaced"))
         .hasContent(EMPTY + "1,done,0,0.012,,a,1\n2,done,0,0.012,,b,2\n");
+  }
+
+  @Test
+  void theLastFiveTablesWithASuccessfulRowAreKeptBesideThoseOfEarlierReleases() throws IOException {
+    Files.writeString(folder.resolve(".out.csv.replaced"), "of an earlier release");
+    for (int job = 1; job <= 8; job++) {
+      uid = "u-" + job;
+      table(done(0, "a", "of job " + job));
+    }
+    uid = "u-9";
+    Files.writeString(folder.resolve("out.csv"), EMPTY + "1,failed,1,0.012,typo,a,\n");
+    table(done(0, "a", "of job 9"));
+
+    List<String> copies = new ArrayList<>();
+    try (DirectoryStream<Path> files =
+        Files.newDirectoryStream(folder, ".out.csv.replaced{,.[0-9]}")) {
+      for (Path copy : files) {
+        copies.add(Files.readString(copy).replaceFirst("(?s).*,", "").strip());
+      }
+    }
+    assertThat(copies)
+        .containsExactlyInAnyOrder(
+            "of an earlier release", "of job 3", "of job 4", "of job 5", "of job 6", "of job 7");
+    assertThat(folder.resolve(".out.csv.replaced")).content().contains("of job 7");
+    assertThat(notices).anyMatch(notice -> notice.contains("To free that space, run: rm -r "));
   }
 
   @Test

@@ -1,0 +1,75 @@
+package io.gleaner.settings;
+
+import io.gleaner.disk.RawPath;
+import io.gleaner.item.Bytes;
+import io.gleaner.item.WorkItem;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.regex.Pattern;
+
+/**
+ * Finds the files that an item may read, so that its output does not silently take their place: its
+ * declared inputs, and the item or its used cells. An input with the same pattern as the output is
+ * edited in place, and is left out. Thread-safe.
+ */
+public final class ItemInputs {
+  /** One placeholder without a modifier, such as {@code {}} or {@code {file}}. */
+  private static final Pattern WHOLE_VALUE = Pattern.compile("\\{(?:[^{}]*[^{}./#])?}");
+
+  private final boolean columns;
+  private final UsedCells cells;
+  private final ItemFiles declared;
+
+  /** The output's pattern if it is the item or one of its cells, and otherwise empty. */
+  private final String editedValue;
+
+  /** Reads the patterns in valid settings that have an output. */
+  public ItemInputs(HandlerSettings handler, List<Bytes> command) {
+    String output = plain(Objects.requireNonNull(handler.output()).file());
+    this.columns = handler.columns();
+    this.cells = new UsedCells(handler, command);
+    this.declared = new ItemFiles(handler, input -> !plain(input).equals(output));
+    this.editedValue = WHOLE_VALUE.matcher(output).matches() ? output : "";
+  }
+
+  private static String plain(String pattern) {
+    return pattern.replaceFirst("^(\\./)+", "");
+  }
+
+  /**
+   * Returns the existing inputs of an item without links in their folders. An input that is a link
+   * comes with its target.
+   */
+  public List<Path> of(WorkItem item) {
+    List<Bytes> names = new ArrayList<>(declared.inputs(item));
+    if (columns) {
+      names.addAll(cells.valuesApartFrom(editedValue, item.body()));
+    } else if (editedValue.isEmpty()) {
+      names.add(item.body());
+    }
+    List<Path> found = new ArrayList<>();
+    for (Bytes name : names) {
+      if (name.size() > 0 && name.latin1().indexOf('\0') < 0) {
+        try {
+          found.add(RawPath.of(name).toRealPath());
+          found.add(placeOf(RawPath.of(name)));
+        } catch (IOException e) {
+          // The value names no file.
+        }
+      }
+    }
+    return found;
+  }
+
+  /**
+   * Returns where a path's own entry is: links among its folders are resolved, but not its last
+   * name.
+   */
+  public static Path placeOf(Path path) throws IOException {
+    Path folder = path.getParent();
+    return folder == null ? path : folder.toRealPath().resolve(path.getFileName()).normalize();
+  }
+}

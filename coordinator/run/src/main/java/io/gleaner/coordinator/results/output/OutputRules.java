@@ -1,0 +1,27 @@
+package io.gleaner.coordinator.results.output;
+
+import io.gleaner.config.OutputFolders;
+import io.gleaner.item.WorkItem;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What the collector knows about the files that a Job's outputs replace, and about the Job's hidden
+ * files.
+ *
+ * @param placed is null for a Job that keeps no records
+ * @param hidesCopies whether the Job is refreshed, so that a wildcard must find only what a fresh
+ *     run makes
+ * @param inputs finds the inputs of an item, as far as this process knows them
+ * @param folders is null if the Job has no state folder here
+ */
+public record OutputRules(
+    @Nullable PlacedFiles placed,
+    boolean hidesCopies,
+    Function<WorkItem, List<Path>> inputs,
+    @Nullable OutputFolders folders) {
+  /** Knows nothing. */
+  public static final OutputRules NONE = new OutputRules(null, false, item -> List.of(), null);
+}

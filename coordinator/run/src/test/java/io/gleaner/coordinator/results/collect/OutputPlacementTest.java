@@ -1,0 +1,193 @@
+package io.gleaner.coordinator.results.collect;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.gleaner.coordinator.results.output.OutputRules;
+import io.gleaner.coordinator.results.output.PlacedFiles;
+import io.gleaner.disk.PrivateFile;
+import io.gleaner.item.Bytes;
+import io.gleaner.item.WorkItem;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.FileTime;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** What a placement keeps of the files that it replaces, and what it removes. */
+class OutputPlacementTest {
+  @TempDir private Path folder;
+  @TempDir private Path state;
+  private boolean refresh = true;
+  private List<Path> inputs = List.of();
+  private int attempts;
+
+  @Test
+  void anUneditedFileIsReplacedWithoutACopy() throws IOException {
+    place("a", Map.of("a", "1"));
+    place("a", Map.of("a", "22"));
+
+    assertThat(contents()).isEqualTo(Map.of("a", "22"));
+  }
+
+  @Test
+  void everyEditIsKeptUnlessItEqualsTheNewOutput() throws IOException {
+    place("a", Map.of("a", "1"));
+    for (String edit : List.of("first edit", "second edit", "1")) {
+      Files.setLastModifiedTime(
+          Files.writeString(folder.resolve("a"), edit), FileTime.fromMillis(0));
+      place("a", Map.of("a", "1"));
+    }
+
+    assertThat(contents())
+        .isEqualTo(Map.of("a", "1", ".a.replaced", "first edit", ".a.replaced.1", "second edit"));
+  }
+
+  @Test
+  void anInputIsKeptAtAndBesideTheOutput() throws IOException {
+    refresh = false;
+    inputs =
+        List.of(
+            Files.writeString(folder.resolve("a"), "raw").toRealPath(),
+            Files.writeString(folder.resolve("b"), "index").toRealPath());
+
+    place("a", Map.of("a", "1", "b", "2"));
+
+    assertThat(contents())
+        .isEqualTo(Map.of("a", "1", "b", "2", "a.replaced", "raw", "b.replaced", "index"));
+  }
+
+  @Test
+  void aFileThatAFolderReplacesIsKept() throws IOException {
+    refresh = false;
+    Files.writeString(folder.resolve("a"), "raw");
+
+    place("a", Map.of("a/x", "1"));
+
+    assertThat(contents()).isEqualTo(Map.of("a/x", "1", "a.replaced", "raw"));
+  }
+
+  @Test
+  void aRefreshKeepsOnlyTheLatestUneditedFolderAndEveryEditedOne() throws IOException {
+    place("a", Map.of("a/x", "1"));
+    Files.writeString(Files.createDirectory(folder.resolve("a/.git")).resolve("HEAD"), "mine");
+    for (String text : List.of("22", "333", "4444", "4444")) {
+      place("a", Map.of("a/x", text));
+    }
+
+    assertThat(contents())
+        .isEqualTo(
+            Map.of(
+                "a/x",
+                "4444",
+                ".a.replaced/x",
+                "1",
+                ".a.replaced/.git/HEAD",
+                "mine",
+                ".a.replaced.1/x",
+                "333"));
+  }
+
+  @Test
+  void aCopyThatWasEditedStays() throws IOException {
+    place("a", Map.of("a/x", "1"));
+    place("a", Map.of("a/x", "22"));
+    Files.writeString(folder.resolve(".a.replaced/notes"), "mine");
+
+    place("a", Map.of("a/x", "333"));
+
+    assertThat(contents())
+        .containsEntry(".a.replaced/notes", "mine")
+        .containsEntry(".a.replaced.1/x", "22");
+  }
+
+  @Test
+  void filesThatAnItemNoLongerMakesGoUnlessTheyWereEditedOrAreShared() throws IOException {
+    place("b", Map.of("b", "", "shared", "of b"));
+    place(
+        "a", Map.of("a", "", "a.1", "", "a.2", "", "pages/3", "", "edited", "", "shared", "of a"));
+    Files.writeString(folder.resolve("edited"), "mine");
+
+    place("a", Map.of("a", "", "a.1", ""));
+
+    assertThat(folder.toFile().list())
+        .containsExactlyInAnyOrder("a", "a.1", "b", "edited", "shared");
+  }
+
+  @Test
+  void aPlacementThatIsRepeatedAfterACrashKeepsWhatItHasMoved() throws IOException {
+    place("a", Map.of("a", "1", "a.1", ""));
+    PrivateFile attempt = write("a", Map.of("a", "22", "a.1", "x"));
+    run(attempt);
+    Files.move(folder.resolve("a"), attempt.path());
+
+    run(attempt);
+    attempt.remove();
+
+    assertThat(contents()).isEqualTo(Map.of("a", "22", "a.1", "x"));
+  }
+
+  @Test
+  void theRecordDoesNotGrowAndSurvivesATornLine() throws IOException {
+    for (int run = 0; run < 5; run++) {
+      place("a b%", Map.of("a b%", "1"));
+      Files.writeString(state.resolve("placed"), "\n12 torn", StandardOpenOption.APPEND);
+    }
+    Files.writeString(folder.resolve("a b%"), "edit");
+    place("a b%", Map.of("a b%", "1"));
+
+    assertThat(contents()).containsEntry(".a b%.replaced", "edit");
+    assertThat(Files.readAllLines(state.resolve("placed")))
+        .filteredOn(line -> !line.isEmpty())
+        .hasSize(2);
+  }
+
+  /** Places an attempt's files as a new process would. */
+  private void place(String output, Map<String, String> files) throws IOException {
+    PrivateFile attempt = write(output, files);
+    run(attempt);
+    attempt.remove();
+  }
+
+  private PrivateFile write(String output, Map<String, String> files) throws IOException {
+    PrivateFile attempt = PrivateFile.of(folder.resolve(output), "job", "uid", 0, ++attempts);
+    for (Map.Entry<String, String> file : files.entrySet()) {
+      Path path = attempt.attemptFolder().resolve(file.getKey());
+      Files.createDirectories(path.resolveSibling(""));
+      Files.writeString(path, file.getValue());
+    }
+    return attempt;
+  }
+
+  private void run(PrivateFile attempt) throws IOException {
+    OutputRules rules =
+        new OutputRules(new PlacedFiles(state.resolve("placed")), refresh, item -> inputs, null);
+    OutputPlacement unused =
+        new OutputPlacement(
+                attempt,
+                /* sent= */ false,
+                () -> Long.MAX_VALUE,
+                rules,
+                new WorkItem(0, Bytes.EMPTY))
+            .run();
+  }
+
+  /** Returns the text of every file, apart from the lists of copies. */
+  private Map<String, String> contents() throws IOException {
+    Map<String, String> contents = new TreeMap<>();
+    try (Stream<Path> all = Files.walk(folder)) {
+      for (Path file :
+          all.filter(Files::isRegularFile)
+              .filter(it -> !it.toString().endsWith(".replaced.list"))
+              .toList()) {
+        contents.put(folder.relativize(file).toString(), Files.readString(file));
+      }
+    }
+    return contents;
+  }
+}
