@@ -1,12 +1,14 @@
 package io.gleaner.prepare;
 
-import io.gleaner.config.FolderRemoval;
+import io.gleaner.disk.OwnPath;
+import io.gleaner.disk.TreeVersion;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.DirectoryIteratorException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -39,6 +41,9 @@ final class HostCache {
   private static final String COPY = ".copy-";
   private static final String FILES = "files";
   private static final String USED = "used";
+
+  /** Proves that a copy is Gleaner's, because the cache may be in a folder of the user's. */
+  private static final String MARKER = ".gleaner-cache";
 
   /** Lists some of a copy's files, to notice when a cleaner of scratch folders has been at work. */
   private static final String SAMPLE = "sample";
@@ -73,7 +78,7 @@ final class HostCache {
   /** Builds and publishes a copy. Returns its folder, or that of a process that was quicker. */
   Path add(String name, Preparation.Build build) throws IOException {
     Path copy = root.resolve(name + COPY + UUID.randomUUID().toString().substring(0, 8));
-    Files.createDirectory(copy);
+    Files.createFile(Files.createDirectory(copy).resolve(MARKER));
     try (Heartbeat building =
         Heartbeat.start(Files.createFile(copy.resolve(USED)), BEAT_INTERVAL)) {
       build.into(Files.createDirectory(copy.resolve(FILES)));
@@ -147,6 +152,9 @@ final class HostCache {
     try (DirectoryStream<Path> copies = Files.newDirectoryStream(root, "*" + COPY + "*")) {
       Instant now = fileSystemTime();
       for (Path copy : copies) {
+        if (!isMarked(copy)) {
+          continue;
+        }
         String folder = String.valueOf(copy.getFileName());
         String name = folder.substring(0, folder.lastIndexOf(COPY));
         if (lastUse(copy).plus(UNUSED_LIFETIME).isBefore(now)) {
@@ -162,9 +170,28 @@ final class HostCache {
     }
   }
 
+  /**
+   * Returns whether a folder has the marker, after adding it to a copy of a release up to 0.3.0,
+   * which has exactly three entries.
+   */
+  private static boolean isMarked(Path copy) throws IOException {
+    if (String.valueOf(copy.getFileName()).matches(".*\\.copy-[0-9a-f]{8}")
+        && Files.isDirectory(copy, LinkOption.NOFOLLOW_LINKS)
+        && TreeVersion.entries(copy)
+            .equals(Stream.of(FILES, SAMPLE, USED).map(copy::resolve).toList())) {
+      Files.write(copy.resolve(MARKER), new byte[0]);
+    }
+    return OwnPath.ifMarked(copy, MARKER).isPresent();
+  }
+
   private Instant fileSystemTime() {
     try {
-      return Files.getLastModifiedTime(Files.writeString(root.resolve(".clock"), "\n")).toInstant();
+      OwnPath clock = OwnPath.createTempFolder(root, ".clock-");
+      try {
+        return Files.getLastModifiedTime(clock.path()).toInstant();
+      } finally {
+        clock.deleteQuietly();
+      }
     } catch (IOException full) {
       return Instant.now();
     }
@@ -176,16 +203,22 @@ final class HostCache {
   }
 
   private static void remove(Path copy) {
-    try {
-      // This goes first, so that a builder that was only frozen cannot use what remains.
-      Files.deleteIfExists(copy.resolve(USED));
-      try (Stream<Path> folders =
-          Files.find(copy, Integer.MAX_VALUE, (file, it) -> it.isDirectory())) {
-        folders.forEach(folder -> folder.toFile().setWritable(true));
-      }
-      FolderRemoval.delete(copy);
-    } catch (IOException | UncheckedIOException e) {
-      // What remains has no link, so a later process tries again.
-    }
+    OwnPath.ifMarked(copy, MARKER)
+        .ifPresent(
+            own -> {
+              // This goes first, so that a builder that was only frozen cannot use what remains.
+              own.child(USED).deleteQuietly();
+              try (Stream<Path> folders =
+                  Files.find(copy, Integer.MAX_VALUE, (file, it) -> it.isDirectory())) {
+                folders.forEach(folder -> folder.toFile().setWritable(true));
+              } catch (IOException | UncheckedIOException e) {
+                // What cannot be listed cannot be deleted either.
+              }
+              own.child(FILES).deleteQuietly();
+              // What remains keeps its marker and has no link, so a later process tries again.
+              if (Files.notExists(copy.resolve(FILES))) {
+                own.deleteQuietly();
+              }
+            });
   }
 }

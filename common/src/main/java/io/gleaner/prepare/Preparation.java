@@ -65,9 +65,7 @@ public final class Preparation {
     if (chosen != null) {
       return Path.of(chosen);
     }
-    String caches = env.getOrDefault("XDG_CACHE_HOME", "");
-    String home = env.getOrDefault("HOME", System.getProperty("user.home"));
-    return Path.of(caches.startsWith("/") ? caches : home + "/.cache", "gleaner", CACHE_NAME);
+    return UserCache.folder(env).resolve(CACHE_NAME);
   }
 
   /** Returns a preparation with another cache. */
@@ -83,7 +81,7 @@ public final class Preparation {
    */
   public Path once(String name, Build build) {
     try {
-      HostCache entries = new HostCache(cache);
+      HostCache entries = new HostCache(UserCache.trusted(cache));
       Optional<Path> found = entries.use(name);
       entries.removeExpired();
       if (found.isPresent()) {
@@ -101,7 +99,7 @@ public final class Preparation {
   /** Returns the folder that {@link #once} would return, unless it has yet to be built. */
   public Optional<Path> cached(String name) {
     try {
-      return new HostCache(cache).use(name);
+      return new HostCache(UserCache.trusted(cache)).use(name);
     } catch (IOException unreadable) {
       return Optional.empty();
     }
@@ -121,17 +119,20 @@ public final class Preparation {
   }
 
   private Turn awaitTurn(String name) throws IOException {
+    Path own = UserCache.trusted(cache);
     Files.createDirectories(
-        cache, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
+        own, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
     try {
-      return Turn.await(cache.resolve(name + ".turn"), Turn.MAX_SILENCE, progress);
+      return Turn.await(own.resolve(name + ".turn"), Turn.MAX_SILENCE, progress);
     } catch (InterruptedException e) {
       throw new Interrupted(e);
     }
   }
 
   private GleanerException cacheFailure(IOException error) {
-    return failure("%s cannot be filled: %s".formatted(cache, DiskSpace.reason(error)));
+    return failure(
+        "%s cannot be filled: %s. Free some space there, or choose another folder with XDG_CACHE_HOME, --remote-dir or --slurm-dir."
+            .formatted(cache, DiskSpace.reason(error)));
   }
 
   /**

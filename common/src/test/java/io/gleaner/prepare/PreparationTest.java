@@ -3,6 +3,7 @@ package io.gleaner.prepare;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.gleaner.process.DaemonThreads;
 import java.io.IOException;
@@ -12,6 +13,7 @@ import java.nio.file.attribute.FileTime;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
@@ -53,7 +55,7 @@ class PreparationTest {
     assertThatThrownBy(
             () -> preparation().once("a", folder -> preparation().run("installing", tool)))
         .hasMessage("cannot prepare: installing failed with exit code 4: no such package");
-    assertThat(cache.toFile().list()).containsOnly(".clock");
+    assertThat(cache).isEmptyDirectory();
   }
 
   @Test
@@ -70,6 +72,8 @@ class PreparationTest {
     Path wanted = once("wanted");
     Path killed = Files.createDirectories(cache.resolve("a.copy-1/files"));
     Path building = Files.createDirectories(cache.resolve("a.copy-2/files"));
+    Files.createFile(killed.resolveSibling(".gleaner-cache"));
+    Files.createFile(building.resolveSibling(".gleaner-cache"));
     age(old, HostCache.UNUSED_LIFETIME);
     age(wanted, HostCache.UNUSED_LIFETIME);
     age(recent, HostCache.ABANDONED_LIFETIME);
@@ -79,6 +83,39 @@ class PreparationTest {
 
     assertThat(Stream.of(old, recent, wanted, killed, building).filter(Files::exists))
         .containsExactly(recent, wanted, building);
+  }
+
+  @Test
+  void aFolderWithoutTheMarkerExpiresOnlyIfItIsACopyOfAnEarlierRelease() throws IOException {
+    Path users = Files.createDirectories(cache.resolve("tumor.copy-0123abcd/files"));
+    Path released = Files.createDirectories(cache.resolve("image.copy-0123abcd/files"));
+    Files.createFile(released.resolveSibling("sample"));
+    for (Path old :
+        List.of(users.resolveSibling(""), Files.createFile(released.resolveSibling("used")))) {
+      Files.setLastModifiedTime(old, FileTime.fromMillis(0));
+    }
+
+    new HostCache(cache).removeExpired();
+
+    assertThat(cache.toFile().list()).containsExactly("tumor.copy-0123abcd");
+    assertThat(users).exists();
+  }
+
+  @Test
+  void anotherUsersCacheIsNotUsed() throws IOException {
+    assumeTrue(System.getProperty("user.name").equals("root"), "only root can give a folder away");
+    Path theirs = Files.createDirectory(cache.resolve("prepared"));
+    Files.setAttribute(theirs, "unix:uid", 12_345);
+
+    assertThat(new Preparation(theirs, text -> {}).once("a", this::build))
+        .startsWith(cache.resolve("prepared-root"));
+    assertThat(theirs).isEmptyDirectory();
+  }
+
+  @Test
+  void aUserWithoutAHomeHasATemporaryCache() {
+    assertThat(UserCache.folder(Map.of("HOME", "?")))
+        .hasParentRaw(Path.of(System.getProperty("java.io.tmpdir")));
   }
 
   @Test

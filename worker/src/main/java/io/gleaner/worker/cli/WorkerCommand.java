@@ -32,6 +32,7 @@ import io.gleaner.settings.Settings;
 import io.gleaner.settings.SettingsCheck;
 import io.gleaner.software.Software;
 import io.gleaner.worker.handler.Handler;
+import io.gleaner.worker.handler.posix.NativeLibraryFolder;
 import io.gleaner.worker.runtime.Worker;
 import io.gleaner.worker.state.WorkerEffect;
 import io.gleaner.worker.state.WorkerSettings;
@@ -189,6 +190,7 @@ final class WorkerCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws InterruptedException {
+    NativeLibraryFolder.choose();
     if (verbose) {
       LogLevels.set("io.gleaner", "DEBUG");
     }

@@ -20,6 +20,10 @@ import java.util.function.Predicate;
 public record Environment(List<Bytes> entries) {
   private static final Map<String, String> EXPORTED = new ConcurrentHashMap<>();
 
+  static {
+    NativeLibraryFolder.choose();
+  }
+
   /** Copies the list of entries. */
   public Environment {
     entries = List.copyOf(entries);

@@ -2,6 +2,7 @@ package io.gleaner.coordinator.backend.bundle;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.gleaner.prepare.UserCache;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -95,11 +96,10 @@ public final class JavaRuntime {
 
   private Optional<Path> linked() {
     Path jlink = home.resolve("bin/jlink");
-    String cacheHome = env.getOrDefault("XDG_CACHE_HOME", "");
-    Path cache =
-        cacheHome.startsWith("/")
-            ? Path.of(cacheHome, "gleaner")
-            : Path.of(env.getOrDefault("HOME", System.getProperty("user.home")), ".cache/gleaner");
+    Path cache = UserCache.folder(env);
+    if (UserCache.isForeign(cache)) {
+      return Optional.empty();
+    }
     String identity = home + " " + Runtime.version() + " " + MODULES;
     Path linked = cache.resolve("jlink-" + UUID.nameUUIDFromBytes(identity.getBytes(UTF_8)));
     if (Files.isExecutable(jlink) && !Files.isDirectory(linked)) {
