@@ -45,6 +45,7 @@ final class Libc {
   static final int PIPE_BUF = MACOS ? 512 : 4096;
 
   static {
+    NativeLibraryFolder.choose();
     Native.register(Libc.class, NativeLibrary.getProcess());
   }
 
