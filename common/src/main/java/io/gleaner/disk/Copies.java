@@ -15,6 +15,7 @@ import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -61,9 +62,14 @@ public record Copies(Path original) {
 
   /** Makes a hidden copy that Gleaner never deletes. */
   public Path keepForGood(Maker maker) throws IOException {
-    Path copy = hidden(freeNumber());
-    maker.make(copy);
-    return copy;
+    int number = freeNumber();
+    Map<Integer, Listed> listed = readList();
+    // The user may have moved a listed copy back, and this may be the very same one.
+    if (listed.remove(number) != null) {
+      writeList(listed);
+    }
+    maker.make(hidden(number));
+    return hidden(number);
   }
 
   /**
@@ -76,11 +82,7 @@ public record Copies(Path original) {
         listed.size() >= count;
         old.remove()) {
       Map.Entry<Integer, Listed> oldest = old.next();
-      Path copy = hidden(oldest.getKey());
-      if (oldest.getValue().equals(Listed.of(copy))) {
-        OwnPath.recorded(copy).deleteQuietly();
-        OwnPath.recorded(largeOutputsOf(copy)).deleteQuietly();
-      }
+      deleteIfUnchanged(oldest.getKey(), oldest.getValue());
     }
     int number = freeNumber();
     maker.make(hidden(number));
@@ -112,6 +114,25 @@ public record Copies(Path original) {
             });
     writeList(renamed);
     return Optional.of(hidden(number));
+  }
+
+  /** Deletes a listed copy with its large outputs, unless it was changed. */
+  public void discard(Path copy) throws IOException {
+    Map<Integer, Listed> listed = readList();
+    for (int number : List.copyOf(listed.keySet())) {
+      if (hidden(number).equals(copy)) {
+        deleteIfUnchanged(number, Objects.requireNonNull(listed.remove(number)));
+      }
+    }
+    writeList(listed);
+  }
+
+  private void deleteIfUnchanged(int number, Listed listed) {
+    Path copy = hidden(number);
+    if (listed.equals(Listed.of(copy))) {
+      OwnPath.recorded(copy).deleteQuietly();
+      OwnPath.recorded(largeOutputsOf(copy)).deleteQuietly();
+    }
   }
 
   /** Returns {@code .NAME.replaced}, the name that a hidden copy gets if it is free. */
@@ -165,7 +186,11 @@ public record Copies(Path original) {
   }
 
   private void writeList(Map<Integer, Listed> listed) throws IOException {
-    if (isOwnList() || (!listed.isEmpty() && Files.notExists(list(), NOFOLLOW_LINKS))) {
+    if (listed.isEmpty()) {
+      if (isOwnList()) {
+        OwnPath.recorded(list()).deleteQuietly();
+      }
+    } else if (isOwnList() || Files.notExists(list(), NOFOLLOW_LINKS)) {
       List<String> lines = new ArrayList<>(List.of(HEADER));
       listed.forEach((number, copy) -> lines.add(number + " " + copy.version));
       Files.write(list(), lines);
@@ -177,7 +202,7 @@ public record Copies(Path original) {
       return false;
     }
     try (InputStream in = Files.newInputStream(list())) {
-      return HEADER.equals(new String(in.readNBytes(HEADER.length()), StandardCharsets.ISO_8859_1));
+      return new String(in.readNBytes(HEADER.length()), StandardCharsets.ISO_8859_1).equals(HEADER);
     }
   }
 

@@ -70,6 +70,10 @@ public final class TreeVersion {
             && Files.size(one) == Files.size(other)
             && Files.mismatch(one, other) < 0;
       }
+      // Opening a named pipe would block.
+      if (!Files.isDirectory(one) || !Files.isDirectory(other)) {
+        return false;
+      }
       List<Path> inside = entries(one);
       return inside.size() == entries(other).size()
           && inside.stream()

@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * Finds the files that an item may read, so that its output does not silently take their place: its
@@ -20,6 +21,7 @@ public final class ItemInputs {
   private static final Pattern WHOLE_VALUE = Pattern.compile("\\{(?:[^{}]*[^{}./#])?}");
 
   private final boolean columns;
+  private final boolean editsInPlace;
   private final UsedCells cells;
   private final ItemFiles declared;
 
@@ -33,6 +35,19 @@ public final class ItemInputs {
     this.cells = new UsedCells(handler, command);
     this.declared = new ItemFiles(handler, input -> !plain(input).equals(output));
     this.editedValue = WHOLE_VALUE.matcher(output).matches() ? output : "";
+    // A cell that is only the output's name, as in --output {to}, says nothing about an input.
+    this.editsInPlace =
+        output.equals("{}")
+            || Stream.concat(
+                    handler.get(JobSettings.WHEN_NEWER).stream(),
+                    handler.get(JobSettings.SEND_INPUT).stream())
+                .map(ItemInputs::plain)
+                .anyMatch(output::equals);
+  }
+
+  /** Returns whether the output is the item itself or a declared input. */
+  public boolean editsInPlace() {
+    return editsInPlace;
   }
 
   private static String plain(String pattern) {

@@ -175,7 +175,7 @@ final class ThreadLauncher implements WorkerLauncher {
                     settings.usesContainer()
                         ? ContainerTrial.prepare(settings, description.command(), id, err)
                         : null),
-            output == null ? null : new OutputFiles(output, outputs),
+            output == null ? null : new OutputFiles(output, item -> List.of(), outputs),
             guard,
             (attempt, line) -> seen.note(line),
             /* onlyOldCalls= */ false);

@@ -19,7 +19,6 @@ import io.gleaner.coordinator.job.session.JobFiles;
 import io.gleaner.coordinator.job.session.JobSession;
 import io.gleaner.coordinator.job.session.QueueAccess;
 import io.gleaner.coordinator.results.collect.LogCollector;
-import io.gleaner.coordinator.results.output.OutputRules;
 import io.gleaner.coordinator.results.output.Results;
 import io.gleaner.coordinator.transfer.FileSender;
 import io.gleaner.disk.RawPath;
@@ -44,7 +43,6 @@ import java.util.OptionalLong;
 import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -72,7 +70,7 @@ final class RunPipeline {
   private volatile @Nullable Filler filler;
   private volatile @Nullable PollingLoop loop;
   private volatile @Nullable WorkerPool pool;
-  private Function<WorkItem, List<Path>> inputs = OutputRules.NONE.inputs();
+  private Optional<ItemInputs> inputs = Optional.empty();
   private Consumer<WorkItem> publishing = item -> {};
 
   /**
@@ -163,7 +161,7 @@ final class RunPipeline {
     if (handler.output() != null) {
       ItemFiles names = new ItemFiles(handler);
       OutputFolders folders = new OutputFolders(files().folder(), files().uid());
-      inputs = new ItemInputs(handler, command)::of;
+      inputs = Optional.of(new ItemInputs(handler, command));
       publishing =
           item -> Optional.ofNullable(names.output(item)).map(RawPath::of).ifPresent(folders::add);
     }
@@ -183,7 +181,7 @@ final class RunPipeline {
       // Another list must be refused before the inputs of its items are recorded.
       filler(given, owner::notice).requireSameInput();
     }
-    results.protectInputs(inputs);
+    inputs.ifPresent(results::protectInputs);
     ItemSource input = watched(given);
     StopSignal over = new StopSignal();
     StopToken whileRunning = time -> !over.requested() && stop.pause(time) && !over.requested();

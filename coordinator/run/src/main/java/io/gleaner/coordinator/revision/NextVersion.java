@@ -33,6 +33,7 @@ import java.nio.file.Path;
 import java.util.BitSet;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * Writes the files of the Job that carries out a {@link Revision}. They are drafts, which count
@@ -201,7 +202,10 @@ public final class NextVersion {
    * it.
    */
   private void recordEarlierOutputs() {
-    PlacedFiles placed = new PlacedFiles(revision.files.placedFiles());
+    PlacedFiles placed =
+        new PlacedFiles(
+            revision.files.placedFiles(),
+            () -> Optional.of(Path.of("").toAbsolutePath().toString()));
     for (Iterator<WorkItem> items = revision.list.items();
         revision.work.wantsOutput() && items.hasNext(); ) {
       WorkItem item = items.next();
@@ -223,7 +227,9 @@ public final class NextVersion {
           long version = now.version() == written ? TreeVersion.of(output) : PlacedFiles.EDITED;
           placed.add(
               new PlacedFiles.Placement(
-                  "earlier", List.of(new PlacedFiles.Placed(output, version))));
+                  "earlier",
+                  Fingerprint.of(item.body()),
+                  List.of(new PlacedFiles.Placed(output, version))));
         }
       }
     }

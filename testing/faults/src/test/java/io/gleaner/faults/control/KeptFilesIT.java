@@ -78,6 +78,7 @@ class KeptFilesIT {
     run(0, "--results=r.jsonl -- echo ::: precious");
     run(3, "--results=r.jsonl --max-attempts=1 -- false ::: precious");
     run(0, "--results=r.jsonl -- echo ::: slip");
+    assertThat(run(0, "--results=r.jsonl -- echo ::: slip")).doesNotContain("replaced");
 
     assertThat(folder.resolve(".r.jsonl.replaced")).content().contains("precious\\n");
     assertThat(folder.resolve(".r.jsonl.replaced.1")).doesNotExist();

@@ -436,8 +436,9 @@ public final class ResultOptions {
       kept.tabulateIn(new ResultTable(results, rawCells, job.files()::shown, job.context()::say));
     } else if (results != null && !kept.isLogNamed()) {
       if (!linesAreKept) {
-        new ResultBackups(job.context()::say)
-            .keepReplacedLines(results, kept.log().earlier().uid());
+        kept.afterClosing(
+            new ResultBackups(job.context()::say)
+                .keepReplacedLines(results, kept.log().earlier().uid()));
       }
       kept.copyTo(results);
     }

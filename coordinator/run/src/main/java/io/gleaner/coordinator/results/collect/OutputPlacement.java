@@ -9,6 +9,7 @@ import io.gleaner.disk.Copies;
 import io.gleaner.disk.OwnPath;
 import io.gleaner.disk.PrivateFile;
 import io.gleaner.disk.TreeVersion;
+import io.gleaner.item.Fingerprint;
 import io.gleaner.item.WorkItem;
 import io.gleaner.settings.ItemInputs;
 import java.io.IOException;
@@ -127,10 +128,12 @@ final class OutputPlacement {
       for (Path other : others) {
         describe(other, target.resolveSibling(other.getFileName()), files);
       }
-      if (earlier.isPresent()) {
+      long fingerprint = Fingerprint.of(item.body());
+      // Only a refreshed Job is sure to have one item for each output, whatever cells have changed.
+      if (earlier.filter(it -> rules.hidesCopies() || it.item() == fingerprint).isPresent()) {
         removeNoLongerMade(earlier.get(), files, record);
       }
-      record.add(new PlacedFiles.Placement(attempt(), files));
+      record.add(new PlacedFiles.Placement(attempt(), fingerprint, files));
     }
 
     for (Map.Entry<Path, Path> move : moves.entrySet()) {
@@ -204,7 +207,13 @@ final class OutputPlacement {
       return;
     }
     boolean unedited = OwnPath.ifUnchanged(to, recorded).isPresent();
-    Reason reason = reasonToKeep(from, to, recorded != TreeVersion.NONE && !unedited);
+    Reason reason =
+        reasonToKeep(
+            from,
+            to,
+            recorded != TreeVersion.NONE
+                && !unedited
+                && !(rules.editsInPlace() && to.equals(temporary.target())));
     if (reason != Reason.EDITED && wasWrittenDuringJob(from, to)) {
       overwritten.add(to);
     }

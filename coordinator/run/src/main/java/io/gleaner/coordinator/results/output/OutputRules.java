@@ -15,13 +15,17 @@ import org.jspecify.annotations.Nullable;
  * @param hidesCopies whether the Job is refreshed, so that a wildcard must find only what a fresh
  *     run makes
  * @param inputs finds the inputs of an item, as far as this process knows them
+ * @param editsInPlace whether each output is meant to replace the item's input, which the user may
+ *     have edited
  * @param folders is null if the Job has no state folder here
  */
 public record OutputRules(
     @Nullable PlacedFiles placed,
     boolean hidesCopies,
     Function<WorkItem, List<Path>> inputs,
+    boolean editsInPlace,
     @Nullable OutputFolders folders) {
   /** Knows nothing. */
-  public static final OutputRules NONE = new OutputRules(null, false, item -> List.of(), null);
+  public static final OutputRules NONE =
+      new OutputRules(null, false, item -> List.of(), false, null);
 }

@@ -27,13 +27,15 @@ import java.util.BitSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
 
 /**
  * The record of the files that a named Job's items have put in place, across all versions of its
  * list. It shows which of them were edited since, and which an item no longer makes.
  *
- * <p>Each line describes one placement: a checksum, the attempt, and then a path and its {@link
- * TreeVersion} for the output and for each file beside it. The last line for an output counts.
+ * <p>Each line describes one placement: a checksum, the attempt, the item's fingerprint, and then a
+ * path and its {@link TreeVersion} for the output and for each file beside it. Paths in the Job's
+ * working folder are relative, so that the folder can be moved. The last line for an output counts.
  * Lines are not synced, because a missing one only keeps more files. Not thread-safe.
  */
 public final class PlacedFiles {
@@ -49,13 +51,18 @@ public final class PlacedFiles {
   public record Placed(Path path, long version) {}
 
   /** The files of one attempt, beginning with its output. */
-  public record Placement(String attempt, List<Placed> files) {
+  public record Placement(String attempt, long item, List<Placed> files) {
     long output() {
       return StampJournal.fingerprint(files.get(0).path);
     }
   }
 
   private final Path file;
+  private final Supplier<Optional<String>> workingFolder;
+
+  /** The working folder with a slash at its end, or empty if none is known. */
+  private String base = "";
+
   private final FingerprintIndex rows = new FingerprintIndex();
   private final LongColumn versions = new LongColumn();
 
@@ -71,8 +78,9 @@ public final class PlacedFiles {
   /** A first run has nothing to look up, so it keeps nothing in memory. */
   private boolean indexed;
 
-  /** Creates the record without reading it yet. */
-  public PlacedFiles(Path file) {
+  /** Creates the record without reading it or asking for the working folder yet. */
+  public PlacedFiles(Path file, Supplier<Optional<String>> workingFolder) {
+    this.workingFolder = workingFolder;
     this.file = file;
   }
 
@@ -102,7 +110,7 @@ public final class PlacedFiles {
                   Channels.newReader(
                       channel.position(offsets.get(row)), StandardCharsets.ISO_8859_1))
               .readLine();
-      return Optional.ofNullable(line).flatMap(PlacedFiles::parse);
+      return Optional.ofNullable(line).flatMap(this::parse);
     } catch (IOException e) {
       throw FileErrors.reading(file, e);
     }
@@ -137,6 +145,8 @@ public final class PlacedFiles {
       return;
     }
     loaded = true;
+    base =
+        workingFolder.get().map(folder -> RawPath.name(Path.of(folder)).latin1() + "/").orElse("");
     indexed = Files.exists(file);
     try {
       if (indexed) {
@@ -208,12 +218,15 @@ public final class PlacedFiles {
     }
   }
 
-  private static String format(Placement placement) {
-    StringBuilder text = new StringBuilder(placement.attempt);
+  private String format(Placement placement) {
+    StringBuilder text = new StringBuilder(placement.attempt + " " + placement.item);
     for (Placed placed : placement.files) {
+      String name = RawPath.name(placed.path).latin1();
       text.append(' ')
           .append(
-              URLEncoder.encode(RawPath.name(placed.path).latin1(), StandardCharsets.ISO_8859_1)
+              URLEncoder.encode(
+                      name.startsWith(base) ? name.substring(base.length()) : name,
+                      StandardCharsets.ISO_8859_1)
                   .replace("%2F", "/"))
           .append(' ')
           .append(placed.version);
@@ -221,19 +234,20 @@ public final class PlacedFiles {
     return checksum(text.toString()) + " " + text;
   }
 
-  private static Optional<Placement> parse(String line) {
+  private Optional<Placement> parse(String line) {
     String[] words = line.split(" ", -1);
-    if (words.length < 4 || !words[0].equals(checksum(line.substring(words[0].length() + 1)))) {
+    if (words.length < 5 || !words[0].equals(checksum(line.substring(words[0].length() + 1)))) {
       return Optional.empty();
     }
     List<Placed> files = new ArrayList<>();
-    for (int at = 2; at + 1 < words.length; at += 2) {
+    for (int at = 3; at + 1 < words.length; at += 2) {
+      String name = URLDecoder.decode(words[at], StandardCharsets.ISO_8859_1);
       files.add(
           new Placed(
-              RawPath.of(Bytes.latin1(URLDecoder.decode(words[at], StandardCharsets.ISO_8859_1))),
+              RawPath.of(Bytes.latin1(name.startsWith("/") ? name : base + name)),
               Long.parseLong(words[at + 1])));
     }
-    return Optional.of(new Placement(words[1], files));
+    return Optional.of(new Placement(words[1], Long.parseLong(words[2]), files));
   }
 
   private static String checksum(String text) {

@@ -2,10 +2,12 @@ package io.gleaner.coordinator.results.output;
 
 import io.gleaner.config.JobName;
 import io.gleaner.coordinator.store.OutputFolder;
+import io.gleaner.coordinator.store.ResultContent;
 import io.gleaner.coordinator.store.ResultLog;
 import io.gleaner.coordinator.terminal.Texts;
 import io.gleaner.disk.AppendChannel;
 import io.gleaner.disk.Copies;
+import io.gleaner.disk.DiskSpace;
 import io.gleaner.disk.FileErrors;
 import io.gleaner.disk.TreeVersion;
 import io.gleaner.shell.ShellScript;
@@ -69,23 +71,47 @@ public record ResultBackups(Consumer<String> notices) {
   /**
    * Keeps a file of JSON Lines that a Job with another uid is about to empty, if an unnamed run has
    * left a successful result with output in it.
+   *
+   * @return the step for the Job's end, which drops the copy if the results are the same, and
+   *     otherwise names it
    */
-  public void keepReplacedLines(Path file, String uid) {
+  public Runnable keepReplacedLines(Path file, String uid) {
     if (!Files.isRegularFile(file)) {
-      return;
+      return () -> {};
     }
     // The lock shows that no run is writing the file.
     try (AppendChannel locked = new AppendChannel(file)) {
-      if (ResultLog.hasUnnamedSuccessOfOther(locked, uid)) {
-        Copies copies = new Copies(file);
-        Path copy = copies.keepAmongLatest(KEPT_FILES, path -> copyLines(file, path));
-        notices.accept(
-            "%s held the results of another Job, which are kept as %s."
-                .formatted(file, copy.getFileName()));
-        tellSize(copies);
+      if (!ResultLog.hasUnnamedSuccessOfOther(locked, uid)) {
+        return () -> {};
       }
+      Path copy = new Copies(file).keepAmongLatest(KEPT_FILES, path -> copyLines(file, path));
+      return () -> reviewCopy(file, copy);
     } catch (IOException e) {
       throw FileErrors.writing(file, e);
+    }
+  }
+
+  private void reviewCopy(Path file, Path copy) {
+    Copies copies = new Copies(file);
+    try {
+      if (ResultContent.fingerprint(file) == ResultContent.fingerprint(copy)) {
+        copies.discard(copy);
+        return;
+      }
+      Path large = OutputFolder.beside(copy).path();
+      notices.accept(
+          "%s held the results of another Job, which are kept as %s%s."
+              .formatted(
+                  file,
+                  copy.getFileName(),
+                  Files.exists(large)
+                      ? "; its large outputs have moved to " + large.getFileName()
+                      : ""));
+      tellSize(copies);
+    } catch (IOException e) {
+      notices.accept(
+          "the earlier results in %s cannot be compared with the new ones: %s"
+              .formatted(copy, DiskSpace.reason(e)));
     }
   }
 

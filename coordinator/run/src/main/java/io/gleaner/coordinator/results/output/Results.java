@@ -20,10 +20,10 @@ import io.gleaner.disk.AttemptFolder;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.item.Bytes;
 import io.gleaner.item.ItemNames;
-import io.gleaner.item.WorkItem;
 import io.gleaner.itemlog.LogFeed;
 import io.gleaner.itemlog.LogFolder;
 import io.gleaner.ledger.ItemResult;
+import io.gleaner.settings.ItemInputs;
 import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.ArrayList;
@@ -75,6 +75,7 @@ public final class Results implements AutoCloseable {
 
   private volatile boolean incomplete;
   private Consumer<ItemResult> listener = outcome -> {};
+  private Runnable afterClosing = () -> {};
   private long recalled;
   private volatile LogFeed feed = LogFeed.NONE;
 
@@ -120,13 +121,14 @@ public final class Results implements AutoCloseable {
         && (!files.folder().job().isGenerated() || files.plan().isPresent())) {
       results.outputStamps =
           new OutputStamps(files.stamps(), results.numbering, /* acceptsLosses= */ false);
-      placed = new PlacedFiles(files.placedFiles());
+      placed = new PlacedFiles(files.placedFiles(), files::workingFolder);
     }
     results.outputRules =
         new OutputRules(
             placed,
             files.plan().filter(PlanNote::refreshed).isPresent(),
             OutputRules.NONE.inputs(),
+            /* editsInPlace= */ false,
             new OutputFolders(files.folder(), files.uid()));
     return results;
   }
@@ -150,9 +152,15 @@ public final class Results implements AutoCloseable {
    * Tells the collector how to find the inputs of an item, which workers that send their outputs
    * cannot see.
    */
-  public void protectInputs(Function<WorkItem, List<Path>> inputs) {
+  public void protectInputs(ItemInputs inputs) {
     OutputRules rules = outputRules;
-    outputRules = new OutputRules(rules.placed(), rules.hidesCopies(), inputs, rules.folders());
+    outputRules =
+        new OutputRules(
+            rules.placed(),
+            rules.hidesCopies(),
+            inputs::of,
+            inputs.editsInPlace(),
+            rules.folders());
   }
 
   /** Lets the collector go on without an output that was deleted before it was put into place. */
@@ -181,6 +189,11 @@ public final class Results implements AutoCloseable {
   /** Returns whether this process has locked a file, which it must therefore not open again. */
   public boolean isWriting(Path file) {
     return openLogs().anyMatch(it -> it.isClaimed() && ResultPlace.isSameFile(it.file(), file));
+  }
+
+  /** Sets a step that follows once the user's files are complete and closed. */
+  public void afterClosing(Runnable step) {
+    afterClosing = step;
   }
 
   /** Keeps another file of JSON Lines up to date with the log. */
@@ -547,6 +560,7 @@ public final class Results implements AutoCloseable {
         table.write(log, !incomplete);
       }
       requireNamedFileInPlace();
+      afterClosing.run();
     }
   }
 

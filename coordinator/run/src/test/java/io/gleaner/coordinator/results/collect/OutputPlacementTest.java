@@ -12,11 +12,14 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileTime;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What a placement keeps of the files that it replaces, and what it removes. */
@@ -25,6 +28,8 @@ class OutputPlacementTest {
   @TempDir private Path state;
   private boolean refresh = true;
   private List<Path> inputs = List.of();
+  private boolean inPlace;
+  private String item = "";
   private int attempts;
 
   @Test
@@ -147,6 +152,82 @@ class OutputPlacementTest {
         .hasSize(2);
   }
 
+  @Test
+  void anEditIsKeptAfterTheProjectHasMoved() throws IOException {
+    place("a", Map.of("a", "1"));
+    Files.writeString(folder.resolve("a"), "edit");
+    folder = Files.move(folder, state.resolve("moved"));
+
+    place("a", Map.of("a", "22"));
+
+    assertThat(contents()).containsEntry(".a.replaced", "edit");
+  }
+
+  @Test
+  void anotherItemWithTheSameOutputRemovesNothing() throws IOException {
+    refresh = false;
+    place("a", Map.of("a", "", "of-first", ""));
+    item = "second";
+
+    place("a", Map.of("a", "", "of-second", ""));
+
+    assertThat(contents()).containsOnlyKeys("a", "of-first", "of-second");
+  }
+
+  @Test
+  void aCopyThatWasMovedBackIsKeptForGood() throws IOException {
+    place("a", Map.of("a/x", "1"));
+    place("a", Map.of("a/x", "22"));
+    Files.move(folder.resolve("a"), state.resolve("away"));
+    Files.move(folder.resolve(".a.replaced"), folder.resolve("a"));
+
+    place("a", Map.of("a/x", "333"));
+    place("a", Map.of("a/x", "4444"));
+
+    assertThat(contents()).containsEntry(".a.replaced/x", "1");
+  }
+
+  @Test
+  void editingInPlaceKeepsNoCopy() throws IOException {
+    inPlace = true;
+    place("a", Map.of("a", "1"));
+    Files.writeString(folder.resolve("a"), "edit");
+
+    place("a", Map.of("a", "22"));
+
+    assertThat(contents()).isEqualTo(Map.of("a", "22"));
+  }
+
+  @Test
+  @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+  void aNamedPipeInAFolderIsNotOpened() throws Exception {
+    for (int run = 0; run < 2; run++) {
+      PrivateFile attempt = write("a", Map.of("a/x", "1"));
+      assertThat(new ProcessBuilder("mkfifo", attempt.path() + "/pipe").start().waitFor()).isZero();
+      run(attempt);
+    }
+
+    assertThat(folder.resolve(".a.replaced/pipe")).exists();
+  }
+
+  @Test
+  void theLineForManyCopiesNamesAListOfExactlyThose() throws IOException {
+    List<String> notices = new ArrayList<>();
+    CopyReport report = new CopyReport(notices::add);
+    List<Path> copies = Stream.of("a", "b", "c", "d", "e").map(folder::resolve).toList();
+    copies.forEach(
+        copy ->
+            report.add(
+                "item", new OutputPlacement.Copy(copy, copy, OutputPlacement.Reason.INPUT, true)));
+
+    report.finish();
+
+    assertThat(notices).hasSize(2).last().asString().contains("5 may be your only copy");
+    Path list = Path.of(notices.get(1).replaceFirst(".*xargs -0 rm -r <", ""));
+    assertThat(List.of(Files.readString(list).split("\0", 0))).map(Path::of).isEqualTo(copies);
+    Files.delete(list);
+  }
+
   /** Places an attempt's files as a new process would. */
   private void place(String output, Map<String, String> files) throws IOException {
     PrivateFile attempt = write(output, files);
@@ -166,14 +247,19 @@ class OutputPlacementTest {
 
   private void run(PrivateFile attempt) throws IOException {
     OutputRules rules =
-        new OutputRules(new PlacedFiles(state.resolve("placed")), refresh, item -> inputs, null);
+        new OutputRules(
+            new PlacedFiles(state.resolve("placed"), () -> Optional.of(folder.toString())),
+            refresh,
+            ignored -> inputs,
+            inPlace,
+            null);
     OutputPlacement unused =
         new OutputPlacement(
                 attempt,
                 /* sent= */ false,
                 () -> Long.MAX_VALUE,
                 rules,
-                new WorkItem(0, Bytes.EMPTY))
+                new WorkItem(0, Bytes.utf8(item)))
             .run();
   }
 
