@@ -3,12 +3,12 @@ package io.gleaner.agent;
 import io.gleaner.agent.WorkerProtocol.Launch;
 import io.gleaner.agent.WorkerProtocol.Watch;
 import io.gleaner.disk.DraftFile;
+import io.gleaner.disk.OwnPath;
 import io.gleaner.prepare.Preparation;
 import io.gleaner.process.DaemonThreads;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.PushbackInputStream;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
@@ -85,10 +85,10 @@ final class AgentWorkers {
     if (uri.equals(redis)) {
       return;
     }
-    // Files.createTempFile gives access only to the owner.
+    // A temporary file gives access only to the owner.
     try (DraftFile draft =
         new DraftFile(
-            Files.createTempFile(folder, "redis", ".new"), folder.resolve(HostAgent.URI_FILE))) {
+            OwnPath.createTempFile(folder, "redis", ".new"), folder.resolve(HostAgent.URI_FILE))) {
       draft.commit(uri);
       redis = uri;
     } catch (IOException e) {

@@ -1,5 +1,8 @@
 package io.gleaner.agent;
 
+import io.gleaner.disk.DraftFile;
+import io.gleaner.disk.OwnPath;
+import java.io.IOException;
 import java.nio.file.Path;
 
 /**
@@ -7,22 +10,28 @@ import java.nio.file.Path;
  * classes that it loads, from which bootstrap.sh makes the archive for later runs.
  */
 final class ClassArchive {
-  private final Path list;
+  private final OwnPath list;
 
   ClassArchive(Path folder, String workerId) {
-    this.list = folder.resolve(workerId + ".classes");
+    this.list = OwnPath.ifNamedAfter(folder.resolve(workerId + ".classes"), workerId).orElseThrow();
   }
 
   /** Returns the option for the worker's JVM. */
   String javaOption() {
     String archive = System.getProperty("gleaner.classArchive");
-    return archive == null ? "-XX:DumpLoadedClassList=" + list : "-XX:SharedArchiveFile=" + archive;
+    return archive == null
+        ? "-XX:DumpLoadedClassList=" + list.path()
+        : "-XX:SharedArchiveFile=" + archive;
   }
 
   /** Keeps the list of a worker that has completed its Job. Any other may have ended too early. */
   void workerExited(int exitCode) {
-    if (exitCode != 0 || !list.toFile().renameTo(list.resolveSibling("worker.classes").toFile())) {
-      boolean unused = list.toFile().delete();
+    try (DraftFile draft = new DraftFile(list, list.path().resolveSibling("worker.classes"))) {
+      if (exitCode == 0) {
+        draft.commit();
+      }
+    } catch (IOException e) {
+      // A worker that has started from the archive leaves no list.
     }
   }
 }

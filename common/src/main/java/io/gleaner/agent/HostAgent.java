@@ -1,5 +1,6 @@
 package io.gleaner.agent;
 
+import io.gleaner.disk.OwnPath;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.process.DaemonThreads;
 import java.io.FileDescriptor;
@@ -13,7 +14,6 @@ import java.net.UnixDomainSocketAddress;
 import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -120,11 +120,11 @@ public final class HostAgent {
       return folder;
     } catch (IOException e) {
       // The path of a socket is limited to about 100 bytes, and some file systems have no sockets.
-      Path temporary = Files.createTempDirectory("gleaner-");
-      Stream.of(temporary, temporary.resolve(REDIS_SOCKET), temporary.resolve(LINK_SOCKET))
-          .forEach(path -> path.toFile().deleteOnExit());
-      redis.bind(UnixDomainSocketAddress.of(temporary.resolve(REDIS_SOCKET)));
-      return temporary;
+      OwnPath temporary = OwnPath.createTempFolder("gleaner-");
+      Stream.of(temporary, temporary.child(REDIS_SOCKET), temporary.child(LINK_SOCKET))
+          .forEach(OwnPath::deleteOnExit);
+      redis.bind(UnixDomainSocketAddress.of(temporary.path().resolve(REDIS_SOCKET)));
+      return temporary.path();
     }
   }
 

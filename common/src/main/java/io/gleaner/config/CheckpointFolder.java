@@ -1,6 +1,8 @@
 package io.gleaner.config;
 
 import io.gleaner.disk.DiskSpace;
+import io.gleaner.disk.OwnFolder;
+import io.gleaner.disk.OwnPath;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
@@ -19,7 +21,7 @@ import org.slf4j.LoggerFactory;
  * list-UID/INDEX/NAME} in later ones. Its name says what it was made from. Release feed6a64 gave
  * names without a dot, which identify neither the item nor the working folder.
  */
-public record CheckpointFolder(Path path) {
+public record CheckpointFolder(Path path) implements OwnFolder {
   private static final Logger LOG = LoggerFactory.getLogger(CheckpointFolder.class);
   private static final String PREFIX = ".gleaner-checkpoints-";
 
@@ -114,21 +116,24 @@ public record CheckpointFolder(Path path) {
 
   /** Removes an item's subfolder, and only warns if that fails. */
   public void remove(long index) {
-    removeOrWarn(item(index));
+    removeOrWarn(own().below(item(index)));
   }
 
   /** Removes this folder with all checkpoints, and only warns if that fails. */
   public void remove() {
-    removeOrWarn(path);
+    removeOrWarn(own());
   }
 
-  private static void removeOrWarn(Path folder) {
+  private static void removeOrWarn(OwnPath folder) {
     try {
-      FolderRemoval.delete(folder);
+      folder.delete();
     } catch (IOException e) {
       // On NFS, it is an error if another worker has just removed the same folder.
-      if (Files.exists(folder)) {
-        LOG.warn("{} is no longer needed, but cannot be removed: {}", folder, DiskSpace.reason(e));
+      if (Files.exists(folder.path())) {
+        LOG.warn(
+            "{} is no longer needed, but cannot be removed: {}",
+            folder.path(),
+            DiskSpace.reason(e));
       }
     }
   }

@@ -3,6 +3,7 @@ package io.gleaner.config;
 import static java.nio.file.StandardOpenOption.CREATE;
 import static java.nio.file.StandardOpenOption.WRITE;
 
+import io.gleaner.disk.OwnPath;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -87,10 +88,6 @@ public record LocalWorkers(Path folder) {
 
   /** Removes the record of a worker that the ledger no longer knows. */
   public void forget(String id) {
-    try {
-      Files.deleteIfExists(folder.resolve(id));
-    } catch (IOException e) {
-      // The file goes with the state folder.
-    }
+    OwnPath.ifNamedAfter(folder.resolve(id), id).ifPresent(OwnPath::deleteQuietly);
   }
 }

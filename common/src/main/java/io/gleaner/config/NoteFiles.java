@@ -2,6 +2,7 @@ package io.gleaner.config;
 
 import io.gleaner.disk.BulkFile;
 import io.gleaner.disk.DraftFile;
+import io.gleaner.disk.OwnPath;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
@@ -13,6 +14,7 @@ import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.zip.CRC32C;
 
 /**
@@ -61,18 +63,18 @@ final class NoteFiles {
             StateEntry.of(note.getKey())
                 .map(StateEntry::durability)
                 .orElse(StateEntry.Durability.HINT);
-        // Files.createTempFile gives access only to the owner.
+        // A temporary file gives access only to the owner.
         Path target = folder.resolve(note.getKey());
-        Path draft =
-            Files.createTempFile(
-                target.getParent(),
+        OwnPath draft =
+            OwnPath.createTempFile(
+                Objects.requireNonNull(target.getParent()),
                 String.valueOf(target.getFileName()),
                 StateEntry.DRAFT.fileName());
         drafts.add(new DraftFile(draft, target));
         String text = note.getValue();
-        Files.writeString(draft, durability.hasChecksum() ? withChecksum(text) : text);
+        Files.writeString(draft.path(), durability.hasChecksum() ? withChecksum(text) : text);
         if (durability.isSynced()) {
-          toSync.add(draft);
+          toSync.add(draft.path());
         }
       }
       // With all drafts written, a journaling file system commits them with the first sync.

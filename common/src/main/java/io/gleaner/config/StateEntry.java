@@ -13,6 +13,7 @@ import static io.gleaner.config.StateEntry.Fate.KEPT_ON_UPDATE;
 import static io.gleaner.config.StateEntry.Fate.REMOVED_ON_REFRESH;
 import static io.gleaner.config.StateEntry.Fate.REMOVED_ON_TAKEOVER;
 
+import io.gleaner.disk.OwnPath;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -27,7 +28,7 @@ import java.util.stream.Stream;
  */
 public enum StateEntry {
   DRAFT("*.new", UNSYNCED, "the next content of a note, until it is renamed"),
-  BEING_REMOVED(".gleaner-removed-*", UNSYNCED, "an entry that is being deleted"),
+  BEING_REMOVED(OwnPath.BEING_REMOVED + "*", UNSYNCED, "an entry that is being deleted"),
 
   LARGE_OUTPUTS(
       "results-UID.files",

@@ -2,6 +2,7 @@ package io.gleaner.config;
 
 import io.gleaner.disk.DiskSpace;
 import io.gleaner.disk.FileErrors;
+import io.gleaner.disk.OwnFolder;
 import io.gleaner.failure.GleanerException;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -25,7 +26,7 @@ import java.util.stream.Stream;
  *
  * @param path the folder's absolute path, which need not exist yet
  */
-public record StateFolder(JobName job, Path path) {
+public record StateFolder(JobName job, Path path) implements OwnFolder {
   private static final Set<PosixFilePermission> PRIVATE =
       PosixFilePermissions.fromString("rwx------");
 
@@ -161,7 +162,7 @@ public record StateFolder(JobName job, Path path) {
       return;
     }
     try {
-      FolderRemoval.delete(file(name));
+      own().child(name).delete();
     } catch (IOException e) {
       throw notWritable(file(name), e);
     }
@@ -185,7 +186,7 @@ public record StateFolder(JobName job, Path path) {
     }
     removeListedFiles();
     try {
-      new FolderRemoval(Files::deleteIfExists).remove(path, closeFiles);
+      own().remove(closeFiles);
     } catch (IOException e) {
       throw notWritable(path, e);
     }
@@ -213,7 +214,7 @@ public record StateFolder(JobName job, Path path) {
     for (String name : names()) {
       try {
         if (!keptNames.contains(name)) {
-          new FolderRemoval(Files::deleteIfExists).remove(file(name), () -> {});
+          own().child(name).remove(() -> {});
         }
       } catch (IOException e) {
         throw notWritable(file(name), e);

@@ -1,7 +1,7 @@
 package io.gleaner.container;
 
-import io.gleaner.config.FolderRemoval;
 import io.gleaner.disk.DiskSpace;
+import io.gleaner.disk.OwnPath;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.prepare.Preparation;
 import io.gleaner.process.Executables;
@@ -209,14 +209,15 @@ public final class Images {
 
   private void pullInto(Path folder, Engine engine) throws IOException {
     Path file = folder.resolve(IMAGE_FILE);
-    Path downloads = Files.createDirectory(folder.resolve("downloads"));
+    OwnPath own = OwnPath.ifAbsent(folder.resolve("downloads")).orElseThrow();
+    Path downloads = Files.createDirectory(own.path());
     ProcessBuilder pull =
         tool(engine, "pull", file.toString(), name.contains("://") ? name : REGISTRY_SCHEME + name);
     pull.environment().put(engine.name() + "_CACHEDIR", downloads.toString());
     pull.environment().remove(engine.name() + "_DISABLE_CACHE");
     String unused = preparation.run(pulling(engine), pull);
     Files.writeString(folder.resolve(DIGEST_FILE), SifFiles.digestOfPull(file, downloads));
-    FolderRemoval.delete(downloads);
+    own.delete();
   }
 
   private String pulling(Engine engine) {

@@ -10,7 +10,7 @@ import java.nio.file.Path;
  * file has the {@linkplain AttemptId#name name} of its stream. Workers that the coordinator started
  * on its own machine write these files themselves, and the coordinator writes those of all others.
  */
-public record AttemptFolder(Path path) {
+public record AttemptFolder(Path path) implements OwnFolder {
   /**
    * Returns the file of a stream, which need not exist. The name is checked, because it may come
    * from the ledger, which other programs can write to.

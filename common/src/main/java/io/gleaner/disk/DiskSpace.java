@@ -148,11 +148,11 @@ public final class DiskSpace {
    * if that fails.
    */
   public static void require(Path folder) throws IOException {
-    Path probe = folder.resolve("room.new");
+    OwnPath probe = OwnPath.createTempFile(folder, "room", ".new");
     try {
-      Files.write(probe, new byte[MIN_FREE_BYTES]);
+      Files.write(probe.path(), new byte[MIN_FREE_BYTES]);
     } finally {
-      Files.deleteIfExists(probe);
+      probe.deleteFile();
     }
   }
 

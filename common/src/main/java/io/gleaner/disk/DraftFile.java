@@ -6,6 +6,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.Objects;
+import java.util.UUID;
 
 /**
  * Replaces a file atomically. The new content is written to a draft in the same folder, and {@link
@@ -18,16 +19,21 @@ public final class DraftFile implements Closeable {
   private boolean committed;
 
   /** Takes charge of a draft that the caller has named, and may already have created. */
-  public DraftFile(Path path, Path target) {
-    this.path = path;
+  public DraftFile(OwnPath draft, Path target) {
+    this.path = draft.path();
     this.target = target;
   }
 
-  /** Returns a draft with this name beside the target, after removing what a crash left there. */
-  public static DraftFile beside(Path target, String name) throws IOException {
-    Path path = target.resolveSibling(name);
-    Files.deleteIfExists(path);
-    return new DraftFile(path, target);
+  /** Returns a draft with a random name beside the target. A kill leaves it behind. */
+  public static DraftFile beside(Path target) {
+    Path path = target.resolveSibling(".gleaner-" + UUID.randomUUID() + ".new");
+    return new DraftFile(OwnPath.recorded(path), target);
+  }
+
+  /** Returns a draft with a fixed name, after removing what a kill has left there. */
+  public static DraftFile at(OwnPath draft, Path target) throws IOException {
+    draft.deleteFile();
+    return new DraftFile(draft, target);
   }
 
   /** Returns the path to which the new content is written. */

@@ -3,15 +3,28 @@ package io.gleaner.disk;
 import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
 
 import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.AtomicMoveNotSupportedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.Arrays;
 import java.util.Optional;
 
 /**
  * A file or folder that Gleaner can prove to be its own, and so may delete. Each factory demands
- * one kind of proof; a pattern of names is none.
+ * one kind of proof; a pattern of names is none. {@link OwnFolder} is one more proof. No class
+ * outside this package calls the JDK's methods that delete or move.
  */
 public final class OwnPath {
+  /** What begins the name of a folder during its {@linkplain #remove removal}. */
+  public static final String BEING_REMOVED = ".gleaner-removed-";
+
+  /** Opens a file. */
+  public interface Opener<T> {
+    T open(Path file) throws IOException;
+  }
+
   private final Path path;
 
   private OwnPath(Path path) {
@@ -23,7 +36,31 @@ public final class OwnPath {
     return new OwnPath(Files.createTempDirectory(parent, prefix));
   }
 
-  /** Returns the path if its name has this uid, which no other Job has. */
+  /** Creates such a folder in the temporary folder. */
+  public static OwnPath createTempFolder(String prefix) throws IOException {
+    return new OwnPath(Files.createTempDirectory(prefix));
+  }
+
+  /** Creates a new empty file in {@code parent} that only this user can read. */
+  public static OwnPath createTempFile(Path parent, String prefix, String suffix)
+      throws IOException {
+    return new OwnPath(Files.createTempFile(parent, prefix, suffix));
+  }
+
+  /** Creates such a file in the temporary folder. */
+  public static OwnPath createTempFile(String prefix) throws IOException {
+    return new OwnPath(Files.createTempFile(prefix, ""));
+  }
+
+  /** Returns a path that this process is about to create, unless something is there already. */
+  public static Optional<OwnPath> ifAbsent(Path path) {
+    return proven(path, !Files.exists(path, NOFOLLOW_LINKS));
+  }
+
+  /**
+   * Returns the path if its name has a unique id that Gleaner has made, such as a Job's uid, a
+   * worker's id, a fencing token or a digest.
+   */
   public static Optional<OwnPath> ifNamedAfter(Path path, String uid) {
     return proven(path, !uid.isEmpty() && String.valueOf(path.getFileName()).contains(uid));
   }
@@ -34,6 +71,17 @@ public final class OwnPath {
         folder,
         Files.isDirectory(folder, NOFOLLOW_LINKS)
             && Files.isRegularFile(folder.resolve(marker), NOFOLLOW_LINKS));
+  }
+
+  /** Returns a regular file if it begins with Gleaner's header, or was cut off within that. */
+  public static Optional<OwnPath> ifBeginsWith(Path file, byte[] header) throws IOException {
+    if (!Files.isRegularFile(file, NOFOLLOW_LINKS)) {
+      return Optional.empty();
+    }
+    try (InputStream in = Files.newInputStream(file)) {
+      byte[] start = in.readNBytes(header.length);
+      return proven(file, Arrays.equals(start, Arrays.copyOf(header, start.length)));
+    }
   }
 
   /**
@@ -57,8 +105,17 @@ public final class OwnPath {
   /** Removes a folder only if it is empty, which can cost nobody a file. */
   public static void deleteIfEmptyFolder(Path folder) {
     if (Files.isDirectory(folder, NOFOLLOW_LINKS)) {
-      deleteEntry(folder);
+      try {
+        Files.deleteIfExists(folder);
+      } catch (IOException e) {
+        // The folder is not empty, or permission is denied.
+      }
     }
+  }
+
+  /** Renames a file or folder only if the new name is free, which can cost nobody a file. */
+  public static void renameToFreeName(Path from, Path to) throws IOException {
+    Files.move(from, to);
   }
 
   public Path path() {
@@ -67,30 +124,71 @@ public final class OwnPath {
 
   /** Returns an entry of this folder. */
   public OwnPath child(String name) {
-    return new OwnPath(path.resolve(name));
+    return below(path.resolve(name));
   }
 
-  /** Deletes this path with all below it, as far as that is possible. Links are not followed. */
-  public void deleteQuietly() {
-    deleteTree(path);
-  }
-
-  private static void deleteTree(Path tree) {
-    if (Files.isDirectory(tree, NOFOLLOW_LINKS)) {
-      try {
-        TreeVersion.entries(tree).forEach(OwnPath::deleteTree);
-      } catch (IOException e) {
-        // Another process has removed the folder in the meantime.
-      }
+  /** Returns a path that lies below this folder, and throws for any other. */
+  public OwnPath below(Path inside) {
+    Path folder = path.toAbsolutePath().normalize();
+    Path entry = inside.toAbsolutePath().normalize();
+    if (!entry.startsWith(folder) || entry.equals(folder)) {
+      throw new IllegalArgumentException(inside + " is not below " + path);
     }
-    deleteEntry(tree);
+    return new OwnPath(inside);
   }
 
-  private static void deleteEntry(Path entry) {
+  /** Deletes a file, a link or an empty folder, if it exists. */
+  public void deleteFile() throws IOException {
+    Files.deleteIfExists(path);
+  }
+
+  /**
+   * Deletes this path with all below it, if it exists. Links are not followed. A file that is open
+   * on NFS stays, without an error.
+   */
+  public void delete() throws IOException {
+    FolderRemoval.ON_DISK.deleteTree(path);
+  }
+
+  /** Deletes as much as {@link #delete} can, and ignores errors. */
+  public void deleteQuietly() {
     try {
-      Files.deleteIfExists(entry);
+      delete();
     } catch (IOException e) {
-      // The folder is not empty, or permission is denied. A leftover does no harm.
+      // A leftover does no harm.
+    }
+  }
+
+  /**
+   * Frees this folder's name at once and then deletes it, together with what earlier removals have
+   * left beside it.
+   *
+   * @param closeFiles runs after the folder has been renamed and before its files are deleted
+   */
+  public void remove(Runnable closeFiles) throws IOException {
+    FolderRemoval.ON_DISK.remove(path, closeFiles);
+  }
+
+  /** Deletes a file or an empty folder when the JVM exits, in the reverse order of these calls. */
+  public void deleteOnExit() {
+    path.toFile().deleteOnExit();
+  }
+
+  /** Opens this file and deletes its name, so that not even a kill leaves its data behind. */
+  public <T> T openAndDelete(Opener<T> opener) throws IOException {
+    try {
+      return opener.open(path);
+    } finally {
+      deleteQuietly();
+    }
+  }
+
+  /** Moves this in place of a file or an empty folder. Within a file system, that is atomic. */
+  public void moveTo(OwnPath target) throws IOException {
+    try {
+      Files.move(path, target.path, StandardCopyOption.ATOMIC_MOVE);
+    } catch (AtomicMoveNotSupportedException e) {
+      Files.move(path, target.path, StandardCopyOption.REPLACE_EXISTING);
     }
   }
 }

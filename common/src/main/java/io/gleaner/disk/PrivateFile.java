@@ -167,6 +167,20 @@ public record PrivateFile(Path path) {
     OwnPath.recorded(discarded).deleteQuietly();
   }
 
+  /** Returns something that the attempt has written. Throws for a path outside its folder. */
+  public OwnPath written(Path inside) {
+    return OwnPath.recorded(attemptFolder()).below(inside);
+  }
+
+  /**
+   * Atomically moves something that the attempt has written to its place at or beside the output.
+   * It replaces what is there, so the caller must have set aside whatever is still needed.
+   */
+  public void place(Path inside) throws IOException {
+    Path to = itemFolder().resolveSibling(attemptFolder().relativize(written(inside).path()));
+    Files.move(inside, to, StandardCopyOption.ATOMIC_MOVE);
+  }
+
   /** Returns the folder that holds this file, and remains after the file has been moved. */
   public Path attemptFolder() {
     return Objects.requireNonNull(path.getParent());

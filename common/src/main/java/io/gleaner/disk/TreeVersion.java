@@ -35,11 +35,16 @@ public final class TreeVersion {
     }
   }
 
+  /** Returns the version of a symbolic link with this text. */
+  public static long ofLinkTo(Path text) {
+    return Fingerprint.of(Bytes.utf8(text.toString()));
+  }
+
   private static long fingerprint(Path path) throws IOException {
     BasicFileAttributes facts =
         Files.readAttributes(path, BasicFileAttributes.class, NOFOLLOW_LINKS);
     if (facts.isSymbolicLink()) {
-      return Fingerprint.of(Bytes.utf8(Files.readSymbolicLink(path).toString()));
+      return ofLinkTo(Files.readSymbolicLink(path));
     }
     if (!facts.isDirectory()) {
       return Fingerprint.add(

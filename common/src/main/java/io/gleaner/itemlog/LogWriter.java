@@ -90,7 +90,7 @@ public final class LogWriter implements LogSink {
     }
     List<Path> segments = LogFolder.list(tail);
     for (Path old : segments.subList(0, Math.max(0, segments.size() - 2))) {
-      Files.deleteIfExists(old);
+      folder.attempts().own().below(old).deleteFile();
     }
     return first;
   }

@@ -110,8 +110,10 @@ final class HostCache {
   }
 
   private void withdraw(String name, Path copy) throws IOException {
-    if (published(name).equals(Optional.of(copy))) {
-      Files.deleteIfExists(root.resolve(name));
+    Optional<OwnPath> link =
+        OwnPath.ifUnchanged(root.resolve(name), TreeVersion.ofLinkTo(root.relativize(copy)));
+    if (link.isPresent()) {
+      link.get().deleteFile();
     }
   }
 

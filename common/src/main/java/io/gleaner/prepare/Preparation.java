@@ -3,6 +3,7 @@ package io.gleaner.prepare;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.gleaner.disk.DiskSpace;
+import io.gleaner.disk.OwnPath;
 import io.gleaner.failure.ErrorKind;
 import io.gleaner.failure.GleanerException;
 import java.io.IOException;
@@ -123,7 +124,9 @@ public final class Preparation {
     Files.createDirectories(
         own, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
     try {
-      return Turn.await(own.resolve(name + ".turn"), Turn.MAX_SILENCE, progress);
+      // The name has the digest of what is prepared.
+      OwnPath file = OwnPath.ifNamedAfter(own.resolve(name + ".turn"), name).orElseThrow();
+      return Turn.await(file, Turn.MAX_SILENCE, progress);
     } catch (InterruptedException e) {
       throw new Interrupted(e);
     }

@@ -1,5 +1,6 @@
 package io.gleaner.prepare;
 
+import io.gleaner.disk.OwnPath;
 import io.gleaner.process.ThisHost;
 import java.io.IOException;
 import java.nio.file.FileAlreadyExistsException;
@@ -29,17 +30,18 @@ final class Turn implements AutoCloseable {
   private static final String THIS_OWNER =
       "%s %s %s".formatted(PROCESS_SPACE, ProcessHandle.current().pid(), ThisHost.name());
 
-  private final Path file;
+  private final OwnPath file;
   private final Heartbeat heartbeat;
 
-  private Turn(Path file, Heartbeat heartbeat) {
+  private Turn(OwnPath file, Heartbeat heartbeat) {
     this.file = file;
     this.heartbeat = heartbeat;
   }
 
   /** Waits until the file's owner has finished, died or fallen silent, and takes its place. */
-  static Turn await(Path file, Duration maxSilence, Consumer<String> progress)
+  static Turn await(OwnPath own, Duration maxSilence, Consumer<String> progress)
       throws IOException, InterruptedException {
+    Path file = own.path();
     long began = System.nanoTime();
     long heardAt = began;
     FileTime lastBeat = FileTime.fromMillis(0);
@@ -55,7 +57,7 @@ final class Turn implements AutoCloseable {
           heardAt = now;
         }
         if (isDead(owner) || now - heardAt > maxSilence.toNanos()) {
-          Files.delete(file);
+          own.deleteFile();
         } else if (!told && now - began > NOTICE_DELAY.toNanos()) {
           told = true;
           progress.accept(
@@ -70,7 +72,7 @@ final class Turn implements AutoCloseable {
       }
       Thread.sleep(POLL_MILLIS);
     }
-    return new Turn(file, Heartbeat.start(file, BEAT_INTERVAL));
+    return new Turn(own, Heartbeat.start(file, BEAT_INTERVAL));
   }
 
   private static boolean create(Path file) throws IOException {
@@ -92,8 +94,8 @@ final class Turn implements AutoCloseable {
   public void close() {
     heartbeat.close();
     try {
-      if (Files.readString(file).strip().equals(THIS_OWNER)) {
-        Files.delete(file);
+      if (Files.readString(file.path()).strip().equals(THIS_OWNER)) {
+        file.deleteFile();
       }
     } catch (IOException e) {
       // The others go on once the file has been silent for long enough.

@@ -1,5 +1,6 @@
 package io.gleaner.process;
 
+import io.gleaner.disk.OwnPath;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -19,6 +20,11 @@ public record ContainerControl(String workerId) {
   /** Returns the worker's temporary folder, without creating it. */
   public Path workerFolder() {
     return Path.of(System.getProperty("java.io.tmpdir"), "gleaner-" + workerId);
+  }
+
+  /** Returns the worker's temporary folder as something that may be deleted. */
+  public OwnPath ownFolder() {
+    return OwnPath.ifNamedAfter(workerFolder(), workerId).orElseThrow();
   }
 
   /** Returns the folder that has the script, and a folder for each container. */

@@ -9,7 +9,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileTime;
-import java.util.UUID;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -50,14 +49,14 @@ public final class CopyWriter implements FileRecord.Receiver {
       Files.createDirectories(resolve(record.bytes()));
     } else if (record.kind() == FileRecord.Kind.FILE) {
       Path target = resolve(record.bytes());
-      Path temporary =
-          Files.createDirectories(target.getParent()).resolve(".gleaner-" + UUID.randomUUID());
+      Files.createDirectories(target.getParent());
+      DraftFile draft = DraftFile.beside(target);
       current =
           new Unfinished(
               record,
               target,
-              new DraftFile(temporary, target),
-              Files.newOutputStream(temporary, StandardOpenOption.CREATE_NEW));
+              draft,
+              Files.newOutputStream(draft.path(), StandardOpenOption.CREATE_NEW));
     }
   }
 

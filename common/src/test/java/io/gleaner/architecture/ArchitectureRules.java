@@ -13,6 +13,7 @@ import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.lang.ArchRule;
 import io.gleaner.config.Quantities;
+import io.gleaner.disk.OwnFolder;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.StringWriter;
@@ -24,6 +25,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.Timer;
 import java.util.concurrent.CompletionStage;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** The rules of the design. A rule about a package that does not exist passes. */
@@ -42,6 +44,10 @@ public final class ArchitectureRules {
 
   /** More methods than this and a port serves more than one role. */
   private static final int MOST_METHODS_OF_A_PORT = 8;
+
+  private static final Pattern DESTRUCTIVE =
+      Pattern.compile(
+          "java\\.(io|nio\\.file)\\..*\\.(delete\\w*|move|renameTo|REPLACE_EXISTING|DELETE_ON_CLOSE)");
 
   private static final JavaClasses MAIN_CLASSES =
       new ClassFileImporter().importPath(Path.of("target", "classes"));
@@ -74,6 +80,8 @@ public final class ArchitectureRules {
                 .allowEmptyShould(true)
                 .because("packaging/images/small-java leaves out Java 17's jdk.random"),
             telling(),
+            onlyDiskDeletes(),
+            fewFoldersAreOwn(),
             noCycles("io.gleaner.(**)"),
             noConstructorStartsAThread(),
             smallPorts())
@@ -164,6 +172,32 @@ public final class ArchitectureRules {
         .resideInAPackage(driver)
         .allowEmptyShould(true)
         .because(reason);
+  }
+
+  static ArchRule onlyDiskDeletes() {
+    return noClasses()
+        .that()
+        .resideOutsideOfPackages("io.gleaner.disk", "io.gleaner.faults..", "io.gleaner.benchmark..")
+        .should()
+        .accessTargetWhere(
+            DescribedPredicate.describe(
+                "the JDK deletes, moves or replaces a file",
+                access ->
+                    DESTRUCTIVE
+                        .matcher(access.getTargetOwner().getName() + "." + access.getName())
+                        .matches()))
+        .allowEmptyShould(true)
+        .because("OwnPath demands a proof that a file is Gleaner's");
+  }
+
+  static ArchRule fewFoldersAreOwn() {
+    return classes()
+        .that()
+        .areAssignableTo(OwnFolder.class)
+        .should()
+        .haveNameMatching(".*\\.(Own|State|Attempt|Checkpoint)Folder")
+        .allowEmptyShould(true)
+        .because("everything in such a folder may be deleted without another proof");
   }
 
   static ArchRule telling() {

@@ -15,7 +15,7 @@ class DraftFileTest {
   void theTargetChangesOnlyWithTheCommit() throws IOException {
     Path target = Files.writeString(folder.resolve("a"), "old");
     Files.writeString(folder.resolve("draft"), "left by a crash");
-    try (DraftFile draft = DraftFile.beside(target, "draft")) {
+    try (DraftFile draft = DraftFile.at(OwnPath.recorded(folder.resolve("draft")), target)) {
       assertThat(draft.path()).doesNotExist();
       Files.writeString(draft.path(), "new");
       assertThat(target).hasContent("old");
@@ -27,7 +27,7 @@ class DraftFileTest {
 
   @Test
   void aDraftThatIsNotCommittedIsRemoved() throws IOException {
-    try (DraftFile draft = DraftFile.beside(folder.resolve("a"), "draft")) {
+    try (DraftFile draft = DraftFile.beside(folder.resolve("a"))) {
       Files.writeString(draft.path(), "half");
     }
     assertThat(folder).isEmptyDirectory();

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.gleaner.disk.OwnPath;
 import io.gleaner.process.DaemonThreads;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -132,7 +133,9 @@ class PreparationTest {
   void aSilentHostLosesItsTurn() throws Exception {
     Path file = Files.writeString(cache.resolve("a.turn"), "\nanother-boot 1 lab2");
 
-    try (Turn turn = Turn.await(file, Duration.ofMillis(1), sentence -> {})) {
+    try (Turn turn =
+        Turn.await(
+            OwnPath.ifNamedAfter(file, "a").orElseThrow(), Duration.ofMillis(1), sentence -> {})) {
       assertThat(file).content().doesNotContain("another-boot");
     }
     assertThat(file).doesNotExist();

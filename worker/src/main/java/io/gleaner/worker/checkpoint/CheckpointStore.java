@@ -1,6 +1,7 @@
 package io.gleaner.worker.checkpoint;
 
 import io.gleaner.config.CheckpointFolder;
+import io.gleaner.disk.OwnPath;
 import io.gleaner.item.Bytes;
 import io.gleaner.item.WorkItem;
 import io.gleaner.worker.handler.Checkpoints;
@@ -8,7 +9,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -74,14 +74,14 @@ public final class CheckpointStore implements Checkpoints.Places {
       throws IOException {
     Path wanted = own.item(item.index()).resolve(names.of(item, outputs(), stopped));
     Files.createDirectories(own.item(item.index()));
-    Files.deleteIfExists(finishedMark(own, item.index()));
+    job.own().below(finishedMark(own, item.index())).deleteFile();
     // Outdated checkpoints are claimed too, so that they are removed when the item succeeds.
     for (Path saved : earlier.getOrDefault(names.prefix(item), List.of())) {
       claim(saved, wanted.resolveSibling(name(saved)));
     }
     claim(wanted.resolveSibling(names.unidentified(item)), wanted);
     if (!Files.isDirectory(wanted)) {
-      own.checkpoints(item.index()).forEach(CheckpointStore::removeIfEmpty);
+      own.checkpoints(item.index()).forEach(OwnPath::deleteIfEmptyFolder);
       if (!own.checkpoints(item.index()).isEmpty()) {
         notices.accept(
             "starts from the beginning, because its checkpoint was saved by another command, in another folder or for an older input");
@@ -90,10 +90,10 @@ public final class CheckpointStore implements Checkpoints.Places {
     return Files.createDirectories(wanted);
   }
 
-  private static void claim(Path saved, Path target) throws IOException {
+  private void claim(Path saved, Path target) throws IOException {
     try {
       if (!Files.exists(target)) {
-        Files.move(saved, target, StandardCopyOption.ATOMIC_MOVE);
+        job.own().below(saved).moveTo(job.own().below(target));
       }
     } catch (IOException e) {
       // It is no error if there is no such checkpoint, or if an equal item was faster.
@@ -116,10 +116,10 @@ public final class CheckpointStore implements Checkpoints.Places {
   public void removeCompleted() {
     own.items().forEach(own::remove);
     earlierLists.forEach(this::removeUseless);
-    removeIfEmpty(own.path());
+    OwnPath.deleteIfEmptyFolder(own.path());
     if (job.lists().stream().allMatch(list -> list.items().isEmpty())) {
       new CheckpointFolder(outputs()).remove();
-      removeIfEmpty(job.path());
+      OwnPath.deleteIfEmptyFolder(job.path());
     }
   }
 
@@ -130,18 +130,14 @@ public final class CheckpointStore implements Checkpoints.Places {
         // The mark goes last, so that no other worker claims a checkpoint that is half removed.
         list.checkpoints(index).forEach(saved -> new CheckpointFolder(saved).remove());
       }
-      list.checkpoints(index).forEach(CheckpointStore::removeIfEmpty);
+      list.checkpoints(index).forEach(OwnPath::deleteIfEmptyFolder);
       if (list.checkpoints(index).isEmpty()) {
         list.remove(index);
       }
     }
     if (!list.equals(job)) {
-      removeIfEmpty(list.path());
+      OwnPath.deleteIfEmptyFolder(list.path());
     }
-  }
-
-  private static void removeIfEmpty(Path folder) {
-    boolean unused = folder.toFile().delete();
   }
 
   /** Returns the file that exists if an item's latest attempt has succeeded. */

@@ -1,7 +1,7 @@
 package io.gleaner.worker.transfer;
 
-import io.gleaner.config.FolderRemoval;
 import io.gleaner.disk.DiskSpace;
+import io.gleaner.disk.OwnPath;
 import io.gleaner.disk.RawPath;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.item.Bytes;
@@ -26,6 +26,8 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -47,7 +49,9 @@ public final class InputFiles {
   private final TransferWindow window = new TransferWindow();
 
   /** For each copy in the working folder, the number of running attempts that use it. */
-  private final Map<Path, Integer> users = new HashMap<>();
+  private final Map<Path, Use> users = new HashMap<>();
+
+  private record Use(OwnPath copy, int attempts) {}
 
   /** Creates the fetcher of input files. {@code streams} is not called before the first attempt. */
   public InputFiles(FileFetcher fetcher, Supplier<ByteStreams> streams) {
@@ -110,16 +114,21 @@ public final class InputFiles {
    * which is never removed.
    */
   private synchronized boolean hold(Path file) {
-    if (!users.containsKey(file) && Files.exists(file)) {
-      return false;
-    }
-    users.merge(file, 1, Integer::sum);
-    return true;
+    Use use = users.get(file);
+    Optional<Use> next =
+        use == null
+            ? OwnPath.ifAbsent(file).map(copy -> new Use(copy, 1))
+            : Optional.of(new Use(use.copy, use.attempts + 1));
+    next.ifPresent(it -> users.put(file, it));
+    return next.isPresent();
   }
 
   private synchronized void release(Path file) throws IOException {
-    if (users.computeIfPresent(file, (path, count) -> count == 1 ? null : count - 1) == null) {
-      Files.deleteIfExists(file);
+    Use use = Objects.requireNonNull(users.remove(file));
+    if (use.attempts == 1) {
+      use.copy.deleteFile();
+    } else {
+      users.put(file, new Use(use.copy, use.attempts - 1));
     }
   }
 
@@ -236,7 +245,9 @@ public final class InputFiles {
           release(file);
         }
         if (privateFolder != null) {
-          FolderRemoval.delete(privateFolder);
+          OwnPath.ifNamedAfter(privateFolder, Long.toString(assignment.token()))
+              .orElseThrow()
+              .delete();
         }
       } catch (IOException e) {
         LOG.debug(

@@ -1,5 +1,6 @@
 package io.gleaner.worker.transfer;
 
+import io.gleaner.disk.OwnPath;
 import io.gleaner.disk.RawPath;
 import io.gleaner.item.Bytes;
 import io.gleaner.item.WorkItem;
@@ -12,7 +13,7 @@ import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.Semaphore;
 import org.jspecify.annotations.Nullable;
 
@@ -61,7 +62,9 @@ final class SharedFiles {
       download.pause();
     }
     try {
-      if (!Files.exists(file)) {
+      Optional<OwnPath> absent = OwnPath.ifAbsent(file);
+      if (absent.isPresent()) {
+        copy.fetched = absent.get();
         WorkItem wanted = new WorkItem(itemIndex, copy.original.name());
         download.fetch(new FileRequest(wanted, 0, "", false), new CopyWriter(file, unused -> {}));
       }
@@ -93,7 +96,10 @@ final class SharedFiles {
     while (totalBytes > budgetBytes + 2 * largestItemBytes && oldest.hasNext()) {
       Copy copy = oldest.next();
       if (copy.users == 0) {
-        Files.deleteIfExists(Objects.requireNonNull(copy.file));
+        OwnPath fetched = copy.fetched;
+        if (fetched != null) {
+          fetched.deleteFile();
+        }
         totalBytes -= copy.bytes;
         oldest.remove();
       }
@@ -105,6 +111,10 @@ final class SharedFiles {
     final SentPath original;
     private final Semaphore fetching = new Semaphore(1);
     private volatile @Nullable Path file;
+
+    /** Is null if another worker on this host has fetched the file, and so will delete it. */
+    private volatile @Nullable OwnPath fetched;
+
     private long bytes;
     private int users;
 

@@ -8,14 +8,13 @@ import io.gleaner.coordinator.owner.Ownership;
 import io.gleaner.coordinator.owner.RedisData;
 import io.gleaner.coordinator.owner.StateLock;
 import io.gleaner.disk.DiskSpace;
+import io.gleaner.disk.OwnPath;
 import io.gleaner.failure.ErrorKind;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.process.DaemonThreads;
 import io.gleaner.process.ThisHost;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -255,14 +254,11 @@ public final class EmbeddedServers implements PrivateServers {
   }
 
   private void rotateLog() {
-    Path log = folder.file(RedisConfiguration.LOG);
+    OwnPath log = folder.own().child(RedisConfiguration.LOG);
     try {
-      Files.move(
-          log,
-          folder.file(StateEntry.REDIS_OLD_LOG.fileName()),
-          StandardCopyOption.REPLACE_EXISTING);
+      log.moveTo(folder.own().child(StateEntry.REDIS_OLD_LOG.fileName()));
     } catch (IOException e) {
-      LOG.debug("The old log {} does not exist or could not be renamed", log, e);
+      LOG.debug("The old log {} does not exist or could not be renamed", log.path(), e);
     }
   }
 

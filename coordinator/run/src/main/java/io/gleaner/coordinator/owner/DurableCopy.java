@@ -1,13 +1,12 @@
 package io.gleaner.coordinator.owner;
 
-import io.gleaner.config.FolderRemoval;
 import io.gleaner.disk.BulkFile;
+import io.gleaner.disk.OwnPath;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -19,9 +18,10 @@ import java.util.stream.Stream;
 final class DurableCopy {
   private DurableCopy() {}
 
-  static void ofFile(Path from, Path to) throws IOException {
-    Files.copy(from, to, StandardCopyOption.REPLACE_EXISTING);
-    try (FileChannel copy = FileChannel.open(to, StandardOpenOption.WRITE)) {
+  static void ofFile(Path from, OwnPath to) throws IOException {
+    to.deleteFile();
+    Files.copy(from, to.path());
+    try (FileChannel copy = FileChannel.open(to.path(), StandardOpenOption.WRITE)) {
       copy.force(true);
     }
   }
@@ -30,15 +30,15 @@ final class DurableCopy {
    * Copies a folder with its contents. It starts again if a file was added or removed meanwhile, as
    * happens when Redis rewrites its data.
    */
-  static void ofFolder(Path from, Path to) throws IOException {
+  static void ofFolder(Path from, OwnPath to) throws IOException {
     Set<Path> entries;
     do {
       entries = entries(from);
-      FolderRemoval.delete(to);
-      Files.copy(from.toRealPath(), to);
+      to.delete();
+      Files.copy(from.toRealPath(), to.path());
       try {
         for (Path entry : entries) {
-          Path target = to.resolve(entry.getFileName());
+          OwnPath target = to.child(String.valueOf(entry.getFileName()));
           if (Files.isDirectory(entry)) {
             ofFolder(entry, target);
           } else {
@@ -52,7 +52,7 @@ final class DurableCopy {
         entries = null;
       }
     } while (!entries(from).equals(entries));
-    BulkFile.syncFolder(to);
+    BulkFile.syncFolder(to.path());
   }
 
   private static Set<Path> entries(Path folder) throws IOException {

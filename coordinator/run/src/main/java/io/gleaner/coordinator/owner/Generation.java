@@ -1,14 +1,13 @@
 package io.gleaner.coordinator.owner;
 
-import io.gleaner.config.FolderRemoval;
 import io.gleaner.config.StateEntry;
 import io.gleaner.config.StateFolder;
+import io.gleaner.disk.OwnPath;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Objects;
@@ -64,9 +63,9 @@ record Generation(StateFolder folder, long number, @Nullable Claim claim) {
         Files.createFile(draft.resolve(TAKEOVER));
       }
       // A folder cannot be renamed over one that has content, so only one process succeeds.
-      Files.move(draft, next.path(), StandardCopyOption.ATOMIC_MOVE);
+      own(draft).moveTo(own(next.path()));
     } catch (IOException e) {
-      FolderRemoval.delete(draft);
+      own(draft).delete();
       if (highestNumber(folder) <= number) {
         throw e;
       }
@@ -85,8 +84,9 @@ record Generation(StateFolder folder, long number, @Nullable Claim claim) {
       if (numberOf(entry) < number) {
         try {
           // The rename comes first, so that nobody uses a folder that is half deleted.
-          Path removed = entry.resolveSibling("." + UUID.randomUUID());
-          FolderRemoval.delete(Files.move(entry, removed, StandardCopyOption.ATOMIC_MOVE));
+          OwnPath removed = own(entry.resolveSibling("." + UUID.randomUUID()));
+          own(entry).moveTo(removed);
+          removed.delete();
         } catch (NoSuchFileException e) {
           // A process that lost the race has removed its draft.
         }
@@ -109,7 +109,7 @@ record Generation(StateFolder folder, long number, @Nullable Claim claim) {
   }
 
   void release() throws IOException {
-    Files.deleteIfExists(workspace().resolve(HEARTBEAT));
+    inWorkspace(HEARTBEAT).deleteFile();
   }
 
   boolean needsTakeover() {
@@ -117,7 +117,9 @@ record Generation(StateFolder folder, long number, @Nullable Claim claim) {
   }
 
   void completeTakeover() throws IOException {
-    Files.delete(workspace().resolve("..").resolve(TAKEOVER));
+    // Unlike a deletion, a move fails if this generation has been removed.
+    own(workspace().resolve("..").resolve(TAKEOVER)).moveTo(inWorkspace(TAKEOVER));
+    inWorkspace(TAKEOVER).deleteFile();
   }
 
   Owner owner() {
@@ -131,8 +133,16 @@ record Generation(StateFolder folder, long number, @Nullable Claim claim) {
   /**
    * Returns a path to an entry of the state folder that works only while this generation exists.
    */
-  Path fenced(String name) {
-    return workspace().resolve("../../..").resolve(name);
+  OwnPath fenced(String name) {
+    return own(workspace().resolve("../../..").resolve(name));
+  }
+
+  OwnPath inWorkspace(String name) {
+    return own(workspace().resolve(name));
+  }
+
+  private OwnPath own(Path entry) {
+    return folder.own().below(entry);
   }
 
   private Path path() {

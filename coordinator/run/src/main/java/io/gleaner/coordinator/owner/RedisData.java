@@ -1,14 +1,13 @@
 package io.gleaner.coordinator.owner;
 
-import io.gleaner.config.FolderRemoval;
 import io.gleaner.config.StateEntry;
 import io.gleaner.config.StateFolder;
 import io.gleaner.disk.BulkFile;
 import io.gleaner.disk.FileErrors;
+import io.gleaner.disk.OwnPath;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.UUID;
 
 /** The working folder of a Job's embedded Redis, which passes from one owner to the next. */
@@ -28,7 +27,7 @@ public record RedisData(StateFolder folder) {
   /** Copies the data into another state folder, even while a Redis is writing it. */
   public void copyTo(StateFolder other) {
     try {
-      copy(other.file(NAME));
+      copy(other.own().child(NAME));
     } catch (IOException e) {
       throw FileErrors.writing(other.file(NAME), e);
     }
@@ -49,29 +48,31 @@ public record RedisData(StateFolder folder) {
     if (!exists()) {
       return;
     }
-    Path draft = successor.workspace().resolve(NAME);
-    Path replaced = successor.fenced(REPLACED);
+    OwnPath working = folder.own().child(NAME);
+    OwnPath draft = successor.inWorkspace(NAME);
+    OwnPath replaced = successor.fenced(REPLACED);
     copy(draft);
-    if (Files.exists(folder.file(NAME))) {
+    if (Files.exists(working.path())) {
       discard(replaced, successor);
-      Files.move(folder.file(NAME), replaced, StandardCopyOption.ATOMIC_MOVE);
+      working.moveTo(replaced);
     }
-    Files.move(draft, folder.file(NAME), StandardCopyOption.ATOMIC_MOVE);
+    draft.moveTo(working);
     BulkFile.syncFolder(folder.path());
     discard(replaced, successor);
   }
 
   /** Moves the folder away first, because NFS may keep open files in it. */
-  private static void discard(Path replaced, Generation successor) throws IOException {
-    if (Files.exists(replaced)) {
-      Path away = successor.workspace().resolve(UUID.randomUUID().toString());
-      FolderRemoval.delete(Files.move(replaced, away, StandardCopyOption.ATOMIC_MOVE));
+  private static void discard(OwnPath replaced, Generation successor) throws IOException {
+    if (Files.exists(replaced.path())) {
+      OwnPath away = successor.inWorkspace(UUID.randomUUID().toString());
+      replaced.moveTo(away);
+      away.delete();
     }
   }
 
-  private void copy(Path to) throws IOException {
+  private void copy(OwnPath to) throws IOException {
     DurableCopy.ofFolder(path(), to);
-    Files.writeString(to.resolve(COPY_MARK), "");
+    Files.writeString(to.path().resolve(COPY_MARK), "");
   }
 
   private Path path() {

@@ -176,7 +176,7 @@ public final class StateLock implements AutoCloseable {
    * Returns a path to an entry of the folder that stops working once the folder has a new owner.
    */
   public Path fenced(String name) {
-    return generation.fenced(name);
+    return generation.fenced(name).path();
   }
 
   private void beat() {

@@ -1,15 +1,14 @@
 package io.gleaner.coordinator.owner;
 
-import io.gleaner.config.FolderRemoval;
 import io.gleaner.config.StateEntry;
 import io.gleaner.config.StateFolder;
 import io.gleaner.disk.BulkFile;
 import io.gleaner.disk.DiskSpace;
 import io.gleaner.disk.FileErrors;
+import io.gleaner.disk.OwnPath;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 
 /**
  * Puts the files of a state folder out of the reach of a replaced owner, which may wake at any
@@ -26,7 +25,7 @@ record Takeover(Generation successor) {
       Path unused = DiskSpace.insist(folder.path(), this::replaceFiles);
       // The locks of another node's workers prove nothing here, so their leases must expire.
       for (String name : folder.names(it -> it.is(StateEntry.Fate.REMOVED_ON_TAKEOVER))) {
-        FolderRemoval.delete(successor.fenced(name));
+        successor.fenced(name).delete();
       }
       BulkFile.syncFolder(folder.path());
       successor.completeTakeover();
@@ -39,12 +38,12 @@ record Takeover(Generation successor) {
   private Path replaceFiles() throws IOException {
     StateFolder folder = successor.folder();
     new RedisData(folder).replaceWithCopy(successor);
-    Path draft = successor.workspace().resolve("copy");
+    OwnPath draft = successor.inWorkspace("copy");
     for (String name : folder.names(it -> it.is(StateEntry.Fate.COPIED_ON_TAKEOVER))) {
       Path file = folder.file(name);
       if (Files.isRegularFile(file)) {
         DurableCopy.ofFile(file, draft);
-        Files.move(draft, file, StandardCopyOption.ATOMIC_MOVE);
+        draft.moveTo(folder.own().child(name));
       }
     }
     return folder.path();

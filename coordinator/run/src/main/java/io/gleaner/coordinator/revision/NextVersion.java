@@ -19,6 +19,7 @@ import io.gleaner.coordinator.store.StampJournal;
 import io.gleaner.disk.AppendChannel;
 import io.gleaner.disk.FileErrors;
 import io.gleaner.disk.FileStamp;
+import io.gleaner.disk.OwnPath;
 import io.gleaner.disk.RawPath;
 import io.gleaner.disk.TreeVersion;
 import io.gleaner.item.Bytes;
@@ -28,7 +29,6 @@ import io.gleaner.itemlog.LogCarrier;
 import io.gleaner.itemlog.LogFolder;
 import io.gleaner.ledger.ItemResult;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.BitSet;
 import java.util.Iterator;
@@ -156,7 +156,7 @@ public final class NextVersion {
               new EarlierResults.Rewritten(plan.size(), gone));
     }
     revision.files.outputPlaces().forEach(place -> carryPlace(place, standing));
-    Files.move(revision.list.file(), draft.items());
+    OwnPath.renameToFreeName(revision.list.file(), draft.items());
     return results;
   }
 

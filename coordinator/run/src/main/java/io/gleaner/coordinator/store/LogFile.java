@@ -3,6 +3,7 @@ package io.gleaner.coordinator.store;
 import io.gleaner.disk.AppendChannel;
 import io.gleaner.disk.FileErrors;
 import io.gleaner.disk.LineReader;
+import io.gleaner.disk.OwnPath;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.channels.FileChannel;
@@ -127,13 +128,13 @@ final class LogFile implements AutoCloseable {
   /** Begins a temporary continuation at an offset. */
   void continueAt(long offset) {
     try {
-      Path temporary = Files.createTempFile("gleaner-results", "");
-      try (RandomAccessFile sparse = new RandomAccessFile(temporary.toFile(), "rw")) {
+      OwnPath temporary = OwnPath.createTempFile("gleaner-results");
+      try (RandomAccessFile sparse = new RandomAccessFile(temporary.path().toFile(), "rw")) {
         // The hole gives the new lines the offsets that they would have in the file.
         sparse.setLength(offset);
-        written = new AppendChannel(temporary);
+        written = new AppendChannel(temporary.path());
       } finally {
-        Files.delete(temporary);
+        temporary.deleteFile();
       }
       privateFrom = offset;
     } catch (IOException e) {

@@ -4,18 +4,20 @@ import io.gleaner.disk.BulkFile;
 import io.gleaner.disk.DiskSpace;
 import io.gleaner.disk.DraftFile;
 import io.gleaner.disk.FileErrors;
+import io.gleaner.disk.LineReader;
+import io.gleaner.disk.OwnPath;
 import io.gleaner.item.AttemptId;
 import io.gleaner.item.LargeOutput;
 import io.gleaner.ledger.ItemResult;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
-import java.util.stream.Stream;
+import java.util.Set;
 
 /**
  * The folder {@code FILE.files}, which holds the outputs that are too large for the lines or cells
@@ -80,7 +82,8 @@ public record OutputFolder(Path path, boolean own) {
         } else {
           ResultOutput.verify(result);
         }
-        linkOrCopy(source, target);
+        String draft = "." + target.getFileName() + ".new";
+        linkOrCopy(source, namedAfter(target, target), namedAfter(path.resolve(draft), target));
       }
       BulkFile.syncFolder(path);
       return kept;
@@ -91,20 +94,25 @@ public record OutputFolder(Path path, boolean own) {
 
   /**
    * Gives a synced file a second name, or makes a synced copy where a hard link is impossible. The
-   * target appears only when it is complete.
+   * copy is written to {@code draft}, so the target appears only when it is complete.
    */
-  public static void linkOrCopy(Path source, Path target) throws IOException {
-    Files.deleteIfExists(target);
+  public static void linkOrCopy(Path source, OwnPath target, OwnPath draft) throws IOException {
+    target.deleteFile();
     try {
-      Files.createLink(target, source);
+      Files.createLink(target.path(), source);
     } catch (IOException | UnsupportedOperationException e) {
-      copy(source, target);
+      copy(source, target.path(), draft);
     }
   }
 
-  private static void copy(Path source, Path target) throws IOException {
+  /** Returns a path that has an output's name in its own, and with that a fencing token. */
+  private static OwnPath namedAfter(Path path, Path output) {
+    return OwnPath.ifNamedAfter(path, String.valueOf(output.getFileName())).orElseThrow();
+  }
+
+  private static void copy(Path source, Path target, OwnPath temporary) throws IOException {
     try (InputStream in = open(source);
-        DraftFile draft = DraftFile.beside(target, ".gleaner-copy");
+        DraftFile draft = DraftFile.at(temporary, target);
         BulkFile out = new BulkFile(draft.path(), /* stopped= */ null)) {
       byte[] bytes = new byte[COPY_BYTES];
       long at = 0;
@@ -125,32 +133,39 @@ public record OutputFolder(Path path, boolean own) {
     }
   }
 
-  /** Deletes the outputs in this folder, and leaves any other file. */
-  void clear() {
+  /** Deletes the outputs that these lines of results name, and leaves any other file. */
+  void clear(LineReader lines) {
     try {
-      for (Path file : outputs()) {
-        Files.deleteIfExists(file);
+      for (Path file : outputs(lines)) {
+        namedAfter(file, file).deleteFile();
       }
     } catch (IOException e) {
       throw FileErrors.writing(path, e);
     }
   }
 
-  /** Moves the outputs in this folder to another, and leaves any other file. */
-  public void moveTo(OutputFolder other) throws IOException {
-    for (Path file : outputs()) {
-      Files.move(file, Files.createDirectories(other.path).resolve(file.getFileName()));
+  /** Moves the outputs that these lines of results name to another folder. */
+  public void moveTo(OutputFolder other, LineReader lines) throws IOException {
+    for (Path file : outputs(lines)) {
+      OwnPath.renameToFreeName(
+          file, Files.createDirectories(other.path).resolve(file.getFileName()));
     }
   }
 
-  private List<Path> outputs() throws IOException {
-    try (Stream<Path> files = Files.list(path)) {
-      return files
-          .filter(file -> AttemptId.of(String.valueOf(file.getFileName())).isPresent())
-          .toList();
-    } catch (NoSuchFileException e) {
-      // No output has been large.
-      return List.of();
+  private List<Path> outputs(LineReader lines) {
+    Set<Path> named = new HashSet<>();
+    while (Files.isDirectory(path) && lines.next()) {
+      try {
+        if (ResultLine.mayNameLargeOutput(lines.line())) {
+          named.add(Path.of(locate(ResultLine.decode(lines.line())).large().name()));
+        }
+      } catch (IOException e) {
+        // The output of a damaged line stays.
+      }
     }
+    return named.stream()
+        .filter(file -> AttemptId.of(String.valueOf(file.getFileName())).isPresent())
+        .filter(Files::exists)
+        .toList();
   }
 }

@@ -121,8 +121,8 @@ public final class ResultLog implements ResultSink {
       if (line != null
           && !line.uid().equals(earlier.uid())
           && (earlier.isVersionOf(line.uid()) || ResultLine.isUnnamed(first.line()))) {
+        OutputFolder.beside(to).clear(there.lines(0));
         there.truncate(0);
-        OutputFolder.beside(to).clear();
       }
     }
     return new ResultLog(to, job, earlier, /* own= */ false).after(ResultLog::write);

@@ -64,7 +64,7 @@ final class UnnumberedResults {
         if (!Objects.equals(identity, identity(real)) || !begin(old.lines(0), uid)) {
           return;
         }
-        try (DraftFile draft = DraftFile.beside(real, "." + real.getFileName() + ".upgrade")) {
+        try (DraftFile draft = DraftFile.beside(real)) {
           try (AppendChannel converted = new AppendChannel(draft.path())) {
             Files.setPosixFilePermissions(draft.path(), Files.getPosixFilePermissions(real));
             copy(old, converted, job, uid);

@@ -1,6 +1,6 @@
 package io.gleaner.worker.handler.container;
 
-import io.gleaner.config.FolderRemoval;
+import io.gleaner.disk.OwnPath;
 import io.gleaner.item.Bytes;
 import io.gleaner.platform.KernelFiles;
 import io.gleaner.process.ContainerControl;
@@ -145,7 +145,7 @@ public final class Container implements Enclosure {
               .sum();
     }
     try {
-      FolderRemoval.delete(folder);
+      own().delete();
     } catch (IOException e) {
       LOG.debug("{} stays until the worker's folder is removed", folder, e);
     }
@@ -162,7 +162,12 @@ public final class Container implements Enclosure {
   }
 
   private void forbidStart() {
-    folder.resolve(ALLOWED).toFile().delete();
+    own().child(ALLOWED).deleteQuietly();
+  }
+
+  /** Returns the container's folder, which lies in that of its worker. */
+  OwnPath own() {
+    return host.control().ownFolder().below(folder);
   }
 
   private boolean control(String action) {

@@ -179,7 +179,7 @@ public final class ContainerTrial {
       LockSupport.parkNanos(POLL_NANOS);
     }
     seen.complete(container.firstProcess().isPresent());
-    container.folder.resolve("started").toFile().delete();
+    container.own().child("started").deleteQuietly();
   }
 
   private boolean isRootless(Image image, HostUser user) {

@@ -5,6 +5,7 @@ import io.gleaner.item.Bytes;
 import io.gleaner.itemlog.LogStream;
 import io.gleaner.ledger.AttemptOutcome;
 import io.gleaner.ledger.AttemptOutcome.Kind;
+import io.gleaner.process.ContainerControl;
 import io.gleaner.worker.handler.Assignment;
 import io.gleaner.worker.handler.Stopwatch;
 import io.gleaner.worker.handler.ThreadedHandler;
@@ -13,7 +14,6 @@ import io.gleaner.worker.handler.container.Containers;
 import io.gleaner.worker.handler.output.OutputBuffer;
 import io.gleaner.worker.handler.posix.Child;
 import io.gleaner.worker.handler.posix.ExitStatus;
-import io.gleaner.worker.handler.posix.HandlerGuard;
 import io.gleaner.worker.handler.posix.Pipes;
 import io.gleaner.worker.handler.posix.ProcessGuard;
 import io.gleaner.worker.handler.posix.SpawnException;
@@ -66,7 +66,7 @@ public final class CommandHandler extends ThreadedHandler<ProcessAttempt> {
     this.provisions = provisions;
     this.spawner =
         Spawner.forCommands(provisions.variables().without(settings.environment()), onlyOldCalls);
-    this.more = new MoreFiles(HandlerGuard.folder(settings.worker()).toFile());
+    this.more = new MoreFiles(new ContainerControl(settings.worker()).ownFolder());
   }
 
   @Override
@@ -198,7 +198,7 @@ public final class CommandHandler extends ThreadedHandler<ProcessAttempt> {
         if (outcome.kind() != Kind.DONE && MoreFiles.hasItems(found)) {
           attempt.noteAddedItems();
         }
-        List<Bytes> items = MoreFiles.take(found, outcome.kind() == Kind.DONE);
+        List<Bytes> items = more.take(found, outcome.kind() == Kind.DONE);
         return items.isEmpty() ? outcome : outcome.finding(items);
       }
     } catch (IOException e) {

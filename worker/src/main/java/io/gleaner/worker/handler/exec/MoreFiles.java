@@ -1,5 +1,6 @@
 package io.gleaner.worker.handler.exec;
 
+import io.gleaner.disk.OwnPath;
 import io.gleaner.item.Bytes;
 import io.gleaner.worker.handler.Assignment;
 import io.gleaner.worker.handler.ThreadedHandler;
@@ -19,7 +20,7 @@ import java.util.stream.Stream;
  * @param folder the worker's temporary directory, which the guard process removes if the worker
  *     dies
  */
-record MoreFiles(File folder) implements AutoCloseable {
+record MoreFiles(OwnPath folder) implements AutoCloseable {
   /**
    * Reading stops after this many bytes, which is enough to detect that the limits on found items
    * are exceeded.
@@ -33,17 +34,17 @@ record MoreFiles(File folder) implements AutoCloseable {
    * redirection and lose its items.
    */
   String name(Assignment assignment) {
-    if (!folder.isDirectory()) {
+    if (!folder.path().toFile().isDirectory()) {
       try {
         Files.createDirectory(
-            folder.toPath(),
+            folder.path(),
             PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
       } catch (IOException e) {
         // Either another slot has just created the directory, or the command will report the path
         // when it fails to write there.
       }
     }
-    return folder + "/" + assignment.index() + "-" + assignment.token();
+    return folder.path() + "/" + assignment.index() + "-" + assignment.token();
   }
 
   static boolean hasItems(String name) {
@@ -54,7 +55,7 @@ record MoreFiles(File folder) implements AutoCloseable {
    * Returns the items in an attempt's file and deletes the file. Returns an empty list if the file
    * does not exist or {@code wanted} is false.
    */
-  static List<Bytes> take(String name, boolean wanted) throws IOException {
+  List<Bytes> take(String name, boolean wanted) throws IOException {
     File file = new File(name);
     if (!file.isFile()) {
       return List.of();
@@ -62,7 +63,7 @@ record MoreFiles(File folder) implements AutoCloseable {
     try (InputStream in = new FileInputStream(file)) {
       return wanted ? items(in.readNBytes(MAX_READ_BYTES)) : List.of();
     } finally {
-      Files.deleteIfExists(file.toPath());
+      folder.below(file.toPath()).deleteFile();
     }
   }
 
@@ -79,12 +80,17 @@ record MoreFiles(File folder) implements AutoCloseable {
     return Stream.of(parts).limit(count).map(Bytes::latin1).toList();
   }
 
+  /** Leaves any subfolder with content, because the guard still needs that of the containers. */
   @Override
   public void close() {
-    File[] left = folder.listFiles();
-    for (File file : left == null ? new File[0] : left) {
-      file.delete();
+    String[] left = folder.path().toFile().list();
+    for (String name : left == null ? new String[0] : left) {
+      try {
+        folder.child(name).deleteFile();
+      } catch (IOException e) {
+        // The guard removes what stays.
+      }
     }
-    folder.delete();
+    OwnPath.deleteIfEmptyFolder(folder.path());
   }
 }

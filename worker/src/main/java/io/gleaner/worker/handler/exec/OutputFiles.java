@@ -297,11 +297,10 @@ public final class OutputFiles {
     }
     // The open file has no name, so a worker that is killed leaves nothing behind.
     try (FileChannel archive =
-        FileChannel.open(
-            Files.createTempFile(TEMPORARY, "gleaner-output-", ""),
-            StandardOpenOption.READ,
-            StandardOpenOption.WRITE,
-            StandardOpenOption.DELETE_ON_CLOSE)) {
+        OwnPath.createTempFile(TEMPORARY, "gleaner-output-", "")
+            .openAndDelete(
+                file ->
+                    FileChannel.open(file, StandardOpenOption.READ, StandardOpenOption.WRITE))) {
       FileArchive.pack(output.attemptFolder(), Channels.newOutputStream(archive));
       return sender.send(outcome, archive.position(0), /* archive= */ true);
     }

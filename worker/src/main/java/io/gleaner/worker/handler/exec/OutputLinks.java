@@ -52,7 +52,7 @@ final class OutputLinks {
       Path text = Files.readSymbolicLink(link);
       Path adjusted = Files.exists(link) ? adjusted(link, text, output) : text;
       if (!adjusted.equals(text)) {
-        Files.delete(link);
+        output.written(link).deleteFile();
         Files.createSymbolicLink(link, adjusted);
       }
     }

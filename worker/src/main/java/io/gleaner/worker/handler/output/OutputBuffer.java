@@ -7,7 +7,6 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.channels.Channels;
-import java.nio.file.Files;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.function.BooleanSupplier;
@@ -186,7 +185,7 @@ public final class OutputBuffer extends OutputStream {
     releaseMemory();
     try (BulkFile closing = file) {
       if (closing != null && !kept) {
-        Files.deleteIfExists(closing.path());
+        outputs.deleteFile(name());
       }
     } catch (IOException e) {
       // The coordinator removes the files of attempts that can no longer be committed.

@@ -3,6 +3,7 @@ package io.gleaner.worker.handler.output;
 import io.gleaner.disk.AttemptFolder;
 import io.gleaner.disk.BulkFile;
 import io.gleaner.disk.DiskSpace;
+import io.gleaner.disk.OwnPath;
 import io.gleaner.item.AttemptId;
 import io.gleaner.item.Bytes;
 import io.gleaner.item.LargeOutput;
@@ -17,7 +18,6 @@ import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Locale;
@@ -211,14 +211,16 @@ public final class Outputs {
           DiskSpace.insistUntil(stopped, folder.path(), () -> folder.create(LargeOutput.KIND));
       return new BulkFile(folder.file(stream), stopped);
     }
-    Path path =
-        DiskSpace.insistUntil(
-            stopped, TEMPORARY, () -> Files.createTempFile(TEMPORARY, "gleaner-output-", ""));
-    try {
-      return new BulkFile(path, stopped);
-    } finally {
-      // The open file lives on without a name, so a worker that is killed leaves nothing behind.
-      Files.delete(path);
+    return DiskSpace.insistUntil(
+            stopped, TEMPORARY, () -> OwnPath.createTempFile(TEMPORARY, "gleaner-output-", ""))
+        .openAndDelete(path -> new BulkFile(path, stopped));
+  }
+
+  /** Deletes the file that {@link #createFile} has made, if that has a name. */
+  void deleteFile(String stream) throws IOException {
+    AttemptFolder folder = streams.folder();
+    if (folder != null) {
+      folder.own().below(folder.file(stream)).deleteFile();
     }
   }
 

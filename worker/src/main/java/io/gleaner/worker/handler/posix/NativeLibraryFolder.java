@@ -33,15 +33,18 @@ public final class NativeLibraryFolder {
             .map(caches -> caches.resolve("JNA/temp"))
             .filter(NativeLibraryFolder::hasRoom);
     try {
-      Path folder = cache.isPresent() ? cache.get() : Files.createTempDirectory("gleaner-jna-");
-      if (cache.isEmpty()) {
-        // JNA deletes the library as soon as it has loaded it.
-        folder.toFile().deleteOnExit();
-      }
+      Path folder = cache.isPresent() ? cache.get() : temporaryFolder();
       System.setProperty(PROPERTY, folder.toString());
     } catch (IOException e) {
       // JNA tries its own folders, and reports their error.
     }
+  }
+
+  private static Path temporaryFolder() throws IOException {
+    OwnPath folder = OwnPath.createTempFolder("gleaner-jna-");
+    // JNA deletes the library as soon as it has loaded it.
+    folder.deleteOnExit();
+    return folder.path();
   }
 
   /** Only writing shows whether a quota is used up. */

@@ -7,7 +7,6 @@ import io.gleaner.disk.FileErrors;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
@@ -47,7 +46,7 @@ public record Handover(StateFolder folder) {
     for (String name : List.of(INPUT, LOG)) {
       try {
         if (Files.exists(folder.file(name))) {
-          Files.move(folder.file(name), job.file(name), StandardCopyOption.REPLACE_EXISTING);
+          folder.own().child(name).moveTo(job.own().child(name));
         }
       } catch (IOException e) {
         throw FileErrors.writing(job.file(name), e);

@@ -1,7 +1,7 @@
 package io.gleaner.coordinator.backend.shipment;
 
 import io.gleaner.agent.ShipmentProtocol.Offer;
-import io.gleaner.config.FolderRemoval;
+import io.gleaner.disk.OwnPath;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.prepare.Preparation;
 import io.gleaner.process.Executables;
@@ -24,14 +24,14 @@ final class CondaShipment extends FolderShipment {
   /** Stands for the folder of a host that can correct the environment's paths itself. */
   private static final String ANY_FOLDER = "";
 
-  private final Path scratch;
+  private final OwnPath scratch;
   private final Map<String, String> env;
   private final Preparation preparation;
   private final Map<String, Path> archives = new HashMap<>();
   private @Nullable GleanerException failure;
 
   CondaShipment(
-      SoftwareFiles files, Path scratch, Map<String, String> env, Consumer<String> notices) {
+      SoftwareFiles files, OwnPath scratch, Map<String, String> env, Consumer<String> notices) {
     super(files);
     this.scratch = scratch;
     this.env = env;
@@ -60,7 +60,7 @@ final class CondaShipment extends FolderShipment {
     if (failure != null) {
       throw failure;
     }
-    Files.createDirectories(scratch);
+    Files.createDirectories(scratch.path());
     try {
       Path archive = archives.computeIfAbsent(python.isEmpty() ? copy : ANY_FOLDER, this::packFor);
       return out -> Files.copy(archive, out);
@@ -71,7 +71,7 @@ final class CondaShipment extends FolderShipment {
   }
 
   private Path packFor(String destination) {
-    Path archive = scratch.resolve(archives.size() + ".tar.gz");
+    Path archive = scratch.path().resolve(archives.size() + ".tar.gz");
     // --ignore-missing-files would silently mix two versions of a package that pip has replaced.
     List<String> words =
         new ArrayList<>(
@@ -92,7 +92,7 @@ final class CondaShipment extends FolderShipment {
     }
     ProcessBuilder tool = new ProcessBuilder(words);
     tool.environment().putAll(env);
-    tool.environment().put("TMPDIR", scratch.toString());
+    tool.environment().put("TMPDIR", scratch.path().toString());
     String unused = preparation.run("packing %s with %s".formatted(folder(), PROGRAM), tool);
     return archive;
   }
@@ -113,10 +113,6 @@ final class CondaShipment extends FolderShipment {
 
   @Override
   public void close() {
-    try {
-      FolderRemoval.delete(scratch);
-    } catch (IOException e) {
-      // The archives go with the Job's state folder.
-    }
+    scratch.deleteQuietly();
   }
 }

@@ -3,6 +3,7 @@ package io.gleaner.coordinator.backend.shipment;
 import io.gleaner.agent.ShipmentProtocol.Offer;
 import io.gleaner.coordinator.job.description.CommandSources;
 import io.gleaner.coordinator.job.description.JobDescription;
+import io.gleaner.disk.OwnPath;
 import io.gleaner.item.Bytes;
 import io.gleaner.settings.HandlerSettings;
 import io.gleaner.settings.JobSettings;
@@ -31,7 +32,7 @@ public interface Shipment extends AutoCloseable {
    * @param scratch a folder for temporary files, which is created if needed and removed on closing
    */
   static Optional<Shipment> of(
-      JobDescription job, Path scratch, Map<String, String> env, Consumer<String> notices) {
+      JobDescription job, OwnPath scratch, Map<String, String> env, Consumer<String> notices) {
     if (job.handler().usesContainer()) {
       return ImageShipment.of(job.handler().get(JobSettings.CONTAINER));
     }

@@ -1,6 +1,7 @@
 package io.gleaner.coordinator.backend.ssh;
 
 import io.gleaner.agent.ShipmentProtocol;
+import io.gleaner.disk.OwnPath;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -15,11 +16,12 @@ import java.util.UUID;
  */
 final class SharedFolderProbe implements AutoCloseable {
   private final Path folder;
-  private final Path file;
+  private final OwnPath file;
 
   SharedFolderProbe(Path folder) {
     this.folder = folder;
-    this.file = folder.resolve(".gleaner-probe-" + UUID.randomUUID());
+    String id = UUID.randomUUID().toString();
+    this.file = OwnPath.ifNamedAfter(folder.resolve(".gleaner-probe-" + id), id).orElseThrow();
   }
 
   /** Returns the paths under which a host may see the folder: the shell's, and the real one. */
@@ -45,18 +47,18 @@ final class SharedFolderProbe implements AutoCloseable {
    */
   String nameToFind(String identity) {
     try {
-      Files.write(file, new byte[0]);
+      Files.write(file.path(), new byte[0]);
     } catch (IOException readOnly) {
       if (!identity.isEmpty() && identity.equals(ShipmentProtocol.identity(folder))) {
         return ".";
       }
     }
-    return String.valueOf(file.getFileName());
+    return String.valueOf(file.path().getFileName());
   }
 
   /** Removes the file, if it exists. */
   void remove() {
-    boolean unused = file.toFile().delete();
+    file.deleteQuietly();
   }
 
   @Override

@@ -92,7 +92,7 @@ public final class SshBackend implements WorkerBackend {
     shipment =
         Shipment.of(
             description,
-            job.files().folder().file(StateEntry.PACKED_SOFTWARE.fileName()),
+            job.files().folder().own().child(StateEntry.PACKED_SOFTWARE.fileName()),
             env,
             notices);
     Connections connections = connections(job, local, notices);

@@ -108,7 +108,7 @@ public final class Filler {
     this.queue = queue;
     this.input =
         JobParameters.order(session.spec())
-            .<ItemSource>map(order -> new SortedItems(input, order, files.order()))
+            .<ItemSource>map(order -> new SortedItems(input, order, files))
             .orElse(input);
     this.files = files;
     this.planned = files.plannedList();

@@ -1,11 +1,10 @@
 package io.gleaner.coordinator.items.order;
 
 import io.gleaner.disk.AppendChannel;
+import io.gleaner.disk.OwnPath;
 import io.gleaner.item.WorkItem;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -28,21 +27,9 @@ final class ExternalSort implements AutoCloseable {
           Comparator.<Run>comparingDouble(run -> -run.weight).thenComparingLong(run -> run.offset));
   private long unsortedBytes;
 
-  ExternalSort(Path scratchFile, long maxRunBytes) throws IOException {
+  ExternalSort(OwnPath scratchFile, long maxRunBytes) throws IOException {
     this.maxRunBytes = maxRunBytes;
-    this.scratch = openScratch(scratchFile);
-  }
-
-  /** Opens a file and removes its name, so that not even a kill leaves its data behind. */
-  static AppendChannel openScratch(Path path) throws IOException {
-    AppendChannel scratch = new AppendChannel(path);
-    try {
-      Files.delete(path);
-      return scratch;
-    } catch (IOException e) {
-      scratch.close();
-      throw e;
-    }
+    this.scratch = scratchFile.openAndDelete(AppendChannel::new);
   }
 
   void add(WorkItem item, double weight) throws IOException {

@@ -5,9 +5,11 @@ import io.gleaner.coordinator.input.ItemCursor;
 import io.gleaner.coordinator.input.ItemDigest;
 import io.gleaner.coordinator.input.ItemDigest.HighWaterMark;
 import io.gleaner.coordinator.job.description.StartOrder;
+import io.gleaner.coordinator.job.session.JobFiles;
 import io.gleaner.disk.AppendChannel;
 import io.gleaner.disk.DraftFile;
 import io.gleaner.disk.FileErrors;
+import io.gleaner.disk.OwnPath;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.item.Bytes;
 import io.gleaner.item.WorkItem;
@@ -16,7 +18,6 @@ import io.gleaner.settings.BadCells;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
@@ -73,9 +74,10 @@ public final class OrderFile implements ItemCursor {
   /** Sorts a list that belongs to no Job. The result takes disk space until it is closed. */
   public static OrderFile temporary(ItemCursor list, StartOrder order) {
     try {
-      AppendChannel file = ExternalSort.openScratch(Files.createTempFile("gleaner-order", ""));
+      AppendChannel file =
+          OwnPath.createTempFile("gleaner-order").openAndDelete(AppendChannel::new);
       try {
-        Path scratch = Files.createTempFile("gleaner-sorting", "");
+        OwnPath scratch = OwnPath.createTempFile("gleaner-sorting");
         HighWaterMark unused = sortInto(file, scratch, list, new Weigher(order, 0), pause -> true);
         return new OrderFile(file.path(), file.channel());
       } catch (IOException | RuntimeException e) {
@@ -88,10 +90,12 @@ public final class OrderFile implements ItemCursor {
   }
 
   /** Sorts a whole list, stores it durably, and returns the list's length and checksum. */
-  static HighWaterMark write(Path path, ItemCursor list, Weigher weigher, StopToken stop) {
-    try (DraftFile draft = DraftFile.beside(path, "sorting-" + path.getFileName());
+  static HighWaterMark write(JobFiles files, ItemCursor list, Weigher weigher, StopToken stop) {
+    Path path = files.order();
+    OwnPath folder = files.folder().own();
+    try (DraftFile draft = DraftFile.at(folder.child("sorting-" + path.getFileName()), path);
         AppendChannel file = new AppendChannel(draft.path())) {
-      Path scratch = path.resolveSibling("sorting-runs-" + path.getFileName());
+      OwnPath scratch = folder.child("sorting-runs-" + path.getFileName());
       HighWaterMark input = sortInto(file, scratch, list, weigher, stop);
       file.sync();
       draft.commitDurably();
@@ -102,7 +106,7 @@ public final class OrderFile implements ItemCursor {
   }
 
   private static HighWaterMark sortInto(
-      AppendChannel file, Path scratch, ItemCursor list, Weigher weigher, StopToken stop)
+      AppendChannel file, OwnPath scratch, ItemCursor list, Weigher weigher, StopToken stop)
       throws IOException {
     try (ExternalSort sort = new ExternalSort(scratch, MAX_RUN_BYTES)) {
       file.append(new byte[HEADER_BYTES]);

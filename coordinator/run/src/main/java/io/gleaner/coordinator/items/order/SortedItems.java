@@ -6,9 +6,9 @@ import io.gleaner.coordinator.input.ItemDigest;
 import io.gleaner.coordinator.input.ItemDigest.HighWaterMark;
 import io.gleaner.coordinator.input.ItemSource;
 import io.gleaner.coordinator.job.description.StartOrder;
+import io.gleaner.coordinator.job.session.JobFiles;
 import io.gleaner.item.WorkItem;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -18,14 +18,14 @@ import java.util.function.Consumer;
 public final class SortedItems implements ItemSource {
   private final ItemSource input;
   private final StartOrder order;
-  private final Path file;
+  private final JobFiles files;
   private volatile boolean sorted;
 
-  /** Wraps an input whose order is kept in {@code file}. */
-  public SortedItems(ItemSource input, StartOrder order, Path file) {
+  /** Wraps an input whose order is kept among these files. */
+  public SortedItems(ItemSource input, StartOrder order, JobFiles files) {
     this.input = input;
     this.order = order;
-    this.file = file;
+    this.files = files;
   }
 
   /**
@@ -43,10 +43,10 @@ public final class SortedItems implements ItemSource {
   }
 
   private Optional<HighWaterMark> storedForInput(StopToken stop) {
-    if (!Files.exists(file)) {
+    if (!Files.exists(files.order())) {
       return Optional.empty();
     }
-    try (OrderFile stored = OrderFile.open(file);
+    try (OrderFile stored = OrderFile.open(files.order());
         ItemCursor list = input.bufferedItems()) {
       ItemDigest digest = new ItemDigest();
       for (WorkItem item = list.next(); item != null; item = list.next()) {
@@ -59,7 +59,7 @@ public final class SortedItems implements ItemSource {
 
   private HighWaterMark write(long accepted, StopToken stop, Consumer<WorkItem> seen) {
     try (ItemCursor list = input.bufferedItems()) {
-      return OrderFile.write(file, list.watchedBy(seen), new Weigher(order, accepted), stop);
+      return OrderFile.write(files, list.watchedBy(seen), new Weigher(order, accepted), stop);
     }
   }
 
@@ -74,7 +74,7 @@ public final class SortedItems implements ItemSource {
     if (!sorted) {
       throw new IllegalStateException("the items are not sorted yet");
     }
-    return OrderFile.open(file);
+    return OrderFile.open(files.order());
   }
 
   @Override

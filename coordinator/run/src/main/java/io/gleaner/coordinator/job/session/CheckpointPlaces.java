@@ -6,6 +6,7 @@ import io.gleaner.coordinator.store.ResultLog;
 import io.gleaner.coordinator.terminal.Texts;
 import io.gleaner.disk.DraftFile;
 import io.gleaner.disk.FileErrors;
+import io.gleaner.disk.OwnPath;
 import io.gleaner.item.WorkItem;
 import io.gleaner.itemlog.LogFeed;
 import io.gleaner.itemlog.LogFolder;
@@ -109,7 +110,7 @@ public final class CheckpointPlaces {
       return;
     }
     Path label = list.label(item.index());
-    try (DraftFile draft = DraftFile.beside(label, ".new")) {
+    try (DraftFile draft = DraftFile.beside(label)) {
       Files.write(draft.path(), item.body().array());
       draft.commit();
     } catch (IOException e) {
@@ -123,7 +124,8 @@ public final class CheckpointPlaces {
       for (long index : place.items()) {
         for (Path saved : place.unidentified(index)) {
           try {
-            Files.move(saved, saved.resolveSibling(saved.getFileName() + ".other-folder"));
+            OwnPath.renameToFreeName(
+                saved, saved.resolveSibling(saved.getFileName() + ".other-folder"));
           } catch (IOException e) {
             throw FileErrors.writing(saved, e);
           }

@@ -5,10 +5,8 @@ import io.gleaner.config.StateEntry;
 import io.gleaner.config.StateFolder;
 import io.gleaner.disk.FileErrors;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -120,7 +118,7 @@ record JobEntries(StateFolder folder, String uid) {
       int at = name.lastIndexOf(uid);
       String renamed = name.substring(0, at) + other.uid + name.substring(at + uid.length());
       try {
-        Files.move(folder.file(name), other.folder.file(renamed), StandardCopyOption.ATOMIC_MOVE);
+        folder.own().child(name).moveTo(other.folder.own().child(renamed));
       } catch (NoSuchFileException e) {
         // Another process of this Job has already moved it.
       } catch (IOException e) {

@@ -1,6 +1,5 @@
 package io.gleaner.coordinator.job.session;
 
-import io.gleaner.config.FolderRemoval;
 import io.gleaner.config.Note;
 import io.gleaner.config.StateEntry;
 import io.gleaner.config.StateFolder;
@@ -16,6 +15,7 @@ import io.gleaner.disk.AppendChannel;
 import io.gleaner.disk.AttemptFolder;
 import io.gleaner.disk.DiskSpace;
 import io.gleaner.disk.FileErrors;
+import io.gleaner.disk.OwnPath;
 import io.gleaner.failure.ErrorKind;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.item.Bytes;
@@ -27,7 +27,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -147,8 +146,9 @@ public record JobFiles(StateFolder folder, String uid, OptionalLong deliveredBef
   public void deleteIfHiddenLog(Path log) {
     try {
       if (log.endsWith(hiddenLogName())) {
-        FolderRemoval.delete(OutputFolder.beside(log).path());
-        Files.deleteIfExists(log);
+        for (Path part : List.of(OutputFolder.beside(log).path(), log)) {
+          OwnPath.ifNamedAfter(part, entries().uid()).orElseThrow().delete();
+        }
       }
     } catch (IOException e) {
       throw FileErrors.writing(log, e);
@@ -555,7 +555,7 @@ public record JobFiles(StateFolder folder, String uid, OptionalLong deliveredBef
   /** Earlier releases left the next list beside the other files. */
   private void adoptOldList(JobEntries old) {
     try {
-      Files.move(old.file(StateEntry.NEXT_LIST), items(), StandardCopyOption.ATOMIC_MOVE);
+      folder.own().below(old.file(StateEntry.NEXT_LIST)).moveTo(folder.own().below(items()));
     } catch (NoSuchFileException e) {
       // The file never existed, or another process of this Job has already renamed it.
     } catch (IOException e) {

@@ -9,13 +9,12 @@ import io.gleaner.config.StateFolder;
 import io.gleaner.coordinator.owner.Owner;
 import io.gleaner.coordinator.plan.ListCounts;
 import io.gleaner.coordinator.terminal.Texts;
+import io.gleaner.disk.OwnPath;
 import io.gleaner.ledger.JobSummary;
 import io.gleaner.ledger.Phase;
 import io.gleaner.process.ThisHost;
 import java.io.IOException;
 import java.nio.file.Files;
-import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -103,8 +102,9 @@ public record LastProgress(
   /** Replaces the note atomically. It neither syncs nor waits for space on a full disk. */
   public void write(StateFolder folder) throws IOException {
     folder.requireNotReplaced();
-    Path draft = folder.file(FILE + ".new");
-    try (JsonGenerator json = new JsonFactory().createGenerator(Files.newOutputStream(draft))) {
+    OwnPath draft = folder.own().child(FILE + ".new");
+    try (JsonGenerator json =
+        new JsonFactory().createGenerator(Files.newOutputStream(draft.path()))) {
       json.writeStartObject();
       json.writeNumberField("pid", ProcessHandle.current().pid());
       json.writeStringField("node", ThisHost.name());
@@ -123,7 +123,7 @@ public record LastProgress(
       json.writeEndObject();
       json.writeEndObject();
     }
-    Files.move(draft, folder.file(FILE), StandardCopyOption.ATOMIC_MOVE);
+    draft.moveTo(folder.own().child(FILE));
   }
 
   /** Returns whether the Job had ended. */

@@ -138,7 +138,7 @@ public record FolderUpgrade(StateFolder folder, String uid) {
         }
       }
     }
-    Files.deleteIfExists(file(StateEntry.OLD_HELD));
+    folder.own().below(file(StateEntry.OLD_HELD)).deleteFile();
   }
 
   private static ItemResult heldResult(long number, Frame frame) {
@@ -191,7 +191,7 @@ public record FolderUpgrade(StateFolder folder, String uid) {
   }
 
   private DraftFile draftOf(StateEntry entry) throws IOException {
-    return DraftFile.beside(file(entry), "upgrade.new");
+    return DraftFile.at(folder.own().child("upgrade.new"), file(entry));
   }
 
   private Path file(StateEntry entry) {

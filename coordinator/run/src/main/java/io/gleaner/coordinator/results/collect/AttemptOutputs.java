@@ -3,6 +3,7 @@ package io.gleaner.coordinator.results.collect;
 import io.gleaner.coordinator.job.session.JobSession;
 import io.gleaner.disk.AttemptFolder;
 import io.gleaner.disk.FileErrors;
+import io.gleaner.disk.OwnPath;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.item.AttemptId;
 import io.gleaner.item.ItemNames;
@@ -148,15 +149,12 @@ final class AttemptOutputs {
 
   /** Removes the folders that are empty, after the Job is over. */
   void finish() {
-    delete(folder.path().resolve(LargeOutput.KIND));
-    delete(folder.path());
+    OwnPath.deleteIfEmptyFolder(folder.path().resolve(LargeOutput.KIND));
+    OwnPath.deleteIfEmptyFolder(folder.path());
   }
 
-  private static void delete(Path path) {
-    try {
-      Files.deleteIfExists(path);
-    } catch (IOException e) {
-      // A later sweep tries again, and what stays goes when the Job is deleted.
-    }
+  /** If this fails, a later sweep tries again, and what stays goes when the Job is deleted. */
+  private void delete(Path file) {
+    folder.own().below(file).deleteQuietly();
   }
 }

@@ -208,7 +208,10 @@ final class OutputFileMover {
             return to.path();
           }
           if (file.large().isThere()) {
-            OutputFolder.linkOrCopy(Path.of(file.large().name()), to.path());
+            OutputFolder.linkOrCopy(
+                Path.of(file.large().name()),
+                to.written(to.path()),
+                to.written(to.path().resolveSibling(".gleaner-copy")));
             return to.path();
           }
           return Files.write(to.path(), file.content().array(), CREATE, TRUNCATE_EXISTING, DSYNC);

@@ -16,7 +16,6 @@ import java.io.IOException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.FileTime;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -136,13 +135,12 @@ final class OutputPlacement {
       record.add(new PlacedFiles.Placement(attempt(), fingerprint, files));
     }
 
-    for (Map.Entry<Path, Path> move : moves.entrySet()) {
-      Path from = move.getKey();
+    for (Path from : moves.keySet()) {
       if (isFolder(from) && !Files.isWritable(from)) {
         // A rename needs to write the entry ".." of a folder.
         Files.setAttribute(from, "unix:mode", number(from, "mode") | OWNER_WRITE);
       }
-      Files.move(from, move.getValue(), StandardCopyOption.ATOMIC_MOVE);
+      temporary.place(from);
     }
     return this;
   }

@@ -74,7 +74,7 @@ public final class SkippedItems {
 
   /** Saves them durably: every run of the Job must skip the same items, while the log grows. */
   public void save(Path note) {
-    try (DraftFile draft = DraftFile.beside(note, note.getFileName() + ".new");
+    try (DraftFile draft = DraftFile.beside(note);
         AppendChannel out = new AppendChannel(draft.path())) {
       out.append(skipped.toByteArray());
       out.sync();

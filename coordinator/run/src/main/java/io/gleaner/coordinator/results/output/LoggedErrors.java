@@ -7,6 +7,7 @@ import io.gleaner.coordinator.store.ResultLog;
 import io.gleaner.coordinator.terminal.Texts;
 import io.gleaner.disk.DiskSpace;
 import io.gleaner.disk.FileErrors;
+import io.gleaner.disk.OwnPath;
 import io.gleaner.item.Bytes;
 import io.gleaner.itemlog.LogFeed;
 import io.gleaner.itemlog.LogFolder;
@@ -19,10 +20,8 @@ import io.gleaner.ledger.ItemResult;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.BitSet;
 import java.util.Locale;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * each attempt's standard error in a scratch file until the result arrives. Not thread-safe.
  */
 final class LoggedErrors implements AutoCloseable {
-  private final Path scratch;
+  private final OwnPath scratch;
   private final ResultLog results;
   private final LogFeed feed;
   private final LogReader reader;
@@ -47,7 +46,8 @@ final class LoggedErrors implements AutoCloseable {
   private long readBelow;
 
   /** Creates a finder whose {@code scratch} folder is made when needed, and removed on closing. */
-  LoggedErrors(Path scratch, ResultLog results, LogFolder logs, LogFolder pastLogs, LogFeed feed) {
+  LoggedErrors(
+      OwnPath scratch, ResultLog results, LogFolder logs, LogFolder pastLogs, LogFeed feed) {
     this.scratch = scratch;
     this.results = results;
     this.feed = feed;
@@ -69,7 +69,7 @@ final class LoggedErrors implements AutoCloseable {
    * for a result of an earlier list, whose logs an older release has deleted. Otherwise it becomes
    * empty.
    */
-  void moveTo(ItemResult result, Path target) throws IOException {
+  void moveTo(ItemResult result, OwnPath target) throws IOException {
     if (result.number() >= readBelow) {
       // An attempt's log is stored before its result is committed.
       readBelow = results.next();
@@ -82,15 +82,16 @@ final class LoggedErrors implements AutoCloseable {
     }
     Path kept = file(result.index(), result.attempt(), result.worker());
     if (Files.exists(kept)) {
-      Files.move(kept, target, StandardCopyOption.REPLACE_EXISTING);
-    } else if (!earlier || !Files.exists(target)) {
-      Files.write(target, new byte[0]);
+      scratch.below(kept).moveTo(target);
+    } else if (!earlier || !Files.exists(target.path())) {
+      Files.write(target.path(), new byte[0]);
     }
   }
 
   private Path file(long index, int attempt, String worker) {
-    return scratch.resolve(
-        String.format(Locale.ROOT, "%d-%d-%x", index, attempt, worker.hashCode()));
+    return scratch
+        .path()
+        .resolve(String.format(Locale.ROOT, "%d-%d-%x", index, attempt, worker.hashCode()));
   }
 
   private @Nullable LogListener listener(long index, LoggedAttempt attempt) {
@@ -100,7 +101,7 @@ final class LoggedErrors implements AutoCloseable {
     Path file = file(index, attempt.number(), attempt.worker());
     try {
       // An earlier attempt with the same number was interrupted, or its item was retried.
-      Files.deleteIfExists(file);
+      scratch.below(file).deleteFile();
     } catch (IOException e) {
       throw FileErrors.writing(file, e);
     }
@@ -109,14 +110,7 @@ final class LoggedErrors implements AutoCloseable {
 
   @Override
   public void close() {
-    try (Stream<Path> files = Files.list(scratch)) {
-      for (Path file : files.toList()) {
-        Files.deleteIfExists(file);
-      }
-      Files.delete(scratch);
-    } catch (IOException e) {
-      // Usually no attempt has written to standard error, so the folder does not exist.
-    }
+    scratch.deleteQuietly();
   }
 
   private final class Spill implements LogListener {
@@ -136,7 +130,7 @@ final class LoggedErrors implements AutoCloseable {
             DiskSpace.insist(
                 file,
                 () -> {
-                  Files.createDirectories(scratch);
+                  Files.createDirectories(scratch.path());
                   return Files.write(file, bytes.array(), CREATE, APPEND);
                 });
       } catch (IOException e) {

@@ -15,7 +15,6 @@ import java.nio.channels.FileChannel;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.util.Arrays;
@@ -143,7 +142,7 @@ public final class OutputPlace implements AutoCloseable {
       }
     }
     if (!best.equals(note)) {
-      Files.copy(best, note, StandardCopyOption.REPLACE_EXISTING);
+      Files.write(note, Files.readAllBytes(best));
     }
   }
 

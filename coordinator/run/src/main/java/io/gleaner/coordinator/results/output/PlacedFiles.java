@@ -1,6 +1,5 @@
 package io.gleaner.coordinator.results.output;
 
-import io.gleaner.config.StateEntry;
 import io.gleaner.coordinator.plan.FingerprintIndex;
 import io.gleaner.coordinator.plan.LongColumn;
 import io.gleaner.coordinator.store.StampJournal;
@@ -172,9 +171,7 @@ public final class PlacedFiles {
           outputs.add(placement.output(), lines.getAndIncrement());
         });
     if (live.cardinality() < lines.getAndSet(0)) {
-      try (DraftFile draft =
-          DraftFile.beside(
-              file, StateEntry.DRAFT.fileName(String.valueOf(file.getFileName()), ""))) {
+      try (DraftFile draft = DraftFile.beside(file)) {
         try (Writer out = Files.newBufferedWriter(draft.path(), StandardCharsets.ISO_8859_1)) {
           forEachLine(
               (offset, placement) ->

@@ -9,6 +9,7 @@ import io.gleaner.disk.AppendChannel;
 import io.gleaner.disk.Copies;
 import io.gleaner.disk.DiskSpace;
 import io.gleaner.disk.FileErrors;
+import io.gleaner.disk.OwnPath;
 import io.gleaner.disk.TreeVersion;
 import io.gleaner.shell.ShellScript;
 import java.io.BufferedReader;
@@ -84,7 +85,7 @@ public record ResultBackups(Consumer<String> notices) {
       if (!ResultLog.hasUnnamedSuccessOfOther(locked, uid)) {
         return () -> {};
       }
-      Path copy = new Copies(file).keepAmongLatest(KEPT_FILES, path -> copyLines(file, path));
+      Path copy = new Copies(file).keepAmongLatest(KEPT_FILES, path -> copyLines(locked, path));
       return () -> reviewCopy(file, copy);
     } catch (IOException e) {
       throw FileErrors.writing(file, e);
@@ -115,9 +116,9 @@ public record ResultBackups(Consumer<String> notices) {
     }
   }
 
-  private static void copyLines(Path file, Path copy) throws IOException {
-    copyDurably(file, copy);
-    OutputFolder.beside(file).moveTo(OutputFolder.beside(copy));
+  private static void copyLines(AppendChannel file, Path copy) throws IOException {
+    copyDurably(file.path(), copy);
+    OutputFolder.beside(file.path()).moveTo(OutputFolder.beside(copy), file.lines(0));
   }
 
   private static void copyDurably(Path file, Path copy) throws IOException {
@@ -178,7 +179,7 @@ public record ResultBackups(Consumer<String> notices) {
     // The lock shows that no run is writing the file.
     try (AppendChannel locked = new AppendChannel(file)) {
       if (ResultLog.hasUnnamedOutput(locked)) {
-        tell(file, new Copies(file).keepForGood(copy -> copyLines(file, copy)));
+        tell(file, new Copies(file).keepForGood(copy -> copyLines(locked, copy)));
       }
     } catch (IOException e) {
       throw FileErrors.writing(file, e);
@@ -201,7 +202,7 @@ public record ResultBackups(Consumer<String> notices) {
         Path kept = Files.createDirectories(backup.resolve(item.getFileName()));
         for (String name : ResultFolder.FILES) {
           if (Files.exists(item.resolve(name))) {
-            Files.move(item.resolve(name), kept.resolve(name));
+            OwnPath.renameToFreeName(item.resolve(name), kept.resolve(name));
           }
         }
       }

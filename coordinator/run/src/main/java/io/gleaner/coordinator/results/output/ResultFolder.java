@@ -7,19 +7,21 @@ import io.gleaner.coordinator.store.ResultSink;
 import io.gleaner.disk.DiskSpace;
 import io.gleaner.disk.DraftFile;
 import io.gleaner.disk.FileErrors;
+import io.gleaner.disk.OwnPath;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.item.Bytes;
 import io.gleaner.ledger.ItemResult;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.file.DirectoryNotEmptyException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
 import java.util.BitSet;
 import java.util.List;
+import java.util.function.Function;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
@@ -31,9 +33,17 @@ import java.util.stream.Stream;
  */
 final class ResultFolder implements ResultSink {
   private static final String MARKER = ".gleaner";
+  private static final String DRAFT = ".gleaner-draft";
+  private static final String SCRATCH = ".gleaner-stderr";
+
+  /** The content of a marker, which is blank when it is new or after a power cut. */
+  private static final Pattern MARKER_TEXT =
+      Pattern.compile("[\\x00\\s]*|[^\n]+\n[\\w-]+\n[0-9]+\\s*");
+
   static final List<String> FILES = List.of("exitcode", "item", "stdout", "stderr");
 
   private final Path folder;
+  private final OwnPath marked;
   private final String owner;
   private final LoggedErrors errors;
   private final EarlierResults earlier;
@@ -42,11 +52,17 @@ final class ResultFolder implements ResultSink {
   /** The number of the first result that the folder does not have. */
   private long next;
 
-  private long marked = -1;
+  private long synced = -1;
 
   private ResultFolder(
-      Path folder, String owner, LoggedErrors errors, EarlierResults earlier, long next) {
+      Path folder,
+      OwnPath marked,
+      String owner,
+      LoggedErrors errors,
+      EarlierResults earlier,
+      long next) {
     this.folder = folder;
+    this.marked = marked;
     this.owner = owner;
     this.errors = errors;
     this.earlier = earlier;
@@ -61,7 +77,17 @@ final class ResultFolder implements ResultSink {
     GleanerException.refuseIf(
         Files.exists(folder) && !Files.isDirectory(folder),
         "--results %s/ names a folder, but that is a file.".formatted(folder));
-    String other = readMarker(folder).get(0);
+    List<String> marker = readMarker(folder);
+    boolean hasMarker =
+        Files.isRegularFile(folder.resolve(MARKER), LinkOption.NOFOLLOW_LINKS)
+            && MARKER_TEXT.matcher(String.join("\n", marker)).matches();
+    for (String name : List.of(MARKER, DRAFT, SCRATCH)) {
+      GleanerException.refuseIf(
+          !hasMarker && Files.exists(folder.resolve(name), LinkOption.NOFOLLOW_LINKS),
+          "%s has an entry %s that Gleaner did not write. Name another folder for --results, or rename that entry."
+              .formatted(folder, name));
+    }
+    String other = marker.get(0);
     if (other.equals(job.value()) || (JobName.isValid(other) && new JobName(other).isGenerated())) {
       return;
     }
@@ -80,6 +106,7 @@ final class ResultFolder implements ResultSink {
    * with the same name, on every machine.
    *
    * @param note the file in which an earlier release may have kept another id
+   * @param errors is given its scratch folder
    * @param again whether to write all results again, even those that the folder has
    * @param whole whether the log has all results, so that any others can be replaced
    */
@@ -88,7 +115,7 @@ final class ResultFolder implements ResultSink {
       JobName job,
       Path note,
       EarlierResults earlier,
-      LoggedErrors errors,
+      Function<OwnPath, LoggedErrors> errors,
       boolean again,
       boolean whole) {
     check(folder, job);
@@ -100,7 +127,7 @@ final class ResultFolder implements ResultSink {
               && (id.equals(earlier.uid())
                   || (Files.exists(note)
                       && Bytes.wrap(Files.readAllBytes(note)).text().equals(id)));
-      Files.createDirectories(folder);
+      OwnPath marked = mark(folder);
       if (!own) {
         List<Path> others = itemFolders(folder);
         if (!whole && !others.isEmpty()) {
@@ -109,15 +136,16 @@ final class ResultFolder implements ResultSink {
                   .formatted(job, folder));
         }
         for (Path item : others) {
-          remove(item);
+          remove(marked.below(item));
         }
       }
       boolean continues = own && !again && marker.get(2).matches("[0-9]{1,18}");
       ResultFolder opened =
           new ResultFolder(
               folder,
+              marked,
               job + "\n" + earlier.uid(),
-              errors,
+              errors.apply(marked.child(SCRATCH)),
               earlier,
               continues ? Long.parseLong(marker.get(2)) : 0);
       opened.sync();
@@ -125,6 +153,19 @@ final class ResultFolder implements ResultSink {
     } catch (IOException e) {
       throw FileErrors.writing(folder, e);
     }
+  }
+
+  /** Creates the folder and an empty marker, unless they exist. */
+  private static OwnPath mark(Path folder) throws IOException {
+    Path marker = Files.createDirectories(folder).resolve(MARKER);
+    if (!Files.exists(marker)) {
+      Path unused =
+          DiskSpace.insist(
+              marker, () -> Files.write(marker, new byte[0], StandardOpenOption.CREATE));
+    }
+    // The dot leads through a link to the folder.
+    return OwnPath.ifMarked(folder.resolve("."), MARKER)
+        .orElseThrow(() -> new NoSuchFileException(marker.toString()));
   }
 
   /** Returns whether the folder has an item's success, or any result if a failure is enough. */
@@ -172,13 +213,14 @@ final class ResultFolder implements ResultSink {
   private Path write(Path item, ItemResult result) throws IOException {
     Path exitCode = item.resolve("exitcode");
     Files.createDirectories(item);
-    Files.deleteIfExists(exitCode);
+    marked.below(exitCode).deleteFile();
     Files.write(item.resolve("item"), result.item().array());
     // A large output is copied rather than linked, so that editing it cannot change the result.
     try (InputStream output = ResultOutput.open(result)) {
-      Files.copy(output, item.resolve("stdout"), StandardCopyOption.REPLACE_EXISTING);
+      marked.below(item.resolve("stdout")).deleteFile();
+      Files.copy(output, item.resolve("stdout"));
     }
-    errors.moveTo(result, item.resolve("stderr"));
+    errors.moveTo(result, marked.below(item.resolve("stderr")));
     // A command that exits with 0 still fails if it times out or its output is refused.
     int code = result.done() || result.exitCode() != 0 ? result.exitCode() : 1;
     return replace(exitCode, code + "\n");
@@ -188,9 +230,9 @@ final class ResultFolder implements ResultSink {
   public void sync() {
     Path marker = folder.resolve(MARKER);
     try {
-      if (marked != next) {
+      if (synced != next) {
         Path unused = DiskSpace.insist(marker, () -> replace(marker, owner + "\n" + next + "\n"));
-        marked = next;
+        synced = next;
       }
     } catch (IOException e) {
       throw FileErrors.writing(marker, e);
@@ -202,24 +244,19 @@ final class ResultFolder implements ResultSink {
     errors.close();
   }
 
-  private static Path replace(Path file, String content) throws IOException {
-    try (DraftFile draft = new DraftFile(file.resolveSibling(".gleaner-draft"), file)) {
+  private Path replace(Path file, String content) throws IOException {
+    try (DraftFile draft = new DraftFile(marked.below(file.resolveSibling(DRAFT)), file)) {
       return draft.commit(content);
     }
   }
 
   /** Removes what Gleaner wrote to an item's folder, and the folder if it has nothing else. */
-  private static void remove(Path item) throws IOException {
-    if (!Files.isDirectory(item, LinkOption.NOFOLLOW_LINKS)) {
-      return;
-    }
-    for (String name : FILES) {
-      Files.deleteIfExists(item.resolve(name));
-    }
-    try {
-      Files.delete(item);
-    } catch (DirectoryNotEmptyException e) {
-      // The user's own files stay.
+  private static void remove(OwnPath item) throws IOException {
+    if (Files.isDirectory(item.path(), LinkOption.NOFOLLOW_LINKS)) {
+      for (String name : FILES) {
+        item.child(name).deleteFile();
+      }
+      OwnPath.deleteIfEmptyFolder(item.path());
     }
   }
 

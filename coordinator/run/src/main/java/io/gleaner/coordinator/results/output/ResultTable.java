@@ -12,6 +12,7 @@ import io.gleaner.disk.AppendChannel;
 import io.gleaner.disk.Copies;
 import io.gleaner.disk.DraftFile;
 import io.gleaner.disk.FileErrors;
+import io.gleaner.disk.OwnPath;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.item.Bytes;
 import io.gleaner.item.Columns;
@@ -35,6 +36,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -139,8 +141,12 @@ public final class ResultTable {
         "Cannot write a table to %s: %s. Name another file with --results.".formatted(file, why));
   }
 
+  private static byte[] header(char separator) {
+    return String.join(String.valueOf(separator), FIRST).getBytes(StandardCharsets.US_ASCII);
+  }
+
   private static boolean isTable(Path file, char separator) {
-    byte[] ours = String.join(String.valueOf(separator), FIRST).getBytes(StandardCharsets.US_ASCII);
+    byte[] ours = header(separator);
     try (InputStream in = Files.newInputStream(file)) {
       byte[] there = in.readNBytes(ours.length);
       return there.length == 0 || Arrays.equals(there, ours);
@@ -254,10 +260,11 @@ public final class ResultTable {
    * Writes a temporary file and renames it, so that readers see either the old or the new table.
    */
   private Rows replace(ResultLog log) {
-    Path path = file.resolveSibling("." + file.getFileName() + ".gleaner");
+    OwnPath own = draftPath();
+    Path path = own.path();
     // The channel comes first, because its lock keeps other processes away from the draft.
     try (AppendChannel out = new AppendChannel(path);
-        DraftFile draft = new DraftFile(path, file)) {
+        DraftFile draft = new DraftFile(own, file)) {
       out.truncate(0);
       if (Files.exists(file)) {
         keepPermissions(path);
@@ -274,6 +281,26 @@ public final class ResultTable {
       return rows;
     } catch (IOException e) {
       throw FileErrors.writing(file, e);
+    }
+  }
+
+  /**
+   * Returns the first of the draft's names that is free, or that a killed run has left a table in.
+   */
+  private OwnPath draftPath() {
+    for (int number = 0; ; number++) {
+      Path path =
+          file.resolveSibling(
+              "." + file.getFileName() + ".gleaner" + (number == 0 ? "" : "." + number));
+      try {
+        Optional<OwnPath> own =
+            OwnPath.ifBeginsWith(path, header(separator)).or(() -> OwnPath.ifAbsent(path));
+        if (own.isPresent()) {
+          return own.get();
+        }
+      } catch (IOException e) {
+        // A file that cannot be read is not known to be a draft.
+      }
     }
   }
 

@@ -17,6 +17,7 @@ import io.gleaner.coordinator.store.ResultLog;
 import io.gleaner.coordinator.store.ResultOutput;
 import io.gleaner.coordinator.store.ResultSink;
 import io.gleaner.disk.AttemptFolder;
+import io.gleaner.disk.OwnPath;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.item.Bytes;
 import io.gleaner.item.ItemNames;
@@ -246,13 +247,9 @@ public final class Results implements AutoCloseable {
    * @return how many results of earlier lists were written before and are gone from the folder
    */
   public int copyToFolder(Path path, JobName job, Path note, LogFolder pastLogs, boolean again) {
-    LoggedErrors errors =
-        new LoggedErrors(
-            path.resolve(".gleaner-stderr"),
-            log,
-            new LogFolder(attempts),
-            pastLogs,
-            this::feedAfter);
+    Function<OwnPath, LoggedErrors> errors =
+        scratch ->
+            new LoggedErrors(scratch, log, new LogFolder(attempts), pastLogs, this::feedAfter);
     ResultFolder opened =
         ResultFolder.open(path, job, note, log.earlier(), errors, again, !incomplete);
     folder = opened;

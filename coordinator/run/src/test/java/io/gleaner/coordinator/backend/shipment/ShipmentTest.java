@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.gleaner.coordinator.backend.bundle.JavaRuntime;
+import io.gleaner.disk.OwnPath;
 import io.gleaner.software.Software;
 import io.gleaner.software.SoftwareFiles;
 import java.io.IOException;
@@ -75,7 +76,12 @@ class ShipmentTest {
   void aCondaEnvironmentNamesWhatItLacks() throws IOException {
     write("sw/conda-meta/a.json", "{\"depends\": [\"__glibc >=2.17,<3.0.a0\"]}");
     write(PACKAGES + "mine-1.0.dist-info/direct_url.json", "{\"dir_info\": {\"editable\": true}}");
-    Shipment conda = new CondaShipment(files(), folder.resolve("packed"), Map.of(), notice -> {});
+    Shipment conda =
+        new CondaShipment(
+            files(),
+            OwnPath.ifAbsent(folder.resolve("packed")).orElseThrow(),
+            Map.of(),
+            notice -> {});
 
     assertThat(PackageRecords.editable(files())).containsExactly("mine");
     assertThatThrownBy(() -> conda.requireFit(new HostPlatform(JavaRuntime.platform(), "musl")))

@@ -2,6 +2,7 @@ package io.gleaner.coordinator.items.order;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.gleaner.disk.OwnPath;
 import io.gleaner.item.Bytes;
 import io.gleaner.item.WorkItem;
 import java.io.IOException;
@@ -26,7 +27,8 @@ class ExternalSortTest {
     int[] weights = random.ints(1_000, 0, 30).toArray();
     List<WorkItem> items = new ArrayList<>();
     List<WorkItem> sorted = new ArrayList<>();
-    try (ExternalSort sort = new ExternalSort(folder.resolve("scratch"), runBytes)) {
+    try (ExternalSort sort =
+        new ExternalSort(OwnPath.createTempFile(folder, "scratch", ""), runBytes)) {
       for (int index = 0; index < weights.length; index++) {
         byte[] body = new byte[random.nextInt(index % 50 == 0 ? 30_000 : 20)];
         random.nextBytes(body);

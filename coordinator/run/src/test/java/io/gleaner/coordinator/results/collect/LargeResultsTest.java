@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import io.gleaner.config.JobName;
 import io.gleaner.config.StateFolder;
 import io.gleaner.coordinator.concurrent.StopSignal;
 import io.gleaner.coordinator.job.session.JobFiles;
@@ -14,8 +15,12 @@ import io.gleaner.coordinator.job.session.MemoryServers;
 import io.gleaner.coordinator.results.output.OutputPlace;
 import io.gleaner.coordinator.results.output.OutputPrinter;
 import io.gleaner.coordinator.results.output.OutputPrinter.Screen;
+import io.gleaner.coordinator.results.output.ResultBackups;
 import io.gleaner.coordinator.results.output.ResultTable;
 import io.gleaner.coordinator.results.output.Results;
+import io.gleaner.coordinator.store.EarlierResults;
+import io.gleaner.coordinator.store.ItemResults;
+import io.gleaner.coordinator.store.ResultLog;
 import io.gleaner.coordinator.store.ResultOutput;
 import io.gleaner.item.AttemptId;
 import io.gleaner.item.Bytes;
@@ -42,6 +47,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What the collector does with outputs that attempts have left in files. */
 @NullMarked
@@ -122,6 +129,57 @@ class LargeResultsTest {
 
     assertThatThrownBy(() -> printed(false)).hasMessageContaining("is missing from");
     assertThat(session.summary().waitingResults()).isEqualTo(1);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void onlyTheLargeOutputsThatReplacedLinesNameLeaveTheirFolder(boolean keepsCopy)
+      throws IOException {
+    Path lines = folder.resolve("out.jsonl");
+    Path large = Files.writeString(folder.resolve("0.1700000000000000.stdout"), "large");
+    try (ResultLog other =
+        ResultLog.open(lines, JobName.generate().value(), EarlierResults.none("other"))) {
+      ItemResults.add(
+          other,
+          ItemResults.done(0, Bytes.utf8("a"), Bytes.EMPTY)
+              .with(new LargeOutput(large.toString(), 5)));
+    }
+    Path outputs = folder.resolve("out.jsonl.files");
+    assertThat(outputs.resolve(large.getFileName())).exists();
+    Path mine = Files.writeString(outputs.resolve("2024.01.csv"), "mine");
+
+    if (keepsCopy) {
+      new ResultBackups(notice -> {}).keepLines(lines);
+      assertThat(folder.resolve(".out.jsonl.replaced.files").resolve(large.getFileName())).exists();
+    }
+    try (Results results = Results.open(files, files.results())) {
+      results.copyTo(lines);
+    }
+
+    assertThat(outputs.toFile().list()).containsExactly("2024.01.csv");
+    assertThat(mine).hasContent("mine");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {".gleaner", ".gleaner-draft", ".gleaner-stderr/notes"})
+  void aFolderPerItemIsRefusedWhereTheUserHasOneOfItsHiddenNames(String name) throws IOException {
+    Path mine = folder.resolve("out").resolve(name);
+    Files.createDirectories(mine.getParent());
+    Files.writeString(mine, "mine");
+
+    try (Results results = Results.open(files, files.results())) {
+      assertThatThrownBy(
+              () ->
+                  results.copyToFolder(
+                      folder.resolve("out"),
+                      MemoryServers.JOB,
+                      files.shown("folder"),
+                      files.pastLogs(),
+                      /* again= */ false))
+          .hasMessageContaining("Name another folder for --results");
+    }
+
+    assertThat(mine).hasContent("mine");
   }
 
   @Test

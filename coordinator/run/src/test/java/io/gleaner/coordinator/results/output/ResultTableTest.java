@@ -71,6 +71,17 @@ class ResultTableTest {
   }
 
   @Test
+  void aFileWithTheNameOfTheDraftStaysUnlessItIsATable() throws IOException {
+    Path mine = Files.writeString(folder.resolve(".out.csv.gleaner"), "mine");
+    Files.writeString(folder.resolve(".out.csv.gleaner.1"), EMPTY + "1,done,0,0.012,,left by a ki");
+
+    assertThat(table(done(0, "a", "1"))).isEqualTo(EMPTY + "1,done,0,0.012,,a,1\n");
+
+    assertThat(mine).hasContent("mine");
+    assertThat(folder.resolve(".out.csv.gleaner.1")).doesNotExist();
+  }
+
+  @Test
   void onlyTheTableOfAnotherJobIsReplacedWithANotice() throws IOException {
     table(done(0, "a", "1"));
     table(done(0, "a", "1"), done(1, "b", "2"));

@@ -73,8 +73,7 @@ public record KeptItems(Path folder, Consumer<String> notices) {
   private void sort(StartOrder order, StateFolder own, String uid, WorkQueueSpec spec) {
     try (ItemSource items = open(own.job(), uid, spec)) {
       var unused =
-          new SortedItems(items, order, new JobFiles(own, uid).order())
-              .sort(0, pause -> true, item -> {});
+          new SortedItems(items, order, new JobFiles(own, uid)).sort(0, pause -> true, item -> {});
     }
   }
 

@@ -239,7 +239,7 @@ public final class ProcessRunner implements ProgramRunner {
       Files.createDirectories(folder(worker));
       Path draft = Files.writeString(file(worker, "claim.instead"), NO_PROCESS + "\n");
       Files.createLink(file(worker, "claim"), draft);
-      try (DraftFile exit = new DraftFile(file(worker, "exit.new"), file(worker, "exit"))) {
+      try (DraftFile exit = DraftFile.beside(file(worker, "exit"))) {
         Path unused = exit.commit(TERMINATED + "\n");
       }
       return true;

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.gleaner.config.Endpoints;
-import io.gleaner.config.FolderRemoval;
 import io.gleaner.config.JobName;
 import io.gleaner.config.StateFolder;
 import io.gleaner.coordinator.backend.OpenJob;
@@ -139,7 +138,7 @@ class JobScriptsTest {
       assertThat(output(script)).isEmpty();
       assertThat(folder.report(worker).exitCode()).hasValue(0);
     } finally {
-      FolderRemoval.delete(temporary);
+      new StateFolder(new JobName("temporary"), temporary).remove();
     }
   }
 

@@ -1,8 +1,9 @@
-package io.gleaner.config;
+package io.gleaner.disk;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.gleaner.config.JobName;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileSystemException;
@@ -40,6 +41,15 @@ class FolderRemovalTest {
     openFiles.clear();
     onNfs.remove(job("b"), () -> {});
     assertThat(jobs).isEmptyDirectory();
+  }
+
+  @Test
+  void aNeighbourThatOnlyLooksLikeALeftoverStays() throws IOException {
+    Path mine = job(".gleaner-removed-samples");
+
+    onNfs.remove(job("a"), () -> {});
+
+    assertThat(mine.resolve("lock")).exists();
   }
 
   @Test

@@ -1,16 +1,14 @@
-package io.gleaner.config;
+package io.gleaner.disk;
 
 import java.io.IOException;
-import java.nio.file.DirectoryIteratorException;
 import java.nio.file.DirectoryNotEmptyException;
-import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
+import java.util.regex.Pattern;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -20,14 +18,15 @@ import org.slf4j.LoggerFactory;
  * first renamed, which frees its name at once, and anything that cannot be deleted yet is left for
  * a later removal.
  */
-public final class FolderRemoval {
+final class FolderRemoval {
   private static final Logger LOG = LoggerFactory.getLogger(FolderRemoval.class);
 
-  /**
-   * The name prefix of folders that are being removed. It cannot collide with a Job's folder,
-   * because Job names never begin with a dot.
-   */
-  private static final String PREFIX = StateEntry.BEING_REMOVED.prefix();
+  /** The name of a folder that is being removed. Its random UUID shows that no user chose it. */
+  private static final Pattern RENAMED =
+      Pattern.compile(
+          Pattern.quote(OwnPath.BEING_REMOVED) + "[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}");
+
+  static final FolderRemoval ON_DISK = new FolderRemoval(Files::deleteIfExists);
 
   /** Deletes one file or empty folder. Tests replace it to imitate NFS. */
   @FunctionalInterface
@@ -42,13 +41,6 @@ public final class FolderRemoval {
   }
 
   /**
-   * Deletes a file, or a folder with its contents, if it exists. Symbolic links are not followed.
-   */
-  public static void delete(Path path) throws IOException {
-    new FolderRemoval(Files::deleteIfExists).deleteTree(path);
-  }
-
-  /**
    * Removes a folder with its contents, and also anything that earlier removals left in the same
    * parent folder.
    *
@@ -59,8 +51,10 @@ public final class FolderRemoval {
     closeFiles.run();
     deleteTree(renamed);
     try {
-      for (Path leftover : list(folder.resolveSibling("."), PREFIX + "*")) {
-        deleteTree(leftover);
+      for (Path neighbour : list(folder.resolveSibling("."))) {
+        if (RENAMED.matcher(String.valueOf(neighbour.getFileName())).matches()) {
+          deleteTree(neighbour);
+        }
       }
     } catch (IOException e) {
       LOG.debug("Cannot delete the leftovers of an earlier removal next to {}", folder, e);
@@ -69,17 +63,26 @@ public final class FolderRemoval {
 
   private static Path renameIfPossible(Path folder) {
     try {
-      return Files.move(folder, folder.resolveSibling(PREFIX + UUID.randomUUID()));
+      return Files.move(folder, folder.resolveSibling(OwnPath.BEING_REMOVED + UUID.randomUUID()));
     } catch (IOException e) {
       LOG.debug("{} cannot be renamed, so it is removed in place", folder, e);
       return folder;
     }
   }
 
+  /** Deletes all that it can at and below a path, and then throws the last error, if any. */
   void deleteTree(Path path) throws IOException {
     if (Files.isDirectory(path, LinkOption.NOFOLLOW_LINKS)) {
-      for (Path entry : list(path, "*")) {
-        deleteTree(entry);
+      IOException failure = null;
+      for (Path entry : list(path)) {
+        try {
+          deleteTree(entry);
+        } catch (IOException e) {
+          failure = e;
+        }
+      }
+      if (failure != null) {
+        throw failure;
       }
     }
     try {
@@ -97,15 +100,12 @@ public final class FolderRemoval {
     return name.startsWith(".nfs") || name.startsWith(".fuse_hidden");
   }
 
-  private static List<Path> list(Path folder, String glob) throws IOException {
-    List<Path> entries = new ArrayList<>();
-    try (DirectoryStream<Path> stream = Files.newDirectoryStream(folder, glob)) {
-      stream.forEach(entries::add);
+  private static List<Path> list(Path folder) throws IOException {
+    try {
+      return TreeVersion.entries(folder);
     } catch (NoSuchFileException e) {
       // Another process has already removed the folder.
-    } catch (DirectoryIteratorException e) {
-      throw new IOException(e.getMessage(), e);
+      return List.of();
     }
-    return entries;
   }
 }
