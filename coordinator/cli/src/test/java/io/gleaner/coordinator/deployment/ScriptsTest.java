@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.UUID;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -19,6 +20,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** The scripts that deploy: what is no argument of theirs is told, and makes nothing. */
 @Isolated("starts a file that it has just written: a fork in between would keep that busy")
 class ScriptsTest {
+  private static final String INSTALLER = "packaging/distribution/install";
+
   @TempDir private Path folder;
 
   @ParameterizedTest
@@ -160,11 +163,106 @@ class ScriptsTest {
             .start();
     assertThat(tar.waitFor()).isZero();
 
-    Ended ended = run("packaging/distribution/install", "--prefix", "prefix", "new.tar.gz");
+    Ended ended = run(INSTALLER, "--prefix", "prefix", "new.tar.gz");
 
     assertThat(ended.code()).isEqualTo(2);
     assertThat(ended.err()).contains("needs glibc 2.999 or newer, and this machine has ");
     assertThat(folder.resolve("prefix/lib")).isEmptyDirectory();
+  }
+
+  @Test
+  void theInstallerReplacesAndRemovesOnlyWhatItHasInstalled() throws Exception {
+    packRelease();
+    List<Path> mine =
+        plant(
+            "prefix/lib/gleaner.old/notes",
+            "prefix/lib/gleaner.new/notes",
+            "prefix/lib/.gleaner-install-notes/notes",
+            "prefix/share/gleaner.1");
+    Path leftByAKill = plant("prefix/lib/.gleaner-install-12345678/.gleaner-stage").get(0);
+
+    for (int time = 0; time < 2; time++) {
+      Ended ended = run(INSTALLER, "--prefix", "prefix", "new.tar.gz");
+      assertThat(ended.code()).as(ended.err()).isZero();
+      assertThat(ended.err()).contains("gleaner.1' is there already, and stays as it is.");
+    }
+    assertThat(folder.resolve("prefix/bin/gleaner")).isSymbolicLink().isExecutable();
+    Path link = folder.resolve("prefix/share/gleaner.bash");
+    Files.delete(link);
+    Files.createSymbolicLink(link, Path.of("on-another-disk"));
+    assertThat(run(INSTALLER, "--prefix", "prefix", "--remove").code()).isZero();
+
+    assertThat(mine).allSatisfy(file -> assertThat(file).hasContent("mine"));
+    assertThat(link).isSymbolicLink();
+    assertThat(leftByAKill).doesNotExist();
+    assertThat(folder.resolve("prefix/bin")).doesNotExist();
+    assertThat(folder.resolve("prefix/lib").toFile().list()).hasSize(3);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"new.tar.gz", "--remove"})
+  void theInstallerLeavesAFolderOfItsNameThatIsNoRelease(String action) throws Exception {
+    packRelease();
+    Path mine = plant("prefix/lib/gleaner/notes").get(0);
+
+    assertThat(run(INSTALLER, "--prefix", "prefix", action).code()).isEqualTo(2);
+
+    assertThat(mine).hasContent("mine");
+  }
+
+  @Test
+  void onlyGleanersOldFoldersAreRemovedFromAnSshHost() throws Exception {
+    String uid = UUID.randomUUID().toString();
+    List<Path> mine =
+        plant(
+            "program-notes/a",
+            "java-17/release",
+            "classes-2024/list",
+            "classes-2024/marks",
+            "classes-mine/list",
+            "session-1/probe",
+            ".gleaner-checkpoints-mine/a");
+    List<Path> own =
+        plant(
+            "program-0123/.count",
+            "java-linux-0123/.count",
+            "classes-123/archive",
+            "session-0123/probe",
+            ".gleaner-checkpoints-job-" + uid + "/0/a");
+    Files.writeString(folder.resolve("session-0123/probe"), "#!/bin/sh\n");
+    Path script =
+        Path.of("../run/src/main/resources/io/gleaner/coordinator/backend/ssh/bootstrap.sh");
+
+    shell(
+        "find . -exec touch -t 200001010000 {} +; . '%s'; _base=$PWD; remove_old_files"
+            .formatted(script.toRealPath()));
+
+    assertThat(mine).allSatisfy(file -> assertThat(file).hasContent("mine"));
+    assertThat(own).allSatisfy(file -> assertThat(file.getParent()).doesNotExist());
+  }
+
+  private void packRelease() throws Exception {
+    plant(
+        "r/install",
+        "r/lib/gleaner-coordinator-1.jar",
+        "r/share/gleaner.1",
+        "r/share/gleaner.bash");
+    shell(
+        "mkdir r/bin && echo '#!/bin/sh' >r/bin/gleaner && chmod +x r/bin/gleaner && tar -czf new.tar.gz r");
+  }
+
+  private void shell(String line) throws Exception {
+    assertThat(new ProcessBuilder("sh", "-c", line).directory(folder.toFile()).start().waitFor())
+        .isZero();
+  }
+
+  private List<Path> plant(String... names) throws IOException {
+    List<Path> files = Stream.of(names).map(folder::resolve).toList();
+    for (Path file : files) {
+      Files.createDirectories(file.getParent());
+      Files.writeString(file, "mine");
+    }
+    return files;
   }
 
   /** With a Maven that only talks. */

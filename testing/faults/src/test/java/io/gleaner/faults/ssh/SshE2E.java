@@ -105,8 +105,8 @@ class SshE2E {
       here.await(() -> !first.isAlive());
       String base = "cd /home/tester/.cache/gleaner; ";
       here.sh(
-          "ssh host2 '%s mkdir .gleaner-checkpoints-old; touch -d \"31 days ago\" .*-old'"
-              .formatted(base));
+          "ssh host2 '%s mkdir .gleaner-checkpoints-old-%s; touch -d \"31 days ago\" .*-old-*'"
+              .formatted(base, UUID.randomUUID()));
 
       here.run(0, "--ssh :,host1,host2" + line);
 

@@ -95,7 +95,7 @@ class StandInSshIT {
     assertThat(here.lines("out")).containsExactly("1", "2");
 
     here.sh(
-        "cd %s; rm program-*/jna-*; mkdir program-new program-old; touch -d '2 days ago' *-old"
+        "cd %s; rm program-*/jna-*; mkdir program-new program-old; touch program-old/.count; touch -d '2 days ago' *-old"
             .formatted(base));
     here.run(0, line.replace("--job j", ""));
     assertThat(here.sh("cd %s; ls -d program-??? program-*/jna-*".formatted(base)))

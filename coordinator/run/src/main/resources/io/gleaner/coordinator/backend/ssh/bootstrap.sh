@@ -84,15 +84,29 @@ is_private() {
   [ -d "$_base" ] && [ ! -L "$_base" ] && [ -O "$_base" ] && chmod 700 "$_base"
 }
 
+# True if folder $1 has what only Gleaner puts into a folder of that name: a marker, its whole known content, or a Job's uid.
+is_own() {
+  _x='[0-9a-f][0-9a-f][0-9a-f][0-9a-f]'
+  # shellcheck disable=SC2254 # a pattern
+  case ${1##*/} in
+    program-* | java-*) [ -f "$1/.count" ] ;;
+    session-*) [ "$(cat "$1/probe")" = '#!/bin/sh' ] ;;
+    classes-*[!0-9]*) false ;;
+    classes-*) [ -d "$1" ] && [ -z "$(find "$1/." ! -name . ! \( -type f \( -name list -o -name archive \) \))" ] ;;
+    .gleaner-checkpoints-*-$_x$_x-$_x-$_x-$_x-$_x$_x$_x) ;;
+    *) false ;;
+  esac
+}
+
 # Removes whatever no run has used for a day. An agent touches what it uses.
 remove_old_files() {
   for _old in "$_base"/program-* "$_base"/java-* "$_base"/classes-* "$_base"/session-*; do
     case ${_old##*/} in "$_program" | "$_runtime") continue ;; esac
-    [ -z "$(find "$_old" -prune -mmin +1440)" ] || rm -rf "$_old"
+    [ -z "$(find "$_old" -prune -mmin +1440)" ] || ! is_own "$_old" || rm -rf "$_old"
   done
   # Checkpoints stay until nothing in their Job's folder has changed for 30 days.
   for _old in "$_base"/.gleaner-checkpoints-*; do
-    [ -z "$(find "$_old" -prune -mtime +29)" ] || [ -n "$(find "$_old" -mtime -30)" ] || rm -rf "$_old"
+    [ -z "$(find "$_old" -prune -mtime +29)" ] || [ -n "$(find "$_old" -mtime -30)" ] || ! is_own "$_old" || rm -rf "$_old"
   done
 } 2>/dev/null
 
