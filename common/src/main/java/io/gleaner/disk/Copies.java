@@ -78,18 +78,29 @@ public record Copies(Path original) {
    */
   public Path keepAmongLatest(int count, Maker maker) throws IOException {
     Map<Integer, Listed> listed = readList();
-    for (Iterator<Map.Entry<Integer, Listed>> old = listed.entrySet().iterator();
-        listed.size() >= count;
-        old.remove()) {
-      Map.Entry<Integer, Listed> oldest = old.next();
-      deleteIfUnchanged(oldest.getKey(), oldest.getValue());
-    }
+    deleteOldest(listed, count - 1);
     int number = freeNumber();
     maker.make(hidden(number));
     listed.remove(number);
     listed.put(number, Listed.of(hidden(number)));
     writeList(listed);
     return hidden(number);
+  }
+
+  /** Deletes the oldest listed copies, so that at most {@code count} remain. */
+  public void keepOnlyLatest(int count) throws IOException {
+    Map<Integer, Listed> listed = readList();
+    deleteOldest(listed, count);
+    writeList(listed);
+  }
+
+  private void deleteOldest(Map<Integer, Listed> listed, int remaining) {
+    for (Iterator<Map.Entry<Integer, Listed>> old = listed.entrySet().iterator();
+        listed.size() > remaining;
+        old.remove()) {
+      Map.Entry<Integer, Listed> oldest = old.next();
+      deleteIfUnchanged(oldest.getKey(), oldest.getValue());
+    }
   }
 
   /**

@@ -8,7 +8,9 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -43,6 +45,36 @@ public final class ItemInputs {
                     handler.get(JobSettings.SEND_INPUT).stream())
                 .map(ItemInputs::plain)
                 .anyMatch(output::equals);
+  }
+
+  /**
+   * Returns the text from which {@link #parse} makes a finder, for settings that have an output.
+   */
+  public static String format(HandlerSettings handler) {
+    return Stream.of(
+            List.of(
+                String.valueOf(handler.columns()), Objects.requireNonNull(handler.output()).file()),
+            handler.get(JobSettings.WHEN_NEWER),
+            handler.send().pickled() ? List.<String>of() : handler.get(JobSettings.SEND_INPUT))
+        .flatMap(List::stream)
+        .collect(Collectors.joining("\0"));
+  }
+
+  /**
+   * Returns a finder for a process that does not know the command, and so takes every cell for a
+   * used one. It is empty if the text is not from {@link #format}.
+   */
+  public static Optional<ItemInputs> parse(String text) {
+    List<String> parts = List.of(text.split("\0", -1));
+    if (parts.size() < 2) {
+      return Optional.empty();
+    }
+    Settings settings =
+        Settings.NONE
+            .with(JobSettings.COLUMNS, Boolean.valueOf(parts.get(0)))
+            .with(JobSettings.OUTPUT, parts.get(1))
+            .with(JobSettings.WHEN_NEWER, parts.subList(2, parts.size()));
+    return Optional.of(new ItemInputs(new HandlerSettings(settings), List.of()));
   }
 
   /** Returns whether the output is the item itself or a declared input. */

@@ -49,7 +49,7 @@ record ColumnUse(HandlerSettings settings, List<Bytes> command, Consumer<String>
     if (texts.namesColumnOf(sample)) {
       if (readsJson() && !namesColumn(settings.textsWithPlaceholders(List.of()), sample)) {
         notices.accept(
-            "The command has a column's name in braces, but also takes the whole item, so it gets the braces as they are and the item as JSON. To fill in columns, add --columns.");
+            "The command has a column's name in braces, but it also reads the whole item. The braces are therefore left unchanged, and the item is passed as JSON. To replace each name with its column's value, add --columns.");
         return settings;
       }
       withColumns().checkFirst(command, sample).forEach(notices);

@@ -162,6 +162,7 @@ final class RunPipeline {
       ItemFiles names = new ItemFiles(handler);
       OutputFolders folders = new OutputFolders(files().folder(), files().uid());
       inputs = Optional.of(new ItemInputs(handler, command));
+      files().keepFilePatterns(handler);
       publishing =
           item -> Optional.ofNullable(names.output(item)).map(RawPath::of).ifPresent(folders::add);
     }

@@ -23,6 +23,8 @@ import io.gleaner.item.ItemNames;
 import io.gleaner.itemlog.LogFolder;
 import io.gleaner.ledger.JobSummary;
 import io.gleaner.process.RawArguments;
+import io.gleaner.settings.HandlerSettings;
+import io.gleaner.settings.ItemInputs;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -245,6 +247,18 @@ public record JobFiles(StateFolder folder, String uid, OptionalLong deliveredBef
   /** Returns the journal of what the results were made from. */
   public StampJournal stamps() {
     return new StampJournal(entries().file(StateEntry.STAMPS));
+  }
+
+  /** Stores a run's patterns, for any other command that puts its outputs in place. */
+  public void keepFilePatterns(HandlerSettings handler) {
+    if (folder.exists()) {
+      folder.write(StateEntry.FILE_PATTERNS.fileName(), ItemInputs.format(handler));
+    }
+  }
+
+  /** Returns what finds the inputs of an item, by the patterns of the last run with an output. */
+  public Optional<ItemInputs> itemInputs() {
+    return folder.read(StateEntry.FILE_PATTERNS.fileName()).text().flatMap(ItemInputs::parse);
   }
 
   /** Returns the inputs, with their placeholders, that the last refresh has declared. */

@@ -69,7 +69,11 @@ public final class Collector {
     this.failed = failed;
     this.files =
         new OutputFileMover(
-            session, results.itemNames(), results.outputStamps(), results::outputRules);
+            session,
+            results.itemNames(),
+            results.outputStamps(),
+            results::outputRules,
+            results.copyReport(session::tell));
     this.receiver = new StreamReceiver(session.calls(), results.attempts());
     this.outputs = new AttemptOutputs(session, results.attempts(), receiver, results.itemNames());
   }

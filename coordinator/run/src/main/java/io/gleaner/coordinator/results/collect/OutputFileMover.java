@@ -6,6 +6,7 @@ import static java.nio.file.StandardOpenOption.TRUNCATE_EXISTING;
 
 import io.gleaner.config.OutputFolders;
 import io.gleaner.coordinator.job.session.JobSession;
+import io.gleaner.coordinator.results.output.CopyReport;
 import io.gleaner.coordinator.results.output.OutputRules;
 import io.gleaner.coordinator.results.output.OutputStamps;
 import io.gleaner.coordinator.store.OutputFolder;
@@ -64,9 +65,13 @@ final class OutputFileMover {
   private long keptFailures;
 
   OutputFileMover(
-      JobSession session, ItemNames names, OutputStamps stamps, Supplier<OutputRules> rules) {
+      JobSession session,
+      ItemNames names,
+      OutputStamps stamps,
+      Supplier<OutputRules> rules,
+      CopyReport copies) {
     this.rules = rules;
-    this.copies = new CopyReport(session::tell);
+    this.copies = copies;
     this.stamps = stamps;
     this.session = session;
     this.names = names;

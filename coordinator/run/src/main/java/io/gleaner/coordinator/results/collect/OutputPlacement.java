@@ -4,6 +4,8 @@ import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
 
 import io.gleaner.coordinator.results.output.OutputRules;
 import io.gleaner.coordinator.results.output.PlacedFiles;
+import io.gleaner.coordinator.results.output.SetAside;
+import io.gleaner.coordinator.results.output.SetAside.Reason;
 import io.gleaner.coordinator.store.StampJournal;
 import io.gleaner.disk.Copies;
 import io.gleaner.disk.OwnPath;
@@ -34,23 +36,6 @@ import org.jspecify.annotations.Nullable;
  * need is first set aside. After an error or a crash, the placement can be repeated.
  */
 final class OutputPlacement {
-  /** Why something was set aside, in words that follow its name. */
-  enum Reason {
-    INPUT("which was its own input"),
-    OTHER_KIND("which was of another kind (file, folder or link)"),
-    EDITED("which was edited after the Job had written it"),
-    FOLDER("which was a folder with content");
-
-    final String words;
-
-    Reason(String words) {
-      this.words = words;
-    }
-  }
-
-  /** Something that was set aside, and where it is now. */
-  record Copy(Path original, Path path, Reason reason, boolean forGood) {}
-
   private static final int PERMISSIONS = 0777;
   private static final int READ = 0444;
   private static final int EXECUTE = 0111;
@@ -60,7 +45,7 @@ final class OutputPlacement {
   final List<Path> overwritten = new ArrayList<>();
 
   /** What was in the way, and has been kept. */
-  final List<Copy> setAside = new ArrayList<>();
+  final List<SetAside> setAside = new ArrayList<>();
 
   /** The folders whose entries have changed, and which the caller must sync. */
   final Set<Path> changed = new HashSet<>();
@@ -95,46 +80,83 @@ final class OutputPlacement {
 
   /** Moves whatever is still in the attempt's folder. Throws if that folder does not exist. */
   OutputPlacement run() throws IOException {
+    List<Path> others = temporary.others();
+    Map<Path, Path> moves = planMoves(others);
+    PlacedFiles record = rules.placed();
+    boolean repeated = !sent && record != null && isRecorded(record);
+    for (Map.Entry<Path, Path> move : moves.entrySet()) {
+      Path from = move.getKey();
+      Path to = move.getValue();
+      makeRoom(
+          from,
+          to,
+          record == null
+              ? TreeVersion.NONE
+              : repeated ? versionAfterCrash(from, to) : record.versionOf(to));
+    }
+    // The files are recorded before they move, so that a placement which is repeated after a crash
+    // has the whole list.
+    if (record != null && !repeated && moves.containsKey(temporary.path())) {
+      addTo(record, others);
+    }
+    moveIntoPlace(moves);
+    return this;
+  }
+
+  /** Returns the final path for each path that is renamed, with the output last. */
+  private Map<Path, Path> planMoves(List<Path> others) throws IOException {
     Path target = temporary.target();
     changed.add(target.getParent());
-    List<Path> others = temporary.others();
     Map<Path, Path> moves = new LinkedHashMap<>();
     for (Path other : others) {
       merge(other, target.resolveSibling(other.getFileName()), moves);
     }
     beside.addAll(moves.values());
-    boolean hasOutput = Files.exists(temporary.path(), NOFOLLOW_LINKS);
-    if (hasOutput) {
+    if (Files.exists(temporary.path(), NOFOLLOW_LINKS)) {
       moves.put(temporary.path(), target);
     }
+    return moves;
+  }
 
-    PlacedFiles record = rules.placed();
+  private boolean isRecorded(PlacedFiles record) {
+    return record
+        .latest(temporary.target())
+        .filter(it -> it.attempt().equals(attempt()))
+        .isPresent();
+  }
+
+  /**
+   * Judges a file that an interrupted placement was about to replace. The record no longer has its
+   * version, so only its time shows an edit that was made since.
+   */
+  private static long versionAfterCrash(Path from, Path to) throws IOException {
+    boolean newer =
+        Files.exists(to, NOFOLLOW_LINKS)
+            && Files.getLastModifiedTime(to, NOFOLLOW_LINKS)
+                    .compareTo(Files.getLastModifiedTime(from, NOFOLLOW_LINKS))
+                > 0;
+    return newer ? PlacedFiles.EDITED : TreeVersion.NONE;
+  }
+
+  /** Records this attempt's files in place of those that the same output had before. */
+  private void addTo(PlacedFiles record, List<Path> others) throws IOException {
+    Path target = temporary.target();
+    List<PlacedFiles.Placed> files =
+        new ArrayList<>(List.of(new PlacedFiles.Placed(target, TreeVersion.of(temporary.path()))));
+    for (Path other : others) {
+      describe(other, target.resolveSibling(other.getFileName()), files);
+    }
+    long fingerprint = Fingerprint.of(item.body());
+    // Only a refreshed Job is sure to have one item for each output, whatever cells have changed.
     Optional<PlacedFiles.Placement> earlier =
-        record == null ? Optional.empty() : record.latest(target);
-    // The files are recorded before they move, so that a placement which is repeated after a crash
-    // has the whole list.
-    boolean repeated = !sent && earlier.filter(it -> it.attempt().equals(attempt())).isPresent();
-    for (Map.Entry<Path, Path> move : moves.entrySet()) {
-      makeRoom(
-          move.getKey(),
-          move.getValue(),
-          record == null || repeated ? TreeVersion.NONE : record.versionOf(move.getValue()));
+        record.latest(target).filter(it -> rules.hidesCopies() || it.item() == fingerprint);
+    if (earlier.isPresent()) {
+      removeNoLongerMade(earlier.get(), files, record);
     }
-    if (record != null && hasOutput && !repeated) {
-      List<PlacedFiles.Placed> files =
-          new ArrayList<>(
-              List.of(new PlacedFiles.Placed(target, TreeVersion.of(temporary.path()))));
-      for (Path other : others) {
-        describe(other, target.resolveSibling(other.getFileName()), files);
-      }
-      long fingerprint = Fingerprint.of(item.body());
-      // Only a refreshed Job is sure to have one item for each output, whatever cells have changed.
-      if (earlier.filter(it -> rules.hidesCopies() || it.item() == fingerprint).isPresent()) {
-        removeNoLongerMade(earlier.get(), files, record);
-      }
-      record.add(new PlacedFiles.Placement(attempt(), fingerprint, files));
-    }
+    record.add(new PlacedFiles.Placement(attempt(), fingerprint, files));
+  }
 
+  private void moveIntoPlace(Map<Path, Path> moves) throws IOException {
     for (Path from : moves.keySet()) {
       if (isFolder(from) && !Files.isWritable(from)) {
         // A rename needs to write the entry ".." of a folder.
@@ -142,7 +164,6 @@ final class OutputPlacement {
       }
       temporary.place(from);
     }
-    return this;
   }
 
   private String attempt() {
@@ -223,7 +244,7 @@ final class OutputPlacement {
       Copies copies = new Copies(to);
       boolean forGood = !rules.hidesCopies() || !unedited;
       Path copy = rules.hidesCopies() ? copies.moveAsideHidden(forGood) : copies.moveAsideVisibly();
-      setAside.add(new Copy(to, copy, reason, forGood));
+      setAside.add(new SetAside(to, copy, reason, forGood, unedited));
       beside.addAll(List.of(copy, copies.list()));
     }
   }

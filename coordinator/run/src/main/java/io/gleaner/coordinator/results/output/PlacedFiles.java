@@ -19,6 +19,7 @@ import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
@@ -159,6 +160,7 @@ public final class PlacedFiles {
 
   private Path compact() throws IOException {
     FingerprintIndex outputs = new FingerprintIndex();
+    FingerprintIndex lastLines = new FingerprintIndex();
     BitSet live = new BitSet();
     AtomicInteger lines = new AtomicInteger();
     forEachLine(
@@ -168,19 +170,40 @@ public final class PlacedFiles {
             live.clear(earlier);
           }
           live.set(lines.get());
+          placement.files.forEach(
+              it -> lastLines.add(StampJournal.fingerprint(it.path), lines.get()));
           outputs.add(placement.output(), lines.getAndIncrement());
         });
     if (live.cardinality() < lines.getAndSet(0)) {
       try (DraftFile draft = DraftFile.beside(file)) {
         try (Writer out = Files.newBufferedWriter(draft.path(), StandardCharsets.ISO_8859_1)) {
           forEachLine(
-              (offset, placement) ->
-                  out.write(live.get(lines.getAndIncrement()) ? "\n" + format(placement) : ""));
+              (offset, placement) -> {
+                int line = lines.getAndIncrement();
+                for (Placement kept :
+                    live.get(line) ? List.of(placement) : leftBehind(placement, line, lastLines)) {
+                  out.write("\n" + format(kept));
+                }
+              });
         }
         draft.commit();
       }
     }
     return file;
+  }
+
+  /**
+   * Returns a line for each file that still exists, and whose version only this replaced line has.
+   * Without it, an edit would go unnoticed when an item makes the file again.
+   */
+  private static List<Placement> leftBehind(
+      Placement replaced, int line, FingerprintIndex lastLines) {
+    return replaced.files.stream()
+        .filter(
+            it -> it.version != FOLDER && lastLines.peek(StampJournal.fingerprint(it.path)) == line)
+        .filter(it -> Files.exists(it.path, LinkOption.NOFOLLOW_LINKS))
+        .map(it -> new Placement("left", replaced.item, List.of(it)))
+        .toList();
   }
 
   private void index(Placement placement, long offset) {

@@ -85,7 +85,8 @@ public record ResultBackups(Consumer<String> notices) {
       if (!ResultLog.hasUnnamedSuccessOfOther(locked, uid)) {
         return () -> {};
       }
-      Path copy = new Copies(file).keepAmongLatest(KEPT_FILES, path -> copyLines(locked, path));
+      // The oldest copy stays until the new one is known to be needed.
+      Path copy = new Copies(file).keepAmongLatest(KEPT_FILES + 1, path -> copyLines(locked, path));
       return () -> reviewCopy(file, copy);
     } catch (IOException e) {
       throw FileErrors.writing(file, e);
@@ -99,6 +100,7 @@ public record ResultBackups(Consumer<String> notices) {
         copies.discard(copy);
         return;
       }
+      copies.keepOnlyLatest(KEPT_FILES);
       Path large = OutputFolder.beside(copy).path();
       notices.accept(
           "%s held the results of another Job, which are kept as %s%s."

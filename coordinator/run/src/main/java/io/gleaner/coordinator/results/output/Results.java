@@ -62,6 +62,7 @@ public final class Results implements AutoCloseable {
 
   private OutputStamps outputStamps = OutputStamps.NONE;
   private volatile OutputRules outputRules = OutputRules.NONE;
+  private volatile @Nullable CopyReport copyReport;
 
   private final List<Copy> copies = new ArrayList<>();
   private @Nullable PrintedResults printed;
@@ -131,6 +132,7 @@ public final class Results implements AutoCloseable {
             OutputRules.NONE.inputs(),
             /* editsInPlace= */ false,
             new OutputFolders(files.folder(), files.uid()));
+    files.itemInputs().ifPresent(results::protectInputs);
     return results;
   }
 
@@ -142,6 +144,13 @@ public final class Results implements AutoCloseable {
   /** Returns where the collector records the output files that it puts into place. */
   public OutputStamps outputStamps() {
     return outputStamps;
+  }
+
+  /** Returns the report that all collectors of these results share. Closing finishes it. */
+  public synchronized CopyReport copyReport(Consumer<String> notices) {
+    CopyReport report = copyReport == null ? new CopyReport(notices) : copyReport;
+    copyReport = report;
+    return report;
   }
 
   /** Returns what the collector knows about the files that outputs replace. */
@@ -551,6 +560,7 @@ public final class Results implements AutoCloseable {
   public void close() {
     try (log;
         PrintedResults printing = printed) {
+      Optional.ofNullable(copyReport).ifPresent(CopyReport::finish);
       copies.forEach(copy -> copy.file.close());
       if (table != null && current) {
         requireNotReplaced();

@@ -2,8 +2,10 @@ package io.gleaner.coordinator.results.collect;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.gleaner.coordinator.results.output.CopyReport;
 import io.gleaner.coordinator.results.output.OutputRules;
 import io.gleaner.coordinator.results.output.PlacedFiles;
+import io.gleaner.coordinator.results.output.SetAside;
 import io.gleaner.disk.PrivateFile;
 import io.gleaner.item.Bytes;
 import io.gleaner.item.WorkItem;
@@ -31,6 +33,8 @@ class OutputPlacementTest {
   private boolean inPlace;
   private String item = "";
   private int attempts;
+  private final List<String> notices = new ArrayList<>();
+  private final CopyReport report = new CopyReport(notices::add);
 
   @Test
   void anUneditedFileIsReplacedWithoutACopy() throws IOException {
@@ -125,6 +129,48 @@ class OutputPlacementTest {
   }
 
   @Test
+  void anEditedFileThatAnItemMakesAgainAfterAPauseIsKept() throws IOException {
+    place("a", Map.of("a", "", "a.1", "1"));
+    Files.writeString(folder.resolve("a.1"), "mine");
+    place("a", Map.of("a", ""));
+    place("a", Map.of("a", ""));
+
+    place("a", Map.of("a", "", "a.1", "22"));
+
+    assertThat(contents()).isEqualTo(Map.of("a", "", "a.1", "22", ".a.1.replaced", "mine"));
+  }
+
+  @Test
+  void anEditBetweenACrashAndTheRepeatedPlacementIsKept() throws IOException {
+    PrivateFile attempt = write("a", Map.of("a", "1"));
+    run(attempt);
+    Files.setLastModifiedTime(
+        Files.move(folder.resolve("a"), attempt.path()), FileTime.fromMillis(0));
+    Files.writeString(folder.resolve("a"), "mine");
+
+    run(attempt);
+
+    assertThat(contents()).isEqualTo(Map.of("a", "1", ".a.replaced", "mine"));
+  }
+
+  @Test
+  void theLastLineWarnsOfAUsersFolderButNotOfTheJobsOwn() throws IOException {
+    Files.writeString(Files.createDirectory(folder.resolve("a")).resolve("notes"), "mine");
+    place("a", Map.of("a/x", "1"));
+    place("a", Map.of("a/x", "22"));
+
+    report.finish();
+    report.finish();
+
+    assertThat(notices)
+        .hasSize(2)
+        .last()
+        .asString()
+        .startsWith(
+            "2 replaced files or folders are kept, 5 bytes in all. 1 of them may be the only copy");
+  }
+
+  @Test
   void aPlacementThatIsRepeatedAfterACrashKeepsWhatItHasMoved() throws IOException {
     place("a", Map.of("a", "1", "a.1", ""));
     PrivateFile attempt = write("a", Map.of("a", "22", "a.1", "x"));
@@ -212,17 +258,14 @@ class OutputPlacementTest {
 
   @Test
   void theLineForManyCopiesNamesAListOfExactlyThose() throws IOException {
-    List<String> notices = new ArrayList<>();
-    CopyReport report = new CopyReport(notices::add);
+
     List<Path> copies = Stream.of("a", "b", "c", "d", "e").map(folder::resolve).toList();
     copies.forEach(
-        copy ->
-            report.add(
-                "item", new OutputPlacement.Copy(copy, copy, OutputPlacement.Reason.INPUT, true)));
+        copy -> report.add("item", new SetAside(copy, copy, SetAside.Reason.INPUT, true, false)));
 
     report.finish();
 
-    assertThat(notices).hasSize(2).last().asString().contains("5 may be your only copy");
+    assertThat(notices).hasSize(2).last().asString().contains("5 of them may be the only copy");
     Path list = Path.of(notices.get(1).replaceFirst(".*xargs -0 rm -r <", ""));
     assertThat(List.of(Files.readString(list).split("\0", 0))).map(Path::of).isEqualTo(copies);
     Files.delete(list);
@@ -253,7 +296,7 @@ class OutputPlacementTest {
             ignored -> inputs,
             inPlace,
             null);
-    OutputPlacement unused =
+    OutputPlacement placement =
         new OutputPlacement(
                 attempt,
                 /* sent= */ false,
@@ -261,6 +304,7 @@ class OutputPlacementTest {
                 rules,
                 new WorkItem(0, Bytes.utf8(item)))
             .run();
+    placement.setAside.forEach(kept -> report.add("item", kept));
   }
 
   /** Returns the text of every file, apart from the lists of copies. */

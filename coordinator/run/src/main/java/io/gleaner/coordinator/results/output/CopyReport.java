@@ -1,4 +1,4 @@
-package io.gleaner.coordinator.results.collect;
+package io.gleaner.coordinator.results.output;
 
 import io.gleaner.coordinator.terminal.Texts;
 import io.gleaner.disk.RawPath;
@@ -21,35 +21,38 @@ import org.jspecify.annotations.Nullable;
  * Tells the user what outputs have replaced and where it is kept: the first case of each kind at
  * once, and the total at the end.
  */
-final class CopyReport {
+public final class CopyReport {
   private static final int MAX_COPIES_NAMED = 3;
 
   private final Consumer<String> notices;
-  private final Set<OutputPlacement.Reason> told = EnumSet.noneOf(OutputPlacement.Reason.class);
+  private final Set<SetAside.Reason> told = EnumSet.noneOf(SetAside.Reason.class);
   private final List<Path> unlisted = new ArrayList<>();
   private @Nullable Path list;
   private long count;
-  private long originals;
+  private long reported;
+  private long irreplaceable;
   private long bytes;
 
-  CopyReport(Consumer<String> notices) {
+  /** Creates a report without any copies. */
+  public CopyReport(Consumer<String> notices) {
     this.notices = notices;
   }
 
-  void add(String item, OutputPlacement.Copy copy) {
-    if (told.add(copy.reason())) {
+  /** Notes a copy that was made for the item with this name. */
+  public void add(String item, SetAside kept) {
+    if (told.add(kept.reason())) {
       notices.accept(
           "%s has replaced %s, %s. The old one is kept as %s until %s."
               .formatted(
                   item,
-                  copy.original(),
-                  copy.reason().words,
-                  copy.path().getFileName(),
-                  copy.forGood() ? "you delete it" : "a refresh replaces it again"));
+                  kept.original(),
+                  kept.reason().words,
+                  kept.copy().getFileName(),
+                  kept.forGood() ? "you delete it" : "a refresh replaces it again"));
     }
-    originals += copy.reason() == OutputPlacement.Reason.FOLDER ? 0 : 1;
-    bytes += TreeVersion.size(copy.path());
-    unlisted.add(copy.path());
+    irreplaceable += kept.mayBeIrreplaceable() ? 1 : 0;
+    bytes += TreeVersion.size(kept.copy());
+    unlisted.add(kept.copy());
     if (++count > MAX_COPIES_NAMED) {
       writeList();
     }
@@ -73,10 +76,12 @@ final class CopyReport {
     }
   }
 
-  void finish() {
-    if (count == 0) {
+  /** Gives the total, unless there are no copies or it has been given already. */
+  public void finish() {
+    if (count == reported) {
       return;
     }
+    reported = count;
     String removal =
         list != null && unlisted.isEmpty()
             ? "xargs -0 rm -r <" + quoted(list)
@@ -86,15 +91,22 @@ final class CopyReport {
                     .map(CopyReport::quoted)
                     .collect(Collectors.joining(" "));
     notices.accept(
-        "kept of what outputs have replaced: %s, %s in all%s. To free that space, run: %s"
+        "%s kept, %s in all.%s To free that space, run: %s"
             .formatted(
-                count == 1 ? "1 copy" : Texts.number(count) + " copies",
+                count == 1
+                    ? "1 replaced file or folder is"
+                    : Texts.number(count) + " replaced files or folders are",
                 Texts.size(bytes),
-                originals == 0
-                    ? ""
-                    : "; %s may be your only copy of an input or an edit"
-                        .formatted(Texts.number(originals)),
+                warning(),
                 removal));
+  }
+
+  private String warning() {
+    if (irreplaceable == 0) {
+      return "";
+    }
+    return " %s may be the only copy of your own data."
+        .formatted(count == 1 ? "It" : Texts.number(irreplaceable) + " of them");
   }
 
   private static String quoted(Path path) {
