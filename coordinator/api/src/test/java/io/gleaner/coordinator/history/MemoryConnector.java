@@ -21,7 +21,7 @@ import java.util.Set;
 /**
  * Connects one run to servers in memory. Each call that changes them is a point to stop the run.
  */
-record MemoryConnector(MemoryLedgerServer server, MemoryQueue items, StopPoints points)
+public record MemoryConnector(MemoryLedgerServer server, MemoryQueue items, StopPoints points)
     implements ServerConnector {
   private static final Set<String> CHANGES =
       Set.of("send", "barrier", "create", "delete", "publish");

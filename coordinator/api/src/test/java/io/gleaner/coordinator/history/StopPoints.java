@@ -8,31 +8,31 @@ import java.util.Optional;
  * Counts the points at which a run in this process can be stopped, and stops it at the chosen one.
  * A killed run gets an exception at that point and at all later ones.
  */
-final class StopPoints {
+public final class StopPoints {
   /** About how many points a short run passes before its first item, and from there on. */
   private static final int BEFORE_ITEMS = 40;
 
   private static final int AMONG_ITEMS = 8;
 
-  final StopSignal signal = new StopSignal();
+  public final StopSignal signal = new StopSignal();
   private final boolean kills;
   private boolean counting;
   private int remaining;
   private volatile String stoppedAt = "";
 
-  StopPoints(Optional<Driver.Stop> stop) {
+  public StopPoints(Optional<Driver.Stop> stop) {
     int point = stop.map(Driver.Stop::point).orElse(0);
     kills = stop.filter(Driver.Stop::kill).isPresent();
     counting = point % 2 == 0;
     remaining = stop.isEmpty() ? -1 : point / 2 % (counting ? BEFORE_ITEMS : AMONG_ITEMS);
   }
 
-  synchronized void itemsBegin() {
+  public synchronized void itemsBegin() {
     counting = true;
   }
 
   /** Passes a point, and returns whether the run has been killed there or earlier. */
-  synchronized boolean isKilledAt(String point) {
+  public synchronized boolean isKilledAt(String point) {
     if (counting && remaining-- == 0) {
       stoppedAt = point;
       if (!kills) {
@@ -53,7 +53,7 @@ final class StopPoints {
   }
 
   /** Returns the name of the point at which the run was stopped, or else an empty string. */
-  String stoppedAt() {
+  public String stoppedAt() {
     return stoppedAt;
   }
 }

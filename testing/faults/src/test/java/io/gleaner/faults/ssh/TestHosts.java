@@ -45,6 +45,13 @@ final class TestHosts implements AutoCloseable {
     return here.sh("%s root %s sh -c '%s'".formatted(Rigs.HOSTS, host, line.replace("'", "'\\''")));
   }
 
+  /**
+   * Returns the path on this machine of a host's file, whose name is relative to the host's root.
+   */
+  Path file(String host, String name) {
+    return Path.of("/var/tmp/gleaner-hosts/hosts", host, "root", name);
+  }
+
   /** Lets the hosts reach a server on this machine, and writes its URI for them to a file. */
   void expose(String uri, String file) throws IOException {
     String thisMachine = here.sh("ssh host2 'echo ${SSH_CLIENT%% *}'");

@@ -60,6 +60,9 @@ public record FileHistory(int seed, Patterns patterns, boolean sent, List<Step> 
   /** Changes by hand something that Gleaner has written. {@code choice} seeds the details. */
   record Edit(int choice) implements Step {}
 
+  /** The name that most Jobs have, and that the names of planted files contain. */
+  public static final String JOB_NAME = "align";
+
   private static final List<String> DESTINATIONS = List.of("", "results.csv", "results.jsonl");
 
   /** Generates a history with about this many steps. Some seeds have outputs that are sent. */
@@ -96,10 +99,10 @@ public record FileHistory(int seed, Patterns patterns, boolean sent, List<Step> 
       refreshes = random.nextInt(4) > 0;
       jobs =
           List.of(
-              new Job("A", random.nextInt(6) == 0 ? "" : "align", pick(DESTINATIONS, random)),
+              new Job("A", random.nextInt(6) == 0 ? "" : JOB_NAME, pick(DESTINATIONS, random)),
               new Job(
                   "B",
-                  pick(List.of("align", "align", "other", ""), random),
+                  pick(List.of(JOB_NAME, JOB_NAME, "other", ""), random),
                   pick(DESTINATIONS, random)));
     }
 

@@ -107,18 +107,23 @@ public final class FileJudge {
     Snapshot after = Snapshot.of(areas);
     List<String> faults = findLosses(before, after, writes);
     results.values().forEach(model -> faults.addAll(model.findLosses(after)));
-    after.texts().forEach(
-        (path, text) -> {
-          if (isDelivered(site, path) && text.contains("begun by") != text.contains("ended by")) {
-            faults.add(name(path) + " is half of an output");
-          }
-        });
+    after
+        .texts()
+        .forEach(
+            (path, text) -> {
+              if (isDelivered(site, path)
+                  && text.contains("begun by") != text.contains("ended by")) {
+                faults.add(name(path) + " is half of an output");
+              }
+            });
     if (!faults.isEmpty()) {
       throw new AssertionError(String.join("; ", faults));
     }
   }
 
-  /** Returns whether a path is in the working folder, and is neither the script nor an attempt's. */
+  /**
+   * Returns whether a path is in the working folder, and is neither the script nor an attempt's.
+   */
   static boolean isDelivered(Site site, Path path) {
     return path.startsWith(site.work())
         && !path.endsWith(Site.SCRIPT)
@@ -149,21 +154,23 @@ public final class FileJudge {
   private List<String> findLosses(Snapshot before, Snapshot after, List<OutputModel.Write> writes) {
     List<String> losses = new ArrayList<>();
     Map<String, Path> remaining = after.marks();
-    before.marks().forEach(
-        (mark, place) -> {
-          if (results.values().stream().anyMatch(model -> model.knows(mark))) {
-            return;
-          }
-          if (!remaining.containsKey(mark)) {
-            if (!outputs.letsGo(mark, place, before.isLink(place), writes)) {
-              losses.add("%s is lost, with %s".formatted(name(place), mark));
-            }
-          } else if (!after.text(place).equals(before.text(place))
-              && !OutputModel.mayMove(place, writes)
-              && results.values().stream().noneMatch(model -> model.isLatestCopy(place))) {
-            losses.add(name(place) + " was moved or changed");
-          }
-        });
+    before
+        .marks()
+        .forEach(
+            (mark, place) -> {
+              if (results.values().stream().anyMatch(model -> model.knows(mark))) {
+                return;
+              }
+              if (!remaining.containsKey(mark)) {
+                if (!outputs.letsGo(mark, place, before.isLink(place), writes)) {
+                  losses.add("%s is lost, with %s".formatted(name(place), mark));
+                }
+              } else if (!after.text(place).equals(before.text(place))
+                  && !OutputModel.mayMove(place, writes)
+                  && results.values().stream().noneMatch(model -> model.isLatestCopy(place))) {
+                losses.add(name(place) + " was moved or changed");
+              }
+            });
     return losses;
   }
 
@@ -193,7 +200,9 @@ public final class FileJudge {
     Optional<ResultModel> destination =
         Optional.of(job.results())
             .filter(name -> !name.isEmpty())
-            .map(name -> results.computeIfAbsent(name, it -> new ResultModel(site.work().resolve(it))));
+            .map(
+                name ->
+                    results.computeIfAbsent(name, it -> new ResultModel(site.work().resolve(it))));
     AtomicBoolean taken = new AtomicBoolean();
     Runnable meanwhile =
         () -> {
@@ -207,16 +216,20 @@ public final class FileJudge {
           }
         };
     driver.gate(job).close(maker(job), run);
-    int exitCode;
+    Outcome outcome;
     try {
-      exitCode = note(driver.run(run, meanwhile));
+      outcome = driver.run(run, meanwhile);
     } finally {
       driver.gate(job).open();
     }
-    assertThat(exitCode).as("the exit code of the run").isIn(0, 2, 3, Outcome.KILLED);
+    int exitCode = note(outcome);
+    boolean refused = exitCode == 2 || outcome.messages().contains("is in use by another run");
+    if (!refused) {
+      assertThat(exitCode).as("the exit code of the run").isIn(0, 3, Outcome.KILLED);
+    }
     if (exitCode == Outcome.KILLED && job.isNamed()) {
       uncollected.put(job, itemsOf(run).toList());
-    } else if (exitCode != 2) {
+    } else if (!refused) {
       uncollected.remove(job);
     }
     // A declared input lets items be skipped, whose results are then empty.
@@ -227,7 +240,8 @@ public final class FileJudge {
   }
 
   private int note(Outcome outcome) {
-    log.add(("exit code " + outcome.exitCode() + "\n" + outcome.messages()).indent(4).stripTrailing());
+    log.add(
+        ("exit code " + outcome.exitCode() + "\n" + outcome.messages()).indent(4).stripTrailing());
     return outcome.exitCode();
   }
 

@@ -6,6 +6,7 @@ import io.gleaner.config.JobName;
 import io.gleaner.coordinator.concurrent.StopSignal;
 import io.gleaner.coordinator.control.ResultAccess;
 import io.gleaner.coordinator.control.ResultReader;
+import io.gleaner.coordinator.embedded.EmbeddedServers;
 import io.gleaner.coordinator.history.Driver;
 import io.gleaner.coordinator.history.MemoryConnector;
 import io.gleaner.coordinator.history.StopPoints;
@@ -13,7 +14,6 @@ import io.gleaner.coordinator.history.files.FileHistory.Job;
 import io.gleaner.coordinator.input.ItemFormat;
 import io.gleaner.coordinator.job.description.JobDescription;
 import io.gleaner.coordinator.job.session.JobFiles;
-import io.gleaner.coordinator.embedded.EmbeddedServers;
 import io.gleaner.item.Bytes;
 import io.gleaner.ledger.MemoryLedger;
 import io.gleaner.ledger.MemoryLedgerServer;
@@ -71,7 +71,8 @@ final class InProcessFileDriver implements FileDriver, AutoCloseable {
     JobName name = job.isNamed() ? new JobName(job.name()) : JobName.generate();
     MemoryCaller caller = caller(job, run.kill());
     boolean planned =
-        run.options().contains("--refresh") || JobFiles.wereRefreshed(caller.locator().folder(name));
+        run.options().contains("--refresh")
+            || JobFiles.wereRefreshed(caller.locator().folder(name));
     JobDescription work = describe(job, planned);
     InProcessFileRun command =
         new InProcessFileRun(
@@ -185,7 +186,8 @@ final class InProcessFileDriver implements FileDriver, AutoCloseable {
   public void close() throws IOException {
     Files.deleteIfExists(link);
     for (MemoryCaller caller : callers) {
-      for (var list : LIST_OF_COPIES.matcher(String.join("\n", caller.messages())).results().toList()) {
+      for (var list :
+          LIST_OF_COPIES.matcher(String.join("\n", caller.messages())).results().toList()) {
         Files.deleteIfExists(Path.of(list.group(1)));
       }
     }

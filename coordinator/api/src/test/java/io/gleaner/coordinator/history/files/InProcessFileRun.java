@@ -118,7 +118,8 @@ final class InProcessFileRun implements ListInput, RunOwner {
       if (skips) {
         backups.keepTable(file);
       }
-      results.tabulateIn(new ResultTable(file, false, Objects.requireNonNull(files)::shown, caller::say));
+      results.tabulateIn(
+          new ResultTable(file, false, Objects.requireNonNull(files)::shown, caller::say));
       return;
     }
     if (skips) {

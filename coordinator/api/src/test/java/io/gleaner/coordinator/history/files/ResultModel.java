@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /**
  * The rules of docs/reference/files.md for one table or one file of JSON Lines. What another Job
@@ -48,7 +49,8 @@ final class ResultModel {
     if (change.path().equals(file) && result.find()) {
       // A named Job writes its JSON Lines again to match its list.
       boolean isTable = file.toString().endsWith(".csv");
-      contents.put(change.mark(), new Content(isTable ? "" : result.group(1), 0));
+      int copies = successes(change.oldText()).isEmpty() ? KEPT_COPIES + 1 : 0;
+      contents.put(change.mark(), new Content(isTable ? "" : result.group(1), copies));
       lastRun = "";
     }
   }
@@ -84,9 +86,17 @@ final class ResultModel {
                     .formatted(mark, file.getFileName(), content.copies()));
           }
         });
-    String text = after.text(file);
+    String text = successes(after.text(file));
     contents.replaceAll((mark, it) -> text.contains(mark) ? new Content(it.owner(), 0) : it);
-    RESULT.matcher(text).results().forEach(it -> contents.put(it.group(), new Content(it.group(1), 0)));
+    RESULT
+        .matcher(text)
+        .results()
+        .forEach(it -> contents.put(it.group(), new Content(it.group(1), 0)));
     return losses;
+  }
+
+  /** Returns the lines of successful items. A file that has none is not kept. */
+  private static String successes(String text) {
+    return text.lines().filter(line -> line.contains("done")).collect(Collectors.joining("\n"));
   }
 }

@@ -102,19 +102,20 @@ final class ScriptWorker implements WorkerPool {
     }
     Grant grant = new Grant(item.index(), granted.token());
     AttemptOutcome outcome = attempt(item, granted);
-    servers.points().itemsBegin();
-    if (servers.points().isKilledAt("the commit of item " + item.index())) {
-      // The attempt's files stay, as they do when a worker is killed.
-      LedgerReply unused = send(new LedgerRequest.Release(ID, List.of(grant), /* started= */ false));
-      return false;
-    }
-    Commit commit = new Commit(grant, granted.attempt(), item.body(), outcome, 0);
-    // A kill at this point leaves the output uncollected, because the collector waits for the lock.
+    // The collector waits for this lock, so a kill after the commit leaves the output uncollected.
     synchronized (servers.points()) {
+      servers.points().itemsBegin();
+      if (servers.points().isKilledAt("the commit of item " + item.index())) {
+        // The attempt's files stay, as they do when a worker is killed.
+        LedgerReply unused =
+            send(new LedgerRequest.Release(ID, List.of(grant), /* started= */ false));
+        return false;
+      }
+      Commit commit = new Commit(grant, granted.attempt(), item.body(), outcome, 0);
       LedgerReply unused = exchange(List.of(commit), List.of());
       boolean unusedKilled = servers.points().isKilledAt("the collection of item " + item.index());
+      return true;
     }
-    return true;
   }
 
   private AttemptOutcome attempt(WorkItem item, ClaimOutcome.Granted granted) {

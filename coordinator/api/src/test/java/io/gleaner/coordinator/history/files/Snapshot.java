@@ -50,7 +50,10 @@ record Snapshot(SortedMap<Path, String> texts) {
     Map<String, Path> marks = new TreeMap<>();
     texts.forEach(
         (path, text) ->
-            MARK.matcher(text).results().map(MatchResult::group).forEach(it -> marks.put(it, path)));
+            MARK.matcher(text)
+                .results()
+                .map(MatchResult::group)
+                .forEach(it -> marks.put(it, path)));
     return marks;
   }
 
