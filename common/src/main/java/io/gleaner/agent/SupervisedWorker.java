@@ -138,6 +138,9 @@ final class SupervisedWorker {
         "-D" + Preparation.CACHE_PROPERTY + "=" + folder.resolveSibling(Preparation.CACHE_NAME));
     // By this argument, earlier-agent.sh finds the workers of an agent that was killed.
     words.add("-Dgleaner.session=" + System.getProperty("gleaner.session"));
+    if (!launch.subfolder().isEmpty()) {
+      words.add("-D" + HostAgent.LEFT_FILES_PROPERTY + "=" + folder.resolveSibling("left-files"));
+    }
     words.addAll(List.of("-cp", System.getProperty("java.class.path")));
     words.addAll(launch.arguments());
     if (!launch.command().isEmpty()) {

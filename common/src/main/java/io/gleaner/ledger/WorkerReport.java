@@ -13,7 +13,7 @@ import java.util.concurrent.CompletionStage;
 public record WorkerReport(Kind kind, String worker, String sentence) {
   private static final String STREAM = "reports/workers";
   private static final int CAPACITY = 256 << 10;
-  private static final int MAX_SENTENCE_LENGTH = 1_000;
+  private static final int MAX_SENTENCE_LENGTH = 2_000;
 
   /** What has happened to the worker. */
   public enum Kind {
@@ -22,7 +22,9 @@ public record WorkerReport(Kind kind, String worker, String sentence) {
     /** It has discarded an attempt whose lease had ended. */
     DISCARDED,
     /** One of its attempts has succeeded after a warning. It reports only the first. */
-    DONE_AFTER_WARNING
+    DONE_AFTER_WARNING,
+    /** Its items have left files. The sentence has the fields of a {@link LeftFilesReport}. */
+    LEFT_FILES
   }
 
   /** Adds this report to the Job's stream, from which the oldest ones may then be dropped. */

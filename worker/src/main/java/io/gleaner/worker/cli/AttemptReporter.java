@@ -10,6 +10,7 @@ import java.io.PrintStream;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
 
@@ -35,7 +36,7 @@ final class AttemptReporter implements Ledger.Hints {
       String sentence =
           "%s succeeded after the warning of --warn-signal. Such items count as done, even if the warning has cut their work short. An item that stops early must fail, for example with exit code 1."
               .formatted(names.describe(attempt.index(), attempt.item()));
-      send(new WorkerReport(WorkerReport.Kind.DONE_AFTER_WARNING, worker, sentence));
+      var unused = send(new WorkerReport(WorkerReport.Kind.DONE_AFTER_WARNING, worker, sentence));
     }
   }
 
@@ -52,7 +53,7 @@ final class AttemptReporter implements Ledger.Hints {
                 attempt.leaseEnded() ? "its lease has ended" : "the worker or its Job was stopped");
     err.println("gleaner worker: " + sentence);
     if (attempt.leaseEnded()) {
-      send(new WorkerReport(WorkerReport.Kind.DISCARDED, worker, sentence));
+      var unused = send(new WorkerReport(WorkerReport.Kind.DISCARDED, worker, sentence));
     }
   }
 
@@ -60,18 +61,21 @@ final class AttemptReporter implements Ledger.Hints {
   public void connected() {
     List<WorkerReport> waiting = new ArrayList<>();
     unsent.drainTo(waiting);
-    waiting.forEach(this::send);
+    for (WorkerReport report : waiting) {
+      var unused = send(report);
+    }
   }
 
-  private void send(WorkerReport report) {
-    var unused =
-        report
-            .sendTo(streams)
-            .whenComplete(
-                (state, error) -> {
-                  if (error != null) {
-                    unsent.add(report);
-                  }
-                });
+  /** Sends a report. If that fails, it is sent again when the ledger is back. */
+  CompletableFuture<?> send(WorkerReport report) {
+    return report
+        .sendTo(streams)
+        .toCompletableFuture()
+        .whenComplete(
+            (state, error) -> {
+              if (error != null) {
+                unsent.add(report);
+              }
+            });
   }
 }

@@ -45,6 +45,8 @@ import io.gleaner.worker.handler.posix.HandlerGuard;
 import io.gleaner.worker.handler.posix.SystemLimits;
 import io.gleaner.worker.itemlog.LogShipper;
 import io.gleaner.worker.runtime.Worker;
+import io.gleaner.worker.scratch.LeftFiles;
+import io.gleaner.worker.scratch.ScratchFolders;
 import io.gleaner.worker.state.AllocationLimits;
 import io.gleaner.worker.state.LeaseTerms;
 import io.gleaner.worker.state.WorkerSettings;
@@ -210,6 +212,10 @@ public record WorkerRun(
       AttemptReporter reporter = new AttemptReporter(id, itemNames(), ledger.streams(), err);
       ledger.subscribe(reporter);
       opened.whenDoneAfterWarning(reporter::doneAfterWarning);
+      ScratchFolders scratch = local != null ? ScratchFolders.NONE : ScratchFolders.ofThisProcess();
+      if (LeftFiles.arePossible(handling, scratch)) {
+        worker.tell(new LeftFilesWatch(this, scratch, opened, reporter, err));
+      }
       if (!launched) {
         // A launcher shows this worker's standard error, and reports discarded work itself.
         worker.reportDiscardsTo(reporter::discarded);

@@ -2,6 +2,7 @@ package io.gleaner.worker.handler;
 
 import io.gleaner.ledger.AttemptOutcome;
 import io.gleaner.settings.ItemNeeds;
+import io.gleaner.worker.scratch.LeftFiles;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -55,6 +56,11 @@ public interface Handler extends AutoCloseable {
 
   /** Reports each later attempt that succeeds after a warning, before its outcome. */
   default void whenDoneAfterWarning(Consumer<Assignment> listener) {}
+
+  /**
+   * Reports the files that later attempts leave behind. Call it before the first attempt starts.
+   */
+  default void reportTo(LeftFiles left) {}
 
   /** Makes every later attempt that adds found items fail for good. */
   default void refuseFoundItems() {}

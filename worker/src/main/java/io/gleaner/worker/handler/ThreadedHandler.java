@@ -6,6 +6,7 @@ import io.gleaner.item.OutputFile;
 import io.gleaner.ledger.AttemptOutcome;
 import io.gleaner.ledger.AttemptOutcome.Kind;
 import io.gleaner.settings.ItemNeeds;
+import io.gleaner.worker.scratch.LeftFiles;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.List;
@@ -58,6 +59,7 @@ public abstract class ThreadedHandler<R extends RunningAttempt> implements Handl
   private volatile AttemptLogs logs = AttemptLogs.NONE;
   private volatile @Nullable Checkpoints checkpoints;
   private volatile @Nullable ItemNeeds needs;
+  private volatile @Nullable LeftFiles leftFiles;
   private volatile boolean refusesFoundItems;
   private volatile Turns turns = Turns.UNLIMITED;
   private volatile Consumer<Assignment> doneAfterWarning = assignment -> {};
@@ -97,6 +99,11 @@ public abstract class ThreadedHandler<R extends RunningAttempt> implements Handl
   @Override
   public final void whenDoneAfterWarning(Consumer<Assignment> listener) {
     doneAfterWarning = listener;
+  }
+
+  @Override
+  public void reportTo(LeftFiles left) {
+    leftFiles = left;
   }
 
   @Override
@@ -216,7 +223,14 @@ public abstract class ThreadedHandler<R extends RunningAttempt> implements Handl
   private void execute(R run, Assignment assignment, Consumer<AttemptOutcome> whenEnded) {
     Stopwatch watch = Stopwatch.start();
     logs.began(assignment, watch);
+    LeftFiles left = leftFiles;
+    if (left != null) {
+      left.began(assignment.slot());
+    }
     AttemptOutcome outcome = outcomeWithinLimits(run, assignment, watch);
+    if (left != null) {
+      left.ended(assignment.slot(), outcome, isAhead(assignment.slot()));
+    }
     logs.ended(assignment, outcome, run);
     if (outcome.kind() == Kind.DONE && run.warned()) {
       doneAfterWarning.accept(assignment);

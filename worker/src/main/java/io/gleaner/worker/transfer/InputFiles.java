@@ -17,6 +17,8 @@ import io.gleaner.transfer.FileTree;
 import io.gleaner.transfer.TransferWindow;
 import io.gleaner.worker.handler.Assignment;
 import io.gleaner.worker.handler.Stopwatch;
+import io.gleaner.worker.scratch.LeftFiles;
+import io.gleaner.worker.scratch.VisibleFiles;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.nio.file.Files;
@@ -28,6 +30,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -53,6 +56,8 @@ public final class InputFiles {
 
   private record Use(OwnPath copy, int attempts) {}
 
+  private volatile @Nullable LeftFiles leftFiles;
+
   /** Creates the fetcher of input files. {@code streams} is not called before the first attempt. */
   public InputFiles(FileFetcher fetcher, Supplier<ByteStreams> streams) {
     this(fetcher, streams, SHARED_BUDGET_BYTES);
@@ -63,6 +68,18 @@ public final class InputFiles {
     this.sharedFiles = new SharedFiles(fetcher, sharedBudgetBytes);
     this.fetcher = fetcher;
     this.streams = streams;
+  }
+
+  /**
+   * Reports the copies that later attempts change, and the files that they put beside private ones.
+   */
+  public void reportTo(LeftFiles left) {
+    leftFiles = left;
+    left.ignore(this::isHeld);
+  }
+
+  private synchronized boolean isHeld(Path file) {
+    return users.containsKey(file);
   }
 
   /** Returns whether an item's file may have to be copied before this worker sees it. */
@@ -103,7 +120,13 @@ public final class InputFiles {
                 .formatted(copies.current, DiskSpace.reason(e)));
       }
       // No items are handed over early, because their files would be missing.
-      return handler.apply(assignment.alone(item));
+      VisibleFiles fetched = copies.visible();
+      AttemptOutcome outcome = handler.apply(assignment.alone(item));
+      LeftFiles left = leftFiles;
+      if (left != null && outcome.kind() == Kind.DONE) {
+        left.losing(copies.names(fetched.changed()), outcome);
+      }
+      return outcome;
     } finally {
       copies.remove();
     }
@@ -184,6 +207,25 @@ public final class InputFiles {
         paths.add(sharedFiles.provide(copy, assignment.index(), download));
       }
       return item.withFiles(paths);
+    }
+
+    VisibleFiles visible() {
+      List<Path> roots = new ArrayList<>(held);
+      if (privateFolder != null) {
+        roots.add(privateFolder);
+      }
+      return new VisibleFiles(roots, Set.of());
+    }
+
+    /** Returns a relative name for each of these copies. */
+    Map<Path, Path> names(List<Path> files) {
+      Map<Path, Path> names = new LinkedHashMap<>();
+      files.forEach(
+          file ->
+              names.put(
+                  file,
+                  held.contains(file) ? fetcher.folder().relativize(file) : file.getFileName()));
+      return names;
     }
 
     private void begin(SentPath path) {

@@ -113,6 +113,11 @@ public interface WorkerPool extends AutoCloseable {
     return false;
   }
 
+  /** Returns the command that logs in to a worker's host, or nothing if it has no such host. */
+  default List<String> loginTo(String workerId) {
+    return List.of();
+  }
+
   /** Kills all workers without waiting for them. */
   default void killAll() {}
 

@@ -220,12 +220,12 @@ final class RunPipeline {
   private <T> T withWorkers(
       WorkerBackend backend, RunOwner owner, BiFunction<PollingLoop, WorkerPool, T> work) {
     EarlierLocalWorkers earlier = new EarlierLocalWorkers(job.files().folder());
-    WarnedItems warned = new WarnedItems(session, owner::notice);
+    WorkerReports reports = new WorkerReports(session, owner::notice);
     BiConsumer<JobSummary, OptionalLong> polled =
         (state, total) -> {
           job.files().folder().requireNotReplaced();
           earlier.freeItems(session, state);
-          warned.check(state);
+          reports.check(state);
           owner.progress(state, total);
         };
     Consumer<String> notices =
@@ -244,6 +244,7 @@ final class RunPipeline {
         if (ownsServers) {
           awaitJoinedWorkers();
         }
+        reports.finish(workers, stop);
         return end;
       } catch (StoppedException e) {
         if (ownsServers && !job.files().folder().isReplaced()) {

@@ -385,6 +385,60 @@ rm -r "$project" "$data"
 
   @ParameterizedTest
   @EnumSource(names = {"DOCKER", "PODMAN", "APPTAINER"})
+  void sharedMemoryIsTheHostsIfItIsNamedAndOtherwiseItsFilesAreReported(Site site)
+      throws IOException {
+    List<String> out =
+        sh(
+            site,
+"""
+shm=$(mktemp -d -p /dev/shm)
+run -- "echo {} >$shm/file; echo {} >/tmp/tmp.1; touch \\$(printf /%s tmp)/scratch" ::: kept
+cat "$shm/file"
+rm -r "$shm"
+grep -c 'brought back' err || true
+run -- 'cd $(printf /%s dev shm) && touch result-{} sem.{}' ::: 1 2
+""");
+
+    assertThat(out).as(errors).containsExactly("kept", "0");
+    assertThat(errors)
+        .containsOnlyOnce("has left /dev/shm/result-")
+        .contains("--container-arg", "2 files in a container's private folder were not brought");
+  }
+
+  @Test
+  void aStreamHandlersFilesInItsHomeAndInAVolumeAreNamedWhileItRuns() throws IOException {
+    List<String> out =
+        sh(
+            Site.DOCKER,
+"""
+options[1]=$(printf '%s\\n' 'FROM busybox' 'RUN mkdir -m 777 /data && touch -t 200001010000 /data/own' 'VOLUME /data' | docker build -q -)
+cat >job <<'END'
+#!/bin/sh
+while read -r line; do
+  n=$((n + 1))
+  [ $n = 1 ] || until [ -e go ]; do sleep 0.1; done
+  (cd && touch model-$n .hidden) && touch "$(printf /%s data)/table-$n"
+  echo "{\\"index\\": $((n - 1)), \\"ok\\": true}"
+done
+END
+chmod +x job
+run -p 1 --handler stream -- ./job ::: 1 2 &
+await 'grep -q "has left ~/model-1" err && grep -q "has left /data/table-1" err'
+touch go
+wait $!
+docker rmi "${options[1]}" >&2
+""");
+
+    assertThat(out).as(errors).isEmpty();
+    assertThat(errors)
+        .contains(
+            "--env HOME",
+            "2 files in a container's private home folder",
+            "2 files in a container's private folder");
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"DOCKER", "PODMAN", "APPTAINER"})
   void temporaryFilesDoNotCollideAndAreRemoved(Site site) throws IOException {
     List<String> out =
         sh(

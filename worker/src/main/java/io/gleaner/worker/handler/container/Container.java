@@ -39,6 +39,7 @@ public final class Container implements Enclosure {
   final List<String> line;
   private final String name;
   private final Host host;
+  private final ContainerFiles files;
   private final boolean limitsMemory;
   private @Nullable ProcessHandle first;
   private boolean started;
@@ -54,10 +55,16 @@ public final class Container implements Enclosure {
   record Host(Spawner spawner, ContainerControl control, boolean visible) {}
 
   Container(
-      Host host, String name, Path folder, Mounts mounts, List<String> line, boolean limitsMemory) {
+      Host host,
+      String name,
+      ContainerFiles files,
+      Mounts mounts,
+      List<String> line,
+      boolean limitsMemory) {
     this.host = host;
     this.name = name;
-    this.folder = folder;
+    this.files = files;
+    this.folder = files.folder();
     this.mounts = mounts;
     this.line = line;
     this.limitsMemory = limitsMemory;
@@ -74,6 +81,11 @@ public final class Container implements Enclosure {
   /** Returns whether the engine has ended by itself without starting the command. */
   public synchronized boolean failedToStart() {
     return !hasStarted() && !signalled;
+  }
+
+  /** Reports files that a stream handler has left so far. Call it between two of its items. */
+  public void lookForLeftFiles() {
+    files.look(() -> host.visible() ? firstProcess() : Optional.empty());
   }
 
   synchronized boolean hasStarted() {
@@ -144,6 +156,7 @@ public final class Container implements Enclosure {
                           + Math.round(1000 * Double.parseDouble(it.group(2) + "." + it.group(3))))
               .sum();
     }
+    files.count();
     try {
       own().delete();
     } catch (IOException e) {

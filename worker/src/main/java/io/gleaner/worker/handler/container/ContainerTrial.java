@@ -7,12 +7,14 @@ import io.gleaner.container.Images;
 import io.gleaner.disk.RawPath;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.item.Bytes;
+import io.gleaner.platform.KernelFiles;
 import io.gleaner.prepare.Preparation;
 import io.gleaner.process.DaemonThreads;
 import io.gleaner.process.UserShell;
 import io.gleaner.resources.ItemResources;
 import io.gleaner.settings.HandlerSettings;
 import io.gleaner.settings.JobSettings;
+import io.gleaner.worker.scratch.Mount;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Path;
@@ -30,7 +32,7 @@ public final class ContainerTrial {
 
   /**
    * Prints the best shell, and then what keeps the program from starting, if anything does. It
-   * waits until it has been looked at.
+   * records its mounts, and waits until it has been looked at.
    */
   private static final String SCRIPT =
       """
@@ -43,6 +45,7 @@ public final class ContainerTrial {
         '#!'*) set -- "$1" ${line#??} && [ -x "${2:-/}" ] || echo "needs $2" ;;
       esac
     fi
+    while read -r line; do printf '%s\\n' "$line"; done </proc/self/mountinfo >"$1/mounts"
     while [ -e "$1/started" ]; do sleep 0.02 || sleep 1; done
     """;
 
@@ -88,11 +91,19 @@ public final class ContainerTrial {
         new EngineLine(
             image, user, isRootless(image, user), worker, settings.get(JobSettings.CONTAINER_ARG));
     Container container =
-        create(new Containers(settings, command, engine, image.engine().usesFiles(), "/bin/sh"));
+        create(
+            new Containers(
+                settings,
+                command,
+                engine,
+                image.engine().usesFiles(),
+                "/bin/sh",
+                PrivateFolders.NONE));
     CompletableFuture<Boolean> seen = new CompletableFuture<>();
     DaemonThreads.start("container-trial", () -> look(container, seen));
     String name = settings.get(JobSettings.CONTAINER);
     List<String> answer;
+    List<Mount> mounts;
     try {
       answer =
           preparation
@@ -101,6 +112,7 @@ public final class ContainerTrial {
                   new ProcessBuilder(container.line))
               .lines()
               .toList();
+      mounts = Mount.parseAll(KernelFiles.read(container.folder.resolve("mounts")));
     } finally {
       seen.complete(false);
       container.remove();
@@ -130,7 +142,14 @@ public final class ContainerTrial {
               .formatted(image.engine().command()));
     }
     err.println("gleaner: " + ImageReport.line(image));
-    return new Containers(settings, command, engine, visible, last);
+    return new Containers(
+        settings,
+        command,
+        engine,
+        visible,
+        last,
+        PrivateFolders.among(
+            mounts, point -> container.mounts.covers(point) || engine.isMountedByUser(point)));
   }
 
   private String missingProgram(String image) {

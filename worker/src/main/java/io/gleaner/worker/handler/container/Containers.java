@@ -16,6 +16,7 @@ import io.gleaner.worker.handler.Assignment;
 import io.gleaner.worker.handler.posix.Environment;
 import io.gleaner.worker.handler.posix.Spawner;
 import io.gleaner.worker.resources.Allocation;
+import io.gleaner.worker.scratch.LeftFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
@@ -56,9 +57,11 @@ public final class Containers {
   private final Container.Host host;
   private final Bytes shell;
   private final ItemFiles files;
+  private final PrivateFolders privateFolders;
   private final List<Bytes> inherited;
   private final Path workingFolder = Path.of("").toAbsolutePath();
   private volatile List<Path> remembered = List.of();
+  private volatile @Nullable LeftFiles leftFiles;
   private boolean hasWrittenControl;
 
   Containers(
@@ -66,7 +69,9 @@ public final class Containers {
       List<Bytes> command,
       EngineLine engine,
       boolean visible,
-      String shell) {
+      String shell,
+      PrivateFolders privateFolders) {
+    this.privateFolders = privateFolders;
     this.settings = settings;
     this.engine = engine;
     this.shell = Bytes.utf8(shell);
@@ -98,6 +103,11 @@ public final class Containers {
   /** Returns the shell in the image that runs the user's scripts. */
   public Bytes shell() {
     return shell;
+  }
+
+  /** Reports the files that are removed with later containers. */
+  public void reportTo(LeftFiles left) {
+    leftFiles = left;
   }
 
   /** Returns an attempt's error for a failure of {@link #create}. */
@@ -151,7 +161,8 @@ public final class Containers {
       Gpus gpus,
       long memoryBytes)
       throws IOException {
-    Path home = Files.createDirectories(folder.resolve("home"));
+    Path home = Files.createDirectories(folder.resolve(ContainerFiles.HOME));
+    PrivateFolders inside = privateFolders.beside(engine.targets(mounts));
     HostUser user = engine.user();
     List<Bytes> identity =
         Stream.of(
@@ -165,7 +176,7 @@ public final class Containers {
         Stream.of(identity, inherited, variables, gpus.variables()).flatMap(List::stream).toList();
     Files.write(
         folder.resolve(StartScript.FILE),
-        StartScript.of(folder, slot, settings, user.umask(), words, all).array());
+        StartScript.of(folder, slot, settings, user.umask(), inside, words, all).array());
     if (engine.needsPasswd()) {
       Files.writeString(folder.resolve("passwd"), user.passwd(home));
     }
@@ -178,7 +189,7 @@ public final class Containers {
     return new Container(
         host,
         engine.name(folder),
-        folder,
+        new ContainerFiles(folder, inside, settings.isStream(), leftFiles),
         mounts,
         engine.words(folder, mounts, options),
         memoryBytes > 0);

@@ -23,6 +23,7 @@ record EngineLine(Image image, HostUser user, boolean rootless, String worker, L
       Pattern.compile("(?::|target=|dst=|destination=|^--(?:tmpfs|volume|bind)=(?!.*:/))(/[^:,]*)");
 
   private static final Path TMP = Path.of("/tmp");
+  private static final Path SHM = Path.of("/dev/shm");
 
   /** Returns the name of the container with this folder. */
   String name(Path folder) {
@@ -59,12 +60,14 @@ record EngineLine(Image image, HostUser user, boolean rootless, String worker, L
 
   /**
    * Returns what to mount. A project in /tmp comes whole, because a file beside its mounted folders
-   * would be written to the container's own /tmp, and be lost.
+   * would be written to the container's own /tmp, and be lost. Apptainer cannot mount a part of
+   * /dev/shm.
    */
-  private List<Path> targets(Mounts mounts) {
+  List<Path> targets(Mounts mounts) {
     return mounts.paths().stream()
         .filter(path -> !isMountedByUser(path))
         .map(path -> isBelowTmp(path) ? TMP.resolve(path.getName(1)) : path)
+        .map(path -> image.engine().usesFiles() && path.startsWith(SHM) ? SHM : path)
         .distinct()
         .toList();
   }
@@ -91,7 +94,9 @@ record EngineLine(Image image, HostUser user, boolean rootless, String worker, L
     }
     for (Path path : targets(mounts)) {
       String name = RawPath.name(path).text();
-      words.add(apptainer ? "--bind=" + name : bind(name, name));
+      // Apptainer skips a source in /dev that it has replaced, so this one gets another spelling.
+      String source = path.equals(SHM) ? "/proc/self/root" + name + ":" : "";
+      words.add(apptainer ? "--bind=" + source + name : bind(name, name));
     }
     words.addAll(options);
     words.addAll(extra);
@@ -158,7 +163,7 @@ record EngineLine(Image image, HostUser user, boolean rootless, String worker, L
   }
 
   /** The user's own mount wins, because it may be read-only or have another source. */
-  private boolean isMountedByUser(Path path) {
+  boolean isMountedByUser(Path path) {
     return targetsOfUser().anyMatch(path::startsWith);
   }
 

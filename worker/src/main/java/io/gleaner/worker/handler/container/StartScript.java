@@ -36,6 +36,7 @@ final class StartScript {
       int slot,
       HandlerSettings settings,
       String umask,
+      PrivateFolders inside,
       List<Bytes> words,
       List<Bytes> variables) {
     WarnSignal warning = settings.warnSignal();
@@ -46,6 +47,8 @@ final class StartScript {
     lines.add("_grace=" + settings.grace().toMillis() / TICK_MILLIS);
     lines.add("_warning=" + (warning == null ? "" : warning.name()));
     lines.add("_lead=" + (warning == null ? 0 : warning.lead().toMillis() / TICK_MILLIS));
+    lines.add("_stream=" + (settings.isStream() ? "yes" : ""));
+    lines.addAll(inside.shellFunctions());
     lines.add("umask " + umask);
     lines.add("cd " + quote(RawPath.name(Path.of(""))) + " || exit");
     lines.add("_command() {");

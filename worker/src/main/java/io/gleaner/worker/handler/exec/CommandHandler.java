@@ -20,6 +20,7 @@ import io.gleaner.worker.handler.posix.SpawnException;
 import io.gleaner.worker.handler.posix.Spawner;
 import io.gleaner.worker.resources.Allocation;
 import io.gleaner.worker.resources.Allocation.MemoryFailure;
+import io.gleaner.worker.scratch.LeftFiles;
 import io.gleaner.worker.transfer.InputFiles;
 import java.io.IOException;
 import java.time.Duration;
@@ -81,6 +82,12 @@ public final class CommandHandler extends ThreadedHandler<ProcessAttempt> {
     super.close();
     provisions.allocator().close();
     more.close();
+  }
+
+  @Override
+  public void reportTo(LeftFiles left) {
+    super.reportTo(left);
+    provisions.reportTo(left);
   }
 
   @Override

@@ -5,6 +5,7 @@ import io.gleaner.settings.HandlerSettings;
 import io.gleaner.settings.ItemSetup;
 import io.gleaner.worker.handler.container.Containers;
 import io.gleaner.worker.resources.Allocator;
+import io.gleaner.worker.scratch.LeftFiles;
 import io.gleaner.worker.transfer.InputFiles;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -40,6 +41,15 @@ public record Provisions(
   /** Returns these provisions with another source of input files. */
   public Provisions with(@Nullable InputFiles files) {
     return new Provisions(allocator, variables, files, containers);
+  }
+
+  void reportTo(LeftFiles left) {
+    if (inputs != null) {
+      inputs.reportTo(left);
+    }
+    if (containers != null) {
+      containers.reportTo(left);
+    }
   }
 
   /** Returns these provisions for programs that run in containers. */

@@ -19,6 +19,7 @@ import io.gleaner.worker.handler.posix.Spawner;
 import io.gleaner.worker.resources.Allocation;
 import io.gleaner.worker.resources.Allocation.MemoryFailure;
 import io.gleaner.worker.resources.Allocator;
+import io.gleaner.worker.scratch.LeftFiles;
 import io.gleaner.worker.transfer.InputFiles;
 import java.io.IOException;
 import java.util.List;
@@ -94,6 +95,12 @@ public final class StreamHandler extends ThreadedHandler<ProcessAttempt> {
     this.spawner =
         Spawner.forCommands(
             provisions.variables().without(settings.environment()), /* onlyOldCalls= */ false);
+  }
+
+  @Override
+  public void reportTo(LeftFiles left) {
+    super.reportTo(left);
+    provisions.reportTo(left);
   }
 
   @Override
@@ -186,6 +193,9 @@ public final class StreamHandler extends ThreadedHandler<ProcessAttempt> {
         // Only this item was to get more memory, or the program has asked to be replaced.
         idle.retire(List.of(child));
       } else {
+        if (!child.isAhead() && child.program.process.enclosure() instanceof Container container) {
+          container.lookForLeftFiles();
+        }
         idle.put(assignment.slot(), child);
       }
       errors.end();

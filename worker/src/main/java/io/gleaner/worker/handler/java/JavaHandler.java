@@ -12,6 +12,7 @@ import io.gleaner.worker.handler.WorkHandler;
 import io.gleaner.worker.handler.exec.ExecSettings;
 import io.gleaner.worker.resources.Allocation;
 import io.gleaner.worker.resources.Allocator;
+import io.gleaner.worker.scratch.LeftFiles;
 import io.gleaner.worker.transfer.InputFiles;
 import java.nio.file.Path;
 import java.util.List;
@@ -105,6 +106,14 @@ public final class JavaHandler extends ThreadedHandler<JavaAttempt> {
   @Override
   protected JavaAttempt attempt(Assignment assignment) {
     return new JavaAttempt(assignment, this);
+  }
+
+  @Override
+  public void reportTo(LeftFiles left) {
+    super.reportTo(left);
+    if (inputs != null) {
+      inputs.reportTo(left);
+    }
   }
 
   /**

@@ -6,6 +6,9 @@
 #   _pid              the process id that the command is to get
 #   _linger, _grace   the values of --linger and --grace
 #   _warning, _lead   the two parts of --warn-signal
+#   _stream           not empty if the command is a stream handler, which serves many items
+#   _list_private     a function that calls _list for each folder that is removed with the container
+#   _is_mounted       a function that says whether a path in such a folder comes from elsewhere
 # shellcheck shell=sh disable=SC2154
 
 # Only in a namespace of its own does "kill -1" mean the container's processes and no others.
@@ -25,6 +28,20 @@ _await_others() {
   while kill -0 -1; do
     [ "$_ticks" -gt 0 ] || return 1
     if sleep 0.05; then _ticks=$((_ticks - 1)); else sleep 1; _ticks=$((_ticks - 20)); fi
+  done
+}
+
+# Prints the visible files below folder $1 that were written since the container started.
+# shellcheck disable=SC2317,SC2329,SC3013 # _list_private calls it, and every sh in use has -nt
+_list() {
+  for _file in "$1"/*; do
+    if [ -L "$_file" ] || _is_mounted "$_file"; then
+      continue
+    elif [ -d "$_file" ]; then
+      _list "$_file"
+    elif [ -f "$_file" ] && ! [ "$_folder/started" -nt "$_file" ]; then
+      printf '%s\0' "$_file"
+    fi
   done
 }
 
@@ -54,11 +71,12 @@ if kill -0 -1; then
 fi
 # Hidden files are settings and caches, but any other may be a result.
 for _file in "$_folder"/home/*; do
-  if [ -e "$_file" ] && [ "$_code" = 0 ]; then
+  if [ -e "$_file" ] && [ "$_code" = 0 ] && [ -z "$_stream" ]; then
     echo "gleaner: the command wrote ~/${_file##*/}, which is removed with its container. Add --env HOME to give it your home folder." >&9
     _code=1
   fi
 done
+if [ "$_code" = 0 ] || [ -n "$_stream" ]; then _list_private >"$_folder/left"; fi
 # Unlike a plain "times", this does not end the shell if the file cannot be written.
 command times >"$_folder/times"
 exit "$_code"

@@ -15,7 +15,6 @@ import io.gleaner.coordinator.job.description.JobDescription;
 import io.gleaner.failure.ExitCode;
 import io.gleaner.resources.ItemResources.Resource;
 import io.gleaner.settings.HandlerSettings;
-import io.gleaner.settings.PythonHandler;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -57,7 +56,6 @@ final class HostLauncher implements AutoCloseable {
   private final Map<String, Message> lastMessages = new ConcurrentHashMap<>();
   private final Map<String, String> fatalErrors = new ConcurrentHashMap<>();
   private final Set<String> adopted = ConcurrentHashMap.newKeySet();
-  private boolean explainedScratchFolder;
 
   HostLauncher(
       JobDescription description,
@@ -116,10 +114,7 @@ final class HostLauncher implements AutoCloseable {
     long pid = ProcessHandle.current().pid();
     String id = ids.computeIfAbsent(host, it -> ProcessLauncher.ids(it.label(), pid)).get();
     watch(id, host, connection, slots);
-    if (!connection.sharesFolder() && handler.output() == null && !explainedScratchFolder) {
-      explainedScratchFolder = true;
-      listener.line(id, scratchFolderNotice(host));
-    }
+
     return id;
   }
 
@@ -149,17 +144,15 @@ final class HostLauncher implements AutoCloseable {
     return "the connection to %s was lost".formatted(host.name());
   }
 
-  private String scratchFolderNotice(SshHost host) {
-    return host.name()
-        + " does not share this folder. Items run in a scratch folder, and files that they leave there are deleted. "
-        + (PythonHandler.isPickled(handler.handler())
-            ? "send= copies files there."
-            : "--send and --send-input copy files there, and --output brings them back.");
-  }
-
   /** Returns the host on which a worker runs or has run. */
   SshHost hostOf(String id) {
     return Objects.requireNonNull(hosts.get(id), id);
+  }
+
+  /** Returns the command that logs in to a worker's host, or nothing for a worker of others. */
+  List<String> loginTo(String id) {
+    SshHost host = hosts.get(id);
+    return host == null ? List.of() : host.command();
   }
 
   /** Returns why a worker has exited with a configuration error, or else an empty string. */

@@ -383,6 +383,11 @@ final class HostPool implements WorkerPool {
   }
 
   @Override
+  public List<String> loginTo(String workerId) {
+    return launcher.loginTo(workerId);
+  }
+
+  @Override
   public void killAll() {
     var unused = tieWorkers();
     launcher.killAll();

@@ -1,0 +1,86 @@
+package io.gleaner.ledger;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.net.URLDecoder;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * A worker's report that items have left files in a place that is thrown away. For each place, a
+ * worker sends one report when it finds the first file, and one with the count when it ends.
+ *
+ * @param place completes "has left a file in", as in "its container"
+ * @param example the name of one of the files
+ * @param remedy a sentence that says how to get such files
+ * @param count the number of files, or {@link #NOT_COUNTED} in the first report
+ * @param kept how many of them stay on the host
+ * @param keptIn the folder that holds those, or an empty string
+ */
+public record LeftFilesReport(
+    String host,
+    String place,
+    String example,
+    String remedy,
+    long count,
+    long kept,
+    String keptIn) {
+
+  /** The count of a worker that is still at work. */
+  public static final long NOT_COUNTED = -1;
+
+  /** Returns the notice about the first file. */
+  public String notice() {
+    return "an item on %s has left %s in %s, and it will not be brought back. %s"
+        .formatted(host, example, place, remedy);
+  }
+
+  /** Returns the sentence that counts the files of this report and those like it. */
+  public String summary(long total) {
+    return total == 1
+        ? "1 file in %s was not brought back: %s on %s.".formatted(place, example, host)
+        : String.format(
+            Locale.ROOT,
+            "%,d files in %s were not brought back, such as %s on %s.",
+            total,
+            place,
+            example,
+            host);
+  }
+
+  /** Returns this as a report from a worker. */
+  public WorkerReport from(String worker) {
+    return new WorkerReport(
+        WorkerReport.Kind.LEFT_FILES,
+        worker,
+        Stream.of(host, place, example, remedy, keptIn, count, kept)
+            .map(field -> field.toString().replace("%", "%25").replace("+", "%2B"))
+            .map(field -> field.replace("|", "%7C").replace(' ', '+'))
+            .collect(Collectors.joining("|")));
+  }
+
+  /** Reads a worker's report, unless it is of another kind or was cut short. */
+  public static Optional<LeftFilesReport> of(WorkerReport report) {
+    if (report.kind() != WorkerReport.Kind.LEFT_FILES
+        || !report.sentence().matches("([^|]*\\|){5}-?\\d{1,18}\\|\\d{1,18}(\\|.*)?")) {
+      return Optional.empty();
+    }
+    List<String> fields =
+        Stream.of(report.sentence().split("\\|", -1))
+            .limit(7)
+            .map(field -> URLDecoder.decode(field, UTF_8))
+            .toList();
+    return Optional.of(
+        new LeftFilesReport(
+            fields.get(0),
+            fields.get(1),
+            fields.get(2),
+            fields.get(3),
+            Long.parseLong(fields.get(5)),
+            Long.parseLong(fields.get(6)),
+            fields.get(4)));
+  }
+}

@@ -1,0 +1,87 @@
+package io.gleaner.coordinator.lifecycle;
+
+import io.gleaner.coordinator.terminal.Texts;
+import io.gleaner.ledger.LeftFilesReport;
+import io.gleaner.shell.ShellScript;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+
+/**
+ * Tells the user about files that items leave in places that are thrown away: once for each kind of
+ * place when the first is found, and with a count at the end. Not thread-safe.
+ */
+final class LeftFileNotices {
+  private final Consumer<String> notices;
+  private final Set<String> named = new HashSet<>();
+
+  /** The latest report of each worker about each place. */
+  private final Map<Source, LeftFilesReport> latest = new LinkedHashMap<>();
+
+  private record Source(String worker, String place) {}
+
+  LeftFileNotices(Consumer<String> notices) {
+    this.notices = notices;
+  }
+
+  void add(String worker, LeftFilesReport report) {
+    latest.put(new Source(worker, report.place()), report);
+    if (named.add(report.place())) {
+      notices.accept(report.notice());
+    }
+  }
+
+  /** Returns whether a worker has reported a file, and not yet its count. */
+  boolean awaitsCount() {
+    return !latest.values().stream().allMatch(LeftFileNotices::isCounted);
+  }
+
+  private static boolean isCounted(LeftFilesReport report) {
+    return report.count() != LeftFilesReport.NOT_COUNTED;
+  }
+
+  /**
+   * Says how many files were left, and how to fetch those that hosts keep.
+   *
+   * @param logins returns the command that logs in to a worker's host, or nothing if there is none
+   */
+  void summarize(Function<String, List<String>> logins) {
+    Map<String, List<LeftFilesReport>> byPlace = new LinkedHashMap<>();
+    Map<String, Long> keptByLine = new LinkedHashMap<>();
+    latest.forEach(
+        (source, report) -> {
+          byPlace.computeIfAbsent(report.place(), place -> new ArrayList<>()).add(report);
+          List<String> login = report.kept() > 0 ? logins.apply(source.worker()) : List.of();
+          if (!login.isEmpty()) {
+            keptByLine.merge(fetchLine(login, report.keptIn()), report.kept(), Long::sum);
+          }
+        });
+    for (List<LeftFilesReport> reports : byPlace.values()) {
+      // A worker that was lost has reported one file, and no count.
+      long total = reports.stream().mapToLong(it -> isCounted(it) ? it.count() : 1).sum();
+      boolean isExact = reports.stream().allMatch(LeftFileNotices::isCounted);
+      if (total > 0) {
+        notices.accept((isExact ? "" : "at least ") + reports.get(0).summary(total));
+      }
+    }
+    keptByLine.forEach(
+        (line, count) ->
+            notices.accept(
+                "%s can be fetched, until another Job leaves files on that host: %s"
+                    .formatted(Texts.count(count, "file"), line)));
+  }
+
+  /** The line replaces no file in the current folder. */
+  private static String fetchLine(List<String> login, String folder) {
+    List<String> words = new ArrayList<>(login);
+    words.add("cd " + ShellScript.quote(folder) + " && tar -cf - -- *");
+    return words.stream().map(ShellScript::quote).collect(Collectors.joining(" "))
+        + " | tar -xkf -";
+  }
+}

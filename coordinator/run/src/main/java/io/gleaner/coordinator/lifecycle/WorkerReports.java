@@ -1,0 +1,71 @@
+package io.gleaner.coordinator.lifecycle;
+
+import io.gleaner.coordinator.backend.WorkerPool;
+import io.gleaner.coordinator.concurrent.StopToken;
+import io.gleaner.coordinator.job.session.JobSession;
+import io.gleaner.ledger.ByteStreams;
+import io.gleaner.ledger.JobSummary;
+import io.gleaner.ledger.LeftFilesReport;
+import io.gleaner.ledger.WorkerReport;
+import java.time.Duration;
+import java.util.List;
+import java.util.function.Consumer;
+
+/** Shows what workers report about their items during a run. Not thread-safe. */
+final class WorkerReports {
+  /** Workers that others have started may count their left files just after the Job has ended. */
+  private static final Duration COUNT_TIMEOUT = Duration.ofSeconds(3);
+
+  private static final Duration COUNT_INTERVAL = Duration.ofMillis(50);
+
+  private final JobSession session;
+  private final Consumer<String> notices;
+  private final LeftFileNotices leftFiles;
+  private long readTo;
+  private long ended;
+  private boolean namedWarnedItem;
+
+  /** Skips the reports that workers made during earlier runs. */
+  WorkerReports(JobSession session, Consumer<String> notices) {
+    this.session = session;
+    this.notices = notices;
+    this.leftFiles = new LeftFileNotices(notices);
+    List<WorkerReport> unused = newReports();
+  }
+
+  /** Looks for reports if more items have ended. A worker sends them before it commits the item. */
+  void check(JobSummary job) {
+    if (job.done() + job.failed() != ended) {
+      ended = job.done() + job.failed();
+      show();
+    }
+  }
+
+  /** Shows the last reports, once the workers have ended. */
+  void finish(WorkerPool workers, StopToken stop) {
+    long deadline = System.nanoTime() + COUNT_TIMEOUT.toNanos();
+    do {
+      show();
+    } while (leftFiles.awaitsCount()
+        && System.nanoTime() - deadline < 0
+        && stop.pause(COUNT_INTERVAL));
+    leftFiles.summarize(workers::loginTo);
+  }
+
+  private void show() {
+    for (WorkerReport report : newReports()) {
+      LeftFilesReport.of(report).ifPresent(left -> leftFiles.add(report.worker(), left));
+      if (report.kind() == WorkerReport.Kind.DONE_AFTER_WARNING && !namedWarnedItem) {
+        namedWarnedItem = true;
+        notices.accept(report.sentence());
+      }
+    }
+  }
+
+  private List<WorkerReport> newReports() {
+    ByteStreams.Slice slice =
+        session.calls().streams(streams -> WorkerReport.read(streams, readTo));
+    readTo = slice.end();
+    return WorkerReport.parse(slice);
+  }
+}

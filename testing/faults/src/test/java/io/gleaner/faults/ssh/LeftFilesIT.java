@@ -1,0 +1,101 @@
+package io.gleaner.faults.ssh;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.file.Path;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tests what a run says about the files that items leave on a host without the run's folder. */
+@Timeout(value = 10, unit = TimeUnit.MINUTES)
+class LeftFilesIT {
+  @TempDir Path folder;
+  private Workspace here;
+
+  @BeforeEach
+  void hideTheFolderFromTheHost() {
+    here = StandInSsh.in(folder);
+    // The host's probe of the run's folder is answered after the file that it seeks has gone.
+    here.write("far.rc", "PATH=$here/tools:$PATH");
+    here.write(
+        "tools/head",
+        "#!/bin/sh\nPATH=${PATH#*:}\n[ \"$1\" = -n ] || exec head \"$@\"\n"
+            + "head \"$@\" | sed s/gleaner-probe/elsewhere/");
+  }
+
+  @AfterEach
+  void close() {
+    here.close();
+  }
+
+  @Test
+  void theFirstFileIsNamedWhileTheRunGoesOnAndAllCanBeFetched() {
+    here.write("a", "old\n");
+    Process run =
+        here.begin(
+            "--ssh 1/far --send a -- 'mkdir -p \"my results\"; echo {} >\"my results/{}\";"
+                + " [ {} = 1 ] || until [ -e ~/go ]; do sleep 0.1; done' ::: 1 2");
+    here.await(() -> here.text("err").contains("an item on far has left my results/1"));
+    here.write("home/go", "");
+    here.awaitExit(run, 0);
+
+    assertThat(here.text("err"))
+        .containsOnlyOnce("add --output PATH")
+        .contains("2 files in a scratch folder were not brought back");
+    here.sh(fetchLine());
+    assertThat(here.sh("cat my*/*")).isEqualTo("1\n2");
+
+    here.write("b", "old\n");
+    here.run(0, "--ssh far --send-input {} -- sed -i s/old/new/ ::: b");
+
+    assertThat(here.text("err")).contains("1 file in a scratch folder was not brought back: b ");
+    assertThat(here.sh("find home/.cache/gleaner/left-files -type f ! -name '.*' -exec cat {} +"))
+        .isEqualTo("new");
+  }
+
+  private String fetchLine() {
+    return here.text("err").replaceFirst("(?s).*files on that host: ([^\n]*).*", "$1");
+  }
+
+  @Test
+  void aSecondFileIsNamedBesideAnOutputAndNotKept() {
+    here.write("a", "text\n");
+
+    here.run(
+        0,
+        "--ssh far --send-input {} --output {}.gz -- 'gzip <{} >{output}; wc -l {} >{}.stats' ::: a");
+
+    assertThat(here.text("err"))
+        .contains("has left a.stats", "beside {output}")
+        .doesNotContain("fetched");
+    assertThat(here.sh("ls home/.cache/gleaner")).doesNotContain("left-files");
+  }
+
+  @Test
+  void temporaryFilesCachesAndInputsAreNotMentioned() {
+    here.write("common", "text\n");
+    here.write(
+        "job",
+        """
+        #!/bin/sh
+        mkdir -p __pycache__ .config && touch __pycache__/x .config/y && mktemp -p . >/dev/null
+        # The second item's own file is there when the first item ends.
+        touch part-$1
+        case $1 in
+          1) until [ -e part-2 ]; do sleep 0.1; done ;;
+          2) until [ -e ~/third ]; do sleep 0.1; done ;;
+          3) touch ~/third ;;
+        esac
+        rm part-$1
+        """);
+    here.write("list.csv", "n,input\n1,common\n2,common\n3,common\n4,common\n");
+
+    here.run(0, "--ssh 2/far --csv list.csv --send job --send-input {input} -- ./job {n}");
+
+    assertThat(here.text("err")).doesNotContain("scratch");
+  }
+}

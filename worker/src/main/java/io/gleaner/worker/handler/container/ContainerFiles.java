@@ -1,0 +1,72 @@
+package io.gleaner.worker.handler.container;
+
+import io.gleaner.item.Bytes;
+import io.gleaner.platform.KernelFiles;
+import io.gleaner.process.RawArguments;
+import io.gleaner.worker.scratch.LeftFiles;
+import io.gleaner.worker.scratch.Place;
+import io.gleaner.worker.scratch.VisibleFiles;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds the files that are about to be removed with one container.
+ *
+ * @param folder the folder that the container shares with its worker
+ * @param isStream whether the container serves many items. A command that leaves a file in its home
+ *     fails instead.
+ * @param left who is told, or null for a trial container
+ */
+record ContainerFiles(
+    Path folder, PrivateFolders inside, boolean isStream, @Nullable LeftFiles left) {
+  static final String HOME = "home";
+
+  /** Looks into a container that waits for an item, and whose first process may be visible. */
+  void look(Supplier<Optional<ProcessHandle>> first) {
+    if (left != null) {
+      left.lookInto(
+          () ->
+              Stream.concat(
+                      inHome().stream().map(file -> Map.entry(Place.CONTAINER_HOME, file)),
+                      first.get().stream()
+                          .flatMap(process -> inPrivateFolders(process).stream())
+                          .map(file -> Map.entry(Place.CONTAINER, file)))
+                  .toList());
+    }
+  }
+
+  /** Counts the files of a container that has ended. */
+  void count() {
+    if (left != null) {
+      left.lost(Place.CONTAINER_HOME, isStream ? inHome() : List.of());
+      byte[] listed = Bytes.latin1(KernelFiles.read(folder.resolve("left"))).array();
+      left.lost(Place.CONTAINER, inside.results(RawArguments.split(listed)));
+    }
+  }
+
+  private List<Path> inHome() {
+    Path home = folder.resolve(HOME);
+    return VisibleFiles.since(FileTime.fromMillis(Long.MIN_VALUE), home, file -> false).stream()
+        .map(file -> Path.of("~").resolve(home.relativize(file)))
+        .toList();
+  }
+
+  private List<Path> inPrivateFolders(ProcessHandle first) {
+    try {
+      return inside.newFiles(
+          Path.of("/proc/" + first.pid() + "/root"),
+          Files.getLastModifiedTime(folder.resolve("started")));
+    } catch (IOException e) {
+      // The container has ended, and its files are counted.
+      return List.of();
+    }
+  }
+}

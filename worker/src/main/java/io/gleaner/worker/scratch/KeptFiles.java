@@ -1,0 +1,89 @@
+package io.gleaner.worker.scratch;
+
+import io.gleaner.disk.OwnPath;
+import io.gleaner.disk.RawPath;
+import io.gleaner.disk.TreeVersion;
+import io.gleaner.item.Bytes;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.Map;
+import java.util.stream.Stream;
+
+/**
+ * Keeps left files on an SSH host, in PARENT/UID/HOST. Hosts may share the parent, and it holds the
+ * files of only one Job. Not thread-safe.
+ */
+final class KeptFiles {
+  static final long MAX_BYTES = 1L << 30;
+  private static final String MARKER = ".gleaner-left-files";
+
+  private final Path ofJob;
+  private final Path folder;
+  private final long maxBytes;
+  private long bytes = -1;
+  private long count;
+
+  KeptFiles(Path parent, String uid, String host, long maxBytes) {
+    this.ofJob = parent.resolve(uid);
+    this.folder = ofJob.resolve(host.replaceAll("[^\\w.-]|^\\.", "_"));
+    this.maxBytes = maxBytes;
+  }
+
+  Path folder() {
+    return folder;
+  }
+
+  long count() {
+    return count;
+  }
+
+  /** Keeps those files for which there is room, each under its relative name. */
+  void keep(Map<Path, Path> names) {
+    for (Map.Entry<Path, Path> file : names.entrySet()) {
+      try {
+        long size = Files.size(file.getKey());
+        if (size <= maxBytes && size <= maxBytes - bytesKept()) {
+          link(file.getKey(), folder.resolve(file.getValue()));
+          bytes += size;
+          count++;
+        }
+      } catch (IOException | UncheckedIOException e) {
+        // The report says how many files were not kept.
+      }
+    }
+  }
+
+  /** Returns the size of this Job's files. The first call removes those of other Jobs. */
+  private long bytesKept() throws IOException {
+    if (bytes < 0) {
+      Files.write(Files.createDirectories(ofJob).resolve(MARKER), new byte[0]);
+      for (Path other : TreeVersion.entries(ofJob.resolveSibling(""))) {
+        if (!other.equals(ofJob)) {
+          OwnPath.ifMarked(other, MARKER).ifPresent(OwnPath::deleteQuietly);
+        }
+      }
+      try (Stream<Path> files = Files.walk(ofJob)) {
+        bytes = files.filter(Files::isRegularFile).mapToLong(it -> it.toFile().length()).sum();
+      }
+    }
+    return bytes;
+  }
+
+  /** Gives a file the name, with a number if another worker has taken it. */
+  private static void link(Path file, Path name) throws IOException {
+    Files.createDirectories(name.resolveSibling(""));
+    Path free = name;
+    for (int number = 2; Files.exists(free, LinkOption.NOFOLLOW_LINKS); number++) {
+      free = RawPath.of(Bytes.latin1(RawPath.name(name).latin1() + "." + number));
+    }
+    try {
+      Files.createLink(free, file);
+    } catch (IOException noLinks) {
+      Files.copy(file, free, StandardCopyOption.COPY_ATTRIBUTES);
+    }
+  }
+}

@@ -1,0 +1,160 @@
+package io.gleaner.worker.scratch;
+
+import io.gleaner.item.OneLine;
+import io.gleaner.item.TerminalText;
+import io.gleaner.ledger.AttemptOutcome;
+import io.gleaner.ledger.LeftFilesReport;
+import io.gleaner.settings.HandlerSettings;
+import io.gleaner.settings.PythonHandler;
+import java.nio.file.Path;
+import java.util.EnumMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Counts the files that one worker's items leave in places that are thrown away. It reports the
+ * first file of each place at once, and the counts at the end. Thread-safe.
+ */
+public final class LeftFiles {
+  private static final int MAX_NAME_LENGTH = 200;
+
+  private final HandlerSettings handler;
+  private final String host;
+  private final ScratchFolders scratch;
+  private final Consumer<LeftFilesReport> reports;
+  private final VisibleFiles atStart;
+  private final LookBudget folderLooks = new LookBudget();
+  private final LookBudget containerLooks = new LookBudget();
+  private final Map<Place, Path> examples = new EnumMap<>(Place.class);
+  private final Map<Place, Long> counts = new EnumMap<>(Place.class);
+  private final Set<Integer> busySlots = new HashSet<>();
+  private Candidates candidates = new Candidates(List.of(), Set.of());
+  private Predicate<Path> isInput = file -> false;
+  private @Nullable KeptFiles kept;
+  private boolean hasOtherResults;
+
+  /** Records what the scratch folders hold now, which must be before the first item. */
+  public LeftFiles(
+      HandlerSettings handler,
+      String host,
+      ScratchFolders scratch,
+      Consumer<LeftFilesReport> reports) {
+    this.handler = handler;
+    this.host = host;
+    this.scratch = scratch;
+    this.reports = reports;
+    this.atStart = new VisibleFiles(scratch.folders(), scratch.lasting());
+    this.hasOtherResults = handler.output() != null;
+  }
+
+  /** Returns whether the items of such a worker have any place that is thrown away. */
+  public static boolean arePossible(HandlerSettings handler, ScratchFolders scratch) {
+    return !scratch.folders().isEmpty()
+        || handler.usesContainer()
+        || !handler.send().inputs().isEmpty();
+  }
+
+  /** Names the Job, whose files an SSH host can keep from then on. */
+  public synchronized void joined(String uid) {
+    Path parent = scratch.keep();
+    kept = parent == null ? null : new KeptFiles(parent, uid, host, KeptFiles.MAX_BYTES);
+  }
+
+  /** Leaves out the files that are copies of running items' inputs. */
+  public synchronized void ignore(Predicate<Path> inputs) {
+    isInput = inputs;
+  }
+
+  /** Notes that a slot is at work, and may have files that it will remove. */
+  public synchronized void began(int slot) {
+    busySlots.add(slot);
+  }
+
+  /**
+   * Looks at the scratch folders after an attempt.
+   *
+   * @param isAhead whether the slot's program has already gone on to further items
+   */
+  public synchronized void ended(int slot, AttemptOutcome outcome, boolean isAhead) {
+    noteResult(outcome);
+    if (isAhead || scratch.folders().isEmpty() || examples.containsKey(Place.SCRATCH_FOLDER)) {
+      return;
+    }
+    busySlots.remove(slot);
+    candidates.ended(slot, isInput);
+    if (candidates.isEmpty()) {
+      List<Path> seen = folderLooks.look(atStart::changed);
+      candidates = new Candidates(seen.stream().filter(isInput.negate()).toList(), busySlots);
+    }
+    candidates.left().ifPresent(file -> found(Place.SCRATCH_FOLDER, scratch.nameOf(file)));
+  }
+
+  /** The Python package wraps even None, so its results are no sign that anything was made. */
+  private void noteResult(AttemptOutcome outcome) {
+    hasOtherResults |=
+        outcome.kind() == AttemptOutcome.Kind.DONE
+            && outcome.outputSize() > 0
+            && !PythonHandler.isPickled(handler.handler());
+  }
+
+  /** Looks into a container that waits for its next item. Its files are counted when it ends. */
+  public void lookInto(Supplier<List<Map.Entry<Place, Path>>> container) {
+    containerLooks.look(container).forEach(file -> found(file.getKey(), file.getValue()));
+  }
+
+  /** Counts files that are gone. */
+  public synchronized void lost(Place place, List<Path> names) {
+    if (!names.isEmpty()) {
+      found(place, names.get(0));
+      counts.merge(place, (long) names.size(), Long::sum);
+    }
+  }
+
+  /** Counts files that are about to be removed with an attempt's inputs, given their names. */
+  public synchronized void losing(Map<Path, Path> names, AttemptOutcome outcome) {
+    noteResult(outcome);
+    lost(Place.SCRATCH_FOLDER, List.copyOf(names.values()));
+    keep(names);
+  }
+
+  private void keep(Map<Path, Path> names) {
+    if (kept != null && !hasOtherResults) {
+      kept.keep(names);
+    }
+  }
+
+  private synchronized void found(Place place, Path name) {
+    if (examples.putIfAbsent(place, name) == null) {
+      reports.accept(report(place, name, LeftFilesReport.NOT_COUNTED));
+    }
+  }
+
+  /** Counts and reports all files. Call it once, when the handler's programs have ended. */
+  public synchronized void finish() {
+    Map<Path, Path> names = new LinkedHashMap<>();
+    atStart.changed().forEach(file -> names.put(file, scratch.nameOf(file)));
+    lost(Place.SCRATCH_FOLDER, List.copyOf(names.values()));
+    keep(names);
+    examples.forEach(
+        (place, name) -> reports.accept(report(place, name, counts.getOrDefault(place, 0L))));
+  }
+
+  private LeftFilesReport report(Place place, Path example, long count) {
+    KeptFiles onHost = place == Place.SCRATCH_FOLDER ? kept : null;
+    return new LeftFilesReport(
+        host,
+        place.phrase,
+        OneLine.of(TerminalText.clean(example.toString()), MAX_NAME_LENGTH),
+        place.remedy(handler),
+        count,
+        onHost == null ? 0 : onHost.count(),
+        onHost == null ? "" : onHost.folder().toString());
+  }
+}

@@ -1,0 +1,66 @@
+package io.gleaner.worker.scratch;
+
+import io.gleaner.agent.HostAgent;
+import io.gleaner.platform.KernelFiles;
+import java.nio.file.Path;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The folders of a worker that are thrown away when it ends.
+ *
+ * @param lasting the mounts that may be below them, and that outlast the worker
+ * @param keep the folder in which an SSH host keeps left files, or null on any other machine
+ */
+public record ScratchFolders(
+    Path working, List<Path> folders, Set<Path> lasting, @Nullable Path keep) {
+
+  /** Those of a worker that runs in its run's own folder. */
+  public static final ScratchFolders NONE =
+      new ScratchFolders(Path.of(""), List.of(), Set.of(), null);
+
+  /** Returns the scratch folders of this process, of which there are usually none. */
+  public static ScratchFolders ofThisProcess() {
+    Path working = Path.of("").toAbsolutePath();
+    String keep = System.getProperty(HostAgent.LEFT_FILES_PROPERTY);
+    if (keep != null) {
+      return new ScratchFolders(working, List.of(working), Set.of(), Path.of(keep));
+    }
+    // A container ends with its first process.
+    return ProcessHandle.current().pid() != 1
+        ? NONE
+        : inContainer(
+            working,
+            Path.of(System.getenv().getOrDefault("HOME", "/")),
+            Mount.parseAll(KernelFiles.read(Path.of("/proc/self/mountinfo"))));
+  }
+
+  /** Returns the working folder and the home, unless they are on volumes that last. */
+  static ScratchFolders inContainer(Path working, Path home, List<Mount> mounts) {
+    List<Path> folders =
+        Stream.of(working, home)
+            .distinct()
+            .filter(folder -> folder.equals(working) || folder.getNameCount() > 0)
+            .filter(
+                folder ->
+                    mounts.stream()
+                        .filter(mount -> folder.startsWith(mount.point()))
+                        .max(Comparator.comparingInt(mount -> mount.point().getNameCount()))
+                        .filter(Mount::isWritable)
+                        .filter(mount -> mount.point().getNameCount() == 0 || mount.isDisposable())
+                        .isPresent())
+            .toList();
+    // The folders are among the skipped ones, so that one inside the other is not read twice.
+    Stream<Path> skipped = Stream.concat(mounts.stream().map(Mount::point), folders.stream());
+    return new ScratchFolders(working, folders, skipped.collect(Collectors.toSet()), null);
+  }
+
+  /** Returns the name by which a command knows one of the files. */
+  Path nameOf(Path file) {
+    return file.startsWith(working) ? working.relativize(file) : file;
+  }
+}
