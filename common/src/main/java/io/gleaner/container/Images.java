@@ -3,6 +3,7 @@ package io.gleaner.container;
 import io.gleaner.disk.DiskSpace;
 import io.gleaner.disk.OwnPath;
 import io.gleaner.failure.GleanerException;
+import io.gleaner.item.Digests;
 import io.gleaner.prepare.Preparation;
 import io.gleaner.process.Executables;
 import io.gleaner.process.ThisHost;
@@ -30,6 +31,10 @@ public final class Images {
   private static final String IMAGE_FILE = "image.sif";
   private static final String DIGEST_FILE = "digest";
   private static final int DIGEST_LENGTH = 12;
+
+  /** Each build may give an image a new id, even if its layers and its configuration are equal. */
+  private static final String ID_AND_CONTENT =
+      "{{.Id}} {{.Architecture}} {{json .RootFS.Layers}} {{json .Config}}";
 
   private final String name;
   private final @Nullable String chosen;
@@ -230,12 +235,10 @@ public final class Images {
 
   private Image ofFile(Engine engine, Path file) {
     try {
-      return image(
-          engine,
-          file.toAbsolutePath().toString(),
-          isFile(name)
-              ? SifFiles.digest(file)
-              : Files.readString(file.resolveSibling(DIGEST_FILE)));
+      String digest =
+          isFile(name) ? SifFiles.digest(file) : Files.readString(file.resolveSibling(DIGEST_FILE));
+      return new Image(
+          engine, program(engine), file.toAbsolutePath().toString(), shortened(digest));
     } catch (IOException e) {
       throw Preparation.failure(
           "the image %s is not readable: %s".formatted(file, DiskSpace.reason(e)));
@@ -243,21 +246,25 @@ public final class Images {
   }
 
   private Image inspect(Engine engine) {
-    String id =
+    String[] facts =
         preparation
             .ask(
                 "asking %s for %s".formatted(engine.command(), name),
-                tool(engine, "image", "inspect", "--format={{.Id}}", name))
-            .strip();
-    return image(engine, id, id.replace("sha256:", ""));
+                tool(engine, "image", "inspect", "--format=" + ID_AND_CONTENT, name))
+            .strip()
+            .split(" ", 2);
+    String id = shortened(facts[0].replace("sha256:", ""));
+    // The classic builder records the ids of its intermediate image and container.
+    String content =
+        facts.length == 1
+            ? id
+            : shortened(
+                Preparation.digest(facts[1].replaceAll("\"(Image|Hostname)\":\"[^\"]*\"", "")));
+    return new Image(engine, program(engine), facts[0], Digests.either(id, content));
   }
 
-  private Image image(Engine engine, String reference, String digest) {
-    return new Image(
-        engine,
-        program(engine),
-        reference,
-        digest.substring(0, Math.min(digest.length(), DIGEST_LENGTH)));
+  private static String shortened(String digest) {
+    return digest.substring(0, Math.min(digest.length(), DIGEST_LENGTH));
   }
 
   private String program(Engine engine) {

@@ -73,6 +73,22 @@ public final class PythonHandler {
         .orElse(settings);
   }
 
+  /** Returns the module or file of a handler, or empty if it is not a function given by name. */
+  public static Optional<String> moduleOfHandler(@Nullable String handler) {
+    return handler != null && handler.startsWith(NAMED)
+        ? Optional.of(handler.split(":", 3)[1])
+        : Optional.empty();
+  }
+
+  /** Returns whether the Python package has stored a file beside a handler's function. */
+  public static boolean isOwnFile(@Nullable String handler, String file) {
+    return handler != null
+        && isPickled(handler)
+        && file.startsWith(
+            handler.substring(
+                PICKLED.length(), Math.max(handler.lastIndexOf('/') + 1, PICKLED.length() + 1)));
+  }
+
   /** Returns the {@link #source} of a handler, or empty if it is not a function given by name. */
   public static Optional<String> sourceOfHandler(@Nullable String handler) {
     return handler != null && handler.startsWith(NAMED)

@@ -45,15 +45,17 @@ public final class SoftwareFiles {
    */
   private static final long MAX_READ_BYTES = 1 << 20;
 
+  /** pixi writes these files again whenever it checks an environment. */
+  private static final Pattern MARKER = Pattern.compile("conda-meta/\\.?pixi[^/]*(?<!\\.json)");
+
   private static final long BLOCK_BYTES = 4096;
 
   private final Software software;
   private final List<Member> members = new ArrayList<>();
   private final Deque<Path> followed = new ArrayDeque<>();
 
-  // Two checksums tell versions apart, and are much faster than a hash in a JVM that is starting.
-  private final CRC32 firstSum = new CRC32();
-  private final CRC32C secondSum = new CRC32C();
+  private final Sums sums = new Sums();
+  private final Sums withMarkers = new Sums();
   private long bytes;
 
   /**
@@ -79,7 +81,7 @@ public final class SoftwareFiles {
           e instanceof FileSystemException known ? known.getFile() : software.root(), e);
     }
     if (software.kind() == Software.Kind.VIRTUAL_ENVIRONMENT) {
-      files.note(software.pythonVersion() + software.usesSystemPackages());
+      files.note("", software.pythonVersion() + software.usesSystemPackages());
     }
     return files;
   }
@@ -96,7 +98,12 @@ public final class SoftwareFiles {
 
   /** Returns a text that changes whenever a file is added, removed or changed. */
   public String digest() {
-    return HexFormat.of().toHexDigits((firstSum.getValue() << Integer.SIZE) | secondSum.getValue());
+    return sums.text();
+  }
+
+  /** Returns the digest as release 0.3.0 has recorded it, which covers pixi's markers too. */
+  public String releasedDigest() {
+    return withMarkers.text();
   }
 
   /** Returns about how much space a copy takes on a disk. */
@@ -158,11 +165,11 @@ public final class SoftwareFiles {
       bytes += facts.size() + BLOCK_BYTES;
       boolean handMade =
           software.kind() == Software.Kind.RECIPE || software.kind() == Software.Kind.PLAIN;
-      note(name + "\0" + facts.size() + (handMade && Files.isExecutable(file)));
+      note(name, name + "\0" + facts.size() + (handMade && Files.isExecutable(file)));
       if (handMade && facts.size() <= MAX_READ_BYTES) {
-        note(Files.readAllBytes(file));
+        note(name, Files.readAllBytes(file));
       } else {
-        note(Long.toString(facts.lastModifiedTime().toMillis()));
+        note(name, Long.toString(facts.lastModifiedTime().toMillis()));
       }
     }
   }
@@ -180,7 +187,7 @@ public final class SoftwareFiles {
       link = Path.of(".").resolve(root.resolve(name).resolveSibling("").relativize(target));
     }
     members.add(new Member(name, file, /* isFolder= */ false, link.toString()));
-    note(name + "\0" + link);
+    note(name, name + "\0" + link);
   }
 
   private void follow(Path target, String name) throws IOException {
@@ -192,12 +199,31 @@ public final class SoftwareFiles {
     followed.removeLast();
   }
 
-  private void note(String text) {
-    note((text + "\0").getBytes(UTF_8));
+  private void note(String name, String text) {
+    note(name, (text + "\0").getBytes(UTF_8));
   }
 
-  private void note(byte[] content) {
-    firstSum.update(content);
-    secondSum.update(content);
+  private void note(String name, byte[] content) {
+    withMarkers.update(content);
+    if (!name.startsWith("conda-meta/") || !MARKER.matcher(name).matches()) {
+      sums.update(content);
+    }
+  }
+
+  /**
+   * Two checksums tell versions apart, and are much faster than a hash in a JVM that is starting.
+   */
+  private static final class Sums {
+    private final CRC32 first = new CRC32();
+    private final CRC32C second = new CRC32C();
+
+    void update(byte[] content) {
+      first.update(content);
+      second.update(content);
+    }
+
+    String text() {
+      return HexFormat.of().toHexDigits((first.getValue() << Integer.SIZE) | second.getValue());
+    }
   }
 }

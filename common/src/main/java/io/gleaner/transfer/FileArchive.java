@@ -1,5 +1,6 @@
 package io.gleaner.transfer;
 
+import io.gleaner.disk.FileTree;
 import java.io.BufferedInputStream;
 import java.io.DataInputStream;
 import java.io.IOException;

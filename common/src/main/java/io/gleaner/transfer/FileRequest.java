@@ -1,5 +1,6 @@
 package io.gleaner.transfer;
 
+import io.gleaner.disk.FileDigests;
 import io.gleaner.item.Bytes;
 import io.gleaner.item.WorkItem;
 import java.io.ByteArrayInputStream;
@@ -21,8 +22,8 @@ import org.jspecify.annotations.Nullable;
  * @param item the item whose input is wanted, or null for a file of {@code --send}. For a pickled
  *     item, which may be long and have thousands of files, the body is only the wanted path.
  * @param position which of the item's paths, or which of the files of {@code --send}, from 0
- * @param signature the {@link FileTree#signature} of what the worker already sees at that path, or
- *     empty
+ * @param signature the {@link FileDigests#signature} of what the worker already sees at that path,
+ *     or empty
  * @param existenceOnly whether the worker only wants to know that the path exists
  */
 public record FileRequest(

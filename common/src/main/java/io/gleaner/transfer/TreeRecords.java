@@ -1,5 +1,6 @@
 package io.gleaner.transfer;
 
+import io.gleaner.disk.FileTree;
 import io.gleaner.item.Bytes;
 import io.gleaner.transfer.FileRecord.Kind;
 import java.io.IOException;

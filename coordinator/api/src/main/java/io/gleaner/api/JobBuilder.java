@@ -15,9 +15,10 @@ import io.gleaner.coordinator.control.RerunOptions;
 import io.gleaner.coordinator.controller.job.JobSpec;
 import io.gleaner.coordinator.input.InputRule;
 import io.gleaner.coordinator.input.ItemFormat;
-import io.gleaner.coordinator.job.description.CommandSources;
 import io.gleaner.coordinator.job.description.JobDescription;
 import io.gleaner.coordinator.job.session.JobFiles;
+import io.gleaner.coordinator.job.sources.Surroundings;
+import io.gleaner.coordinator.job.sources.WorkSources;
 import io.gleaner.coordinator.revision.Redo;
 import io.gleaner.coordinator.revision.Work;
 import io.gleaner.failure.GleanerException;
@@ -897,9 +898,7 @@ public final class JobBuilder {
             description.ledgerSpec(InputRule.RAW),
             work,
             backend.workingFolder(),
-            mode == RerunOptions.Mode.REFRESH
-                ? JobException.translating(() -> CommandSources.of(description, env))
-                : Map.of(),
+            JobException.translating(() -> WorkSources.of(description, env, surroundings(backend))),
             newCommand,
             redo,
             Naming.METHOD);
@@ -938,6 +937,16 @@ public final class JobBuilder {
     List<T> entries = new ArrayList<>(settings.get(setting));
     entries.add(entry);
     return set(setting, List.copyOf(entries));
+  }
+
+  /** Only a named Job can be repeated, so no other pays for reading the whole class path. */
+  private Surroundings surroundings(WorkerBackend backend) {
+    return handler == null || name == null
+        ? backend.surroundings()
+        : backend
+            .surroundings()
+            .withJavaOptions(workerJavaOptions)
+            .withLibraries(new WorkerJvm(handler, workerJavaOptions).libraries());
   }
 
   private WorkerBackend backend(JobDescription description) {

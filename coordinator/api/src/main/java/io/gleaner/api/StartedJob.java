@@ -17,6 +17,7 @@ import io.gleaner.coordinator.job.description.JobDescription;
 import io.gleaner.coordinator.job.description.JobParameters;
 import io.gleaner.coordinator.job.session.JobFiles;
 import io.gleaner.coordinator.job.session.JobSession;
+import io.gleaner.coordinator.job.sources.SourceChanges;
 import io.gleaner.coordinator.lifecycle.JobHome;
 import io.gleaner.coordinator.lifecycle.JobRun;
 import io.gleaner.coordinator.lifecycle.RunEnd;
@@ -31,6 +32,7 @@ import io.gleaner.failure.GleanerException;
 import io.gleaner.ledger.LedgerSpec;
 import io.gleaner.ledger.Phase;
 import io.gleaner.queue.amqp.QueueType;
+import io.gleaner.settings.Naming;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -121,7 +123,7 @@ final class StartedJob implements Job, ResultIterator.Source {
       // A new Job that fails to start leaves nothing behind.
       run.discardOnClose(isNew && run.session().opened().created());
       Owner owner = new Owner(caller, items, run.session().spec(), rerun.isPlanned(), progress);
-      run.adopt(owner, description, caller.env(), options.newCommand()).ifPresent(caller::say);
+      run.adopt(owner, description, caller.env(), options.sources(), options.newCommand());
       var unused = run.start(owner);
       run.discardOnClose(given == null);
 
@@ -376,6 +378,11 @@ final class StartedJob implements Job, ResultIterator.Source {
     @Override
     public void progress(io.gleaner.ledger.JobSummary job, OptionalLong total) {
       progress.accept(new JobSummary(job));
+    }
+
+    @Override
+    public void sourcesChanged(SourceChanges changes) {
+      changes.notices(Naming.METHOD).forEach(this::notice);
     }
 
     @Override

@@ -73,6 +73,14 @@ record WorkerJvm(@Nullable Class<?> handler, List<String> options) {
     return List.copyOf(entries);
   }
 
+  /** Returns the entries of the class path, except Gleaner's own jars. */
+  List<Path> libraries() {
+    return classPath().stream()
+        .map(Path::of)
+        .filter(entry -> !String.valueOf(entry.getFileName()).matches("gleaner-.*\\.jar"))
+        .toList();
+  }
+
   private static void addEntries(@Nullable ClassLoader loader, Set<String> entries) {
     if (loader == null) {
       return;

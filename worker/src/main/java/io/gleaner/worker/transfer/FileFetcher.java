@@ -1,6 +1,7 @@
 package io.gleaner.worker.transfer;
 
 import io.gleaner.disk.DiskSpace;
+import io.gleaner.disk.FileDigests;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.item.Bytes;
 import io.gleaner.item.WorkItem;
@@ -8,7 +9,6 @@ import io.gleaner.ledger.ByteStreams;
 import io.gleaner.settings.SendSettings;
 import io.gleaner.transfer.CopyWriter;
 import io.gleaner.transfer.FileRequest;
-import io.gleaner.transfer.FileTree;
 import io.gleaner.transfer.TransferWindow;
 import java.io.IOException;
 import java.io.InterruptedIOException;
@@ -54,7 +54,7 @@ public record FileFetcher(SendSettings settings, Path folder, Path temporary) {
         }
         Path copy = path.isInside() ? path.in(folder) : path.copyIn(copies("common"));
         FileRequest request =
-            new FileRequest(null, position, FileTree.signature(path.in(folder)), false);
+            new FileRequest(null, position, FileDigests.signature(path.in(folder)), false);
         if (download.fetch(request, new CopyWriter(copy, file -> {})) && !path.isInside()) {
           moved.put(path, copy);
         }

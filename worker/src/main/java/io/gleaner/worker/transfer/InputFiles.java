@@ -1,6 +1,7 @@
 package io.gleaner.worker.transfer;
 
 import io.gleaner.disk.DiskSpace;
+import io.gleaner.disk.FileDigests;
 import io.gleaner.disk.OwnPath;
 import io.gleaner.disk.RawPath;
 import io.gleaner.failure.GleanerException;
@@ -13,7 +14,6 @@ import io.gleaner.ledger.AttemptOutcome.Kind;
 import io.gleaner.ledger.ByteStreams;
 import io.gleaner.transfer.CopyWriter;
 import io.gleaner.transfer.FileRequest;
-import io.gleaner.transfer.FileTree;
 import io.gleaner.transfer.TransferWindow;
 import io.gleaner.worker.handler.Assignment;
 import io.gleaner.worker.handler.Stopwatch;
@@ -182,7 +182,8 @@ public final class InputFiles {
         begin(path);
         if (!path.isInside()) {
           FileRequest request =
-              new FileRequest(item, position, FileTree.signature(path.in(fetcher.folder())), false);
+              new FileRequest(
+                  item, position, FileDigests.signature(path.in(fetcher.folder())), false);
           copiedOutside.put(
               path,
               download.fetch(request, new CopyWriter(path.copyIn(privateFolder()), file -> {})));

@@ -101,6 +101,16 @@ record Comparison(
    */
   Revision revise(NewList list) {
     List<String> changes = changes();
+    Revision revision = revise(list, changes);
+    if (options.needsChoice(changes, revision.finished())) {
+      throw GleanerException.configuration(
+          options.askForChoice(files, changes, revision.finished()));
+    }
+    return revision;
+  }
+
+  /** Makes the plan as if these changes did not matter. */
+  Revision revise(NewList list, List<String> changes) {
     Revision.Past past =
         session == null
             ? new Revision.Past(files, results.log(), List.of(), new BitSet(), Set.of())
@@ -110,10 +120,7 @@ record Comparison(
                 uncollected(session),
                 unstored(session, list),
                 changes.isEmpty() ? begunRedo(session.summary()) : Set.of());
-    Revision revision =
-        new Revision(past, list, options.work(), refreshes() ? options.redo() : null, stop);
-    options.requireChoice(files.folder().job(), changes, revision.finished());
-    return revision;
+    return new Revision(past, list, options.work(), refreshes() ? options.redo() : null, stop);
   }
 
   /** Returns what a refresh has to ask about. Other runs have their own checks. */

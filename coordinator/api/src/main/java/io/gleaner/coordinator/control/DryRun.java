@@ -9,6 +9,7 @@ import io.gleaner.coordinator.job.description.JobParameters;
 import io.gleaner.coordinator.job.session.JobFiles;
 import io.gleaner.coordinator.job.session.JobSession;
 import io.gleaner.coordinator.job.session.QueueAccess;
+import io.gleaner.coordinator.job.session.ResultSources;
 import io.gleaner.coordinator.job.session.SpecDifference;
 import io.gleaner.coordinator.plan.Decision;
 import io.gleaner.coordinator.plan.Plan;
@@ -24,6 +25,7 @@ import io.gleaner.item.WorkItem;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.Iterator;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -97,7 +99,24 @@ public record DryRun(
       Comparison comparison =
           new Comparison(options, input, session, files, results, new StopSignal());
       try (NewList list = comparison.readList(scratch.file("whole-list"))) {
-        Revision revision = comparison.revise(list);
+        List<String> changes = comparison.changes();
+        Revision revision = comparison.revise(list, changes);
+        if (options.needsChoice(changes, revision.finished())) {
+          caller.say(
+              options.askForChoice(files, changes, revision.finished())
+                  + " This is the plan for --redo-all:");
+          comparison =
+              new Comparison(
+                  options.redoingAll(), input, session, files, results, new StopSignal());
+          revision = comparison.revise(list);
+        } else if (options.mode() == Mode.REFRESH
+            && revision.finished() > 0
+            && !options.newCommand()
+            && !options.redo().all()) {
+          ResultSources.changes(files, options.sources())
+              .notices(options.naming())
+              .forEach(caller::say);
+        }
         Plan plan = revision.plan();
         if (session != null || options.mode() != Mode.REPEAT) {
           comparison.report(revision).forEach(caller::say);

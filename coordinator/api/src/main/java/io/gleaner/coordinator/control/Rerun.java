@@ -27,9 +27,7 @@ import io.gleaner.queue.amqp.QueueType;
 import io.gleaner.settings.JobSettings;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
@@ -202,11 +200,9 @@ public final class Rerun {
     EarlierResults results = NextVersion.write(revision, draft);
     if (options.mode() == Mode.REFRESH) {
       files.clearForRefresh();
-      Map<String, Set<String>> ofHosts = ResultSources.images(files);
-      boolean accepted = options.newCommand() || options.redo().all();
-      ofHosts.values().removeIf(digests -> accepted || digests.size() > 1);
+      boolean accepted = options.newCommand() || options.redo().all() || revision.finished() == 0;
       JobNotes notes = draft.notes();
-      ResultSources.accept(notes, options.sources(), ofHosts);
+      ResultSources.handOn(files, options.sources(), accepted, notes);
       notes.putDeclaredInputs(options.work().inputTemplates());
       options
           .workingFolder()

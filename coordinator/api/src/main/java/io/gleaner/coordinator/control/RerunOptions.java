@@ -1,9 +1,9 @@
 package io.gleaner.coordinator.control;
 
-import io.gleaner.config.JobName;
 import io.gleaner.coordinator.job.session.JobFiles;
 import io.gleaner.coordinator.job.session.ResultSources;
 import io.gleaner.coordinator.job.session.SpecDifference;
+import io.gleaner.coordinator.job.sources.WorkSources;
 import io.gleaner.coordinator.results.collect.ResultGap;
 import io.gleaner.coordinator.revision.Redo;
 import io.gleaner.coordinator.revision.Work;
@@ -11,19 +11,20 @@ import io.gleaner.coordinator.terminal.Texts;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.ledger.LedgerSpec;
 import io.gleaner.settings.Naming;
+import java.io.File;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * What a run or a fill wants of the results that its Job's name already has.
  *
  * @param asked the ledger's settings, without a rule for the input
  * @param workingFolder the folder in which the commands run, if it is on this machine
- * @param sources the digests of the scripts and variables, which only a refresh needs. They are
- *     taken once, so that the plan is stored with those from which it was made.
+ * @param sources what the results are made from. They are looked at once, so that the plan is
+ *     stored with those from which it was made.
  * @param newCommand whether results are kept although the command, its folder or its sources differ
  * @param naming how the caller spells its options
  */
@@ -32,7 +33,7 @@ public record RerunOptions(
     LedgerSpec asked,
     Work work,
     Optional<Path> workingFolder,
-    Map<String, String> sources,
+    WorkSources sources,
     boolean newCommand,
     Redo redo,
     Naming naming) {
@@ -91,7 +92,7 @@ public record RerunOptions(
                         before ->
                             changes.add(
                                 "its folder was %s and is now %s".formatted(before, here))));
-    changes.addAll(ResultSources.changes(files, sources));
+    changes.addAll(ResultSources.changedCode(files, sources));
     changes.addAll(files.damagedRecords());
     // An input that was forgotten or mistyped would otherwise never be checked again.
     files.declaredInputs().stream()
@@ -104,17 +105,41 @@ public record RerunOptions(
     return changes;
   }
 
-  /** Throws a configuration error if the user has to choose what becomes of the finished items. */
-  void requireChoice(JobName job, List<String> changes, int finished) {
-    GleanerException.refuseIf(
-        !changes.isEmpty() && finished > 0 && !newCommand && !redo.all(),
-        "Job %s has the results of %s, but %s. If that is intended, add %s to run all items again, or %s to keep the finished ones."
-            .formatted(
-                job,
-                Texts.count(finished, "finished item"),
-                String.join(", and ", changes),
-                spell(naming, "--redo-all", "redoAll()"),
-                spell(naming, "--new-command", "newCommand()")));
+  /** Returns whether the user has to choose what becomes of the finished items. */
+  boolean needsChoice(List<String> changes, int finished) {
+    return !changes.isEmpty() && finished > 0 && !newCommand && !redo.all();
+  }
+
+  /** Returns the sentences that ask for that choice. */
+  String askForChoice(JobFiles files, List<String> changes, int finished) {
+    // Keeping the results would put one project's results into the other's table.
+    boolean mayBeOtherProject =
+        workingFolder.isPresent()
+            && files
+                .workingFolder()
+                .filter(
+                    before ->
+                        !workingFolder.get().toString().equals(before)
+                            && new File(before).isDirectory())
+                .isPresent();
+    return "Job %s has the results of %s, but %s. %s add %s to run all items again, or %s to keep the finished ones.%s"
+        .formatted(
+            files.folder().job(),
+            Texts.count(finished, "finished item"),
+            String.join(", and ", changes),
+            mayBeOtherProject
+                ? "If this is another project, use %s. If it is the same one,"
+                    .formatted(spell(naming, "another --job name", "another name"))
+                : "If that is intended,",
+            spell(naming, "--redo-all", "redoAll()"),
+            spell(naming, "--new-command", "newCommand()"),
+            spell(naming, " Options go before the command.", ""));
+  }
+
+  /** Returns these options with the choice to run all items again. */
+  RerunOptions redoingAll() {
+    return new RerunOptions(
+        mode, asked, work, workingFolder, sources, newCommand, new Redo(true, Set.of()), naming);
   }
 
   /**

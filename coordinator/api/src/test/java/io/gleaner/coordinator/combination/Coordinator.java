@@ -18,10 +18,10 @@ import io.gleaner.coordinator.input.ItemCut;
 import io.gleaner.coordinator.input.ItemFormat;
 import io.gleaner.coordinator.input.ItemSource;
 import io.gleaner.coordinator.input.Spool;
-import io.gleaner.coordinator.job.description.CommandSources;
 import io.gleaner.coordinator.job.description.JobDescription;
 import io.gleaner.coordinator.job.session.JobFiles;
 import io.gleaner.coordinator.job.session.JobSession;
+import io.gleaner.coordinator.job.sources.WorkSources;
 import io.gleaner.coordinator.lifecycle.JobHome;
 import io.gleaner.coordinator.lifecycle.JobRun;
 import io.gleaner.coordinator.lifecycle.RunOwner;
@@ -108,7 +108,7 @@ final class Coordinator implements Caller, ListInput, RunOwner, AutoCloseable {
                 options.draw(), new ThreadLauncher(options, job, open, listener, seen), this::say);
     try (JobRun run = JobRun.open(home, backend, stop)) {
       planned = rerun.isPlanned();
-      run.adopt(this, job, env(), false).ifPresent(this::say);
+      run.adopt(this, job, env(), WorkSources.of(job, env()), false);
       JobSummary unused = run.start(this);
       session.complete(run.session());
       try {
@@ -128,7 +128,7 @@ final class Coordinator implements Caller, ListInput, RunOwner, AutoCloseable {
         job.ledgerSpec(InputRule.RAW),
         new Work(job.handler(), job.command(), List.of(), List.of()),
         Optional.empty(),
-        CommandSources.of(job, env()),
+        WorkSources.of(job, env()),
         false,
         new Redo(false, Set.of()),
         Naming.FLAG);

@@ -25,9 +25,9 @@ import io.gleaner.coordinator.input.ItemFormat;
 import io.gleaner.coordinator.input.ItemSource;
 import io.gleaner.coordinator.input.KeyColumn;
 import io.gleaner.coordinator.input.Spool;
-import io.gleaner.coordinator.job.description.CommandSources;
 import io.gleaner.coordinator.job.description.JobDescription;
 import io.gleaner.coordinator.job.session.JobFiles;
+import io.gleaner.coordinator.job.sources.WorkSources;
 import io.gleaner.coordinator.lifecycle.JobHome;
 import io.gleaner.coordinator.lifecycle.JobRun;
 import io.gleaner.coordinator.lifecycle.RunOwner;
@@ -114,7 +114,7 @@ final class InProcessRun implements Caller, ListInput, RunOwner {
         JobRun.open(
             new StoppableHandover(home, locator.folder(JOB), servers.points()), backend, stop)) {
       planned = rerun.isPlanned();
-      run.adopt(this, job, env(), invocation.has("--new-command")).ifPresent(this::say);
+      run.adopt(this, job, env(), WorkSources.of(job, env()), invocation.has("--new-command"));
       JobSummary unused = run.start(this);
       try {
         JobSummary end = run.runToEnd(this).job();
@@ -154,7 +154,7 @@ final class InProcessRun implements Caller, ListInput, RunOwner {
         job.ledgerSpec(InputRule.RAW),
         new Work(job.handler(), job.command(), key, destinations()),
         Optional.empty(),
-        CommandSources.of(job, env()),
+        WorkSources.of(job, env()),
         invocation.has("--new-command"),
         new Redo(invocation.has("--redo-all"), invocation.redone().map(Set::of).orElse(Set.of())),
         Naming.FLAG);

@@ -2,6 +2,7 @@ package io.gleaner.coordinator.backend;
 
 import io.gleaner.config.JobName;
 import io.gleaner.coordinator.concurrent.StopToken;
+import io.gleaner.coordinator.job.sources.Surroundings;
 import io.gleaner.settings.ItemNeeds;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -56,6 +57,11 @@ public interface WorkerBackend extends AutoCloseable {
   /** Returns the folder on this machine in which commands run, or nothing if they run elsewhere. */
   default Optional<Path> workingFolder() {
     return Optional.empty();
+  }
+
+  /** Returns what this place adds to the things that results are made from. */
+  default Surroundings surroundings() {
+    return Surroundings.LOCAL;
   }
 
   /** Returns how long the backend needs to stop a worker, beyond the time that its items get. */

@@ -1,14 +1,17 @@
 package io.gleaner.coordinator.lifecycle;
 
 import io.gleaner.container.ImageReport;
-import io.gleaner.coordinator.job.description.CommandSources;
 import io.gleaner.coordinator.job.session.JobFiles;
 import io.gleaner.coordinator.job.session.ResultSources;
+import io.gleaner.coordinator.job.sources.Role;
+import io.gleaner.coordinator.job.sources.Source;
+import io.gleaner.coordinator.job.sources.SourceChanges;
+import io.gleaner.coordinator.job.sources.SourceRecord;
 import io.gleaner.failure.GleanerException;
+import io.gleaner.item.Digests;
 import io.gleaner.process.ThisHost;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
 
@@ -20,15 +23,18 @@ final class HostImages implements Consumer<String> {
   private final String image;
   private final JobFiles files;
   private final Consumer<String> notices;
-  private final Map<String, Set<String>> earlier;
+  private final Consumer<SourceChanges> changes;
+  private final SourceRecord earlier;
   private final Set<ImageReport> reports = new LinkedHashSet<>();
   private boolean changeTold;
 
-  HostImages(String image, JobFiles files, Consumer<String> notices) {
+  HostImages(
+      String image, JobFiles files, Consumer<String> notices, Consumer<SourceChanges> changes) {
+    this.changes = changes;
     this.image = image;
     this.files = files;
     this.notices = notices;
-    this.earlier = ResultSources.images(files);
+    this.earlier = ResultSources.read(files);
   }
 
   @Override
@@ -41,12 +47,15 @@ final class HostImages implements Consumer<String> {
    * A host whose image was the same as this machine's needs no mention, because that is compared.
    */
   void reportUncompared() {
-    String prefix = CommandSources.IMAGE + image + " on ";
-    Set<String> here = earlier.get(CommandSources.IMAGE + image);
+    String prefix = Source.IMAGE + image + " on ";
+    Set<String> here = earlier.digests(Source.IMAGE + image);
     List<String> hosts =
-        earlier.entrySet().stream()
-            .filter(it -> it.getKey().startsWith(prefix) && !it.getValue().equals(here))
-            .map(it -> it.getKey().substring(prefix.length()))
+        earlier.images().stream()
+            .filter(
+                name ->
+                    name.startsWith(prefix)
+                        && !earlier.digests(name).stream().allMatch(it -> isAmong(here, it)))
+            .map(name -> name.substring(prefix.length()))
             .toList();
     if (!hosts.isEmpty() && !image.contains("@sha256:")) {
       notices.accept(
@@ -60,21 +69,21 @@ final class HostImages implements Consumer<String> {
       return;
     }
     ImageReport first = reports.iterator().next();
-    if (!first.digest().equals(report.digest())) {
+    if (!Digests.agree(first.digest(), report.digest())) {
       notices.accept(
           "the image %s is %s on %s, but %s on %s, so results may differ. Pull it again on each host, or name it by its digest."
-              .formatted(image, first.digest(), first.host(), report.digest(), report.host()));
+              .formatted(image, first.id(), first.host(), report.id(), report.host()));
     }
     String name =
-        CommandSources.IMAGE
+        Source.IMAGE
             + image
             + (report.host().equals(ThisHost.name()) ? "" : " on " + report.host());
     if (!changeTold && isChange(name, report.digest())) {
       changeTold = true;
-      notices.accept(ResultSources.notice(files.folder().job().value(), name));
+      changes.accept(SourceChanges.of(files.folder().job().value(), Role.IMAGE, name));
     }
     try {
-      ResultSources.add(files, Map.of(name, Set.of(report.digest())));
+      ResultSources.add(files, name, report.digest());
     } catch (GleanerException e) {
       notices.accept("the digest of %s cannot be recorded: %s".formatted(name, e.getMessage()));
     }
@@ -82,11 +91,14 @@ final class HostImages implements Consumer<String> {
 
   /** Compares a host with its own past, or a new host with the hosts of earlier runs. */
   private boolean isChange(String name, String digest) {
-    Set<String> own = earlier.get(name);
-    if (own != null) {
-      return !own.contains(digest);
+    if (!earlier.digests(name).isEmpty()) {
+      return !isAmong(earlier.digests(name), digest);
     }
-    return earlier.keySet().stream().anyMatch(it -> !it.equals(CommandSources.IMAGE + image))
-        && earlier.values().stream().noneMatch(it -> it.contains(digest));
+    return earlier.images().stream().anyMatch(it -> !it.equals(Source.IMAGE + image))
+        && earlier.images().stream().noneMatch(it -> isAmong(earlier.digests(it), digest));
+  }
+
+  private static boolean isAmong(Set<String> digests, String digest) {
+    return digests.stream().anyMatch(it -> Digests.agree(it, digest));
   }
 }

@@ -10,7 +10,6 @@ import io.gleaner.coordinator.input.ItemDigest;
 import io.gleaner.coordinator.input.ItemSource;
 import io.gleaner.coordinator.input.Spool;
 import io.gleaner.coordinator.items.fill.Filler;
-import io.gleaner.coordinator.job.description.CommandSources;
 import io.gleaner.coordinator.job.description.JobDescription;
 import io.gleaner.coordinator.job.session.CheckpointPlaces;
 import io.gleaner.coordinator.job.session.CollectingRun;
@@ -20,6 +19,9 @@ import io.gleaner.coordinator.job.session.JobSession;
 import io.gleaner.coordinator.job.session.LastSeen;
 import io.gleaner.coordinator.job.session.QueueAccess;
 import io.gleaner.coordinator.job.session.ResultSources;
+import io.gleaner.coordinator.job.sources.Role;
+import io.gleaner.coordinator.job.sources.SourceChanges;
+import io.gleaner.coordinator.job.sources.WorkSources;
 import io.gleaner.coordinator.lifecycle.leftovers.Leftovers;
 import io.gleaner.coordinator.lifecycle.notify.EndNotice;
 import io.gleaner.coordinator.lifecycle.notify.EndNotice.EndListener;
@@ -40,6 +42,7 @@ import io.gleaner.ledger.JobSummary;
 import io.gleaner.ledger.LedgerRequest;
 import io.gleaner.platform.OperatingSystem;
 import io.gleaner.settings.HandlerSettings;
+import io.gleaner.settings.JobSettings;
 import io.gleaner.settings.PythonHandler;
 import java.time.Duration;
 import java.util.List;
@@ -152,40 +155,40 @@ public final class JobRun implements AutoCloseable {
   /**
    * Makes sure that the results of earlier runs are not taken for those of this one, and marks the
    * state folder as being in use until the run is closed. Throws a configuration error if the
-   * results were made in another folder, and returns a notice if they were made with other scripts
-   * or variables.
+   * results were made in another folder, and tells the owner if they were made from other sources.
    *
    * @param newCommand whether the user accepts such changes
    */
-  public Optional<String> adopt(
-      RunOwner owner, JobDescription description, Map<String, String> env, boolean newCommand) {
+  public void adopt(
+      RunOwner owner,
+      JobDescription description,
+      Map<String, String> env,
+      WorkSources sources,
+      boolean newCommand) {
     resources.add(() -> leave(owner));
     pipeline.send(description.handler().send());
     pipeline.watchOutputs(description.handler(), description.command());
     sizeItemsBy(description.handler());
-    pipeline.watchImage(description.handler());
+    String container = description.handler().values().getOrNull(JobSettings.CONTAINER);
+    pipeline.watchSources(sources, container != null ? container : backend.surroundings().image());
     EngineCall.in(description.command()).map(EngineCall::notice).ifPresent(owner::notice);
     JobNotes notes = files().notes();
     backend.workingFolder().ifPresent(here -> files().runIn(here.toString(), newCommand, notes));
     boolean checkpoints =
         CheckpointPlaces.record(
             files(), session().spec().lineage(files().uid()), description.handler(), owner::notice);
-    Optional<String> notice =
+    SourceChanges changes =
         ResultSources.compare(
-            files(),
-            session().summary(),
-            CommandSources.of(description, env),
-            newCommand,
-            checkpoints,
-            notes);
+            files(), session().summary(), sources, newCommand, checkpoints, notes, owner::notice);
     notes.write();
     LastSeen.remove(files().folder());
     adopted = description;
     this.env = env;
     // The Python package reports changed software and images itself, with advice that suits it.
-    return PythonHandler.isPickled(description.handler().handler())
-        ? notice.filter(text -> text.contains(CommandSources.VARIABLE))
-        : notice;
+    owner.sourcesChanged(
+        PythonHandler.isPickled(description.handler().handler())
+            ? changes.only(Role.VARIABLE::equals)
+            : changes);
   }
 
   /**
@@ -230,7 +233,7 @@ public final class JobRun implements AutoCloseable {
       return work(owner, backend);
     }
     compareInput(owner);
-    pipeline.reportUncomparedImage(owner::notice);
+    pipeline.reportUncomparedImage(owner);
     if (home.isApplied()) {
       JobSummary end = pipeline.awaitWorkers(backend, owner);
       Collector.showNow(session(), results());

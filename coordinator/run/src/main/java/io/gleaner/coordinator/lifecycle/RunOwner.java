@@ -2,10 +2,12 @@ package io.gleaner.coordinator.lifecycle;
 
 import io.gleaner.coordinator.input.ItemSource;
 import io.gleaner.coordinator.job.session.JobFiles;
+import io.gleaner.coordinator.job.sources.SourceChanges;
 import io.gleaner.coordinator.results.output.Results;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.ledger.ColumnRecord;
 import io.gleaner.ledger.JobSummary;
+import io.gleaner.settings.Naming;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -85,6 +87,11 @@ public interface RunOwner {
   /** Reports a line that a worker printed, or a sentence about a worker. */
   default void workerNotice(String sentence) {
     notice(sentence);
+  }
+
+  /** Reports that something differs from what the Job's results were made with. */
+  default void sourcesChanged(SourceChanges changes) {
+    changes.notices(Naming.FLAG).forEach(this::notice);
   }
 
   /**

@@ -18,6 +18,8 @@ import io.gleaner.coordinator.items.fill.Republisher;
 import io.gleaner.coordinator.job.session.JobFiles;
 import io.gleaner.coordinator.job.session.JobSession;
 import io.gleaner.coordinator.job.session.QueueAccess;
+import io.gleaner.coordinator.job.sources.SourceWatch;
+import io.gleaner.coordinator.job.sources.WorkSources;
 import io.gleaner.coordinator.results.collect.LogCollector;
 import io.gleaner.coordinator.results.output.Results;
 import io.gleaner.coordinator.transfer.FileSender;
@@ -32,7 +34,6 @@ import io.gleaner.settings.HandlerSettings;
 import io.gleaner.settings.ItemFiles;
 import io.gleaner.settings.ItemInputs;
 import io.gleaner.settings.ItemNeeds;
-import io.gleaner.settings.JobSettings;
 import io.gleaner.settings.SendSettings;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -65,6 +66,7 @@ final class RunPipeline {
   private SendSettings send = SendSettings.NONE;
   private Optional<Supplier<Consumer<WorkItem>>> watcher = Optional.empty();
   private @Nullable String image;
+  private SourceWatch edits = new SourceWatch(WorkSources.NONE);
   private Optional<ItemNeeds> needs = Optional.empty();
   private volatile JobSession session;
   private volatile @Nullable Filler filler;
@@ -136,15 +138,16 @@ final class RunPipeline {
     return watched;
   }
 
-  /** Makes {@link #execute} compare the images that workers with these settings report. */
-  void watchImage(HandlerSettings handler) {
-    image = handler.values().getOrNull(JobSettings.CONTAINER);
+  /** Makes {@link #execute} look for edits of these sources, and compare the workers' images. */
+  void watchSources(WorkSources sources, @Nullable String workersImage) {
+    edits = new SourceWatch(sources);
+    image = workersImage;
   }
 
   /** Says which hosts' images a run without workers cannot compare. */
-  void reportUncomparedImage(Consumer<String> notices) {
+  void reportUncomparedImage(RunOwner owner) {
     if (image != null) {
-      new HostImages(image, files(), notices).reportUncompared();
+      new HostImages(image, files(), owner::notice, owner::sourcesChanged).reportUncompared();
     }
   }
 
@@ -220,18 +223,20 @@ final class RunPipeline {
   private <T> T withWorkers(
       WorkerBackend backend, RunOwner owner, BiFunction<PollingLoop, WorkerPool, T> work) {
     EarlierLocalWorkers earlier = new EarlierLocalWorkers(job.files().folder());
+    EditedSources edited = new EditedSources(edits, job.files(), owner);
     WorkerReports reports = new WorkerReports(session, owner::notice);
     BiConsumer<JobSummary, OptionalLong> polled =
         (state, total) -> {
           job.files().folder().requireNotReplaced();
           earlier.freeItems(session, state);
           reports.check(state);
+          edited.poll();
           owner.progress(state, total);
         };
     Consumer<String> notices =
         image == null
             ? owner::workerNotice
-            : new HostImages(image, job.files(), owner::workerNotice);
+            : new HostImages(image, job.files(), owner::workerNotice, owner::sourcesChanged);
     PollingLoop running = new PollingLoop(session, stop, polled, notices).scaledBy(scaling);
     loop = running;
     try (LogCollector logs = LogCollector.start(session, job.files());
@@ -245,6 +250,7 @@ final class RunPipeline {
           awaitJoinedWorkers();
         }
         reports.finish(workers, stop);
+        edited.finish();
         return end;
       } catch (StoppedException e) {
         if (ownsServers && !job.files().folder().isReplaced()) {

@@ -1,12 +1,13 @@
 package io.gleaner.coordinator.transfer;
 
 import io.gleaner.disk.DiskSpace;
+import io.gleaner.disk.FileDigests;
 import io.gleaner.disk.FileStamp;
+import io.gleaner.disk.FileTree;
 import io.gleaner.item.Bytes;
 import io.gleaner.transfer.FileRecord;
 import io.gleaner.transfer.FileRecord.Kind;
 import io.gleaner.transfer.FileRequest;
-import io.gleaner.transfer.FileTree;
 import io.gleaner.transfer.TreeRecords;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -80,7 +81,8 @@ final class Answer implements AutoCloseable {
         return FileRecord.of(
             Kind.NOT_NEEDED, Bytes.utf8(stamp == null ? "" : Long.toString(stamp.version())));
       }
-      if (request.existenceOnly() || (!seen.isEmpty() && seen.equals(FileTree.signature(root)))) {
+      if (request.existenceOnly()
+          || (!seen.isEmpty() && seen.equals(FileDigests.signature(root)))) {
         return FileRecord.of(Kind.NOT_NEEDED, Bytes.EMPTY);
       }
     }

@@ -6,11 +6,11 @@ import io.gleaner.config.JobName;
 import io.gleaner.config.StateFolder;
 import io.gleaner.coordinator.job.session.JobFiles;
 import io.gleaner.coordinator.job.session.ResultSources;
+import io.gleaner.coordinator.job.sources.WorkSources;
+import io.gleaner.settings.Naming;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -34,13 +34,13 @@ class HostImagesTest {
   void aTagThatHasMovedOnAHostCountsAsAChangedSource() {
     assertThat(run(report("lab1", "aa"))).isEmpty();
     assertThat(run(report("lab1", "aa"), report("lab2", "aa"))).isEmpty();
-    assertThat(ResultSources.changes(files(), Map.of())).isEmpty();
+    assertThat(ResultSources.changedCode(files(), WorkSources.NONE)).isEmpty();
 
     assertThat(run(report("lab1", "bb")))
         .singleElement()
         .asString()
         .contains("on lab1 has changed");
-    assertThat(ResultSources.changes(files(), Map.of()))
+    assertThat(ResultSources.changedCode(files(), WorkSources.NONE))
         .containsExactly("the image tools:1 on lab1 has changed");
   }
 
@@ -53,8 +53,19 @@ class HostImagesTest {
         .asString()
         .contains("cannot tell whether the image tools:1 has changed on lab1 since");
 
-    ResultSources.add(files(), Map.of("the image tools:1", Set.of("aa")));
+    ResultSources.add(files(), "the image tools:1", "aa");
     assertThat(runWithoutWorkers()).isEmpty();
+  }
+
+  @Test
+  void anImageWithANewIdAndEqualContentIsNoChange() {
+    assertThat(run(report("lab1", "aa"))).isEmpty();
+    assertThat(run(report("lab1", "aa (content cc)"))).isEmpty();
+    assertThat(run(report("lab1", "bb (content cc)"), report("lab2", "dd (content cc)"))).isEmpty();
+    assertThat(run(report("lab1", "ee (content ff)")))
+        .singleElement()
+        .asString()
+        .contains("has changed");
   }
 
   @Test
@@ -70,13 +81,24 @@ class HostImagesTest {
 
   private List<String> run(String... lines) {
     List<String> notices = new ArrayList<>();
-    List.of(lines).forEach(new HostImages("tools:1", files(), notices::add));
+    List.of(lines)
+        .forEach(
+            new HostImages(
+                "tools:1",
+                files(),
+                notices::add,
+                changes -> notices.addAll(changes.notices(Naming.FLAG))));
     return notices;
   }
 
   private List<String> runWithoutWorkers() {
     List<String> notices = new ArrayList<>();
-    new HostImages("tools:1", files(), notices::add).reportUncompared();
+    new HostImages(
+            "tools:1",
+            files(),
+            notices::add,
+            changes -> notices.addAll(changes.notices(Naming.FLAG)))
+        .reportUncompared();
     return notices;
   }
 

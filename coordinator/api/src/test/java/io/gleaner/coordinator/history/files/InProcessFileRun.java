@@ -15,9 +15,9 @@ import io.gleaner.coordinator.input.ItemCut;
 import io.gleaner.coordinator.input.ItemFormat;
 import io.gleaner.coordinator.input.ItemSource;
 import io.gleaner.coordinator.input.Spool;
-import io.gleaner.coordinator.job.description.CommandSources;
 import io.gleaner.coordinator.job.description.JobDescription;
 import io.gleaner.coordinator.job.session.JobFiles;
+import io.gleaner.coordinator.job.sources.WorkSources;
 import io.gleaner.coordinator.lifecycle.JobHome;
 import io.gleaner.coordinator.lifecycle.JobRun;
 import io.gleaner.coordinator.lifecycle.RunOwner;
@@ -71,7 +71,8 @@ final class InProcessFileRun implements ListInput, RunOwner {
             caller.locator(), name, false, it -> rerun.request(it, "run", QueueType.QUORUM));
     try (JobRun run = JobRun.open(home, backend, stop)) {
       planned = rerun.isPlanned();
-      run.adopt(this, job, caller.env(), /* newCommand= */ false).ifPresent(caller::say);
+      run.adopt(
+          this, job, caller.env(), WorkSources.of(job, caller.env()), /* newCommand= */ false);
       JobSummary unused = run.start(this);
       try {
         JobSummary end = run.runToEnd(this).job();
@@ -94,7 +95,7 @@ final class InProcessFileRun implements ListInput, RunOwner {
         job.ledgerSpec(InputRule.RAW),
         new Work(job.handler(), job.command(), List.of(), destinations()),
         Optional.empty(),
-        CommandSources.of(job, caller.env()),
+        WorkSources.of(job, caller.env()),
         /* newCommand= */ false,
         new Redo(options.contains("--redo-all"), Set.of()),
         Naming.FLAG);

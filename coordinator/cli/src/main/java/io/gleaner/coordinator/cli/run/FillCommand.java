@@ -14,6 +14,7 @@ import io.gleaner.coordinator.control.RerunOptions;
 import io.gleaner.coordinator.control.RunRequest;
 import io.gleaner.coordinator.input.OtherInputException;
 import io.gleaner.coordinator.job.description.JobParameters;
+import io.gleaner.coordinator.job.sources.WorkSources;
 import io.gleaner.coordinator.lifecycle.JobRun;
 import io.gleaner.coordinator.revision.Redo;
 import io.gleaner.coordinator.revision.Work;
@@ -26,7 +27,6 @@ import io.gleaner.settings.Naming;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -149,7 +149,7 @@ public final class FillCommand extends CommonOptions implements Callable<Integer
             spec,
             unknown,
             Optional.empty(),
-            Map.of(),
+            WorkSources.NONE,
             /* newCommand= */ false,
             Redo.NOTHING,
             Naming.FLAG);

@@ -6,6 +6,7 @@ import io.gleaner.coordinator.backend.NoWorkersLeftException;
 import io.gleaner.coordinator.backend.SlotPlan;
 import io.gleaner.coordinator.backend.WorkerBackend;
 import io.gleaner.coordinator.cli.backend.Backends;
+import io.gleaner.coordinator.cli.backend.local.LocalOptions;
 import io.gleaner.coordinator.cli.context.CliContext;
 import io.gleaner.coordinator.cli.context.CommonOptions;
 import io.gleaner.coordinator.cli.context.Interruption;
@@ -27,9 +28,10 @@ import io.gleaner.coordinator.control.RerunOptions;
 import io.gleaner.coordinator.control.RunRequest;
 import io.gleaner.coordinator.input.InputRule;
 import io.gleaner.coordinator.input.ItemCursor;
-import io.gleaner.coordinator.job.description.CommandSources;
 import io.gleaner.coordinator.job.description.JobDescription;
 import io.gleaner.coordinator.job.session.JobFiles;
+import io.gleaner.coordinator.job.sources.Surroundings;
+import io.gleaner.coordinator.job.sources.WorkSources;
 import io.gleaner.coordinator.lifecycle.JobHome;
 import io.gleaner.coordinator.lifecycle.JobRun;
 import io.gleaner.coordinator.lifecycle.leftovers.Leftovers;
@@ -47,10 +49,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -161,7 +163,7 @@ public final class RunCommand extends CommonOptions implements Callable<Integer>
     work.checkItems(items, describe().order(), context);
     work.warn(context, self.optionsMap().keySet(), arguments());
     if (dryRun) {
-      printCommands();
+      printCommands(() -> surroundings(place, plan, backoffLimit));
       return ExitCode.COMPLETE.code();
     }
     // The printed command for resuming repeats a generated name.
@@ -215,16 +217,21 @@ public final class RunCommand extends CommonOptions implements Callable<Integer>
     // With configured servers, the folder is empty or another run's until the Job is open, so it is
     // not deleted.
     boolean isNew = !folderExisted && endpoints().isEmpty();
+    WorkSources sources = WorkSources.of(description, context.env(), backend.surroundings());
     JobHome home =
         new NamedJobHome(
             locator(),
             name,
             isNew,
-            servers -> request(servers, description, backend, interruption));
+            servers ->
+                request(
+                    servers,
+                    rerunOptions(description, backend.workingFolder(), sources),
+                    interruption));
     try (JobRun open = JobRun.open(home, backend, interruption.stop)) {
       ForegroundRun run =
           new ForegroundRun(options, context, open, interruption, work.lines(), reports);
-      open.adopt(run, description, context.env(), finished.newCommand).ifPresent(context::say);
+      open.adopt(run, description, context.env(), sources, finished.newCommand);
       opened = run;
       open.discardOnClose(false);
       try {
@@ -276,11 +283,7 @@ public final class RunCommand extends CommonOptions implements Callable<Integer>
     }
   }
 
-  private RunRequest request(
-      JobServers servers,
-      JobDescription description,
-      WorkerBackend backend,
-      Interruption interruption) {
+  private RunRequest request(JobServers servers, RerunOptions wanted, Interruption interruption) {
     // Starting a new Job under a generated name would run all items a second time.
     require(
         job == null
@@ -290,19 +293,17 @@ public final class RunCommand extends CommonOptions implements Callable<Integer>
         "There is no job %s to resume: an unnamed job is deleted once it is complete. To run all items again, leave --job out."
             .formatted(job));
     return new GivenList(options, servers.job(), context, interruption::checkEnd)
-        .request(
-            servers, "run", rerunOptions(description, backend.workingFolder()), interruption.stop);
+        .request(servers, "run", wanted, interruption.stop);
   }
 
-  private RerunOptions rerunOptions(JobDescription description, Optional<Path> workingFolder) {
+  private RerunOptions rerunOptions(
+      JobDescription description, Optional<Path> workingFolder, WorkSources sources) {
     return new RerunOptions(
         options.items.mode(),
         description.ledgerSpec(InputRule.RAW),
         workOf(description),
         workingFolder,
-        options.items.mode() == RerunOptions.Mode.REFRESH
-            ? CommandSources.of(description, context.env())
-            : Map.of(),
+        sources,
         finished.newCommand,
         finished.redo(),
         Naming.FLAG);
@@ -316,10 +317,27 @@ public final class RunCommand extends CommonOptions implements Callable<Integer>
         options.results.destinations(context));
   }
 
-  private void printCommands() {
+  /**
+   * Asks a backend without starting it. The local one would already report on this machine's size.
+   */
+  private Surroundings surroundings(BackendOptions place, SlotPlan plan, int backoffLimit) {
+    if (place instanceof LocalOptions) {
+      return Surroundings.LOCAL;
+    }
+    try (WorkerBackend backend = place.create(describe(), plan, backoffLimit, this)) {
+      return backend.surroundings();
+    }
+  }
+
+  private void printCommands(Supplier<Surroundings> around) {
     JobDescription description = describe();
     Consumer<ItemCursor> printer = items -> work.print(items, description.order(), context);
-    RerunOptions wanted = rerunOptions(description, Optional.of(Path.of("").toAbsolutePath()));
+    WorkSources sources =
+        options.items.refresh
+            ? WorkSources.of(description, context.env(), around.get())
+            : WorkSources.NONE;
+    RerunOptions wanted =
+        rerunOptions(description, Optional.of(Path.of("").toAbsolutePath()), sources);
     if (wanted.mode() == RerunOptions.Mode.REPEAT && !wanted.work().comparesTimes()) {
       printer.accept(options.items.read(context, bytes -> {}));
     } else {

@@ -7,6 +7,7 @@ import io.gleaner.coordinator.backend.WorkerBackend;
 import io.gleaner.coordinator.backend.WorkerListener;
 import io.gleaner.coordinator.backend.WorkerPool;
 import io.gleaner.coordinator.concurrent.StopToken;
+import io.gleaner.coordinator.job.sources.Surroundings;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
@@ -76,6 +77,13 @@ public final class KubernetesBackend implements WorkerBackend {
 
   private Cluster cluster() {
     return Objects.requireNonNull(cluster, "the backend was not prepared");
+  }
+
+  @Override
+  public Surroundings surroundings() {
+    RunSettings.PodTemplate template = settings.template();
+    return Surroundings.remote(pending(new JobName("any")).pod().image())
+        .with(Surroundings.Setup.POD_TEMPLATE, template == null ? "" : template.text());
   }
 
   /** Allows a minute, because a cluster can be slow to delete pods. */

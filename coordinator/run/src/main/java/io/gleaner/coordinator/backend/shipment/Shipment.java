@@ -1,8 +1,8 @@
 package io.gleaner.coordinator.backend.shipment;
 
 import io.gleaner.agent.ShipmentProtocol.Offer;
-import io.gleaner.coordinator.job.description.CommandSources;
 import io.gleaner.coordinator.job.description.JobDescription;
+import io.gleaner.coordinator.job.sources.WorkSources;
 import io.gleaner.disk.OwnPath;
 import io.gleaner.item.Bytes;
 import io.gleaner.settings.HandlerSettings;
@@ -39,7 +39,7 @@ public interface Shipment extends AutoCloseable {
     if (!job.handler().hasSoftware()) {
       return Optional.empty();
     }
-    SoftwareFiles files = CommandSources.software(job);
+    SoftwareFiles files = WorkSources.software(job);
     List<String> editable = PackageRecords.editable(files);
     // The Python package sends these itself.
     if (!editable.isEmpty() && !PythonHandler.isPickled(job.handler().handler())) {

@@ -33,6 +33,7 @@ import io.gleaner.coordinator.concurrent.Background;
 import io.gleaner.coordinator.concurrent.StopToken;
 import io.gleaner.coordinator.gateway.RunGateway;
 import io.gleaner.coordinator.job.description.JobDescription;
+import io.gleaner.coordinator.job.sources.Surroundings;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.prepare.Preparation;
 import io.gleaner.process.DaemonThreads;
@@ -52,6 +53,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.Future;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -202,7 +204,7 @@ public final class SlurmBackend implements WorkerBackend {
       work =
           surrounding != null
               ? RunFolder.newToken()
-              : WorkDigest.of(workersJob(), slurm.env(), workTerms(job));
+              : WorkDigest.of(workersJob(), slurm.env(), surroundings(), workTerms(job));
     }
     return work;
   }
@@ -321,6 +323,15 @@ public final class SlurmBackend implements WorkerBackend {
       }
     }
     return words;
+  }
+
+  @Override
+  public Surroundings surroundings() {
+    String exported =
+        Stream.of("export", "export-file", "container", "container-image")
+            .flatMap(name -> settings.options().value(name).stream())
+            .collect(Collectors.joining("\0"));
+    return Surroundings.LOCAL.with(Surroundings.Setup.SBATCH, exported);
   }
 
   @Override

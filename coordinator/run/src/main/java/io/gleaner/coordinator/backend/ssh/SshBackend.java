@@ -15,8 +15,9 @@ import io.gleaner.coordinator.backend.bundle.ProgramBundle;
 import io.gleaner.coordinator.backend.local.StartedWorker;
 import io.gleaner.coordinator.backend.shipment.Shipment;
 import io.gleaner.coordinator.concurrent.StopToken;
-import io.gleaner.coordinator.job.description.CommandSources;
 import io.gleaner.coordinator.job.description.JobDescription;
+import io.gleaner.coordinator.job.sources.Surroundings;
+import io.gleaner.coordinator.job.sources.WorkSources;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.process.Executables;
 import java.net.URI;
@@ -71,6 +72,13 @@ public final class SshBackend implements WorkerBackend {
                         : "Separate hosts with commas."));
       }
     }
+  }
+
+  @Override
+  public Surroundings surroundings() {
+    boolean hasThisMachine = settings.hosts().stream().anyMatch(SshHost::isThisMachine);
+    return (hasThisMachine ? Surroundings.LOCAL : Surroundings.remote(null))
+        .with(Surroundings.Setup.SSH_SETUP, settings.setup());
   }
 
   @Override
@@ -146,7 +154,7 @@ public final class SshBackend implements WorkerBackend {
             bundle,
             software.launch(),
             description.command(),
-            CommandSources.exported(description, env),
+            WorkSources.exported(description, env),
             privateRedis,
             new ConcurrentHashMap<>());
     return (origin, agents) ->
@@ -188,7 +196,7 @@ public final class SshBackend implements WorkerBackend {
   private String digest(OpenJob job) {
     if (digest == null) {
       List<String> terms = new ArrayList<>(software.launch());
-      terms.addAll(List.of(job.uid(), program().files().hash(), settings.setup()));
+      terms.addAll(List.of(job.uid(), program().files().hash()));
 
       if (settings.fixedConcurrency()) {
         terms.add(Integer.toString(description.handler().concurrency()));
@@ -196,7 +204,7 @@ public final class SshBackend implements WorkerBackend {
       if (privateRedis(job).isEmpty()) {
         terms.add(job.endpoints().broker() + " " + job.endpoints().ledger());
       }
-      digest = WorkDigest.of(description, env, terms);
+      digest = WorkDigest.of(description, env, surroundings(), terms);
     }
     return digest;
   }

@@ -14,6 +14,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.StringJoiner;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Compares an existing Job's parameters with the requested ones, and reports those that must not
@@ -54,6 +55,9 @@ public final class SpecDifference {
   }
 
   private static String describe(String name, Map<String, String> before, Map<String, String> now) {
+    if (name.equals("command")) {
+      return CommandDifference.describe(words(before.get(name)), words(now.get(name)));
+    }
     return "%s was %s and is now %s"
         .formatted(
             name.equals("style") ? "the way to run the command" : name,
@@ -83,6 +87,14 @@ public final class SpecDifference {
     throw GleanerException.configuration(
         "Job %s exists with other parameters: %s. Give the same ones to resume it, %sor another name for a new job."
             .formatted(job, differences, hint));
+  }
+
+  private static List<String> words(@Nullable String json) {
+    try {
+      return json == null ? List.of() : List.of(new JsonMapper().readValue(json, String[].class));
+    } catch (JsonProcessingException e) { // Another program wrote these parameters.
+      return List.of(Objects.requireNonNull(json));
+    }
   }
 
   private static String order(LedgerSpec spec) {

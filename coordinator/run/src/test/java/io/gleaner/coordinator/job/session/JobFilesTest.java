@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.gleaner.config.JobName;
+import io.gleaner.config.StateEntry;
 import io.gleaner.config.StateFolder;
+import io.gleaner.coordinator.job.sources.WorkSources;
 import io.gleaner.failure.GleanerException;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -12,7 +14,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -36,28 +37,27 @@ class JobFilesTest {
   void theEmptySourcesOfAnEarlierReleaseAreValid() throws IOException {
     Files.createFile(path.resolve("sources-u"));
 
-    assertThat(ResultSources.changes(files("u"), Map.of("./script", "1"))).isEmpty();
+    assertThat(ResultSources.changedCode(files("u"), WorkSources.NONE)).isEmpty();
   }
 
   @Test
   void sourcesThatWereCutShortOrRemovedNeverMeanUnchanged() throws IOException {
-    Map<String, String> sources = Map.of("./script", "1");
     JobNotes notes = files("u").notes();
-    ResultSources.accept(notes, sources, Map.of());
+    notes.put(StateEntry.SOURCES, "./script 1\n");
     notes.write();
     Path note = path.resolve("sources-u");
     byte[] whole = Files.readAllBytes(note);
-    assertThat(ResultSources.changes(files("u"), sources)).isEmpty();
+    assertThat(ResultSources.changedCode(files("u"), WorkSources.NONE)).isEmpty();
 
     for (int length = 0; length < whole.length; length++) {
       Files.write(note, Arrays.copyOf(whole, length));
-      assertThat(ResultSources.changes(files("u"), sources))
+      assertThat(ResultSources.changedCode(files("u"), WorkSources.NONE))
           .singleElement()
           .asString()
           .contains("damaged");
     }
     Files.delete(note);
-    assertThat(ResultSources.changes(files("u"), sources))
+    assertThat(ResultSources.changedCode(files("u"), WorkSources.NONE))
         .singleElement()
         .asString()
         .contains("missing");

@@ -33,7 +33,7 @@ class ResumedJobTest {
     String uid = open(Specs.of(ITEMS), false);
     LedgerSpec other = Specs.of(ITEMS.replace("cat", "tac"));
     assertThatThrownBy(() -> open(other, false))
-        .hasMessageContaining("command was [\"cat\"] and is now [\"tac\"]")
+        .hasMessageContaining("command was `cat` and is now `tac`")
         .hasMessageContaining("--new-command");
     assertThat(open(other, true)).isEqualTo(uid);
     assertThat(open(other, false)).isEqualTo(uid);

@@ -1,6 +1,7 @@
 package io.gleaner.coordinator.backend.kubernetes.client.pool;
 
 import io.fabric8.kubernetes.api.model.DeletionPropagation;
+import io.gleaner.container.ImageReport;
 import io.gleaner.coordinator.backend.WorkerEnd;
 import io.gleaner.coordinator.backend.WorkerListener;
 import io.gleaner.coordinator.backend.WorkerPool;
@@ -18,8 +19,10 @@ import io.gleaner.ledger.Backlog;
 import io.gleaner.ledger.JobSummary;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Predicate;
 
 /**
@@ -36,6 +39,7 @@ public final class KubernetesWorkerPool implements WorkerPool {
   private final KubernetesCluster cluster;
   private final ClusterJob job;
   private final WorkerListener listener;
+  private final Set<String> images = new HashSet<>();
   private final Predicate<String> knownDead;
   private final Duration patience;
   private final PodKeeper pods;
@@ -139,6 +143,7 @@ public final class KubernetesWorkerPool implements WorkerPool {
     active = !seen.ended() && !deleted && !suspended;
     var workers = seen.workers().stream().map(JobSummary.RegisteredWorker::info).toList();
     pods.observe(seen, now);
+    reportImages();
     if (active && !pods.reconcile(watcher.snapshot(), workers, now)) {
       resubmit();
     }
@@ -155,6 +160,19 @@ public final class KubernetesWorkerPool implements WorkerPool {
     }
     boolean stalled = !over && !deleted && !suspended && watcher.snapshot().stalled();
     standstill.requireProgress(stalled, time);
+  }
+
+  /** Tells the run what the image's tag stands for, so that it notices when the tag has moved. */
+  private void reportImages() {
+    if (job.pod().applied()) {
+      return;
+    }
+    watcher.snapshot().pods().stream()
+        .filter(pod -> !pod.deleted())
+        .flatMap(pod -> pod.imageDigest().stream())
+        .filter(images::add)
+        .forEach(
+            digest -> listener.line("", new ImageReport("Kubernetes", digest).line("kubelet")));
   }
 
   /** A main Job without pods needs one in order to finish, and that pod needs the run's servers. */

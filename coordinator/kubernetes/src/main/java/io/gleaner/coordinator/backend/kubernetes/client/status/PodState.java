@@ -35,6 +35,16 @@ public record PodState(Pod pod, PodStatus status) {
     return stuckInitContainer().map(ContainerStatus::getImage).orElseGet(worker()::getImage);
   }
 
+  /** Returns the digest of the worker's image, once the node has pulled it. */
+  public Optional<String> imageDigest() {
+    return status.getContainerStatuses().stream()
+        .filter(container -> container.getName().equals(worker().getName()))
+        .map(container -> String.valueOf(container.getImageID()))
+        .filter(id -> id.matches(".*sha256:[0-9a-f]{64}"))
+        .map(id -> id.substring(id.length() - 64, id.length() - 52))
+        .findFirst();
+  }
+
   public boolean running() {
     return state().map(ContainerState::getRunning).isPresent();
   }

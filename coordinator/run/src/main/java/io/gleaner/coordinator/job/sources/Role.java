@@ -1,0 +1,40 @@
+package io.gleaner.coordinator.job.sources;
+
+/** What a {@link Source} is to the work. */
+public enum Role {
+  /** A script or program of the user's, which the command names. */
+  PROGRAM(true),
+  /** A function that bash has exported, and that the command calls. */
+  FUNCTION(true),
+  CLASS_PATH(true),
+  IMAGE(true),
+  SOFTWARE(true),
+  SENT_FILE(true),
+  /** A variable that {@code --env} names. */
+  VARIABLE(true),
+  /** A variable that the command or one of its scripts only mentions. */
+  MENTIONED_VARIABLE(false),
+  /** A file that the command names for all items, and that is not code. */
+  DATA_FILE(false),
+  /** An option that sets up or configures the handler's surroundings. */
+  OPTION(false),
+  SYSTEM_PROGRAM(false),
+  /** An entry of a Java program's class path that does not hold its handler. */
+  LIBRARY(false),
+  /** The fact that code was edited while items ran. */
+  EDIT(false);
+
+  private final boolean isCode;
+
+  Role(boolean isCode) {
+    this.isCode = isCode;
+  }
+
+  /**
+   * Returns whether a change stops a refresh until the user has chosen what becomes of the finished
+   * items. Any other change may or may not matter, and only gets a notice.
+   */
+  public boolean isCode() {
+    return isCode;
+  }
+}

@@ -1,0 +1,83 @@
+package io.gleaner.coordinator.job.sources;
+
+import io.gleaner.coordinator.input.ItemDigest;
+import io.gleaner.disk.FileDigests;
+import io.gleaner.disk.FileStamp;
+import io.gleaner.item.Bytes;
+import io.gleaner.item.Digests;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HexFormat;
+import java.util.Optional;
+import java.util.zip.ZipException;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One thing that results are made from.
+ *
+ * @param name what the user calls it, and its key in a Job's record
+ * @param digest its {@link Digests}, from which no value can be read
+ * @param file the file that was read, if it is a single one that can be watched during a run
+ */
+public record Source(Role role, String name, String digest, @Nullable Watched file) {
+  /** Begins the name of a variable that {@code --env} gives. */
+  public static final String VARIABLE = "--env ";
+
+  /** Begins the name of an image. */
+  public static final String IMAGE = "the image ";
+
+  /** The name of the folder of software. */
+  public static final String SOFTWARE = "--software";
+
+  /** Begins the name of an {@link Role#EDIT}. */
+  public static final String EDIT = "an edit of ";
+
+  /** A file with the version that it had just before it was read. */
+  public record Watched(Path path, long version) {}
+
+  /** Returns a source that is a text, of which only a hash is kept. */
+  static Source ofText(Role role, String name, String text) {
+    return new Source(role, name, hash(text), null);
+  }
+
+  static String hash(String text) {
+    return HexFormat.of().formatHex(ItemDigest.sha256(Bytes.utf8(text)));
+  }
+
+  /** Reads a file or folder. Returns nothing if it is not on this machine or cannot be read. */
+  static Optional<Source> ofFile(Role role, String name, Path path) {
+    try {
+      FileStamp stamp = Files.isRegularFile(path) ? FileStamp.of(path) : null;
+      return Optional.of(
+          new Source(
+              role,
+              name,
+              digest(role, path, stamp != null),
+              stamp == null ? null : new Watched(path, stamp.version())));
+    } catch (IOException e) {
+      // If the items need it, a later step reports that it cannot be read.
+      return Optional.empty();
+    }
+  }
+
+  private static String digest(Role role, Path path, boolean isFile) throws IOException {
+    if (isFile && path.toString().endsWith(".jar")) {
+      try {
+        String entries = FileDigests.ofJar(path);
+        // Release 0.3.0 has recorded only the checksum of a jar's bytes.
+        return role.isCode() ? Digests.either(FileDigests.ofCode(path), entries) : entries;
+      } catch (ZipException notAJar) {
+        // It is compared like any other file.
+      }
+    }
+    return role == Role.DATA_FILE || role == Role.LIBRARY
+        ? FileDigests.ofData(path)
+        : FileDigests.ofCode(path);
+  }
+
+  /** Returns the digest that depends on nothing but the content. */
+  String content() {
+    return digest.substring(digest.lastIndexOf('/') + 1);
+  }
+}

@@ -1,0 +1,153 @@
+package io.gleaner.coordinator.job.sources;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.gleaner.item.Digests;
+import java.net.URLDecoder;
+import java.net.URLEncoder;
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+
+/**
+ * The digests that each source has had while a Job's items ran. Its text has a line for each
+ * source: the URL-encoded name, and then the digests. A source that it lacks is taken as it is
+ * found, because an earlier release or another machine did not see it. Not thread-safe.
+ */
+public final class SourceRecord {
+  private static final String ABSENT = "-";
+
+  private final Map<String, Set<String>> seen = new TreeMap<>();
+
+  /** Reads a record, which is empty for an empty text. */
+  public static SourceRecord parse(String text) {
+    SourceRecord record = new SourceRecord();
+    for (String line : text.lines().toList()) {
+      String[] words = line.split(" ", -1);
+      record.seen.put(
+          URLDecoder.decode(words[0], UTF_8), new TreeSet<>(Stream.of(words).skip(1).toList()));
+    }
+    return record;
+  }
+
+  /** Returns the text that {@link #parse} reads. */
+  public String text() {
+    StringBuilder text = new StringBuilder();
+    seen.forEach(
+        (name, digests) ->
+            text.append(URLEncoder.encode(name, UTF_8))
+                .append(' ')
+                .append(String.join(" ", digests))
+                .append('\n'));
+    return text.toString();
+  }
+
+  /** Returns how the sources differ from those of the recorded results. A file is named once. */
+  public List<SourceChange> changes(WorkSources now) {
+    List<SourceChange> changes = new ArrayList<>();
+    Set<String> named = new HashSet<>();
+    Set<Role> roles = EnumSet.noneOf(Role.class);
+    for (Source source : withRemovedOptions(now)) {
+      boolean isWhole = source.file() == null && source.name().endsWith("class path");
+      if (!digestsOf(source).stream().allMatch(digest -> Digests.agree(digest, source.digest()))
+          && !(isWhole && roles.contains(source.role()))
+          && (source.file() == null || named.add(source.digest()))) {
+        changes.add(new SourceChange(source.role(), source.name()));
+        roles.add(source.role());
+      }
+    }
+    for (String name : namesBesides(now)) {
+      if (name.startsWith(Source.EDIT)) {
+        changes.add(new SourceChange(Role.EDIT, name.substring(Source.EDIT.length())));
+      } else if (name.startsWith(Source.IMAGE) && digests(name).size() > 1) {
+        // An image on another host cannot be examined now, but its workers have reported a change.
+        changes.add(new SourceChange(Role.IMAGE, name));
+      }
+    }
+    return changes;
+  }
+
+  private Set<String> digestsOf(Source source) {
+    return seen.getOrDefault(source.name(), isOption(source.name()) ? Set.of(ABSENT) : Set.of());
+  }
+
+  private List<Source> withRemovedOptions(WorkSources now) {
+    List<Source> all = new ArrayList<>(now.all());
+    namesBesides(now).stream()
+        .filter(SourceRecord::isOption)
+        .forEach(
+            name ->
+                all.add(
+                    new Source(
+                        name.equals(Source.SOFTWARE) ? Role.SOFTWARE : Role.VARIABLE,
+                        name,
+                        ABSENT,
+                        null)));
+    return all;
+  }
+
+  private Set<String> namesBesides(WorkSources now) {
+    Set<String> names = new TreeSet<>(seen.keySet());
+    now.all().forEach(source -> names.remove(source.name()));
+    return names;
+  }
+
+  /** Returns whether it is a change to add this source or to leave it out. */
+  private static boolean isOption(String name) {
+    return name.startsWith(Source.VARIABLE) || name.equals(Source.SOFTWARE);
+  }
+
+  /** Returns a record in which all results count as made from these sources. */
+  public static SourceRecord of(WorkSources now) {
+    SourceRecord record = new SourceRecord();
+    now.all().forEach(source -> record.add(source.name(), source.digest()));
+    return record;
+  }
+
+  /** Notes that further results will be made from these sources. */
+  public void add(WorkSources now) {
+    for (Source source : withRemovedOptions(now)) {
+      digestsOf(source).stream()
+          .filter(ABSENT::equals)
+          .toList()
+          .forEach(it -> add(source.name(), it));
+      add(source.name(), source.digest());
+    }
+  }
+
+  /**
+   * Notes a digest. It replaces those that agree with it, which an earlier release has recorded.
+   */
+  public void add(String name, String digest) {
+    Set<String> digests = seen.computeIfAbsent(name, first -> new TreeSet<>());
+    if (!digests.contains(Digests.ANY) || isOption(name)) {
+      digests.removeIf(earlier -> Digests.agree(earlier, digest));
+      digests.add(digest);
+    }
+  }
+
+  /** Notes the sources that this record lacks or agrees with, for a run that makes no results. */
+  public void complete(WorkSources now) {
+    for (Source source : now.all()) {
+      if (digestsOf(source).stream().allMatch(digest -> Digests.agree(digest, source.digest()))) {
+        add(source.name(), source.digest());
+      }
+    }
+  }
+
+  /** Returns the digests that a source has had. */
+  public Set<String> digests(String name) {
+    return Set.copyOf(seen.getOrDefault(name, Set.of()));
+  }
+
+  /** Returns the names of the images, on this host and on others. */
+  public List<String> images() {
+    return seen.keySet().stream().filter(name -> name.startsWith(Source.IMAGE)).toList();
+  }
+}
