@@ -6,7 +6,6 @@ import io.gleaner.coordinator.results.output.OutputRules;
 import io.gleaner.coordinator.results.output.PlacedFiles;
 import io.gleaner.coordinator.results.output.SetAside;
 import io.gleaner.coordinator.results.output.SetAside.Reason;
-import io.gleaner.coordinator.store.StampJournal;
 import io.gleaner.disk.Copies;
 import io.gleaner.disk.OwnPath;
 import io.gleaner.disk.PrivateFile;
@@ -196,10 +195,10 @@ final class OutputPlacement {
       PlacedFiles.Placement earlier, List<PlacedFiles.Placed> made, PlacedFiles record)
       throws IOException {
     Set<Long> stillMade = new HashSet<>();
-    made.forEach(file -> stillMade.add(StampJournal.fingerprint(file.path())));
+    made.forEach(file -> stillMade.add(record.key(file.path())));
     for (PlacedFiles.Placed old : earlier.files()) {
       Path path = old.path();
-      if (stillMade.contains(StampJournal.fingerprint(path))
+      if (stillMade.contains(record.key(path))
           || record.hasSeveralWriters(path)
           || !Files.exists(path, NOFOLLOW_LINKS)) {
         continue;

@@ -24,7 +24,9 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.BitSet;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
@@ -46,16 +48,13 @@ public final class PlacedFiles {
   public static final long EDITED = 2;
 
   private static final long SEVERAL_WRITERS = 1;
+  private static final int MAX_REMEMBERED_FOLDERS = 1_000;
 
   /** A path as it was put in place. */
   public record Placed(Path path, long version) {}
 
   /** The files of one attempt, beginning with its output. */
-  public record Placement(String attempt, long item, List<Placed> files) {
-    long output() {
-      return StampJournal.fingerprint(files.get(0).path);
-    }
-  }
+  public record Placement(String attempt, long item, List<Placed> files) {}
 
   private final Path file;
   private final Supplier<Optional<String>> workingFolder;
@@ -63,6 +62,7 @@ public final class PlacedFiles {
   /** The working folder with a slash at its end, or empty if none is known. */
   private String base = "";
 
+  private final Map<Path, Path> realFolders = new HashMap<>();
   private final FingerprintIndex rows = new FingerprintIndex();
   private final LongColumn versions = new LongColumn();
 
@@ -88,19 +88,19 @@ public final class PlacedFiles {
    * Returns the version that a path had when the Job last wrote it, or {@link TreeVersion#NONE}.
    */
   public long versionOf(Path path) {
-    int row = rowOf(StampJournal.fingerprint(path));
+    int row = rowOf(key(path));
     return row == FingerprintIndex.ABSENT ? TreeVersion.NONE : versions.get(row);
   }
 
   /** Returns whether the items of several outputs have written this path. */
   public boolean hasSeveralWriters(Path path) {
-    int row = rowOf(StampJournal.fingerprint(path));
+    int row = rowOf(key(path));
     return row != FingerprintIndex.ABSENT && writers.get(row) == SEVERAL_WRITERS;
   }
 
   /** Returns the latest placement of an output. */
   public Optional<Placement> latest(Path output) {
-    int row = rowOf(StampJournal.fingerprint(output));
+    int row = rowOf(key(output));
     if (row == FingerprintIndex.ABSENT || offsets.get(row) == 0) {
       return Optional.empty();
     }
@@ -134,6 +134,31 @@ public final class PlacedFiles {
     }
   }
 
+  /** Returns a fingerprint that all names of a file share, also those through a linked folder. */
+  public long key(Path path) {
+    return StampJournal.fingerprint(resolveFolders(path.toAbsolutePath()));
+  }
+
+  private Path resolveFolders(Path path) {
+    Path folder = path.getParent();
+    if (folder == null) {
+      return path;
+    }
+    Path real = realFolders.get(folder);
+    if (real == null) {
+      try {
+        real = folder.toRealPath();
+      } catch (IOException missing) {
+        real = resolveFolders(folder);
+      }
+      if (realFolders.size() >= MAX_REMEMBERED_FOLDERS) {
+        realFolders.clear();
+      }
+      realFolders.put(folder, real);
+    }
+    return real.resolve(path.getFileName());
+  }
+
   private int rowOf(long path) {
     load();
     return rows.peek(path);
@@ -165,14 +190,13 @@ public final class PlacedFiles {
     AtomicInteger lines = new AtomicInteger();
     forEachLine(
         (offset, placement) -> {
-          int earlier = outputs.peek(placement.output());
+          int earlier = outputs.peek(key(placement.files.get(0).path));
           if (earlier != FingerprintIndex.ABSENT) {
             live.clear(earlier);
           }
           live.set(lines.get());
-          placement.files.forEach(
-              it -> lastLines.add(StampJournal.fingerprint(it.path), lines.get()));
-          outputs.add(placement.output(), lines.getAndIncrement());
+          placement.files.forEach(it -> lastLines.add(key(it.path), lines.get()));
+          outputs.add(key(placement.files.get(0).path), lines.getAndIncrement());
         });
     if (live.cardinality() < lines.getAndSet(0)) {
       try (DraftFile draft = DraftFile.beside(file)) {
@@ -196,20 +220,18 @@ public final class PlacedFiles {
    * Returns a line for each file that still exists, and whose version only this replaced line has.
    * Without it, an edit would go unnoticed when an item makes the file again.
    */
-  private static List<Placement> leftBehind(
-      Placement replaced, int line, FingerprintIndex lastLines) {
+  private List<Placement> leftBehind(Placement replaced, int line, FingerprintIndex lastLines) {
     return replaced.files.stream()
-        .filter(
-            it -> it.version != FOLDER && lastLines.peek(StampJournal.fingerprint(it.path)) == line)
+        .filter(it -> it.version != FOLDER && lastLines.peek(key(it.path)) == line)
         .filter(it -> Files.exists(it.path, LinkOption.NOFOLLOW_LINKS))
         .map(it -> new Placement("left", replaced.item, List.of(it)))
         .toList();
   }
 
   private void index(Placement placement, long offset) {
-    long output = placement.output();
+    long output = key(placement.files.get(0).path);
     for (Placed placed : placement.files) {
-      long path = StampJournal.fingerprint(placed.path);
+      long path = key(placed.path);
       if (rows.peek(path) == FingerprintIndex.ABSENT) {
         writers.set(rowCount, output);
         rows.add(path, rowCount++);

@@ -141,6 +141,17 @@ class OutputPlacementTest {
   }
 
   @Test
+  void anEditIsNoticedThroughALinkToItsFolder() throws IOException {
+    place("data/a", Map.of("a", "1"));
+    Files.writeString(folder.resolve("data/a"), "mine");
+    Files.createSymbolicLink(folder.resolve("alias"), Path.of("data"));
+
+    place("alias/a", Map.of("a", "22"));
+
+    assertThat(folder.resolve("data/.a.replaced")).hasContent("mine");
+  }
+
+  @Test
   void anEditBetweenACrashAndTheRepeatedPlacementIsKept() throws IOException {
     PrivateFile attempt = write("a", Map.of("a", "1"));
     run(attempt);
