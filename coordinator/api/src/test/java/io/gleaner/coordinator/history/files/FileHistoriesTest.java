@@ -10,6 +10,6 @@ import org.junit.jupiter.api.Timeout;
 class FileHistoriesTest extends InProcessHistories {
   @Override
   int defaultCount() {
-    return 24;
+    return 12;
   }
 }

@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
@@ -23,6 +24,12 @@ import java.util.stream.Stream;
  * the rules let them go, and that no half of an output was delivered.
  */
 public final class FileJudge {
+  /** Any other refusal is a fault of the driver, and would leave nothing to judge. */
+  private static final Pattern REFUSAL =
+      Pattern.compile(
+          "Cannot write a table|Cannot append|is in use by another run"
+              + "|not the input that this job was started with|could never be up to date together");
+
   private final FileHistory history;
   private final FileDriver driver;
   private final Site site;
@@ -223,7 +230,7 @@ public final class FileJudge {
       driver.gate(job).open();
     }
     int exitCode = note(outcome);
-    boolean refused = exitCode == 2 || outcome.messages().contains("is in use by another run");
+    boolean refused = REFUSAL.matcher(outcome.messages()).find();
     if (!refused) {
       assertThat(exitCode).as("the exit code of the run").isIn(0, 3, Outcome.KILLED);
     }
