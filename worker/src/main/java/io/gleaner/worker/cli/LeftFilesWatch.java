@@ -47,7 +47,7 @@ final class LeftFilesWatch implements JobListener {
 
   @Override
   public void joined(String uid, LedgerSpec spec) {
-    files.joined(uid);
+    files.joined(spec.lineage(uid));
     handler.reportTo(files);
   }
 

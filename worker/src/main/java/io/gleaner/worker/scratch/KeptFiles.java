@@ -14,7 +14,7 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /**
- * Keeps left files on an SSH host, in PARENT/UID/HOST. Hosts may share the parent, and it holds the
+ * Keeps left files on an SSH host, in PARENT/JOB/HOST. Hosts may share the parent, and it holds the
  * files of only one Job. Not thread-safe.
  */
 final class KeptFiles {
@@ -27,8 +27,8 @@ final class KeptFiles {
   private long bytes = -1;
   private long count;
 
-  KeptFiles(Path parent, String uid, String host, long maxBytes) {
-    this.ofJob = parent.resolve(uid);
+  KeptFiles(Path parent, String job, String host, long maxBytes) {
+    this.ofJob = parent.resolve(job);
     this.folder = ofJob.resolve(host.replaceAll("[^\\w.-]|^\\.", "_"));
     this.maxBytes = maxBytes;
   }
@@ -73,17 +73,20 @@ final class KeptFiles {
     return bytes;
   }
 
-  /** Gives a file the name, with a number if another worker has taken it. */
+  /** Gives a file the name. An earlier file of that name gets a number. */
   private static void link(Path file, Path name) throws IOException {
     Files.createDirectories(name.resolveSibling(""));
     Path free = name;
     for (int number = 2; Files.exists(free, LinkOption.NOFOLLOW_LINKS); number++) {
       free = RawPath.of(Bytes.latin1(RawPath.name(name).latin1() + "." + number));
     }
+    if (!free.equals(name)) {
+      OwnPath.renameToFreeName(name, free);
+    }
     try {
-      Files.createLink(free, file);
+      Files.createLink(name, file);
     } catch (IOException noLinks) {
-      Files.copy(file, free, StandardCopyOption.COPY_ATTRIBUTES);
+      Files.copy(file, name, StandardCopyOption.COPY_ATTRIBUTES);
     }
   }
 }

@@ -16,6 +16,7 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -61,10 +62,12 @@ public final class LeftFiles {
         || !handler.send().inputs().isEmpty();
   }
 
-  /** Names the Job, whose files an SSH host can keep from then on. */
-  public synchronized void joined(String uid) {
+  /**
+   * Names the Job by the id that all its versions share, so that an SSH host can keep its files.
+   */
+  public synchronized void joined(String lineage) {
     Path parent = scratch.keep();
-    kept = parent == null ? null : new KeptFiles(parent, uid, host, KeptFiles.MAX_BYTES);
+    kept = parent == null ? null : new KeptFiles(parent, lineage, host, KeptFiles.MAX_BYTES);
   }
 
   /** Leaves out the files that are copies of running items' inputs. */
@@ -117,11 +120,23 @@ public final class LeftFiles {
     }
   }
 
-  /** Counts files that are about to be removed with an attempt's inputs, given their names. */
-  public synchronized void losing(Map<Path, Path> names, AttemptOutcome outcome) {
-    noteResult(outcome);
-    lost(Place.SCRATCH_FOLDER, List.copyOf(names.values()));
-    keep(names);
+  /**
+   * Counts what an attempt has changed among the copies of its inputs, which are about to be
+   * removed.
+   *
+   * @param namer gives each file a relative name
+   */
+  public void losing(VisibleFiles fetched, UnaryOperator<Path> namer, AttemptOutcome outcome) {
+    Map<Path, Path> names = new LinkedHashMap<>();
+    fetched.changed().stream()
+        // A command with an output may edit its copy first, and then make the output from it.
+        .filter(file -> handler.output() == null || !fetched.had(file))
+        .forEach(file -> names.put(file, namer.apply(file)));
+    synchronized (this) {
+      noteResult(outcome);
+      lost(Place.SCRATCH_FOLDER, List.copyOf(names.values()));
+      keep(names);
+    }
   }
 
   private void keep(Map<Path, Path> names) {

@@ -25,7 +25,7 @@ public enum Place {
           yield "Return the content as the item's result, or write to a folder that lasts.";
         }
         yield handler.output() == null
-            ? "To get such files, add --output PATH and write to {output} or beside it."
+            ? "To get such files, add --output PATH, and write or copy them to {output} or beside it."
             : "To get such files, write them beside {output}, as in {output}.stats.";
       }
       case CONTAINER_HOME ->

@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
@@ -30,7 +31,7 @@ public final class VisibleFiles {
   /** The names that mktemp, common languages and their libraries give to their own files. */
   private static final Pattern NO_RESULT =
       Pattern.compile(
-          "(?s)\\..*|tmp([^a-z].*|\\w{8}.*)?|temp([^a-z].*)?|.*\\.(tmp|temp|lock|pid|pyc|swp)"
+          "(?s)\\..*|tmp([._-].*|[a-z0-9_]{8}(\\.\\w+)?)?|.*\\.(tmp|temp|lock|pid|pyc|swp)"
               + "|(.*[-_.])?caches?|__pycache__|(gleaner|jna|pymp|matplotlib|nccl)-.*|Rtmp\\w{6}|sem\\..*"
               + "|(hsperfdata|joblib_memmapping_folder|torchinductor|psm|__KMP)_.*|torch_\\d.*");
 
@@ -63,7 +64,7 @@ public final class VisibleFiles {
 
   /** Returns the files that are new or have changed, beginning at the top. */
   public List<Path> changed() {
-    List<Path> changed = new ArrayList<>();
+    Set<Path> changed = new LinkedHashSet<>();
     walk(
         roots,
         skipped::contains,
@@ -72,20 +73,18 @@ public final class VisibleFiles {
             changed.add(file);
           }
         });
-    return changed;
+    return List.copyOf(changed);
   }
 
-  /** Returns the files below a folder that were modified at or after a time. */
-  public static List<Path> since(FileTime time, Path folder, Predicate<Path> isSkipped) {
+  /** Returns whether a file was there at that moment. */
+  public boolean had(Path file) {
+    return versions.containsKey(file);
+  }
+
+  /** Returns the files below a folder. */
+  public static List<Path> below(Path folder, Predicate<Path> isSkipped) {
     List<Path> files = new ArrayList<>();
-    walk(
-        List.of(folder),
-        isSkipped,
-        (file, facts) -> {
-          if (facts.lastModifiedTime().compareTo(time) >= 0) {
-            files.add(file);
-          }
-        });
+    walk(List.of(folder), isSkipped, (file, facts) -> files.add(file));
     return files;
   }
 

@@ -124,7 +124,7 @@ public final class InputFiles {
       AttemptOutcome outcome = handler.apply(assignment.alone(item));
       LeftFiles left = leftFiles;
       if (left != null && outcome.kind() == Kind.DONE) {
-        left.losing(copies.names(fetched.changed()), outcome);
+        left.losing(fetched, copies::nameOf, outcome);
       }
       return outcome;
     } finally {
@@ -160,6 +160,7 @@ public final class InputFiles {
     private final Assignment assignment;
     private final Download download;
     private final List<Path> held = new ArrayList<>();
+    private final List<Path> outsideFolders = new ArrayList<>();
     private List<SharedFiles.Copy> shared = List.of();
     private @Nullable Path privateFolder;
     private @Nullable SentPath current;
@@ -181,6 +182,7 @@ public final class InputFiles {
         SentPath path = new SentPath(names.get(position));
         begin(path);
         if (!path.isInside()) {
+          outsideFolders.add(path.copyIn(privateFolder()).resolveSibling(""));
           FileRequest request =
               new FileRequest(
                   item, position, FileDigests.signature(path.in(fetcher.folder())), false);
@@ -212,21 +214,16 @@ public final class InputFiles {
 
     VisibleFiles visible() {
       List<Path> roots = new ArrayList<>(held);
-      if (privateFolder != null) {
-        roots.add(privateFolder);
-      }
+      roots.addAll(outsideFolders);
       return new VisibleFiles(roots, Set.of());
     }
 
-    /** Returns a relative name for each of these copies. */
-    Map<Path, Path> names(List<Path> files) {
-      Map<Path, Path> names = new LinkedHashMap<>();
-      files.forEach(
-          file ->
-              names.put(
-                  file,
-                  held.contains(file) ? fetcher.folder().relativize(file) : file.getFileName()));
-      return names;
+    /** Returns a relative name for a copy, or for a file beside one. */
+    Path nameOf(Path file) {
+      if (privateFolder == null || !file.startsWith(privateFolder)) {
+        return fetcher.folder().relativize(file);
+      }
+      return file.subpath(privateFolder.getNameCount() + 1, file.getNameCount());
     }
 
     private void begin(SentPath path) {

@@ -37,7 +37,8 @@ class ScratchTest {
   @ParameterizedTest
   @CsvSource({
     "temperature.csv,true",
-    "template/a,true",
+    "temp/temp_2020.csv,true",
+    "tmpfiltered2020.csv,true",
     "cached_scores.csv,true",
     "tmp.Ab3dEf,false",
     "tmpx1_y2z3w.csv,false",

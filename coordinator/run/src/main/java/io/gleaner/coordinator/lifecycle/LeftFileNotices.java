@@ -70,6 +70,10 @@ final class LeftFileNotices {
         notices.accept((isExact ? "" : "at least ") + reports.get(0).summary(total));
       }
     }
+    if (latest.values().stream().anyMatch(it -> it.kept() > 0 && it.kept() < it.count())) {
+      notices.accept(
+          "not all of them were kept, because a host keeps at most 1 GiB, and none from items that print results.");
+    }
     keptByLine.forEach(
         (line, count) ->
             notices.accept(
@@ -77,11 +81,12 @@ final class LeftFileNotices {
                     .formatted(Texts.count(count, "file"), line)));
   }
 
-  /** The line replaces no file in the current folder. */
+  /** The line unpacks into a folder for that host, where it meets no file of the user's. */
   private static String fetchLine(List<String> login, String folder) {
     List<String> words = new ArrayList<>(login);
     words.add("cd " + ShellScript.quote(folder) + " && tar -cf - -- *");
-    return words.stream().map(ShellScript::quote).collect(Collectors.joining(" "))
-        + " | tar -xkf -";
+    String here = ShellScript.quote("from-" + folder.substring(folder.lastIndexOf('/') + 1));
+    return "mkdir -p %1$s && %2$s | tar -C %1$s -xf -"
+        .formatted(here, words.stream().map(ShellScript::quote).collect(Collectors.joining(" ")));
   }
 }

@@ -47,7 +47,7 @@ class LeftFilesIT {
         .containsOnlyOnce("add --output PATH")
         .contains("2 files in a scratch folder were not brought back");
     here.sh(fetchLine());
-    assertThat(here.sh("cat my*/*")).isEqualTo("1\n2");
+    assertThat(here.sh("cat from-far/my*/*")).isEqualTo("1\n2");
 
     here.write("b", "old\n");
     here.run(0, "--ssh far --send-input {} -- sed -i s/old/new/ ::: b");
@@ -55,6 +55,23 @@ class LeftFilesIT {
     assertThat(here.text("err")).contains("1 file in a scratch folder was not brought back: b ");
     assertThat(here.sh("find home/.cache/gleaner/left-files -type f ! -name '.*' -exec cat {} +"))
         .isEqualTo("new");
+  }
+
+  @Test
+  void aRefreshKeepsTheJobsEarlierFilesAndTheLatestGetsTheName() {
+    here.write("tmp/a", "1\n");
+    here.write("tmp/b", "2\n");
+    String line =
+        "--job j --refresh --ssh far --send-input {} -- 'cat {} >{}.out' ::: ../"
+            + folder.getFileName()
+            + "/tmp/[ab]";
+    here.run(0, line);
+    here.write("tmp/a", "edited\n");
+
+    here.run(0, line);
+
+    here.sh(fetchLine());
+    assertThat(here.sh("cd from-far/*/*/tmp && cat a.out a.out.2 b.out")).isEqualTo("edited\n1\n2");
   }
 
   private String fetchLine() {

@@ -1,15 +1,13 @@
 package io.gleaner.worker.handler.container;
 
+import io.gleaner.disk.RawPath;
 import io.gleaner.item.Bytes;
 import io.gleaner.platform.KernelFiles;
 import io.gleaner.process.RawArguments;
 import io.gleaner.worker.scratch.LeftFiles;
 import io.gleaner.worker.scratch.Place;
 import io.gleaner.worker.scratch.VisibleFiles;
-import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.FileTime;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -47,26 +45,26 @@ record ContainerFiles(
   void count() {
     if (left != null) {
       left.lost(Place.CONTAINER_HOME, isStream ? inHome() : List.of());
-      byte[] listed = Bytes.latin1(KernelFiles.read(folder.resolve("left"))).array();
-      left.lost(Place.CONTAINER, inside.results(RawArguments.split(listed)));
+      left.lost(
+          Place.CONTAINER,
+          inside.results(listed("at-start"), listed("at-end"), listed("modified")));
     }
   }
 
   private List<Path> inHome() {
     Path home = folder.resolve(HOME);
-    return VisibleFiles.since(FileTime.fromMillis(Long.MIN_VALUE), home, file -> false).stream()
+    return VisibleFiles.below(home, file -> false).stream()
         .map(file -> Path.of("~").resolve(home.relativize(file)))
         .toList();
   }
 
   private List<Path> inPrivateFolders(ProcessHandle first) {
-    try {
-      return inside.newFiles(
-          Path.of("/proc/" + first.pid() + "/root"),
-          Files.getLastModifiedTime(folder.resolve("started")));
-    } catch (IOException e) {
-      // The container has ended, and its files are counted.
-      return List.of();
-    }
+    return inside.results(
+        listed("at-start"), inside.files(Path.of("/proc/" + first.pid() + "/root")), List.of());
+  }
+
+  private List<Path> listed(String name) {
+    byte[] list = Bytes.latin1(KernelFiles.read(folder.resolve(name))).array();
+    return RawArguments.split(list).stream().map(RawPath::of).toList();
   }
 }

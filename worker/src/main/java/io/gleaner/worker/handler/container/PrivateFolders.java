@@ -1,11 +1,10 @@
 package io.gleaner.worker.handler.container;
 
 import io.gleaner.disk.RawPath;
-import io.gleaner.item.Bytes;
 import io.gleaner.worker.scratch.Mount;
 import io.gleaner.worker.scratch.VisibleFiles;
 import java.nio.file.Path;
-import java.nio.file.attribute.FileTime;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;
@@ -45,7 +44,7 @@ record PrivateFolders(List<Path> folders, Set<Path> mountPoints) {
         Stream.concat(mountPoints.stream(), mounted.stream()).collect(Collectors.toSet()));
   }
 
-  /** Returns the definitions with which start.sh lists the new files in the folders. */
+  /** Returns the definitions with which start.sh lists the files in the folders. */
   List<String> shellFunctions() {
     Stream<String> below =
         mountPoints.stream()
@@ -62,10 +61,12 @@ record PrivateFolders(List<Path> folders, Set<Path> mountPoints) {
     return StartScript.quote(RawPath.name(path));
   }
 
-  /** Returns those of the files that start.sh has listed which may be results. */
-  List<Path> results(List<Bytes> listed) {
-    return listed.stream()
-        .map(RawPath::of)
+  /** Returns those of the files that start.sh has listed at the end which may be results. */
+  List<Path> results(List<Path> atStart, List<Path> atEnd, List<Path> modified) {
+    Set<Path> unchanged = new HashSet<>(atStart);
+    modified.forEach(unchanged::remove);
+    return atEnd.stream()
+        .filter(file -> !unchanged.contains(file))
         .filter(
             file ->
                 folders.stream()
@@ -76,15 +77,14 @@ record PrivateFolders(List<Path> folders, Set<Path> mountPoints) {
         .toList();
   }
 
-  /** Returns the new files of a running container, whose root folder is visible at this path. */
-  List<Path> newFiles(Path root, FileTime started) {
+  /** Returns the files of a running container, whose root folder is visible at this path. */
+  List<Path> files(Path root) {
     UnaryOperator<Path> inside = file -> Path.of("/").resolve(root.relativize(file));
     return folders.stream()
         .map(folder -> root.resolve(Path.of("/").relativize(folder)))
         .flatMap(
             folder ->
-                VisibleFiles.since(
-                    started, folder, file -> mountPoints.contains(inside.apply(file)))
+                VisibleFiles.below(folder, file -> mountPoints.contains(inside.apply(file)))
                     .stream())
         .map(inside)
         .toList();

@@ -31,7 +31,7 @@ _await_others() {
   done
 }
 
-# Prints the visible files below folder $1 that were written since the container started.
+# Prints the visible files below folder $1. Those that were modified since the start also go to descriptor 8.
 # shellcheck disable=SC2317,SC2329,SC3013 # _list_private calls it, and every sh in use has -nt
 _list() {
   for _file in "$1"/*; do
@@ -39,8 +39,9 @@ _list() {
       continue
     elif [ -d "$_file" ]; then
       _list "$_file"
-    elif [ -f "$_file" ] && ! [ "$_folder/started" -nt "$_file" ]; then
+    elif [ -f "$_file" ]; then
       printf '%s\0' "$_file"
+      [ "$_folder/started" -nt "$_file" ] || printf '%s\0' "$_file" >&8
     fi
   done
 }
@@ -51,6 +52,8 @@ while : & wait; [ $! -lt $((_pid - 1)) ]; do :; done
 : >"$_folder/started"
 while [ -e "$_folder/../paused" ] && [ -e "$_folder/allowed" ]; do sleep 1; done
 [ -e "$_folder/allowed" ] || exit 143
+
+_list_private >"$_folder/at-start" 8>/dev/null
 
 # The shell's own reports, such as "Killed", are not the command's output.
 exec 9>&2 2>/dev/null
@@ -76,7 +79,7 @@ for _file in "$_folder"/home/*; do
     _code=1
   fi
 done
-if [ "$_code" = 0 ] || [ -n "$_stream" ]; then _list_private >"$_folder/left"; fi
+if [ "$_code" = 0 ] || [ -n "$_stream" ]; then _list_private >"$_folder/at-end" 8>"$_folder/modified"; fi
 # Unlike a plain "times", this does not end the shell if the file cannot be written.
 command times >"$_folder/times"
 exit "$_code"
