@@ -38,7 +38,7 @@ final class ResultFolder implements ResultSink {
 
   /** The content of a marker, which is blank when it is new or after a power cut. */
   private static final Pattern MARKER_TEXT =
-      Pattern.compile("[\\x00\\s]*|[^\n]+\n[\\w-]+\n[0-9]+\\s*");
+      Pattern.compile("[\\x00\\s]*|[^\n]+\n[\\w.-]+\n[0-9]+\\s*");
 
   static final List<String> FILES = List.of("exitcode", "item", "stdout", "stderr");
 
