@@ -38,7 +38,8 @@ final class CommandScan {
   private static final Pattern SYSTEM =
       Pattern.compile("/(usr(?!/local/)|s?bin|lib\\w*|snap|nix/store|System)/.*");
   private static final Pattern INSTALLED = Pattern.compile("/(usr/local|opt)/.*");
-  private static final Pattern NO_DATA = Pattern.compile("/(dev|proc|sys)/.*|.*\\.(log|lock)");
+  private static final Pattern NO_DATA =
+      Pattern.compile("/(dev(?!/shm/)|proc|sys)/.*|.*\\.(log|lock)");
   private static final Pattern SHELL_SCRIPT = Pattern.compile("#![^\\n]*\\b(ba|da|k|z)?sh\\b");
   private static final int MAX_SCRIPT_BYTES = 256 << 10;
 
