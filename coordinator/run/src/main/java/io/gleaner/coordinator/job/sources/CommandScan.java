@@ -41,6 +41,7 @@ final class CommandScan {
   private static final Pattern NO_DATA =
       Pattern.compile("/(dev(?!/shm/)|proc|sys)/.*|.*\\.(log|lock)");
   private static final Pattern SHELL_SCRIPT = Pattern.compile("#![^\\n]*\\b(ba|da|k|z)?sh\\b");
+  private static final int MAX_NAME_LENGTH = 1024;
   private static final int MAX_SCRIPT_BYTES = 256 << 10;
 
   private final Variables variables;
@@ -116,7 +117,7 @@ final class CommandScan {
   }
 
   private void addWord(String word) {
-    if (word.isEmpty() || !seen.add(word)) {
+    if (word.isEmpty() || word.length() > MAX_NAME_LENGTH || !seen.add(word)) {
       return;
     }
     Optional<String> function = variables.function(word);

@@ -2,12 +2,12 @@ package io.gleaner.coordinator.job.sources;
 
 import io.gleaner.coordinator.input.ItemDigest;
 import io.gleaner.disk.FileDigests;
-import io.gleaner.disk.FileStamp;
 import io.gleaner.item.Bytes;
 import io.gleaner.item.Digests;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.BasicFileAttributes;
 import java.util.HexFormat;
 import java.util.Optional;
 import java.util.zip.ZipException;
@@ -33,8 +33,8 @@ public record Source(Role role, String name, String digest, @Nullable Watched fi
   /** Begins the name of an {@link Role#EDIT}. */
   public static final String EDIT = "an edit of ";
 
-  /** A file with the version that it had just before it was read. */
-  public record Watched(Path path, long version) {}
+  /** A file with the attributes that it had just before it was read. */
+  public record Watched(Path path, BasicFileAttributes facts) {}
 
   /** Returns a source that is a text, of which only a hash is kept. */
   static Source ofText(Role role, String name, String text) {
@@ -48,13 +48,13 @@ public record Source(Role role, String name, String digest, @Nullable Watched fi
   /** Reads a file or folder. Returns nothing if it is not on this machine or cannot be read. */
   static Optional<Source> ofFile(Role role, String name, Path path) {
     try {
-      FileStamp stamp = Files.isRegularFile(path) ? FileStamp.of(path) : null;
+      BasicFileAttributes facts = Files.readAttributes(path, BasicFileAttributes.class);
       return Optional.of(
           new Source(
               role,
               name,
-              digest(role, path, stamp != null),
-              stamp == null ? null : new Watched(path, stamp.version())));
+              digest(role, path, facts.isRegularFile()),
+              facts.isRegularFile() ? new Watched(path, facts) : null));
     } catch (IOException e) {
       // If the items need it, a later step reports that it cannot be read.
       return Optional.empty();

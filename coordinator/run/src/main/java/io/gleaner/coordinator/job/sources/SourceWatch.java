@@ -1,7 +1,9 @@
 package io.gleaner.coordinator.job.sources;
 
-import io.gleaner.disk.FileStamp;
 import io.gleaner.item.Digests;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.attribute.BasicFileAttributes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -30,27 +32,40 @@ public final class SourceWatch {
     return changed();
   }
 
-  /** Returns the sources that have changed, as they were before. Each is returned only once. */
+  /**
+   * Returns the code that was edited, and the data files that the items seem to write, as they were
+   * before. Each is returned only once. Any other change of data is left for the next run to find.
+   */
   public List<Source> changed() {
     List<Source> changed = new ArrayList<>();
-    for (int at = watched.size() - 1; at >= 0; at--) {
-      Source before = watched.get(at);
+    for (Source before : List.copyOf(watched)) {
       Source.Watched file = Objects.requireNonNull(before.file());
-      FileStamp stamp = FileStamp.of(file.path());
-      if (stamp == null || stamp.isFolder() || stamp.version() == file.version()) {
+      BasicFileAttributes now;
+      try {
+        now = Files.readAttributes(file.path(), BasicFileAttributes.class);
+      } catch (IOException e) { // It may be in the middle of being replaced.
         continue;
       }
-      Source now =
-          Source.ofFile(before.role(), before.name(), file.path())
-              .filter(it -> it.file() != null)
-              .orElse(before);
-      // A data file that the items write may get the same content this time, and another next time.
-      if (before.role().isCode() && Digests.agree(now.digest(), before.digest())) {
-        watched.set(at, now);
-      } else {
-        changed.add(0, watched.remove(at));
+      if (!now.isRegularFile()
+          || (now.size() == file.facts().size()
+              && now.lastModifiedTime().equals(file.facts().lastModifiedTime()))) {
+        continue;
+      }
+      watched.remove(before);
+      if (before.role().isCode()) {
+        Source.ofFile(before.role(), before.name(), file.path())
+            .filter(it -> it.file() != null && Digests.agree(it.digest(), before.digest()))
+            .ifPresentOrElse(watched::add, () -> changed.add(before));
+      } else if (isLog(file, now)) {
+        changed.add(before);
       }
     }
     return changed;
+  }
+
+  private static boolean isLog(Source.Watched file, BasicFileAttributes now) {
+    return Objects.equals(now.fileKey(), file.facts().fileKey())
+        && (now.size() > file.facts().size()
+            || file.path().toString().matches(".*\\.(db|sqlite3?)"));
   }
 }
