@@ -50,7 +50,7 @@ public final class UsedCells {
   public Optional<String> changedColumn(Bytes before, Bytes now) {
     Columns old = Columns.of(before);
     Columns row = Columns.of(now);
-    for (int at : wholeItem ? all(row) : positions(now, row)) {
+    for (int at : used(now, row)) {
       if (at >= 0 && !row.values().get(at).equals(now)) {
         boolean named = !row.names().isEmpty();
         int oldAt = named ? old.names().indexOf(row.names().get(at)) : at;
@@ -74,8 +74,15 @@ public final class UsedCells {
             ? List.of()
             : CommandWords.of(List.of(Bytes.utf8(template)), true, true)
                 .columnsUsed(new ReplacementValues(item, 0, 1), List.of());
-    return (wholeItem ? all(row) : positions(item, row))
-        .stream().filter(at -> at >= 0 && !apart.contains(at)).map(row.values()::get).toList();
+    return used(item, row).stream()
+        .filter(at -> at >= 0 && !apart.contains(at))
+        .map(row.values()::get)
+        .toList();
+  }
+
+  /** Returns the positions of an item's used cells. A column that the item lacks is -1. */
+  List<Integer> used(Bytes item, Columns row) {
+    return wholeItem ? all(row) : positions(item, row);
   }
 
   private List<Integer> positions(Bytes item, Columns row) {

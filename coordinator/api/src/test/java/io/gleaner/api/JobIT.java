@@ -411,6 +411,19 @@ public class JobIT {
         .containsExactlyInAnyOrder("a", "b", "c", "c", "d");
   }
 
+  @Test
+  void aRefreshNamesTheMethodThatRunsTheItemsWhoseFilesHaveChanged() throws IOException {
+    Path file = Files.writeString(home.resolve("data"), "old");
+    List<String> notices = new CopyOnWriteArrayList<>();
+    JobBuilder builder = script("cat $1").items(List.of(file.toString())).onNotice(notices::add);
+    assertThat(refreshed(builder)).containsExactly("0 old");
+    Files.writeString(file, "newer");
+
+    assertThat(refreshed(builder)).containsExactly("0 old");
+    assertThat(notices).filteredOn(it -> it.endsWith("add whenNewer(\"{}\").")).hasSize(1);
+    assertThat(refreshed(builder.whenNewer("{}"))).containsExactly("0 newer");
+  }
+
   private static List<String> refreshed(JobBuilder builder) {
     try (Job job = builder.refresh().parallelism(1).start()) {
       return job.resultsInOrder().map(result -> result.index() + " " + result.output()).toList();

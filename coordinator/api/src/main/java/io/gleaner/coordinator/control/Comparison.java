@@ -138,7 +138,8 @@ record Comparison(
 
   /** Returns the plan and its notices. */
   List<String> report(Revision revision) {
-    List<String> sentences = new ArrayList<>(new PlanReport(revision).sentences(wasInterrupted()));
+    List<String> sentences =
+        new ArrayList<>(new PlanReport(revision).sentences(wasInterrupted(), options.naming()));
     if (!revision.redo().equals(options.redo())) {
       sentences.add(options.continuedRedoNotice());
     }

@@ -146,6 +146,7 @@ public final class Rerun {
       }
       boolean sameWork = comparison.changes().isEmpty();
       if (sameWork && canResume(existing, list, rule) && revision.isWhatResumingDoes()) {
+        revision.saveNewStamps();
         comparison.report(revision).forEach(session::tell);
         if (!session.summary().ended()) {
           session.retry();

@@ -32,6 +32,7 @@ import io.gleaner.coordinator.results.output.Results;
 import io.gleaner.coordinator.results.place.PlaceRecorder;
 import io.gleaner.coordinator.results.place.PrintedRecord;
 import io.gleaner.coordinator.revision.InputStamper;
+import io.gleaner.coordinator.revision.NamedFileStamper;
 import io.gleaner.coordinator.revision.RepeatedJob;
 import io.gleaner.coordinator.revision.Work;
 import io.gleaner.coordinator.store.EarlierResults;
@@ -210,8 +211,8 @@ public final class JobRun implements AutoCloseable {
       if (!owner.isPlanned()) {
         RepeatedJob.check(files(), opened.log(), work).notices().forEach(owner::notice);
       }
-      if (!job.ended() && work.hasInputs() && (owner.isPlanned() || !home.job().isGenerated())) {
-        pipeline.watchItems(() -> new InputStamper(session(), files(), work));
+      if (!job.ended() && (owner.isPlanned() || !home.job().isGenerated())) {
+        stampFiles(work, owner);
       }
     }
     found = job;
@@ -416,6 +417,20 @@ public final class JobRun implements AutoCloseable {
    */
   public void endFiller(Duration timeout) {
     pipeline.endFiller(timeout);
+  }
+
+  /** Records the versions of the items' files, for later runs of the Job. */
+  private void stampFiles(Work work, RunOwner owner) {
+    if (work.hasInputs()) {
+      pipeline.watchItems(
+          () -> {
+            InputStamper stamper = new InputStamper(session(), files(), work, owner::notice);
+            results().tell(stamper::ended);
+            return stamper;
+          });
+    } else if (work.watchesNamedFiles()) {
+      inputAndResults.add(NamedFileStamper.start(session(), files(), work, results())::close);
+    }
   }
 
   private void lead() {

@@ -19,8 +19,19 @@ public record FileState(
    * @param name the fingerprint of its name
    * @param version its version, or empty if it is missing or unreadable
    * @param modifiedAt when it was last modified, in milliseconds since the epoch
+   * @param isOutput whether it is also the item's output
    */
-  public record Input(long name, OptionalLong version, long modifiedAt) {}
+  public record Input(long name, OptionalLong version, long modifiedAt, boolean isOutput) {
+    /** Creates an input that is not the item's output. */
+    public Input(long name, OptionalLong version, long modifiedAt) {
+      this(name, version, modifiedAt, /* isOutput= */ false);
+    }
+
+    /** Returns whether this input is the item's output, and has the version that the item wrote. */
+    public boolean isOutputWith(long written) {
+      return isOutput && version.equals(OptionalLong.of(written));
+    }
+  }
 
   /** Returns whether an input is missing or unreadable. */
   public boolean lacksInput() {

@@ -120,11 +120,11 @@ public final class Planner {
 
   /**
    * Returns whether an input differs from the one that a result was made from. One that is gone
-   * does not.
+   * does not, and neither does one that the item has replaced with its output.
    */
   public static boolean hasChanged(
       Policy policy, ItemRecord record, FileState.Input input, FileState files) {
-    if (input.version().isEmpty()) {
+    if (input.version().isEmpty() || input.isOutputWith(record.output())) {
       return false;
     }
     long recorded = record.inputs().applyAsLong(input.name());

@@ -9,6 +9,7 @@ import io.gleaner.item.Bytes;
 import io.gleaner.item.Fingerprint;
 import io.gleaner.item.WorkItem;
 import io.gleaner.settings.OutputSettings;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -19,6 +20,7 @@ import java.util.OptionalLong;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -41,18 +43,39 @@ final class FileSurvey {
   }
 
   FileState stateOf(WorkItem item) {
-    List<FileState.Input> inputs = new ArrayList<>();
-    for (Bytes name : work.files().inputs(item)) {
-      inputs.add(input(name));
-    }
+
     Bytes name = work.files().output(item);
     Path path = name == null ? null : RawPath.of(name);
     FileStamp output = path == null ? null : FileStamp.of(path);
+    List<FileState.Input> inputs = new ArrayList<>();
+    for (Bytes inputName : work.files().inputs(item)) {
+      FileState.Input input = input(inputName);
+      boolean isOutput =
+          output != null
+              && input.version().equals(OptionalLong.of(output.version()))
+              && isOutput(item, inputName);
+      inputs.add(new FileState.Input(input.name(), input.version(), input.modifiedAt(), isOutput));
+    }
     return new FileState(
         inputs,
         work.wantsOutput(),
         output == null ? OptionalLong.empty() : OptionalLong.of(output.version()),
         () -> path != null && output != null && isNewer(path, item));
+  }
+
+  /** Returns whether an input is the same file or folder as its item's output. */
+  boolean isOutput(WorkItem item, Bytes input) {
+    Bytes output = work.files().output(item);
+    try {
+      return output != null && Files.isSameFile(RawPath.of(input), RawPath.of(output));
+    } catch (IOException e) {
+      return false;
+    }
+  }
+
+  /** Returns whether this survey has walked an input, and will not look at it again. */
+  boolean isFolder(Bytes input) {
+    return folders.containsKey(input);
   }
 
   private boolean isNewer(Path output, WorkItem item) {
@@ -82,7 +105,11 @@ final class FileSurvey {
 
   /** Returns the name of the first of an item's inputs that meets a condition. */
   Optional<Bytes> findInput(WorkItem item, Predicate<FileState.Input> wanted) {
-    return work.files().inputs(item).stream().filter(name -> wanted.test(input(name))).findFirst();
+    List<FileState.Input> inputs = stateOf(item).inputs();
+    return IntStream.range(0, inputs.size())
+        .filter(at -> wanted.test(inputs.get(at)))
+        .mapToObj(work.files().inputs(item)::get)
+        .findFirst();
   }
 
   /** Adds the Job's own files to an index, if any input is a folder in which they could be. */
@@ -94,7 +121,8 @@ final class FileSurvey {
     }
   }
 
-  private boolean isOwn(Path path) {
+  /** Returns whether the Job itself writes a path. */
+  boolean isOwn(Path path) {
     long fingerprint = StampJournal.fingerprint(path);
     return ownFiles.stream().anyMatch(some -> some.peek(fingerprint) != FingerprintIndex.ABSENT);
   }

@@ -8,11 +8,25 @@ import io.gleaner.coordinator.plan.Policy;
 import io.gleaner.coordinator.store.StampJournal;
 import io.gleaner.coordinator.terminal.Texts;
 import io.gleaner.item.WorkItem;
+import io.gleaner.settings.Naming;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.EnumMap;
 import java.util.List;
+import java.util.Map;
 
 /** Puts a {@link Revision} into words. */
 public final class PlanReport {
+  private static final Map<State, String> REASONS =
+      Map.of(
+          State.CELL_CHANGED, "edited cell",
+          State.INPUT_CHANGED, "modified input",
+          State.OUTPUT_MISSING, "missing output",
+          State.OUTPUT_UNRECORDED, "output edited or written by something else",
+          State.OUTPUT_OVERWRITTEN, "output overwritten by another item",
+          State.RESULT_LOST, "missing result");
+
   private final Revision revision;
   private final Plan plan;
   private final Explanation explanation;
@@ -28,13 +42,18 @@ public final class PlanReport {
    * Returns the plan in one line, followed by notices about the results that are kept.
    *
    * @param interrupted whether the previous list has items without a result, which are not new
+   * @param naming how the caller spells its options
    */
-  public List<String> sentences(boolean interrupted) {
+  public List<String> sentences(boolean interrupted, Naming naming) {
     List<String> sentences = new ArrayList<>();
     sentences.add(
-        revision.policy.kind() == Policy.Kind.REFRESH
-            ? ofRefresh(interrupted)
-            : ofUpdate(interrupted));
+        "Job %s: %s"
+            .formatted(
+                revision.log.job(),
+                revision.policy.kind() == Policy.Kind.REFRESH
+                    ? ofRefresh(interrupted)
+                    : ofUpdate(interrupted)));
+    revision.namedFiles.notice(naming).ifPresent(sentences::add);
     KeptResults kept = new KeptResults(explanation);
     plan.positions(it -> it.keeps() && (it.lacksInput() || it.state() != State.DONE))
         .forEach(at -> kept.add(plan.at(at), () -> revision.list.item(at), this::reason));
@@ -62,11 +81,32 @@ public final class PlanReport {
     List<String> parts = new ArrayList<>();
     add(parts, count(State.NEW), interrupted ? "new or unfinished" : "new");
     add(parts, count(State.FAILED), "failed before");
-    add(parts, plan.count(it -> it.state().isOutOfDate()) - count(State.REDO), "changed");
+    addChanged(parts);
     add(parts, count(State.REDO), "to redo");
-    parts.add(Texts.number(count(State.DONE)) + " up to date");
+    long doubtful = revision.namedFiles.changed();
+    add(
+        parts,
+        doubtful,
+        doubtful == 1
+            ? "kept although its file has changed"
+            : "kept although their files have changed");
+    parts.add(Texts.number(count(State.DONE) - doubtful) + " up to date");
     add(parts, plan.departed(), "gone from the list");
     return String.join(", ", parts) + ".";
+  }
+
+  /** Adds the number of changed items, with the most common reason. */
+  private void addChanged(List<String> parts) {
+    Map<State, Long> counts = new EnumMap<>(State.class);
+    plan.positions(it -> REASONS.containsKey(it.state()))
+        .forEach(at -> counts.merge(plan.at(at).state(), 1L, Long::sum));
+    if (!counts.isEmpty()) {
+      State most = Collections.max(counts.keySet(), Comparator.comparing(counts::get));
+      add(
+          parts,
+          counts.values().stream().mapToLong(Long::longValue).sum(),
+          "changed (%s%s)".formatted(counts.size() > 1 ? "most often: " : "", REASONS.get(most)));
+    }
   }
 
   private String ofUpdate(boolean interrupted) {

@@ -36,6 +36,7 @@ final class RecordTable extends AbstractList<ItemRecord> {
   private final LongColumn indexes = new LongColumn();
   private final LongColumn offsets = new LongColumn();
   private final LongColumn starts = new LongColumn();
+  private final LongColumn ends = new LongColumn();
   private final BitSet failed = new BitSet();
   private final BitSet neverStarted = new BitSet();
   private final BitSet lost = new BitSet();
@@ -96,6 +97,7 @@ final class RecordTable extends AbstractList<ItemRecord> {
     }
     indexes.set(size(), index);
     starts.set(size(), work.files().hasInputs() ? result.startedAt() : 0);
+    ends.set(size(), work.watchesNamedFiles() ? result.startedAt() + result.durationMillis() : 0);
     failed.set(size(), !result.done());
     neverStarted.set(size(), result.attempt() == 0);
     large.set(size(), result.large().isThere());
@@ -156,6 +158,11 @@ final class RecordTable extends AbstractList<ItemRecord> {
   /** Returns the index in the log of a record's item. */
   int logIndexOf(int at) {
     return (int) indexes.get(at);
+  }
+
+  /** Returns when a record's last attempt ended, in milliseconds since the epoch. */
+  long endOf(int at) {
+    return ends.get(at);
   }
 
   /** Returns the offset of a record's line in the log. */

@@ -49,6 +49,7 @@ public final class Revision {
   final Policy policy;
   final Redo redo;
   final Plan plan;
+  final NamedFileCheck namedFiles;
 
   /** The marks of all redos that the next Job has to complete. */
   final Set<String> redoMarks = new TreeSet<>();
@@ -107,6 +108,15 @@ public final class Revision {
               }
               return surveyed.remove();
             });
+    this.namedFiles = new NamedFileCheck(work, stamps, records, survey);
+    if (refresh != null && work.watchesNamedFiles() && finished() > 0) {
+      for (Iterator<WorkItem> all = list.items(); all.hasNext(); ) {
+        stop.goOnOrThrow(Duration.ZERO);
+        namedFiles.check(
+            nextBatch(all).stream().filter(item -> plan.at((int) item.index()).keeps()).toList(),
+            plan);
+      }
+    }
   }
 
   /**
@@ -114,18 +124,22 @@ public final class Revision {
    */
   private List<FileState> surveySome(
       Iterator<WorkItem> items, Map<Bytes, Long> arriving, StopToken stop) {
+    return ParallelMap.apply(
+        nextBatch(items),
+        item -> {
+          stop.goOnOrThrow(Duration.ZERO);
+          return look(item, arriving);
+        });
+  }
+
+  private static List<WorkItem> nextBatch(Iterator<WorkItem> items) {
     List<WorkItem> some = new ArrayList<>();
     for (long bytes = 0; items.hasNext() && some.size() < BATCH_ITEMS && bytes < BATCH_BYTES; ) {
       WorkItem item = items.next();
       some.add(item);
       bytes += item.body().size();
     }
-    return ParallelMap.apply(
-        some,
-        item -> {
-          stop.goOnOrThrow(Duration.ZERO);
-          return look(item, arriving);
-        });
+    return some;
   }
 
   private List<ItemResult> blankResults(BitSet indexes) {
@@ -178,6 +192,7 @@ public final class Revision {
     FileState state = survey.stateOf(item);
     for (FileState.Input input : state.inputs()) {
       if (input.version().isPresent()
+          && !input.isOutputWith(stamps.get((int) item.index(), StampJournal.OUTPUT))
           && input.version().getAsLong() != stamps.get((int) item.index(), input.name())) {
         synchronized (unlikeStamps) {
           unlikeStamps.set((int) item.index());
@@ -223,6 +238,11 @@ public final class Revision {
         && plan.positions(Decision::keeps)
             .allMatch(at -> records.logIndexOf(plan.recordOf(at)) == at)
         && plan.positions(it -> !it.keeps()).noneMatch(records.doneIndexes()::get);
+  }
+
+  /** Records the files that were seen for the first time, for a Job that is resumed. */
+  public void saveNewStamps() {
+    namedFiles.save(files.stamps());
   }
 
   /** Returns whether a kept item may have an input or an output without a stamp. */

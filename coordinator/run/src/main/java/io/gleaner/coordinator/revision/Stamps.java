@@ -5,7 +5,9 @@ import io.gleaner.coordinator.plan.ItemRecord;
 import io.gleaner.coordinator.plan.LongColumn;
 import io.gleaner.coordinator.store.StampJournal;
 import io.gleaner.disk.AppendChannel;
+import io.gleaner.item.Fingerprint;
 import java.util.function.IntPredicate;
+import org.jspecify.annotations.Nullable;
 
 /** The content of a {@link StampJournal} in memory. */
 final class Stamps {
@@ -17,6 +19,8 @@ final class Stamps {
   private final LongColumn values = new LongColumn();
   private final FingerprintIndex ownFiles = new FingerprintIndex();
   private int entries;
+  private boolean watchesNamedFiles;
+  private @Nullable FingerprintIndex allEntries;
 
   static Stamps read(StampJournal journal) {
     return read(journal, index -> true);
@@ -29,6 +33,8 @@ final class Stamps {
         (index, subject, value) -> {
           if (subject == StampJournal.OWN_FILE) {
             stamps.ownFiles.add(value, 0);
+          } else if (subject == StampJournal.WATCHES_NAMED_FILES) {
+            stamps.watchesNamedFiles = true;
           } else if (wanted.test(index)
               && (subject != StampJournal.OUTPUT || !stamps.has(index, subject))) {
             // After a kill an output is stamped again, and may have been edited in between.
@@ -45,6 +51,22 @@ final class Stamps {
 
   boolean has(int index, long subject) {
     return get(index, subject) != ItemRecord.UNKNOWN;
+  }
+
+  /** Returns whether any item had this entry when this method was first called. */
+  boolean anyHas(long subject, long value) {
+    if (allEntries == null) {
+      allEntries = new FingerprintIndex();
+      for (int entry = 1; entry <= entries; entry++) {
+        allEntries.add(Fingerprint.add(subjects.get(entry), values.get(entry)), 0);
+      }
+    }
+    return allEntries.peek(Fingerprint.add(subject, value)) != FingerprintIndex.ABSENT;
+  }
+
+  /** Returns whether the journal has the entry {@link StampJournal#WATCHES_NAMED_FILES}. */
+  boolean watchesNamedFiles() {
+    return watchesNamedFiles;
   }
 
   void put(int index, long subject, long value) {

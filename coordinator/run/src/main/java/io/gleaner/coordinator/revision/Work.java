@@ -11,6 +11,8 @@ import io.gleaner.item.WorkItem;
 import io.gleaner.settings.HandlerSettings;
 import io.gleaner.settings.ItemFiles;
 import io.gleaner.settings.JobSettings;
+import io.gleaner.settings.NamedFiles;
+import io.gleaner.settings.PythonHandler;
 import io.gleaner.settings.UsedCells;
 import java.nio.file.Path;
 import java.util.List;
@@ -22,6 +24,7 @@ public final class Work {
   private final HandlerSettings handler;
   private final UsedCells cells;
   private final ItemFiles files;
+  private final NamedFiles named;
   private final List<KeyColumn> key;
   private final List<Path> destinations;
   private final boolean numbered;
@@ -36,6 +39,7 @@ public final class Work {
     this.handler = handler;
     this.cells = new UsedCells(handler, command);
     this.files = new ItemFiles(handler);
+    this.named = new NamedFiles(handler, cells);
     this.key = key;
     this.destinations = destinations;
     this.numbered =
@@ -56,6 +60,11 @@ public final class Work {
   /** Returns whether items have declared inputs. */
   public boolean hasInputs() {
     return files.hasInputs();
+  }
+
+  /** Returns whether the files that items name are looked at, for want of declared inputs. */
+  public boolean watchesNamedFiles() {
+    return !hasInputs() && !PythonHandler.isPickled(handler.handler());
   }
 
   /** Returns the declared inputs, with their placeholders. */
@@ -91,6 +100,10 @@ public final class Work {
 
   ItemFiles files() {
     return files;
+  }
+
+  NamedFiles namedFiles() {
+    return named;
   }
 
   UsedCells cells() {

@@ -6,18 +6,21 @@ import io.gleaner.disk.RawPath;
 import io.gleaner.item.Fingerprint;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The file that records what a Job's results were made from, beside its log of results.
  *
  * <p>An entry is four big-endian longs: an item's index in the log, a subject, a value, and the
- * {@link Fingerprint} of those three. The subject is the fingerprint of an input's name, or one of
- * this class's constants. Entries are appended with single writes, so any thread or process may add
+ * {@link Fingerprint} of those three. The subject is the fingerprint of an input's name, whether
+ * the input was declared or only named by the item, or {@link #written} of it, or one of this
+ * class's constants. Entries are appended with single writes, so any thread or process may add
  * some. A run does not sync them, because an input without an entry is judged by its time.
  */
 public record StampJournal(Path file) {
@@ -39,6 +42,12 @@ public record StampJournal(Path file) {
    */
   public static final long OWN_FILE = 5;
 
+  /**
+   * The Job was created by a release that looks at the files which items name. The index and the
+   * value are unused.
+   */
+  public static final long WATCHES_NAMED_FILES = 6;
+
   private static final int ENTRY_BYTES = 4 * Long.BYTES;
   private static final int BUFFER_BYTES = 1 << 16;
 
@@ -51,6 +60,15 @@ public record StampJournal(Path file) {
   /** Returns the fingerprint of a path, however it is spelled. Symbolic links are not resolved. */
   public static long fingerprint(Path path) {
     return Fingerprint.of(RawPath.name(path.toAbsolutePath().normalize()));
+  }
+
+  /**
+   * Returns the subject for the version of a file that was written during its item's run.
+   *
+   * @param name the fingerprint of the file's name
+   */
+  public static long written(long name) {
+    return Fingerprint.add(name, 1);
   }
 
   /** Reads all entries that are undamaged, oldest first. */
@@ -77,14 +95,49 @@ public record StampJournal(Path file) {
 
   /** Appends an entry. If the disk is full, this waits until there is space. */
   public void add(long index, long subject, long value) {
-    byte[] entry = entry(index, subject, value);
-    try {
-      Path unused =
-          DiskSpace.insist(
-              file,
-              () -> Files.write(file, entry, StandardOpenOption.CREATE, StandardOpenOption.APPEND));
-    } catch (IOException e) {
-      throw FileErrors.writing(file, e);
+    try (Appender appender = appender()) {
+      appender.add(index, subject, value);
+    }
+  }
+
+  /** Returns an appender for many entries, which keeps the file open from the first one. */
+  public Appender appender() {
+    return new Appender(file);
+  }
+
+  /** Appends entries without buffering them. Thread-safe. */
+  public static final class Appender implements AutoCloseable {
+    private final Path file;
+    private @Nullable OutputStream out;
+
+    private Appender(Path file) {
+      this.file = file;
+    }
+
+    /** Appends an entry. If the disk is full, this waits until there is space. */
+    public synchronized void add(long index, long subject, long value) {
+      try {
+        OutputStream unused = DiskSpace.insist(file, () -> write(entry(index, subject, value)));
+      } catch (IOException e) {
+        throw FileErrors.writing(file, e);
+      }
+    }
+
+    private OutputStream write(byte[] entry) throws IOException {
+      if (out == null) {
+        out = Files.newOutputStream(file, StandardOpenOption.CREATE, StandardOpenOption.APPEND);
+      }
+      out.write(entry);
+      return out;
+    }
+
+    @Override
+    public synchronized void close() {
+      try (OutputStream open = out) {
+        out = null;
+      } catch (IOException e) {
+        throw FileErrors.writing(file, e);
+      }
     }
   }
 

@@ -19,6 +19,7 @@ import io.gleaner.item.OutputFile;
 import io.gleaner.item.WorkItem;
 import io.gleaner.ledger.ItemResult;
 import io.gleaner.settings.HandlerSettings;
+import io.gleaner.settings.Naming;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -146,7 +147,8 @@ class NextVersionTest {
 
     next(first, "c", "new", "bad", "a");
 
-    assertThat(said).containsExactly("1 new, 1 failed before, 2 up to date, 1 gone from the list.");
+    assertThat(said)
+        .containsExactly("Job thumbs: 1 new, 1 failed before, 2 up to date, 1 gone from the list.");
     JobFiles second = job("u-2");
     assertThat(items(second)).containsExactly("c", "new", "bad", "a");
     assertThat(second.earlier().standing().stream()).containsExactly(0, 3);
@@ -155,7 +157,8 @@ class NextVersionTest {
     refresh = null;
     next(second, "a", "b", "d");
     assertThat(said)
-        .containsExactly("2 items were done before, 1 is new, 1 is gone from the list.");
+        .containsExactly(
+            "Job thumbs: 2 items were done before, 1 is new, 1 is gone from the list.");
   }
 
   private JobFiles job(String uid) {
@@ -207,7 +210,7 @@ class NextVersionTest {
               work,
               refresh,
               pause -> true);
-      said = new PlanReport(revision).sentences(/* interrupted= */ false);
+      said = new PlanReport(revision).sentences(/* interrupted= */ false, Naming.FLAG);
       job.leave(NextVersion.write(revision, draft));
       Plan plan = revision.plan();
       return new Difference(

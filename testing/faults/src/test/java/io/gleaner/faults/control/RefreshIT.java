@@ -72,6 +72,76 @@ class RefreshIT extends ShellLines {
   }
 
   @Test
+  void changedFilesOfItemsAreCountedAndTheAdviceRunsExactlyThose() {
+    String command = "-k 'echo {} >>ran; cat {}' ::: a b c >out";
+    assertThat(run(0, "echo 1 | tee a b >c; " + REFRESH + command)).doesNotContain("--when-newer");
+
+    assertThat(run(0, "echo 2 | tee a >c; touch -t 202001010000 c; " + REFRESH + command))
+        .contains(
+            "Job again: 2 kept although their files have changed, 1 up to date.",
+            "the results of 2 items may be out of date, such as that of item 1 \"a\": its file a has changed.",
+            "add --when-newer '{}'.");
+    assertThat(lines("out")).containsExactly("1", "1", "1");
+
+    assertThat(run(0, REFRESH + "--when-newer {} " + command))
+        .contains("Job again: 2 changed (modified input), 1 up to date.");
+    assertThat(lines("ran")).containsExactly("a", "b", "c", "a", "c");
+    assertThat(lines("out")).containsExactly("2", "1", "2");
+  }
+
+  @Test
+  void filesThatItemsWriteAndUnusedCellsAreNoChange() {
+    write("list.csv", "file,log,note\na,all.log,n\nb,all.log,n");
+    String line = REFRESH + "--csv list.csv 'echo x >>{file}; echo {file} >>{log}'";
+    run(0, "touch a b n; " + line);
+
+    assertThat(run(0, "echo y >n; " + line)).contains("Job again: 2 up to date.");
+    assertThat(run(0, "echo y >b; " + line)).contains("1 item", "add --when-newer '{file}'.");
+  }
+
+  @Test
+  void theFilesOfARunWithoutRefreshAreJudgedByTheirTimesOnce() {
+    String command = "--workdir in 'echo {} >>../ran; echo x >>{}' ::: a b";
+    run(0, "mkdir in; gleaner run --job again -p 1 " + command);
+
+    assertThat(run(0, "echo y >in/b; " + REFRESH + command))
+        .contains("its file in/b has changed", "1 up to date", "add --when-newer 'in/{}'.");
+    run(0, REFRESH + "--when-newer 'in/{}' " + command);
+    assertThat(lines("ran")).containsExactly("a", "b", "b");
+  }
+
+  @Test
+  void anInputThatIsEditedInPlaceIsNamedAndRunsAgain() {
+    String line = REFRESH + "--when-newer {} 'echo x >>{}' ::: a b";
+
+    assertThat(run(0, "touch a b; " + line))
+        .containsOnlyOnce("has changed during the run")
+        .contains("the input a of item 1");
+    run(0, line);
+    assertThat(lines("a")).hasSize(2);
+  }
+
+  @Test
+  void anOutputThatReplacesItsInputIsUpToDateUntilItIsEdited() {
+    String line = REFRESH + "--when-newer {} --output ./{} 'sed s/^/chr/ {} >{output}' ::: a";
+    assertThat(run(0, "echo 1 >a; " + line)).doesNotContain("during the run");
+
+    assertThat(run(0, line)).contains("Job again: 1 up to date.");
+    assertThat(lines("a")).containsExactly("chr1");
+    run(0, "echo 2 >a; " + line);
+    assertThat(lines("a")).containsExactly("chr2");
+  }
+
+  @Test
+  void thePlanNamesTheMostCommonReason() {
+    String line = REFRESH + "--when-newer {} --output {}.out cp {} {output} ::: a b c";
+    run(0, "touch a b c; " + line);
+
+    assertThat(run(0, "echo 1 >a; rm b.out c.out; " + line))
+        .contains("Job again: 3 changed (most often: missing output), 0 up to date.");
+  }
+
+  @Test
   void aMistakeInTheOptionsCostsNoCheckpointWhileNothingHasFinished() {
     String command = "--checkpoints --max-attempts 1 sh step.sh ::: a";
     write(

@@ -368,7 +368,7 @@ class AnyImageE2E {
 
     assertThat(second.await()).as("%s", second.said()).isZero();
     assertThat(String.join("\n", second.said()))
-        .contains("1 new, 1 changed, 1 up to date", "2 in this run");
+        .contains("1 new, 1 changed (modified input), 1 up to date", "2 in this run");
     assertThat(folder.resolve("2.out")).hasContent("newer");
   }
 

@@ -111,7 +111,7 @@ class ListUpdateIT {
     Files.writeString(home.resolve("in2222"), "changed");
 
     assertThat(run(list.toString(), refresh)).isZero();
-    assertThat(said.toString(UTF_8)).contains("1 changed, 2,499 up to date");
+    assertThat(said.toString(UTF_8)).contains("1 changed (modified input), 2,499 up to date");
     assertThat(printed()).hasLineCount(2_500).isEqualTo(first);
   }
 

@@ -1,0 +1,109 @@
+package io.gleaner.settings;
+
+import io.gleaner.disk.RawPath;
+import io.gleaner.failure.GleanerException;
+import io.gleaner.item.Bytes;
+import io.gleaner.item.Columns;
+import io.gleaner.item.WorkItem;
+import io.gleaner.placeholder.CommandWords.ReplacementValues;
+import io.gleaner.placeholder.PathTemplate;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.regex.Pattern;
+
+/** Finds the regular files that an item or its used cells name. Thread-safe. */
+public final class NamedFiles {
+  private static final int MAX_PATH_BYTES = 4096;
+  private static final int WHOLE_ITEM = -1;
+  private static final Pattern PLAIN_COLUMN = Pattern.compile("(?!output$)[A-Za-z_][\\w-]*");
+
+  private final boolean columns;
+  private final UsedCells cells;
+
+  /** The command's folder with a final slash, or empty if it is the run's folder. */
+  private final String workdir;
+
+  private final Function<ReplacementValues, List<Bytes>> workdirOfItem;
+
+  /**
+   * A file of an item.
+   *
+   * @param name its name, relative to the run's folder unless it is absolute
+   * @param column the position of the cell that names it
+   */
+  public record Found(Bytes name, Path path, int column, boolean inWorkdir) {}
+
+  /** Creates a finder for a command with valid settings. */
+  public NamedFiles(HandlerSettings handler, UsedCells cells) {
+    String folder = handler.style().workdir();
+    this.columns = handler.columns();
+    this.cells = cells;
+    this.workdir = folder == null ? "" : folder.endsWith("/") ? folder : folder + "/";
+    this.workdirOfItem =
+        folder == null ? values -> List.of() : new PathTemplate(workdir, columns).compile();
+  }
+
+  /** Returns an item's files. A relative name is looked up in the command's folder first. */
+  public List<Found> of(WorkItem item) {
+    List<Found> files = new ArrayList<>(1);
+    String folder = workdirOf(item);
+    if (!columns) {
+      find(folder, item.body(), WHOLE_ITEM).ifPresent(files::add);
+      return files;
+    }
+    Columns row = Columns.of(item.body());
+    for (int at : cells.used(item.body(), row)) {
+      if (at >= 0) {
+        find(folder, row.values().get(at), at).ifPresent(files::add);
+      }
+    }
+    return files;
+  }
+
+  /** Returns the pattern that declares one of an item's files as an input, under the same name. */
+  public String pattern(WorkItem item, Found file) {
+    return (file.inWorkdir ? workdir : "") + "{" + (columns ? column(item, file.column) : "") + "}";
+  }
+
+  private static String column(WorkItem item, int at) {
+    Columns row = Columns.of(item.body());
+    String name = row.names().isEmpty() ? "" : row.names().get(at);
+    return PLAIN_COLUMN.matcher(name).matches() && row.indexOf(name) == at
+        ? name
+        : Integer.toString(at + 1);
+  }
+
+  private String workdirOf(WorkItem item) {
+    try {
+      List<Bytes> names = workdirOfItem.apply(new ReplacementValues(item.body(), item.index(), 1));
+      return names.size() == 1 ? names.get(0).latin1() : "";
+    } catch (GleanerException lacksColumn) {
+      return "";
+    }
+  }
+
+  private static Optional<Found> find(String folder, Bytes value, int column) {
+    if (value.size() == 0 || value.size() > MAX_PATH_BYTES) {
+      return Optional.empty();
+    }
+    Optional<Found> inWorkdir =
+        folder.isEmpty() || value.array()[0] == '/'
+            ? Optional.empty()
+            : ifRegular(Bytes.latin1(folder + value.latin1()), column, /* inWorkdir= */ true);
+    return inWorkdir.or(() -> ifRegular(value, column, /* inWorkdir= */ false));
+  }
+
+  private static Optional<Found> ifRegular(Bytes name, int column, boolean inWorkdir) {
+    if (name.latin1().indexOf('\0') >= 0) {
+      return Optional.empty();
+    }
+    Path path = RawPath.of(name);
+    return Files.isRegularFile(path)
+        ? Optional.of(new Found(name, path, column, inWorkdir))
+        : Optional.empty();
+  }
+}

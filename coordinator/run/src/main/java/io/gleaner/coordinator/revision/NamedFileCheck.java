@@ -1,0 +1,155 @@
+package io.gleaner.coordinator.revision;
+
+import io.gleaner.coordinator.concurrent.ParallelMap;
+import io.gleaner.coordinator.plan.ItemRecord;
+import io.gleaner.coordinator.plan.Plan;
+import io.gleaner.coordinator.store.StampJournal;
+import io.gleaner.coordinator.terminal.Texts;
+import io.gleaner.disk.FileStamp;
+import io.gleaner.item.Fingerprint;
+import io.gleaner.item.WorkItem;
+import io.gleaner.settings.NamedFiles;
+import io.gleaner.settings.Naming;
+import io.gleaner.shell.ShellScript;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+
+/**
+ * Finds the kept items of a refresh whose undeclared files have changed. They do not run, because
+ * two Jobs that edit one file in place would then repeat each other for ever. The versions are
+ * recorded like those of declared inputs, so declaring the files runs exactly these items.
+ */
+final class NamedFileCheck {
+  /** The version of a file that has changed before it was recorded, which no file has. */
+  private static final long LOST_VERSION = 1;
+
+  /** Allows for rounding, and for the clocks of a worker and a file server. */
+  private static final long CLOCK_TOLERANCE_MILLIS = 50;
+
+  private final Work work;
+  private final Stamps stamps;
+  private final RecordTable records;
+  private final FileSurvey survey;
+  private final List<Entry> added = new ArrayList<>();
+  private final Set<String> patterns = new TreeSet<>();
+  private long changed;
+  private String example = "";
+
+  private record Entry(int index, long name, long version) {}
+
+  private record Seen(NamedFiles.Found file, FileStamp stamp) {}
+
+  NamedFileCheck(Work work, Stamps stamps, RecordTable records, FileSurvey survey) {
+    this.work = work;
+    this.stamps = stamps;
+    this.records = records;
+    this.survey = survey;
+  }
+
+  /** Returns whether a file was modified after an attempt that ended at this time. */
+  static boolean isModifiedAfter(FileStamp file, long endMillis) {
+    return TimeUnit.NANOSECONDS.toMillis(file.modifiedAt()) > endMillis + CLOCK_TOLERANCE_MILLIS;
+  }
+
+  /** Compares the files of some kept items, and completes their stamps in memory. */
+  void check(List<WorkItem> kept, Plan plan) {
+    List<List<Seen>> files = ParallelMap.apply(kept, this::look);
+    for (int at = 0; at < kept.size(); at++) {
+      WorkItem item = kept.get(at);
+      boolean counted = false;
+      for (Seen seen : files.get(at)) {
+        if (hasChanged(plan.recordOf((int) item.index()), seen)) {
+          patterns.add(work.namedFiles().pattern(item, seen.file));
+          if (!counted && changed++ == 0) {
+            example =
+                "%s: its file %s has changed"
+                    .formatted(
+                        work.names().describe(item.index(), item.body()),
+                        Explanation.shown(seen.file.name()));
+          }
+          counted = true;
+        }
+      }
+    }
+  }
+
+  private List<Seen> look(WorkItem item) {
+    List<Seen> seen = new ArrayList<>(1);
+    for (NamedFiles.Found file : work.namedFiles().of(item)) {
+      FileStamp stamp = FileStamp.of(file.path());
+      if (stamp != null) {
+        seen.add(new Seen(file, stamp));
+      }
+    }
+    return seen;
+  }
+
+  private boolean hasChanged(int record, Seen seen) {
+    int index = records.logIndexOf(record);
+    long name = Fingerprint.of(seen.file.name());
+    long version = seen.stamp.version();
+    long recorded = stamps.get(index, name);
+    if (recorded == version) {
+      return false;
+    }
+    if (recorded == ItemRecord.UNKNOWN) {
+      boolean newer =
+          stamps.watchesNamedFiles()
+              && isModifiedAfter(seen.stamp, records.endOf(record))
+              && !survey.isOwn(seen.file.path());
+      put(index, name, newer ? LOST_VERSION : version);
+      return newer;
+    }
+    long written = StampJournal.written(name);
+    // Several items may write one file, such as a log. It is then as the last of them has left it.
+    if (stamps.has(index, written) && stamps.anyHas(written, version)) {
+      put(index, name, version);
+      return false;
+    }
+    return true;
+  }
+
+  private void put(int index, long name, long version) {
+    stamps.put(index, name, version);
+    added.add(new Entry(index, name, version));
+  }
+
+  /** Writes the stamps that the check has added. */
+  void save(StampJournal journal) {
+    try (StampJournal.Appender appender = journal.appender()) {
+      added.forEach(entry -> appender.add(entry.index, entry.name, entry.version));
+    }
+  }
+
+  /** Returns how many items have a file that has changed. */
+  long changed() {
+    return changed;
+  }
+
+  /** Returns the notice that counts those items and says how to run them, if there are any. */
+  Optional<String> notice(Naming naming) {
+    if (changed == 0) {
+      return Optional.empty();
+    }
+    boolean one = changed == 1;
+    return Optional.of(
+        "the %s of %s may be out of date, %s of %s. To run an item again when its file changes, add %s."
+            .formatted(
+                one ? "result" : "results",
+                Texts.count(changed, "item"),
+                one ? "that" : "such as that",
+                example,
+                naming == Naming.METHOD
+                    ? patterns.stream()
+                        .map(it -> "whenNewer(\"" + it + "\")")
+                        .collect(Collectors.joining("."))
+                    : patterns.stream()
+                        .map(it -> "--when-newer " + ShellScript.quote(it))
+                        .collect(Collectors.joining(" "))));
+  }
+}
