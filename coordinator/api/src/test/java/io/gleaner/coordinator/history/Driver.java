@@ -15,6 +15,11 @@ public interface Driver {
     return false;
   }
 
+  /** Returns whether the items get the variables of the run. */
+  default boolean passesVariables() {
+    return true;
+  }
+
   /**
    * One start of the command.
    *

@@ -37,6 +37,9 @@ final class Editor {
     this.project = project;
     this.outputLost = outputLost;
     project.setScript(nextVersion());
+    project.setWrapper(nextVersion());
+    project.setSurrounding(Project.VARIABLE, nextVersion());
+    project.setSurrounding(Project.COMMON_FILE, nextVersion());
     project.setSheet(
         Sheet.EMPTY.withRows(
             rows ->
@@ -44,7 +47,8 @@ final class Editor {
                     .forEach(
                         i -> rows.add(row(NAMES.get(i), LEVELS.get(i % 2), READS.get(i % 3))))));
     earlier.add(project.sheet());
-    Stream.concat(LEVELS.stream(), READS.stream()).forEach(it -> replaceInput("in/" + it, false));
+    Stream.concat(LEVELS.stream(), READS.stream())
+        .forEach(it -> replaceInput(project.input(it), false));
   }
 
   /** Makes an edit, and returns its details. */
@@ -54,8 +58,8 @@ final class Editor {
     int row = random.nextInt(size);
     int place = random.nextInt(size + 1);
     Sample sample = sheet.samples().get(row);
-    List<String> declared = project.declared(sample);
-    String input = declared.isEmpty() ? "in/unused" : pick(declared, random);
+    List<String> inputs = project.inputsOf(sample);
+    String input = inputs.isEmpty() ? "in/unused" : pick(inputs, random);
     return switch (edit) {
       case ADD_ROW ->
           save(
@@ -86,6 +90,16 @@ final class Editor {
         project.setScript(nextVersion());
         yield project.script();
       }
+      case EDIT_SCRIPT_IN_PATH -> {
+        project.setWrapper(nextVersion());
+        yield project.script();
+      }
+      case CHANGE_VARIABLE, CHANGE_COMMON_FILE -> {
+        project.setSurrounding(
+            edit == History.Edit.CHANGE_VARIABLE ? Project.VARIABLE : Project.COMMON_FILE,
+            nextVersion());
+        yield "v" + version;
+      }
       case MAKE_ITEM_FAIL -> write("broken/" + sample.name());
       case REPAIR -> repair();
     };
@@ -97,7 +111,7 @@ final class Editor {
   String repair() {
     Project.delete(project.path("broken"));
     return project.sheet().samples().stream()
-        .flatMap(it -> project.declared(it).stream())
+        .flatMap(it -> project.inputsOf(it).stream())
         .filter(input -> Files.notExists(project.path(input)))
         .map(input -> replaceInput(input, false))
         .collect(Collectors.joining(", "));

@@ -1,6 +1,7 @@
 package io.gleaner.coordinator.history;
 
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
@@ -27,12 +28,17 @@ public record History(int seed, Shape shape, List<Step> steps) {
     REPLACE_OUTPUT,
     DELETE_OUTPUT,
     EDIT_SCRIPT,
+    EDIT_SCRIPT_IN_PATH,
+    CHANGE_VARIABLE,
+    CHANGE_COMMON_FILE,
     MAKE_ITEM_FAIL,
     REPAIR
   }
 
   enum Run implements Action {
     REFRESH,
+    /** A refresh in which each item that succeeds edits its first input. */
+    EDIT_IN_PLACE,
     REDO,
     UPDATE,
     UPDATE_BY_KEY,
@@ -61,29 +67,36 @@ public record History(int seed, Shape shape, List<Step> steps) {
    */
   public static History generate(int seed, int rounds) {
     SplittableRandom random = new SplittableRandom(seed);
+    Shape shape = Shape.of(seed);
     List<Step> steps = new ArrayList<>();
     steps.add(random.nextInt(3) == 0 ? otherRun(random) : step(Run.REFRESH, random));
     for (int round = 0; round < rounds; round++) {
-      addEdits(steps, random.nextInt(1, 6), random);
+      addEdits(steps, shape, random.nextInt(1, 6), random);
       for (int runs = (random.nextInt(6) + 3) / 4; runs > 0; runs--) {
         steps.add(otherRun(random));
-        addEdits(steps, random.nextInt(3), random);
+        addEdits(steps, shape, random.nextInt(3), random);
       }
       steps.add(step(random.nextInt(6) == 0 ? Run.REDO : Run.REFRESH, random));
     }
-    return new History(seed, Shape.of(seed), steps);
+    return new History(seed, shape, steps);
   }
 
-  private static void addEdits(List<Step> steps, int count, SplittableRandom random) {
+  private static void addEdits(List<Step> steps, Shape shape, int count, SplittableRandom random) {
     List<Edit> edits = new ArrayList<>(List.of(Edit.values()));
     // These have the most ways to go wrong, and are drawn twice as often.
     edits.addAll(List.of(Edit.EDIT_USED_CELL, Edit.REVERT_LIST, Edit.REPLACE_INPUT));
+    if (shape.inputs() == Shape.Inputs.UNDECLARED_FILE) {
+      edits.addAll(Collections.nCopies(4, Edit.REPLACE_INPUT));
+    }
     for (int i = 0; i < count; i++) {
       steps.add(step(edits.get(random.nextInt(edits.size())), random));
     }
   }
 
   private static Step otherRun(SplittableRandom random) {
+    if (random.nextInt(6) == 0) {
+      return step(Run.EDIT_IN_PLACE, random);
+    }
     boolean released = random.nextInt(5) < 2;
     Run run =
         released

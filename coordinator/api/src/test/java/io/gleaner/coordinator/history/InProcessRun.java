@@ -135,6 +135,7 @@ final class InProcessRun implements Caller, ListInput, RunOwner {
     if (project.shape().output()) {
       settings = settings.with(JobSettings.OUTPUT, project.outputTemplate().orElseThrow());
     }
+
     if (!project.inputTemplates().isEmpty()) {
       settings = settings.with(JobSettings.WHEN_NEWER, project.inputTemplates());
     }
@@ -168,12 +169,12 @@ final class InProcessRun implements Caller, ListInput, RunOwner {
   }
 
   private ItemSource list() {
-    return FileItemSource.open(project.path(Project.LIST), new ItemCut(ItemFormat.CSV, 1 << 16));
+    return FileItemSource.open(project.listForOtherFolder(), new ItemCut(ItemFormat.CSV, 1 << 16));
   }
 
   @Override
   public Map<String, String> env() {
-    return Map.of("XDG_STATE_HOME", project.path("state").toString());
+    return project.variables(/* searchPath= */ "");
   }
 
   @Override

@@ -10,12 +10,19 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Random;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * Plays a history, and compares each refresh with its dry run, with the {@link Model}, and with a
  * fresh run in an empty folder.
  */
 public final class Judge {
+  private static final Pattern OUTDATED =
+      Pattern.compile("the results? of (\\d+) items? .* add --when-newer '.*\\{reads}'\\.");
+  private static final List<String> SURROUNDINGS = List.of(Project.VARIABLE, Project.COMMON_FILE);
+  private static final String IN_PLACE_WARNING = "has changed during the run";
+
   private final Driver driver;
   private final Path folder;
   private final Project project;
@@ -29,6 +36,9 @@ public final class Judge {
 
   /** Whether workers may hold results of which the ledger, and so a dry run, knows nothing. */
   private boolean survivors;
+
+  /** Whether a run was stopped since the last refresh, so that items may still be leased. */
+  private boolean interrupted;
 
   private Judge(Shape shape, Driver driver, Path folder) {
     this.driver = driver;
@@ -59,8 +69,13 @@ public final class Judge {
         transcript.add(edit + " " + editor.apply(edit, random));
       } else if (step.action() instanceof History.Run run) {
         Invocation invocation = new Invocation(options(run, random), step.stop());
-        if (invocation.has("--refresh")) {
-          refresh(invocation, random);
+        if (run == History.Run.EDIT_IN_PLACE) {
+          refreshInPlace(random);
+        } else if (invocation.has("--refresh")) {
+          Outcome outcome = refresh(invocation, random);
+          if (step.stop().isEmpty() && outdated(outcome) > 0 && random.nextBoolean()) {
+            followAdvice(outdated(outcome));
+          }
         } else {
           runUnjudged(invocation);
         }
@@ -68,7 +83,7 @@ public final class Judge {
     }
     if (!complete) {
       transcript.add("REPAIR " + editor.repair());
-      refresh(Invocation.REFRESH, new Random(0));
+      Outcome unused = refresh(Invocation.REFRESH, new Random(0));
     }
   }
 
@@ -76,7 +91,7 @@ public final class Judge {
     List<Sample> samples = project.sheet().samples();
     int row = random.nextInt(samples.size());
     return switch (run) {
-      case REFRESH -> List.of("--refresh");
+      case REFRESH, EDIT_IN_PLACE -> List.of("--refresh");
       case REDO ->
           complete
                   && !sharesOutputs()
@@ -94,8 +109,43 @@ public final class Judge {
     return project.shape().output() && project.sheet().repeatsName();
   }
 
+  private void refreshInPlace(Random random) throws IOException {
+    transcript.add("EDIT_IN_PLACE");
+    boolean mustWarn = !interrupted && !project.inputTemplates().isEmpty();
+    project.write(Project.IN_PLACE, "");
+    Outcome outcome = refresh(Invocation.REFRESH, random);
+    Project.delete(project.path(Project.IN_PLACE));
+    List<Sample> succeeded =
+        outcome.attempts().stream()
+            .filter(Driver.Attempt::succeeded)
+            .map(Driver.Attempt::sample)
+            .toList();
+    if (mustWarn && !succeeded.isEmpty()) {
+      assertThat(outcome.err()).containsOnlyOnce(IN_PLACE_WARNING);
+    }
+    model.editedInPlace(succeeded);
+  }
+
+  /** Declares the inputs, which must run as many items as the last refresh has counted. */
+  private void followAdvice(int counted) throws IOException {
+    transcript.add("DECLARE_INPUTS");
+    boolean nothingElseRuns = complete;
+    project.declareInputs();
+    model.inputsDeclared();
+    Outcome outcome = runJudged(Invocation.REFRESH);
+    if (nothingElseRuns) {
+      assertThat(outcome.started()).as("the items that the advice has run").hasSize(counted);
+    }
+  }
+
+  /** Returns how many items a run has counted because of their undeclared files. */
+  private static int outdated(Outcome outcome) {
+    Matcher notice = OUTDATED.matcher(outcome.err());
+    return notice.find() ? Integer.parseInt(notice.group(1)) : 0;
+  }
+
   /** Refreshes as a user would, who corrects what is refused. */
-  private void refresh(Invocation wanted, Random random) throws IOException {
+  private Outcome refresh(Invocation wanted, Random random) throws IOException {
     if (sharesOutputs()) {
       requireRefusal("output");
       transcript.add("REMOVE_ROW " + editor.removeRepeatedNames());
@@ -103,14 +153,15 @@ public final class Judge {
     Invocation invocation = wanted;
     if (model.mustAskAboutScript()
         || (model.mayAskAboutScript()
-            && run(Invocation.REFRESH.with("--dry-run")).exitCode() == Outcome.REFUSED)) {
+            && run(Invocation.REFRESH.with("--dry-run")).err().contains("plan for --redo-all"))) {
       requireRefusal("--new-command", "--redo-all");
       invocation = wanted.with(random.nextBoolean() ? "--new-command" : "--redo-all");
+    } else if (SURROUNDINGS.stream().anyMatch(model::mayName) && random.nextInt(3) == 0) {
+      invocation = wanted.with("--new-command");
     }
     model.choose(invocation);
     if (invocation.stop().isEmpty()) {
-      runJudged(invocation);
-      return;
+      return runJudged(invocation);
     }
     Outcome outcome = runUnjudged(invocation);
     // A choice must be durable once an item has started. Until then, the user has to repeat it.
@@ -120,8 +171,9 @@ public final class Judge {
       if (project.sheet().samples().stream().allMatch(it -> model.need(it).least() == 0)) {
         model.mayRedo(outcome.started());
       }
-      runJudged(invocation.withoutStop());
+      return runJudged(invocation.withoutStop());
     }
+    return outcome;
   }
 
   private void requireRefusal(String... words) throws IOException {
@@ -138,11 +190,12 @@ public final class Judge {
     }
     model.ran(invocation, outcome);
     complete = false;
+    interrupted |= outcome.exitCode() == Outcome.STOPPED;
     survivors |= driver.workersSurvive() && invocation.stop().filter(Driver.Stop::kill).isPresent();
     return outcome;
   }
 
-  private void runJudged(Invocation invocation) throws IOException {
+  private Outcome runJudged(Invocation invocation) throws IOException {
     boolean isFresh = runs == 0;
     List<Sample> announced = isFresh ? List.of() : dryRun(invocation);
     Outcome outcome = run(invocation);
@@ -154,12 +207,20 @@ public final class Judge {
           .as("the started items, by --dry-run")
           .containsExactlyInAnyOrderElementsOf(announced);
     }
+    if (invocation.has("--new-command") || invocation.has("--redo-all")) {
+      model.surroundingsAccepted();
+    }
     compareWithModel(outcome);
+    if (project.inputTemplates().isEmpty() || project.read(Project.IN_PLACE).isEmpty()) {
+      assertThat(outcome.err()).doesNotContain(IN_PLACE_WARNING);
+    }
     survivors = false;
+    interrupted = false;
     complete = outcome.exitCode() == 0;
     if (complete && !isFresh) {
       compareWithFreshRun(outcome);
     }
+    return outcome;
   }
 
   private List<Sample> dryRun(Invocation invocation) throws IOException {
@@ -177,19 +238,22 @@ public final class Judge {
 
   private void compareWithModel(Outcome outcome) {
     List<Sample> listed = project.sheet().samples();
-    List<Sample> done =
+    List<String> lines =
         results(project, outcome).stream()
             .filter(line -> line.endsWith(";"))
-            .map(line -> Sample.parse(line.substring(line.lastIndexOf(',') + 1)))
+            .map(line -> line.substring(line.lastIndexOf(',') + 1))
             .toList();
+    List<Sample> done = lines.stream().map(Sample::parse).toList();
     assertThat(outcome.started()).as("the started items").isSubsetOf(listed);
     assertThat(done).as("the items with results").isSubsetOf(listed);
-    List<Sample> kept = new ArrayList<>(done);
+    List<String> keptLines = new ArrayList<>(lines);
     for (Driver.Attempt attempt : outcome.attempts()) {
-      assertThat(!attempt.succeeded() || kept.remove(attempt.sample()))
+      assertThat(!attempt.succeeded() || keptLines.remove(project.result(attempt.sample())))
           .as("%s has a result", attempt)
           .isTrue();
     }
+    List<Sample> kept = keptLines.stream().map(Sample::parse).toList();
+    checkNotices(outcome, keptLines);
     for (Sample sample : listed) {
       Model.Need need = model.need(sample);
       int needed = Collections.frequency(listed, sample) - Collections.frequency(kept, sample);
@@ -198,12 +262,31 @@ public final class Judge {
           .isBetween(need.least(), need.most());
       assertThat(Collections.frequency(outcome.started(), sample))
           .as("the starts of '%s'", sample)
-          .isEqualTo(project.inputVersions(sample).contains(Project.GONE) ? 0 : needed);
+          .isEqualTo(
+              project.declaresInputs() && project.inputVersions(sample).contains(Project.GONE)
+                  ? 0
+                  : needed);
     }
     assertThat(outcome.exitCode())
         .as("the exit code")
         .isEqualTo(done.size() == listed.size() ? 0 : Outcome.FAILED);
     model.refreshed(outcome, kept);
+  }
+
+  /** Checks that a refresh names what has changed since the kept results, and nothing else. */
+  private void checkNotices(Outcome outcome, List<String> keptLines) {
+    Model.Need outdated = model.outdated(keptLines);
+    assertThat(outdated(outcome))
+        .as("the items that were counted for their undeclared files")
+        .isBetween(outdated.least(), outdated.most());
+    for (String name : SURROUNDINGS) {
+      if (!model.mayName(name)) {
+        assertThat(outcome.err()).doesNotContain(name);
+      } else if (model.mustName(name, keptLines)
+          && (driver.passesVariables() || !name.equals(Project.VARIABLE))) {
+        assertThat(outcome.err()).containsOnlyOnce(name);
+      }
+    }
   }
 
   private void compareWithFreshRun(Outcome outcome) throws IOException {
@@ -234,9 +317,12 @@ public final class Judge {
     return replaced;
   }
 
-  /** Returns the lines of standard output, and those of the table without its timings. */
+  /**
+   * Returns the lines of standard output, and those of the table without its timings and folders.
+   */
   private static List<String> results(Project where, Outcome outcome) {
     return (outcome.out() + where.read(Project.TABLE).orElse(""))
+        .replace(where.path("") + "/", "")
         .replaceAll(",\\d+\\.\\d{3},", ",,")
         .lines()
         .toList();

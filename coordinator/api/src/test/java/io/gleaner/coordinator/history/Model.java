@@ -6,8 +6,11 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
@@ -19,15 +22,17 @@ import java.util.stream.IntStream;
  * refresh settles it.
  */
 final class Model {
-  /** How many rows of one sample need to run. */
+  /** How many rows need to run. */
   record Need(int least, int most) {}
 
   /** A successful attempt whose output, if it has one, may still be in place. */
   private static final class Result {
     final Sample sample;
-    final List<String> inputs;
+    List<String> inputs;
     final String line;
+    final int run;
     String script;
+    Map<String, String> surroundings;
 
     /** Whether the Job must still have this result. */
     boolean certain;
@@ -35,13 +40,24 @@ final class Model {
     /** Whether a stopped run may have left it to the next to put the output into place. */
     boolean unplaced;
 
-    Result(Sample sample, Project project) {
+    /** Whether the Job must notice that the input has changed, although it was not declared. */
+    boolean watched = true;
+
+    /** Whether the item has edited its undeclared input. */
+    boolean edited;
+
+    Result(Sample sample, Project project, int run) {
+      this.run = run;
       this.sample = sample;
       this.inputs = project.inputVersions(sample);
       this.line = project.result(sample);
       this.script = project.script();
+      this.surroundings = project.surroundings();
     }
   }
+
+  /** The version of an input that an item has edited since. */
+  private static final String EDITED = "edited";
 
   private final Project project;
   private final List<Result> results = new ArrayList<>();
@@ -51,6 +67,11 @@ final class Model {
 
   /** The scripts of the same runs. */
   private final Set<String> recentScripts = new HashSet<>();
+
+  /** The surroundings of all runs since the user last accepted a change. */
+  private final Set<Map<String, String>> recentSurroundings = new HashSet<>();
+
+  private int runs;
 
   Model(Project project) {
     this.project = project;
@@ -68,10 +89,47 @@ final class Model {
 
   /**
    * Returns the results that may stand for a sample. They differ from a fresh one only after an
-   * input was deleted or {@code --new-command} was given.
+   * input was deleted, an undeclared one or the common file has changed, or {@code --new-command}
+   * was given.
    */
   List<String> acceptedLines(Sample sample) {
     return valid(sample).stream().map(it -> it.line).toList();
+  }
+
+  /** Returns how many of these kept results come from an undeclared input that has changed. */
+  Need outdated(List<String> lines) {
+    int least = 0;
+    int most = 0;
+    for (String line : project.declaresInputs() ? List.<String>of() : lines) {
+      List<Result> candidates = withLine(line);
+      least += candidates.stream().allMatch(it -> it.watched && !hasSameInputs(it)) ? 1 : 0;
+      most += candidates.stream().allMatch(this::hasSameInputs) ? 0 : 1;
+    }
+    return new Need(least, most);
+  }
+
+  /** Records that the user has declared the inputs. */
+  void inputsDeclared() {
+    results.forEach(it -> it.watched &= !it.edited);
+    doubt(it -> !it.watched);
+  }
+
+  /** Records that the items which succeeded in the last run have edited their first inputs. */
+  void editedInPlace(List<Sample> succeeded) {
+    Set<String> edited =
+        succeeded.stream()
+            .flatMap(it -> project.inputsOf(it).stream().limit(1))
+            .collect(Collectors.toSet());
+    for (Result result : results) {
+      if (result.run == runs && !project.declaresInputs()) {
+        result.edited = true;
+      } else if (project.inputsOf(result.sample).stream().anyMatch(edited::contains)) {
+        result.inputs = new ArrayList<>(result.inputs);
+        result.inputs.set(0, EDITED);
+        // A file that several items write may be their log.
+        result.watched &= !result.edited;
+      }
+    }
   }
 
   boolean mustAskAboutScript() {
@@ -82,6 +140,26 @@ final class Model {
 
   boolean mayAskAboutScript() {
     return recentScripts.stream().anyMatch(it -> !it.equals(project.script()));
+  }
+
+  /** Returns whether one of these kept results comes from another version of a variable or file. */
+  boolean mustName(String surrounding, List<String> lines) {
+    return lines.stream()
+        .anyMatch(
+            line -> withLine(line).stream().allMatch(it -> differs(it.surroundings, surrounding)));
+  }
+
+  boolean mayName(String surrounding) {
+    return recentSurroundings.stream().anyMatch(it -> differs(it, surrounding));
+  }
+
+  /** Records that a refresh has accepted all changes, and has run to its end. */
+  void surroundingsAccepted() {
+    recentSurroundings.clear();
+  }
+
+  private boolean differs(Map<String, String> earlier, String surrounding) {
+    return !Objects.equals(earlier.get(surrounding), project.surroundings().get(surrounding));
   }
 
   /** Returns whether there is no doubt which result {@code --redo} discards for a sample. */
@@ -100,6 +178,7 @@ final class Model {
   void choose(Driver.Invocation refresh) {
     if (refresh.has("--new-command")) {
       results.forEach(it -> it.script = project.script());
+      results.forEach(it -> it.surroundings = project.surroundings());
     }
     results.removeIf(it -> refresh.has("--redo-all") || !it.script.equals(project.script()));
     refresh
@@ -131,12 +210,12 @@ final class Model {
       if (count < rows(project.sheet(), sample)) {
         doubt(it -> it.sample.equals(sample));
       }
-      used.forEach(it -> it.certain = true);
+      used.forEach(it -> it.certain = it.watched || !project.declaresInputs());
     }
     results.forEach(it -> it.unplaced = false);
     recentLists.clear();
     recentScripts.clear();
-    add(outcome);
+    add(outcome, /* judged= */ true);
   }
 
   /**
@@ -153,20 +232,22 @@ final class Model {
         doubt(it -> listed.contains(it.sample) && hasHiddenFolder(it.sample));
       }
     }
-
-    add(outcome);
+    add(outcome, /* judged= */ false);
   }
 
-  private void add(Driver.Outcome outcome) {
+  private void add(Driver.Outcome outcome, boolean judged) {
+    runs++;
     recentLists.add(project.sheet());
     recentScripts.add(project.script());
+    recentSurroundings.add(project.surroundings());
     for (Driver.Attempt attempt : outcome.attempts()) {
       if (attempt.succeeded()) {
         Predicate<Result> overwritten =
             it -> project.shape().output() && it.sample.name().equals(attempt.sample().name());
         results.removeIf(overwritten.and(it -> attempt.committed()));
         doubt(overwritten);
-        Result result = new Result(attempt.sample(), project);
+        Result result = new Result(attempt.sample(), project, runs);
+        result.watched = judged || project.declaresInputs();
         result.certain = attempt.committed();
         result.unplaced = outcome.exitCode() == Driver.Outcome.STOPPED;
         results.add(result);
@@ -175,7 +256,7 @@ final class Model {
   }
 
   private boolean hasHiddenFolder(Sample sample) {
-    return project.declared(sample).stream()
+    return project.inputsOf(sample).stream()
         .anyMatch(input -> Files.isDirectory(project.path(input + "/.cache")));
   }
 
@@ -187,11 +268,19 @@ final class Model {
     return results.stream().filter(it -> it.sample.equals(sample)).toList();
   }
 
+  private List<Result> withLine(String line) {
+    return results.stream().filter(it -> it.line.equals(line)).toList();
+  }
+
   private List<Result> valid(Sample sample) {
     return of(sample).stream().filter(this::isValid).toList();
   }
 
   private boolean isValid(Result result) {
+    return !project.declaresInputs() || !result.watched || hasSameInputs(result);
+  }
+
+  private boolean hasSameInputs(Result result) {
     List<String> now = project.inputVersions(result.sample);
     return IntStream.range(0, now.size())
         .allMatch(i -> now.get(i).equals(Project.GONE) || now.get(i).equals(result.inputs.get(i)));

@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.time.Instant;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -16,16 +17,28 @@ import java.util.stream.Stream;
 
 /**
  * The user's folder, with the list, the script, the inputs and the outputs. An item's result is one
- * line with its cells and the versions of the script and of its inputs, so a stale result differs
- * from a fresh one.
+ * line with its cells and the versions of the scripts and of the files that it reads, so a stale
+ * result differs from a fresh one.
  */
 public final class Project {
   public static final String LIST = "list.csv";
   public static final String SCRIPT = "work.sh";
   public static final String TABLE = "results.csv";
 
+  /** A variable that the script only mentions. */
+  static final String VARIABLE = "SETTING";
+
+  /** A data file that the command names for all items. */
+  static final String COMMON_FILE = "common.dat";
+
+  /** A script that the command finds through the PATH, and that calls the other. */
+  private static final String WRAPPER = "history-wrapper";
+
   /** The version of an input that does not exist. */
   static final String GONE = "gone";
+
+  /** While this file exists, each item that succeeds edits its first input. */
+  static final String IN_PLACE = "in-place";
 
   private final Path root;
   private final Shape shape;
@@ -35,10 +48,17 @@ public final class Project {
 
   private Sheet sheet = Sheet.EMPTY;
   private String script = "";
+  private String wrapper = "";
+
+  /** The versions of the variable and of the common file, by their names. */
+  private final Map<String, String> surroundings = new HashMap<>();
+
+  private boolean declaresInputs;
 
   Project(Path root, Shape shape) {
     this.root = root;
     this.shape = shape;
+    this.declaresInputs = shape.inputs() != Shape.Inputs.UNDECLARED_FILE;
   }
 
   /** Returns the absolute path of a file, which may have placeholders. */
@@ -54,8 +74,42 @@ public final class Project {
   /** Returns the words of the command. */
   public List<String> command() {
     List<String> words =
-        List.of("sh", path(SCRIPT).toString(), "{name}", "{level}", "{reads}", "{output}");
+        List.of(
+            WRAPPER,
+            path(COMMON_FILE).toString(),
+            "sh",
+            path(SCRIPT).toString(),
+            "{name}",
+            "{level}",
+            "{reads}",
+            "{output}");
     return shape.output() ? words : words.subList(0, words.size() - 1);
+  }
+
+  /** Returns the variables that a run needs, with a PATH that continues with the given one. */
+  public Map<String, String> variables(String searchPath) {
+    return Map.of(
+        "XDG_STATE_HOME",
+        path("state").toString(),
+        "PATH",
+        path("bin") + ":" + searchPath,
+        VARIABLE,
+        surroundings.getOrDefault(VARIABLE, ""));
+  }
+
+  /**
+   * Returns the list for a run in another folder, whose cells must name files by absolute paths.
+   */
+  Path listForOtherFolder() {
+    if (shape.inputs() != Shape.Inputs.UNDECLARED_FILE) {
+      return path(LIST);
+    }
+    Sheet absolute = sheet;
+    for (int row = 0; row < sheet.rows().size(); row++) {
+      absolute = absolute.withCell(row, "reads", path(sheet.samples().get(row).reads()).toString());
+    }
+    write("absolute.csv", absolute.csv());
+    return path("absolute.csv");
   }
 
   /** Returns the value of {@code --output}. */
@@ -65,30 +119,52 @@ public final class Project {
 
   /** Returns the values of {@code --when-newer}. */
   public List<String> inputTemplates() {
-    return declared(new Sample("{name}", "{level}", "{reads}")).stream()
-        .map(it -> path(it).toString())
+    return inputsOf(new Sample("{name}", "{level}", "{reads}")).stream()
+        .filter(it -> declaresInputs)
+        .map(it -> shape.inputs() == Shape.Inputs.UNDECLARED_FILE ? it : path(it).toString())
         .toList();
+  }
+
+  boolean declaresInputs() {
+    return declaresInputs;
+  }
+
+  void declareInputs() {
+    declaresInputs = true;
+  }
+
+  /** Returns the input that belongs to a cell. */
+  String input(String cell) {
+    return shape.inputs() == Shape.Inputs.UNDECLARED_FILE ? cell : "in/" + cell;
   }
 
   static String output(String name) {
     return "out/" + name + ".txt";
   }
 
-  List<String> declared(Sample sample) {
+  List<String> inputsOf(Sample sample) {
     return switch (shape.inputs()) {
       case NONE -> List.of();
-      case FILE, FOLDER -> List.of("in/" + sample.reads());
-      case TWO_FILES -> List.of("in/" + sample.reads(), "in/" + sample.level());
+      case FILE, FOLDER, UNDECLARED_FILE -> List.of(input(sample.reads()));
+      case TWO_FILES -> List.of(input(sample.reads()), input(sample.level()));
     };
   }
 
-  /** Returns the file that the script reads for a declared input. */
+  /** Returns the file that the script reads for an input. */
   String fileOf(String input) {
     return shape.inputs() == Shape.Inputs.FOLDER ? input + "/deep/data" : input;
   }
 
   List<String> inputVersions(Sample sample) {
-    return declared(sample).stream().map(it -> read(fileOf(it)).orElse(GONE)).toList();
+    return inputsOf(sample).stream().map(it -> read(fileOf(it)).orElse(GONE)).toList();
+  }
+
+  /** Does to an item's input what the script does. Only the file's time changes. */
+  void editInPlace(Sample sample) {
+    if (Files.exists(path(IN_PLACE)) && !inputsOf(sample).isEmpty()) {
+      String file = fileOf(inputsOf(sample).get(0));
+      write(file, read(file).orElseThrow());
+    }
   }
 
   /** Returns whether the script would fail now. */
@@ -98,9 +174,10 @@ public final class Project {
 
   /** Returns the line that the script prints in a {@link #freshCopy}, or here if it succeeds. */
   String result(Sample sample) {
-    return declared(sample).stream()
+    return inputsOf(sample).stream()
         .map(it -> inputs.getOrDefault(it, GONE))
-        .collect(Collectors.joining("", sample + " " + script, ";"));
+        .collect(
+            Collectors.joining("", sample + " " + script() + surroundings.get(COMMON_FILE), ";"));
   }
 
   Sheet sheet() {
@@ -112,8 +189,37 @@ public final class Project {
     write(LIST, next.csv());
   }
 
+  /** Returns the versions of both scripts. */
   String script() {
-    return script;
+    return script + wrapper;
+  }
+
+  void setWrapper(String version) {
+    wrapper = version;
+    write(
+        "bin/" + WRAPPER,
+        """
+        #!/bin/sh
+        export wrapped="%s$(cat "$1")"
+        shift
+        exec "$@"
+        """
+            .formatted(version));
+    if (!path("bin/" + WRAPPER).toFile().setExecutable(true)) {
+      throw new IllegalStateException("The wrapper cannot be made executable.");
+    }
+  }
+
+  Map<String, String> surroundings() {
+    return Map.copyOf(surroundings);
+  }
+
+  /** Gives the variable or the common file a new version. */
+  void setSurrounding(String name, String version) {
+    surroundings.put(name, version);
+    if (name.equals(COMMON_FILE)) {
+      write(name, version);
+    }
   }
 
   /**
@@ -122,16 +228,18 @@ public final class Project {
   void setScript(String version) {
     script = version;
     String files =
-        declared(new Sample("$1", "$2", "$3")).stream()
+        inputsOf(new Sample("$1", "$2", "$3")).stream()
             .map(this::fileOf)
             .collect(Collectors.joining(" "));
     write(
         SCRIPT,
         """
         . ./hooks.sh
-        data=$(cat /dev/null %s) && [ ! -e "broken/$1" ] || { started "$1 $2 $3 fails"; exit 9; }
+        : "$SETTING"
+        data=$(cat /dev/null %1$s) && [ ! -e "broken/$1" ] || { started "$1 $2 $3 fails"; exit 9; }
         started "$1 $2 $3 succeeds"
-        echo "$1 $2 $3 %s$data;" | tee ${4:+"$4"}
+        [ ! -e in-place ] || for file in %1$s; do touch "$file"; break; done
+        echo "$1 $2 $3 %2$s$wrapped$data;" | tee ${4:+"$4"}
         """
             .formatted(files, version));
   }
@@ -148,6 +256,8 @@ public final class Project {
     Project copy = new Project(folder, shape);
     copy.setSheet(sheet);
     copy.setScript(script);
+    copy.setWrapper(wrapper);
+    surroundings.forEach(copy::setSurrounding);
     inputs.forEach((input, version) -> copy.setInput(input, version, Instant.now()));
     return copy;
   }

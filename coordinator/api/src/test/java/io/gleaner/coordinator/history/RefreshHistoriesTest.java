@@ -18,7 +18,7 @@ class RefreshHistoriesTest {
   private static final int ROUNDS = 3;
 
   static IntStream seeds() {
-    return History.seeds("GLEANER_TEST_HISTORIES", 24);
+    return History.seeds("GLEANER_TEST_HISTORIES", 30);
   }
 
   @ParameterizedTest(name = "seed {0}")

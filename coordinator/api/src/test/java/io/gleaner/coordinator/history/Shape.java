@@ -6,10 +6,12 @@ package io.gleaner.coordinator.history;
  * @param output whether each item writes an {@code --output} file
  */
 public record Shape(boolean output, Inputs inputs, Destination destination) {
-  /** What each item declares with {@code --when-newer}. */
+  /** What each item reads, and declares with {@code --when-newer}. */
   public enum Inputs {
     FILE,
     FOLDER,
+    /** A file that a cell names. It is declared only once a refresh has advised that. */
+    UNDECLARED_FILE,
     TWO_FILES,
     NONE
   }
@@ -21,8 +23,8 @@ public record Shape(boolean output, Inputs inputs, Destination destination) {
     UNORDERED
   }
 
-  /** Returns a seed's shape. Any 24 consecutive seeds have all shapes. */
+  /** Returns a seed's shape. Any 30 consecutive seeds have all shapes. */
   static Shape of(int seed) {
-    return new Shape(seed % 2 == 1, Inputs.values()[seed / 2 % 4], Destination.values()[seed % 3]);
+    return new Shape(seed % 2 == 1, Inputs.values()[seed / 2 % 5], Destination.values()[seed % 3]);
   }
 }

@@ -61,7 +61,8 @@ final class SimulatedWorker implements WorkerPool {
   static Sample sampleOf(WorkItem item) {
     Columns row = Columns.of(item.body());
     Function<String, String> cell = name -> row.values().get(row.names().indexOf(name)).text();
-    return new Sample(cell.apply("name"), cell.apply("level"), cell.apply("reads"));
+    return new Sample(
+        cell.apply("name"), cell.apply("level"), cell.apply("reads").replaceFirst(".*/", ""));
   }
 
   /** Works for a while even if the queue is empty, because the run's next tick is far away. */
@@ -142,6 +143,7 @@ final class SimulatedWorker implements WorkerPool {
     if (project.fails(sample)) {
       return outcome(9, "");
     }
+    project.editInPlace(sample);
     String line = project.result(sample) + "\n";
     if (!project.shape().output()) {
       return outcome(0, line);

@@ -50,6 +50,11 @@ final class ProgramDriver implements Driver, AutoCloseable {
   }
 
   @Override
+  public boolean passesVariables() {
+    return !options.contains("--ssh");
+  }
+
+  @Override
   public Outcome run(Project project, Invocation invocation) throws IOException {
     first = Objects.requireNonNullElse(first, project);
     String signal = invocation.stop().filter(Stop::kill).isPresent() ? "KILL" : "INT";
@@ -129,7 +134,7 @@ final class ProgramDriver implements Driver, AutoCloseable {
     ProcessBuilder builder = new ProcessBuilder(words).directory(project.path("").toFile());
     builder.environment().keySet().removeIf(name -> name.startsWith("GLEANER_"));
     builder.environment().putAll(project.equals(first) ? variables : Map.of());
-    builder.environment().put("XDG_STATE_HOME", project.path("state").toString());
+    builder.environment().putAll(project.variables(builder.environment().getOrDefault("PATH", "")));
     return builder.start();
   }
 

@@ -21,7 +21,7 @@ class RefreshHistoriesE2E {
   @TempDir Path folder;
 
   static IntStream seeds() {
-    return History.seeds("GLEANER_TEST_REAL_HISTORIES", 3);
+    return History.seeds("GLEANER_TEST_REAL_HISTORIES", 5);
   }
 
   @ParameterizedTest(name = "seed {0}")
