@@ -2,6 +2,7 @@ package io.gleaner.api;
 
 import io.gleaner.config.StateEntry;
 import io.gleaner.coordinator.backend.OpenJob;
+import io.gleaner.coordinator.backend.bundle.ProgramBundle;
 import io.gleaner.coordinator.backend.local.WorkerProgram;
 import io.gleaner.worker.cli.WorkerMain;
 import java.io.File;
@@ -75,8 +76,7 @@ record WorkerJvm(@Nullable Class<?> handler, List<String> options) {
 
   /** Returns the entries of the class path, except Gleaner's own jars. */
   List<Path> libraries() {
-    return classPath().stream()
-        .map(Path::of)
+    return ProgramBundle.expand(classPath().stream().map(Path::of).toList()).stream()
         .filter(entry -> !String.valueOf(entry.getFileName()).matches("gleaner-.*\\.jar"))
         .toList();
   }

@@ -32,7 +32,8 @@ class ChangedWorkE2E {
       return err.lines()
           .filter(
               line ->
-                  !line.matches("(gleaner: )?(complete: .*|.* done \\(.*|.*\\d up to date\\b.*)"))
+                  !line.matches(
+                      "(gleaner: )?(complete: .*|.* is complete: .*|.* done \\(.*|.*\\d up to date\\b.*)"))
           .toList();
     }
   }

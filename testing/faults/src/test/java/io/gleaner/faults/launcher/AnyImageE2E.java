@@ -198,6 +198,29 @@ class AnyImageE2E {
   }
 
   @Test
+  void aRefreshWithAnotherImageIsRefusedUntilTheUserHasChosen() throws Exception {
+    String words = "--job again --refresh -p 1 -k -- echo";
+    Launch first = run(1, words);
+    assertThat(first.await()).as("%s", first.said()).isZero();
+    assertThat(first.said()).noneMatch(line -> line.contains("runs the image"));
+    String other =
+        "run --on kubernetes --image %s:latest --kubeconfig %s -n %s -a ids.txt "
+            .formatted(IMAGE, kubeconfig, namespace.name());
+
+    Launch unchanged = run(1, words);
+    assertThat(unchanged.await()).isZero();
+    Launch refused = launch(other + words);
+    assertThat(refused.await()).isEqualTo(2);
+
+    assertThat(unchanged.said())
+        .anyMatch(
+            line -> line.contains("cannot tell whether the image perl has changed on Kubernetes"));
+    assertThat(refused.said()).anyMatch(line -> line.contains("the pods' image has changed"));
+    assertThat(gleaner(other + "--new-command " + words)).containsExactly("1");
+    gleaner("delete again");
+  }
+
+  @Test
   @Tag("soak")
   void aDetachedRunShowsLogsIsScaledAndCancelledAndReturnsALargeOutput() throws Exception {
     Files.writeString(

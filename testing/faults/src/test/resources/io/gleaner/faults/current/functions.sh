@@ -29,7 +29,7 @@ handler() {
         try (Job job = Gleaner.job(a[0]).items(java.util.List.of(1)).handler(Tax.class).parallelism(1)
             .onNotice(System.err::println).refresh()${3:-}.start()) {
           job.results().forEach(r -> System.out.print(r.output()));
-        } catch (JobException e) {
+        } catch (RuntimeException e) {
           System.err.println(e.getMessage());
           System.exit(2);
         }
@@ -38,7 +38,10 @@ handler() {
 }
 
 # Runs that main method with this class path.
-app() { java -XX:TieredStopAtLevel=1 -Dslf4j.internal.verbosity=ERROR -cp "$1:$(printf '%s\n' "$lib"/*.jar | grep -v logback | paste -sd:)" Tax "$JOB" "$V"; }
+app() {
+  java -XX:TieredStopAtLevel=1 -Dslf4j.provider=org.slf4j.helpers.NOP_FallbackServiceProvider -Dslf4j.internal.verbosity=ERROR \
+    -cp "$1:$lib/*" Tax "$JOB" "$V"
+}
 
 # Makes the second run a dry run on other workers, of which the first run has had none.
 elsewhere() { if [ "$V" = 1 ]; then run -- echo ::: 1; else run --dry-run -p 1 "$@" -- echo ::: 1; fi; }

@@ -9,9 +9,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.jar.Attributes;
 import java.util.jar.JarFile;
 import java.util.jar.Manifest;
@@ -29,7 +31,7 @@ public final class ProgramBundle {
   private final Bundle files;
 
   private ProgramBundle(List<Path> classPath) {
-    classPath.forEach(this::add);
+    expand(classPath).forEach(this::name);
     List<Bundle.Entry> entries = new ArrayList<>();
     names.forEach((source, name) -> entries.addAll(Bundle.list(source, name)));
     files = Bundle.of(entries);
@@ -79,19 +81,26 @@ public final class ProgramBundle {
     return Optional.ofNullable(names.get(entry.toAbsolutePath().normalize()));
   }
 
-  private void add(Path given) {
+  /** Returns the entries of a class path that exist, with the jars that manifests add to it. */
+  public static List<Path> expand(List<Path> classPath) {
+    Set<Path> entries = new LinkedHashSet<>();
+    classPath.forEach(entry -> add(entry, entries));
+    return List.copyOf(entries);
+  }
+
+  private static void add(Path given, Set<Path> entries) {
     Path entry = given.toAbsolutePath().normalize();
-    if (!Files.exists(entry) || names.containsKey(entry)) {
-      return;
+    if (Files.exists(entry) && entries.add(entry) && Files.isRegularFile(entry)) {
+      manifestClassPath(entry).forEach(named -> add(named, entries));
     }
+  }
+
+  private void name(Path entry) {
     String name = String.valueOf(entry.getFileName()).replaceAll("[^A-Za-z0-9._-]", "_");
     while (names.containsValue(name)) {
       name = names.size() + "-" + name;
     }
     names.put(entry, name);
-    if (Files.isRegularFile(entry)) {
-      manifestClassPath(entry).forEach(this::add);
-    }
   }
 
   private static List<Path> manifestClassPath(Path jar) {

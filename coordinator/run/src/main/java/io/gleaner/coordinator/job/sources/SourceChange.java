@@ -1,4 +1,9 @@
 package io.gleaner.coordinator.job.sources;
 
 /** A source that differs from the one with which some of a Job's results were made. */
-public record SourceChange(Role role, String name) {}
+public record SourceChange(Role role, String name) {
+  /** Returns the name as a sentence uses it. */
+  String label() {
+    return role == Role.SYSTEM_PROGRAM ? "the program " + name : name;
+  }
+}

@@ -67,7 +67,7 @@ public record SourceChanges(
   }
 
   private List<String> names(Predicate<Role> wanted) {
-    return only(wanted).all.stream().map(SourceChange::name).toList();
+    return only(wanted).all.stream().map(SourceChange::label).toList();
   }
 
   private static String haveChanged(List<String> names) {
