@@ -9,7 +9,7 @@ import threading
 from pathlib import Path
 
 import pytest
-from support import command, kept_jobs, note, notes, script
+from support import command, kept_jobs, note, notes, script, write
 
 import gleaner
 from gleaner import _failures, _interpreter, _slot
@@ -113,6 +113,15 @@ def test_a_failed_initializer_uses_no_attempt_even_after_earlier_results(job: st
         run()
     status = json.loads(command("status", job, "-o", "json"))
     assert (status["phase"], status["done"], status["failed"]) == ("Active", 1, 0)
+
+
+def test_an_error_begins_with_its_cause(monkeypatch: pytest.MonkeyPatch) -> None:
+    monkeypatch.setenv("XDG_CACHE_HOME", os.path.abspath("cache"))
+    os.chmod(write("tools/prepare", "#!/bin/sh\necho no compiler >&2; exit 3"), 0o700)
+    with pytest.raises(gleaner.GleanerError, match=r"^cannot prepare: .*no compiler\nNo worker"):
+        list(gleaner.map(abs, [1], software="tools"))
+    with pytest.raises(gleaner.GleanerError, match=r"^unknown option '--mistake'\.[^\n]*$"):
+        list(gleaner.map(abs, [1], args=["--mistake"]))
 
 
 def test_another_python_version_is_refused_before_anything_is_unpickled() -> None:

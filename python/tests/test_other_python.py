@@ -79,7 +79,8 @@ def test_a_wrong_local_interpreter_is_explained() -> None:
 
 
 def test_the_programs_advice_names_the_options_of_this_package() -> None:
-    error = _program.error(["Use --software DIR, --container-arg or --container-workdir."], 2)
+    text = "Use --software DIR, --container-arg or --container-workdir."
+    error = _program.error([{"event": "error", "text": text}], 2)
     assert str(error) == "Use software=, container_args= or --container-workdir."
 
 

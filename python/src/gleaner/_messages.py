@@ -1,17 +1,16 @@
-"""Sorts the program's standard error into progress, items' output, notices and final messages."""
+"""Follows the events of a run: progress, items' output, notices and errors."""
 
 from __future__ import annotations
 
-import json
-import re
 import threading
 from collections import deque
 from typing import IO
 
+from . import _program
 from ._display import Counts, Display
-from ._program import with_keywords
+from ._errors import GleanerError
+from ._program import Event
 
-_ITEM_OUTPUT = re.compile(r'(?:gleaner: )?(?:\S+ )?\[item (\d+) "(.*?)"\] ?(.*)')
 _START_SECONDS = 5
 
 
@@ -45,8 +44,10 @@ class Messages:
         self._display = display
         self._show_output = show_output
         self._lock = threading.RLock()
-        self._held: deque[str] = deque(maxlen=200)
+        self._held: deque[Event] = deque(maxlen=200)
         self._since_progress = 0
+        self._has_started = False
+        self._has_noticed = False
         self._live = False
         self._muted = False
         # An early message is probably an error, unless the program is merely slow to start.
@@ -56,60 +57,61 @@ class Messages:
 
     def read(self, stream: IO[bytes]) -> None:
         """Reads to the end, and sets ``changed`` after each report of progress."""
-        has_started, notice = False, None
-        for data in stream:
-            line = data.decode(errors="replace").rstrip("\n")
-            if line.startswith(('{"total":', '{"ended":')):
-                if not has_started:
-                    has_started = True
-                    self._watcher.on_started()
-                if notice is None and (notice := self._watcher.notice()):
-                    self._display.say(notice)
-                self._progress(line)
+        for line in stream:
+            event = _program.parse_event(line.decode(errors="replace").rstrip("\n"))
+            kind = event["event"]
+            if kind == "finished":
+                self._watcher.on_finished(event["finished"], event["millis"] / 1000)
                 self.changed.set()
-            elif line.startswith('{"finished":'):
-                fields = json.loads(line)
-                self._watcher.on_finished(fields["finished"], fields["millis"] / 1000)
-                self.changed.set()
-            elif line.startswith('{"slots":'):
-                self.slots = json.loads(line)["slots"]
+            elif kind == "output":
+                if self._show_output:
+                    label = event["label"].partition(" #")[0]
+                    self._display.say(f"[item {event['item']}: {label}] {event['text']}")
+            elif kind == "slots":
+                self.slots = event["slots"]
                 self.has_slots.set()
                 self.changed.set()
-            elif output := _ITEM_OUTPUT.match(line):
-                if self._show_output:
-                    label = output[2].partition(" #")[0]
-                    self._display.say(f"[item {output[1]}: {label}] {output[3]}")
-            else:
-                line = with_keywords(line)
-                with self._lock:
-                    self._held.append(line)
-                    self._since_progress += 1
-                    if self._live and not self._muted:
-                        self._display.say(line)
+            elif kind in ("progress", "ended"):
+                self._progress(event)
+                self.changed.set()
+            elif kind in ("notice", "cause", "error"):
+                self._hold(event)
         self._timer.cancel()
 
     def mute(self) -> None:
         """Stops showing notices, which from now on are about the end of the run."""
         self._muted = True
 
-    def last(self) -> list[str]:
-        """Returns the messages since the last item ended, which explain a failure."""
+    def error(self, exit_code: int) -> GleanerError:
+        """Explains a failure by the messages since the last item ended."""
         with self._lock:
-            return list(self._held)
+            return _program.error(self._held, exit_code)
 
-    def _progress(self, line: str) -> None:
-        fields = json.loads(line)
-        if "ended" in fields:
+    def _hold(self, event: Event) -> None:
+        with self._lock:
+            self._held.append(event)
+            self._since_progress += 1
+            self._show(event)
+
+    def _show(self, event: Event) -> None:
+        if self._live and not self._muted and event["event"] == "notice":
+            self._display.say("gleaner: " + _program.with_keywords(event["text"]))
+
+    def _progress(self, event: Event) -> None:
+        if not self._has_started:
+            self._has_started = True
+            self._watcher.on_started()
+        if not self._has_noticed and (notice := self._watcher.notice()):
+            self._has_noticed = True
+            self._display.say(notice)
+        if event["event"] == "ended":
             self.mute()
+            self._hold(event)
             return
         self._go_live()
         before = self.counts
         self.counts = Counts(
-            fields["total"],
-            fields["done"],
-            fields["failed"],
-            fields["running"],
-            fields["perSecond"],
+            event["total"], event["done"], event["failed"], event["running"], event["perSecond"]
         )
         with self._lock:
             if self.counts.finished > before.finished > 0:
@@ -123,5 +125,5 @@ class Messages:
         with self._lock:
             if not self._live and not self._muted:
                 self._live = True
-                for line in self._held:
-                    self._display.say(line)
+                for event in self._held:
+                    self._show(event)

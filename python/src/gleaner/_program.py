@@ -17,6 +17,9 @@ from ._errors import GleanerError
 USAGE_ERROR = 2
 JOB_FAILED = 3
 
+Event = dict[str, Any]
+"""Its type is under ``"event"``. See docs/internals/python.md."""
+
 _PACKAGE = Path(__file__).resolve().parent
 _OPTION = re.compile(r"(?<![\w-])--(software|container(?:-engine|-arg)?)(?: DIR| IMAGE)?(?![\w=-])")
 
@@ -57,9 +60,22 @@ def _archive_classes_once(release: Path) -> None:
         )
 
 
+def line(command: str, *arguments: str) -> list[str]:
+    """Returns the words that run a command with events on its standard error."""
+    return [locate(), command, "--client-events", *arguments]
+
+
+def parse_event(text: str) -> Event:
+    """Returns the event in a line. Other lines, as those of ssh or the JVM, count as notices."""
+    with contextlib.suppress(ValueError):
+        if isinstance(event := json.loads(text), dict) and "event" in event:
+            return event
+    return {"event": "notice", "text": text.removeprefix("gleaner: ")}
+
+
 def _run(arguments: Iterable[str], stdin: IO[bytes] | None) -> subprocess.CompletedProcess[str]:
     return subprocess.run(
-        [locate(), *arguments],
+        line(*arguments),
         stdin=stdin or subprocess.DEVNULL,
         capture_output=True,
         encoding="utf-8",
@@ -71,7 +87,7 @@ def call(*arguments: str, stdin: IO[bytes] | None = None) -> None:
     """Runs a command, and raises its message if it fails."""
     ended = _run(arguments, stdin)
     if ended.returncode != 0:
-        raise error(ended.stderr.splitlines(), ended.returncode)
+        raise error(map(parse_event, ended.stderr.split("\n")), ended.returncode)
 
 
 def status(job: str, *options: str) -> dict[str, Any] | None:
@@ -80,7 +96,7 @@ def status(job: str, *options: str) -> dict[str, Any] | None:
     if ended.returncode == USAGE_ERROR:
         return None
     if ended.returncode != 0:
-        raise error(ended.stderr.splitlines(), ended.returncode)
+        raise error(map(parse_event, ended.stderr.split("\n")), ended.returncode)
     counts: dict[str, Any] = json.loads(ended.stdout)
     return counts
 
@@ -90,10 +106,23 @@ def with_keywords(message: str) -> str:
     return _OPTION.sub(lambda it: it[1].replace("-arg", "-args").replace("-", "_") + "=", message)
 
 
-def error(messages: Iterable[str], exit_code: int) -> GleanerError:
-    """Returns the exception for a command that has failed with these messages."""
-    lines = [line.removeprefix("gleaner: ") for line in messages if not line.startswith("Try '")]
+def error(events: Iterable[Event], exit_code: int) -> GleanerError:
+    """Returns the exception for a failed command. It has the cause first, and then the notices."""
+    causes: list[str] = []
+    errors: list[str] = []
+    notices: list[str] = []
+    verdict: list[str] = []
+    texts = {"cause": causes, "error": errors, "notice": notices}
+    for event in events:
+        if event["event"] == "ended":
+            texts["notice"] = verdict
+        elif event["event"] in texts:
+            texts[event["event"]].append(event["text"])
     if exit_code < 0:
-        lines.append(f"The gleaner program was killed by signal {-exit_code}.")
-    message = with_keywords("\n".join(lines))
+        errors.append(f"The gleaner program was killed by signal {-exit_code}.")
+    first = "\n".join([*causes[-1:], *errors, *verdict])
+    # A worker's cause has also been relayed as notices.
+    earlier = [it for it in notices if it.removeprefix("gleaner worker: ") not in first]
+    lines = [first, "Earlier messages:", *earlier] if first and earlier else [first, *earlier]
+    message = with_keywords("\n".join(filter(None, lines)))
     return GleanerError(message or f"The gleaner program exited with code {exit_code}.")

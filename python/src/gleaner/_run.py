@@ -67,7 +67,7 @@ class Run:
         self._input_lock = threading.Lock()
         client = [f"--client={os.getpid()}", *(["--line-buffer"] if show_output else [])]
         self._process = subprocess.Popen(
-            [_program.locate(), command, *client, *arguments],
+            _program.line(command, *client, *arguments),
             bufsize=0,
             stdin=subprocess.PIPE,
             stdout=subprocess.PIPE,
@@ -155,11 +155,7 @@ class Run:
     def error(self) -> BaseException:
         """Waits for the end of a run that has not finished its Job, and returns the reason."""
         exit_code = self.wait()
-        if self._cause is not None:
-            return self._cause
-        # The command line for resuming is of no use to a Python program.
-        lines = [line for line in self._messages.last() if " --client=" not in line]
-        return _program.error(lines, exit_code)
+        return self._cause or self._messages.error(exit_code)
 
     def _watch(self) -> None:
         try:

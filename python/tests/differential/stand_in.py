@@ -4,6 +4,7 @@ It passes items to the package's real Slot, and returns the stored results when 
 exits with a traceback if an item fails.
 """
 
+import base64
 import functools
 import importlib
 import json
@@ -18,8 +19,8 @@ def values(option: str) -> list[str]:
     return [it.partition("=")[2] for it in ARGUMENTS if it.startswith(option + "=")]
 
 
-def report(**fields: object) -> None:
-    print(json.dumps(fields), file=sys.stderr, flush=True)
+def report(event: str, **fields: object) -> None:
+    print(json.dumps({"event": event, **fields}), file=sys.stderr, flush=True)
 
 
 @functools.cache
@@ -41,29 +42,31 @@ def result_of(index: int, item: bytes) -> bytes:
 
 def run() -> None:
     os.makedirs(RESULTS, exist_ok=True)
-    report(slots=1)
+    report("slots", slots=1)
     items, frames, index = sys.stdin.buffer, sys.stdout.buffer, 0
     while True:
-        report(total=None, done=index, failed=0, running=0, perSecond=0)
+        report("progress", total=None, done=index, failed=0, running=0, perSecond=0)
         if items.peek(1)[:1] in (END_OF_INPUT, b""):
             return
         result = result_of(index, items.readline())
         frames.write(struct.pack(">qqii", index, len(result), -1, 0) + result)
         frames.flush()
-        report(finished=index, millis=1)
+        report("finished", finished=index, millis=1)
         index += 1
 
 
 def status() -> None:
     fields = {"uid": "0", "filled": True, "phase": "Complete", "leader": None, "failed": 0}
-    print(json.dumps(fields | {"done": len(os.listdir(RESULTS))}))
+    done = len(os.listdir(RESULTS))
+    succeeded = base64.b64encode((2**done - 1).to_bytes(done, "little")).decode()
+    print(json.dumps(fields | {"done": done, "succeeded": succeeded}))
 
 
 def delete() -> None:
     os.execvp("rm", ["rm", "-r", RESULTS if "--keep-client-files" in ARGUMENTS else FOLDER])
 
 
-COMMAND, *ARGUMENTS = sys.argv[1:]
+COMMAND, _, *ARGUMENTS = sys.argv[1:]
 FOLDER = f"{os.environ['XDG_STATE_HOME']}/gleaner/jobs/{(values('--job') or ARGUMENTS)[0]}"
 RESULTS = f"{FOLDER}/results-0"
 {"run": run, "status": status, "delete": delete}[COMMAND]()

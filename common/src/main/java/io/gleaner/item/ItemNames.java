@@ -2,6 +2,7 @@ package io.gleaner.item;
 
 import java.util.Arrays;
 import java.util.List;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
@@ -14,6 +15,13 @@ import java.util.stream.Collectors;
 public record ItemNames(List<String> keyColumns) {
   /** Names the items of a Job that has no key. */
   public static final ItemNames WITHOUT_KEY = new ItemNames(List.of());
+
+  /**
+   * Matches a line that an item has printed, as workers relay it, perhaps after the name of a host.
+   * The groups are the item's number, its name and the text.
+   */
+  public static final Pattern PRINTED_LINE =
+      Pattern.compile("(?:\\S+ )?\\[item (\\d+) \"(.*?)\"] ?(.*)", Pattern.DOTALL);
 
   private static final int MAX_LENGTH_IN_MESSAGES = 40;
 
@@ -39,7 +47,8 @@ public record ItemNames(List<String> keyColumns) {
   }
 
   /**
-   * Describes an item whose {@link #name} is already known. The Python package parses this form.
+   * Describes an item whose {@link #name} is already known. Released Python packages parse this
+   * form.
    */
   public static String withNumber(long index, String name) {
     return "item " + (index + 1) + " \"" + name + '"';

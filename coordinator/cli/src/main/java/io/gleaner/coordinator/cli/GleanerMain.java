@@ -32,6 +32,7 @@ import io.gleaner.coordinator.control.RunElsewhereException;
 import io.gleaner.coordinator.input.KeyColumn;
 import io.gleaner.coordinator.owner.StateLock;
 import io.gleaner.coordinator.service.manifest.Spelling;
+import io.gleaner.coordinator.watch.progress.ClientEvents;
 import io.gleaner.failure.ExitCode;
 import io.gleaner.process.CallerEnvironment;
 import io.gleaner.process.ProgramLogging;
@@ -88,6 +89,12 @@ public final class GleanerMain {
 
   /** Runs a command and returns its exit code. */
   public static int run(String[] args, CliContext context) {
+    // The parser's own errors are events too, so this option is taken out before parsing.
+    if (args.length > 1 && args[1].equals(ClientEvents.OPTION)) {
+      List<String> others = new ArrayList<>(List.of(args));
+      others.remove(1);
+      return run(others.toArray(String[]::new), context.withEvents());
+    }
     boolean help = args.length == 0 || args[0].equals("help");
     String[] given =
         help
@@ -200,9 +207,11 @@ public final class GleanerMain {
 
   private static int refuse(ParameterException e, CliContext context) {
     CommandLine command = e.getCommandLine();
-    context.say(sentence(e));
-    String help = "Try '" + command.getCommandSpec().qualifiedName() + " --help'.";
-    context.err().println(CliContext.callable(help, CliContext.PROGRAM));
+    context.sayError(sentence(e));
+    if (context.events() == null) {
+      String help = "Try '" + command.getCommandSpec().qualifiedName() + " --help'.";
+      context.err().println(CliContext.callable(help, CliContext.PROGRAM));
+    }
     return ExitCode.USAGE.code();
   }
 

@@ -60,11 +60,13 @@ public final class PollingLoop implements WorkerListener {
   private final ExcusedDeaths excused = new ExcusedDeaths();
   private final LostHosts lostHosts = new LostHosts();
   private final UnfitItems unfit;
+  private final LastMessages lastMessages = new LastMessages();
 
   /** The latest snapshot of the backlog, until the loop has handled it. */
   private final AtomicReference<@Nullable Backlog> backlog = new AtomicReference<>();
 
   private StopToken pacing = this::awaitEvent;
+  private Consumer<String> startFailures = reason -> {};
   private @Nullable WorkerPool pool;
   private @Nullable LiveScaling scaling;
   private @Nullable BadHosts badHosts;
@@ -109,6 +111,12 @@ public final class PollingLoop implements WorkerListener {
   /** Makes this loop answer requests to scale its pool. Only the Job's leader may do that. */
   PollingLoop scaledBy(LiveScaling requests) {
     scaling = requests;
+    return this;
+  }
+
+  /** Makes this loop report the last message of each worker that exits with a usage error. */
+  PollingLoop explainingTo(Consumer<String> reasons) {
+    startFailures = reasons;
     return this;
   }
 
@@ -386,11 +394,13 @@ public final class PollingLoop implements WorkerListener {
 
   @Override
   public void line(String workerId, String line) {
+    lastMessages.add(workerId, line);
     notices.accept(line.startsWith("gleaner: ") ? line.substring("gleaner: ".length()) : line);
   }
 
   private void workerEnded(String id, int exitCode, boolean outOfMemory) {
     WorkerPool workers = Objects.requireNonNull(pool, "events are handled only while watching");
+    lastMessages.take(id).filter(it -> exitCode == ExitCode.USAGE.code()).ifPresent(startFailures);
     if (exitCode == 0) {
       workers.settle(id, new WorkerEnd.Exited(exitCode), time.instant());
       return;

@@ -94,6 +94,9 @@ public interface RunOwner {
     changes.notices(Naming.FLAG).forEach(this::notice);
   }
 
+  /** Repeats the last message of a worker that has exited because of its configuration. */
+  default void workerCannotStart(String reason) {}
+
   /**
    * Handles a failure to delete a discarded Job. If this method returns, the Job and its state
    * folder are kept.

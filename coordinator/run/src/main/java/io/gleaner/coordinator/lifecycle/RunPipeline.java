@@ -237,7 +237,10 @@ final class RunPipeline {
         image == null
             ? owner::workerNotice
             : new HostImages(image, job.files(), owner::workerNotice, owner::sourcesChanged);
-    PollingLoop running = new PollingLoop(session, stop, polled, notices).scaledBy(scaling);
+    PollingLoop running =
+        new PollingLoop(session, stop, polled, notices)
+            .scaledBy(scaling)
+            .explainingTo(owner::workerCannotStart);
     loop = running;
     try (LogCollector logs = LogCollector.start(session, job.files());
         ProgressNotes notes = ProgressNotes.start(job.files(), running::seen);

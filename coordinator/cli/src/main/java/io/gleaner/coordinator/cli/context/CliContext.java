@@ -6,6 +6,7 @@ import io.gleaner.coordinator.control.Caller;
 import io.gleaner.coordinator.control.ControlPlane;
 import io.gleaner.coordinator.control.ServerConnector;
 import io.gleaner.coordinator.terminal.Terminal;
+import io.gleaner.coordinator.watch.progress.ClientEvents;
 import io.gleaner.coordinator.watch.progress.Progress;
 import io.gleaner.disk.FileErrors;
 import io.gleaner.disk.WaitingOutput;
@@ -35,6 +36,7 @@ import org.jspecify.annotations.Nullable;
  * @param out standard output, which throws on errors, unlike {@code System.out}
  * @param control the store of applied objects, or null to connect to the servers
  * @param drawn the progress line, once there is one; messages are printed above it
+ * @param events receives all messages if a client has asked for typed events, or else is null
  */
 public record CliContext(
     Map<String, String> env,
@@ -43,7 +45,8 @@ public record CliContext(
     PrintStream err,
     @Nullable ControlPlane control,
     AtomicReference<Progress> drawn,
-    ServerConnector connector)
+    ServerConnector connector,
+    @Nullable ClientEvents events)
     implements Caller {
   /** The name by which the user called the program, as the launcher script reports it. */
   public static final String PROGRAM = System.getProperty("gleaner.called", "gleaner");
@@ -64,6 +67,23 @@ public record CliContext(
       @Nullable ControlPlane control,
       AtomicReference<Progress> drawn) {
     this(env, in, out, err, control, drawn, ServerConnector.NETWORK);
+  }
+
+  /** Creates a context whose messages are for people. */
+  public CliContext(
+      Map<String, String> env,
+      InputStream in,
+      OutputStream out,
+      PrintStream err,
+      @Nullable ControlPlane control,
+      AtomicReference<Progress> drawn,
+      ServerConnector connector) {
+    this(env, in, out, err, control, drawn, connector, null);
+  }
+
+  /** Returns a context that writes its messages as typed events. */
+  public CliContext withEvents() {
+    return new CliContext(env, in, out, err, control, drawn, connector, new ClientEvents(err));
   }
 
   /**
@@ -142,10 +162,28 @@ public record CliContext(
   /** Prints a message like {@link #say}, but leaves any commands in it unchanged. */
   public void sayVerbatim(String sentence) {
     Progress line = drawn.get();
-    if (line == null) {
+    if (events != null) {
+      events.message(sentence);
+    } else if (line == null) {
       err.println("gleaner: " + TerminalText.clean(sentence));
     } else {
       line.tell(sentence);
+    }
+  }
+
+  /** Prints the error that ends the command. */
+  public void sayError(String sentence) {
+    if (events == null) {
+      say(sentence);
+    } else {
+      events.error(callable(sentence, PROGRAM));
+    }
+  }
+
+  /** Prints advice for a shell, such as the command for resuming. A client of events gets none. */
+  public void sayToShell(String sentence) {
+    if (events == null) {
+      sayVerbatim(sentence);
     }
   }
 
@@ -166,7 +204,7 @@ public record CliContext(
     if (verbose) {
       error.printStackTrace(err);
     }
-    say(
+    sayError(
         error instanceof GleanerException
             ? String.valueOf(error.getMessage())
             : "internal error: " + error + ". Run it with --verbose, and report what it shows.");

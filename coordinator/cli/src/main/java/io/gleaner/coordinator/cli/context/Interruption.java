@@ -188,7 +188,7 @@ public final class Interruption {
 
   private void printExitMessage() {
     endProgress.run();
-    context.sayVerbatim(exitMessage.get());
+    context.sayToShell(exitMessage.get());
   }
 
   /**

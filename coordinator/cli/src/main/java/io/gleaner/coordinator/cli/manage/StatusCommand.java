@@ -12,6 +12,7 @@ import io.gleaner.coordinator.cli.backend.kubernetes.ClusterOptions;
 import io.gleaner.coordinator.cli.context.CommonOptions;
 import io.gleaner.coordinator.cli.context.RemoteCommand;
 import io.gleaner.coordinator.concurrent.StopSignal;
+import io.gleaner.coordinator.control.JobAttachment;
 import io.gleaner.coordinator.control.JobServers;
 import io.gleaner.coordinator.control.RunElsewhereException;
 import io.gleaner.coordinator.job.session.JobFiles;
@@ -29,6 +30,8 @@ import io.gleaner.ledger.JobSummary.RegisteredWorker;
 import io.gleaner.ledger.WorkerInfo;
 import io.gleaner.queue.QueueAdmin;
 import java.util.ArrayList;
+import java.util.Base64;
+import java.util.BitSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -113,6 +116,9 @@ public final class StatusCommand extends CommonOptions implements Runnable {
     addCluster(figures, servers);
     addQueue(figures, servers);
     addWorkers(figures, summary.get());
+    if (context.events() != null) {
+      addSucceeded(figures, servers);
+    }
     Ownership.elsewhere(servers.folder()).ifPresent(owner -> figures.put("node", owner.node()));
     ListCounts counts = new JobFiles(servers.folder(), summary.get().uid()).counts(summary.get());
     boolean silent = servers.areCopied() && !summary.get().ended();
@@ -142,6 +148,15 @@ public final class StatusCommand extends CommonOptions implements Runnable {
   private void print(ObjectNode figures, ListCounts counts, String status) {
     context.print(
         format == Format.JSON ? figures.toPrettyString() + "\n" : table(figures, counts, status));
+  }
+
+  /** Adds a bit for each item that has succeeded, for a client that is about to resume the Job. */
+  private static void addSucceeded(ObjectNode json, JobServers servers) {
+    try (JobAttachment attached = servers.attach("status")) {
+      BitSet succeeded = attached.session().endedItems();
+      succeeded.andNot(attached.session().failedItems());
+      json.put("succeeded", Base64.getEncoder().encodeToString(succeeded.toByteArray()));
+    }
   }
 
   private static void addWorkers(ObjectNode json, JobSummary job) {

@@ -39,7 +39,7 @@ public final class ProgressOptions {
 
   /** Returns the display for a command with results. A client of those has its own format. */
   public Progress of(CliContext context, ResultOptions results) {
-    return results.hasClient() ? context.progress().forClient() : of(context);
+    return results.hasClient() ? context.progress().forClient(context.events()) : of(context);
   }
 
   public Progress of(CliContext context) {

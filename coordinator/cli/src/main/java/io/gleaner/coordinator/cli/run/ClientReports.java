@@ -1,9 +1,10 @@
 package io.gleaner.coordinator.cli.run;
 
+import io.gleaner.coordinator.cli.context.CliContext;
 import io.gleaner.coordinator.lifecycle.JobRun;
 import io.gleaner.coordinator.store.ResultSink;
+import io.gleaner.coordinator.watch.progress.ClientEvents;
 import io.gleaner.ledger.ItemResult;
-import java.io.PrintStream;
 import java.util.OptionalInt;
 import picocli.CommandLine.Option;
 
@@ -26,38 +27,43 @@ final class ClientReports {
   }
 
   /** Prints how many items may run at once, if that has changed. */
-  void reportSlots(JobRun run, PrintStream err) {
+  void reportSlots(JobRun run, CliContext context) {
     OptionalInt capacity = run.capacity();
     if (slots && capacity.isPresent() && !capacity.equals(reportedSlots)) {
       reportedSlots = capacity;
-      err.println("{\"slots\":" + capacity.getAsInt() + "}");
+      context.err().println(line(context, "slots", "{\"slots\":" + capacity.getAsInt() + "}"));
     }
   }
 
   /**
    * Has a line printed for each item that has ended or will end. Call it before collecting starts.
    */
-  void reportEnds(JobRun run, PrintStream err) {
+  void reportEnds(JobRun run, CliContext context) {
     if (ends) {
-      run.reportResultsTo(new EndLines(err));
+      run.reportResultsTo(new EndLines(context));
     }
+  }
+
+  private static String line(CliContext context, String type, String object) {
+    return context.events() == null ? object : ClientEvents.line(type, object);
   }
 
   private static final class EndLines implements ResultSink {
     /** A pipe does not mix a write of about this size with those of other writers. */
     private static final int BATCH_LENGTH = 4000;
 
-    private final PrintStream err;
+    private final CliContext context;
     private final StringBuilder lines = new StringBuilder();
 
-    EndLines(PrintStream err) {
-      this.err = err;
+    EndLines(CliContext context) {
+      this.context = context;
     }
 
     @Override
     public void accept(ItemResult result) {
-      lines.append("{\"finished\":").append(result.index());
-      lines.append(",\"millis\":").append(result.durationMillis()).append("}\n");
+      String end =
+          "{\"finished\":" + result.index() + ",\"millis\":" + result.durationMillis() + "}";
+      lines.append(line(context, "finished", end)).append('\n');
       if (lines.length() >= BATCH_LENGTH) {
         sync();
       }
@@ -65,7 +71,7 @@ final class ClientReports {
 
     @Override
     public void sync() {
-      err.print(lines);
+      context.err().print(lines);
       lines.setLength(0);
     }
 

@@ -26,6 +26,7 @@ import io.gleaner.item.WorkItem;
 import io.gleaner.ledger.JobSummary;
 import io.gleaner.settings.HandlerSettings;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
@@ -73,7 +74,7 @@ final class ForegroundRun extends Foreground {
     HandlerSettings handler = work.handler();
     long began = System.nanoTime();
     JobSummary before = run.start(this);
-    reports.reportEnds(run, context.err());
+    reports.reportEnds(run, context);
     if (!options.sortsItems() && !options.results.hasClient()) {
       orderAdvice.beginAt(before.now());
       run.results().tell(orderAdvice);
@@ -130,7 +131,12 @@ final class ForegroundRun extends Foreground {
   void observe(JobSummary job) {
     observer.accept(job, run.checked());
     orderAdvice.running(job.running());
-    reports.reportSlots(run, context.err());
+    reports.reportSlots(run, context);
+  }
+
+  @Override
+  public void workerCannotStart(String reason) {
+    Optional.ofNullable(context.events()).ifPresent(events -> events.cause(reason));
   }
 
   /** A failure to delete the Job does not change the exit code. */

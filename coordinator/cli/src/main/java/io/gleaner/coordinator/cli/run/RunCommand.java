@@ -192,8 +192,8 @@ public final class RunCommand extends CommonOptions implements Callable<Integer>
           .runWithExitMessage(() -> openAndRun(folder, description, backend, interruption))
           .code();
     } catch (NoWorkersLeftException e) {
-      context.say(String.valueOf(e.getMessage()));
-      context.sayVerbatim("what is done is kept. " + options.items.toGoOn(folder) + resume(name));
+      context.sayError(String.valueOf(e.getMessage()));
+      context.sayToShell("what is done is kept. " + options.items.toGoOn(folder) + resume(name));
       return ExitCode.STOPPED.code();
     } catch (GleanerException e) {
       if (opened == null
@@ -203,7 +203,7 @@ public final class RunCommand extends CommonOptions implements Callable<Integer>
       }
       // A file could not be written. The Job can be resumed, as after an interruption.
       ExitCode code = context.tell(e, verbose);
-      context.sayVerbatim("what is done is kept. " + options.items.toGoOn(folder) + resume(name));
+      context.sayToShell("what is done is kept. " + options.items.toGoOn(folder) + resume(name));
       return code.code();
     }
   }

@@ -52,6 +52,7 @@ public final class Progress implements Screen {
 
   private boolean json;
   private boolean announcesEnd;
+  private @Nullable ClientEvents events;
   private long beganAtMillis = -1;
   private long nextAtMillis;
   private boolean atLineStart = true;
@@ -82,10 +83,13 @@ public final class Progress implements Screen {
   /**
    * Returns a JSON display that also announces its end. A client can then tell the notices of a
    * live run from the summary or the error that follows.
+   *
+   * @param events receives everything as typed events, or is null if the client wants plain lines
    */
-  public Progress forClient() {
+  public Progress forClient(@Nullable ClientEvents events) {
     Progress display = asJson();
     display.announcesEnd = true;
+    display.events = events;
     return display;
   }
 
@@ -170,7 +174,7 @@ public final class Progress implements Screen {
     }
     boolean changed = !state.equals(plain);
     if (json) {
-      pendingJson = changed ? line.apply(perSecond, PLAIN_WIDTH) : null;
+      pendingJson = changed ? typed("progress", line.apply(perSecond, PLAIN_WIDTH)) : null;
     }
     if (ended || now < nextAtMillis || !(terminal || changed) || isPrompting()) {
       return;
@@ -266,11 +270,19 @@ public final class Progress implements Screen {
 
   /** Prints a message for the user above the progress line, prefixed with the program's name. */
   public void tell(String sentence) {
-    println("gleaner: " + sentence);
+    println(events == null ? "gleaner: " + sentence : sentence);
+  }
+
+  private String typed(String type, String object) {
+    return events == null ? object : ClientEvents.line(type, object);
   }
 
   /** Prints text above the progress line, without any control characters that it has. */
   public synchronized void println(String text) {
+    if (events != null) {
+      events.message(text);
+      return;
+    }
     erase();
     startLine();
     err.println(TerminalText.clean(text));
@@ -285,7 +297,7 @@ public final class Progress implements Screen {
       pendingJson = null;
     }
     if (announcesEnd) {
-      err.println("{\"ended\":true}");
+      err.println(typed("ended", "{\"ended\":true}"));
     }
     erase();
     drawn = "";
