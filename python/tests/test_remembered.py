@@ -7,7 +7,7 @@ import re
 from pathlib import Path
 
 import pytest
-from support import write
+from support import note, notes, write
 
 import gleaner
 from gleaner import _libraries, _sources, _variables
@@ -97,6 +97,22 @@ class TestOrigins:
             run(job, abs, [1], container="tools:2")
 
     @each_api
+    def test_a_named_file_counts_as_its_call_has_left_it(self, run, job) -> None:
+        def edit(files):
+            for file in files:
+                note(file, 1)
+
+        items = [(write(name, ""), write("log", "")) for name in ("a", "b")]
+        run(job, edit, items[:1])
+        run(job, edit, items)
+        run(job, edit, items)
+        write("b", "other")
+        for _ in range(2):
+            with pytest.warns(RuntimeWarning, match=r"arguments name, such as b\. "):
+                run(job, edit, items)
+        assert notes("log") == [1, 1]
+
+    @each_api
     def test_results_that_are_not_used_give_no_warning(self, run, job) -> None:
         run(job, abs, [1])
         run(job, abs, [1, 2])
@@ -130,6 +146,12 @@ def counts(capsys: pytest.CaptureFixture[str]) -> list[str]:
 
 @pytest.mark.usefixtures("stand_in")
 class TestCounts:
+    @pytest.mark.parametrize("chunksize", [1, 2])
+    def test_map_reports_its_calls(self, job, capsys, chunksize) -> None:
+        for items in ([1, 2, 3], [1, 2, 3, 4], iter([1, 2, 3, 4])):
+            with_map(job, abs, items, chunksize=chunksize)
+        assert counts(capsys) == ["3 of 4 calls", "4 of 4 calls so far"]
+
     def test_each_executor_reports_its_calls(self, job, capsys) -> None:
         for items in ([1], [2], [1, 2, 3]):
             with_executor(job, abs, items)

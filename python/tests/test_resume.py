@@ -156,6 +156,22 @@ def test_a_list_that_was_extended_elsewhere_gets_a_warning(job: str) -> None:
             assert list(gleaner.map(abs, [1, 2, 3], job=job, extend=True)) == [1, 2, 3]
 
 
+@pytest.mark.filterwarnings("error::RuntimeWarning")
+def test_correcting_the_file_of_a_failed_call_gets_no_warning(job: str, capsys) -> None:
+    files = [write("a", "1"), write("b", "two"), write("c", "3")]
+
+    def read(file: str) -> int:
+        return int(Path(file).read_text())
+
+    def run() -> list[object]:
+        return list(gleaner.map(read, files, job=job, return_exceptions=True))
+
+    assert type(run()[1]) is ValueError
+    write("b", "2")
+    assert run() == [1, 2, 3]
+    assert capsys.readouterr().err == f"gleaner: job {job} remembered 2 of 3 calls.\n"
+
+
 def test_a_changed_environment_gets_a_warning(job: str) -> None:
     assert list(gleaner.map(os.getenv, ["RATE"], job=job, env={"RATE": "1"})) == ["1"]
     with pytest.warns(RuntimeWarning, match="may affect them: env="):

@@ -74,6 +74,10 @@ class Batch:
     def count_sent(self) -> int:
         return sum(type(call) is not Known for call in self.calls)
 
+    def sent_keys(self) -> list[str]:
+        """Returns the keys under which the calls that are sent will be remembered."""
+        return [it[2].partition(b".")[0].decode() for it in self.calls if type(it) is not Known]
+
     def line(self, writer: Writer) -> bytes:
         lines, tags, previous = [], [], None
         for call in self.calls:

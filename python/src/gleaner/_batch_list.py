@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import bisect
 import itertools
 from collections.abc import Iterator
 
@@ -35,6 +36,10 @@ class BatchList:
     def calls(self) -> int:
         """The number of calls that are in batches."""
         return self._ends[-1]
+
+    def index_of(self, call: int) -> int:
+        """Returns the batch that has a call, or ``count`` if the call is in none yet."""
+        return bisect.bisect_right(self._ends, call) - 1
 
     def plan(self, is_complete: bool, slots: int | None) -> bool:
         """Stores further batches, and returns whether more calls would have given another one.

@@ -180,6 +180,7 @@ class CallQueue(Watcher):
             ):
                 batch, has_moved = waiting.popleft(), True
                 if not batch.future.set_running_or_notify_cancel():
+                    self._end_calls(batch)
                     continue
                 if batch.needs_worker() and (rest := batch.split()):
                     waiting.appendleft(rest)
@@ -225,9 +226,15 @@ class CallQueue(Watcher):
                 batch.pace.observe(len(result.outcomes), result.seconds)
         if self._waiting:
             self.run.changed.set()
+        self._end_calls(batch)
         batch.seconds = result.seconds if result else 0
         outcomes = result.outcomes if result else [(False, data)]
         batch.complete(self.task.scope, outcomes, index, failure)
+
+    def _end_calls(self, batch: Batch) -> None:
+        if self._memory is not None:
+            for key in batch.sent_keys():
+                self.job.files.end(key)
 
     def _take_waiting(self) -> list[Batch]:
         waiting = list(self._waiting)
@@ -251,6 +258,7 @@ class CallQueue(Watcher):
         if self._memory is not None:
             self._memory.close()
             if not self.job.is_replaced():
+                self.job.files.end_all()
                 Writer(self.job.folder).keep_only(set())
         self.job.discard_if_unused()
         if self.job.is_unnamed and self.job.exists():

@@ -17,6 +17,7 @@ from ._errors import GleanerError
 from ._fingerprint import of_scalars
 from ._held_parts import HeldParts
 from ._items import Arguments, Hold, Writer
+from ._named_files import files_in
 from ._pickling import SCALARS, Needs, is_importable
 from ._scikit_learn import CallFingerprinter
 from ._scope import is_script_global
@@ -87,6 +88,7 @@ class Encoder:
             try:
                 if needs.functions:
                     batch.needs = needs.of(args, kwargs)
+                files = [] if self._memory is None else files_in([*args, *kwargs.values()])
                 line = None if kwargs else _items.plain(args)
                 if line is None:
                     # In one pickle, the function and the arguments keep what they share.
@@ -97,7 +99,7 @@ class Encoder:
                 if self._memory is None:
                     batch.calls.append((packed, line, b""))
                 else:
-                    batch.calls.append(self._recall(self._memory, packed, args, line))
+                    batch.calls.append(self._recall(self._memory, packed, args, line, files))
             except Exception as error:
                 batch.calls.append(Known(None, error))
         return batch
@@ -134,14 +136,18 @@ class Encoder:
         parts += [code.of_parts(token, definitions[token]) for token in sorted(definitions)]
         return sha256(ascii([sorted(it.items()) for it in parts]).encode())
 
-    def _recall(self, memory: Memory, function: Function, args: Arguments, line: bytes) -> object:
+    def _recall(
+        self, memory: Memory, function: Function, args: Arguments, line: bytes, files: list[str]
+    ) -> object:
         """Returns a call for ``Batch.calls``, with its outcome if that is remembered."""
         keys = [self._key(it, args) for it in function.fingerprints]
         found = next(filter(None, map(memory.find, keys)), None)
         with self._lock:
             self._tally.count(is_remembered=found is not None)
             if found is None:
+                memory.files.begin(keys[0].decode(), files)
                 return function, line, memory.tag(keys[0], function.origin)
+            self._tally.name_changed(memory.files.changed(keys[0].decode(), files))
             if found.origin is not None:
                 self._tally.compare(found.origin, function.origin)
         return Known(function, found.outcome)

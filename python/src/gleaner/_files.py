@@ -57,13 +57,17 @@ def _replacing(file: Path) -> Iterator[BinaryIO]:
         os.close(folder)
 
 
-def append_durably(file: Path, content: bytes) -> None:
-    """Adds to a file, and returns once the content is on disk. A crash may leave a part of it."""
+def append_durably(file: Path, content: bytes, sync: bool = True) -> None:
+    """Adds to a file, and returns once the content is on disk. A crash may leave a part of it.
+
+    Without ``sync``, the content survives the death of this process, but not a power cut.
+    """
     with open(file, "ab") as out:
         _check_fence(file)  # A later takeover replaces the file that is open here.
         out.write(content)
         out.flush()
-        os.fsync(out.fileno())
+        if sync:
+            os.fsync(out.fileno())
 
 
 def read_whole_lines(file: Path) -> Iterator[bytes]:

@@ -11,12 +11,13 @@ import itertools
 import os
 from collections.abc import Callable, Iterator
 
-from . import _format1, _items
+from . import _format1, _items, _origin
 from ._errors import GleanerError
 from ._files import append_durably, read_whole_lines, write_durably
 from ._fingerprint import ItemFingerprinter
 from ._items import Arguments
 from ._job import Job
+from ._named_files import files_in
 from ._task import Task
 
 _KEY_BYTES = 16
@@ -39,13 +40,15 @@ class ItemList:
         self._key_digits = 0 if key is None else 2 * _KEY_BYTES
         self._keys = job.folder / "keys"
         self._end_mark = job.folder / "items-complete"
+        self._named: dict[int, list[str]] = {}
+        """The files that each call names, until the call is stored or found to be remembered."""
         self.file.touch()
         self._keys.touch()
 
     def encode(self, calls: Iterator[Arguments]) -> Iterator[bytes]:
         """Yields an entry for each call."""
         key, plain, has_labels = self._key, _items.plain, self._job.kind == "map"
-        needs = self._task.item_needs
+        needs, is_named = self._task.item_needs, not self._job.is_unnamed
         for number, arguments in enumerate(calls, 1):
             try:
                 line = plain(arguments) or self.writer.line(self._task.pack(arguments))
@@ -55,6 +58,8 @@ class ItemList:
                     f"Item {number} ({_items.describe(arguments)}) cannot be sent to the"
                     f" workers: {error}"
                 ) from error
+            if is_named and not line.isdigit() and (files := files_in(arguments)):
+                self._named[number - 1] = files
             if has_labels:
                 line = _items.labelled(line, arguments, stated)
             yield line if key is None else self._fingerprint(key(*arguments)) + line
@@ -80,9 +85,29 @@ class ItemList:
         os.truncate(self._keys, self.count * _KEY_BYTES)  # Items without a key get zeros.
         return None
 
+    def recall(self, is_remembered: Callable[[int], bool]) -> int:
+        """Returns how many of the stored calls are remembered, and warns if their files differ."""
+        files, count, changed = self._job.files, 0, []
+        for index in range(self.count):
+            named = self._named.pop(index, [])
+            if is_remembered(index):
+                count += 1
+                changed += files.changed(str(index), named)
+            else:
+                self._named[index] = named
+        self._begin(range(self.count))
+        _origin.warn_of(self._job.name, map(_origin.of_changed_file, changed[:1]))
+        return count
+
+    def _begin(self, indexes: range) -> None:
+        for index in indexes if self._named else ():
+            if index in self._named:
+                self._job.files.begin(str(index), self._named.pop(index))
+
     def append(self, entries: list[bytes]) -> None:
         """Stores entries durably, after the fingerprints of any code that they have brought."""
         self._job.record(self._task)
+        self._begin(range(self.count, self.count + len(entries)))
         if digits := self._key_digits:
             append_durably(
                 self._keys, bytes.fromhex(b"".join(it[:digits] for it in entries).decode())

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import base64
 import contextlib
 import json
 import os
@@ -18,6 +19,7 @@ from ._errors import GleanerError, JobChangedError, warn
 from ._files import have_same_files, write_durably
 from ._folder_lock import FolderLock, InUseError
 from ._image_digests import ImageDigests
+from ._named_files import NamedFiles
 from ._options import command_line
 from ._record import Record
 from ._slot import Kind
@@ -90,8 +92,10 @@ class Job:
         self._code = Record(self.folder / "code")
         self._origins = Record(self.folder / "run-origins")
         """The origin of each run of ``map``, by the number of results that it started with."""
+        self.files = NamedFiles(self.folder)
         self._is_resumed = not self.is_new
         status = self._status = None if self.is_new else _program.status(self.name, "--take-over")
+        self._succeeded = base64.b64decode(status.get("succeeded", "")) if status else b""
         # On shared servers, someone else may have used this name.
         is_taken = status and status["filled"] and not self._has_collected(status["uid"])
         if is_taken or (kind == "executor") != (self.kind == "executor"):
@@ -140,6 +144,11 @@ class Job:
         """Returns the number of items that had succeeded when the Job was opened."""
         return int(self._status["done"]) if self._status else 0
 
+    def has_succeeded(self, index: int) -> bool:
+        """Returns whether an item had succeeded when the Job was opened."""
+        byte, bit = divmod(index, 8)
+        return byte < len(self._succeeded) and bool(self._succeeded[byte] >> bit & 1)
+
     def start_anew(self, kind: Kind) -> None:
         self.delete()
         self.open(kind)
@@ -148,10 +157,11 @@ class Job:
         """Deletes what the program has of the Job, and keeps this package's files."""
         self._require_not_replaced()
         _program.call("delete", self.name, "--keep-client-files")
-        self._status, self._is_resumed = None, False
+        self._status, self._succeeded, self._is_resumed = None, b"", False
         self._origins.clear()
         if self.kind != "executor":  # An Executor has copies of its results.
             self._digests.clear()
+            self.files.clear()
         for folder in self.folder.glob("task-*"):
             shutil.rmtree(folder)
 

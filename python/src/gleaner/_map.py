@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING, Any, Literal, TypeVar, overload
 
 from . import _iterables, _options, _pace, _program, _resume
 from ._batch_list import BatchList
-from ._display import Counts
+from ._display import Counts, Display
 from ._errors import GleanerError
 from ._feeder import Feeder
 from ._item_list import ItemList
@@ -23,6 +23,7 @@ from ._run import Run
 from ._scope import Scope
 from ._session import Session
 from ._slot import Kind
+from ._tally import remembered
 from ._task import Task
 
 if TYPE_CHECKING:
@@ -141,6 +142,7 @@ def map(
         rules = Rules(key, if_changed, extend)
         items, entries = _resume.open_list(stored, task, kind, calls, rules)
         batches = BatchList(items, size) if stored.kind == "batches" else None
+        _recall(stored, items, batches, calls.count_if_known)
         if detach:
             items.store_all(entries)
             return _detach(stored, task, items, batches)
@@ -220,6 +222,14 @@ class _Watcher(Watcher):
         if self._batches is not None:
             return self._batches.in_calls(counts, self._total)
         return counts._replace(total=self._total) if counts.total is None else counts
+
+
+def _recall(job: Job, items: ItemList, batches: BatchList | None, total: int | None) -> None:
+    """Says how many calls will not run again."""
+    index_of = batches.index_of if batches else int
+    if count := items.recall(lambda call: job.has_succeeded(index_of(call))):
+        ending = "" if total or items.is_complete() else " so far"
+        Display().say(remembered(job.name, count, total or items.count, ending))
 
 
 def _run_arguments(job: Job, task: Task) -> list[str]:

@@ -39,6 +39,7 @@ class Memory:
     """An SQLite database in the folder of a locked Job. Thread-safe."""
 
     def __init__(self, job: Job) -> None:
+        self.files = job.files
         self._job = job
         self._has_all = job.folder / "calls-copied"
         self._lock = threading.Lock()

@@ -91,6 +91,11 @@ def differences(stored: str, current: str) -> list[str]:
     return found
 
 
+def of_changed_file(path: str) -> str:
+    """Returns the phrase for results whose arguments name files that have changed."""
+    return f"before a change of files that their arguments name, such as {path}"
+
+
 def warn_of(job: str, phrases: Iterable[str]) -> None:
     """Warns of the differences, if there are any."""
     if text := ", and ".join(sorted(set(phrases))):

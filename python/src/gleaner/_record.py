@@ -12,8 +12,9 @@ from ._files import append_durably, read_whole_lines
 class Record:
     """Each line is a JSON object, and the last value of a name counts."""
 
-    def __init__(self, file: Path) -> None:
+    def __init__(self, file: Path, is_durable: bool = True) -> None:
         self._file = file
+        self._is_durable = is_durable
         self._lock = threading.Lock()
         self._values: dict[str, str] = {}
         for line in read_whole_lines(file):
@@ -34,7 +35,7 @@ class Record:
         values = values.copy()  # Another thread may add to them.
         with self._lock:
             if new := {name: values[name] for name in self.changes(values)}:
-                append_durably(self._file, json.dumps(new).encode() + b"\n")
+                append_durably(self._file, json.dumps(new).encode() + b"\n", self._is_durable)
                 self._values.update(new)
 
     def clear(self) -> None:

@@ -106,6 +106,8 @@ class Session:
                 first, outcomes = self._outcomes(index, result, failure)
                 for self.index, outcome in enumerate(outcomes, first):
                     self._received += 1
+                    if self._feeder is not None:
+                        self.job.files.end(str(self.index))
                     if type(outcome) is tuple:
                         yield self._scope.loads(outcome[1])
                     elif failure is None or return_exceptions or not isinstance(outcome, Exception):
@@ -160,6 +162,7 @@ class Session:
 
     def _clean_up(self) -> None:
         job, done = self.job, self._run.counts.done
+        job.files.end_all()
         job.discard_if_unused()
         if not job.exists():
             return

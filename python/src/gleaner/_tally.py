@@ -11,6 +11,10 @@ from . import _origin
 _QUIET_SECONDS = 5
 
 
+def remembered(job: str, found: int, asked: int, ending: str) -> str:
+    return f"gleaner: job {job} remembered {found} of {asked} calls{ending}."
+
+
 class Tally:
     """Counts calls. One thread at a time may count, and any may report."""
 
@@ -23,6 +27,7 @@ class Tally:
         self._said_at = -math.inf
         self._compared: set[tuple[str, str]] = set()
         self._differences: set[str] = set()
+        self._has_named_file = False
 
     def count(self, is_remembered: bool) -> None:
         self._asked += 1
@@ -36,6 +41,12 @@ class Tally:
             self._differences |= new
             self._compared.add((stored, current))
 
+    def name_changed(self, files: list[str]) -> None:
+        """Warns of the first file that has changed since a remembered call named it."""
+        if files and not self._has_named_file:
+            _origin.warn_of(self._job, [_origin.of_changed_file(files[0])])
+            self._has_named_file = True
+
     def report_so_far(self) -> None:
         """Reports further remembered calls, but not after each of many short loops."""
         if self._found > self._said[0] and time.monotonic() > self._said_at + _QUIET_SECONDS:
@@ -48,4 +59,4 @@ class Tally:
     def _report(self, ending: str) -> None:
         found, asked = self._said = self._found, self._asked
         self._said_at = time.monotonic()
-        self._say(f"gleaner: job {self._job} remembered {found} of {asked} calls{ending}.")
+        self._say(remembered(self._job, found, asked, ending))
