@@ -12,6 +12,7 @@ import pytest
 from support import write
 
 import gleaner
+from gleaner import _program
 
 
 @pytest.fixture(autouse=True)
@@ -35,6 +36,7 @@ def job() -> str:
 def stand_in(folder: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     """Replaces the program with one that starts quickly."""
     command = shlex.join([sys.executable, str(Path(__file__).parent / "differential/stand_in.py")])
+    monkeypatch.setenv("REAL_PROGRAM", _program.locate())
     os.chmod(write("stand-in", f'#!/bin/sh\nexec {command} "$@"\n'), 0o700)
     monkeypatch.setenv("GLEANER_PROGRAM", str(folder / "stand-in"))
     monkeypatch.delenv("GLEANER_LEDGER", raising=False)

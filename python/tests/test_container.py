@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import os
 import sys
+import warnings
 from collections.abc import Callable, Iterator
 
 import pytest
@@ -41,8 +42,11 @@ def test_calls_run_in_the_image_and_a_moved_tag_is_noticed(run, build, job, caps
 
     def editions(count: int) -> tuple[list[object], int]:
         items = [bytes([n]) * 300_000 for n in range(count)]
-        results = run(job, lambda data: f"{os.getenv('EDITION')}{data[-1]}", items, **options)
-        return results, capsys.readouterr().err.count("changed")
+        with warnings.catch_warnings(record=True) as caught:
+            warnings.simplefilter("always")
+            results = run(job, lambda data: f"{os.getenv('EDITION')}{data[-1]}", items, **options)
+        told = [capsys.readouterr().err, *(str(it.message) for it in caught)]
+        return results, "".join(told).count(f"the image {job}")
 
     build("old")
     assert editions(1) == editions(1) == (["old0"], 0)

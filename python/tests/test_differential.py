@@ -66,7 +66,7 @@ def check_refused_or_right(program: Program, edit: Edit, before: str) -> None:
     if resumed.returncode:
         assert "JobChangedError: " in resumed.stderr and not resumed.stdout, edit
     elif edit.ingredient == "environment":
-        assert "may affect them: env=" in resumed.stderr
+        assert "another value of the environment variable" in resumed.stderr
     else:
         expected = output(sys.executable, program.write(edit), REFERENCE="1")
         assert expected != before, f"{edit} has no effect."

@@ -79,24 +79,6 @@ class TestOrigins:
             run(job, work, [1])
 
     @each_api
-    @pytest.mark.parametrize("file", ["conda-meta/solver-1.0-0.json", "requirements.txt"])
-    def test_changed_software_is_noticed(self, run, job, file) -> None:
-        os.mkdir("tools")
-        write(f"tools/{file}", "old")
-        run(job, abs, [1], software="tools")
-        write("tools/__pycache__/tool.pyc", "")
-        run(job, abs, [1], software="tools")
-        write(f"tools/{file}", "newer")
-        with pytest.warns(RuntimeWarning, match="other contents of software="):
-            run(job, abs, [1], software="tools")
-
-    @each_api
-    def test_another_image_is_named(self, run, job) -> None:
-        run(job, abs, [1], container="tools:1")
-        with pytest.warns(RuntimeWarning, match="in the image tools:1"):
-            run(job, abs, [1], container="tools:2")
-
-    @each_api
     def test_a_named_file_counts_as_its_call_has_left_it(self, run, job) -> None:
         def edit(files):
             for file in files:

@@ -172,7 +172,18 @@ def test_correcting_the_file_of_a_failed_call_gets_no_warning(job: str, capsys) 
     assert capsys.readouterr().err == f"gleaner: job {job} remembered 2 of 3 calls.\n"
 
 
+def test_an_image_that_has_changed_on_a_host_is_named_by_each_later_run(job: str, capsys) -> None:
+    for number in range(3):
+        with gleaner.Executor(1, job=job) as pool:
+            assert pool.submit(abs, number).result() == number
+        told = capsys.readouterr().err
+        assert told.count("made before the image tools on lab changed") == min(number, 1)
+        if number == 0:
+            write(f"state/gleaner/jobs/{job}/python/worker-images", "the+image+tools+on+lab a b\n")
+
+
 def test_a_changed_environment_gets_a_warning(job: str) -> None:
     assert list(gleaner.map(os.getenv, ["RATE"], job=job, env={"RATE": "1"})) == ["1"]
-    with pytest.warns(RuntimeWarning, match="may affect them: env="):
-        assert list(gleaner.map(os.getenv, ["RATE"], job=job, env={"RATE": "2"})) == ["1"]
+    for _ in range(2):
+        with pytest.warns(RuntimeWarning, match="another value of the environment variable RATE"):
+            assert list(gleaner.map(os.getenv, ["RATE"], job=job, env={"RATE": "2"})) == ["1"]

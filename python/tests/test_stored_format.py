@@ -97,6 +97,18 @@ def test_a_named_executor_of_format_2_remembers_its_calls(job: str) -> None:
     assert notes("calls") == [1, 2, 3]
 
 
+def test_software_is_taken_as_it_is_found_and_then_compared(job: str) -> None:
+    source = """
+        import os, sys, warnings, gleaner
+        warnings.simplefilter("error", RuntimeWarning)
+        print(*gleaner.map(os.urandom, [8], job=sys.argv[1], args=["--software=tools"]))
+    """
+    write("tools/table", "old")
+    assert store_with("feed6a64", source, job) == script(source, job)
+    write("tools/table", "newer")
+    assert "before a change of software=" in script(source, job, code=1)
+
+
 def test_a_nested_random_search_of_format_2_is_remembered(job: str) -> None:
     pytest.importorskip("sklearn")
     source = """

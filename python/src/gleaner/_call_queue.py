@@ -43,6 +43,7 @@ class CallQueue(Watcher):
         self._memory: Memory | None = None
         try:
             self.job.open("executor")
+            self.job.describe_work(self.task)
             if not self.job.is_unnamed:
                 self._recall()
             # A chunk would wait for further items, which may depend on the results of these.
@@ -75,8 +76,8 @@ class CallQueue(Watcher):
         for thread in self._threads:
             thread.start()
 
-    def notice(self) -> str | None:
-        return self.job.image_notice(self.task)
+    def on_image_changed(self, image: str) -> str | None:
+        return self.job.image_notice(self.task, image)
 
     def check_open(self) -> None:
         if self._is_inherited():

@@ -148,8 +148,7 @@ class Encoder:
                 memory.files.begin(keys[0].decode(), files)
                 return function, line, memory.tag(keys[0], function.origin)
             self._tally.name_changed(memory.files.changed(keys[0].decode(), files))
-            if found.origin is not None:
-                self._tally.compare(found.origin, function.origin)
+            self._tally.warn_of(self._task.surroundings.differences(found.origin, function.origin))
         return Known(function, found.outcome)
 
     def _key(self, fingerprint: bytes, scalars: Arguments) -> bytes:

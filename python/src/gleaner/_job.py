@@ -18,7 +18,6 @@ from . import _origin, _program
 from ._errors import GleanerError, JobChangedError, warn
 from ._files import have_same_files, write_durably
 from ._folder_lock import FolderLock, InUseError
-from ._image_digests import ImageDigests
 from ._named_files import NamedFiles
 from ._options import command_line
 from ._record import Record
@@ -90,8 +89,9 @@ class Job:
             self._write({"format": FORMAT, "kind": kind})
         self.read()
         self._code = Record(self.folder / "code")
-        self._origins = Record(self.folder / "run-origins")
-        """The origin of each run of ``map``, by the number of results that it started with."""
+        self.origins = Record(self.folder / f"{'call' if kind == 'executor' else 'run'}-origins")
+        """An Executor's origins by name, or each run's by the number of results it began with."""
+        self._images = self.folder / "worker-images"
         self.files = NamedFiles(self.folder)
         self._is_resumed = not self.is_new
         status = self._status = None if self.is_new else _program.status(self.name, "--take-over")
@@ -100,18 +100,25 @@ class Job:
         is_taken = status and status["filled"] and not self._has_collected(status["uid"])
         if is_taken or (kind == "executor") != (self.kind == "executor"):
             raise self._foreign(kind)
-        self._digests = ImageDigests(self.folder)
-        if status and status["done"]:
-            self._digests.keep_latest(status["uid"], status["done"])
+        if status and status["done"] and status.get("images"):
+            # The next run replaces the program's record, and compares its workers with this copy.
+            write_durably(self._images, status["images"].encode())
 
-    def image_notice(self, task: Task) -> str | None:
-        """Returns a line for the user if the run has found other content under its image's name."""
-        image = os.fspath(task.options.get("container") or "")
-        if not image or not self._digests.has_changed(image):
+    def describe_work(self, task: Task) -> None:
+        """Finds out how the task's surroundings differ from those of the stored results."""
+        if not self.is_unnamed:
+            first = Record(self.folder / "first-sources")
+            task.surroundings.look((it for _, it in self.origins.items()), first.get("record"))
+            if not self.is_new and first.get("record") is None:
+                first.update({"record": task.surroundings.work.record})
+
+    def image_notice(self, task: Task, image: str) -> str | None:
+        """Returns a line about an image that has changed, unless a warning covers that."""
+        if task.surroundings.work.has_other_image():
             return None
         return (
-            f"gleaner: job {self.name} keeps results that were made before the image {image}"
-            f" changed. To discard them, call gleaner.delete({self.name!r})."
+            f"gleaner: job {self.name} keeps results that were made before {image} changed. To"
+            f" discard them, call gleaner.delete({self.name!r})."
         )
 
     def changes(self, task: Task, known_only: bool = False) -> list[str]:
@@ -125,7 +132,7 @@ class Job:
         """Stores the fingerprints and the origin of the code that gives results from now on."""
         if self.kind != "executor" and not self.is_unnamed:
             # This replaces the origin of an earlier run that has added no results.
-            self._origins.update({str(self.count_done()): task.origin()})
+            self.origins.update({str(self.count_done()): task.origin()})
         if self.format != 1:
             self._code.update(task.fingerprints)
         elif self.changes(task):
@@ -158,9 +165,9 @@ class Job:
         self._require_not_replaced()
         _program.call("delete", self.name, "--keep-client-files")
         self._status, self._succeeded, self._is_resumed = None, b"", False
-        self._origins.clear()
         if self.kind != "executor":  # An Executor has copies of its results.
-            self._digests.clear()
+            self.origins.clear()
+            self._images.unlink(missing_ok=True)
             self.files.clear()
         for folder in self.folder.glob("task-*"):
             shutil.rmtree(folder)
@@ -190,6 +197,8 @@ class Job:
         resuming = ["--new-command"] if self._is_resumed else []
         if self._is_resumed and self._stored.get("extended"):
             resuming.append("--client-extend")
+        if self._images.exists():
+            resuming.append(f"--client-images={self._images}")
         return [
             f"--job={self.name}",
             *resuming,
@@ -284,9 +293,13 @@ class Job:
         self._stored = stored
 
     def _warn_of_origins(self, task: Task) -> None:
-        origins = {it for start, it in self._origins.items() if int(start) < self.count_done()}
-        phrases = (phrase for it in origins for phrase in _origin.differences(it, task.origin()))
-        _origin.warn_of(self.name, phrases)
+        if self.kind == "executor" or not self.count_done():
+            return
+        # Early releases have stored no origin.
+        origins = {it for start, it in self.origins.items() if int(start) < self.count_done()}
+        differences, now = task.surroundings.differences, task.origin()
+        stored = origins | {self.origins.get("0")}
+        _origin.warn_of(self.name, (phrase for it in stored for phrase in differences(it, now)))
 
     def _warn_of_circumstances(self, task: Task) -> None:
         record, now = Record(self.folder / "circumstances"), task.circumstances()

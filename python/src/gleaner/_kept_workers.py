@@ -2,15 +2,17 @@
 
 from __future__ import annotations
 
+import contextlib
 import os
 import sys
 import threading
 from typing import NamedTuple
 
+from . import _work
 from ._call_queue import CallQueue
+from ._errors import GleanerError
 from ._fingerprint import Fingerprinter
 from ._options import Options
-from ._origin import software_stamp
 from ._scope import Scope
 
 _lock = threading.RLock()
@@ -34,11 +36,15 @@ class Workers:
         self._request = request
         self._settings = _settings(request)
         self._circumstances = _circumstances(processes)
-        self._software = software_stamp(request.options)
         options = request.options.copy()
         if processes is not None:
             options["parallelism"] = processes
         self.queue = CallQueue(request.job, options)
+        self._record: str | None = self.queue.task.surroundings.work.record
+        if self.queue.job.is_unnamed and _work.names_files(options):
+            self._record = None
+            with contextlib.suppress(GleanerError):  # The run reports the same error.
+                self._record = _work.describe(options).record
         self._loops = 0
         self._has_abandoned_calls = False
         self._timer: threading.Timer | None = None
@@ -47,14 +53,24 @@ class Workers:
         if self.queue.is_closed or self._settings != _settings(request):
             return False
         is_same_block = request.block is self._request.block
-        if not is_same_block and self._software != software_stamp(request.options):
-            return False
         if request.job is not None:
             if is_same_block and self._loops:
                 return True  # New workers for this Job would stop the loop that is running.
             if not is_same_block and not self.queue.encoder.has_repeatable_keys():
                 return False
-        return self._circumstances == _circumstances(processes) and self.queue.encoder.is_current()
+        if self._circumstances != _circumstances(processes) or not self.queue.encoder.is_current():
+            return False
+        return is_same_block or self._has_same_work(request.options)
+
+    def _has_same_work(self, options: Options) -> bool:
+        """Returns whether new workers would get the same files, software and image."""
+        if not _work.names_files(options):
+            return True
+        if self._record is None or _work.has_unseen_image(options):
+            return False
+        with contextlib.suppress(GleanerError):
+            return not _work.describe(options, [self._record]).changes
+        return False
 
     def hold(self, request: Request) -> None:
         self._request = request

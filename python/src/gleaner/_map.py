@@ -141,6 +141,7 @@ def map(
     try:
         rules = Rules(key, if_changed, extend)
         items, entries = _resume.open_list(stored, task, kind, calls, rules)
+        stored.describe_work(task)
         batches = BatchList(items, size) if stored.kind == "batches" else None
         _recall(stored, items, batches, calls.count_if_known)
         if detach:
@@ -215,8 +216,8 @@ class _Watcher(Watcher):
         if self._batches is not None:
             self._batches.on_finished(index, seconds)
 
-    def notice(self) -> str | None:
-        return self._job.image_notice(self._task)
+    def on_image_changed(self, image: str) -> str | None:
+        return self._job.image_notice(self._task, image)
 
     def to_show(self, counts: Counts) -> Counts:
         if self._batches is not None:

@@ -20,7 +20,6 @@ from ._files import write_durably
 from ._job import Job
 from ._outcomes import BatchResult
 from ._pickling import PROTOCOL
-from ._record import Record
 from ._run import Run
 
 # SQLite limits a value to a gigabyte.
@@ -52,7 +51,7 @@ class Memory:
                 "CREATE TABLE IF NOT EXISTS origins (key PRIMARY KEY, name) WITHOUT ROWID"
             )
             self.has_calls = bool(database.execute("SELECT 1 FROM outcomes LIMIT 1").fetchall())
-        self._origins = Record(job.folder / "call-origins")
+        self._origins = job.origins
         self._origin_names: dict[str, bytes] = {}
 
     def take_over(self) -> None:

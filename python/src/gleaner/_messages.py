@@ -23,8 +23,8 @@ class Watcher:
     def on_finished(self, index: int, seconds: float) -> None:
         """Called when an item has ended, if the program was given ``--client-ends``."""
 
-    def notice(self) -> str | None:
-        """Returns a line for the user. Called at each report of progress until it has given one."""
+    def on_image_changed(self, image: str) -> str | None:
+        """Returns a line for the user if workers have another image than earlier ones had."""
 
     def to_show(self, counts: Counts) -> Counts:
         """Returns the progress that the user sees."""
@@ -47,7 +47,7 @@ class Messages:
         self._held: deque[Event] = deque(maxlen=200)
         self._since_progress = 0
         self._has_started = False
-        self._has_noticed = False
+        self._has_named_image = False
         self._live = False
         self._muted = False
         # An early message is probably an error, unless the program is merely slow to start.
@@ -74,6 +74,10 @@ class Messages:
             elif kind in ("progress", "ended"):
                 self._progress(event)
                 self.changed.set()
+            elif kind == "changed" and not self._has_named_image:
+                if notice := self._watcher.on_image_changed(event["name"]):
+                    self._has_named_image = True
+                    self._display.say(notice)
             elif kind in ("notice", "cause", "error"):
                 self._hold(event)
         self._timer.cancel()
@@ -101,9 +105,6 @@ class Messages:
         if not self._has_started:
             self._has_started = True
             self._watcher.on_started()
-        if not self._has_noticed and (notice := self._watcher.notice()):
-            self._has_noticed = True
-            self._display.say(notice)
         if event["event"] == "ended":
             self.mute()
             self._hold(event)

@@ -104,7 +104,7 @@ def check(options: Options) -> None:
         value = given.get(name)
         if value is not None and (not isinstance(value, int) or value < 1):
             raise ValueError(f"{name} must be a whole number of at least 1, not {value!r}.")
-    if len(_places(options)) > 1:
+    if len(places(options)) > 1:
         raise ValueError("Give only one of ssh, slurm and kubernetes.")
     if given.get("kubernetes") and (given.get("software") or given.get("container")):
         raise ValueError("kubernetes names the image to run in. Leave out software and container.")
@@ -115,7 +115,7 @@ def check(options: Options) -> None:
     for kind in retry_on if isinstance(retry_on, tuple) else (retry_on,):
         if not (isinstance(kind, type) and issubclass(kind, BaseException)):
             raise TypeError("retry_on must be an exception class or a tuple of them.")
-    for word in _words(given.get("args")):
+    for word in words(given.get("args")):
         if (name := word.partition("=")[0]) in _RESERVED:
             raise ValueError(
                 f"args cannot have {name}: the package handles items and results, and takes servers"
@@ -128,38 +128,37 @@ def command_line(options: Options, task: Path) -> list[str]:
     given: Mapping[str, Any] = {
         name: it for name, it in options.items() if it is not None and not callable(it)
     }
-    further = _words(given.get("args"))
-    words = [f"--handler=pickled:{task}", "--raw-items"]
+    further = words(given.get("args"))
+    line = [f"--handler=pickled:{task}", "--raw-items"]
     if not any(word.partition("=")[0] == "--max-item" for word in further):
-        words.append("--max-item=8MiB")  # A batch may name thousands of files.
-    words += [f"--{name.replace('_', '-')}={given[name]}" for name in _SAME_NAME if name in given]
-    words += [f"--env={name}={value}" for name, value in given.get("env", {}).items()]
-    words += [f"--send={path}" for path in _words(given.get("send"))]
+        line.append("--max-item=8MiB")  # A batch may name thousands of files.
+    line += [f"--{name.replace('_', '-')}={given[name]}" for name in _SAME_NAME if name in given]
+    line += [f"--env={name}={value}" for name, value in given.get("env", {}).items()]
+    line += [f"--send={path}" for path in words(given.get("send"))]
     if "item_timeout" in given:
-        words.append(f"--item-timeout={duration(given['item_timeout'])}")
+        line.append(f"--item-timeout={duration(given['item_timeout'])}")
     if checkpoints := given.get("checkpoints"):
-        words.append("--checkpoints")
+        line.append("--checkpoints")
         if checkpoints is not True:
-            words.append(f"--checkpoint-dir={os.fspath(checkpoints)}")
+            line.append(f"--checkpoint-dir={os.fspath(checkpoints)}")
     # A call that is warned needs time to save its state.
     if "warn_signal" not in given and not any(word.startswith("--drain") for word in further):
-        words.append("--drain=0s")
-    places = _places(options)
-    if places:
-        words += [*_place(places[0], given[places[0]]), f"--send={task}", "--send-input={}"]
+        line.append("--drain=0s")
+    for place in places(options):
+        line += [*_place(place, given[place]), f"--send={task}", "--send-input={}"]
     if software := _interpreter.software_folder(given):
-        words.append(f"--software={software}")
-    words += [f"--container-arg={word}" for word in _words(given.get("container_args"))]
-    return [*words, *further, "--", *_interpreter.command(given, _words(given.get("python")))]
+        line.append(f"--software={software}")
+    line += [f"--container-arg={word}" for word in words(given.get("container_args"))]
+    return [*line, *further, "--", *_interpreter.command(given, words(given.get("python")))]
 
 
-def _places(options: Options) -> list[str]:
+def places(options: Options) -> list[str]:
     return [name for name in _PLACES if options.get(name) not in (None, False)]
 
 
 def _place(name: str, value: Any) -> list[str]:
     if name == "ssh":
-        return ["--ssh=" + ",".join(_words(value))]
+        return ["--ssh=" + ",".join(words(value))]
     if name == "kubernetes":
         return ["--on=kubernetes", f"--image={value}"]
     if value is True or not value:
@@ -171,7 +170,7 @@ def duration(value: float | str) -> str:
     return value if isinstance(value, str) else f"{math.ceil(value * 1000)}ms"
 
 
-def _words(value: Any) -> list[str]:
+def words(value: Any) -> list[str]:
     if isinstance(value, (str, os.PathLike)):
         return [os.fspath(value)]
     return [str(word) for word in value or ()]

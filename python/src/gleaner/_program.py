@@ -21,7 +21,9 @@ Event = dict[str, Any]
 """Its type is under ``"event"``. See docs/internals/python.md."""
 
 _PACKAGE = Path(__file__).resolve().parent
-_OPTION = re.compile(r"(?<![\w-])--(software|container(?:-engine|-arg)?)(?: DIR| IMAGE)?(?![\w=-])")
+_OPTION = re.compile(
+    r"(?<![\w-])--(software|setup|container(?:-engine|-arg)?)(?: DIR| IMAGE)?(?![\w=-])"
+)
 
 
 def locate() -> str:
@@ -83,11 +85,16 @@ def _run(arguments: Iterable[str], stdin: IO[bytes] | None) -> subprocess.Comple
     )
 
 
-def call(*arguments: str, stdin: IO[bytes] | None = None) -> None:
-    """Runs a command, and raises its message if it fails."""
-    ended = _run(arguments, stdin)
+def call(*arguments: str, stdin: IO[bytes] | None = None) -> list[Event]:
+    """Runs a command and returns its events. Raises its message if it fails."""
+    return _events(_run(arguments, stdin))
+
+
+def _events(ended: subprocess.CompletedProcess[str]) -> list[Event]:
+    events = list(map(parse_event, ended.stderr.split("\n")))
     if ended.returncode != 0:
-        raise error(map(parse_event, ended.stderr.split("\n")), ended.returncode)
+        raise error(events, ended.returncode)
+    return events
 
 
 def status(job: str, *options: str) -> dict[str, Any] | None:
@@ -95,14 +102,13 @@ def status(job: str, *options: str) -> dict[str, Any] | None:
     ended = _run(["status", job, "--output=json", *options], None)
     if ended.returncode == USAGE_ERROR:
         return None
-    if ended.returncode != 0:
-        raise error(map(parse_event, ended.stderr.split("\n")), ended.returncode)
+    _events(ended)
     counts: dict[str, Any] = json.loads(ended.stdout)
     return counts
 
 
 def with_keywords(message: str) -> str:
-    """Replaces the program's options for software and containers with this package's."""
+    """Replaces the program's options for the workers' surroundings with this package's."""
     return _OPTION.sub(lambda it: it[1].replace("-arg", "-args").replace("-", "_") + "=", message)
 
 

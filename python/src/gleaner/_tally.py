@@ -25,7 +25,6 @@ class Tally:
         self._found = self._asked = 0
         self._said = 0, 0
         self._said_at = -math.inf
-        self._compared: set[tuple[str, str]] = set()
         self._differences: set[str] = set()
         self._has_named_file = False
 
@@ -33,13 +32,11 @@ class Tally:
         self._asked += 1
         self._found += is_remembered
 
-    def compare(self, stored: str, current: str) -> None:
+    def warn_of(self, differences: list[str]) -> None:
         """Warns once of each way in which a remembered result's origin differs."""
-        if (stored, current) not in self._compared:
-            new = set(_origin.differences(stored, current)) - self._differences
+        if differences and (new := set(differences) - self._differences):
             _origin.warn_of(self._job, new)
             self._differences |= new
-            self._compared.add((stored, current))
 
     def name_changed(self, files: list[str]) -> None:
         """Warns of the first file that has changed since a remembered call named it."""

@@ -48,7 +48,7 @@ class Task:
         self.scope = Scope()
         self.snapshot = Snapshot()
         self.packer = Packer()
-        self._surroundings = Surroundings(options)
+        self.surroundings = Surroundings(options)
         self._uses = Uses()
         self.fingerprints: dict[str, str] = {}
         """Those of the function, the initializer, and the code of the items so far."""
@@ -96,11 +96,11 @@ class Task:
 
     def origin(self, call: Reach | None = None) -> str:
         """Returns the origin of the results of this task, or of one call of an Executor."""
-        return self._surroundings.origin(self._uses, call.uses if call else Uses())
+        return self.surroundings.origin(self._uses, call.uses if call else Uses())
 
     def circumstances(self) -> dict[str, str]:
         """Returns fingerprints of what may affect the results, although that is not certain."""
-        values: dict[str, object] = {"env=": sorted((self.options.get("env") or {}).items())}
+        values: dict[str, object] = {}
         if self.reach(self._needs).may_read_arguments:
             values["sys.argv"] = sys.argv[1:]
         found = {name: sha256(ascii(value).encode()).hex() for name, value in values.items()}

@@ -1,7 +1,7 @@
 """Stands in for the gleaner program, which takes far longer to start.
 
 It passes items to the package's real Slot, and returns the stored results when a Job resumes. It
-exits with a traceback if an item fails.
+exits with a traceback if an item fails. Only the real program can describe the work.
 """
 
 import base64
@@ -26,7 +26,7 @@ def report(event: str, **fields: object) -> None:
 @functools.cache
 def slot():
     task = values("--handler")[0].removeprefix("pickled:")
-    os.environ.update(it.split("=", 1) for it in values("--env"))
+    os.environ.update(it.split("=", 1) for it in values("--env") if "=" in it)
     sys.path[0] = f"{task}/library"
     return importlib.import_module("gleaner._slot").Slot(task)
 
@@ -67,6 +67,8 @@ def delete() -> None:
 
 
 COMMAND, _, *ARGUMENTS = sys.argv[1:]
+if "--client-describe" in ARGUMENTS:
+    os.execv(os.environ["REAL_PROGRAM"], [os.environ["REAL_PROGRAM"], *sys.argv[1:]])
 FOLDER = f"{os.environ['XDG_STATE_HOME']}/gleaner/jobs/{(values('--job') or ARGUMENTS)[0]}"
 RESULTS = f"{FOLDER}/results-0"
 {"run": run, "status": status, "delete": delete}[COMMAND]()

@@ -18,6 +18,8 @@ import io.gleaner.coordinator.control.RunElsewhereException;
 import io.gleaner.coordinator.job.session.JobFiles;
 import io.gleaner.coordinator.job.session.LastProgress;
 import io.gleaner.coordinator.job.session.QueueAccess;
+import io.gleaner.coordinator.job.session.ResultSources;
+import io.gleaner.coordinator.job.sources.SourceRecord;
 import io.gleaner.coordinator.lifecycle.LostHosts;
 import io.gleaner.coordinator.owner.Ownership;
 import io.gleaner.coordinator.plan.ListCounts;
@@ -117,7 +119,7 @@ public final class StatusCommand extends CommonOptions implements Runnable {
     addQueue(figures, servers);
     addWorkers(figures, summary.get());
     if (context.events() != null) {
-      addSucceeded(figures, servers);
+      addForClient(figures, servers, summary.get());
     }
     Ownership.elsewhere(servers.folder()).ifPresent(owner -> figures.put("node", owner.node()));
     ListCounts counts = new JobFiles(servers.folder(), summary.get().uid()).counts(summary.get());
@@ -150,8 +152,11 @@ public final class StatusCommand extends CommonOptions implements Runnable {
         format == Format.JSON ? figures.toPrettyString() + "\n" : table(figures, counts, status));
   }
 
-  /** Adds a bit for each item that has succeeded, for a client that is about to resume the Job. */
-  private static void addSucceeded(ObjectNode json, JobServers servers) {
+  /** Adds the workers' images and a bit for each item that has succeeded, for a client's resume. */
+  private static void addForClient(ObjectNode json, JobServers servers, JobSummary job) {
+    SourceRecord images = new SourceRecord();
+    images.addImages(ResultSources.read(new JobFiles(servers.folder(), job.uid())));
+    json.put("images", images.text());
     try (JobAttachment attached = servers.attach("status")) {
       BitSet succeeded = attached.session().endedItems();
       succeeded.andNot(attached.session().failedItems());

@@ -10,11 +10,14 @@ import io.gleaner.coordinator.control.StoredRun;
 import io.gleaner.coordinator.control.Verdict;
 import io.gleaner.coordinator.job.session.JobFiles;
 import io.gleaner.coordinator.job.session.JobSession;
+import io.gleaner.coordinator.job.sources.Role;
+import io.gleaner.coordinator.job.sources.SourceChanges;
 import io.gleaner.coordinator.lifecycle.JobRun;
 import io.gleaner.coordinator.lifecycle.RunEnd;
 import io.gleaner.coordinator.results.output.Results;
 import io.gleaner.coordinator.revision.Work;
 import io.gleaner.coordinator.terminal.Terminal;
+import io.gleaner.coordinator.watch.progress.ClientEvents;
 import io.gleaner.coordinator.watch.progress.MemoryAdvice;
 import io.gleaner.coordinator.watch.progress.OrderAdvice;
 import io.gleaner.coordinator.watch.progress.RunSummary;
@@ -132,6 +135,20 @@ final class ForegroundRun extends Foreground {
     observer.accept(job, run.checked());
     orderAdvice.running(job.running());
     reports.reportSlots(run, context);
+  }
+
+  /** A client of events has asked about all other changes before it started the run. */
+  @Override
+  public void sourcesChanged(SourceChanges changes) {
+    ClientEvents events = context.events();
+    if (events == null) {
+      super.sourcesChanged(changes);
+    } else {
+      changes
+          .only(Role.IMAGE::equals)
+          .all()
+          .forEach(it -> events.write("changed", "role", it.role().name(), "name", it.name()));
+    }
   }
 
   @Override

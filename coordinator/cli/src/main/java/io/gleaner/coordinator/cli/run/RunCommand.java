@@ -122,6 +122,7 @@ public final class RunCommand extends CommonOptions implements Callable<Integer>
   @Mixin private final WorkOptions work = new WorkOptions();
   @Mixin private final ParallelOptions parallel = new ParallelOptions();
   @Mixin private final ClientReports reports = new ClientReports();
+  @Mixin private final ClientSources clientSources = new ClientSources();
 
   private volatile @Nullable ForegroundRun opened;
 
@@ -149,6 +150,11 @@ public final class RunCommand extends CommonOptions implements Callable<Integer>
     parallel.applyTo(options, work, job != null, plan.slots());
     dryRun |= parallel.dryRun;
     int backoffLimit = parallelism.backoffLimit();
+    if (clientSources.describesOnly) {
+      Surroundings around = surroundings(place, plan, backoffLimit);
+      clientSources.describe(WorkSources.of(describe(), context.env(), around), context);
+      return ExitCode.COMPLETE.code();
+    }
     RerunOptions.check(
         items.mode(),
         job != null,
@@ -232,6 +238,7 @@ public final class RunCommand extends CommonOptions implements Callable<Integer>
       ForegroundRun run =
           new ForegroundRun(options, context, open, interruption, work.lines(), reports);
       open.adopt(run, description, context.env(), sources, finished.newCommand);
+      clientSources.restoreImages(open.files(), sources, run);
       opened = run;
       open.discardOnClose(false);
       try {

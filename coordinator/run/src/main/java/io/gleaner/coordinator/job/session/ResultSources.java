@@ -90,10 +90,19 @@ public final class ResultSources {
   }
 
   /** Records a digest that is found during a run. A damaged record stays so. */
-  public static synchronized void add(JobFiles files, String name, String digest) {
+  public static void add(JobFiles files, String name, String digest) {
+    update(files, record -> record.add(name, digest));
+  }
+
+  /** Records the digests that the images of another record have had. */
+  public static void addImages(JobFiles files, SourceRecord other) {
+    update(files, record -> record.addImages(other));
+  }
+
+  private static synchronized void update(JobFiles files, Consumer<SourceRecord> change) {
     if (!files.sources().isDamaged()) {
       SourceRecord record = read(files);
-      record.add(name, digest);
+      change.accept(record);
       JobNotes notes = files.notes();
       notes.put(StateEntry.SOURCES, record.text());
       notes.write();

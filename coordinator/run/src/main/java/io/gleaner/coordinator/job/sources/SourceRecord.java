@@ -73,6 +73,28 @@ public final class SourceRecord {
     return changes;
   }
 
+  /**
+   * Returns the changes since a record that has every source of its run, so that adding or removing
+   * any source counts. An image is left out of that rule, because it may not have been pulled yet.
+   */
+  public List<SourceChange> changesSinceComplete(WorkSources now) {
+    Map<String, Role> roles = new TreeMap<>();
+    String unset = Source.hash("");
+    for (Source source : now.all()) {
+      if (!seen.containsKey(source.name()) && !Digests.agree(source.digest(), unset)) {
+        roles.put(source.name(), source.role());
+      }
+    }
+    namesBesides(now).stream()
+        .filter(name -> !isOption(name))
+        .forEach(name -> roles.put(name, Role.OPTION));
+    roles.keySet().removeIf(name -> name.startsWith(Source.IMAGE));
+    changes(now).forEach(change -> roles.put(change.name(), change.role()));
+    return roles.entrySet().stream()
+        .map(it -> new SourceChange(it.getValue(), it.getKey()))
+        .toList();
+  }
+
   private Set<String> digestsOf(Source source) {
     return seen.getOrDefault(source.name(), isOption(source.name()) ? Set.of(ABSENT) : Set.of());
   }
@@ -144,6 +166,11 @@ public final class SourceRecord {
   /** Returns the digests that a source has had. */
   public Set<String> digests(String name) {
     return Set.copyOf(seen.getOrDefault(name, Set.of()));
+  }
+
+  /** Notes the digests that the images of another record have had. */
+  public void addImages(SourceRecord other) {
+    other.images().forEach(name -> other.digests(name).forEach(digest -> add(name, digest)));
   }
 
   /** Returns the names of the images, on this host and on others. */

@@ -1,0 +1,73 @@
+package io.gleaner.coordinator.cli.run;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.gleaner.coordinator.cli.context.CliContext;
+import io.gleaner.coordinator.job.session.JobFiles;
+import io.gleaner.coordinator.job.session.ResultSources;
+import io.gleaner.coordinator.job.sources.Role;
+import io.gleaner.coordinator.job.sources.Source;
+import io.gleaner.coordinator.job.sources.SourceChange;
+import io.gleaner.coordinator.job.sources.SourceRecord;
+import io.gleaner.coordinator.job.sources.WorkSources;
+import io.gleaner.coordinator.watch.progress.ClientEvents;
+import io.gleaner.disk.FileErrors;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/**
+ * Compares sources for the Python package. Its results outlive the Jobs that made them, so it keeps
+ * their records itself and hands them back. See docs/internals/python.md.
+ */
+final class ClientSources {
+  @Option(names = "--client-describe", hidden = true)
+  boolean describesOnly;
+
+  @Option(names = "--client-images", paramLabel = "FILE", hidden = true)
+  private @Nullable Path images;
+
+  /**
+   * Writes the record of these sources, and how they differ from each record on standard input. A
+   * record is one line, with tabs in place of its newlines.
+   */
+  void describe(WorkSources now, CliContext context) {
+    List<String> earlier;
+    try {
+      earlier = new String(context.in().readAllBytes(), UTF_8).lines().toList();
+    } catch (IOException e) {
+      throw FileErrors.opening("standard input", e);
+    }
+    ClientEvents events = new ClientEvents(context.err());
+    events.write("sources", "record", SourceRecord.of(now).text().replace('\n', '\t'));
+    for (int at = 0; at < earlier.size(); at++) {
+      SourceRecord record = SourceRecord.parse(earlier.get(at).replace('\t', '\n'));
+      for (SourceChange change : record.changesSinceComplete(now)) {
+        String name = change.name().replace(Source.VARIABLE, "");
+        events.write(
+            "changed", "since", Integer.toString(at), "role", change.role().name(), "name", name);
+      }
+    }
+  }
+
+  /**
+   * Adds the images of earlier workers to the record of a Job that has just been adopted, and tells
+   * the run if they differ.
+   */
+  void restoreImages(JobFiles files, WorkSources now, ForegroundRun run) {
+    if (images == null) {
+      return;
+    }
+    SourceRecord earlier;
+    try {
+      earlier = SourceRecord.parse(Files.readString(images));
+    } catch (IOException e) {
+      throw FileErrors.opening(images, e);
+    }
+    ResultSources.addImages(files, earlier);
+    run.sourcesChanged(ResultSources.changes(files, now).only(Role.IMAGE::equals));
+  }
+}
