@@ -12,7 +12,7 @@ import pytest
 from support import write
 
 import gleaner
-from gleaner import _program
+from gleaner._driver import _program
 
 
 @pytest.fixture(autouse=True)

@@ -11,7 +11,7 @@ import time
 from collections.abc import Callable
 from pathlib import Path
 
-from gleaner import _program
+from gleaner._driver import _program
 
 ROOT = Path(__file__).parent.parent.parent
 TIMEOUT = 400

@@ -9,8 +9,8 @@ import pytest
 from support import note, notes
 
 import gleaner
-from gleaner import _program
-from gleaner._pace import MAX_CALLS, Pace
+from gleaner._driver import _program
+from gleaner._mapping._pace import MAX_CALLS, Pace
 
 
 def test_automatic_batches_grow_for_short_calls_and_shrink_for_long_ones() -> None:

@@ -18,7 +18,7 @@ import pytest
 from support import note, notes, write
 
 import gleaner
-from gleaner import _kept_workers
+from gleaner._executing import _kept_workers
 from gleaner._keywords import KEYWORDS, Excused, Role
 
 joblib = pytest.importorskip("joblib", "1.5")

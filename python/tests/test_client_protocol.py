@@ -14,7 +14,7 @@ from typing import IO
 import pytest
 from support import TIMEOUT, command, write
 
-from gleaner import _program
+from gleaner._driver import _program
 
 SLOT = """
     import os

@@ -13,11 +13,11 @@ import pytest
 from support import script, until
 
 import gleaner
-from gleaner import _items
-from gleaner._fingerprint import ItemFingerprinter
-from gleaner._payload import Packer
+from gleaner._code._fingerprint import ItemFingerprinter
 from gleaner._pickling import Codec
 from gleaner._scope import Scope
+from gleaner._wire import _items
+from gleaner._wire._payload import Packer
 
 
 @pytest.mark.servers
@@ -54,7 +54,7 @@ def test_shared_values_are_stored_once_and_each_call_may_change_its_copy() -> No
 def test_large_arguments_are_deleted_when_their_calls_have_ended(
     job: str, chunksize, monkeypatch
 ) -> None:
-    monkeypatch.setattr("gleaner._held_parts._SPARE_BYTES", 700_000)
+    monkeypatch.setattr("gleaner._executing._held_parts._SPARE_BYTES", 700_000)
     values = [bytes([n % 20]) * 300_000 for n in range(60)]
     for _ in ("computed", "remembered"):
         with gleaner.Executor(1, job=job) as pool:

@@ -12,7 +12,9 @@ import pytest
 from support import command, kept_jobs, note, notes, script, write
 
 import gleaner
-from gleaner import _failures, _interpreter, _slot
+from gleaner import _slot
+from gleaner._driver import _interpreter
+from gleaner._wire import _failures
 
 
 def test_an_exception_has_its_type_its_item_and_the_remote_traceback() -> None:

@@ -29,7 +29,8 @@ from support import (
 from test_wheel import hosts
 
 import gleaner
-from gleaner import _kept_workers, _program
+from gleaner._driver import _program
+from gleaner._executing import _kept_workers
 
 pytest.importorskip("joblib", "1.5")
 pytest.importorskip("sklearn")

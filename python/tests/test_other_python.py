@@ -15,7 +15,7 @@ from support import output, until, write
 from test_wheel import hosts
 
 import gleaner
-from gleaner import _interpreter, _program
+from gleaner._driver import _interpreter, _program
 
 
 def install(folder: Path, name: str, version: str, source: str = "") -> None:

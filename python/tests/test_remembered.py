@@ -10,8 +10,8 @@ import pytest
 from support import note, notes, write
 
 import gleaner
-from gleaner import _libraries, _sources, _variables
-from gleaner._scikit_learn import CallFingerprinter
+from gleaner._code import _libraries, _sources, _variables
+from gleaner._code._scikit_learn import CallFingerprinter
 from gleaner._scope import Scope
 
 pytestmark = [pytest.mark.quick, pytest.mark.versions]

@@ -6,7 +6,7 @@ from pathlib import Path
 
 import pytest
 
-from gleaner._script import shared_file
+from gleaner._worker._script import shared_file
 
 pytestmark = pytest.mark.quick
 

@@ -9,9 +9,10 @@ from pathlib import Path
 import pytest
 from support import notes, output, script, write
 
-from gleaner import _format1, _items
-from gleaner._fingerprint import Fingerprinter, ItemFingerprinter
+from gleaner._code import _format1
+from gleaner._code._fingerprint import Fingerprinter, ItemFingerprinter
 from gleaner._scope import Scope
+from gleaner._wire import _items
 
 # The line of the arguments (Row(1, 2), double, random.random), in format 2.
 LINE = (
@@ -136,7 +137,8 @@ class TestLiteralValues:
     def test_an_item_gets_the_definitions_of_the_script(self) -> None:
         source = f"""
             import collections, random
-            from gleaner import _items, _scope
+            from gleaner._wire import _items
+            from gleaner import _scope
 
             Row = collections.namedtuple("Row", "price size")
             def double(n): return 2 * n

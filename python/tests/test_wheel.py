@@ -18,7 +18,7 @@ import cloudpickle
 import pytest
 from support import ROOT, examples, output, until, write
 
-from gleaner import _program
+from gleaner._driver import _program
 
 pytestmark = pytest.mark.wheel
 

@@ -4,7 +4,7 @@ import os
 import signal
 import sys
 
-from . import _program
+from ._driver import _program
 from ._errors import GleanerError
 
 

@@ -11,12 +11,13 @@ from collections.abc import Callable, Iterable, Iterator
 from concurrent.futures import Future
 from typing import TYPE_CHECKING, Any, Literal, TypeVar
 
-from . import _options, _pace
-from ._batch import Batch
-from ._call_queue import CallQueue
-from ._calls import Submitted
+from . import _options
+from ._executing._batch import Batch
+from ._executing._call_queue import CallQueue
+from ._executing._calls import Submitted
+from ._mapping import _pace
+from ._mapping._pace import ChunkSize, Pace
 from ._options import Options
-from ._pace import ChunkSize, Pace
 
 if TYPE_CHECKING:
     from typing_extensions import Self, Unpack

@@ -6,25 +6,27 @@ import itertools
 from collections.abc import Callable, Iterable
 from typing import TYPE_CHECKING, Any, Literal, TypeVar, overload
 
-from . import _iterables, _options, _pace, _program, _resume
-from ._batch_list import BatchList
-from ._display import Counts, Display
+from . import _options
+from ._code._task import Task
+from ._driver import _program
+from ._driver._display import Counts, Display
+from ._driver._messages import Watcher
+from ._driver._run import Run
 from ._errors import GleanerError
-from ._feeder import Feeder
-from ._item_list import ItemList
-from ._item_needs import ItemNeeds
-from ._job import Job, stop_earlier
-from ._messages import Watcher
+from ._mapping import _iterables, _pace, _resume
+from ._mapping._batch_list import BatchList
+from ._mapping._feeder import Feeder
+from ._mapping._item_list import ItemList
+from ._mapping._pace import ChunkSize
+from ._mapping._resume import IfChanged, Rules
+from ._mapping._session import Session
 from ._options import Options
-from ._pace import ChunkSize
 from ._results import Results
-from ._resume import IfChanged, Rules
-from ._run import Run
 from ._scope import Scope
-from ._session import Session
 from ._slot import Kind
-from ._tally import remembered
-from ._task import Task
+from ._state._job import Job, stop_earlier
+from ._state._tally import remembered
+from ._wire._item_needs import ItemNeeds
 
 if TYPE_CHECKING:
     from typing_extensions import Unpack

@@ -10,7 +10,7 @@ from collections.abc import Callable, Mapping, Sequence
 from pathlib import Path
 from typing import Any, TypedDict
 
-from . import _interpreter
+from ._driver import _interpreter
 
 
 class Options(TypedDict, total=False):

@@ -15,7 +15,8 @@ from typing import Any
 
 import cloudpickle
 
-from . import _bytecode, _scope, _variables
+from . import _scope
+from ._code import _bytecode, _variables
 from ._scope import Scope
 
 PROTOCOL = 5

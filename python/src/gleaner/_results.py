@@ -6,7 +6,7 @@ import weakref
 from collections.abc import Iterator
 from typing import TypeVar
 
-from ._session import Session
+from ._mapping._session import Session
 
 R = TypeVar("R")
 

@@ -9,10 +9,10 @@ from collections.abc import Callable
 from pathlib import Path
 from typing import Any, Literal
 
-from . import _failures, _items
-from ._items import Files
 from ._pickling import PROTOCOL, SCALARS, Codec, globals_of
-from ._script import Script
+from ._wire import _failures, _items
+from ._wire._items import Files
+from ._worker._script import Script
 
 Kind = Literal["map", "batches", "executor"]
 

@@ -2,7 +2,7 @@
 
 from pathlib import Path
 
-from ._script import Script
+from ._worker._script import Script
 
 if __name__ == "__mp_main__":
     _script = Script(Path(__file__).parents[2])

@@ -25,13 +25,14 @@ from joblib.parallel import (
     SequentialBackend,
 )
 
-from . import _kept_workers, _options
-from ._batch import Batch
+from . import _options
 from ._errors import GleanerError
-from ._item_needs import ItemNeeds
-from ._kept_workers import Request, Workers
+from ._executing import _kept_workers
+from ._executing._batch import Batch
+from ._executing._kept_workers import Request, Workers
 from ._options import Options
-from ._tally import Tally
+from ._state._tally import Tally
+from ._wire._item_needs import ItemNeeds
 
 __all__ = ["GleanerBackend"]
 

@@ -1,0 +1,1 @@
+"""Packs the user's code, and recognizes it later."""

@@ -1,0 +1,1 @@
+"""Starts the gleaner program, and follows its runs."""

@@ -1,0 +1,1 @@
+"""The parts of the Executor and of the joblib backend."""

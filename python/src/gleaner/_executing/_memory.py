@@ -1,0 +1,136 @@
+"""The finished calls of a named Executor, by their keys.
+
+Each Executor has a new Job, whose results are copied here as they arrive. They are durable in that
+Job, so the copies need no sync: after a crash, the next Executor copies them again.
+"""
+
+from __future__ import annotations
+
+import contextlib
+import pickle
+import sqlite3
+import threading
+from collections.abc import Iterator
+from typing import NamedTuple
+
+from .._code._digest import sha256
+from .._driver._run import Run
+from .._errors import GleanerError
+from .._pickling import PROTOCOL
+from .._state._files import write_durably
+from .._state._job import Job
+from .._wire import _outcomes
+from .._wire._outcomes import BatchResult
+
+# SQLite limits a value to a gigabyte.
+_PIECE_BYTES = 256 << 20
+
+
+class Remembered(NamedTuple):
+    """A finished call."""
+
+    outcome: object
+    origin: str | None
+    """None if the version that stored the call did not record origins."""
+
+
+class Memory:
+    """An SQLite database in the folder of a locked Job. Thread-safe."""
+
+    def __init__(self, job: Job) -> None:
+        self.files = job.files
+        self._job = job
+        self._has_all = job.folder / "calls-copied"
+        self._lock = threading.Lock()
+        self._database = sqlite3.connect(job.folder / "calls.sqlite", check_same_thread=False)
+        with self._transaction() as database:
+            # With an exclusive lock, the log needs no shared memory, which NFS lacks.
+            database.executescript(
+                "PRAGMA locking_mode=EXCLUSIVE; PRAGMA journal_mode=WAL; PRAGMA synchronous=NORMAL;"
+                "CREATE TABLE IF NOT EXISTS outcomes (key, start, piece, PRIMARY KEY (key, start));"
+                "CREATE TABLE IF NOT EXISTS origins (key PRIMARY KEY, name) WITHOUT ROWID"
+            )
+            self.has_calls = bool(database.execute("SELECT 1 FROM outcomes LIMIT 1").fetchall())
+        self._origins = job.origins
+        self._origin_names: dict[str, bytes] = {}
+
+    def take_over(self) -> None:
+        """Copies what is missing from the previous Executor's Job, and removes that Job."""
+        if not self._job.is_new:
+            if not self._has_all.exists():
+                self._copy_results()
+                self.sync()
+            self._job.discard_results()
+        self._has_all.unlink(missing_ok=True)
+
+    def find(self, key: bytes) -> Remembered | None:
+        with self._transaction() as database:
+            rows = database.execute(
+                "SELECT piece, name FROM outcomes LEFT JOIN origins USING (key)"
+                " WHERE key=? ORDER BY start",
+                [key],
+            ).fetchall()
+        if not rows:
+            return None
+        origin, data = self._origins.get(rows[0][1]), b"".join(piece for piece, _ in rows)
+        del rows
+        return Remembered(pickle.loads(data), origin)
+
+    def tag(self, key: bytes, origin: str) -> bytes:
+        """Returns the word that travels with a call, and tells ``store`` its key and its origin."""
+        if origin not in self._origin_names:
+            name = sha256(origin.encode())[:6].hex()
+            self._origins.update({name: origin})
+            self._origin_names[origin] = name.encode()
+        return key + b"." + self._origin_names[origin]
+
+    def store(self, result: BatchResult) -> None:
+        with self._transaction() as database:
+            for tag, outcome in zip(result.tag.split(), result.outcomes):
+                if _outcomes.has_failed(outcome):
+                    continue
+                self.has_calls = True
+                key, _, name = tag.partition(b".")
+                database.execute("REPLACE INTO origins VALUES (?, ?)", [key, name.decode()])
+                data = pickle.dumps(outcome, PROTOCOL)
+                for start in range(0, len(data), _PIECE_BYTES):
+                    row = key, start, data[start : start + _PIECE_BYTES]
+                    database.execute("INSERT OR REPLACE INTO outcomes VALUES (?, ?, ?)", row)
+
+    def sync(self) -> None:
+        """Makes the copies durable, and records that the Job has no other results."""
+        with self._transaction() as database:
+            database.execute("PRAGMA wal_checkpoint(TRUNCATE)").fetchall()
+        write_durably(self._has_all, b"")
+
+    def close(self) -> None:
+        with self._lock:
+            self._database.close()
+
+    def _copy_results(self) -> None:
+        """Raises an error unless it gets every result, because the Job has the only other copy."""
+        missing = self._job.count_done()
+        run = Run("attach", [self._job.name], {"progress": False})
+        try:
+            for _, data, failure in run.frames():
+                missing -= failure is None
+                if result := _outcomes.parse(data):
+                    self.store(result)
+            if missing > 0:
+                raise GleanerError(
+                    f"{missing} results of job {self._job.name} could not be read: {run.error()}"
+                    f"\nTry again if the cause has passed. {self._job.alternatives()}"
+                )
+        finally:
+            run.terminate()
+            run.wait()
+
+    @contextlib.contextmanager
+    def _transaction(self) -> Iterator[sqlite3.Connection]:
+        try:
+            with self._lock, self._database:
+                yield self._database
+        except sqlite3.Error as error:
+            raise GleanerError(
+                f"The finished calls in {self._job.folder} cannot be read or stored: {error}."
+            ) from error

@@ -1,0 +1,1 @@
+"""The parts of ``map``: its list of items, resuming, and its results."""

@@ -1,0 +1,105 @@
+"""Decides whether a Job of ``map`` resumes, starts anew or is refused."""
+
+from __future__ import annotations
+
+import contextlib
+import itertools
+import tempfile
+from collections.abc import Callable, Iterator
+from typing import IO, Literal, NamedTuple
+
+from .._code import _format1
+from .._code._task import Task
+from .._errors import JobChangedError, warn
+from .._slot import Kind
+from .._state._job import Job
+from .._wire._items import Arguments
+from ._item_list import ItemList
+from ._iterables import Calls
+
+IfChanged = Literal["error", "keep", "recompute"]
+
+
+class Rules(NamedTuple):
+    """The arguments of ``map`` that are about resuming."""
+
+    key: Callable[..., object] | None
+    if_changed: IfChanged
+    extend: bool
+
+
+def open_list(
+    job: Job, task: Task, kind: Kind, calls: Calls, rules: Rules
+) -> tuple[ItemList, Iterator[bytes]]:
+    """Locks the Job, and returns its list with the entries that the list still lacks."""
+    job.open(kind)
+    if not job.is_new:
+        if job.format == 1:
+            job.format1_fingerprints = _format1.of_code(task.function, task.options, calls.first)
+        changes = job.changes(task)
+        if not job.has_work(is_changed=bool(changes)) or _recomputes(job, task, changes, rules):
+            job.start_anew(kind)
+    items = ItemList(job, task, rules.key)
+    if job.is_new:
+        # The task takes the first item's definitions, so that the items need not carry them.
+        with contextlib.suppress(Exception):  # The item is pickled again, which reports the error.
+            task.pack(calls.first[0])
+        return items, items.encode(calls.arguments)
+    if job.kind == "batches":
+        task.item_needs.refuse_batches(f"for job {job.name}, which was started with chunksize")
+    if job.kind == "map" and kind == "batches":
+        warn(f"Job {job.name} was started without chunksize, and continues without it.")
+    return items, _resume(job, task, items, calls.arguments, rules)
+
+
+def _resume(
+    job: Job, task: Task, items: ItemList, calls: Iterator[Arguments], rules: Rules
+) -> Iterator[bytes]:
+    """Compares the items, and then the code that they have brought."""
+    old_parts = items.writer.files()
+    entries = items.encode(calls)
+    with contextlib.ExitStack() as cleanup:
+        cleanup.callback(items.writer.keep_only, old_parts)
+        # Only the last item may show that all must be computed again.
+        seen = cleanup.enter_context(tempfile.TemporaryFile(dir=job.folder))
+        may_recompute = rules.if_changed == "recompute"
+        difference = items.skip_stored(_copied(entries, seen) if may_recompute else entries)
+        if _recomputes(job, task, job.changes(task, known_only=bool(difference)), rules):
+            job.discard_results()
+            items.clear()
+            cleanup.pop_all()
+            return itertools.chain(_replayed(seen), entries)
+    if not difference and rules.extend:
+        job.allow_more_items()
+        items.reopen()
+    elif not difference and items.is_complete() and next(calls, None) is not None:
+        difference = f"it has only {items.count}, and now there are more. extend=True adds them."
+    if difference:
+        raise JobChangedError(f"Job {job.name} has other items: {difference} {job.alternatives()}")
+    task.item_needs.keep_stored(job.name, is_finished=job.count_done() == items.count)
+    return entries
+
+
+def _recomputes(job: Job, task: Task, changes: list[str], rules: Rules) -> bool:
+    if changes and rules.if_changed == "error":
+        hint = ""
+        if task.with_dictionaries.intersection(changes):
+            hint = " The order of a dictionary counts, so use sorted() to build one from a set."
+        raise JobChangedError(
+            f"Job {job.name} has results from other code. What has changed: {', '.join(changes)}."
+            f"{hint} Pass if_changed='keep' to keep those results and compute the rest, or"
+            " if_changed='recompute' to compute all of them again."
+        )
+    return bool(changes) and rules.if_changed == "recompute"
+
+
+def _copied(entries: Iterator[bytes], file: IO[bytes]) -> Iterator[bytes]:
+    for entry in entries:
+        file.write(entry + b"\n")
+        yield entry
+
+
+def _replayed(file: IO[bytes]) -> Iterator[bytes]:
+    with file:
+        file.seek(0)
+        yield from (line[:-1] for line in file)

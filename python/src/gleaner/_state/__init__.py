@@ -1,0 +1,1 @@
+"""Keeps a Job's files, and what its results were made from."""

@@ -1,0 +1,313 @@
+"""What the package keeps in a Job's state folder."""
+
+from __future__ import annotations
+
+import base64
+import contextlib
+import json
+import os
+import re
+import shutil
+import tempfile
+import threading
+from collections.abc import Callable
+from pathlib import Path
+from typing import Any
+
+from .._code._task import Task
+from .._driver import _program
+from .._errors import GleanerError, JobChangedError, warn
+from .._options import command_line
+from .._slot import Kind
+from . import _origin
+from ._files import have_same_files, write_durably
+from ._folder_lock import FolderLock, InUseError
+from ._named_files import NamedFiles
+from ._record import Record
+
+FORMAT = 2
+
+_locked: dict[str, Job] = {}
+os.register_at_fork(after_in_child=_locked.clear)
+
+
+def stop_earlier(name: str | None, of_any_thread: bool = False) -> None:
+    """Stops this process's run of a Job, as when a notebook's cell is executed again."""
+    if job := _locked.get(name or ""):
+        others = job.threads - {threading.current_thread()}
+        if of_any_thread or not any(it.is_alive() for it in others):
+            job.stop()
+
+
+class Job:
+    """A Job's name and files. ``gleaner delete`` removes the files with the state folder."""
+
+    def __init__(self, name: str | None) -> None:
+        self.name = f"unnamed-{os.urandom(4).hex()}" if name is None else name
+        if not re.fullmatch("[a-z0-9]([-a-z0-9]{0,61}[a-z0-9])?", self.name):
+            raise ValueError(
+                f"The job name {name!r} is not valid: use up to 63 lower-case letters, digits and"
+                " hyphens, as in 'my-job-1'."
+            )
+        self.is_unnamed = bool(re.fullmatch("unnamed-[0-9a-f]{8}", self.name))
+        home = os.environ.get("XDG_STATE_HOME", "")
+        root = Path(home) if home.startswith("/") else Path.home() / ".local/state"
+        self.folder = root / "gleaner/jobs" / self.name / "python"
+        self.is_new = not self.exists()
+        self._lock: FolderLock | None = None
+        self.stop: Callable[[], None] = lambda: None
+        """What ``stop_earlier`` does while the Job is locked."""
+        self.threads = {threading.current_thread()}
+        """The threads that use the run. While one of them lives, no other may replace the run."""
+        self.format = FORMAT
+        self.kind: Kind = "map"
+        self.format1_fingerprints: dict[str, str] = {}
+        """Those of the new code, if the Job has that format."""
+        self._stored: dict[str, Any] = {}
+        self._status: dict[str, Any] | None = None
+        self._is_resumed = False
+        self._old_tasks: list[Path] = []
+
+    def exists(self) -> bool:
+        """Returns whether this package has started the Job on this machine."""
+        return (self.folder / "job.json").exists()
+
+    def read(self) -> None:
+        """Reads the format and the kind of a Job that exists."""
+        self._stored = json.loads((self.folder / "job.json").read_bytes())
+        self.format, self.kind = self._stored["format"], self._stored.get("kind", "map")
+        if self.format > FORMAT:
+            raise GleanerError(f"Job {self.name} needs a newer version of the gleaner package.")
+
+    def open(self, kind: Kind) -> None:
+        """Locks the Job and creates it if it is new. Refuses one that something else started."""
+        # Another thread may be creating the folders right now.
+        if self.folder.parent.exists() and not self.folder.exists() and self.name not in _locked:
+            raise self._foreign(kind)
+        self._take_lock(kind)
+        self.is_new = not self.exists()
+        if self.is_new:
+            self._write({"format": FORMAT, "kind": kind})
+        self.read()
+        self._code = Record(self.folder / "code")
+        self.origins = Record(self.folder / f"{'call' if kind == 'executor' else 'run'}-origins")
+        """An Executor's origins by name, or each run's by the number of results it began with."""
+        self._images = self.folder / "worker-images"
+        self.files = NamedFiles(self.folder)
+        self._is_resumed = not self.is_new
+        status = self._status = None if self.is_new else _program.status(self.name, "--take-over")
+        self._succeeded = base64.b64decode(status.get("succeeded", "")) if status else b""
+        # On shared servers, someone else may have used this name.
+        is_taken = status and status["filled"] and not self._has_collected(status["uid"])
+        if is_taken or (kind == "executor") != (self.kind == "executor"):
+            raise self._foreign(kind)
+        if status and status["done"] and status.get("images"):
+            # The next run replaces the program's record, and compares its workers with this copy.
+            write_durably(self._images, status["images"].encode())
+
+    def describe_work(self, task: Task) -> None:
+        """Finds out how the task's surroundings differ from those of the stored results."""
+        if not self.is_unnamed:
+            first = Record(self.folder / "first-sources")
+            task.surroundings.look((it for _, it in self.origins.items()), first.get("record"))
+            if not self.is_new and first.get("record") is None:
+                first.update({"record": task.surroundings.work.record})
+
+    def image_notice(self, task: Task, image: str) -> str | None:
+        """Returns a line about an image that has changed, unless a warning covers that."""
+        if task.surroundings.work.has_other_image():
+            return None
+        return (
+            f"gleaner: job {self.name} keeps results that were made before {image} changed. To"
+            f" discard them, call gleaner.delete({self.name!r})."
+        )
+
+    def changes(self, task: Task, known_only: bool = False) -> list[str]:
+        """Names the parts of the code that differ from those that gave the stored results."""
+        if self.format == 1:
+            differences = self._stored["fingerprints"].items() ^ self.format1_fingerprints.items()
+            return sorted({name for name, _ in differences})
+        return self._code.changes(task.fingerprints, known_only)
+
+    def record(self, task: Task) -> None:
+        """Stores the fingerprints and the origin of the code that gives results from now on."""
+        if self.kind != "executor" and not self.is_unnamed:
+            # This replaces the origin of an earlier run that has added no results.
+            self.origins.update({str(self.count_done()): task.origin()})
+        if self.format != 1:
+            self._code.update(task.fingerprints)
+        elif self.changes(task):
+            self._write(self._stored | {"fingerprints": self.format1_fingerprints})
+
+    def has_work(self, is_changed: bool) -> bool:
+        """Returns whether starting anew might discard results, checkpoints or running items."""
+        status = self._status
+        if status is None:
+            return not self._is_unused()
+        has_checkpoints = (self.folder.parent / "checkpoint-folders").exists()
+        can_adopt = self._has_remote_workers() and not is_changed
+        return bool(status["done"] or status["leader"] or has_checkpoints or can_adopt)
+
+    def count_done(self) -> int:
+        """Returns the number of items that had succeeded when the Job was opened."""
+        return int(self._status["done"]) if self._status else 0
+
+    def has_succeeded(self, index: int) -> bool:
+        """Returns whether an item had succeeded when the Job was opened."""
+        byte, bit = divmod(index, 8)
+        return byte < len(self._succeeded) and bool(self._succeeded[byte] >> bit & 1)
+
+    def start_anew(self, kind: Kind) -> None:
+        self.delete()
+        self.open(kind)
+
+    def discard_results(self) -> None:
+        """Deletes what the program has of the Job, and keeps this package's files."""
+        self._require_not_replaced()
+        _program.call("delete", self.name, "--keep-client-files")
+        self._status, self._succeeded, self._is_resumed = None, b"", False
+        if self.kind != "executor":  # An Executor has copies of its results.
+            self.origins.clear()
+            self._images.unlink(missing_ok=True)
+            self.files.clear()
+        for folder in self.folder.glob("task-*"):
+            shutil.rmtree(folder)
+
+    def allow_more_items(self) -> None:
+        self._write(self._stored | {"extended": True})
+
+    def prepare_run(self, task: Task) -> list[str]:
+        """Stores the task, puts failed items back, and returns the arguments of ``gleaner run``."""
+        self._require_not_replaced()
+        self._warn_of_circumstances(task)
+        self._warn_of_origins(task)
+        if not self._is_resumed:
+            self.record(task)
+        if self._status and (self._status["failed"] or self._status["phase"] == "Failed"):
+            _program.call("retry", self.name)
+        self._old_tasks = list(self.folder.glob("task-*"))
+        folder = Path(tempfile.mkdtemp(prefix="task-", dir=self.folder))
+        task.write(folder, self.kind)
+        for old in self._old_tasks if self._has_remote_workers() else ():
+            if have_same_files(old, folder):
+                # The run adopts the workers of a killed one only if their task has the same path.
+                shutil.rmtree(folder)
+                self._old_tasks.remove(old)
+                folder = old
+                break
+        resuming = ["--new-command"] if self._is_resumed else []
+        if self._is_resumed and self._stored.get("extended"):
+            resuming.append("--client-extend")
+        if self._images.exists():
+            resuming.append(f"--client-images={self._images}")
+        return [
+            f"--job={self.name}",
+            *resuming,
+            *task.item_needs.command_line(),
+            *command_line(task.options, folder),
+        ]
+
+    def started(self, task: Task) -> None:
+        """Records the new task and deletes the old ones, which no run can be using any more."""
+        if self.is_replaced():
+            return
+        with contextlib.suppress(FileNotFoundError):  # An unnamed Job is deleted at its end.
+            self.record(task)
+        for folder in self._old_tasks:
+            shutil.rmtree(folder, ignore_errors=True)
+
+    def alternatives(self) -> str:
+        """Returns the sentence that says how to get a new Job."""
+        return f"Choose another job name, or discard this Job with gleaner.delete({self.name!r})."
+
+    def discard_if_unused(self) -> None:
+        """Removes the files of a new Job that the program has never opened."""
+        if self.is_new and self._lock and self._is_unused() and not self.is_replaced():
+            shutil.rmtree(self.folder.parent)
+
+    def delete(self) -> None:
+        """Deletes the Job with its results."""
+        self._require_not_replaced()
+        _program.call("delete", self.name)
+        self.unlock()
+
+    def is_owned(self) -> bool:
+        """Returns whether this run may still change the Job's files."""
+        return _locked.get(self.name) is self and not self.is_replaced()
+
+    def is_replaced(self) -> bool:
+        """Returns whether another node has taken the Job over while this process was paused."""
+        return self._lock is not None and self._lock.is_replaced()
+
+    def _require_not_replaced(self) -> None:
+        if self._lock is not None:
+            self._lock.require_not_replaced()
+
+    def unlock(self) -> None:
+        if self._lock is not None:
+            self._lock.close()
+            self._lock = None
+        if _locked.get(self.name) is self:
+            del _locked[self.name]
+            self.stop = lambda: None
+
+    def _take_lock(self, kind: Kind) -> None:
+        if _locked.setdefault(self.name, self) is not self:
+            raise GleanerError(
+                f"Another thread of this process is running job {self.name}. Wait until it has"
+                " finished, or give each thread its own job name."
+            )
+        self.folder.parent.mkdir(mode=0o700, parents=True, exist_ok=True)
+        self.folder.mkdir(exist_ok=True)
+        try:
+            self._lock = FolderLock(self.folder)
+        except InUseError as error:
+            advice = f"Follow it with gleaner.results({self.name!r})"
+            if kind == "executor":
+                advice = "joblib keeps a Job for five minutes after a loop. Wait, end that process"
+            holder = str(error)
+            raise GleanerError(
+                f"Another process{holder and f' ({holder})'} is running job {self.name}. {advice},"
+                " or choose another job name."
+            ) from None
+
+    def _has_remote_workers(self) -> bool:
+        """Returns whether a killed run may have left workers on SSH hosts or on Slurm."""
+        return any(
+            name.startswith(("ssh-", "slurm-run-")) for name in os.listdir(self.folder.parent)
+        )
+
+    def _has_collected(self, uid: str) -> bool:
+        return (self.folder.parent / f"results-{uid}").exists()
+
+    def _is_unused(self) -> bool:
+        return list(self.folder.parent.glob("*")) == [self.folder]
+
+    def _foreign(self, kind: Kind) -> JobChangedError:
+        starter = "joblib or an Executor" if kind == "executor" else "gleaner.map"
+        return JobChangedError(
+            f"Job {self.name} exists, and {starter} did not start it here. {self.alternatives()}"
+        )
+
+    def _write(self, stored: dict[str, Any]) -> None:
+        write_durably(self.folder / "job.json", json.dumps(stored).encode())
+        self._stored = stored
+
+    def _warn_of_origins(self, task: Task) -> None:
+        if self.kind == "executor" or not self.count_done():
+            return
+        # Early releases have stored no origin.
+        origins = {it for start, it in self.origins.items() if int(start) < self.count_done()}
+        differences, now = task.surroundings.differences, task.origin()
+        stored = origins | {self.origins.get("0")}
+        _origin.warn_of(self.name, (phrase for it in stored for phrase in differences(it, now)))
+
+    def _warn_of_circumstances(self, task: Task) -> None:
+        record, now = Record(self.folder / "circumstances"), task.circumstances()
+        changes = record.changes(now, known_only=True)
+        if changes and (self._is_resumed or self.kind == "executor"):
+            warn(
+                f"Job {self.name} keeps its results, although this has changed and may affect"
+                f" them: {', '.join(changes)}. To discard them, call gleaner.delete({self.name!r})."
+            )
+        record.update(now)

@@ -1,0 +1,1 @@
+"""Turns calls into items, and results back into values."""

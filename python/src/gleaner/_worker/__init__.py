@@ -1,0 +1,1 @@
+"""Stands in for the caller's script in a worker's process."""
