@@ -47,7 +47,10 @@ final class KeptFiles {
       try {
         long size = Files.size(file.getKey());
         if (size <= maxBytes && size <= maxBytes - bytesKept()) {
-          link(file.getKey(), folder.resolve(file.getValue()));
+          Path name = file.getValue();
+          link(
+              file.getKey(),
+              folder.resolve(name.startsWith("..") ? name.subpath(1, name.getNameCount()) : name));
           bytes += size;
           count++;
         }

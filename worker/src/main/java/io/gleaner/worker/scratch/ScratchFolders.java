@@ -1,19 +1,21 @@
 package io.gleaner.worker.scratch;
 
 import io.gleaner.agent.HostAgent;
+import io.gleaner.agent.HostCapacity;
 import io.gleaner.platform.KernelFiles;
 import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The folders of a worker that are thrown away when it ends.
  *
- * @param lasting the mounts that may be below them, and that outlast the worker
+ * @param lasting what may be below them, and is not this worker's to lose
  * @param keep the folder in which an SSH host keeps left files, or null on any other machine
  */
 public record ScratchFolders(
@@ -28,7 +30,14 @@ public record ScratchFolders(
     Path working = Path.of("").toAbsolutePath();
     String keep = System.getProperty(HostAgent.LEFT_FILES_PROPERTY);
     if (keep != null) {
-      return new ScratchFolders(working, List.of(working), Set.of(), Path.of(keep));
+      // A command may write to ../results. The numbered folders there are those of the host's
+      // workers.
+      Path parent = working.resolveSibling("");
+      Set<Path> ofWorkers =
+          IntStream.rangeClosed(1, HostCapacity.MAX_SLOTS)
+              .mapToObj(number -> parent.resolve(Integer.toString(number)))
+              .collect(Collectors.toSet());
+      return new ScratchFolders(working, List.of(working, parent), ofWorkers, Path.of(keep));
     }
     // A container ends with its first process.
     return ProcessHandle.current().pid() != 1
@@ -61,6 +70,6 @@ public record ScratchFolders(
 
   /** Returns the name by which a command knows one of the files. */
   Path nameOf(Path file) {
-    return file.startsWith(working) ? working.relativize(file) : file;
+    return keep != null || file.startsWith(working) ? working.relativize(file) : file;
   }
 }

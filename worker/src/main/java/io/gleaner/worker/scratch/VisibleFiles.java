@@ -31,9 +31,9 @@ public final class VisibleFiles {
   /** The names that mktemp, common languages and their libraries give to their own files. */
   private static final Pattern NO_RESULT =
       Pattern.compile(
-          "(?s)\\..*|tmp([._-].*|[a-z0-9_]{8}(\\.\\w+)?)?|.*\\.(tmp|temp|lock|pid|pyc|swp)"
-              + "|(.*[-_.])?caches?|__pycache__|(gleaner|jna|pymp|matplotlib|nccl)-.*|Rtmp\\w{6}|sem\\..*"
-              + "|(hsperfdata|joblib_memmapping_folder|torchinductor|psm|__KMP)_.*|torch_\\d.*");
+          "(?s)\\..*|tmp(\\.\\w{6,}|-\\d+-.*|[a-z0-9_]{8}(\\.\\w+)?)?|.*\\.(tmp|temp|lock|pid|pyc|swp)"
+              + "|(.*[-_.])?caches?|__pycache__|(gleaner|jna|pymp|matplotlib|nccl)-[^.]*|Rtmp\\w{6}|sem\\.\\w+-\\w[^.]*"
+              + "|(hsperfdata|joblib_memmapping_folder|torchinductor|__KMP)_.*|psm_[0-9a-f]{8}|torch(_\\d+){2,}");
 
   /** Limits the time that a large working folder adds to a worker's start. */
   private static final int MAX_RECORDED = 20_000;

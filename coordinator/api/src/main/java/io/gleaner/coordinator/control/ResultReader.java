@@ -8,6 +8,7 @@ import io.gleaner.coordinator.embedded.EmbeddedServers;
 import io.gleaner.coordinator.job.session.JobFiles;
 import io.gleaner.coordinator.job.session.JobSession;
 import io.gleaner.coordinator.job.session.UnknownResults;
+import io.gleaner.coordinator.lifecycle.LeftFileNotices;
 import io.gleaner.coordinator.owner.Ownership;
 import io.gleaner.coordinator.results.collect.ResultGap;
 import io.gleaner.coordinator.results.output.Results;
@@ -247,6 +248,7 @@ public final class ResultReader implements AutoCloseable {
         gap = access.showRest(summary, stop);
       }
       whenRead.accept(session, summary);
+      LeftFileNotices.recall(session, locator.caller()::say);
       if (gap().filter(it -> !it.waiting().isEmpty()).isPresent() && hasSilentOwner(attached)) {
         throw GleanerException.permanent(
             "The last results of job %1$s are missing, because its run on another machine has stopped answering, and has not put their files in place. To take the Job over, run: gleaner resume %1$s"

@@ -181,8 +181,8 @@ class ScriptsTest {
             "prefix/share/gleaner.1");
     Path leftByAKill = plant("prefix/lib/.gleaner-install-12345678/.gleaner-stage").get(0);
 
-    for (int time = 0; time < 2; time++) {
-      Ended ended = run(INSTALLER, "--prefix", "prefix", "new.tar.gz");
+    for (String spelling : List.of("prefix", "./prefix/")) {
+      Ended ended = run(INSTALLER, "--prefix", spelling, "new.tar.gz");
       assertThat(ended.code()).as(ended.err()).isZero();
       assertThat(ended.err()).contains("gleaner.1' is there already, and stays as it is.");
     }

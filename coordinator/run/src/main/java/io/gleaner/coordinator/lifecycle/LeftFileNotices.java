@@ -1,7 +1,9 @@
 package io.gleaner.coordinator.lifecycle;
 
+import io.gleaner.coordinator.job.session.JobSession;
 import io.gleaner.coordinator.terminal.Texts;
 import io.gleaner.ledger.LeftFilesReport;
+import io.gleaner.ledger.WorkerReport;
 import io.gleaner.shell.ShellScript;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -17,7 +19,7 @@ import java.util.stream.Collectors;
  * Tells the user about files that items leave in places that are thrown away: once for each kind of
  * place when the first is found, and with a count at the end. Not thread-safe.
  */
-final class LeftFileNotices {
+public final class LeftFileNotices {
   private final Consumer<String> notices;
   private final Set<String> named = new HashSet<>();
 
@@ -28,6 +30,25 @@ final class LeftFileNotices {
 
   LeftFileNotices(Consumer<String> notices) {
     this.notices = notices;
+  }
+
+  /** Repeats the counts for a reader of the results, who may not have seen the run's messages. */
+  public static void recall(JobSession session, Consumer<String> notices) {
+    LeftFileNotices all = new LeftFileNotices(notices);
+    for (WorkerReport report :
+        WorkerReport.parse(session.calls().streams(streams -> WorkerReport.read(streams, 0)))) {
+      LeftFilesReport.of(report)
+          .ifPresent(left -> all.latest.put(new Source(report.worker(), left.place()), left));
+    }
+    all.summarize(worker -> List.of());
+    all.latest.values().stream()
+        .map(
+            it ->
+                it.kept() > 0
+                    ? "%s has kept them in %s. %s".formatted(it.host(), it.keptIn(), it.remedy())
+                    : it.remedy())
+        .distinct()
+        .forEach(notices);
   }
 
   void add(String worker, LeftFilesReport report) {

@@ -396,7 +396,7 @@ run -- "echo {} >$shm/file; echo {} >/tmp/tmp.1; touch \\$(printf /%s tmp)/scrat
 cat "$shm/file"
 rm -r "$shm"
 grep -c 'brought back' err || true
-run -- 'cd $(printf /%s dev shm) && touch -t 200001010000 result-{} sem.{}' ::: 1 2
+run -- 'cd $(printf /%s dev shm) && touch -t 200001010000 result-{} sem.mp-{}' ::: 1 2
 """);
 
     assertThat(out).as(errors).containsExactly("kept", "0");

@@ -2,7 +2,11 @@ package io.gleaner.faults.control;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import java.time.Instant;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeEach;
@@ -71,6 +75,23 @@ class KeptFilesIT {
     }
     assertThat(folder.resolve(backup)).content().contains("mapped=97");
     assertThat(folder.resolve(needless)).doesNotExist();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"r.jsonl, r.jsonl, .r.jsonl.replaced", "r/, r/1/stdout, r/.replaced/1/stdout"})
+  void aRefreshKeepsEditedResultsAndNoOthers(String results, String edited, String copy)
+      throws IOException {
+    String line = "--job=edits --refresh --results=" + results + " -- echo ::: a";
+    run(0, line);
+    assertThat(run(0, line + " b")).doesNotContain("edited");
+    Path file = folder.resolve(edited);
+    Files.writeString(
+        file, Files.readString(file).replaceFirst("(}?)\n", ",\"note\":\"mine\"$1\n"));
+    Files.setLastModifiedTime(file, FileTime.from(Instant.now().plusSeconds(60)));
+
+    assertThat(run(0, line + " b c")).contains("edited");
+
+    assertThat(folder.resolve(copy)).content().contains("mine");
   }
 
   @Test

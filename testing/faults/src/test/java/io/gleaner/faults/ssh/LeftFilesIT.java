@@ -38,16 +38,16 @@ class LeftFilesIT {
     Process run =
         here.begin(
             "--ssh 1/far --send a -- 'mkdir -p \"my results\"; echo {} >\"my results/{}\";"
-                + " [ {} = 1 ] || until [ -e ~/go ]; do sleep 0.1; done' ::: 1 2");
+                + " [ {} = 1 ] || until [ -e ~/go ]; do sleep 0.1; done; [ {} = 1 ] || echo up >../up' ::: 1 2");
     here.await(() -> here.text("err").contains("an item on far has left my results/1"));
     here.write("home/go", "");
     here.awaitExit(run, 0);
 
     assertThat(here.text("err"))
         .containsOnlyOnce("add --output PATH")
-        .contains("2 files in a scratch folder were not brought back");
+        .contains("3 files in a scratch folder were not brought back");
     here.sh(fetchLine());
-    assertThat(here.sh("cat from-far/my*/*")).isEqualTo("1\n2");
+    assertThat(here.sh("cat from-far/my*/* from-far/up")).isEqualTo("1\n2\nup");
 
     here.write("b", "old\n");
     here.run(0, "--ssh far --send-input {} -- sed -i s/old/new/ ::: b");
@@ -71,6 +71,8 @@ class LeftFilesIT {
     here.run(0, line);
 
     here.sh(fetchLine());
+    assertThat(here.sh("gleaner results j"))
+        .contains("1 file in a scratch folder was not brought back", "left-files/");
     assertThat(here.sh("cd from-far/*/*/tmp && cat a.out a.out.2 b.out")).isEqualTo("edited\n1\n2");
   }
 

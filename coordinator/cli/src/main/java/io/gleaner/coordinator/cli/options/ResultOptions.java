@@ -435,10 +435,12 @@ public final class ResultOptions {
     } else if (results != null && table()) {
       kept.tabulateIn(new ResultTable(results, rawCells, job.files()::shown, job.context()::say));
     } else if (results != null && !kept.isLogNamed()) {
+      ResultBackups backups = new ResultBackups(job.context()::say);
       if (!linesAreKept) {
-        kept.afterClosing(
-            new ResultBackups(job.context()::say)
-                .keepReplacedLines(results, kept.log().earlier().uid()));
+        kept.afterClosing(backups.keepReplacedLines(results, kept.log().earlier().uid()));
+      }
+      if (!job.files().folder().job().isGenerated()) {
+        kept.afterClosing(backups.keepEditedLines(results, job.files()::shown));
       }
       kept.copyTo(results);
     }
@@ -451,6 +453,7 @@ public final class ResultOptions {
 
   private static void copyToFolder(Results kept, Path folder, ShownJob job, boolean again) {
     JobName name = job.files().folder().job();
+    new ResultBackups(job.context()::say).keepEditedItems(folder, name, kept.log().earlier().uid());
     int missing =
         kept.copyToFolder(folder, name, job.files().shown("folder"), job.files().pastLogs(), again);
     if (missing > 0) {

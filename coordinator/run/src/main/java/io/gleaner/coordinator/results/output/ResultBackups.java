@@ -10,7 +10,10 @@ import io.gleaner.disk.Copies;
 import io.gleaner.disk.DiskSpace;
 import io.gleaner.disk.FileErrors;
 import io.gleaner.disk.OwnPath;
+import io.gleaner.disk.RawPath;
 import io.gleaner.disk.TreeVersion;
+import io.gleaner.item.Bytes;
+import io.gleaner.item.Fingerprint;
 import io.gleaner.shell.ShellScript;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -25,9 +28,11 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps the results of another Job that a run is about to replace. The last five files with a
@@ -91,6 +96,79 @@ public record ResultBackups(Consumer<String> notices) {
     } catch (IOException e) {
       throw FileErrors.writing(file, e);
     }
+  }
+
+  /**
+   * Keeps a file of JSON Lines that was edited since the Job last closed it, because a refresh
+   * writes it again.
+   *
+   * @param notes gives the path of the Job's note with a given name
+   * @return the step for the Job's end, which drops the copy if the file still has its lines
+   */
+  public Runnable keepEditedLines(Path file, Function<String, Path> notes) {
+    Path note = notes.apply("table-lines" + Long.toHexString(Fingerprint.of(RawPath.name(file))));
+    Copies copies = new Copies(file);
+    try {
+      String closed = Files.exists(note) ? Bytes.wrap(Files.readAllBytes(note)).text() : "";
+      boolean isEdited =
+          !closed.isEmpty()
+              && Files.isRegularFile(file)
+              && !closed.equals(Long.toString(TreeVersion.of(file.toRealPath())));
+      Path copy =
+          isEdited ? copies.keepAmongLatest(KEPT_FILES + 1, path -> copyDurably(file, path)) : null;
+      if (!closed.isEmpty()) {
+        // What a killed run adds to the file is no edit.
+        Files.writeString(note, "");
+      }
+      return () -> reviewEdit(copies, copy, note);
+    } catch (IOException e) {
+      throw FileErrors.writing(file, e);
+    }
+  }
+
+  private void reviewEdit(Copies copies, @Nullable Path copy, Path note) {
+    Path file = copies.original();
+    try {
+      if (copy != null) {
+        long difference = Files.mismatch(copy, file);
+        if (difference < 0 || difference == Files.size(copy)) {
+          copies.discard(copy);
+        } else {
+          copies.keepOnlyLatest(KEPT_FILES);
+          notices.accept(
+              "%s was edited and has been written again. The edited file is kept as %s."
+                  .formatted(file, copy.getFileName()));
+        }
+      }
+      Files.writeString(note, Long.toString(TreeVersion.of(file.toRealPath())));
+    } catch (IOException e) { // The copy stays, and without the note the next run makes none.
+    }
+  }
+
+  /** Copies the edited files out of a folder per item that the log with this uid will replace. */
+  public void keepEditedItems(Path folder, JobName job, String uid) {
+    ResultFolder.check(folder, job);
+    List<Path> edited = ResultFolder.editedIfNotOf(folder, uid);
+    if (edited.isEmpty()) {
+      return;
+    }
+    Path backup = freeName(folder.resolve(".replaced"));
+    try {
+      for (Path file : edited) {
+        Path copy = backup.resolve(folder.relativize(file));
+        Files.createDirectories(copy.resolveSibling(""));
+        copyDurably(file, copy);
+      }
+    } catch (IOException e) {
+      throw FileErrors.writing(backup, e);
+    }
+    notices.accept(
+        "%s/ is written again. It had %s, which %s kept in %s."
+            .formatted(
+                folder,
+                Texts.count(edited.size(), "edited file"),
+                edited.size() == 1 ? "is" : "are",
+                backup));
   }
 
   private void reviewCopy(Path file, Path copy) {

@@ -18,6 +18,7 @@ import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
 import java.util.function.Function;
@@ -41,6 +42,9 @@ final class ResultFolder implements ResultSink {
       Pattern.compile("[\\x00\\s]*|[^\n]+\n[\\w.-]+\n[0-9]+\\s*");
 
   static final List<String> FILES = List.of("exitcode", "item", "stdout", "stderr");
+
+  /** A copy of the folder may give an item's files their times in any order. */
+  private static final long COPY_MILLIS = 1_000;
 
   private final Path folder;
   private final OwnPath marked;
@@ -269,6 +273,25 @@ final class ResultFolder implements ResultSink {
     } catch (IOException e) {
       throw FileErrors.reading(marker, e);
     }
+  }
+
+  /**
+   * Returns the files that are clearly newer than their item's exit code, which is written last,
+   * unless the folder belongs to the log with this uid.
+   */
+  static List<Path> editedIfNotOf(Path folder, String uid) {
+    if (readMarker(folder).get(1).equals(uid)) {
+      return List.of();
+    }
+    List<Path> edited = new ArrayList<>();
+    for (Path item : itemFolders(folder)) {
+      long written = item.resolve("exitcode").toFile().lastModified();
+      Stream.of("stdout", "stderr")
+          .map(item::resolve)
+          .filter(file -> written > 0 && file.toFile().lastModified() > written + COPY_MILLIS)
+          .forEach(edited::add);
+    }
+    return edited;
   }
 
   static List<Path> itemFolders(Path folder) {

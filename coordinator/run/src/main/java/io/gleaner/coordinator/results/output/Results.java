@@ -77,7 +77,7 @@ public final class Results implements AutoCloseable {
 
   private volatile boolean incomplete;
   private Consumer<ItemResult> listener = outcome -> {};
-  private Runnable afterClosing = () -> {};
+  private final List<Runnable> afterClosing = new ArrayList<>();
   private long recalled;
   private volatile LogFeed feed = LogFeed.NONE;
 
@@ -201,9 +201,9 @@ public final class Results implements AutoCloseable {
     return openLogs().anyMatch(it -> it.isClaimed() && ResultPlace.isSameFile(it.file(), file));
   }
 
-  /** Sets a step that follows once the user's files are complete and closed. */
+  /** Adds a step that follows once the user's files are complete and closed. */
   public void afterClosing(Runnable step) {
-    afterClosing = step;
+    afterClosing.add(step);
   }
 
   /** Keeps another file of JSON Lines up to date with the log. */
@@ -567,7 +567,7 @@ public final class Results implements AutoCloseable {
         table.write(log, !incomplete);
       }
       requireNamedFileInPlace();
-      afterClosing.run();
+      afterClosing.forEach(Runnable::run);
     }
   }
 
