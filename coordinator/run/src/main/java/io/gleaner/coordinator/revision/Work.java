@@ -28,6 +28,7 @@ public final class Work {
   private final List<KeyColumn> key;
   private final List<Path> destinations;
   private final boolean numbered;
+  private final boolean watchesNamedFiles;
 
   /**
    * Describes the work of a run. A fill has the default settings and no command.
@@ -40,6 +41,7 @@ public final class Work {
     this.cells = new UsedCells(handler, command);
     this.files = new ItemFiles(handler);
     this.named = new NamedFiles(handler, cells);
+    this.watchesNamedFiles = !files.hasInputs() && !PythonHandler.isPickled(handler.handler());
     this.key = key;
     this.destinations = destinations;
     this.numbered =
@@ -64,7 +66,7 @@ public final class Work {
 
   /** Returns whether the files that items name are looked at, for want of declared inputs. */
   public boolean watchesNamedFiles() {
-    return !hasInputs() && !PythonHandler.isPickled(handler.handler());
+    return watchesNamedFiles;
   }
 
   /** Returns the declared inputs, with their placeholders. */
