@@ -78,6 +78,8 @@ class Messages:
                 if notice := self._watcher.on_image_changed(event["name"]):
                     self._has_named_image = True
                     self._display.say(notice)
+            elif kind == "loss":
+                self._display.say("gleaner: " + event["text"])
             elif kind in ("notice", "cause", "error"):
                 self._hold(event)
         self._timer.cancel()

@@ -15,6 +15,11 @@ public interface Caller {
   /** Shows a sentence to the user. May be called from several threads. */
   void say(String sentence);
 
+  /** Shows a sentence about files that were thrown away. */
+  default void sayLoss(String sentence) {
+    say(sentence);
+  }
+
   /** Returns how this program connects to a Job's servers. */
   default ServerConnector connector() {
     return ServerConnector.NETWORK;

@@ -248,7 +248,7 @@ public final class ResultReader implements AutoCloseable {
         gap = access.showRest(summary, stop);
       }
       whenRead.accept(session, summary);
-      LeftFileNotices.recall(session, locator.caller()::say);
+      LeftFileNotices.recall(session, locator.caller()::sayLoss);
       if (gap().filter(it -> !it.waiting().isEmpty()).isPresent() && hasSilentOwner(attached)) {
         throw GleanerException.permanent(
             "The last results of job %1$s are missing, because its run on another machine has stopped answering, and has not put their files in place. To take the Job over, run: gleaner resume %1$s"

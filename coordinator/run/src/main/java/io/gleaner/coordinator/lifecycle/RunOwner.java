@@ -84,6 +84,11 @@ public interface RunOwner {
   /** Reports a sentence about the queue, the input or the results. */
   void notice(String sentence);
 
+  /** Reports a sentence about files that items have left in a place that is thrown away. */
+  default void filesLeft(String sentence) {
+    notice(sentence);
+  }
+
   /** Reports a line that a worker printed, or a sentence about a worker. */
   default void workerNotice(String sentence) {
     notice(sentence);

@@ -26,10 +26,10 @@ final class WorkerReports {
   private boolean namedWarnedItem;
 
   /** Skips the reports that workers made during earlier runs. */
-  WorkerReports(JobSession session, Consumer<String> notices) {
+  WorkerReports(JobSession session, RunOwner owner) {
     this.session = session;
-    this.notices = notices;
-    this.leftFiles = new LeftFileNotices(notices);
+    this.notices = owner::notice;
+    this.leftFiles = new LeftFileNotices(owner::filesLeft);
     List<WorkerReport> unused = newReports();
   }
 

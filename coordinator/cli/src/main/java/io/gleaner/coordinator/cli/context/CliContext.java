@@ -180,6 +180,15 @@ public record CliContext(
     }
   }
 
+  @Override
+  public void sayLoss(String sentence) {
+    if (events == null) {
+      say(sentence);
+    } else {
+      events.loss(sentence);
+    }
+  }
+
   /** Prints advice for a shell, such as the command for resuming. A client of events gets none. */
   public void sayToShell(String sentence) {
     if (events == null) {

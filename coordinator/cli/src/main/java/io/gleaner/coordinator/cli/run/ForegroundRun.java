@@ -152,6 +152,15 @@ final class ForegroundRun extends Foreground {
   }
 
   @Override
+  public void filesLeft(String sentence) {
+    if (context.events() == null) {
+      notice(sentence);
+    } else {
+      context.sayLoss(sentence);
+    }
+  }
+
+  @Override
   public void workerCannotStart(String reason) {
     Optional.ofNullable(context.events()).ifPresent(events -> events.cause(reason));
   }

@@ -53,6 +53,11 @@ public final class ClientEvents {
     write("error", "text", TerminalText.clean(text));
   }
 
+  /** Writes a notice about files that were thrown away, which a client must never hold back. */
+  public void loss(String text) {
+    write("loss", "text", TerminalText.clean(text));
+  }
+
   /** Writes why a worker cannot start. A later error may refer to that. */
   public void cause(String text) {
     write("cause", "text", TerminalText.clean(text));
