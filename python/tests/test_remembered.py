@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import functools
 import os
 import re
 from pathlib import Path
@@ -128,6 +129,17 @@ def counts(capsys: pytest.CaptureFixture[str]) -> list[str]:
 
 @pytest.mark.usefixtures("stand_in")
 class TestCounts:
+    @each_api
+    def test_a_file_that_is_bound_to_the_function_counts_too(self, run, job) -> None:
+        def look_up(item, reference):
+            return item
+
+        bound = functools.partial(look_up, reference=write("reference", "old"))
+        run(job, bound, [1])
+        write("reference", "newer")
+        with pytest.warns(RuntimeWarning, match="such as reference"):
+            run(job, bound, [1])
+
     @pytest.mark.parametrize("chunksize", [1, 2])
     def test_map_reports_its_calls(self, job, capsys, chunksize) -> None:
         for items in ([1, 2, 3], [1, 2, 3, 4], iter([1, 2, 3, 4])):

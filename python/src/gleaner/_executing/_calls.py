@@ -89,7 +89,8 @@ class Encoder:
             try:
                 if needs.functions:
                     batch.needs = needs.of(args, kwargs)
-                files = [] if self._memory is None else files_in([*args, *kwargs.values()])
+                given = function, *args, *kwargs.values()
+                files = [] if self._memory is None else files_in(given)
                 line = None if kwargs else _items.plain(args)
                 if line is None:
                     # In one pickle, the function and the arguments keep what they share.

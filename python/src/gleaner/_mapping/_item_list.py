@@ -51,6 +51,7 @@ class ItemList:
         """Yields an entry for each call."""
         key, plain, has_labels = self._key, _items.plain, self._job.kind == "map"
         needs, is_named = self._task.item_needs, not self._job.is_unnamed
+        bound = files_in([self._task.function]) if is_named else []
         for number, arguments in enumerate(calls, 1):
             try:
                 line = plain(arguments) or self.writer.line(self._task.pack(arguments))
@@ -60,7 +61,7 @@ class ItemList:
                     f"Item {number} ({_items.describe(arguments)}) cannot be sent to the"
                     f" workers: {error}"
                 ) from error
-            if is_named and not line.isdigit() and (files := files_in(arguments)):
+            if files := bound + (files_in(arguments) if is_named and not line.isdigit() else []):
                 self._named[number - 1] = files
             if has_labels:
                 line = _items.labelled(line, arguments, stated)

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import contextlib
 import dataclasses
+import functools
 import json
 import os
 import stat
@@ -25,7 +26,7 @@ _MAX_TOTAL_BYTES = 64 << 20
 
 
 def files_in(arguments: Iterable[Any]) -> list[str]:
-    """Returns the regular files that arguments name, also in small containers and dataclasses."""
+    """Returns the regular files that arguments name, also in small containers and partials."""
     return [it for it in _texts(arguments, _MAX_DEPTH) if _stamp(it)]
 
 
@@ -37,6 +38,8 @@ def _texts(values: Iterable[Any], depth: int) -> Iterator[str]:
         if isinstance(value, (str, Path)):
             if len(text := str(value)) < _MAX_PATH_LENGTH:
                 yield text
+        elif isinstance(value, functools.partial):
+            yield from _texts([*value.args, *value.keywords.values()], depth)
         elif depth:
             parts = getattr(value, "__dict__", ()) if dataclasses.is_dataclass(kind) else value
             if isinstance(parts, (tuple, list, set, dict)) and len(parts) <= _MAX_CHILDREN:

@@ -21,7 +21,7 @@ from ._work import Change, Work
 
 # These say where, when and how fast a call runs, and differ between equal runs.
 _INCIDENTAL = re.compile(
-    "TMPDIR|TMP|TEMP|(OLD)?PWD|HOSTNAME|TERM|COLUMNS|DISPLAY|JOB_ID|NSLOTS"
+    "TMPDIR|(OLD)?PWD|HOSTNAME|TERM|COLUMNS|DISPLAY|JOB_ID|NSLOTS"
     "|(SLURMD?|PBS|LSB|SGE|GLEANER|SSH|XDG|KUBERNETES)_.*|.*_(NUM_THREADS|VISIBLE_DEVICES)"
 )
 

@@ -16,6 +16,7 @@ import java.util.Collections;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Predicate;
 import java.util.jar.JarFile;
 import java.util.jar.Manifest;
 import java.util.regex.Pattern;
@@ -44,18 +45,27 @@ public final class FileDigests {
 
   /** Returns a checksum of code, by its content up to 256 MiB, and beyond that by size and time. */
   public static String ofCode(Path root) throws IOException {
-    return checksum(root, MAX_CODE_BYTES);
+    return checksum(root, MAX_CODE_BYTES, entry -> false);
+  }
+
+  /** Returns what {@link #ofCode} would for a folder with nothing but its Python modules. */
+  public static String ofModules(Path root) throws IOException {
+    return checksum(
+        root,
+        MAX_CODE_BYTES,
+        entry -> entry.attributes().isRegularFile() && !entry.path().toString().endsWith(".py"));
   }
 
   /** Returns a checksum of data, by its content up to 16 MiB, and beyond that by size and time. */
   public static String ofData(Path root) throws IOException {
-    return checksum(root, MAX_DATA_BYTES);
+    return checksum(root, MAX_DATA_BYTES, entry -> false);
   }
 
-  private static String checksum(Path root, long maxBytesRead) throws IOException {
+  private static String checksum(Path root, long maxBytesRead, Predicate<FileTree.Entry> isLeftOut)
+      throws IOException {
     CRC32C sum = new CRC32C();
     long read = 0;
-    FileTree tree = new FileTree(root, FileTree.Policy.CODE, entry -> false);
+    FileTree tree = new FileTree(root, FileTree.Policy.CODE, isLeftOut);
     for (FileTree.Entry entry = tree.next(); entry != null; entry = tree.next()) {
       if (entry.attributes().isDirectory()) {
         continue;

@@ -20,6 +20,11 @@ public final class Scripts {
         && (NAME.matcher(file.toString()).matches() || hasInterpreterLine(file));
   }
 
+  /** Returns whether a name has the extension of a script. */
+  public static boolean hasScriptName(String name) {
+    return NAME.matcher(name).matches();
+  }
+
   /** Returns whether a file can be read and begins with {@code #!}. */
   public static boolean hasInterpreterLine(Path file) {
     try (InputStream in = Files.newInputStream(file)) {

@@ -7,20 +7,30 @@ import io.gleaner.item.Columns;
 import io.gleaner.item.WorkItem;
 import io.gleaner.placeholder.CommandWords.ReplacementValues;
 import io.gleaner.placeholder.PathTemplate;
+import io.gleaner.process.Scripts;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.regex.Pattern;
 
-/** Finds the regular files that an item or its used cells name. Thread-safe. */
+/**
+ * Finds the regular files that an item or its used cells name, and the scripts whose names the
+ * command makes from them. Thread-safe.
+ */
 public final class NamedFiles {
   private static final int MAX_PATH_BYTES = 4096;
   private static final int WHOLE_ITEM = -1;
   private static final Pattern PLAIN_COLUMN = Pattern.compile("(?!output$)[A-Za-z_][\\w-]*");
 
+  private static final Pattern SEPARATORS = Pattern.compile("[\\s;|&()<'\"`]+");
+
+  private final Map<String, Function<ReplacementValues, List<Bytes>>> scripts =
+      new LinkedHashMap<>();
   private final boolean columns;
   private final UsedCells cells;
 
@@ -34,23 +44,49 @@ public final class NamedFiles {
    *
    * @param name its name, relative to the run's folder unless it is absolute
    * @param column the position of the cell that names it
+   * @param template the command's word that names it, or an empty text if a cell does
    */
-  public record Found(Bytes name, Path path, int column, boolean inWorkdir) {}
+  public record Found(Bytes name, Path path, int column, boolean inWorkdir, String template) {}
 
   /** Creates a finder for a command with valid settings. */
-  public NamedFiles(HandlerSettings handler, UsedCells cells) {
+  public NamedFiles(HandlerSettings handler, List<Bytes> command, UsedCells cells) {
     String folder = handler.style().workdir();
     this.columns = handler.columns();
     this.cells = cells;
     this.workdir = folder == null ? "" : folder.endsWith("/") ? folder : folder + "/";
     this.workdirOfItem =
         folder == null ? values -> List.of() : new PathTemplate(workdir, columns).compile();
+    String from = workdir;
+    String previous = "";
+    for (String word :
+        command.stream()
+            .flatMap(
+                it -> SEPARATORS.splitAsStream(it.text().replace(handler.style().item(), "{}")))
+            .toList()) {
+      PathTemplate template =
+          new PathTemplate(
+              word.startsWith("/") ? word : from + word.replaceFirst("^\\./", ""), columns);
+      if (previous.equals("cd")) {
+        from = template.text() + "/";
+      } else if (Scripts.hasScriptName(word)
+          && template.hasPlaceholder()
+          && !word.matches(".*(>|\\{output}|\\{[#%]}).*")
+          && !previous.endsWith(">")) {
+        scripts.put(template.text(), template.compile());
+      }
+      previous = word;
+    }
   }
 
   /** Returns an item's files. A relative name is looked up in the command's folder first. */
   public List<Found> of(WorkItem item) {
     List<Found> files = new ArrayList<>(1);
-    String folder = workdirOf(item);
+    scripts.forEach(
+        (template, names) ->
+            ifRegular(Bytes.latin1(expand(names, item)), WHOLE_ITEM, /* inWorkdir= */ false)
+                .ifPresent(
+                    it -> files.add(new Found(it.name, it.path, WHOLE_ITEM, false, template))));
+    String folder = expand(workdirOfItem, item);
     if (!columns) {
       find(folder, item.body(), WHOLE_ITEM).ifPresent(files::add);
       return files;
@@ -66,6 +102,9 @@ public final class NamedFiles {
 
   /** Returns the pattern that declares one of an item's files as an input, under the same name. */
   public String pattern(WorkItem item, Found file) {
+    if (!file.template.isEmpty()) {
+      return file.template;
+    }
     return (file.inWorkdir ? workdir : "") + "{" + (columns ? column(item, file.column) : "") + "}";
   }
 
@@ -77,9 +116,9 @@ public final class NamedFiles {
         : Integer.toString(at + 1);
   }
 
-  private String workdirOf(WorkItem item) {
+  private static String expand(Function<ReplacementValues, List<Bytes>> template, WorkItem item) {
     try {
-      List<Bytes> names = workdirOfItem.apply(new ReplacementValues(item.body(), item.index(), 1));
+      List<Bytes> names = template.apply(new ReplacementValues(item.body(), item.index(), 1));
       return names.size() == 1 ? names.get(0).latin1() : "";
     } catch (GleanerException lacksColumn) {
       return "";
@@ -98,12 +137,12 @@ public final class NamedFiles {
   }
 
   private static Optional<Found> ifRegular(Bytes name, int column, boolean inWorkdir) {
-    if (name.latin1().indexOf('\0') >= 0) {
+    if (name.size() == 0 || name.latin1().indexOf('\0') >= 0) {
       return Optional.empty();
     }
     Path path = RawPath.of(name);
     return Files.isRegularFile(path)
-        ? Optional.of(new Found(name, path, column, inWorkdir))
+        ? Optional.of(new Found(name, path, column, inWorkdir, ""))
         : Optional.empty();
   }
 }

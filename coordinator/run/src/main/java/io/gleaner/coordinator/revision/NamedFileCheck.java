@@ -61,21 +61,38 @@ final class NamedFileCheck {
     List<List<Seen>> files = ParallelMap.apply(kept, this::look);
     for (int at = 0; at < kept.size(); at++) {
       WorkItem item = kept.get(at);
-      boolean counted = false;
-      for (Seen seen : files.get(at)) {
-        if (hasChanged(plan.recordOf((int) item.index()), seen)) {
-          patterns.add(work.namedFiles().pattern(item, seen.file));
-          if (!counted && changed++ == 0) {
-            example =
-                "%s: its file %s has changed"
-                    .formatted(
-                        work.names().describe(item.index(), item.body()),
-                        Explanation.shown(seen.file.name()));
-          }
-          counted = true;
-        }
+      int record = plan.recordOf((int) item.index());
+      List<Seen> inputs = inputsAmong(files.get(at), record);
+      List<Seen> modified = inputs.stream().filter(seen -> hasChanged(record, seen)).toList();
+      if (modified.isEmpty()) {
+        continue;
+      }
+      // All inputs are named, because no undeclared file is watched once one has been declared.
+      inputs.forEach(seen -> patterns.add(work.namedFiles().pattern(item, seen.file)));
+      if (changed++ == 0) {
+        example =
+            "%s: its file %s has changed"
+                .formatted(
+                    work.names().describe(item.index(), item.body()),
+                    Explanation.shown(modified.get(0).file.name()));
       }
     }
+  }
+
+  /**
+   * Leaves out the files that an item has written, unless it has no others and so edits in place.
+   */
+  private List<Seen> inputsAmong(List<Seen> files, int record) {
+    if (files.size() < 2) {
+      return files;
+    }
+    int index = records.logIndexOf(record);
+    List<Seen> read =
+        files.stream()
+            .filter(
+                seen -> !stamps.has(index, StampJournal.written(Fingerprint.of(seen.file.name()))))
+            .toList();
+    return read.isEmpty() ? files : read;
   }
 
   private List<Seen> look(WorkItem item) {

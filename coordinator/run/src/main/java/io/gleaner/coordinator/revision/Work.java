@@ -40,7 +40,7 @@ public final class Work {
     this.handler = handler;
     this.cells = new UsedCells(handler, command);
     this.files = new ItemFiles(handler);
-    this.named = new NamedFiles(handler, cells);
+    this.named = new NamedFiles(handler, command, cells);
     this.watchesNamedFiles = !files.hasInputs() && !PythonHandler.isPickled(handler.handler());
     this.key = key;
     this.destinations = destinations;

@@ -38,8 +38,10 @@ final class CommandScan {
   private static final Pattern SYSTEM =
       Pattern.compile("/(usr(?!/local/)|s?bin|lib\\w*|snap|nix/store|System)/.*");
   private static final Pattern INSTALLED = Pattern.compile("/(usr/local|opt)/.*");
-  private static final Pattern NO_DATA =
-      Pattern.compile("/(dev(?!/shm/)|proc|sys)/.*|.*\\.(log|lock)");
+  private static final Pattern NO_DATA = Pattern.compile("/(dev(?!/shm/)|proc|sys)/.*|.*\\.lock");
+  private static final Pattern FILE_NAME = Pattern.compile("[\\w./~+-]*\\w\\.[A-Za-z]\\w*");
+  private static final Pattern THIS_FOLDER =
+      Pattern.compile("\\$\\(pwd\\)|`pwd`|\\$PWD\\b|\\$\\{PWD}");
   private static final Pattern SHELL_SCRIPT = Pattern.compile("#![^\\n]*\\b(ba|da|k|z)?sh\\b");
   private static final int MAX_NAME_LENGTH = 1024;
   private static final int MAX_SCRIPT_BYTES = 256 << 10;
@@ -51,6 +53,7 @@ final class CommandScan {
   private final Set<Path> folders = new LinkedHashSet<>(List.of(Path.of("")));
   private final Set<String> seen = new HashSet<>();
   private final Set<String> noData = new HashSet<>();
+  private final List<Source> missing = new ArrayList<>();
   private final List<String> texts = new ArrayList<>();
 
   CommandScan(
@@ -81,12 +84,15 @@ final class CommandScan {
       scanText(word);
       previous = word;
     }
+    // These come last, because a program on the PATH may have the same name.
+    missing.forEach(found);
     if (isLikeHere) {
       texts.stream().flatMap(variables::mentionedIn).forEach(found);
     }
   }
 
-  private void scanText(String text) {
+  private void scanText(String given) {
+    String text = THIS_FOLDER.matcher(given).replaceAll(".");
     texts.add(text);
     String previous = "";
     for (MatchResult match : SHELL_WORD.matcher(text).results().toList()) {
@@ -144,6 +150,15 @@ final class CommandScan {
             path.toString().contains("/") || word.contains("/"));
       }
     }
+
+    if (!exists
+        && isLikeHere
+        && folders.size() == 1
+        && FILE_NAME.matcher(word).matches()
+        && !noData.contains(word)
+        && !matches(NO_DATA, path)) {
+      missing.add(Source.ofMissingFile(word, path));
+    }
     if (searchesPath && PROGRAM_NAME.matcher(path.toString()).matches() && !word.contains("/")) {
       String name = exists ? word + " in the PATH" : word;
       variables
@@ -200,14 +215,20 @@ final class CommandScan {
       searched
           .flatMap(
               folder ->
-                  Stream.of(top + "/__init__.py", top + "/__main__.py", top + ".py")
+                  Stream.of(
+                          top + "/__init__.py",
+                          top + "/__main__.py",
+                          module.replace('.', '/') + ".py",
+                          top + ".py")
                       .flatMap(name -> path(name).stream())
                       .map(folder::resolve))
           .filter(Files::isRegularFile)
           .findFirst()
-          .map(file -> file.endsWith(top + ".py") ? file : file.resolveSibling(""))
           .flatMap(
-              source -> Source.ofFile(Role.PROGRAM, String.valueOf(source.getFileName()), source))
+              file ->
+                  file.endsWith("__init__.py") || file.endsWith("__main__.py")
+                      ? Source.ofPackage(top, file.resolveSibling(""))
+                      : Source.ofFile(Role.PROGRAM, String.valueOf(file.getFileName()), file))
           .ifPresent(found);
     }
   }

@@ -33,8 +33,16 @@ public record Source(Role role, String name, String digest, @Nullable Watched fi
   /** Begins the name of an {@link Role#EDIT}. */
   public static final String EDIT = "an edit of ";
 
-  /** A file with the attributes that it had just before it was read. */
-  public record Watched(Path path, BasicFileAttributes facts) {}
+  /** The digest of a data file that does not exist. */
+  static final String NO_FILE = "none";
+
+  /** A file with the attributes that it had just before it was read, or null if it was missing. */
+  public record Watched(Path path, @Nullable BasicFileAttributes facts) {}
+
+  /** Returns a data file that the command names, and that does not exist. */
+  static Source ofMissingFile(String name, Path path) {
+    return new Source(Role.DATA_FILE, name, NO_FILE, new Watched(path, null));
+  }
 
   /** Returns a source that is a text, of which only a hash is kept. */
   static Source ofText(Role role, String name, String text) {
@@ -61,12 +69,22 @@ public record Source(Role role, String name, String digest, @Nullable Watched fi
     }
   }
 
+  /** Reads the modules of a Python package, in whose folder its items may write other files. */
+  static Optional<Source> ofPackage(String name, Path folder) {
+    try {
+      return Optional.of(
+          new Source(Role.PROGRAM, "the package " + name, FileDigests.ofModules(folder), null));
+    } catch (IOException e) {
+      return Optional.empty();
+    }
+  }
+
   private static String digest(Role role, Path path, boolean isFile) throws IOException {
     if (isFile && path.toString().endsWith(".jar")) {
       try {
         String entries = FileDigests.ofJar(path);
         // Release 0.3.0 has recorded only the checksum of a jar's bytes.
-        return role.isCode() ? Digests.either(FileDigests.ofCode(path), entries) : entries;
+        return role == Role.LIBRARY ? entries : Digests.either(FileDigests.ofCode(path), entries);
       } catch (ZipException notAJar) {
         // It is compared like any other file.
       }

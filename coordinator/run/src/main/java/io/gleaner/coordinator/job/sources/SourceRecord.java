@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -57,7 +58,9 @@ public final class SourceRecord {
       boolean isWhole = source.file() == null && source.name().endsWith("class path");
       if (!digestsOf(source).stream().allMatch(digest -> Digests.agree(digest, source.digest()))
           && !(isWhole && roles.contains(source.role()))
-          && (source.file() == null || named.add(source.digest()))) {
+          && (source.file() == null
+              || source.digest().equals(Source.NO_FILE)
+              || named.add(source.digest()))) {
         changes.add(new SourceChange(source.role(), source.name()));
         roles.add(source.role());
       }
@@ -96,7 +99,19 @@ public final class SourceRecord {
   }
 
   private Set<String> digestsOf(Source source) {
+    if (source.role().isCode() && digests(source.name()).contains(Source.NO_FILE)) {
+      // The script was missing here, but the workers' machines may have had it.
+      return digests(source.name()).stream()
+          .filter(it -> !it.equals(Source.NO_FILE))
+          .collect(Collectors.toSet());
+    }
     return seen.getOrDefault(source.name(), isOption(source.name()) ? Set.of(ABSENT) : Set.of());
+  }
+
+  private void forgetAbsenceOfCode(Source source) {
+    if (source.role().isCode() && seen.containsKey(source.name())) {
+      seen.get(source.name()).remove(Source.NO_FILE);
+    }
   }
 
   private List<Source> withRemovedOptions(WorkSources now) {
@@ -135,6 +150,7 @@ public final class SourceRecord {
   /** Notes that further results will be made from these sources. */
   public void add(WorkSources now) {
     for (Source source : withRemovedOptions(now)) {
+      forgetAbsenceOfCode(source);
       digestsOf(source).stream()
           .filter(ABSENT::equals)
           .toList()
@@ -157,6 +173,7 @@ public final class SourceRecord {
   /** Notes the sources that this record lacks or agrees with, for a run that makes no results. */
   public void complete(WorkSources now) {
     for (Source source : now.all()) {
+      forgetAbsenceOfCode(source);
       if (digestsOf(source).stream().allMatch(digest -> Digests.agree(digest, source.digest()))) {
         add(source.name(), source.digest());
       }

@@ -3,6 +3,7 @@ package io.gleaner.coordinator.job.sources;
 import io.gleaner.item.Digests;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.util.ArrayList;
 import java.util.List;
@@ -46,9 +47,11 @@ public final class SourceWatch {
       } catch (IOException e) { // It may be in the middle of being replaced.
         continue;
       }
+      BasicFileAttributes old = file.facts();
       if (!now.isRegularFile()
-          || (now.size() == file.facts().size()
-              && now.lastModifiedTime().equals(file.facts().lastModifiedTime()))) {
+          || (old != null
+              && now.size() == old.size()
+              && now.lastModifiedTime().equals(old.lastModifiedTime()))) {
         continue;
       }
       watched.remove(before);
@@ -56,16 +59,15 @@ public final class SourceWatch {
         Source.ofFile(before.role(), before.name(), file.path())
             .filter(it -> it.file() != null && Digests.agree(it.digest(), before.digest()))
             .ifPresentOrElse(watched::add, () -> changed.add(before));
-      } else if (isLog(file, now)) {
+      } else if (old == null || isLog(file.path(), old, now)) {
         changed.add(before);
       }
     }
     return changed;
   }
 
-  private static boolean isLog(Source.Watched file, BasicFileAttributes now) {
-    return Objects.equals(now.fileKey(), file.facts().fileKey())
-        && (now.size() > file.facts().size()
-            || file.path().toString().matches(".*\\.(db|sqlite3?)"));
+  private static boolean isLog(Path file, BasicFileAttributes old, BasicFileAttributes now) {
+    return file.toString().matches(".*\\.(log|db|sqlite3?)")
+        || (Objects.equals(now.fileKey(), old.fileKey()) && now.size() > old.size());
   }
 }

@@ -11,21 +11,23 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** Describes the variables and exported functions that a command gets. */
 final class Variables {
-  private static final Pattern TEMPORARY = Pattern.compile("TMPDIR|TMP|TEMP");
 
   /** These say where, when and how fast a command runs, and differ between equal runs. */
   private static final Pattern INCIDENTAL =
       Pattern.compile(
-          "TMPDIR|TMP|TEMP|(OLD)?PWD|PATH|SHLVL|SHELL|_|HOSTNAME|TERM|COLUMNS|LINES|DISPLAY|JOB_ID|NSLOTS|BASH_FUNC_.*"
+          "TMPDIR|(OLD)?PWD|PATH|SHLVL|SHELL|_|HOSTNAME|TERM|COLUMNS|LINES|DISPLAY|JOB_ID|NSLOTS|BASH_FUNC_.*"
               + "|(SLURMD?|PBS|LSB|SGE|GLEANER|PARALLEL|SSH|XDG|KUBERNETES)_.*|.*_(NUM_THREADS|VISIBLE_DEVICES)");
 
   private static final Pattern MENTION = Pattern.compile("\\$\\{?[#!]?([A-Za-z_]\\w*)");
+  private static final Pattern ARITHMETIC = Pattern.compile("\\(\\((.*?)\\)\\)");
+  private static final Pattern NAME = Pattern.compile("(?<![\\w{])([A-Za-z_]\\w*)");
   private static final Pattern EXPANSION =
       Pattern.compile("^~(?=/)|\\$([A-Za-z_]\\w*)|\\$\\{([A-Za-z_]\\w*)(?::?-([^{}]*))?}");
 
@@ -61,7 +63,7 @@ final class Variables {
     }
     for (String assignment : setup.variables()) {
       String name = assignment.split("=", 2)[0];
-      sources.add(ofOption(name, assignment, TEMPORARY.matcher(name).matches()));
+      sources.add(ofOption(name, assignment, name.equals("TMPDIR")));
     }
     return sources;
   }
@@ -80,9 +82,9 @@ final class Variables {
 
   /** Returns the sources for the variables that a shell would expand in a text, set or not. */
   Stream<Source> mentionedIn(String text) {
-    return MENTION
-        .matcher(text)
-        .results()
+    Stream<MatchResult> inArithmetic =
+        ARITHMETIC.matcher(text).results().flatMap(sum -> NAME.matcher(sum.group(1)).results());
+    return Stream.concat(MENTION.matcher(text).results(), inArithmetic)
         .map(found -> found.group(1))
         .distinct()
         .filter(name -> !assigned.contains(name))

@@ -67,6 +67,7 @@ public final class WorkSources {
           .ifPresent(name -> sources.addFile(Role.PROGRAM, name));
       List<String> words = new ArrayList<>(job.command().stream().map(Bytes::text).toList());
       PythonHandler.moduleOfHandler(handler.handler())
+          .filter(module -> PythonHandler.sourceOfHandler(handler.handler()).isEmpty())
           .ifPresent(
               module ->
                   words.addAll(module.endsWith(".py") ? List.of(module) : List.of("-m", module)));
