@@ -198,11 +198,16 @@ class AnyImageE2E {
   }
 
   @Test
-  void aRefreshWithAnotherImageIsRefusedUntilTheUserHasChosen() throws Exception {
-    String words = "--job again --refresh -p 1 -k -- echo";
+  void aLeftFileIsNamedAndARefreshWithAnotherImageIsRefusedUntilTheUserHasChosen()
+      throws Exception {
+    Files.writeString(folder.resolve("step.sh"), "echo $1 | tee copy-$1\n");
+    String words = "--job again --refresh -p 1 -k --send step.sh -- sh step.sh";
     Launch first = run(1, words);
     assertThat(first.await()).as("%s", first.said()).isZero();
-    assertThat(first.said()).noneMatch(line -> line.contains("runs the image"));
+    assertThat(first.said())
+        .noneMatch(line -> line.contains("runs the image"))
+        .anyMatch(line -> line.contains("has left copy-1 in a scratch folder"))
+        .anyMatch(line -> line.contains("1 file in a scratch folder was not brought back"));
     String other =
         "run --on kubernetes --image %s:latest --kubeconfig %s -n %s -a ids.txt "
             .formatted(IMAGE, kubeconfig, namespace.name());
