@@ -1,8 +1,5 @@
 package io.gleaner.ledger;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
-import java.net.URLDecoder;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -71,7 +68,8 @@ public record LeftFilesReport(
     List<String> fields =
         Stream.of(report.sentence().split("\\|", -1))
             .limit(7)
-            .map(field -> URLDecoder.decode(field, UTF_8))
+            .map(field -> field.replace('+', ' ').replace("%7C", "|"))
+            .map(field -> field.replace("%2B", "+").replace("%25", "%"))
             .toList();
     return Optional.of(
         new LeftFilesReport(
