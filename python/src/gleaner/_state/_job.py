@@ -14,6 +14,7 @@ from collections.abc import Callable
 from pathlib import Path
 from typing import Any
 
+from .._code._digest import sha256
 from .._code._task import Task
 from .._driver import _program
 from .._errors import GleanerError, JobChangedError, warn
@@ -305,6 +306,12 @@ class Job:
     def _warn_of_circumstances(self, task: Task) -> None:
         record, now = Record(self.folder / "circumstances"), task.circumstances()
         changes = record.changes(now, known_only=True)
+        # Release 0.3.0 has recorded env= here, which the program compares from now on.
+        if released := record.get("env="):
+            variables = sorted((task.options.get("env") or {}).items())
+            if released != sha256(ascii(variables).encode()).hex():
+                changes = [*changes, "env="]
+            now["env="] = ""
         if changes and (self._is_resumed or self.kind == "executor"):
             warn(
                 f"Job {self.name} keeps its results, although this has changed and may affect"

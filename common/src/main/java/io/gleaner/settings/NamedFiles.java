@@ -14,8 +14,10 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
@@ -27,6 +29,8 @@ public final class NamedFiles {
   private static final int WHOLE_ITEM = -1;
   private static final Pattern PLAIN_COLUMN = Pattern.compile("(?!output$)[A-Za-z_][\\w-]*");
 
+  private static final Pattern FOLDER_VARIABLE =
+      Pattern.compile("(?:(?<!\\S)~|\"?\\$\\{?(\\w+)}?\"?)(?=/)");
   private static final Pattern SEPARATORS = Pattern.compile("[\\s;|&()<'\"`]+");
 
   private final Map<String, Function<ReplacementValues, List<Bytes>>> scripts =
@@ -61,7 +65,9 @@ public final class NamedFiles {
     for (String word :
         command.stream()
             .flatMap(
-                it -> SEPARATORS.splitAsStream(it.text().replace(handler.style().item(), "{}")))
+                it ->
+                    SEPARATORS.splitAsStream(
+                        expandFolders(it.text()).replace(handler.style().item(), "{}")))
             .toList()) {
       PathTemplate template =
           new PathTemplate(
@@ -76,6 +82,17 @@ public final class NamedFiles {
       }
       previous = word;
     }
+  }
+
+  /** Replaces a tilde or an exported variable that begins a path. */
+  private static String expandFolders(String text) {
+    return FOLDER_VARIABLE
+        .matcher(text)
+        .replaceAll(
+            found -> {
+              String value = System.getenv(Objects.toString(found.group(1), "HOME"));
+              return Matcher.quoteReplacement(value == null ? found.group() : value);
+            });
   }
 
   /** Returns an item's files. A relative name is looked up in the command's folder first. */

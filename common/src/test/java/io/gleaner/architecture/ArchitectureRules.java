@@ -13,7 +13,6 @@ import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.lang.ArchRule;
 import io.gleaner.config.Quantities;
-import io.gleaner.disk.OwnFolder;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.StringWriter;
@@ -193,7 +192,7 @@ public final class ArchitectureRules {
   static ArchRule fewFoldersAreOwn() {
     return classes()
         .that()
-        .areAssignableTo(OwnFolder.class)
+        .areAssignableTo("io.gleaner.disk.OwnFolder")
         .should()
         .haveNameMatching(".*\\.(Own|State|Attempt|Checkpoint)Folder")
         .allowEmptyShould(true)

@@ -21,6 +21,7 @@ import io.gleaner.coordinator.job.session.QueueAccess;
 import io.gleaner.coordinator.job.session.ResultSources;
 import io.gleaner.coordinator.job.sources.Role;
 import io.gleaner.coordinator.job.sources.SourceChanges;
+import io.gleaner.coordinator.job.sources.SourceWatch;
 import io.gleaner.coordinator.job.sources.WorkSources;
 import io.gleaner.coordinator.lifecycle.leftovers.Leftovers;
 import io.gleaner.coordinator.lifecycle.notify.EndNotice;
@@ -170,8 +171,6 @@ public final class JobRun implements AutoCloseable {
     pipeline.send(description.handler().send());
     pipeline.watchOutputs(description.handler(), description.command());
     sizeItemsBy(description.handler());
-    String container = description.handler().values().getOrNull(JobSettings.CONTAINER);
-    pipeline.watchSources(sources, container != null ? container : backend.surroundings().image());
     EngineCall.in(description.command()).map(EngineCall::notice).ifPresent(owner::notice);
     JobNotes notes = files().notes();
     backend.workingFolder().ifPresent(here -> files().runIn(here.toString(), newCommand, notes));
@@ -182,6 +181,10 @@ public final class JobRun implements AutoCloseable {
         ResultSources.compare(
             files(), session().summary(), sources, newCommand, checkpoints, notes, owner::notice);
     notes.write();
+    String container = description.handler().values().getOrNull(JobSettings.CONTAINER);
+    pipeline.watchSources(
+        new SourceWatch(sources, changes.all()),
+        container != null ? container : backend.surroundings().image());
     LastSeen.remove(files().folder());
     adopted = description;
     this.env = env;

@@ -66,7 +66,7 @@ final class RunPipeline {
   private SendSettings send = SendSettings.NONE;
   private Optional<Supplier<Consumer<WorkItem>>> watcher = Optional.empty();
   private @Nullable String image;
-  private SourceWatch edits = new SourceWatch(WorkSources.NONE);
+  private SourceWatch edits = new SourceWatch(WorkSources.NONE, List.of());
   private Optional<ItemNeeds> needs = Optional.empty();
   private volatile JobSession session;
   private volatile @Nullable Filler filler;
@@ -139,8 +139,8 @@ final class RunPipeline {
   }
 
   /** Makes {@link #execute} look for edits of these sources, and compare the workers' images. */
-  void watchSources(WorkSources sources, @Nullable String workersImage) {
-    edits = new SourceWatch(sources);
+  void watchSources(SourceWatch watch, @Nullable String workersImage) {
+    edits = watch;
     image = workersImage;
   }
 

@@ -12,12 +12,16 @@ import io.gleaner.settings.NamedFiles;
 import io.gleaner.settings.Naming;
 import io.gleaner.shell.ShellScript;
 import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeSet;
+import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Finds the kept items of a refresh whose undeclared files have changed. They do not run, because
@@ -36,13 +40,29 @@ final class NamedFileCheck {
   private final RecordTable records;
   private final FileSurvey survey;
   private final List<Entry> added = new ArrayList<>();
-  private final Set<String> patterns = new TreeSet<>();
+
+  /** The patterns of the changed items' inputs, and among them those of the files that differ. */
+  private final Map<String, Kind> patterns = new TreeMap<>();
+
+  private final Set<String> modifiedPatterns = new HashSet<>();
+
+  /** How many of the kept items have a file of each kind. */
+  private final Map<Kind, Long> counts = new HashMap<>();
+
+  private long checked;
   private long changed;
   private String example = "";
 
   private record Entry(int index, long name, long version) {}
 
-  private record Seen(NamedFiles.Found file, FileStamp stamp) {}
+  private record Seen(NamedFiles.Found file, FileStamp stamp) {
+    Kind kind() {
+      return new Kind(file.column(), file.inWorkdir(), file.template());
+    }
+  }
+
+  /** What the files of one pattern have in common. */
+  private record Kind(int column, boolean inWorkdir, String template) {}
 
   NamedFileCheck(Work work, Stamps stamps, RecordTable records, FileSurvey survey) {
     this.work = work;
@@ -64,11 +84,13 @@ final class NamedFileCheck {
       int record = plan.recordOf((int) item.index());
       List<Seen> inputs = inputsAmong(files.get(at), record);
       List<Seen> modified = inputs.stream().filter(seen -> hasChanged(record, seen)).toList();
+      checked++;
+      inputs.forEach(seen -> counts.merge(seen.kind(), 1L, Long::sum));
       if (modified.isEmpty()) {
         continue;
       }
-      // All inputs are named, because no undeclared file is watched once one has been declared.
-      inputs.forEach(seen -> patterns.add(work.namedFiles().pattern(item, seen.file)));
+      inputs.forEach(seen -> patterns.put(work.namedFiles().pattern(item, seen.file), seen.kind()));
+      modified.forEach(seen -> modifiedPatterns.add(work.namedFiles().pattern(item, seen.file)));
       if (changed++ == 0) {
         example =
             "%s: its file %s has changed"
@@ -143,6 +165,18 @@ final class NamedFileCheck {
     }
   }
 
+  /**
+   * Returns the patterns to declare. No undeclared file is watched once one has been declared, so
+   * they include the inputs that all items have. An item would fail for lack of any other.
+   */
+  private Stream<String> advised() {
+    return patterns.keySet().stream()
+        .filter(
+            it ->
+                modifiedPatterns.contains(it)
+                    || counts.getOrDefault(patterns.get(it), 0L) == checked);
+  }
+
   /** Returns how many items have a file that has changed. */
   long changed() {
     return changed;
@@ -162,10 +196,10 @@ final class NamedFileCheck {
                 one ? "that" : "such as that",
                 example,
                 naming == Naming.METHOD
-                    ? patterns.stream()
+                    ? advised()
                         .map(it -> "whenNewer(\"" + it + "\")")
                         .collect(Collectors.joining("."))
-                    : patterns.stream()
+                    : advised()
                         .map(it -> "--when-newer " + ShellScript.quote(it))
                         .collect(Collectors.joining(" "))));
   }

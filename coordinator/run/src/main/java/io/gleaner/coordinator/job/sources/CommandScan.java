@@ -95,9 +95,11 @@ final class CommandScan {
     String text = THIS_FOLDER.matcher(given).replaceAll(".");
     texts.add(text);
     String previous = "";
+    boolean afterTee = false;
     for (MatchResult match : SHELL_WORD.matcher(text).results().toList()) {
       String word = QUOTING.matcher(match.group(2)).replaceAll("$1");
-      if (match.group(1) != null) {
+      afterTee = word.equals("tee") || (afterTee && previous.matches("tee|-a|--append"));
+      if (match.group(1) != null || (afterTee && !word.equals("tee"))) {
         seen.add(word);
       } else if (previous.equals("cd")) {
         enter(word);

@@ -8,17 +8,24 @@ import java.nio.file.attribute.BasicFileAttributes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 
 /** Notices which files among a run's sources change while its items run. Not thread-safe. */
 public final class SourceWatch {
   private static final long INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   private final List<Source> watched;
+
+  /** A data file that changes during this run and also did so before is the items' own. */
+  private final Set<String> changedBefore;
+
   private long nextAt = System.nanoTime();
 
   /** Watches the user's code, and the data files, some of which the items may be writing. */
-  public SourceWatch(WorkSources sources) {
+  public SourceWatch(WorkSources sources, List<SourceChange> sinceLastRun) {
+    changedBefore = sinceLastRun.stream().map(SourceChange::name).collect(Collectors.toSet());
     watched = new ArrayList<>(sources.all());
     watched.removeIf(
         it -> it.file() == null || !(it.role().isCode() || it.role() == Role.DATA_FILE));
@@ -59,7 +66,9 @@ public final class SourceWatch {
         Source.ofFile(before.role(), before.name(), file.path())
             .filter(it -> it.file() != null && Digests.agree(it.digest(), before.digest()))
             .ifPresentOrElse(watched::add, () -> changed.add(before));
-      } else if (old == null || isLog(file.path(), old, now)) {
+      } else if (old == null
+          || changedBefore.contains(before.name())
+          || isLog(file.path(), old, now)) {
         changed.add(before);
       }
     }
