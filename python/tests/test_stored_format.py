@@ -110,6 +110,18 @@ def test_software_is_taken_as_it_is_found_and_then_compared(job: str) -> None:
     assert "before a change of software=" in script(source, job, code=1)
 
 
+def test_variables_are_compared_with_those_that_a_release_has_recorded(job: str) -> None:
+    source = """
+        import os, sys, warnings, gleaner
+        warnings.simplefilter("error", RuntimeWarning)
+        print(*gleaner.map(os.urandom, [8], job=sys.argv[1], env={"RATE": open("rate").read()}))
+    """
+    write("rate", "1")
+    store_with("88cdfe12", source, job)
+    write("rate", "2")
+    assert "may affect them: env=" in script(source, job, code=1)
+
+
 def test_a_nested_random_search_of_format_2_is_remembered(job: str) -> None:
     pytest.importorskip("sklearn")
     source = """
