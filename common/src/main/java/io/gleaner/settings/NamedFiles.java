@@ -19,6 +19,7 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 
 /**
  * Finds the regular files that an item or its used cells name, and the scripts whose names the
@@ -115,6 +116,15 @@ public final class NamedFiles {
       }
     }
     return files;
+  }
+
+  /** Returns the positions of an item's empty cells, which are valid as inputs and name none. */
+  public List<Integer> emptyCells(WorkItem item) {
+    List<Bytes> values = columns ? Columns.of(item.body()).values() : List.of();
+    return IntStream.range(0, values.size())
+        .filter(at -> values.get(at).size() == 0)
+        .boxed()
+        .toList();
   }
 
   /** Returns the pattern that declares one of an item's files as an input, under the same name. */

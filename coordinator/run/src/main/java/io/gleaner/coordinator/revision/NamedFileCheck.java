@@ -46,7 +46,7 @@ final class NamedFileCheck {
 
   private final Set<String> modifiedPatterns = new HashSet<>();
 
-  /** How many of the kept items have a file of each kind. */
+  /** How many of the kept items have a file of each kind, or an empty cell in its place. */
   private final Map<Kind, Long> counts = new HashMap<>();
 
   private long checked;
@@ -85,6 +85,9 @@ final class NamedFileCheck {
       List<Seen> inputs = inputsAmong(files.get(at), record);
       List<Seen> modified = inputs.stream().filter(seen -> hasChanged(record, seen)).toList();
       checked++;
+      work.namedFiles()
+          .emptyCells(item)
+          .forEach(column -> counts.merge(new Kind(column, false, ""), 1L, Long::sum));
       inputs.forEach(seen -> counts.merge(seen.kind(), 1L, Long::sum));
       if (modified.isEmpty()) {
         continue;

@@ -1,5 +1,6 @@
 package io.gleaner.coordinator.job.session;
 
+import io.gleaner.item.OneLine;
 import io.gleaner.item.TerminalText;
 import java.util.List;
 import java.util.regex.Matcher;
@@ -8,9 +9,11 @@ import java.util.regex.Pattern;
 /** Shows how two commands differ, without the secrets that they may contain. */
 final class CommandDifference {
   private static final int CONTEXT_WORDS = 2;
+  private static final int MAX_LENGTH = 200;
   private static final Pattern SECRET =
       Pattern.compile(
-          "(?i)((?:(?:-H|--header)[ =]?['\"]?[\\w-]+|\\b(?:[\\w-]*(?:authorization|cookie|token|key|secret))):) ?[^'\"\\n]+|(://[^\\s/:@]*:)[^\\s/]*(?=@)");
+          "((?:(?<!\\S)(?:-[a-zA-Z]*H|--header)[ =]?['\"]?[\\w-]+|\\b(?i:authorization|cookie|[\\w-]+-(?:token|key|secret|auth))):) ?[^'\"\\n]+"
+              + "|(://[^\\s/:@]*:(?=[^\\s/]*@)|(?<!\\S)(?:-u|--user)[ =]['\"]?[^\\s:]*:)[^\\s@'\"]*");
 
   private CommandDifference() {}
 
@@ -39,7 +42,9 @@ final class CommandDifference {
     // Each line is one word, so that a header's value ends with its word.
     String masked =
         SECRET
-            .matcher(String.join("\n", command).replaceAll("(?m)^(-H|--header)\\n", "$1 "))
+            .matcher(
+                String.join("\n", command)
+                    .replaceAll("(?<!\\S)(-[a-zA-Z]*H|--header|-u|--user)\\n", "$1 "))
             .replaceAll(
                 found ->
                     Matcher.quoteReplacement(
@@ -51,7 +56,7 @@ final class CommandDifference {
     int from = Math.max(0, sameAtStart - CONTEXT_WORDS);
     int to = Math.min(words.size(), words.size() - sameAtEnd + CONTEXT_WORDS);
     return (from > 0 ? "… " : "")
-        + TerminalText.clean(String.join(" ", words.subList(from, to)))
+        + OneLine.of(TerminalText.clean(String.join(" ", words.subList(from, to))), MAX_LENGTH)
         + (to < words.size() ? " …" : "");
   }
 }

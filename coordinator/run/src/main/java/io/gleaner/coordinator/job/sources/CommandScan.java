@@ -53,6 +53,8 @@ final class CommandScan {
   private final Set<Path> folders = new LinkedHashSet<>(List.of(Path.of("")));
   private final Set<String> seen = new HashSet<>();
   private final Set<String> noData = new HashSet<>();
+  private Path own = Path.of("");
+  private Path latest = Path.of("");
   private final List<Source> missing = new ArrayList<>();
   private final List<String> texts = new ArrayList<>();
 
@@ -68,6 +70,7 @@ final class CommandScan {
     String workdir = handler.style().workdir();
     if (workdir != null) {
       enter(workdir.replace(handler.style().item(), "{}"));
+      own = latest;
     }
   }
 
@@ -96,9 +99,13 @@ final class CommandScan {
     texts.add(text);
     String previous = "";
     boolean afterTee = false;
+    int end = 0;
     for (MatchResult match : SHELL_WORD.matcher(text).results().toList()) {
       String word = QUOTING.matcher(match.group(2)).replaceAll("$1");
-      afterTee = word.equals("tee") || (afterTee && previous.matches("tee|-a|--append"));
+      boolean isArgument = text.substring(end, match.start()).isBlank();
+      end = match.end();
+      afterTee =
+          word.equals("tee") || (afterTee && isArgument && previous.matches("tee|-a|--append"));
       if (match.group(1) != null || (afterTee && !word.equals("tee"))) {
         seen.add(word);
       } else if (previous.equals("cd")) {
@@ -115,13 +122,16 @@ final class CommandScan {
     SEPARATORS.splitAsStream(text).forEach(this::addWord);
   }
 
-  /** Adds a folder from which later words may start. Each item may have one of its own. */
+  /**
+   * Adds a folder from which later words may start, below the latest one and below the command's
+   * own. Each item may have one of its own.
+   */
   private void enter(String folder) {
-    path(PLACEHOLDER.matcher(variables.expand(folder)).replaceAll("item"))
-        .ifPresent(
-            path ->
-                List.copyOf(folders)
-                    .forEach(outer -> folders.add(outer.resolve(path).normalize())));
+    Optional<Path> path = path(PLACEHOLDER.matcher(variables.expand(folder)).replaceAll("item"));
+    if (path.isPresent()) {
+      latest = latest.resolve(path.get()).normalize();
+      folders.addAll(List.of(latest, own.resolve(path.get()).normalize()));
+    }
   }
 
   private void addWord(String word) {
@@ -132,6 +142,9 @@ final class CommandScan {
     if (function.isPresent()) {
       found.accept(Variables.ofFunction(word, function.get()));
       scanText(function.get());
+    }
+    if (word.startsWith("@")) {
+      addWord(word.substring(1));
     }
     if (word.indexOf('=') > 0) {
       addWord(word.substring(word.indexOf('=') + 1));

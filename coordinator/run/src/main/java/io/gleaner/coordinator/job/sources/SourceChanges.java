@@ -1,5 +1,6 @@
 package io.gleaner.coordinator.job.sources;
 
+import io.gleaner.config.JobName;
 import io.gleaner.settings.Naming;
 import java.util.ArrayList;
 import java.util.List;
@@ -60,8 +61,12 @@ public record SourceChanges(
             name -> clauses.add("%s was edited while job %s was running".formatted(name, job)));
     if (!clauses.isEmpty() && !isAccepted) {
       notices.add(
-          "%s, so its results may be out of date. To run all items again, use %s. If that is not needed, %s."
-              .formatted(String.join(", and ", clauses), redo, keep));
+          String.join(", and ", clauses)
+              + ", so its results may be out of date. "
+              + (JobName.isValid(job) && new JobName(job).isGenerated()
+                  ? "To run all items again, start a new run."
+                  : "To run all items again, use %s, or start anew with gleaner delete %s. If that is not needed, %s."
+                      .formatted(redo, job, keep)));
     }
     return notices;
   }

@@ -32,6 +32,10 @@ final class Variables {
       Pattern.compile("^~(?=/)|\\$([A-Za-z_]\\w*)|\\$\\{([A-Za-z_]\\w*)(?::?-([^{}]*))?}");
 
   private final Map<String, String> values;
+
+  /** The values as the command's own assignments have left them. */
+  private final Map<String, String> inCommand;
+
   private final Set<String> assigned = new HashSet<>();
 
   /** Takes this process's variables, and the assignments of {@code --env}. */
@@ -43,6 +47,7 @@ final class Variables {
       values.put(parts[0], parts[1]);
       assigned.add(parts[0]);
     }
+    inCommand = new HashMap<>(values);
   }
 
   /** Returns the sources for the entries of {@code --env}. */
@@ -108,7 +113,7 @@ final class Variables {
 
   /** Notes an assignment in the command itself, which later words may use. */
   void assign(String name, String value) {
-    values.put(
+    inCommand.put(
         name,
         name.equals("PATH") ? expand(value).replace(":~/", ":" + expand("~/")) : expand(value));
   }
@@ -124,13 +129,13 @@ final class Variables {
                       ? found.group(1)
                       : Objects.toString(found.group(2), "HOME");
               return Matcher.quoteReplacement(
-                  values.getOrDefault(name, Objects.toString(found.group(3), "")));
+                  inCommand.getOrDefault(name, Objects.toString(found.group(3), "")));
             });
   }
 
   /** Returns the entries of a variable such as PATH. */
   Stream<String> entries(String name) {
-    return Stream.of(values.getOrDefault(name, "").split(":", -1))
+    return Stream.of(inCommand.getOrDefault(name, "").split(":", -1))
         .filter(entry -> !entry.isEmpty());
   }
 }
