@@ -75,7 +75,9 @@ class SshE2E {
 
       here.run(0, "--ssh host2 -- touch ::: unnamed-file");
 
-      assertThat(here.text("err")).containsOnlyOnce("files that they leave there are deleted");
+      assertThat(here.text("err")).containsOnlyOnce("has left unnamed-file in a scratch folder");
+      here.sh(here.text("err").replaceFirst("(?s).*files on that host: ([^\n]*).*", "$1"));
+      assertThat(here.sh("ls from-host2")).isEqualTo("unnamed-file");
       assertThat(examples).hasSizeGreaterThan(2);
       assertThat(here.text("photos/a b.jpg")).isEqualTo("a");
       assertThat(here.sh("gzip -dc texts/1.txt.gz")).isEqualTo("one line");
