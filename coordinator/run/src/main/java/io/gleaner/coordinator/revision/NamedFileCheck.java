@@ -92,7 +92,9 @@ final class NamedFileCheck {
       if (modified.isEmpty()) {
         continue;
       }
-      inputs.forEach(seen -> patterns.put(work.namedFiles().pattern(item, seen.file), seen.kind()));
+      inputs.stream()
+          .filter(seen -> modified.contains(seen) || !isWritten(record, seen))
+          .forEach(seen -> patterns.put(work.namedFiles().pattern(item, seen.file), seen.kind()));
       modified.forEach(seen -> modifiedPatterns.add(work.namedFiles().pattern(item, seen.file)));
       if (changed++ == 0) {
         example =
@@ -111,13 +113,13 @@ final class NamedFileCheck {
     if (files.size() < 2) {
       return files;
     }
-    int index = records.logIndexOf(record);
-    List<Seen> read =
-        files.stream()
-            .filter(
-                seen -> !stamps.has(index, StampJournal.written(Fingerprint.of(seen.file.name()))))
-            .toList();
+    List<Seen> read = files.stream().filter(seen -> !isWritten(record, seen)).toList();
     return read.isEmpty() ? files : read;
+  }
+
+  private boolean isWritten(int record, Seen seen) {
+    return stamps.has(
+        records.logIndexOf(record), StampJournal.written(Fingerprint.of(seen.file.name())));
   }
 
   private List<Seen> look(WorkItem item) {
