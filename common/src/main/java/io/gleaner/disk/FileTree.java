@@ -27,7 +27,7 @@ public final class FileTree {
   public enum Policy {
     /** All files and folders, as they are sent to another machine. */
     ALL,
-    /** The same, without what Python and Git generate. */
+    /** All files and folders except {@code __pycache__} and {@code .git}. */
     CODE,
     /**
      * An item's input or output: everything but hidden folders, and so broken links and special

@@ -26,7 +26,7 @@ public record LeftFilesReport(
     long kept,
     String keptIn) {
 
-  /** The count of a worker that is still at work. */
+  /** The count in a worker's first report, when it has not counted the files yet. */
   public static final long NOT_COUNTED = -1;
 
   /** Returns the notice about the first file. */

@@ -37,7 +37,7 @@ final class LeftFilesWatch implements JobListener {
 
   private void send(LeftFilesReport report) {
     lastSent = reporter.send(report.from(run.id()));
-    // Nobody may follow the Job of a worker that a user has started.
+    // A separately started worker prints the report too, because there may be no run to show it.
     if (run.uid().isEmpty() && report.count() != 0) {
       err.println(
           "gleaner worker: "

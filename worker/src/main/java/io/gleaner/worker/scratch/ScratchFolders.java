@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 public record ScratchFolders(
     Path working, List<Path> folders, Set<Path> lasting, @Nullable Path keep) {
 
-  /** Those of a worker that runs in its run's own folder. */
+  /** No scratch folders, for a worker whose working folder is not thrown away. */
   public static final ScratchFolders NONE =
       new ScratchFolders(Path.of(""), List.of(), Set.of(), null);
 

@@ -102,7 +102,7 @@ public final class LeftFileNotices {
                     .formatted(Texts.count(count, "file"), line)));
   }
 
-  /** The line unpacks into a folder for that host, where it meets no file of the user's. */
+  /** Returns a shell command that fetches the files into a folder named after their host. */
   private static String fetchLine(List<String> login, String folder) {
     List<String> words = new ArrayList<>(login);
     words.add("cd " + ShellScript.quote(folder) + " && tar -cf - -- *");

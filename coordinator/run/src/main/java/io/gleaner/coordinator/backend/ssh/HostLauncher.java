@@ -149,7 +149,10 @@ final class HostLauncher implements AutoCloseable {
     return Objects.requireNonNull(hosts.get(id), id);
   }
 
-  /** Returns the command that logs in to a worker's host, or nothing for a worker of others. */
+  /**
+   * Returns the command that logs in to a worker's host, or an empty list if this run did not start
+   * it.
+   */
   List<String> loginTo(String id) {
     SshHost host = hosts.get(id);
     return host == null ? List.of() : host.command();

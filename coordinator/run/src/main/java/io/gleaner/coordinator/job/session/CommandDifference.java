@@ -39,7 +39,8 @@ final class CommandDifference {
   }
 
   private static List<String> words(List<String> command) {
-    // Each line is one word, so that a header's value ends with its word.
+    // The arguments are joined by newlines, so that masking a header's value stops at its
+    // argument's end.
     String masked =
         SECRET
             .matcher(

@@ -53,8 +53,13 @@ final class CommandScan {
   private final Set<Path> folders = new LinkedHashSet<>(List.of(Path.of("")));
   private final Set<String> seen = new HashSet<>();
   private final Set<String> noData = new HashSet<>();
+
+  /** The folder in which the command starts, which --workdir may give. */
   private Path own = Path.of("");
+
+  /** The folder that the latest cd has entered. */
   private Path latest = Path.of("");
+
   private final List<Source> missing = new ArrayList<>();
   private final List<String> texts = new ArrayList<>();
 

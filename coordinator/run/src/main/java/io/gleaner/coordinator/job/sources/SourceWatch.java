@@ -18,7 +18,9 @@ public final class SourceWatch {
 
   private final List<Source> watched;
 
-  /** A data file that changes during this run and also did so before is the items' own. */
+  /**
+   * The sources that changed before this run. A data file that changes again is taken for a log.
+   */
   private final Set<String> changedBefore;
 
   private long nextAt = System.nanoTime();

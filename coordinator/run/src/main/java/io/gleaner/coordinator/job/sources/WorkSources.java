@@ -33,7 +33,10 @@ public final class WorkSources {
   private static WeakReference<@Nullable JobDescription> listedFor = new WeakReference<>(null);
   private static @Nullable SoftwareFiles listed;
 
-  /** Those of a command that does not know the work, such as {@code gleaner fill}. */
+  /**
+   * An empty set of sources, for a command such as {@code gleaner fill} that does not know what the
+   * workers run.
+   */
   public static final WorkSources NONE = new WorkSources(Map.of());
 
   private final Map<String, Source> byName;
