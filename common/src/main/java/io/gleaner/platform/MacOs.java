@@ -3,11 +3,12 @@ package io.gleaner.platform;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.gleaner.process.ShortProgram;
 import java.io.IOException;
-import java.io.InputStream;
 import java.lang.ProcessBuilder.Redirect;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
@@ -67,7 +68,7 @@ public final class MacOs implements OperatingSystem {
   @Override
   public WakeLock keepAwake() {
     try {
-      return start(List.of("usr/bin/caffeinate", "-i", "-w", pid))::destroy;
+      return program(List.of("usr/bin/caffeinate", "-i", "-w", pid)).start()::destroy;
     } catch (IOException missing) {
       // Sleep delays the work, but loses none of it.
       return () -> {};
@@ -95,20 +96,19 @@ public final class MacOs implements OperatingSystem {
   private String ask(String... command) {
     return answers.computeIfAbsent(
         List.of(command),
-        words -> {
-          try (InputStream output = start(words).getInputStream()) {
-            return new String(output.readAllBytes(), ISO_8859_1);
-          } catch (IOException missing) {
-            return "";
-          }
-        });
+        words ->
+            ShortProgram.of(program(words), Duration.ofSeconds(30))
+                .uninterruptible()
+                .run()
+                .output()
+                .latin1());
   }
 
-  private Process start(List<String> command) throws IOException {
+  private ProcessBuilder program(List<String> command) {
     List<String> words = new ArrayList<>(command);
     words.set(0, root.resolve(words.get(0)).toString());
     ProcessBuilder builder = new ProcessBuilder(words).redirectError(Redirect.DISCARD);
     builder.environment().clear();
-    return builder.start();
+    return builder;
   }
 }

@@ -1,17 +1,16 @@
 package io.gleaner.process;
 
 import io.gleaner.disk.OwnPath;
-import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.concurrent.TimeUnit;
+import java.time.Duration;
 
 /**
  * The script by which any process can stop a worker's containers. A worker that starts containers
  * writes it into its temporary folder, where its guard finds it too.
  */
 public record ContainerControl(String workerId) {
-  private static final int TIMEOUT_SECONDS = 60;
+  private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
   /** Another user could have created a folder of this name, so its owner is checked. */
   private static final String IF_OURS =
@@ -47,29 +46,20 @@ public record ContainerControl(String workerId) {
     if (!Files.exists(script())) {
       return true;
     }
-    try {
-      Process process =
-          new ProcessBuilder(
-                  "/bin/sh",
-                  "-c",
-                  IF_OURS,
-                  workerFolder().toString(),
-                  script().toString(),
-                  action,
-                  container)
-              .redirectErrorStream(true)
-              .redirectOutput(ProcessBuilder.Redirect.DISCARD)
-              .start();
-      process.onExit().completeOnTimeout(process, TIMEOUT_SECONDS, TimeUnit.SECONDS).join();
-      if (process.isAlive()) {
-        process.descendants().forEach(ProcessHandle::destroyForcibly);
-        process.destroyForcibly();
-        return false;
-      }
-      // The guard deletes the script once it has removed all containers itself.
-      return process.exitValue() == 0 || !Files.exists(script());
-    } catch (IOException e) {
-      return false;
-    }
+    ProcessBuilder control =
+        new ProcessBuilder(
+                "/bin/sh",
+                "-c",
+                IF_OURS,
+                workerFolder().toString(),
+                script().toString(),
+                action,
+                container)
+            .redirectErrorStream(true)
+            .redirectOutput(ProcessBuilder.Redirect.DISCARD);
+    ShortProgram.Result result = ShortProgram.of(control, TIMEOUT).uninterruptible().run();
+    // The guard deletes the script once it has removed all containers itself.
+    return result.succeeded()
+        || (result.end() == ShortProgram.End.EXITED && !Files.exists(script()));
   }
 }

@@ -2,17 +2,16 @@ package io.gleaner.resources;
 
 import io.gleaner.failure.GleanerException;
 import io.gleaner.item.OneLine;
+import io.gleaner.process.ShortProgram;
 import java.io.File;
-import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -41,7 +40,7 @@ public record GpuDevices(List<String> names, String source, boolean nvidia) {
 
   private static final String NVIDIA_SMI = "nvidia-smi";
   private static final String ORDER = "CUDA_DEVICE_ORDER";
-  private static final int TIMEOUT_SECONDS = 30;
+  private static final Duration TIMEOUT = Duration.ofSeconds(30);
   private static final int MAX_QUOTE_LENGTH = 200;
 
   /** Remembers what nvidia-smi has listed, because it can take seconds to start. */
@@ -159,34 +158,25 @@ public record GpuDevices(List<String> names, String source, boolean nvidia) {
   }
 
   private static GpuDevices ask(Path program) {
-    try {
-      Process process =
-          new ProcessBuilder(program.toString(), "--query-gpu=index", "--format=csv,noheader")
-              .redirectErrorStream(true)
-              .start();
-      // The few lines of output fit into the pipe, so they can be read after the process has ended.
-      if (!process.waitFor(TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
-        process.destroyForcibly();
-        throw notFound("did not answer within " + TIMEOUT_SECONDS + " seconds");
-      }
-      String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-      if (process.exitValue() != 0) {
-        throw notFound("failed (" + OneLine.of(output.strip(), MAX_QUOTE_LENGTH) + ")");
-      }
-      return new GpuDevices(
-          output
-              .lines()
-              .map(line -> line.split(",", 2)[0].strip())
-              .filter(GpuDevices::isIndex)
-              .toList(),
-          NVIDIA_SMI,
-          /* nvidia= */ true);
-    } catch (IOException e) {
-      throw notFound("could not be run (" + e.getMessage() + ")");
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw notFound("was interrupted");
+    ProcessBuilder query =
+        new ProcessBuilder(program.toString(), "--query-gpu=index", "--format=csv,noheader")
+            .redirectErrorStream(true);
+    ShortProgram.Result answer = ShortProgram.of(query, TIMEOUT).run();
+    String output = answer.output().text();
+    if (!answer.succeeded()) {
+      throw notFound(
+          answer.end() == ShortProgram.End.EXITED
+              ? "failed (" + OneLine.of(output.strip(), MAX_QUOTE_LENGTH) + ")"
+              : answer.problem());
     }
+    return new GpuDevices(
+        output
+            .lines()
+            .map(line -> line.split(",", 2)[0].strip())
+            .filter(GpuDevices::isIndex)
+            .toList(),
+        NVIDIA_SMI,
+        /* nvidia= */ true);
   }
 
   private static GleanerException notFound(String why) {

@@ -22,6 +22,7 @@ import java.nio.CharBuffer;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Random;
+import java.util.Set;
 import java.util.Timer;
 import java.util.concurrent.CompletionStage;
 import java.util.regex.Pattern;
@@ -47,6 +48,25 @@ public final class ArchitectureRules {
   private static final Pattern DESTRUCTIVE =
       Pattern.compile(
           "java\\.(io|nio\\.file)\\..*\\.(delete\\w*|move|renameTo|REPLACE_EXISTING|DELETE_ON_CLOSE)");
+
+  /** The classes whose processes run long, get input, or must outlive the program. */
+  private static final Set<String> OWN_PROCESSES =
+      Set.of(
+          "ShortProgram",
+          "BatchQueue",
+          "DoctorCommand",
+          "EmptyDirs",
+          "EndNotice",
+          "GleanerProcess",
+          "MacOs",
+          "ProcessRunner",
+          "RedisProcess",
+          "ShipmentReceiver",
+          "SshProcess",
+          "StepScheduler",
+          "SupervisedWorker",
+          "ToolRun",
+          "WorkerProgram");
 
   private static final JavaClasses MAIN_CLASSES =
       new ClassFileImporter().importPath(Path.of("target", "classes"));
@@ -81,6 +101,7 @@ public final class ArchitectureRules {
             telling(),
             onlyDiskDeletes(),
             fewFoldersAreOwn(),
+            fewClassesStartPrograms(),
             noCycles("io.gleaner.(**)"),
             noConstructorStartsAThread(),
             smallPorts())
@@ -187,6 +208,20 @@ public final class ArchitectureRules {
                         .matches()))
         .allowEmptyShould(true)
         .because("OwnPath demands a proof that a file is Gleaner's");
+  }
+
+  static ArchRule fewClassesStartPrograms() {
+    return noClasses()
+        .that(
+            DescribedPredicate.describe(
+                "have no reason to start a process",
+                type -> !OWN_PROCESSES.contains(type.getName().replaceAll(".*\\.|\\$.*", ""))))
+        .and()
+        .resideOutsideOfPackages("io.gleaner.faults..", "io.gleaner.benchmark..")
+        .should()
+        .callMethod(ProcessBuilder.class, "start")
+        .allowEmptyShould(true)
+        .because("ShortProgram gives a program a timeout, drains its pipes and stops its children");
   }
 
   static ArchRule fewFoldersAreOwn() {

@@ -2,13 +2,12 @@ package io.gleaner.worker.cli;
 
 import io.gleaner.failure.GleanerException;
 import io.gleaner.item.Bytes;
+import io.gleaner.process.ShortProgram;
 import io.gleaner.process.UserShell;
 import io.gleaner.settings.HandlerSettings;
 import io.gleaner.worker.handler.Handler;
 import io.gleaner.worker.handler.posix.Environment;
-import java.io.IOException;
-import java.lang.ProcessBuilder.Redirect;
-import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -70,17 +69,9 @@ final class ScriptCheck {
     String shell = UserShell.choose(script, System.getenv());
     ProcessBuilder builder = new ProcessBuilder(shell, "-c", "command -v " + program);
     builder.environment().putAll(Environment.ofThisProcess().filter("PATH"::equals).toMap());
-    try {
-      Process lookUp =
-          builder
-              .redirectInput(Path.of("/dev/null").toFile())
-              .redirectOutput(Redirect.DISCARD)
-              .redirectError(Redirect.DISCARD)
-              .start();
-      return lookUp.onExit().join().exitValue() == 0;
-    } catch (IOException e) {
-      // The first item will show what is wrong with the shell.
-      return true;
-    }
+    ShortProgram.Result lookUp =
+        ShortProgram.of(builder, Duration.ofSeconds(30)).uninterruptible().run();
+    // If the shell gives no answer, the first item will show what is wrong with it.
+    return lookUp.succeeded() || lookUp.end() != ShortProgram.End.EXITED;
   }
 }

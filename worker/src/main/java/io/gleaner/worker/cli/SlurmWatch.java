@@ -1,10 +1,8 @@
 package io.gleaner.worker.cli;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import io.gleaner.process.DaemonThreads;
+import io.gleaner.process.ShortProgram;
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -96,12 +94,11 @@ final class SlurmWatch {
 
   private Optional<Duration> askSlurm() {
     ProcessBuilder script =
-        new ProcessBuilder("/bin/bash", files.resolveSibling("time-left.sh").toString())
-            .redirectError(ProcessBuilder.Redirect.DISCARD);
-    try (InputStream output = script.start().getInputStream()) {
-      return Optional.of(
-          Duration.ofSeconds(Long.parseLong(new String(output.readAllBytes(), UTF_8).strip())));
-    } catch (IOException | NumberFormatException e) {
+        new ProcessBuilder("/bin/bash", files.resolveSibling("time-left.sh").toString());
+    String answer = ShortProgram.of(script, Duration.ofMinutes(2)).run().output().text();
+    try {
+      return Optional.of(Duration.ofSeconds(Long.parseLong(answer.strip())));
+    } catch (NumberFormatException e) {
       LOG.debug("Slurm did not say how much time is left", e);
       return Optional.empty();
     }

@@ -6,14 +6,13 @@ import io.gleaner.coordinator.owner.RedisData;
 import io.gleaner.failure.ExitCode;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.process.Executables;
-import java.io.IOException;
+import io.gleaner.process.ShortProgram;
 import java.lang.module.ModuleDescriptor.Version;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -41,7 +40,7 @@ final class RedisBinary {
   private static final Version MIN_VERSION = Version.parse("7.0");
 
   private static final Pattern VERSION = Pattern.compile("\\bv=(\\d+\\.\\d+)");
-  private static final long VERSION_TIMEOUT_SECONDS = 10;
+  private static final Duration VERSION_TIMEOUT = Duration.ofSeconds(10);
 
   private RedisBinary() {}
 
@@ -80,25 +79,15 @@ final class RedisBinary {
   }
 
   private static boolean isUsable(Path program) {
-    try {
-      Process process =
-          new ProcessBuilder(program.toString(), "--version").redirectErrorStream(true).start();
-      process.getOutputStream().close();
-      if (!process.waitFor(VERSION_TIMEOUT_SECONDS, TimeUnit.SECONDS) || process.exitValue() != 0) {
-        if (!process.isAlive() && process.exitValue() == ExitCode.INTERRUPTED.code()) {
-          throw GleanerException.unreachable(program + " --version was interrupted.", null);
-        }
-        process.destroyForcibly();
-        return false;
-      }
-      String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-      Matcher version = VERSION.matcher(output);
-      return version.find() && Version.parse(version.group(1)).compareTo(MIN_VERSION) >= 0;
-    } catch (IOException e) {
-      return false;
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      return false;
+    ProcessBuilder ask =
+        new ProcessBuilder(program.toString(), "--version").redirectErrorStream(true);
+    ShortProgram.Result answer = ShortProgram.of(ask, VERSION_TIMEOUT).run();
+    if (answer.exitCode() == ExitCode.INTERRUPTED.code()) {
+      throw GleanerException.unreachable(program + " --version was interrupted.", null);
     }
+    Matcher version = VERSION.matcher(answer.output().text());
+    return answer.succeeded()
+        && version.find()
+        && Version.parse(version.group(1)).compareTo(MIN_VERSION) >= 0;
   }
 }

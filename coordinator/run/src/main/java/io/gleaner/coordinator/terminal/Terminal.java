@@ -2,18 +2,18 @@ package io.gleaner.coordinator.terminal;
 
 import io.gleaner.platform.OperatingSystem;
 import io.gleaner.process.ProcessStat;
+import io.gleaner.process.ShortProgram;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
 import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
@@ -25,6 +25,9 @@ import java.util.stream.Stream;
 public final class Terminal {
   private static final Window USUAL = new Window(24, 80);
   private static final long ASK_AGAIN_MILLIS = 5_000;
+
+  /** In the background, stty is stopped until the user brings the program to the foreground. */
+  private static final Duration STTY_TIMEOUT = Duration.ofDays(1);
 
   /** Caches the answers of {@code test}, because each costs a process and none changes. */
   private static final Map<String, Boolean> ANSWERS = new ConcurrentHashMap<>();
@@ -150,15 +153,18 @@ public final class Terminal {
     return columns.matches("[1-9][0-9]{0,3}") ? Integer.parseInt(columns) : 0;
   }
 
-  /** Runs {@code stty} on the user's terminal with these arguments, and returns its output. */
+  /**
+   * Runs {@code stty} on the user's terminal with these arguments, and returns its output, which is
+   * empty if it fails.
+   */
   public static String stty(String... words) {
     String[] command = Stream.concat(Stream.of("stty"), Stream.of(words)).toArray(String[]::new);
-    try {
-      Process process = new ProcessBuilder(command).redirectInput(new File("/dev/tty")).start();
-      return new String(process.getInputStream().readAllBytes(), StandardCharsets.US_ASCII).strip();
-    } catch (IOException e) {
-      throw new UncheckedIOException("stty cannot be run", e);
+    ProcessBuilder stty = new ProcessBuilder(command).redirectInput(new File("/dev/tty"));
+    ShortProgram.Result result = ShortProgram.of(stty, STTY_TIMEOUT).uninterruptible().run();
+    if (result.end() == ShortProgram.End.NOT_STARTED) {
+      throw new UncheckedIOException(new IOException("stty " + result.problem()));
     }
+    return result.output().text().strip();
   }
 
   /**
@@ -166,18 +172,9 @@ public final class Terminal {
    * succeeded.
    */
   private static boolean test(String option, String operand) {
+    ProcessBuilder test = new ProcessBuilder("test", option, operand).inheritIO();
     return ANSWERS.computeIfAbsent(
         option + operand,
-        question -> {
-          try {
-            Process test = new ProcessBuilder("test", option, operand).inheritIO().start();
-            return test.waitFor(5, TimeUnit.SECONDS) && test.exitValue() == 0;
-          } catch (IOException e) {
-            return false;
-          } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            return false;
-          }
-        });
+        question -> ShortProgram.of(test, Duration.ofSeconds(5)).run().succeeded());
   }
 }

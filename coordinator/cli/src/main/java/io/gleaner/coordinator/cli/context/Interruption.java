@@ -10,8 +10,8 @@ import io.gleaner.disk.DiskSpace;
 import io.gleaner.failure.ErrorKind;
 import io.gleaner.failure.ExitCode;
 import io.gleaner.failure.GleanerException;
+import io.gleaner.process.ShortProgram;
 import io.gleaner.process.Signals;
-import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -235,11 +235,10 @@ public final class Interruption {
   private static void raiseWithDefaultAction(String signal) {
     onSignal(signal, null);
     long self = ProcessHandle.current().pid();
-    try {
-      new ProcessBuilder("/bin/sh", "-c", "kill -" + signal + " " + self).start().onExit().join();
-    } catch (IOException e) {
-      // The signal could not be sent, so the program continues.
-    }
+    ProcessBuilder kill = new ProcessBuilder("/bin/sh", "-c", "kill -" + signal + " " + self);
+    // If the signal cannot be sent, the program continues.
+    ShortProgram.Result unused =
+        ShortProgram.of(kill, Duration.ofSeconds(10)).uninterruptible().run();
   }
 
   /** Runs one action before Ctrl-Z stops the program, and another when it continues. */

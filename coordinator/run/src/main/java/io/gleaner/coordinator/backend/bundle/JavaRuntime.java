@@ -3,9 +3,10 @@ package io.gleaner.coordinator.backend.bundle;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.gleaner.prepare.UserCache;
-import java.io.IOException;
+import io.gleaner.process.ShortProgram;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -109,22 +110,20 @@ public final class JavaRuntime {
   }
 
   private static void link(Path jlink, Path target) {
-    try {
-      Process process =
-          new ProcessBuilder(
-                  "/bin/sh",
-                  "-c",
-                  LINK,
-                  "gleaner-jlink",
-                  jlink.toString(),
-                  target.toString(),
-                  MODULES)
-              .redirectErrorStream(true)
-              .start();
-      String output = new String(process.getInputStream().readAllBytes(), UTF_8);
-      LOG.debug("jlink ended with exit code {}: {}", process.onExit().join().exitValue(), output);
-    } catch (IOException e) {
-      LOG.debug("jlink could not be started", e);
+    ProcessBuilder link =
+        new ProcessBuilder(
+                "/bin/sh",
+                "-c",
+                LINK,
+                "gleaner-jlink",
+                jlink.toString(),
+                target.toString(),
+                MODULES)
+            .redirectErrorStream(true);
+    ShortProgram.Result result =
+        ShortProgram.of(link, Duration.ofMinutes(10)).uninterruptible().run();
+    if (!result.succeeded()) {
+      LOG.debug("jlink {}: {}", result.problem(), result.output().text());
     }
   }
 }

@@ -3,15 +3,15 @@ package io.gleaner.coordinator.service.process;
 import io.gleaner.config.PackagedFile;
 import io.gleaner.coordinator.service.objects.Mount;
 import io.gleaner.process.Executables;
+import io.gleaner.process.ShortProgram;
 import java.io.IOException;
-import java.lang.ProcessBuilder.Redirect;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
 /**
@@ -113,22 +113,7 @@ public final class MountNamespace {
   private boolean works() {
     List<String> steps = List.of("bind", "/tmp", "/tmp", "read-only", "/tmp");
     List<String> check = List.of("/bin/sh", "-c", "test ! -w /tmp");
-    try {
-      Process trial =
-          new ProcessBuilder(command(steps, Path.of("/"), check))
-              .redirectOutput(Redirect.DISCARD)
-              .redirectError(Redirect.DISCARD)
-              .start();
-      try {
-        return trial.waitFor(TRIAL_SECONDS, TimeUnit.SECONDS) && trial.exitValue() == 0;
-      } finally {
-        trial.destroyForcibly();
-      }
-    } catch (IOException e) {
-      return false;
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      return false;
-    }
+    ProcessBuilder trial = new ProcessBuilder(command(steps, Path.of("/"), check));
+    return ShortProgram.of(trial, Duration.ofSeconds(TRIAL_SECONDS)).run().succeeded();
   }
 }

@@ -1,20 +1,15 @@
 package io.gleaner.coordinator.backend.slurm.command;
 
 import io.gleaner.config.Endpoints;
-import io.gleaner.coordinator.concurrent.Background;
 import io.gleaner.coordinator.concurrent.StoppedException;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.process.Executables;
 import io.gleaner.process.OwnSession;
-import java.io.IOException;
-import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
+import io.gleaner.process.ShortProgram;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.Future;
-import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
@@ -37,15 +32,15 @@ public record SlurmCommands(Map<String, String> env) {
   private static final Pattern TEMPORARY =
       Pattern.compile(
           "(?i)timed out|temporarily|unable to contact|connection (failure|refused|reset)"
-              + "|zero bytes were transmitted|try again|standby mode|did not answer");
+              + "|zero bytes were transmitted|try again|standby mode");
 
-  /** What a program printed. {@code error} is on one line. */
-  public record Output(boolean succeeded, String text, String error) {
-    /** Returns true if the same command may succeed later. */
-    public boolean isTemporaryFailure() {
-      return !succeeded && TEMPORARY.matcher(error).find();
-    }
-  }
+  /**
+   * What a program printed.
+   *
+   * @param error its standard error on one line
+   * @param isTemporaryFailure whether the same command may succeed later
+   */
+  public record Output(boolean succeeded, String text, String error, boolean isTemporaryFailure) {}
 
   /** Throws a configuration error unless all these programs are on the PATH. */
   public void require(String... programs) {
@@ -83,38 +78,26 @@ public record SlurmCommands(Map<String, String> env) {
 
   /** Runs a program to its end. Throws {@link StoppedException} if the thread is interrupted. */
   public Output run(List<String> command) {
-    Process process;
-    try {
-      process = prepare(command).start();
-      process.getOutputStream().close();
-    } catch (IOException e) {
-      return new Output(
-          false,
-          "",
-          "%s temporarily cannot be started: %s".formatted(command.get(0), e.getMessage()));
-    }
-    Future<String> text = read(process.getInputStream());
-    Future<String> error = read(process.getErrorStream());
-    try {
-      if (!process.waitFor(TIMEOUT.toSeconds(), TimeUnit.SECONDS)) {
-        process.destroyForcibly();
-        return new Output(
-            false,
-            "",
-            "%s did not answer within %s s".formatted(command.get(0), TIMEOUT.toSeconds()));
-      }
-    } catch (InterruptedException e) {
-      process.destroyForcibly();
-      Thread.currentThread().interrupt();
+    ShortProgram.Result result = ShortProgram.of(prepare(command), TIMEOUT).run();
+    if (result.end() == ShortProgram.End.INTERRUPTED) {
       throw new StoppedException();
     }
-    String line =
-        Background.result(error)
+    if (result.end() != ShortProgram.End.EXITED) {
+      return new Output(
+          false, "", command.get(0) + " " + result.problem(), /* isTemporaryFailure= */ true);
+    }
+    String error =
+        result
+            .errors()
             .lines()
             .map(String::strip)
             .filter(each -> !each.isEmpty())
             .collect(Collectors.joining("; "));
-    return new Output(process.exitValue() == 0, Background.result(text), line);
+    return new Output(
+        result.succeeded(),
+        result.output().text(),
+        error,
+        !result.succeeded() && TEMPORARY.matcher(error).find());
   }
 
   /** Returns what a program prints, or throws a transient error with its message if it fails. */
@@ -125,19 +108,6 @@ public record SlurmCommands(Map<String, String> env) {
           "%s failed: %s".formatted(command.get(0), output.error()), null);
     }
     return output.text();
-  }
-
-  private static Future<String> read(InputStream stream) {
-    return Background.begin(
-        "slurm-output",
-        () -> {
-          try (stream) {
-            return new String(stream.readAllBytes(), StandardCharsets.UTF_8);
-          } catch (IOException e) {
-            // The program was killed, which its caller reports.
-            return "";
-          }
-        });
   }
 
   @Override

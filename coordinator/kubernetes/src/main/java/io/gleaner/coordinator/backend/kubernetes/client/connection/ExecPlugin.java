@@ -1,6 +1,5 @@
 package io.gleaner.coordinator.backend.kubernetes.client.connection;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNullElse;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -8,11 +7,9 @@ import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.fabric8.kubernetes.api.model.ExecConfig;
 import io.gleaner.failure.GleanerException;
-import java.io.BufferedReader;
+import io.gleaner.process.ShortProgram;
 import java.io.File;
 import java.io.IOException;
-import java.io.InputStream;
-import java.io.InputStreamReader;
 import java.lang.ProcessBuilder.Redirect;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -23,13 +20,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
-import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.Future;
-import java.util.concurrent.FutureTask;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 
 /**
@@ -77,30 +68,21 @@ final class ExecPlugin {
 
   /** Runs the plugin; throws a configuration error if it returns no credential. */
   Credential run() {
-    Process process = start();
-    try {
-      process.getOutputStream().close();
-      Future<byte[]> output = inBackground(process.getInputStream()::readAllBytes);
-      Future<Boolean> errors = inBackground(() -> relay(process.getErrorStream()));
-      if (!process.waitFor(TIMEOUT.toSeconds(), TimeUnit.SECONDS)) {
-        throw failure("has not finished after %d minutes".formatted(TIMEOUT.toMinutes()));
-      }
-      awaitBriefly(errors);
-      if (process.exitValue() != 0) {
-        throw failure("failed with exit code " + process.exitValue());
-      }
-      return parse(output.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS));
-    } catch (IOException | ExecutionException | TimeoutException e) {
-      throw failure("did not deliver its output (%s)".formatted(GleanerException.rootMessage(e)));
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw failure("was interrupted");
-    } finally {
-      process.destroyForcibly();
+    ShortProgram.Result result = ShortProgram.of(builder(), TIMEOUT).onErrorLine(this::relay).run();
+    if (result.end() == ShortProgram.End.NOT_STARTED) {
+      String hint =
+          requireNonNullElse(exec.getInstallHint(), "Install it, or correct the kubeconfig.");
+      throw GleanerException.configuration(
+          "The kubeconfig's credential plugin %s %s. %s"
+              .formatted(exec.getCommand(), result.problem(), hint.strip()));
     }
+    if (!result.succeeded()) {
+      throw failure(result.problem());
+    }
+    return parse(result.output().text());
   }
 
-  private Process start() {
+  private ProcessBuilder builder() {
     String program = requireNonNullElse(exec.getCommand(), "");
     GleanerException.refuseIf(program.isEmpty(), "The kubeconfig's exec plugin has no command.");
     List<String> command = new ArrayList<>();
@@ -118,18 +100,7 @@ final class ExecPlugin {
       builder.redirectInput(new File("/dev/tty")).redirectError(Redirect.INHERIT);
     }
     builder.environment().put("KUBERNETES_EXEC_INFO", request(interactive));
-    try {
-      return builder.start();
-    } catch (IOException e) {
-      String hint = "Install it, or correct the kubeconfig.";
-      throw GleanerException.configuration(
-          "The kubeconfig's credential plugin %s cannot be started (%s). %s"
-              .formatted(
-                  program,
-                  GleanerException.rootMessage(e),
-                  requireNonNullElse(exec.getInstallHint(), hint).strip()),
-          e);
-    }
+    return builder;
   }
 
   private String request(boolean interactive) {
@@ -142,25 +113,10 @@ final class ExecPlugin {
     return request.toString();
   }
 
-  /**
-   * Forwards each line of the plugin's standard error at once, because one may have the URL at
-   * which the user must log in.
-   */
-  private boolean relay(InputStream errors) throws IOException {
-    try (BufferedReader lines = new BufferedReader(new InputStreamReader(errors, UTF_8))) {
-      lines
-          .lines()
-          .filter(line -> !line.isBlank() && shown.add(line))
-          .forEach(line -> notices.accept(exec.getCommand() + ": " + line));
-    }
-    return true;
-  }
-
-  private static void awaitBriefly(Future<?> errors) throws InterruptedException {
-    try {
-      errors.get(2, TimeUnit.SECONDS);
-    } catch (ExecutionException | TimeoutException ignored) {
-      // A browser that the plugin has started may keep its standard error open.
+  /** Shows a line of the plugin's standard error, which may have the URL at which to log in. */
+  private void relay(String line) {
+    if (!line.isBlank() && shown.add(line)) {
+      notices.accept(exec.getCommand() + ": " + line.stripTrailing());
     }
   }
 
@@ -169,7 +125,7 @@ final class ExecPlugin {
    * parser's exception as their cause.
    */
   @SuppressWarnings("UnusedException")
-  private Credential parse(byte[] output) {
+  private Credential parse(String output) {
     try {
       JsonNode status = JSON.readTree(output).path("status");
       String expiry = status.path("expirationTimestamp").asText("");
@@ -193,13 +149,5 @@ final class ExecPlugin {
     return GleanerException.configuration(
         "The kubeconfig's credential plugin %s %s. Log in again, and check that kubectl works."
             .formatted(exec.getCommand(), what));
-  }
-
-  private static <T> Future<T> inBackground(Callable<T> work) {
-    FutureTask<T> task = new FutureTask<>(work);
-    Thread thread = new Thread(task, "credential-plugin");
-    thread.setDaemon(true);
-    thread.start();
-    return task;
   }
 }
