@@ -1,6 +1,7 @@
 package io.gleaner.process;
 
 import io.gleaner.disk.OwnPath;
+import io.gleaner.platform.ShortProgram;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -2,7 +2,7 @@ package io.gleaner.resources;
 
 import io.gleaner.failure.GleanerException;
 import io.gleaner.item.OneLine;
-import io.gleaner.process.ShortProgram;
+import io.gleaner.platform.ShortProgram;
 import java.io.File;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -2,7 +2,7 @@ package io.gleaner.worker.cli;
 
 import io.gleaner.failure.GleanerException;
 import io.gleaner.item.Bytes;
-import io.gleaner.process.ShortProgram;
+import io.gleaner.platform.ShortProgram;
 import io.gleaner.process.UserShell;
 import io.gleaner.settings.HandlerSettings;
 import io.gleaner.worker.handler.Handler;

@@ -1,7 +1,7 @@
 package io.gleaner.worker.cli;
 
+import io.gleaner.platform.ShortProgram;
 import io.gleaner.process.DaemonThreads;
-import io.gleaner.process.ShortProgram;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

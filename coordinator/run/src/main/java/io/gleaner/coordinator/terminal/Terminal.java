@@ -1,8 +1,8 @@
 package io.gleaner.coordinator.terminal;
 
 import io.gleaner.platform.OperatingSystem;
+import io.gleaner.platform.ShortProgram;
 import io.gleaner.process.ProcessStat;
-import io.gleaner.process.ShortProgram;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;

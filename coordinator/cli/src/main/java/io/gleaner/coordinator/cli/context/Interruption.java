@@ -10,7 +10,7 @@ import io.gleaner.disk.DiskSpace;
 import io.gleaner.failure.ErrorKind;
 import io.gleaner.failure.ExitCode;
 import io.gleaner.failure.GleanerException;
-import io.gleaner.process.ShortProgram;
+import io.gleaner.platform.ShortProgram;
 import io.gleaner.process.Signals;
 import java.time.Duration;
 import java.util.List;

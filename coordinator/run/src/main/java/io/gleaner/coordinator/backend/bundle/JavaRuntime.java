@@ -2,8 +2,8 @@ package io.gleaner.coordinator.backend.bundle;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.gleaner.platform.ShortProgram;
 import io.gleaner.prepare.UserCache;
-import io.gleaner.process.ShortProgram;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -2,8 +2,8 @@ package io.gleaner.coordinator.service.process;
 
 import io.gleaner.config.PackagedFile;
 import io.gleaner.coordinator.service.objects.Mount;
+import io.gleaner.platform.ShortProgram;
 import io.gleaner.process.Executables;
-import io.gleaner.process.ShortProgram;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

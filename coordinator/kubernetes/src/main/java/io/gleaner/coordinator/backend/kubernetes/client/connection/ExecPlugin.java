@@ -7,7 +7,7 @@ import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.fabric8.kubernetes.api.model.ExecConfig;
 import io.gleaner.failure.GleanerException;
-import io.gleaner.process.ShortProgram;
+import io.gleaner.platform.ShortProgram;
 import java.io.File;
 import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;

@@ -1,4 +1,4 @@
-package io.gleaner.process;
+package io.gleaner.platform;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -147,17 +147,20 @@ public final class ShortProgram {
   private static ByteArrayOutputStream collect(
       InputStream pipe, @Nullable Consumer<String> lines, CountDownLatch ended) {
     ByteArrayOutputStream all = new ByteArrayOutputStream();
-    DaemonThreads.start(
-        "program-output",
-        () -> {
-          try (pipe) {
-            copy(pipe, all, lines);
-          } catch (IOException e) {
-            // The pipe was closed after the program had ended.
-          } finally {
-            ended.countDown();
-          }
-        });
+    Thread reader =
+        new Thread(
+            () -> {
+              try (pipe) {
+                copy(pipe, all, lines);
+              } catch (IOException e) {
+                // The pipe was closed after the program had ended.
+              } finally {
+                ended.countDown();
+              }
+            },
+            "program-output");
+    reader.setDaemon(true);
+    reader.start();
     return all;
   }
 

@@ -1,9 +1,9 @@
-package io.gleaner.process;
+package io.gleaner.platform;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.gleaner.process.ShortProgram.End;
-import io.gleaner.process.ShortProgram.Result;
+import io.gleaner.platform.ShortProgram.End;
+import io.gleaner.platform.ShortProgram.Result;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
