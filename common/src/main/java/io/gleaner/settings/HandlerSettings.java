@@ -339,6 +339,11 @@ public record HandlerSettings(Settings values) {
                       CommandWords.of(List.of(value), true, true).withKeys(keys()).check(item)));
     }
     pathTemplates().forEach(path -> new PathTemplate(path, columns()).check(item, keys()));
+    if (get(JobSettings.ARRAY_INDEX) && ArrayIndex.of(item).isEmpty()) {
+      warnings.add(
+          "the first item is not a whole number, so %s is empty for it. If the script needs that variable, use the array's indexes as the items."
+              .formatted(ArrayIndex.VARIABLE));
+    }
     // Placeholders are not expanded in a stream handler's command, so the warnings do not apply.
     return isStream() ? List.of() : warnings;
   }

@@ -302,6 +302,13 @@ public final class JobSettings {
               .help(
                   "The run has chosen the items by their files, so skip none and accept no found items."));
 
+  /** Set for the workers of a Job whose script was written for a Slurm array. */
+  public static final Setting<Boolean> ARRAY_INDEX =
+      declare(
+          forWorkers("--array-index", SettingType.SWITCH)
+              .visibility(INTERNAL)
+              .help("Set SLURM_ARRAY_TASK_ID to each item that is a whole number."));
+
   public static final Setting<Double> ITEM_CPUS =
       declare(
           forWorkers("--item-cpus", SettingType.AMOUNT)

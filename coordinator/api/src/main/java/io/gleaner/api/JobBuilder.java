@@ -17,6 +17,7 @@ import io.gleaner.coordinator.input.InputRule;
 import io.gleaner.coordinator.input.ItemFormat;
 import io.gleaner.coordinator.job.description.JobDescription;
 import io.gleaner.coordinator.job.session.JobFiles;
+import io.gleaner.coordinator.job.sources.SlurmVariables;
 import io.gleaner.coordinator.job.sources.Surroundings;
 import io.gleaner.coordinator.job.sources.WorkSources;
 import io.gleaner.coordinator.revision.Redo;
@@ -1020,6 +1021,9 @@ public final class JobBuilder {
     }
     if (!settings.has(JobSettings.DRAIN)) {
       description = description.with(description.handler().withAttendedDrain());
+    }
+    if (new SlurmVariables(description, env).needsArrayIndex()) {
+      description = description.with(description.handler().with(JobSettings.ARRAY_INDEX, true));
     }
     return description.forRun();
   }

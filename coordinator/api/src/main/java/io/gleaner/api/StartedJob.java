@@ -17,7 +17,6 @@ import io.gleaner.coordinator.job.description.JobDescription;
 import io.gleaner.coordinator.job.description.JobParameters;
 import io.gleaner.coordinator.job.session.JobFiles;
 import io.gleaner.coordinator.job.session.JobSession;
-import io.gleaner.coordinator.job.sources.SourceChanges;
 import io.gleaner.coordinator.lifecycle.JobHome;
 import io.gleaner.coordinator.lifecycle.JobRun;
 import io.gleaner.coordinator.lifecycle.RunEnd;
@@ -381,8 +380,8 @@ final class StartedJob implements Job, ResultIterator.Source {
     }
 
     @Override
-    public void sourcesChanged(SourceChanges changes) {
-      changes.notices(Naming.METHOD).forEach(this::notice);
+    public Naming naming() {
+      return Naming.METHOD;
     }
 
     @Override

@@ -2,10 +2,13 @@ package io.gleaner.coordinator.backend;
 
 import io.gleaner.config.JobName;
 import io.gleaner.coordinator.concurrent.StopToken;
+import io.gleaner.coordinator.job.sources.SlurmVariables;
 import io.gleaner.coordinator.job.sources.Surroundings;
 import io.gleaner.settings.ItemNeeds;
+import io.gleaner.settings.Naming;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -62,6 +65,16 @@ public interface WorkerBackend extends AutoCloseable {
   /** Returns what this place adds to the things that results are made from. */
   default Surroundings surroundings() {
     return Surroundings.LOCAL;
+  }
+
+  /**
+   * Returns the ways in which a prepared backend would not give a job script what it gets from
+   * {@code sbatch}, each with its remedy.
+   */
+  default List<String> adviceOn(SlurmVariables script, Naming naming) {
+    return script.advice(
+        surroundings().areLikeOurs() ? SlurmVariables.Place.HERE : SlurmVariables.Place.ELSEWHERE,
+        naming);
   }
 
   /** Returns how long the backend needs to stop a worker, beyond the time that its items get. */

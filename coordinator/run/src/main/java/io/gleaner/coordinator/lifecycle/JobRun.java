@@ -20,6 +20,7 @@ import io.gleaner.coordinator.job.session.LastSeen;
 import io.gleaner.coordinator.job.session.QueueAccess;
 import io.gleaner.coordinator.job.session.ResultSources;
 import io.gleaner.coordinator.job.sources.Role;
+import io.gleaner.coordinator.job.sources.SlurmVariables;
 import io.gleaner.coordinator.job.sources.SourceChanges;
 import io.gleaner.coordinator.job.sources.SourceWatch;
 import io.gleaner.coordinator.job.sources.WorkSources;
@@ -177,9 +178,13 @@ public final class JobRun implements AutoCloseable {
     boolean checkpoints =
         CheckpointPlaces.record(
             files(), session().spec().lineage(files().uid()), description.handler(), owner::notice);
+    JobSummary job = session().summary();
+    List<String> advice = backend.adviceOn(new SlurmVariables(description, env), owner.naming());
+    if (!advice.isEmpty() && !job.ended()) {
+      owner.notice(String.join("\n  ", advice));
+    }
     SourceChanges changes =
-        ResultSources.compare(
-            files(), session().summary(), sources, newCommand, checkpoints, notes, owner::notice);
+        ResultSources.compare(files(), job, sources, newCommand, checkpoints, notes, owner::notice);
     notes.write();
     String container = description.handler().values().getOrNull(JobSettings.CONTAINER);
     pipeline.watchSources(

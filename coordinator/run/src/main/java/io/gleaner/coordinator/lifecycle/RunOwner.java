@@ -94,9 +94,14 @@ public interface RunOwner {
     notice(sentence);
   }
 
+  /** Returns how the owner's user spells options. */
+  default Naming naming() {
+    return Naming.FLAG;
+  }
+
   /** Reports that something differs from what the Job's results were made with. */
   default void sourcesChanged(SourceChanges changes) {
-    changes.notices(Naming.FLAG).forEach(this::notice);
+    changes.notices(naming()).forEach(this::notice);
   }
 
   /** Repeats the last message of a worker that has exited because of its configuration. */

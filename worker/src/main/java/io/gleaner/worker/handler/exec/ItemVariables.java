@@ -8,7 +8,9 @@ import io.gleaner.resources.GpuDevices;
 import io.gleaner.resources.ItemResources;
 import io.gleaner.resources.ItemResources.Resource;
 import io.gleaner.resources.MemorySize;
+import io.gleaner.settings.ArrayIndex;
 import io.gleaner.settings.HandlerSettings;
+import io.gleaner.settings.JobSettings;
 import io.gleaner.worker.handler.Assignment;
 import io.gleaner.worker.handler.posix.Environment;
 import io.gleaner.worker.resources.Allocation;
@@ -24,7 +26,8 @@ import org.jspecify.annotations.Nullable;
 /** The environment variables that come from --env and from an item's resources. */
 public final class ItemVariables {
   /** Sets no variables. */
-  static final ItemVariables NONE = new ItemVariables(Map.of(), List.of(), 0, 0, Set.of());
+  static final ItemVariables NONE =
+      new ItemVariables(Map.of(), List.of(), 0, 0, /* setsArrayIndex= */ false, Set.of());
 
   /** The attempt's CPUs, as a whole number of threads. */
   static final String CPUS = "GLEANER_CPUS";
@@ -60,6 +63,8 @@ public final class ItemVariables {
   /** Such an item's part of its Slurm allocation's CPUs, or 0 to leave Slurm's variable alone. */
   private final int slurmCpus;
 
+  private final boolean setsArrayIndex;
+
   /** The inherited variables that these replace. */
   private final Set<String> replaced;
 
@@ -68,7 +73,9 @@ public final class ItemVariables {
       List<String> threadVariables,
       int defaultThreads,
       int slurmCpus,
+      boolean setsArrayIndex,
       Set<String> replaced) {
+    this.setsArrayIndex = setsArrayIndex;
     this.slurmCpus = slurmCpus;
     this.threadVariables = threadVariables;
     this.defaultThreads = defaultThreads;
@@ -102,7 +109,13 @@ public final class ItemVariables {
     if (slurmCpus > 0) {
       replaced.add(SLURM_CPUS);
     }
-    return new ItemVariables(values, threadVariables, defaultThreads, slurmCpus, replaced);
+    boolean setsArrayIndex =
+        settings.get(JobSettings.ARRAY_INDEX) && !values.containsKey(ArrayIndex.VARIABLE);
+    if (setsArrayIndex) {
+      replaced.add(ArrayIndex.VARIABLE);
+    }
+    return new ItemVariables(
+        values, threadVariables, defaultThreads, slurmCpus, setsArrayIndex, replaced);
   }
 
   /** Returns the CPUs of each slot, or 0 unless a run on Slurm has started this worker. */
@@ -149,6 +162,10 @@ public final class ItemVariables {
     }
     if (allocation.limitsMemory() && !values.containsKey(MEMORY)) {
       entries.add(Bytes.utf8(MEMORY + "=" + allocation.size().memoryBytes() / MemorySize.MIB));
+    }
+    if (setsArrayIndex) {
+      ArrayIndex.of(assignment.item())
+          .ifPresent(index -> entries.add(Bytes.utf8(ArrayIndex.VARIABLE + "=" + index)));
     }
     if (values.isEmpty() && allocation.variables().isEmpty()) {
       return entries;

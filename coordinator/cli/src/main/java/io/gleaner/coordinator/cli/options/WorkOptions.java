@@ -97,6 +97,11 @@ public final class WorkOptions extends HandlerOptions {
     set(JobSettings.PLANNED, true);
   }
 
+  /** Tells the workers to give each item its index, as a task of a Slurm array has one. */
+  public void setArrayIndex() {
+    set(JobSettings.ARRAY_INDEX, true);
+  }
+
   /** Writes each item to standard input only, as --pipe does. */
   void pipeItems() {
     set(STDIN, true);

@@ -30,6 +30,7 @@ import io.gleaner.coordinator.input.InputRule;
 import io.gleaner.coordinator.input.ItemCursor;
 import io.gleaner.coordinator.job.description.JobDescription;
 import io.gleaner.coordinator.job.session.JobFiles;
+import io.gleaner.coordinator.job.sources.SlurmVariables;
 import io.gleaner.coordinator.job.sources.Surroundings;
 import io.gleaner.coordinator.job.sources.WorkSources;
 import io.gleaner.coordinator.lifecycle.JobHome;
@@ -148,6 +149,9 @@ public final class RunCommand extends CommonOptions implements Callable<Integer>
         place.parallelismCountsItems() && work.mayShare() && !options.job.policy().speculate();
     SlotPlan plan = parallelism.plan(work.settings(), countsItems);
     parallel.applyTo(options, work, job != null, plan.slots());
+    if (new SlurmVariables(describe(), context.env()).needsArrayIndex()) {
+      work.setArrayIndex();
+    }
     dryRun |= parallel.dryRun;
     int backoffLimit = parallelism.backoffLimit();
     if (clientSources.describesOnly) {

@@ -23,6 +23,7 @@ import io.gleaner.coordinator.backend.slurm.request.AllocationSize;
 import io.gleaner.coordinator.backend.slurm.request.Partitions;
 import io.gleaner.coordinator.backend.slurm.request.Resources;
 import io.gleaner.coordinator.backend.slurm.request.SbatchOptions;
+import io.gleaner.coordinator.backend.slurm.request.ScriptRequests;
 import io.gleaner.coordinator.backend.slurm.request.Shape;
 import io.gleaner.coordinator.backend.slurm.request.SlurmSettings;
 import io.gleaner.coordinator.backend.slurm.scheduler.BatchScheduler;
@@ -33,6 +34,7 @@ import io.gleaner.coordinator.concurrent.Background;
 import io.gleaner.coordinator.concurrent.StopToken;
 import io.gleaner.coordinator.gateway.RunGateway;
 import io.gleaner.coordinator.job.description.JobDescription;
+import io.gleaner.coordinator.job.sources.SlurmVariables;
 import io.gleaner.coordinator.job.sources.Surroundings;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.prepare.Preparation;
@@ -41,6 +43,7 @@ import io.gleaner.resources.ItemResources;
 import io.gleaner.settings.HandlerSettings;
 import io.gleaner.settings.ItemNeeds;
 import io.gleaner.settings.JobSettings;
+import io.gleaner.settings.Naming;
 import java.io.File;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -111,6 +114,7 @@ public final class SlurmBackend implements WorkerBackend {
   @Override
   public void prepare(JobName job, StopToken stop) {
     Shape.requireCompatible(request.job().handler().resources(), options);
+    ProgramCheck.requireRunnable(request.job(), slurm.env());
     Future<Partitions> survey =
         Background.begin(
             "slurm",
@@ -183,6 +187,34 @@ public final class SlurmBackend implements WorkerBackend {
             || job.policy().speculate()
         ? job
         : job.with(job.handler().with(JobSettings.ITEM_DURATION, weight));
+  }
+
+  @Override
+  public List<String> adviceOn(SlurmVariables script, Naming naming) {
+    ScriptRequests requests =
+        new ScriptRequests(
+            request.job().handler(),
+            options,
+            surrounding == null,
+            request.parallelism().isPresent(),
+            naming);
+    List<String> advice = new ArrayList<>(script.advice(SlurmVariables.Place.SLURM, naming));
+    boolean hasGpus =
+        surrounding != null && surrounding.resources().stream().anyMatch(node -> node.gpus() > 0);
+    requests.adviceOnGpus(hasGpus, runsSeveralInOneAllocation()).ifPresent(advice::add);
+    script.code().scripts().forEach(each -> requests.adviceOn(each).ifPresent(advice::add));
+    return advice;
+  }
+
+  private boolean runsSeveralInOneAllocation() {
+    if (request.countsWorkers()) {
+      return request.job().handler().concurrency() > 1;
+    }
+    int fitting =
+        surrounding != null
+            ? partitions.nodes().stream().mapToInt(node -> node.slotsFor(item)).max().orElse(0)
+            : new AllocationSize(item, options, partitions).maxSlots(1);
+    return Math.min(fitting, request.parallelism().orElse(fitting)) > 1;
   }
 
   @Override

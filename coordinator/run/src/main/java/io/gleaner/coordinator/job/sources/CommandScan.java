@@ -12,8 +12,10 @@ import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -45,6 +47,7 @@ final class CommandScan {
   private static final Pattern SHELL_SCRIPT = Pattern.compile("#![^\\n]*\\b(ba|da|k|z)?sh\\b");
   private static final int MAX_NAME_LENGTH = 1024;
   private static final int MAX_SCRIPT_BYTES = 256 << 10;
+  private static final int MAX_SCRIPTS = 32;
 
   private final Variables variables;
   private final boolean isLikeHere;
@@ -63,6 +66,12 @@ final class CommandScan {
   private final List<Source> missing = new ArrayList<>();
   private final List<String> texts = new ArrayList<>();
 
+  /** The user's own scripts that were found, by their names. */
+  private final Map<String, Path> scripts = new LinkedHashMap<>();
+
+  /** False for a scan that only wants the code, and so spares the digests of files. */
+  private boolean reportsFiles = true;
+
   CommandScan(
       HandlerSettings handler, Variables variables, boolean isLikeHere, Consumer<Source> found) {
     this.variables = variables;
@@ -77,6 +86,31 @@ final class CommandScan {
       enter(workdir.replace(handler.style().item(), "{}"));
       own = latest;
     }
+  }
+
+  /** Returns the code that a command runs, including the scripts that its shell scripts name. */
+  static CommandCode codeOf(HandlerSettings handler, Variables variables, List<String> words) {
+    CommandScan scan = new CommandScan(handler, variables, /* isLikeHere= */ false, source -> {});
+    scan.reportsFiles = false;
+    scan.scan(words);
+    String line = String.join(" ", scan.texts);
+    int named = scan.scripts.size();
+    List<CommandCode.Script> code = new ArrayList<>();
+    for (int i = 0; i < Math.min(scan.scripts.size(), MAX_SCRIPTS); i++) {
+      Map.Entry<String, Path> file = List.copyOf(scan.scripts.entrySet()).get(i);
+      CommandCode.Script script =
+          new CommandCode.Script(file.getKey(), read(file.getValue()), i < named);
+      code.add(script);
+      if (isShellScript(file.getValue(), script.text())) {
+        script
+            .statements()
+            .filter(statement -> !CommandCode.submitsJob(statement))
+            .flatMap(SEPARATORS::splitAsStream)
+            .filter(Scripts::hasScriptName)
+            .forEach(scan::addWord);
+      }
+    }
+    return new CommandCode(line, code);
   }
 
   /** Reports what the words of a command name. */
@@ -194,7 +228,8 @@ final class CommandScan {
   private void addFile(String name, Path file, boolean mayBeRun) {
     if (Scripts.isScript(file) || (mayBeRun && Files.isExecutable(file))) {
       addProgram(name, file, matches(SYSTEM, file));
-    } else if (!matches(NO_DATA, file)
+    } else if (reportsFiles
+        && !matches(NO_DATA, file)
         && !noData.contains(name)
         && (isLikeHere || !matches(SYSTEM, file))) {
       Source.ofFile(Role.DATA_FILE, name, file).ifPresent(found);
@@ -209,16 +244,21 @@ final class CommandScan {
                 .anyMatch(mark -> Files.exists(file.resolveSibling("../" + mark)));
     boolean isSystems = matches(SYSTEM, file) || (!isScript && isInstalled);
     addProgram(name, file, isSystems);
-    if (isScript && !isSystems) {
+    if (reportsFiles && isScript && !isSystems) {
       // Release 0.3.0 has recorded such a script by its whole path.
       Source.ofFile(Role.PROGRAM, file.toString(), file).ifPresent(found);
     }
   }
 
   private void addProgram(String name, Path file, boolean isSystems) {
-    if (!isSystems) {
+    if (!reportsFiles) {
+      if (!isSystems && Scripts.isScript(file) && !file.toString().endsWith(".jar")) {
+        scripts.put(name, file);
+      }
+    } else if (!isSystems) {
       Source.ofFile(Role.PROGRAM, name, file).ifPresent(found);
-      texts.add(shellCode(file));
+      String text = read(file);
+      texts.add(isShellScript(file, text) ? text : "");
     } else if (isLikeHere) {
       Source.ofFile(Role.SYSTEM_PROGRAM, name, file).ifPresent(found);
     }
@@ -231,7 +271,7 @@ final class CommandScan {
         Stream.concat(
             folders.stream(),
             variables.entries("PYTHONPATH").flatMap(entry -> path(entry).stream()));
-    if (top.matches("(?U)\\w+")) {
+    if (reportsFiles && top.matches("(?U)\\w+")) {
       searched
           .flatMap(
               folder ->
@@ -253,11 +293,14 @@ final class CommandScan {
     }
   }
 
-  /** Returns the text of a shell script, or nothing for any other file. */
-  private static String shellCode(Path file) {
+  private static boolean isShellScript(Path file, String text) {
+    return file.toString().endsWith(".sh") || SHELL_SCRIPT.matcher(text).lookingAt();
+  }
+
+  /** Returns the beginning of a file, with a character for each byte, or an empty text. */
+  private static String read(Path file) {
     try (InputStream in = Files.newInputStream(file)) {
-      String text = Bytes.wrap(in.readNBytes(MAX_SCRIPT_BYTES)).latin1();
-      return file.toString().endsWith(".sh") || SHELL_SCRIPT.matcher(text).lookingAt() ? text : "";
+      return Bytes.wrap(in.readNBytes(MAX_SCRIPT_BYTES)).latin1();
     } catch (IOException e) {
       return "";
     }

@@ -2,6 +2,7 @@ package io.gleaner.coordinator.job.sources;
 
 import io.gleaner.item.Digests;
 import io.gleaner.process.CallerEnvironment;
+import io.gleaner.settings.ArrayIndex;
 import io.gleaner.settings.ItemSetup;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -71,6 +72,19 @@ final class Variables {
       sources.add(ofOption(name, assignment, name.equals("TMPDIR")));
     }
     return sources;
+  }
+
+  /**
+   * Returns the source for an array index that the workers set. It agrees with the {@code --env}
+   * that does the same. Results that were made without it may be wrong, but need not be, so it is
+   * not code.
+   */
+  static Source ofArrayIndex() {
+    return new Source(
+        Role.MENTIONED_VARIABLE,
+        Source.VARIABLE + ArrayIndex.VARIABLE,
+        Source.hash(ArrayIndex.VARIABLE + "={}"),
+        null);
   }
 
   private static Source ofOption(String name, String assignment, boolean isIncidental) {

@@ -56,6 +56,9 @@ public final class WorkSources {
     WorkSources sources = new WorkSources(new LinkedHashMap<>());
     Variables variables = new Variables(env, handler.setup().variables());
     variables.ofOptions(handler.setup(), env).forEach(sources::add);
+    if (handler.get(JobSettings.ARRAY_INDEX)) {
+      sources.add(Variables.ofArrayIndex());
+    }
     sources.addPlace(job, env, around);
     sources.addSentFiles(handler);
     String classPath = handler.classpath();

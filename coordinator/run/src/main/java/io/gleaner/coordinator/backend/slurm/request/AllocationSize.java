@@ -4,7 +4,6 @@ import io.gleaner.coordinator.backend.slurm.command.SizeLimit;
 import io.gleaner.item.Size;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 
 /**
  * Decides how many items one allocation runs, and what to ask Slurm for.
@@ -65,7 +64,7 @@ public record AllocationSize(
 
   /** Returns the amounts that the user's options fix. The others are unlimited. */
   private Resources given() {
-    return new Resources(number(options.value("cpus-per-task")), givenMemory("mem"), givenGpus());
+    return new Resources(givenCpus(), givenMemory("mem"), givenGpus());
   }
 
   private double givenMemory(String option) {
@@ -174,17 +173,15 @@ public record AllocationSize(
         : rejection;
   }
 
-  private double givenGpus() {
-    int generic = options.value("gres").map(Resources::gpusIn).orElse(0);
-    return generic > 0 ? generic : number(options.value("gpus", "gpus-per-node", "gpus-per-task"));
+  private double givenCpus() {
+    int cpus = options.count("cpus-per-task");
+    return cpus > 0 ? cpus : UNLIMITED;
   }
 
-  /** Reads the number in a value such as {@code 4} or {@code a100:4}. */
-  private static double number(Optional<String> value) {
-    return value
-        .map(text -> text.substring(text.lastIndexOf(':') + 1))
-        .filter(text -> text.matches("[0-9]{1,9}"))
-        .map(Double::parseDouble)
-        .orElse(UNLIMITED);
+  private double givenGpus() {
+    // A request for no GPUs is a limit too.
+    boolean none =
+        options.value("gpus", "gpus-per-node", "gpus-per-task").filter("0"::equals).isPresent();
+    return options.gpus() > 0 || none ? options.gpus() : UNLIMITED;
   }
 }

@@ -2,6 +2,7 @@ package io.gleaner.coordinator.backend.slurm.request;
 
 import static io.gleaner.failure.GleanerException.refuseIf;
 
+import io.gleaner.failure.GleanerException;
 import io.gleaner.resources.MemorySize;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -21,20 +22,27 @@ public final class SbatchOptions {
   private static final Map<Character, String> LONG_NAMES =
       Map.ofEntries(
           Map.entry('a', "array"),
+          Map.entry('A', "account"),
           Map.entry('c', "cpus-per-task"),
+          Map.entry('C', "constraint"),
+          Map.entry('d', "dependency"),
           Map.entry('D', "chdir"),
           Map.entry('e', "error"),
           Map.entry('G', "gpus"),
           Map.entry('H', "hold"),
+          Map.entry('J', "job-name"),
           Map.entry('k', "no-kill"),
+          Map.entry('L', "licenses"),
           Map.entry('M', "clusters"),
           Map.entry('n', "ntasks"),
           Map.entry('N', "nodes"),
           Map.entry('o', "output"),
           Map.entry('O', "overcommit"),
           Map.entry('p', "partition"),
+          Map.entry('q', "qos"),
           Map.entry('Q', "quiet"),
           Map.entry('s', "oversubscribe"),
+          Map.entry('t', "time"),
           Map.entry('v', "verbose"),
           Map.entry('w', "nodelist"),
           Map.entry('W', "wait"),
@@ -87,7 +95,23 @@ public final class SbatchOptions {
 
   /** The variables that sbatch takes as defaults, and that Gleaner's request does not override. */
   private static final Map<String, String> VARIABLES =
-      Map.of("SBATCH_EXCLUSIVE", "exclusive", "SBATCH_PARTITION", "partition");
+      Map.of(
+          "SBATCH_ACCOUNT",
+          "account",
+          "SBATCH_CONSTRAINT",
+          "constraint",
+          "SBATCH_EXCLUSIVE",
+          "exclusive",
+          "SBATCH_PARTITION",
+          "partition",
+          "SBATCH_QOS",
+          "qos",
+          "SBATCH_RESERVATION",
+          "reservation",
+          "SBATCH_TIMELIMIT",
+          "time",
+          "SLURM_CLUSTERS",
+          "clusters");
 
   /** Matches one piece of a word: quoted text, an escaped character, or plain characters. */
   private static final Pattern PIECE =
@@ -106,6 +130,26 @@ public final class SbatchOptions {
 
   /** Reads options that are already split into words, or throws a configuration error. */
   public static SbatchOptions of(List<String> words) {
+    return read(words, /* refusesSome= */ true);
+  }
+
+  /** Reads the {@code #SBATCH} lines of a script, and skips those that sbatch would reject. */
+  static SbatchOptions ofDirectives(List<String> lines) {
+    List<Option> options = new ArrayList<>();
+    Map<String, String> values = new HashMap<>();
+    for (String line : lines) {
+      try {
+        SbatchOptions some = read(split(line), /* refusesSome= */ false);
+        options.addAll(some.options);
+        values.putAll(some.values);
+      } catch (GleanerException e) {
+        // The line asks for nothing that sbatch would grant.
+      }
+    }
+    return new SbatchOptions(options, values);
+  }
+
+  private static SbatchOptions read(List<String> words, boolean refusesSome) {
     Map<String, String> values = new HashMap<>();
     List<Option> options = new ArrayList<>();
     int next = 0;
@@ -133,7 +177,8 @@ public final class SbatchOptions {
           name.matches("nodes|ntasks|ntasks-per-node") && !value.matches("1|1-1");
       String objection = severalTasks ? ONE_NODE : REFUSED.get(name);
       refuseIf(
-          objection != null, "sbatch's option --%s cannot be used. %s".formatted(name, objection));
+          refusesSome && objection != null,
+          "sbatch's option --%s cannot be used. %s".formatted(name, objection));
       values.put(name, value);
       options.add(new Option(name, List.copyOf(words.subList(start, next))));
     }
@@ -223,7 +268,30 @@ public final class SbatchOptions {
 
   /** Returns the options as arguments for {@code sbatch}. */
   public List<String> words() {
-    return options.stream().flatMap(option -> option.words().stream()).toList();
+    return words(name -> true);
+  }
+
+  /** Returns the options whose long names pass a test, as arguments for {@code sbatch}. */
+  List<String> words(Predicate<String> wanted) {
+    return options.stream()
+        .filter(option -> wanted.test(option.name()))
+        .flatMap(option -> option.words().stream())
+        .toList();
+  }
+
+  /** Returns the number of GPUs that these options ask for on one node, which may be 0. */
+  int gpus() {
+    int generic = value("gres").map(Resources::gpusIn).orElse(0);
+    return generic > 0 ? generic : count("gpus", "gpus-per-node", "gpus-per-task");
+  }
+
+  /** Returns the number in a value such as {@code 4} or {@code a100:4}, or else 0. */
+  int count(String... names) {
+    return value(names)
+        .map(text -> text.substring(text.lastIndexOf(':') + 1))
+        .filter(text -> text.matches("[0-9]{1,9}"))
+        .map(Integer::parseInt)
+        .orElse(0);
   }
 
   /** Returns the value of the first of these options that was given, by their long names. */

@@ -1,0 +1,26 @@
+package io.gleaner.settings;
+
+import io.gleaner.item.Bytes;
+import java.util.Optional;
+import java.util.regex.Pattern;
+
+/** The variable from which a script that was written for a Slurm array learns what to work on. */
+public final class ArrayIndex {
+  /** The name of the variable. */
+  public static final String VARIABLE = "SLURM_ARRAY_TASK_ID";
+
+  private static final int MAX_DIGITS = 18;
+  private static final Pattern DIGITS = Pattern.compile("[0-9]+");
+
+  private ArrayIndex() {}
+
+  /**
+   * Returns the value for an item that is a whole number. Like Slurm's own, it has no leading
+   * zeros, with which a shell would read it as an octal number.
+   */
+  public static Optional<String> of(Bytes item) {
+    return item.size() <= MAX_DIGITS && DIGITS.matcher(item.latin1()).matches()
+        ? Optional.of(Long.toString(Long.parseLong(item.latin1())))
+        : Optional.empty();
+  }
+}
