@@ -125,6 +125,7 @@ public enum StateEntry {
   PACKED_SOFTWARE("packed", UNSYNCED, "the packed environment of --software"),
   SSH_WORKERS("ssh-*", NOTE, "the workers that may be running on an SSH host"),
   SLURM_RUN("slurm-run-*", NOTE, "the shared folder of a run on Slurm"),
+  SLURM_BATCH_JOB("slurm-batch-job", HINT, "the Slurm job of a run that is itself a batch job"),
   SLURM_REQUEUE("slurm-requeue", HINT, "the number of batch jobs without progress"),
   CLUSTER_SERVER("kubernetes-server.json", NOTE, "the Job's private server in a cluster"),
   WORKER_COMMAND("worker-*.command", HINT, "the command of one worker of an applied Job"),

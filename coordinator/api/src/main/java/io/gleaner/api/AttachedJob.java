@@ -8,6 +8,7 @@ import io.gleaner.coordinator.concurrent.StoppedException;
 import io.gleaner.coordinator.control.ItemCancellation;
 import io.gleaner.coordinator.control.JobAttachment;
 import io.gleaner.coordinator.control.JobLocator;
+import io.gleaner.coordinator.control.JobServers;
 import io.gleaner.coordinator.control.ResultAccess;
 import io.gleaner.coordinator.control.ResultReader;
 import io.gleaner.coordinator.store.ResultLog;
@@ -127,12 +128,7 @@ final class AttachedJob implements Job {
     StopSignal stop = new StopSignal(timeout);
     waits.add(stop);
     try {
-      Optional<JobSummary> end =
-          ask(
-              job -> {
-                job.servers().requireRun(job.session().summary());
-                return awaitEnd(job, stop);
-              });
+      Optional<JobSummary> end = follow(stop);
       if (end.isPresent()) {
         return end;
       }
@@ -149,6 +145,27 @@ final class AttachedJob implements Job {
     }
     requireOpen();
     return Optional.empty();
+  }
+
+  private Optional<JobSummary> follow(StopSignal stop) {
+    requireOpen();
+    List<JobSummary> ends = new ArrayList<>();
+    Consumer<JobServers> work =
+        servers -> {
+          try (JobAttachment job = servers.attach("attach", closed)) {
+            servers.requireRun(job.session().summary());
+            awaitEnd(job, stop).ifPresent(ends::add);
+          }
+        };
+    JobException.translating(
+        () -> {
+          try {
+            locator.reading().follow(name, stop, work);
+          } catch (StoppedException e) {
+            // The caller finds out whether the time is up, or the handle was closed.
+          }
+        });
+    return ends.stream().findFirst();
   }
 
   private Optional<JobSummary> awaitEnd(JobAttachment job, StopSignal stop) {

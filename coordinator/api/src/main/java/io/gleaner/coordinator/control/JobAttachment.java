@@ -84,6 +84,7 @@ public record JobAttachment(JobServers servers, JobSession session) implements A
   public void cancel() {
     session.cancel();
     stopLeftovers("the Job was cancelled");
+    warnOfQueuedRun("It will leave the Job cancelled.");
     if (servers.own()) {
       LastSeen.write(servers.folder(), session);
     }
@@ -147,6 +148,7 @@ public record JobAttachment(JobServers servers, JobSession session) implements A
         "Job %s has registered workers (%s): stop them first, or give --force."
             .formatted(servers.job(), workers));
     stopLeftovers("the Job was deleted");
+    warnOfQueuedRun("It will start the Job anew.");
     List<ResultPlace> places = ResultPlace.of(session);
     session.delete();
     JobFiles files = servers.files(session.uid());
@@ -161,6 +163,18 @@ public record JobAttachment(JobServers servers, JobSession session) implements A
    */
   public void stopLeftovers(String cause) {
     Leftovers unused = leftovers().stop(session, cause);
+  }
+
+  private void warnOfQueuedRun(String outlook) {
+    servers
+        .queuedRun(session.summary())
+        .ifPresent(
+            run ->
+                servers
+                    .caller()
+                    .say(
+                        "%s %s To remove it, run: %s"
+                            .formatted(run.waitingSentence(), outlook, run.cancelCommand())));
   }
 
   private Leftovers leftovers() {

@@ -9,6 +9,7 @@ import io.gleaner.coordinator.backend.WorkerBackend;
 import io.gleaner.coordinator.backend.kubernetes.server.ClusterServers;
 import io.gleaner.coordinator.concurrent.StopSignal;
 import io.gleaner.coordinator.concurrent.StopToken;
+import io.gleaner.coordinator.concurrent.StoppedException;
 import io.gleaner.coordinator.embedded.CopiedServers;
 import io.gleaner.coordinator.embedded.EmbeddedServers;
 import io.gleaner.coordinator.embedded.PrivateServers;
@@ -57,6 +58,9 @@ public record JobLocator(
    */
   private static final Duration RUN_LOCK_TIMEOUT = Duration.ofSeconds(3);
 
+  /** How long a run that Slurm has just started again may take to open its port. */
+  private static final Duration RETURN_TIMEOUT = Duration.ofMinutes(5);
+
   /** Creates a locator for a caller that may run or change Jobs. */
   public JobLocator(Caller caller, Optional<Endpoints> configured, Duration awaitServers) {
     this(caller, configured, awaitServers, /* onlyReads= */ false);
@@ -91,6 +95,30 @@ public record JobLocator(
         if (!hasEmbeddedData(folder(job))) {
           throw e;
         }
+      }
+    }
+  }
+
+  /**
+   * Like {@link #use}, for work that waits for the Job's end. While the Job's run is in Slurm's
+   * queue, this waits for it, and then repeats the work. Throws {@link StoppedException} if {@code
+   * stop} fires meanwhile.
+   */
+  public void follow(JobName job, StopToken stop, Consumer<JobServers> work) {
+    StopSignal returning = null;
+    while (true) {
+      try {
+        use(job, work);
+        return;
+      } catch (RunQueuedException e) {
+        caller.say(String.valueOf(e.getMessage()));
+        e.awaitChange(caller.env(), stop);
+        returning = new StopSignal(RETURN_TIMEOUT);
+      } catch (RunElsewhereException e) {
+        if (returning == null || returning.requested() || e.progress().isPresent()) {
+          throw e;
+        }
+        stop.goOnOrThrow(POLL_INTERVAL);
       }
     }
   }

@@ -13,6 +13,7 @@ import io.gleaner.coordinator.job.session.LastSeen;
 import io.gleaner.coordinator.job.session.LedgerCalls;
 import io.gleaner.coordinator.job.session.QueueAccess;
 import io.gleaner.coordinator.lifecycle.EarlierLocalWorkers;
+import io.gleaner.coordinator.lifecycle.batch.BatchRun;
 import io.gleaner.coordinator.owner.Ownership;
 import io.gleaner.coordinator.service.objects.Kind;
 import io.gleaner.coordinator.service.objects.ObjectKey;
@@ -79,6 +80,12 @@ public record JobServers(
 
   /** Returns a sentence like {@link #toGoOn()}, for a Job that is known to have no run. */
   public String toGoOn(String uid) {
+    Optional<BatchRun> batch = BatchRun.read(folder());
+    if (batch.isPresent()) {
+      return batch.get().isQueued(caller.env())
+          ? " " + batch.get().waitingSentence()
+          : " To continue, " + batch.get().resubmission() + ".";
+    }
     if (StoredRun.read(folder(), uid).filter(run -> run.obstacle().isEmpty()).isPresent()) {
       return " To continue, run: gleaner resume " + job + " --run";
     }
@@ -91,9 +98,23 @@ public record JobServers(
    */
   public void requireRun(JobSummary summary) {
     if (own() && !summary.ended()) {
-      throw GleanerException.permanent(
-          "Job " + job + " is not running now." + toGoOn(summary.uid()));
+      throw notRunning(summary);
     }
+  }
+
+  /**
+   * Returns the error for a Job that has no run. {@link JobLocator#follow} waits out a queued one.
+   */
+  public GleanerException notRunning(JobSummary summary) {
+    Optional<BatchRun> queued = queuedRun(summary);
+    return queued.isPresent()
+        ? new RunQueuedException(queued.get())
+        : GleanerException.permanent("Job " + job + " is not running now." + toGoOn(summary.uid()));
+  }
+
+  /** Returns the Job's run if that is a batch job which Slurm is going to start again. */
+  public Optional<BatchRun> queuedRun(JobSummary summary) {
+    return hasRun(summary) ? Optional.empty() : BatchRun.queued(folder(), caller.env());
   }
 
   /**

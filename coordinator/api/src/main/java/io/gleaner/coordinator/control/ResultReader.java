@@ -104,7 +104,8 @@ public final class ResultReader implements AutoCloseable {
    */
   public ExitCode read(StopSignal stop) {
     try {
-      locator.use(job, it -> verdict = it.haveApplied() ? readApplied(it, stop) : read(it, stop));
+      locator.follow(
+          job, stop, it -> verdict = it.haveApplied() ? readApplied(it, stop) : read(it, stop));
     } catch (EmbeddedServers.NotStartedException e) {
       showWithoutLedger(e.reason());
       throw e;

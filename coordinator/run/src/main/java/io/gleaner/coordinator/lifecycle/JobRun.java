@@ -24,6 +24,7 @@ import io.gleaner.coordinator.job.sources.SlurmVariables;
 import io.gleaner.coordinator.job.sources.SourceChanges;
 import io.gleaner.coordinator.job.sources.SourceWatch;
 import io.gleaner.coordinator.job.sources.WorkSources;
+import io.gleaner.coordinator.lifecycle.batch.BatchRun;
 import io.gleaner.coordinator.lifecycle.leftovers.Leftovers;
 import io.gleaner.coordinator.lifecycle.notify.EndNotice;
 import io.gleaner.coordinator.lifecycle.notify.EndNotice.EndListener;
@@ -191,6 +192,7 @@ public final class JobRun implements AutoCloseable {
         new SourceWatch(sources, changes.all()),
         container != null ? container : backend.surroundings().image());
     LastSeen.remove(files().folder());
+    BatchRun.record(files().folder(), env, BatchRun.Stage.BEGUN);
     adopted = description;
     this.env = env;
     // The Python package reports changed software and images itself, with advice that suits it.
@@ -600,7 +602,20 @@ public final class JobRun implements AutoCloseable {
     // A run that was refused leaves the folder as it was, which may show that another was killed.
     if (adopted != null) {
       LastSeen.write(files().folder(), session());
+      recordEndOfBatchRun();
       owner.kept();
+    }
+  }
+
+  private void recordEndOfBatchRun() {
+    try {
+      if (backend.handsWorkersOn()) {
+        BatchRun.record(files().folder(), env, BatchRun.Stage.REQUEUING);
+      } else if (BatchRun.isInBatchScript(env) && session().summary().ended()) {
+        BatchRun.record(files().folder(), env, BatchRun.Stage.ENDED);
+      }
+    } catch (GleanerException e) {
+      // Other commands then take the run for an interrupted one, and ask Slurm about it.
     }
   }
 }

@@ -90,7 +90,7 @@ public final class WaitCommand extends CommonOptions implements Callable<Integer
       awaitObjects(WaitCondition.parse(wanted));
     } else {
       StopSignal stop = timeout == null ? new StopSignal() : new StopSignal(timeout);
-      locator().reading().use(new JobName(words.get(0)), servers -> awaitRun(servers, stop));
+      awaitRun(new JobName(words.get(0)), stop);
     }
     return verdict.code();
   }
@@ -137,6 +137,15 @@ public final class WaitCommand extends CommonOptions implements Callable<Integer
     return keys;
   }
 
+  private void awaitRun(JobName job, StopSignal stop) {
+    try {
+      locator().reading().follow(job, stop, servers -> awaitRun(servers, stop));
+    } catch (StoppedException e) {
+      throw GleanerException.unreachable(
+          "Job %s has not ended in the given time.".formatted(job), e);
+    }
+  }
+
   private void awaitRun(JobServers servers, StopSignal stop) {
     // Starting the embedded servers may have used up the timeout, but they answer at once, so it is
     // not applied to them.
@@ -169,9 +178,6 @@ public final class WaitCommand extends CommonOptions implements Callable<Integer
       }
       verdict = Verdict.exitCode(end);
       awaitFiles(attached, stop);
-    } catch (StoppedException e) {
-      throw GleanerException.unreachable(
-          "Job %s has not ended in the given time.".formatted(servers.job()), e);
     }
   }
 

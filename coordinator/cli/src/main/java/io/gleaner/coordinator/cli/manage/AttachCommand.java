@@ -18,6 +18,7 @@ import io.gleaner.coordinator.control.Verdict;
 import io.gleaner.coordinator.job.session.CollectingRun;
 import io.gleaner.coordinator.job.session.JobFiles;
 import io.gleaner.coordinator.job.session.JobSession;
+import io.gleaner.coordinator.lifecycle.batch.BatchRun;
 import io.gleaner.coordinator.results.collect.ResultGap;
 import io.gleaner.coordinator.results.output.OutputPrinter.OutputClosedException;
 import io.gleaner.coordinator.results.output.Results;
@@ -119,8 +120,12 @@ public final class AttachCommand extends CommonOptions implements Callable<Integ
         context.say(Verdict.sentence(last));
         if (last.failed() > 0) {
           context.say(
-              "gleaner dead-letters %1$s shows the details. To try again: gleaner retry %1$s --run"
-                  .formatted(job));
+              "gleaner dead-letters %s shows the details. %s"
+                  .formatted(
+                      job,
+                      BatchRun.read(folder(job))
+                          .map(BatchRun::retrySentence)
+                          .orElse("To try again: gleaner retry " + job + " --run")));
         }
       }
       return code;
@@ -214,8 +219,8 @@ public final class AttachCommand extends CommonOptions implements Callable<Integ
       if (current.isLedByAnother(state) || state.workers().stream().anyMatch(state::isLive)) {
         runSeenAt = System.nanoTime();
       } else if (System.nanoTime() - runSeenAt > RUN_TIMEOUT.toNanos()) {
-        throw GleanerException.permanent(
-            "Job %s is not running now.%s".formatted(job, servers.toGoOn(state.uid())));
+        runSeenAt = System.nanoTime();
+        throw servers.notRunning(state);
       }
     }
 

@@ -12,6 +12,7 @@ import io.gleaner.coordinator.input.ItemDigest;
 import io.gleaner.coordinator.job.session.JobFiles;
 import io.gleaner.coordinator.job.session.LastProgress;
 import io.gleaner.coordinator.job.session.LastSeen;
+import io.gleaner.coordinator.lifecycle.batch.BatchRun;
 import io.gleaner.coordinator.owner.FolderInUseException;
 import io.gleaner.coordinator.owner.Ownership;
 import io.gleaner.coordinator.service.display.Ages;
@@ -48,6 +49,7 @@ public record JobList(Map<String, String> env, Optional<Endpoints> configured) {
   private static final String CALL = StateEntry.CALL.fileName();
   private static final String INTERRUPTED = LastSeen.INTERRUPTED;
   private static final String RUNNING = "Running";
+  private static final String WAITING = "Waiting";
   private static final LastSeen UNKNOWN = new LastSeen("Unknown", "-", 0);
   private static final LastSeen STARTING = new LastSeen(RUNNING, "-", 0);
   private static final LastSeen KILLED = new LastSeen(INTERRUPTED, "-", 0);
@@ -69,7 +71,24 @@ public record JobList(Map<String, String> env, Optional<Endpoints> configured) {
         owners.put(folder, Background.begin("owner", () -> Ownership.of(folder)));
       }
     }
-    return folders.stream().map(folder -> entry(folder, owners.get(folder))).toList();
+    return folders.stream()
+        .map(folder -> withQueuedRun(entry(folder, owners.get(folder))))
+        .toList();
+  }
+
+  /** A Job that has no run is not interrupted if Slurm is going to start its run again. */
+  private Entry withQueuedRun(Entry entry) {
+    LastSeen seen = entry.seen();
+    return Optional.of(entry.folder())
+        .filter(folder -> seen.status().equals(INTERRUPTED))
+        .flatMap(folder -> BatchRun.queued(folder, env))
+        .map(
+            run ->
+                new Entry(
+                    entry.folder(),
+                    new LastSeen(WAITING, seen.done(), seen.openedAt()),
+                    Optional.of(run.waitingSentence())))
+        .orElse(entry);
   }
 
   private Entry entry(StateFolder folder, @Nullable Future<Ownership> elsewhere) {

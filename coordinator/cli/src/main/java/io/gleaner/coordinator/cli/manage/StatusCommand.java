@@ -21,6 +21,7 @@ import io.gleaner.coordinator.job.session.QueueAccess;
 import io.gleaner.coordinator.job.session.ResultSources;
 import io.gleaner.coordinator.job.sources.SourceRecord;
 import io.gleaner.coordinator.lifecycle.LostHosts;
+import io.gleaner.coordinator.lifecycle.batch.BatchRun;
 import io.gleaner.coordinator.owner.Ownership;
 import io.gleaner.coordinator.plan.ListCounts;
 import io.gleaner.coordinator.service.display.Table;
@@ -54,6 +55,9 @@ import picocli.CommandLine.Parameters;
       "  gleaner status thumbs -o json | jq .done"
     })
 public final class StatusCommand extends CommonOptions implements Runnable {
+  /** The field with the Slurm job as which the Job's run waits to start again. */
+  private static final String QUEUED_AS = "waitingForSlurmJob";
+
   @Mixin private final ClusterOptions cluster = new ClusterOptions();
 
   @Parameters(
@@ -124,6 +128,8 @@ public final class StatusCommand extends CommonOptions implements Runnable {
     Ownership.elsewhere(servers.folder()).ifPresent(owner -> figures.put("node", owner.node()));
     ListCounts counts = new JobFiles(servers.folder(), summary.get().uid()).counts(summary.get());
     boolean silent = servers.areCopied() && !summary.get().ended();
+    Optional<BatchRun> queued = summary.filter(it -> !it.ended()).flatMap(servers::queuedRun);
+    queued.ifPresent(run -> figures.put(QUEUED_AS, run.id()));
     print(figures, counts, silent ? "Silent" : Texts.status(summary.get()));
     if (format != Format.JSON) {
       LostHosts.describe(summary.get()).forEach(context::say);
@@ -226,6 +232,12 @@ public final class StatusCommand extends CommonOptions implements Runnable {
     String reason = stands ? status.toLowerCase(Locale.ROOT) : job.path("reason").asText();
     if (job.path("finishing").asBoolean()) {
       reason = "finishing its running items, then suspended";
+    }
+    if (job.has(QUEUED_AS)) {
+      reason =
+          (job.path("suspended").asBoolean() ? "suspended, and " : "")
+              + "waiting for Slurm job "
+              + job.path(QUEUED_AS).asText();
     }
     rows.add(List.of("phase", phase + (reason.isEmpty() ? "" : " (" + reason + ")")));
     String filled = counts.filled() + " so far, not sealed";

@@ -12,6 +12,7 @@ import io.gleaner.coordinator.concurrent.Background;
 import io.gleaner.coordinator.concurrent.StopSignal;
 import io.gleaner.coordinator.concurrent.StoppedException;
 import io.gleaner.coordinator.job.session.JobFiles;
+import io.gleaner.coordinator.lifecycle.batch.BatchRun;
 import io.gleaner.coordinator.terminal.Terminal;
 import io.gleaner.disk.FileErrors;
 import io.gleaner.failure.ExitCode;
@@ -71,6 +72,11 @@ public final class Detachment {
 
   /** Returns 0 once the Job is under way, or the exit code of a run that has ended before that. */
   public int start() {
+    if (BatchRun.isInBatchScript(context.env())) {
+      context.say(
+          "Slurm stops a detached run when this batch script ends. Leave --detach out, or end the script with: gleaner wait "
+              + folder.job());
+    }
     UUID id = UUID.randomUUID();
     Handover handover = Handover.of(id, folder.job(), context.env());
     handover.folder().create();

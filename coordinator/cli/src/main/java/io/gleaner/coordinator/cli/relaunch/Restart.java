@@ -15,11 +15,13 @@ import io.gleaner.coordinator.control.StoredRun;
 import io.gleaner.coordinator.control.Verdict;
 import io.gleaner.coordinator.input.Spool;
 import io.gleaner.coordinator.job.session.JobFiles;
+import io.gleaner.coordinator.lifecycle.batch.BatchRun;
 import io.gleaner.coordinator.terminal.Terminal;
 import io.gleaner.failure.ExitCode;
 import io.gleaner.item.Bytes;
 import io.gleaner.ledger.JobSummary;
 import io.gleaner.process.Signals;
+import io.gleaner.process.ThisHost;
 import java.io.File;
 import java.lang.ProcessBuilder.Redirect;
 import java.time.Duration;
@@ -49,6 +51,9 @@ final class Restart {
 
   private boolean running;
 
+  /** Whether Slurm is going to start the run again. */
+  private boolean queued;
+
   Restart(CommonOptions common, JobName name, boolean detach) {
     this.common = common;
     this.folder = common.folder(name);
@@ -65,8 +70,9 @@ final class Restart {
               change.accept(found);
               job = found.summary("run", new StopSignal()).orElse(null);
               running = found.haveApplied() || (job != null && found.hasRun(job));
+              queued = job != null && !job.ended() && found.queuedRun(job).isPresent();
             });
-    if (job == null || running) {
+    if (job == null || running || queued) {
       return attach(servers);
     }
     if (job.ended() && !canDeliverEnd(job)) {
@@ -105,7 +111,11 @@ final class Restart {
    * Follows a run that has not stopped, so that exit code 0 still means that the Job is complete.
    */
   private int attach(Optional<Endpoints> servers) {
-    common.context.say("job %s is running already.".formatted(folder.job()));
+    common.context.say(
+        (queued
+                ? "job %s needs no new run, because Slurm has requeued its batch job."
+                : "job %s is running already.")
+            .formatted(folder.job()));
     if (detach) {
       return ExitCode.COMPLETE.code();
     }
@@ -133,6 +143,7 @@ final class Restart {
         directory.isDirectory(),
         "Job %s ran in the folder %s, which no longer exists. Restore it, or repeat the original command elsewhere with --job %s --new-command."
             .formatted(folder.job(), directory, folder.job()));
+    BatchRun.read(folder).ifPresent(batch -> checkMove(batch, stored, ended));
     ProcessBuilder builder = new ProcessBuilder().inheritIO().directory(directory);
     builder.environment().put("PWD", stored.folder());
     List<Bytes> arguments = new ArrayList<>(stored.arguments());
@@ -156,6 +167,21 @@ final class Restart {
     return await(
         new GleanerProcess(common.context, "run", arguments, servers)
             .start(builder, folder.path(), false));
+  }
+
+  /** Refuses a run that only works as a batch job, and warns of one that leaves its partition. */
+  private void checkMove(BatchRun batch, StoredRun stored, boolean ended) {
+    Map<String, String> env = common.context.env();
+    require(
+        BatchRun.isInBatchScript(env)
+            || !stored.arguments().contains(Bytes.utf8("--slurm-requeue")),
+        "Job %s ran as %s, and its --slurm-requeue works only in a batch job. To continue, %s."
+            .formatted(folder.job(), batch.describe(), batch.resubmission()));
+    if (!ended && !batch.sharesPartitionWith(env)) {
+      common.context.say(
+          "job %s ran as %s, but this run is on %s, so its items may run on this machine or in another partition. To keep them where they were, stop this run and %s."
+              .formatted(folder.job(), batch.describe(), ThisHost.name(), batch.resubmission()));
+    }
   }
 
   /** Returns the input for a Job whose items were not all read before its run stopped. */

@@ -14,6 +14,7 @@ import io.gleaner.coordinator.job.sources.Role;
 import io.gleaner.coordinator.job.sources.SourceChanges;
 import io.gleaner.coordinator.lifecycle.JobRun;
 import io.gleaner.coordinator.lifecycle.RunEnd;
+import io.gleaner.coordinator.lifecycle.batch.BatchRun;
 import io.gleaner.coordinator.results.output.Results;
 import io.gleaner.coordinator.revision.Work;
 import io.gleaner.coordinator.terminal.Terminal;
@@ -249,6 +250,14 @@ final class ForegroundRun extends Foreground {
    * @param withThisCommand whether the stored command line or the stored items would not do
    */
   private String toTryAgain(JobSummary job, Work work, boolean withThisCommand) {
+    Optional<BatchRun> batch =
+        BatchRun.read(files.folder()).filter(it -> BatchRun.isInBatchScript(context.env()));
+    if (batch.isPresent() && options.items.mayChange()) {
+      return "To try again, %s.".formatted(batch.get().resubmission());
+    }
+    if (batch.isPresent() && !work.handler().needs().isPerItem()) {
+      return batch.get().retrySentence();
+    }
     if (options.items.mayChange()) {
       return "The same command tries again.";
     }

@@ -35,6 +35,7 @@ import io.gleaner.coordinator.job.sources.Surroundings;
 import io.gleaner.coordinator.job.sources.WorkSources;
 import io.gleaner.coordinator.lifecycle.JobHome;
 import io.gleaner.coordinator.lifecycle.JobRun;
+import io.gleaner.coordinator.lifecycle.batch.BatchRun;
 import io.gleaner.coordinator.lifecycle.leftovers.Leftovers;
 import io.gleaner.coordinator.owner.Ownership;
 import io.gleaner.coordinator.revision.Work;
@@ -191,7 +192,6 @@ public final class RunCommand extends CommonOptions implements Callable<Integer>
   }
 
   private int run(StateFolder folder, JobDescription description, WorkerBackend backend) {
-    JobName name = folder.job();
     folderExisted = folder.exists();
     Duration patience = description.handler().maxStopTime().plus(backend.stopOverhead());
     Interruption interruption =
@@ -203,7 +203,7 @@ public final class RunCommand extends CommonOptions implements Callable<Integer>
           .code();
     } catch (NoWorkersLeftException e) {
       context.sayError(String.valueOf(e.getMessage()));
-      context.sayToShell("what is done is kept. " + options.items.toGoOn(folder) + resume(name));
+      context.sayToShell("what is done is kept. " + toResume(folder));
       return ExitCode.STOPPED.code();
     } catch (GleanerException e) {
       if (opened == null
@@ -213,7 +213,7 @@ public final class RunCommand extends CommonOptions implements Callable<Integer>
       }
       // A file could not be written. The Job can be resumed, as after an interruption.
       ExitCode code = context.tell(e, verbose);
-      context.sayToShell("what is done is kept. " + options.items.toGoOn(folder) + resume(name));
+      context.sayToShell("what is done is kept. " + toResume(folder));
       return code.code();
     }
   }
@@ -379,8 +379,15 @@ public final class RunCommand extends CommonOptions implements Callable<Integer>
         + (options.results.toPipe()
             ? "Add the rest of the pipeline again; it will receive all results from the start. "
             : "")
-        + options.items.toGoOn(folder)
-        + resume(folder.job());
+        + toResume(folder);
+  }
+
+  /** Returns a sentence that says how the unfinished Job goes on. */
+  private String toResume(StateFolder folder) {
+    return BatchRun.read(folder)
+        .filter(batch -> BatchRun.isInBatchScript(context.env()))
+        .map(BatchRun::resumeSentence)
+        .orElseGet(() -> options.items.toGoOn(folder) + resume(folder.job()));
   }
 
   private List<String> arguments() {

@@ -97,7 +97,11 @@ public record SlurmJob(
 
   /** Returns true once the job has ended, and Slurm has removed its processes or given up. */
   public boolean hasEnded() {
-    return wasTakenAway() || ENDED_BY_ITSELF.contains(state);
+    return isFinal(state);
+  }
+
+  static boolean isFinal(String state) {
+    return TAKEN_AWAY.contains(state) || ENDED_BY_ITSELF.contains(state);
   }
 
   /** Returns true if the job has ended because Slurm has lost contact with its node. */

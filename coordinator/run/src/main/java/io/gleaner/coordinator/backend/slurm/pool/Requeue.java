@@ -4,13 +4,13 @@ import io.gleaner.config.JobName;
 import io.gleaner.config.StateEntry;
 import io.gleaner.config.StateFolder;
 import io.gleaner.coordinator.backend.NoWorkersLeftException;
+import io.gleaner.coordinator.backend.slurm.command.BatchJob;
 import io.gleaner.coordinator.backend.slurm.command.SlurmCommands;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.ledger.JobSummary;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
-import java.util.Map;
 import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -59,16 +59,11 @@ public final class Requeue {
 
   /** Finds the run's batch job, and throws a configuration error if requeuing it cannot work. */
   public static Requeue ofOwnJob(SlurmCommands slurm, JobName job, Instant now) {
-    Map<String, String> env = slurm.env();
-    // The plain id of an array's last task stands for the whole array.
-    String id =
-        env.containsKey("SLURM_ARRAY_TASK_ID")
-            ? env.get("SLURM_ARRAY_JOB_ID") + "_" + env.get("SLURM_ARRAY_TASK_ID")
-            : env.getOrDefault("SLURM_JOB_ID", "");
+    String id = BatchJob.idIn(slurm.env());
     GleanerException.refuseIf(
         job.isGenerated(),
         "--slurm-requeue needs a Job that the same command can resume: name it with --job.");
-    String shown = id.matches("[0-9]+(_[0-9]+)?") ? show(slurm, id) : "";
+    String shown = id.isEmpty() ? "" : show(slurm, id);
     GleanerException.refuseIf(
         shown.isEmpty() || shown.contains(" BatchFlag=0 "),
         "--slurm-requeue is for a run that is itself a batch job: submit the command with sbatch, or leave the option out.");
