@@ -341,7 +341,7 @@ public record HandlerSettings(Settings values) {
     pathTemplates().forEach(path -> new PathTemplate(path, columns()).check(item, keys()));
     if (get(JobSettings.ARRAY_INDEX) && ArrayIndex.of(item).isEmpty()) {
       warnings.add(
-          "the first item is not a whole number, so %s is empty for it. If the script needs that variable, use the array's indexes as the items."
+          "the first item is not a whole number, so %s is empty for it. If the script needs that variable, use the array's indexes as the items. If it does not, remove its #SBATCH --array line."
               .formatted(ArrayIndex.VARIABLE));
     }
     // Placeholders are not expanded in a stream handler's command, so the warnings do not apply.

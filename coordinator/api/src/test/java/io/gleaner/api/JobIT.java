@@ -84,6 +84,23 @@ public class JobIT {
   }
 
   @Test
+  @Tag("queue-independent")
+  void anArrayScriptGetsItsIndexAndAdviceInJavaTerms() throws IOException {
+    Path script =
+        Files.writeString(
+            home.resolve("job.sh"),
+            "#SBATCH --array=1-2\necho $SLURM_ARRAY_TASK_ID\n: $SLURM_ARRAY_TASK_COUNT\n");
+    List<String> notices = new CopyOnWriteArrayList<>();
+
+    try (Job job =
+        named().items(List.of(7)).command("sh", script.toString()).onNotice(notices::add).start()) {
+      assertThat(job.results().map(Result::outputBytes)).containsExactly(new byte[] {'7', '\n'});
+    }
+    assertThat(notices)
+        .anyMatch(notice -> notice.contains("env(\"SLURM_ARRAY_TASK_COUNT\", \"VALUE\")"));
+  }
+
+  @Test
   void theLongestItemStartsFirstOnceAWrongPlaceholderIsCorrected() {
     JobBuilder builder = script("echo $1").items(List.of(1, 2)).parallelism(1);
     try (Job job = builder.longestFirst("{size}").start()) {

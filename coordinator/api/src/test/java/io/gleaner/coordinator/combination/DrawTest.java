@@ -32,6 +32,7 @@ class DrawTest {
               "--known-key",
               "--key-column",
               "--stdin",
+              "--array-index",
               "--env"),
           "It only decides how one attempt is stopped, or whether it has failed.",
           List.of("--warn-signal", "--linger", "--grace", "--max-result"),

@@ -77,13 +77,19 @@ class SlurmE2E {
         chmod +x process train
         """);
 
-    examples.forEach(cluster::sh);
+    cluster.sh(
+        "cat >sort.sh <<'END'\n%sEND\nchmod +x sort.sh"
+            .formatted(page.replaceFirst("(?s).*?```bash\n(.*?)```.*", "$1")));
+
+    String printed = String.join("\n", examples.stream().map(cluster::sh).toList());
     cluster.until(() -> cluster.queue().isEmpty());
 
     assertThat(cluster.lines("counts.csv"))
         .hasSize(4)
         .allSatisfy(row -> assertThat(withoutSeconds(page)).contains(withoutSeconds(row)));
     assertThat(cluster.lines("processed")).containsExactlyInAnyOrder("1 long", "2 long", "3 long");
+    assertThat(cluster.lines("s2.txt.sorted")).hasSize(200);
+    assertThat(printed).doesNotContain("SLURM_", "#SBATCH");
     assertThat(cluster.lines("trained")).hasSize(3).isSubsetOf("node3 0", "node3 1");
     assertThat(cluster.sh("cat slurm-*.out"))
         .contains("using the 2 nodes of Slurm job", "3 items done")
@@ -429,9 +435,13 @@ class SlurmE2E {
         sbatch --time=1 --open-mode=append -o err --wrap 'gleaner run --on slurm --slurm-requeue --job again --max-attempts 1 -a items -- ./item >>out'
         """);
     cluster.until(() -> cluster.read("err").contains("requeuing") || cluster.queue().isEmpty());
+    cluster.sh("(set +e; gleaner wait again; echo $? >waited) </dev/null >wait.log 2>&1 &");
+    cluster.until(() -> cluster.read("wait.log").contains("waiting to start again as Slurm job"));
+    assertThat(cluster.sh("gleaner status")).containsPattern("again +Waiting");
     cluster.sh("touch go");
-    cluster.until(() -> cluster.queue().isEmpty());
+    cluster.until(() -> cluster.queue().isEmpty() && !cluster.read("waited").isEmpty());
 
+    assertThat(cluster.read("waited")).as(cluster.read("wait.log")).isEqualTo("0");
     assertThat(cluster.read("err")).containsOnlyOnce("requeuing Slurm job");
     assertThat(cluster.lines("out")).isEqualTo(numbers(2));
   }

@@ -79,6 +79,15 @@ class ItemResourcesTest {
   }
 
   @Test
+  void theArrayIndexIsSetOnlyForWholeNumbers() {
+    Handler handler = worker("--array-index", "echo ${SLURM_ARRAY_TASK_ID-unset}");
+
+    assertThat(output(handler, "12")).isEqualTo("12\n");
+    assertThat(output(handler, "008")).isEqualTo("8\n");
+    assertThat(output(handler, "s1")).isEqualTo("unset\n");
+  }
+
+  @Test
   void threadsFollowTheCpusUnlessTheUserHasChosen() {
     String script = "echo $OMP_NUM_THREADS,$MKL_NUM_THREADS";
 

@@ -34,10 +34,9 @@ public final class SlurmVariables {
       "(echo|printf)\\s(?!.*(>\\s*|\\|\\s*tee\\s+(-a\\s+)?)[^\\s;]*SLURM_)[^;]*"
           + "|(el)?if\\s+\\[+\\s+-[nz]\\s.*then|(scontrol|squeue|sacct|sstat|seff)\\s[^>]*";
 
-  /** Matches something that differs between the items that run at the same time. */
+  /** Matches a part of a name that differs between the items that run at the same time. */
   private static final String PER_ITEM =
-      INDEX
-          + "|GLEANER_(ITEM_INDEX|SLOT)|mktemp|\\$\\$|\\$\\{?(1|RANDOM|BASHPID)\\b|(?<!\\$)\\{[#%/.]*}";
+      INDEX + "|GLEANER_(ITEM_INDEX|SLOT)|\\$\\$|\\$\\{?(1|RANDOM|BASHPID)\\b|(?<!\\$)\\{[#%/.]*}";
 
   /** Matches a variable of Slurm that a shell expands without a default. Its group is the name. */
   private static final String WITHOUT_DEFAULT = "\\$\\{?(SLURM_\\w++)(?!:?[-=+])";
@@ -119,9 +118,11 @@ public final class SlurmVariables {
       return Optional.empty();
     }
     return linesWithSlurm(part)
-        .filter(line -> !line.matches(HARMLESS) && !Pattern.compile(PER_ITEM).matcher(line).find())
+        .filter(line -> !line.matches(HARMLESS) && !line.contains("mktemp"))
         .filter(line -> line.matches(MAY_NAME_FILE))
-        .flatMap(line -> names("\\b(" + JOB_VARIABLE + ")\\b", line))
+        .flatMap(line -> Stream.of(line.split("[\\s;]+", -1)))
+        .filter(Pattern.compile(PER_ITEM).asPredicate().negate())
+        .flatMap(word -> names("\\b(" + JOB_VARIABLE + ")\\b", word))
         .filter(name -> !isAssigned(name))
         .findFirst()
         .map(

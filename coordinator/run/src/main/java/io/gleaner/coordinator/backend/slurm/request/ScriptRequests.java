@@ -197,14 +197,17 @@ public record ScriptRequests(
     }
     // The option's value is split by a shell's rules once more.
     return "--slurm "
-        + ShellScript.quote(
-            words.stream().map(ShellScript::quote).collect(Collectors.joining(" ")));
+        + shellWord(words.stream().map(ScriptRequests::shellWord).collect(Collectors.joining(" ")));
   }
 
   private String option(Setting<?> setting, String word, String javaArguments) {
     return isJava()
         ? setting.method() + "(" + javaArguments + ")"
         : setting.flag() + " " + ShellScript.quote(word);
+  }
+
+  private static String shellWord(String word) {
+    return word.matches("[\\w=:,./-]+") ? word : ShellScript.quote(word);
   }
 
   private static String quoted(String text) {

@@ -1,0 +1,165 @@
+package io.gleaner.coordinator.job.sources;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.gleaner.coordinator.input.InputRule;
+import io.gleaner.coordinator.input.ItemFormat;
+import io.gleaner.coordinator.job.description.JobDescription;
+import io.gleaner.coordinator.job.sources.SlurmVariables.Place;
+import io.gleaner.item.Bytes;
+import io.gleaner.settings.JobSettings;
+import io.gleaner.settings.Naming;
+import io.gleaner.settings.Settings;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.jspecify.annotations.NullMarked;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Tests which variables of Slurm a run sets for a script, and which it warns of. */
+@NullMarked
+class SlurmVariablesTest {
+  private static final String INDEX = "SLURM_ARRAY_TASK_ID";
+  private static final String ARRAY_SCRIPT =
+      "#SBATCH --array=1-3\nsed -n ${SLURM_ARRAY_TASK_ID}p names";
+
+  @TempDir Path folder;
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "#SBATCH --array=1-3|true",
+        "#SBATCH -p long -a 1-3 # samples|true",
+        "#SBATCH -a1-3|true",
+        "##SBATCH --array=1-3|false",
+        "#SBATCH -p long # --array=1-3|false",
+        "set -e\\n#SBATCH --array=1-3|false"
+      })
+  void theIndexIsSetIfSbatchWouldReadAnArray(String lines, boolean expected) throws IOException {
+    assertThat(new SlurmVariables(job(lines, Settings.NONE), Map.of()).needsArrayIndex())
+        .isEqualTo(expected);
+  }
+
+  @Test
+  void anIndexThatSomethingElseSetsIsLeftAlone() throws IOException {
+    for (SlurmVariables variables :
+        List.of(
+            new SlurmVariables(job(ARRAY_SCRIPT, env(INDEX + "={}")), Map.of()),
+            new SlurmVariables(job(ARRAY_SCRIPT, Settings.NONE, "env", INDEX + "={}"), Map.of()),
+            new SlurmVariables(job(ARRAY_SCRIPT, Settings.NONE, "sbatch", "--wait"), Map.of()),
+            new SlurmVariables(job(ARRAY_SCRIPT, Settings.NONE), Map.of(INDEX, "4")))) {
+      assertThat(variables.needsArrayIndex()).isFalse();
+      assertThat(variables.advice(Place.HERE, Naming.FLAG)).isEmpty();
+    }
+  }
+
+  @Test
+  void theRunsOwnIndexDoesNotReachOtherMachines() throws IOException {
+    assertThat(
+            new SlurmVariables(job(ARRAY_SCRIPT, Settings.NONE), Map.of(INDEX, "4"))
+                .advice(Place.ELSEWHERE, Naming.METHOD))
+        .singleElement()
+        .asString()
+        .contains("env(\"SLURM_ARRAY_TASK_ID\", \"{}\")");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '^',
+      quoteCharacter = '`',
+      value = {
+        "SLURM^sed -n ${SLURM_ARRAY_TASK_ID}p $1^--env 'SLURM_ARRAY_TASK_ID={}'",
+        "HERE^SLURM_ARRAY_TASK_ID=${SLURM_ARRAY_TASK_ID:-1}^--env 'SLURM_ARRAY_TASK_ID={}'",
+        "ELSEWHERE^i = os.environ['SLURM_ARRAY_TASK_ID']^--env 'SLURM_ARRAY_TASK_ID={}'",
+        "SLURM^shard --of $SLURM_ARRAY_TASK_COUNT^--env 'SLURM_ARRAY_TASK_COUNT=VALUE'",
+        "SLURM^d=/tmp/$SLURM_JOB_ID^SLURM_JOB_ID, which is the same",
+        "SLURM^d=/tmp/$SLURM_JOB_ID; cat $1 >$d/in^SLURM_JOB_ID, which is the same",
+        "SLURM^cp $1 $SLURM_TMPDIR/in^SLURM_TMPDIR, which is the same",
+        "SLURM^echo done > log.${SLURM_JOBID}^SLURM_JOBID, which is the same",
+        "SLURM^scratch = os.environ['SLURM_JOB_ID']^SLURM_JOB_ID, which is the same",
+        "HERE^#SBATCH -t 5\\nrm -r /scratch/$SLURM_JOB_ID^SLURM_JOB_ID, which is empty",
+        "HERE^#SBATCH -t 5\\ncd $SLURM_SUBMIT_DIR^SLURM_SUBMIT_DIR, which is not set"
+      })
+  void aVariableThatDiffersFromSbatchsIsNamed(Place place, String lines, String expected)
+      throws IOException {
+    assertThat(advice(lines, place)).singleElement().asString().contains(expected);
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "# It once used $SLURM_ARRAY_TASK_ID.",
+        "i=${SLURM_ARRAY_TASK_ID:-$1}",
+        "i=${1:-$SLURM_ARRAY_TASK_ID}",
+        "echo \"job $SLURM_JOB_ID\" >>log",
+        "if [ -n \"$SLURM_JOB_ID\" ]; then",
+        "d=/tmp/$SLURM_JOB_ID.$GLEANER_ITEM_INDEX",
+        "d=$(mktemp -d -p $SLURM_TMPDIR)",
+        "#SBATCH -c 2\\ncd $SLURM_SUBMIT_DIR; sort --parallel=$SLURM_CPUS_PER_TASK"
+      })
+  void aScriptThatIsRightOnSlurmGetsNoAdvice(String lines) throws IOException {
+    assertThat(advice(lines, Place.SLURM)).isEmpty();
+  }
+
+  @Test
+  void aScriptThatAShellScriptCallsIsReadToo() throws IOException {
+    Path inner = Files.writeString(folder.resolve("fit.R"), "Sys.getenv('SLURM_ARRAY_TASK_ID')");
+
+    assertThat(advice("Rscript " + inner, Place.SLURM))
+        .singleElement()
+        .asString()
+        .startsWith(inner + " uses " + INDEX);
+    assertThat(advice("sbatch " + inner, Place.SLURM)).isEmpty();
+  }
+
+  @Test
+  void resultsThatWereMadeWithoutTheIndexGetANoticeThatStopsNoRefresh() throws IOException {
+    JobDescription before = job(ARRAY_SCRIPT, Settings.NONE);
+    JobDescription now = job(ARRAY_SCRIPT, Settings.NONE.with(JobSettings.ARRAY_INDEX, true));
+    WorkSources sources = WorkSources.of(now, Map.of());
+
+    SourceChanges changes =
+        new SourceChanges(
+            "old",
+            SourceRecord.of(WorkSources.of(before, Map.of())).changes(sources),
+            false,
+            false);
+
+    assertThat(now.ledgerSpec(InputRule.RAW)).isEqualTo(before.ledgerSpec(InputRule.RAW));
+    assertThat(changes.only(Role::isCode).all()).isEmpty();
+    assertThat(changes.notices(Naming.FLAG))
+        .singleElement()
+        .asString()
+        .startsWith("the variable " + INDEX + " has changed");
+    assertThat(
+            SourceRecord.of(sources)
+                .changes(WorkSources.of(job(ARRAY_SCRIPT, env(INDEX + "={}")), Map.of())))
+        .isEmpty();
+  }
+
+  private List<String> advice(String lines, Place place) throws IOException {
+    return new SlurmVariables(job(lines, Settings.NONE), Map.of()).advice(place, Naming.FLAG);
+  }
+
+  private static Settings env(String entry) {
+    return Settings.NONE.with(JobSettings.ENV, List.of(entry));
+  }
+
+  /** Returns a Job whose command is these words, followed by a script with these lines. */
+  private JobDescription job(String lines, Settings settings, String... words) throws IOException {
+    Path script =
+        Files.writeString(
+            folder.resolve("job.slurm"), "#!/bin/bash\n" + lines.replace("\\n", "\n") + "\n");
+    List<Bytes> command =
+        Stream.concat(Stream.of(words), Stream.of(script.toString())).map(Bytes::utf8).toList();
+    return JobDescription.of(ItemFormat.LINES, command, settings);
+  }
+}
