@@ -49,6 +49,10 @@ public record JobRetry(JobServers servers, QueueType type) {
       if (seen.view().phase() == Phase.COMPLETE && seen.failed() == 0) {
         return "job %s is complete, and no item has failed.".formatted(servers.job());
       }
+      if (servers.wasCancelledWhileQueued(seen)) {
+        return "job %s was cancelled while this batch job was requeued, so nothing is put back."
+            .formatted(servers.job());
+      }
       long withdrawn =
           session.read(ledger -> ledger.indexesAwaiting(PendingStep.CANCEL)).stream()
               .filter(index -> indexes.isEmpty() || indexes.contains(index))

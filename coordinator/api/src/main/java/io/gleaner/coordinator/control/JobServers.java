@@ -19,6 +19,7 @@ import io.gleaner.coordinator.service.objects.Kind;
 import io.gleaner.coordinator.service.objects.ObjectKey;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.ledger.JobSummary;
+import io.gleaner.ledger.JobView;
 import io.gleaner.ledger.LedgerReading;
 import io.gleaner.ledger.LedgerRequest;
 import io.gleaner.ledger.redis.StoredJob;
@@ -110,6 +111,15 @@ public record JobServers(
     return queued.isPresent()
         ? new RunQueuedException(queued.get())
         : GleanerException.permanent("Job " + job + " is not running now." + toGoOn(summary.uid()));
+  }
+
+  /**
+   * Returns whether this process belongs to a requeued batch job, and finds the Job cancelled. Its
+   * script was written before the cancellation, and so must not undo it.
+   */
+  boolean wasCancelledWhileQueued(JobSummary summary) {
+    return summary.view().reason().equals(JobView.CANCELLED)
+        && BatchRun.read(folder()).filter(run -> run.isContinuedBy(caller.env())).isPresent();
   }
 
   /** Returns the Job's run if that is a batch job which Slurm is going to start again. */

@@ -13,7 +13,6 @@ import io.gleaner.coordinator.job.session.JobSession;
 import io.gleaner.coordinator.job.session.QueueAccess;
 import io.gleaner.coordinator.job.session.ResultSources;
 import io.gleaner.coordinator.job.session.SpecDifference;
-import io.gleaner.coordinator.lifecycle.batch.BatchRun;
 import io.gleaner.coordinator.lifecycle.notify.EndNotice.EndListener;
 import io.gleaner.coordinator.results.output.Results;
 import io.gleaner.coordinator.revision.NewList;
@@ -22,7 +21,6 @@ import io.gleaner.coordinator.revision.Revision;
 import io.gleaner.coordinator.store.EarlierResults;
 import io.gleaner.coordinator.store.ResultLog;
 import io.gleaner.ledger.JobSummary;
-import io.gleaner.ledger.JobView;
 import io.gleaner.ledger.LedgerSpec;
 import io.gleaner.ledger.Phase;
 import io.gleaner.queue.amqp.QueueType;
@@ -85,7 +83,7 @@ public final class Rerun {
     if (stored.isEmpty()) {
       return options.mode() == Mode.REFRESH ? begin(servers, rule) : rule;
     }
-    if (wasCancelledWhileQueued(servers, stored.get())) {
+    if (servers.wasCancelledWhileQueued(stored.get())) {
       servers
           .caller()
           .say(
@@ -116,14 +114,6 @@ public final class Rerun {
       }
       return revise(existing, earlier.queue(), rule, /* foreignWorkers= */ role.equals("fill"));
     }
-  }
-
-  /** A requeued run repeats a command from before the cancellation, which must not undo it. */
-  private static boolean wasCancelledWhileQueued(JobServers servers, JobSummary job) {
-    return job.view().reason().equals(JobView.CANCELLED)
-        && BatchRun.read(servers.folder())
-            .filter(run -> run.isContinuedBy(servers.caller().env()))
-            .isPresent();
   }
 
   /** Plans the first Job of a name. */

@@ -63,6 +63,7 @@ class BatchRunIT {
     login.write("code", "0");
 
     assertThat(login.gleaner("cancel", "night")).contains("run: scancel 7");
+    assertThat(batchJob(7, 1).gleaner("retry", "night")).contains("nothing is put back");
     assertThat(batchJob(7, 1).exitOf(RUN)).isEqualTo(3);
     assertThat(login.lines("started")).hasSize(1);
     assertThat(batchJob(8, 0).exitOf(RUN)).isZero();
