@@ -140,6 +140,11 @@ public record JobAttachment(JobServers servers, JobSession session) implements A
    * @param force whether to delete a Job that has registered workers
    */
   public void delete(boolean force) {
+    // The Python package deletes a Job without results in order to start it anew.
+    GleanerException.refuseIf(
+        !force && servers.wasCancelledWhileQueued(session.summary()),
+        "Job %1$s was cancelled while this batch job was requeued, so it stays cancelled. To start it anew, run gleaner delete %1$s outside this batch job."
+            .formatted(servers.job()));
     Leftovers left = leftovers();
     long workers =
         session.summary().workers().stream().filter(it -> !left.include(it.info().id())).count();

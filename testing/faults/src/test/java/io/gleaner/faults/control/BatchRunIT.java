@@ -64,6 +64,7 @@ class BatchRunIT {
 
     assertThat(login.gleaner("cancel", "night")).contains("run: scancel 7");
     assertThat(batchJob(7, 1).gleaner("retry", "night")).contains("nothing is put back");
+    assertThat(batchJob(7, 1).exitOf("delete", "night")).isEqualTo(2);
     assertThat(batchJob(7, 1).exitOf(RUN)).isEqualTo(3);
     assertThat(login.lines("started")).hasSize(1);
     assertThat(batchJob(8, 0).exitOf(RUN)).isZero();
