@@ -4,13 +4,17 @@ from __future__ import annotations
 
 import os
 import sys
+import tempfile
 import warnings
 from collections.abc import Callable, Iterator
+from pathlib import Path
 
 import pytest
-from support import output
+from support import output, write
 from test_remembered import each_api
 from test_wheel import BACKENDS
+
+import gleaner
 
 pytestmark = pytest.mark.software
 
@@ -52,3 +56,34 @@ def test_calls_run_in_the_image_and_a_moved_tag_is_noticed(run, build, job, caps
     assert editions(1) == editions(1) == (["old0"], 0)
     build("new")
     assert editions(2) == editions(2) == (["old0", "new1"], 1)
+
+
+@pytest.mark.parametrize("api", ["map", "batches", "executor"])
+def test_calls_see_their_paths_and_share_a_container(api, build, job) -> None:
+    build("any")
+    # Everything in /tmp/NAME and in /var/tmp is mounted anyway.
+    with tempfile.TemporaryDirectory(dir=Path.home()) as outside:
+        for name in ["reference/table", *(f"samples/{n}/raw/file" for n in range(20))]:
+            write(f"{outside}/{name}", "x")
+        reference = Path(outside, "reference/table")
+        items = [{"folder": it} for it in Path(outside).glob("samples/*/raw")]
+        options = {
+            "container": job,
+            "container_engine": "docker",
+            "container_args": [f"--volume={sys.prefix}:/python:ro"],
+            "parallelism": 1,
+        }
+
+        def look(item: dict[str, Path]) -> tuple[int, bool, str]:
+            return len(list(item["folder"].glob("*"))), reference.exists(), os.environ["HOME"]
+
+        if api == "executor":
+            with gleaner.Executor(**options) as pool:
+                results = list(pool.map(look, items))
+        else:
+            results = list(
+                gleaner.map(look, items, chunksize=2 if api == "batches" else 1, **options)
+            )
+
+    assert [it[:2] for it in results] == [(1, True)] * 20
+    assert len({it[2] for it in results}) <= 4

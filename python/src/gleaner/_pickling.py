@@ -174,6 +174,8 @@ class Codec:
         self.needs = needs or Needs()
         self.copy = copy
         self.shared_globals = shared_globals
+        self.observer: Callable[[object], None] | None = None
+        """Is shown every object that a ``Pickler`` meets, including each string."""
 
     def dumps(self, value: Any) -> bytes:
         """Pickles a value for ``Scope.loads``."""
@@ -212,6 +214,8 @@ class Pickler(CodePickler):
 
     def __init__(self, codec: Codec, file: object, buffer_callback: object = None) -> None:
         super().__init__(file, PROTOCOL, buffer_callback)
+        if codec.observer:
+            self.persistent_id = codec.observer
         self._codec = codec
         self._cells: dict[int, object] = {}
 

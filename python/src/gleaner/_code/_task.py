@@ -8,7 +8,7 @@ import linecache
 import os
 import pickle
 import sys
-from collections.abc import Callable
+from collections.abc import Callable, Iterable
 from pathlib import Path
 from types import FunctionType
 from typing import Any
@@ -25,6 +25,7 @@ from .._slot import Kind
 from .._state._files import copy_file
 from .._state._origin import Surroundings, Uses
 from .._wire._item_needs import ItemNeeds
+from .._wire._paths import PathFinder, shortened
 from .._wire._payload import Packer, Payload
 from .._worker import _imports
 from .._worker._script import python_version
@@ -58,7 +59,11 @@ class Task:
         self.with_dictionaries: set[str] = set()
         initializer, initargs = options.get("initializer"), tuple(options.get("initargs") or ())
         self._drift = Drift(has_initializer=initializer is not None)
-        self._code = self.new_codec()
+        self.paths = PathFinder.of(options)
+        """Finds the paths in the items of ``map``, if they run in a container."""
+        self._code_paths = self.paths and self.paths.another()
+        self._common_paths: set[str] = set()
+        self._code = self.new_codec(self._code_paths)
         self._needs = self._code.needs
         try:
             self._pickles = [
@@ -72,15 +77,18 @@ class Task:
             ) from error
         self._copies = dict.fromkeys(self._needs.definitions, b"")
         self._items = Codec(self.scope, self._needs, self._copy, self._code.shared_globals)
+        self._items.observer = self.paths.see if self.paths else None
         self._is_written = False
         self._described = self._described_code = 0
         self._code_numbers: dict[str, int] = {}
         self._describe({"the function": function, "the initializer": (initializer, initargs)})
 
-    def new_codec(self) -> Codec:
+    def new_codec(self, paths: PathFinder | None = None) -> Codec:
         """Returns a codec that copies the definitions as they are when it meets them."""
         shared = _pickling.globals_of(self.options.get("initializer"))
-        return Codec(self.scope, shared_globals=shared)
+        codec = Codec(self.scope, shared_globals=shared)
+        codec.observer = paths.see if paths else None
+        return codec
 
     def pack(self, item: object) -> Payload:
         """Pickles an item of ``map``, whose definitions and modules become part of the code."""
@@ -89,6 +97,18 @@ class Task:
         if self._needs.size() != before:
             self._describe({})
         return payload
+
+    def paths_of_item(self, arguments: Iterable[object]) -> set[str]:
+        """Returns the paths in the latest item, whose arguments may not have been packed."""
+        if not self.paths or not self._code_paths:
+            return set()
+        self.paths.see_all(arguments)
+        # The task's folder lacks the paths in definitions that items have brought later.
+        return self.paths.take() | (self._code_paths.found if self._is_written else set())
+
+    def add_paths(self, paths: set[str]) -> None:
+        """Has every container mount these paths, if the task has yet to be written."""
+        self._common_paths |= paths
 
     def reach(self, needs: Needs) -> Reach:
         """Returns the code in modules that some values may run, and warns if it has drifted."""
@@ -136,6 +156,8 @@ class Task:
         with open(folder / "function.pickle", "wb") as file:
             file.writelines(self._pickles)
         self._pickles.clear()
+        if self._code_paths and (paths := self._common_paths | self._code_paths.take()):
+            (folder / "paths").write_bytes(b"".join(it + b"\0" for it in shortened(paths)))
         for package in (Path(__file__).parents[1], Path(cloudpickle.__file__).parent):
             # Compiled files save each new process the time to compile them again.
             compiled = f"__pycache__/*.{sys.implementation.cache_tag}.pyc"

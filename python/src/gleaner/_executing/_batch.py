@@ -13,6 +13,7 @@ from .._pickling import SCALARS
 from .._scope import Scope
 from .._wire import _failures
 from .._wire._failures import Failure
+from .._wire._item_needs import with_paths
 from .._wire._items import Writer
 from ._held_parts import HeldParts
 
@@ -46,6 +47,8 @@ class Batch:
         self.label = ""
         self.context = b""
         self.needs = b""
+        self.paths: set[str] = set()
+        """The paths that a container must mount for the calls."""
         self.is_single = False
         """Whether the future has the only result instead of a list."""
         self.pace: Pace | None = None
@@ -65,6 +68,7 @@ class Batch:
             rest = self.rest = Batch(self._parts)
             self._parts.share(self.future, rest.future)
             rest.label, rest.context, rest.pace = self.label, self.context, self.pace
+            rest.paths = self.paths
             self.calls, rest.calls = self.calls[:size], self.calls[size:]
         return self.rest
 
@@ -88,7 +92,7 @@ class Batch:
                 lines.append(arguments)
                 tags.append(tag)
         fields = [b" ".join(tags).strip(), self.context, *lines]
-        return writer.batch(self.label, fields, self.needs, self.hold)
+        return writer.batch(self.label, fields, with_paths(self.needs, self.paths), self.hold)
 
     def complete(
         self,

@@ -24,6 +24,7 @@ from .._state._named_files import files_in
 from .._state._tally import Tally
 from .._wire import _items
 from .._wire._items import Arguments, Hold, Writer
+from .._wire._paths import PathFinder
 from ._batch import Batch, Function, Known
 from ._held_parts import HeldParts
 
@@ -75,6 +76,7 @@ class Encoder:
     def batch(self, calls: Iterable[Submitted], context: object = None) -> Batch:
         """Returns a batch, which runs in the context manager that ``context`` makes, if given."""
         batch = Batch(self._parts)
+        paths = self._task.paths and self._task.paths.another()
         if context is not None:
             batch.context = self._writer.line(
                 self._task.packer.pack(self._task.new_codec(), context), batch.hold
@@ -96,18 +98,22 @@ class Encoder:
                     # In one pickle, the function and the arguments keep what they share.
                     function = functools.partial(function, *args, **kwargs)
                     line, args = _NO_ARGUMENTS, ()
+                elif paths:
+                    paths.see_all(args)
                 if function is not previous:
-                    packed, previous = self._pack(function, batch.hold), function
+                    packed, previous = self._pack(function, batch.hold, paths), function
                 if self._memory is None:
                     batch.calls.append((packed, line, b""))
                 else:
                     batch.calls.append(self._recall(self._memory, packed, args, line, files))
             except Exception as error:
                 batch.calls.append(Known(None, error))
+        if paths:
+            batch.paths = paths.found
         return batch
 
-    def _pack(self, function: object, hold: Hold) -> Function:
-        task, codec = self._task, self._task.new_codec()
+    def _pack(self, function: object, hold: Hold, paths: PathFinder | None) -> Function:
+        task, codec = self._task, self._task.new_codec(paths)
         if self._check is not None:
             codec.needs = _CheckedNeeds(self._check)
         with self._lock:

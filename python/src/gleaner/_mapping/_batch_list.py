@@ -8,6 +8,7 @@ from collections.abc import Iterator
 
 from .._driver._display import Counts
 from .._state._files import append_durably, read_whole_lines
+from .._wire._item_needs import split_paths, with_paths
 from ._item_list import ItemList
 from ._pace import MAX_CALLS, ChunkSize, Pace
 
@@ -71,7 +72,9 @@ class BatchList:
             first, end = self._ends[index : index + 2]
             lines = b"".join(itertools.islice(calls, end - first))[:-1].split(b"\n")
             label = f"calls {first + 1} to {end}"
-            yield self._items.writer.batch(label, [b"%d" % first, b"", *lines]) + b"\n"
+            lines, paths = split_paths(lines)
+            fields = [b"%d" % first, b"", *lines]
+            yield self._items.writer.batch(label, fields, with_paths(b"", paths)) + b"\n"
 
     def on_finished(self, index: int, seconds: float) -> None:
         if index not in self._finished:

@@ -20,6 +20,7 @@ from .._state._files import append_durably, read_whole_lines, write_durably
 from .._state._job import Job
 from .._state._named_files import files_in
 from .._wire import _items
+from .._wire._item_needs import paths_in, with_paths
 from .._wire._items import Arguments
 
 _KEY_BYTES = 16
@@ -63,8 +64,12 @@ class ItemList:
                 ) from error
             if files := bound + (files_in(arguments) if is_named and not line.isdigit() else []):
                 self._named[number - 1] = files
+            if self._task.paths and not line.isdigit():
+                stated = with_paths(stated, self._task.paths_of_item(arguments))
             if has_labels:
                 line = _items.labelled(line, arguments, stated)
+            elif stated:
+                line = stated + line
             yield line if key is None else self._fingerprint(key(*arguments)) + line
 
     def skip_stored(self, entries: Iterator[bytes]) -> str | None:
@@ -83,6 +88,9 @@ class ItemList:
                     )
                 if needs.functions:
                     needs.compare(line, entry)
+                if self._task.paths and line != entry:
+                    # The stored line is sent, and may be from a run without a container.
+                    self._task.add_paths(paths_in(entry) - paths_in(line))
                 self.count += 1
                 self.size += len(line) + 1
         os.truncate(self._keys, self.count * _KEY_BYTES)  # Items without a key get zeros.

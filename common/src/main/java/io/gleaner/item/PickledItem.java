@@ -1,5 +1,6 @@
 package io.gleaner.item;
 
+import java.util.Base64;
 import java.util.List;
 import java.util.StringJoiner;
 import java.util.regex.Matcher;
@@ -13,6 +14,9 @@ import java.util.stream.Stream;
  * @param body the label and the pickled arguments, or empty if the item is only a path
  */
 public record PickledItem(Bytes body, List<Bytes> files) {
+  /** The field of an item's needs, and the file in a task's folder, that lists named paths. */
+  public static final String PATHS = "paths";
+
   private static final Pattern END_OF_LABEL = Pattern.compile(" #(needs|pickle|parts|batch):");
   private static final Pattern NEEDS =
       Pattern.compile(" #needs:(\\{[^{}]*}) #(?:pickle|parts|batch):");
@@ -38,6 +42,17 @@ public record PickledItem(Bytes body, List<Bytes> files) {
     int start = text.lastIndexOf(" #needs:");
     Matcher needs = NEEDS.matcher(text);
     return start >= 0 && needs.find(start) ? Bytes.latin1(needs.group(1)) : item;
+  }
+
+  /** Returns what may be paths among the values in an item. A container must mount them. */
+  public static List<Bytes> namedPaths(Bytes item) {
+    Columns needs = Columns.of(fields(item));
+    int position = needs.names().indexOf(PATHS);
+    return position < 0
+        ? List.of()
+        : Stream.of(needs.values().get(position).latin1().split(" ", -1))
+            .map(path -> Bytes.wrap(Base64.getDecoder().decode(path)))
+            .toList();
   }
 
   /** Returns the label of a pickled item that has one, and the whole text of any other item. */

@@ -8,18 +8,34 @@ import java.time.Duration;
 
 /**
  * The script by which any process can stop a worker's containers. A worker that starts containers
- * writes it into its temporary folder, where its guard finds it too.
+ * writes it into its temporary folder, where its guard finds it too. Other processes may have
+ * another TMPDIR, so a script in the {@link #fixed} place leads to it.
+ *
+ * @param workerFolder the worker's temporary folder, which may not exist yet
  */
-public record ContainerControl(String workerId) {
+public record ContainerControl(String workerId, Path workerFolder) {
   private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
   /** Another user could have created a folder of this name, so its owner is checked. */
   private static final String IF_OURS =
       "[ -O \"$0\" ] && [ ! -h \"$0\" ] || exit 0; exec /bin/sh \"$@\"";
 
-  /** Returns the worker's temporary folder, without creating it. */
-  public Path workerFolder() {
-    return Path.of(System.getProperty("java.io.tmpdir"), "gleaner-" + workerId);
+  /** Uses the folder that a worker has if its TMPDIR is that of this process. */
+  public ContainerControl(String workerId) {
+    this(
+        workerId,
+        TemporaryFolder.chosen()
+            .orElseGet(ContainerControl::fixedParent)
+            .resolve("gleaner-" + workerId));
+  }
+
+  /** Returns the place that does not depend on TMPDIR. */
+  public ContainerControl fixed() {
+    return new ContainerControl(workerId, fixedParent().resolve("gleaner-" + workerId));
+  }
+
+  private static Path fixedParent() {
+    return Path.of(System.getProperty("java.io.tmpdir"));
   }
 
   /** Returns the worker's temporary folder as something that may be deleted. */
@@ -45,7 +61,7 @@ public record ContainerControl(String workerId) {
    */
   public boolean run(String action, String container) {
     if (!Files.exists(script())) {
-      return true;
+      return equals(fixed()) || fixed().run(action, container);
     }
     ProcessBuilder control =
         new ProcessBuilder(

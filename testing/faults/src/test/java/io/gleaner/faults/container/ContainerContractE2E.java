@@ -460,6 +460,77 @@ find /tmp -maxdepth 1 -name 'private.*'
     assertThat(out).as(errors).containsExactly("1", "1", "2", "2", "3", "3");
   }
 
+  @ParameterizedTest
+  @EnumSource(names = {"DOCKER", "PODMAN", "APPTAINER"})
+  void linksAreFollowedAndTemporaryFilesGoToTmpdir(Site site) throws IOException {
+    List<String> out =
+        sh(
+            site,
+"""
+mkdir ../disk ../far ../sample ../scratch
+echo linked >../disk/file && ln -s ../disk data
+echo further >../far/file && ln -s ../far ../sample/raw
+cat >job <<'END'
+folder=data
+cat $folder/file "$1"/raw/file
+touch "${TMPDIR:?}/mine" && basename "$(mktemp)" >ready
+until [ -e seen ]; do sleep 0.1; done
+END
+TMPDIR=${PWD%/*}/scratch run -- sh job ::: ../sample &
+await '[[ -s ready ]]'
+found=$(find ../scratch -name mine -o -name start -o -name "$(<ready)" | wc -l)
+touch seen
+wait $!
+echo $found
+await '[[ -z $(find ../scratch -name "gleaner-*") ]]'
+""");
+
+    assertThat(out).as(errors).containsExactly("linked", "further", "3");
+  }
+
+  @Test
+  void aProcessWithAnotherTmpdirCanRemoveAWorkersContainers() throws IOException {
+    List<String> out =
+        sh(
+            Site.DOCKER,
+"""
+mkdir ../scratch
+TMPDIR=${PWD%/*}/scratch begin --max-attempts 1
+fixed=/tmp/gleaner-$(head -1 workers)
+sh "$fixed/containers/control" REMOVE
+verdict
+await '[[ ! -e $fixed ]]'
+""");
+
+    assertThat(out).as(errors).containsExactly("exit 3, attempts 1, left 0, no overlap");
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"DOCKER", "PODMAN", "APPTAINER"})
+  void theImagesHomeIsRead(Site site) throws IOException {
+    List<String> out =
+        sh(
+            site,
+"""
+printf '%s\\n' 'FROM busybox' 'ENV HOME=/app' 'RUN mkdir -p ~/.cache ~/models && echo weights >~/.cache/model' |
+  docker build -q -t "home-$$" - >&2
+docker save "home-$$" >../image.tar
+options[1]=home-$$
+case $engine in
+  podman) options[1]=$(podman load -q -i ../image.tar | sed 's/.*: //') ;;
+  apptainer) options[1]=../image.sif && apptainer -s build --disable-cache ../image.sif docker-archive:../image.tar ;;
+esac
+echo 'cd && cat .cache/model && touch .cache/lock && test -d models' >job.sh
+run -- sh job.sh ::: 1
+grep -c HOME err || true
+run --max-attempts 2 -- 'cat ~/.cache/{}' ::: model || echo "exit $?"
+docker rmi "home-$$" >&2
+""");
+
+    assertThat(out).as(errors).containsExactly("weights", "0", "exit 3");
+    assertThat(errors).containsOnlyOnce("the image's home folder /app: HOME is replaced");
+  }
+
   private static String push(String name, String version) {
     return Command.output(List.of(Rigs.ENGINES, "push", name, version)).strip();
   }

@@ -32,10 +32,11 @@ public final class ContainerTrial {
 
   /**
    * Prints the best shell, and then what keeps the program from starting, if anything does. It
-   * records its mounts, and waits until it has been looked at.
+   * records its mounts and the image's home, and waits until it has been looked at.
    */
   private static final String SCRIPT =
       """
+    home=$2 user=$3
     command -v bash || echo /bin/sh
     if ! file=$(command -v "$0"); then
       echo missing
@@ -46,6 +47,7 @@ public final class ContainerTrial {
       esac
     fi
     while read -r line; do printf '%s\\n' "$line"; done </proc/self/mountinfo >"$1/mounts"
+    (list_homes "$home" "$user") >"$1/homes"
     while [ -e "$1/started" ]; do sleep 0.02 || sleep 1; done
     """;
 
@@ -90,29 +92,35 @@ public final class ContainerTrial {
     EngineLine engine =
         new EngineLine(
             image, user, isRootless(image, user), worker, settings.get(JobSettings.CONTAINER_ARG));
+    HostGpus gpus =
+        HostGpus.of(image.engine(), settings.resources(), System.getenv(), Path.of("/dev"));
+    Gpus tried = gpus.forTrial();
     Container container =
         create(
             new Containers(
-                settings,
-                command,
-                engine,
-                image.engine().usesFiles(),
-                "/bin/sh",
-                PrivateFolders.NONE));
+                settings, command, engine, gpus, TrialFindings.before(image.engine()), this::say),
+            ImageHome.declaredBy(image, preparation),
+            tried);
     CompletableFuture<Boolean> seen = new CompletableFuture<>();
     DaemonThreads.start("container-trial", () -> look(container, seen));
     String name = settings.get(JobSettings.CONTAINER);
     List<String> answer;
     List<Mount> mounts;
+    Bytes homes;
     try {
       answer =
           preparation
               .ask(
-                  "starting /bin/sh in %s with %s".formatted(name, image.engine().command()),
+                  "starting /bin/sh in %s with %s%s"
+                      .formatted(
+                          name,
+                          image.engine().command(),
+                          tried.options().isEmpty() ? "" : " and a GPU"),
                   new ProcessBuilder(container.line))
               .lines()
               .toList();
       mounts = Mount.parseAll(KernelFiles.read(container.folder.resolve("mounts")));
+      homes = Bytes.latin1(KernelFiles.read(container.folder.resolve("homes")));
     } finally {
       seen.complete(false);
       container.remove();
@@ -146,10 +154,14 @@ public final class ContainerTrial {
         settings,
         command,
         engine,
-        visible,
-        last,
-        PrivateFolders.among(
-            mounts, point -> container.mounts.covers(point) || engine.isMountedByUser(point)));
+        gpus,
+        new TrialFindings(
+            visible,
+            last,
+            PrivateFolders.among(
+                mounts, point -> container.mounts.covers(point) || engine.isMountedByUser(point)),
+            ImageHome.parse(homes, container.mounts::touches)),
+        this::say);
   }
 
   private String missingProgram(String image) {
@@ -166,7 +178,7 @@ public final class ContainerTrial {
                 : "The image's entry point is not run: if it sets up the PATH, put it before the command.");
   }
 
-  private Container create(Containers containers) {
+  private Container create(Containers containers, List<Bytes> homeAndUser, Gpus gpus) {
     try {
       Mounts mounts = containers.commonMounts(List.of(program));
       Path here = Path.of("").toAbsolutePath();
@@ -182,11 +194,13 @@ public final class ContainerTrial {
           List.of(
               Bytes.utf8("/bin/sh"),
               Bytes.utf8("-c"),
-              Bytes.utf8(SCRIPT),
+              Bytes.utf8(ImageHome.SCRIPT + SCRIPT),
               program,
-              RawPath.name(folder)),
+              RawPath.name(folder),
+              homeAndUser.get(0),
+              homeAndUser.get(1)),
           List.of(),
-          Gpus.NONE,
+          gpus,
           0);
     } catch (IOException e) {
       throw Preparation.failure(Containers.cannotCreate(e));

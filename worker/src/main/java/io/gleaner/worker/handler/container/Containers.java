@@ -1,13 +1,16 @@
 package io.gleaner.worker.handler.container;
 
 import io.gleaner.config.Endpoints;
-import io.gleaner.config.PackagedFile;
-import io.gleaner.container.Image;
 import io.gleaner.disk.DiskSpace;
 import io.gleaner.disk.RawPath;
 import io.gleaner.item.Bytes;
 import io.gleaner.item.Columns;
+import io.gleaner.item.PickledItem;
+import io.gleaner.ledger.AttemptOutcome;
+import io.gleaner.ledger.AttemptOutcome.Kind;
 import io.gleaner.process.ContainerControl;
+import io.gleaner.process.RawArguments;
+import io.gleaner.process.TemporaryFolder;
 import io.gleaner.settings.HandlerSettings;
 import io.gleaner.settings.ItemFiles;
 import io.gleaner.settings.JobSettings;
@@ -19,14 +22,14 @@ import io.gleaner.worker.resources.Allocation;
 import io.gleaner.worker.scratch.LeftFiles;
 import java.io.IOException;
 import java.nio.file.Files;
-import java.nio.file.LinkOption;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -44,37 +47,42 @@ public final class Containers {
       Pattern.compile(
           "\\w+_NUM_THREADS|TZ|(?i:(https?|no)_proxy)|SLURM_(JOB_ID|CPUS_PER_TASK)|SLURMD_NODENAME");
 
-  /** The variables by which a client finds its engine. The guard does not have them itself. */
-  private static final Pattern FOR_ENGINE =
-      Pattern.compile(
-          "PATH|HOME|TMPDIR|SSH_AUTH_SOCK|(XDG|DBUS|DOCKER|PODMAN|CONTAINERS?|STORAGE)_\\w+");
+  private static final Set<Kind> FAILURES =
+      Set.of(Kind.FAILED, Kind.FAILED_FOR_GOOD, Kind.FAILED_THE_JOB);
 
-  /** Limits the folders of earlier items that a stream handler's new container gets too. */
-  private static final int MAX_REMEMBERED = 64;
+  /** Beyond this number of mounts, a container gets the folders that they have in common. */
+  private static final int MANY_MOUNTS = 64;
 
   private final HandlerSettings settings;
   private final EngineLine engine;
   private final Container.Host host;
-  private final Bytes shell;
+  private final ControlScript control;
+  private final TrialFindings findings;
+  private final HostGpus hostGpus;
+  private final Consumer<String> notices;
   private final ItemFiles files;
-  private final PrivateFolders privateFolders;
+
   private final List<Bytes> inherited;
   private final Path workingFolder = Path.of("").toAbsolutePath();
-  private volatile List<Path> remembered = List.of();
+  private final TopLinks links = new TopLinks();
+  private final ItemFolders itemFolders = new ItemFolders();
+  private final AtomicBoolean hasExplainedHome = new AtomicBoolean();
+  private volatile Optional<String> homeExplanation = Optional.empty();
   private volatile @Nullable LeftFiles leftFiles;
-  private boolean hasWrittenControl;
 
   Containers(
       HandlerSettings settings,
       List<Bytes> command,
       EngineLine engine,
-      boolean visible,
-      String shell,
-      PrivateFolders privateFolders) {
-    this.privateFolders = privateFolders;
+      HostGpus hostGpus,
+      TrialFindings findings,
+      Consumer<String> notices) {
+    this.hostGpus = hostGpus;
+    this.findings = findings;
+    this.notices = notices;
     this.settings = settings;
     this.engine = engine;
-    this.shell = Bytes.utf8(shell);
+
     this.files = new ItemFiles(settings);
     Environment own =
         Environment.ofThisProcess()
@@ -83,7 +91,8 @@ public final class Containers {
         new Container.Host(
             Spawner.forCommands(own, /* onlyOldCalls= */ false),
             new ContainerControl(engine.worker()),
-            visible);
+            findings.visible());
+    this.control = new ControlScript(engine, host);
     Set<String> named =
         settings.setup().exported().stream()
             .flatMap(list -> Stream.of(list.split(",", -1)))
@@ -102,12 +111,19 @@ public final class Containers {
 
   /** Returns the shell in the image that runs the user's scripts. */
   public Bytes shell() {
-    return shell;
+    return Bytes.utf8(findings.shell());
   }
 
   /** Reports the files that are removed with later containers. */
   public void reportTo(LeftFiles left) {
     leftFiles = left;
+  }
+
+  /** Says after the first failure if the command could not find the files in the image's home. */
+  public void observe(AttemptOutcome outcome) {
+    if (FAILURES.contains(outcome.kind())) {
+      homeExplanation.filter(unused -> !hasExplainedHome.getAndSet(true)).ifPresent(notices);
+    }
   }
 
   /** Returns an attempt's error for a failure of {@link #create}. */
@@ -126,7 +142,9 @@ public final class Containers {
       Allocation allocation)
       throws IOException {
     Mounts mounts = commonMounts(words);
-    addFiles(assignment, mounts);
+    List<Path> ofItem =
+        foldersOf(assignment).stream().filter(path -> !mounts.covers(path)).toList();
+    (settings.isStream() ? itemFolders.with(ofItem) : ofItem).forEach(mounts::mount);
     if (output != null) {
       mounts.add(RawPath.of(output));
     }
@@ -136,18 +154,14 @@ public final class Containers {
         mounts.addMentioned(variable);
       }
     }
-    if (settings.isStream()) {
-      remembered.stream().limit(MAX_REMEMBERED).filter(Files::exists).forEach(mounts::add);
-      remembered = mounts.paths();
-    }
-    Gpus gpus = Gpus.of(engine.image().engine(), allocation.variables(), Path.of("/dev"));
+
     return create(
         newFolder(),
         assignment.slot(),
         mounts,
         words,
         variables,
-        gpus,
+        hostGpus.forItem(allocation.variables()),
         host.visible() ? 0 : allocation.size().memoryBytes());
   }
 
@@ -162,16 +176,25 @@ public final class Containers {
       long memoryBytes)
       throws IOException {
     Path home = Files.createDirectories(folder.resolve(ContainerFiles.HOME));
-    PrivateFolders inside = privateFolders.beside(engine.targets(mounts));
+    if (mounts.paths().size() > MANY_MOUNTS) {
+      mounts.joinNeighbours();
+    }
+    PrivateFolders inside = findings.privateFolders().beside(engine.targets(mounts));
+    findings.home().linkInto(home, mounts::covers);
     HostUser user = engine.user();
     List<Bytes> identity =
-        Stream.of(
-                "HOME=" + home,
-                "USER=" + user.name(),
-                "LOGNAME=" + user.name(),
-                "PYTHONNOUSERSITE=1")
-            .map(Bytes::utf8)
-            .toList();
+        new ArrayList<>(
+            Stream.of("HOME=" + home, "USER=" + user.name(), "LOGNAME=" + user.name())
+                .map(Bytes::utf8)
+                .toList());
+    identity.add(findings.home().pythonVariable(mounts::covers));
+    if (TemporaryFolder.chosen().isPresent()) {
+      identity.add(Bytes.utf8("TMPDIR=" + engine.tmpInside(folder, mounts)));
+    }
+    boolean isHomeGiven =
+        Stream.concat(inherited.stream(), variables.stream())
+            .anyMatch(it -> it.latin1().startsWith("HOME="));
+    homeExplanation = findings.home().explanation(isHomeGiven, mounts::covers);
     List<Bytes> all =
         Stream.of(identity, inherited, variables, gpus.variables()).flatMap(List::stream).toList();
     Files.write(
@@ -202,16 +225,15 @@ public final class Containers {
 
   /** Returns whether a stream handler's running container has the files of a further item. */
   public boolean showsFiles(Container container, Assignment assignment) {
-    Mounts needed = new Mounts(workingFolder);
-    addFiles(assignment, needed);
-    return needed.paths().stream().allMatch(container.mounts::covers);
+    return foldersOf(assignment).stream().allMatch(container.mounts::covers);
   }
 
   /** Creates the worker's folder, and returns what a command needs whatever its item is. */
   Mounts commonMounts(List<Bytes> words) throws IOException {
-    writeControl();
-    Mounts mounts = new Mounts(workingFolder);
+    control.write();
+    Mounts mounts = new Mounts(workingFolder, links);
     mounts.add(workingFolder);
+    mounts.addLinksIn(workingFolder);
     mounts.add(host.control().workerFolder());
     // Files there are meant to last. On macOS, it is behind a link and not shared with the engine.
     if (Files.isDirectory(VAR_TMP) && VAR_TMP.toRealPath().equals(VAR_TMP)) {
@@ -225,8 +247,13 @@ public final class Containers {
         .forEach(mounts::addInput);
     String handler = String.valueOf(settings.handler());
     if (PythonHandler.isPickled(handler)) {
+      Path task = RawPath.of(Bytes.utf8(handler.split(":", 2)[1]));
       // The large arguments of calls are beside the function's folder.
-      mounts.add(RawPath.of(Bytes.utf8(handler.split(":", 2)[1])).resolveSibling(""));
+      mounts.add(task.resolveSibling(""));
+      Path named = task.resolve(PickledItem.PATHS);
+      if (Files.exists(named)) {
+        RawArguments.split(Files.readAllBytes(named)).forEach(mounts::addUndeclared);
+      }
     }
     Optional<Bytes> source = PythonHandler.sourceOfHandler(handler).map(Bytes::utf8);
     source.ifPresent(mounts::addInput);
@@ -244,7 +271,8 @@ public final class Containers {
     return mounts;
   }
 
-  private void addFiles(Assignment assignment, Mounts mounts) {
+  private List<Path> foldersOf(Assignment assignment) {
+    Mounts mounts = new Mounts(workingFolder, links);
     Path checkpoint = assignment.checkpoint();
     if (checkpoint != null) {
       mounts.add(
@@ -253,42 +281,15 @@ public final class Containers {
               : checkpoint);
     }
     files.inputs(assignment.workItem()).forEach(mounts::addInput);
-    if (!settings.stdin() && !PythonHandler.isPickled(settings.handler())) {
+    if (PythonHandler.isPickled(settings.handler())) {
+      PickledItem.namedPaths(assignment.item()).forEach(mounts::addUndeclared);
+    } else if (!settings.stdin()) {
       valuesOf(assignment.item()).forEach(mounts::addMentioned);
     }
+    return mounts.paths();
   }
 
   private List<Bytes> valuesOf(Bytes item) {
     return settings.columns() ? Columns.of(item).values() : List.of(item);
-  }
-
-  /** Writes control.sh, and does so again if a cleanup of /tmp has removed it. */
-  private synchronized void writeControl() throws IOException {
-    ContainerControl control = host.control();
-    if (hasWrittenControl && Files.exists(control.script())) {
-      return;
-    }
-    Files.createDirectories(
-        control.folder(),
-        PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
-    int owner =
-        (Integer) Files.getAttribute(control.workerFolder(), "unix:uid", LinkOption.NOFOLLOW_LINKS);
-    if (!Integer.toUnsignedString(owner).equals(engine.user().uid())) {
-      throw new IOException(control.workerFolder() + " belongs to another user");
-    }
-    List<String> lines = new ArrayList<>();
-    Environment.ofThisProcess()
-        .filter(FOR_ENGINE.asMatchPredicate())
-        .entries()
-        .forEach(variable -> lines.add("export " + StartScript.quote(variable)));
-    Image image = engine.image();
-    lines.add(
-        "engine="
-            + (image.engine().usesFiles() ? "" : StartScript.quote(Bytes.utf8(image.program()))));
-    lines.add("worker=" + engine.worker());
-    lines.add("visible=" + (host.visible() ? "yes" : ""));
-    lines.add(PackagedFile.text(Containers.class, "control.sh"));
-    Files.write(control.script(), Bytes.latin1(String.join("\n", lines)).array());
-    hasWrittenControl = true;
   }
 }

@@ -49,6 +49,11 @@ record EngineLine(Image image, HostUser user, boolean rootless, String worker, L
     }
   }
 
+  /** Returns the container's name for its own temporary folder. A short one suits sockets. */
+  Path tmpInside(Path folder, Mounts mounts) {
+    return mounts.covers(TMP) && !isMountedByUser(TMP) ? ownTmp(folder) : TMP;
+  }
+
   /** Apptainer uses this folder of its {@code --workdir}. */
   private static Path ownTmp(Path folder) {
     return folder.resolve("tmp");

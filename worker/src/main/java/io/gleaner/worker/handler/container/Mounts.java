@@ -2,13 +2,15 @@ package io.gleaner.worker.handler.container;
 
 import io.gleaner.disk.RawPath;
 import io.gleaner.item.Bytes;
+import io.gleaner.process.TemporaryFolder;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Comparator;
 import java.util.List;
+import java.util.NavigableSet;
 import java.util.Objects;
-import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -24,17 +26,19 @@ final class Mounts {
   private static final Pattern OF_IMAGE =
       Pattern.compile("/(usr|s?bin|lib(32|64)?|etc|opt|run(?!/media)|var/(lib|run))(/.*)?");
 
-  /** The engines' options cannot express these characters. */
-  private static final Pattern AWKWARD = Pattern.compile("[,:\"\\\\$`\\p{Cntrl}]|\\s$");
+  /** So many paths in one folder suggest that more will follow. */
+  private static final int MIN_NEIGHBOURS = 4;
 
   private static final int MAX_ENTRIES_SEARCHED = 1000;
   private static final int MAX_LINKS = 40;
 
   private final Path workingFolder;
-  private final Set<Path> paths = new TreeSet<>();
+  private final TopLinks links;
+  private final NavigableSet<Path> paths = new TreeSet<>();
 
-  Mounts(Path workingFolder) {
+  Mounts(Path workingFolder, TopLinks links) {
     this.workingFolder = workingFolder;
+    this.links = links;
   }
 
   /** Returns the paths, none of which is below another. */
@@ -43,7 +47,12 @@ final class Mounts {
   }
 
   boolean covers(Path path) {
-    return paths.stream().anyMatch(path::startsWith);
+    return upwardsFrom(path).anyMatch(paths::contains);
+  }
+
+  /** Returns true for a path of the host, and for a folder that such a path is mounted in. */
+  boolean touches(Path path) {
+    return covers(path) || !below(path).isEmpty();
   }
 
   /** Adds a folder, or a file with its neighbours, and whatever links on the way lead to. */
@@ -67,6 +76,39 @@ final class Mounts {
     Mentions.inWord(word).forEach(this::addUndeclared);
   }
 
+  /** Adds what may be a path, unless it is the system's. For a folder, its links count too. */
+  void addUndeclared(Bytes name) {
+    Path path = RawPath.of(workingFolder, name);
+    follow(path, /* declared= */ false);
+    if (covers(path.normalize()) && Files.isDirectory(path)) {
+      addLinksIn(path);
+    }
+  }
+
+  /** Adds what the links at the top of a folder lead to, except for the system's files. */
+  void addLinksIn(Path folder) {
+    links.in(folder).forEach(link -> follow(link, /* declared= */ false));
+  }
+
+  /** Replaces several paths of one file system with the nearest folder that has them all. */
+  void joinNeighbours() {
+    List<Path> parents =
+        paths.stream()
+            .flatMap(path -> upwardsFrom(path).skip(1))
+            .distinct()
+            .filter(parent -> !belongsToImage(parent))
+            .sorted(Comparator.comparingInt(Path::getNameCount).reversed())
+            .toList();
+    for (Path parent : parents) {
+      List<Path> inside = below(parent);
+      // A running container would not see the file systems that an automounter adds later.
+      if (inside.size() >= MIN_NEIGHBOURS
+          && inside.stream().allMatch(path -> isOnSameDevice(path, parent))) {
+        mount(parent);
+      }
+    }
+  }
+
   /** Adds the files that a word of the command mentions, and those that its scripts mention. */
   void addWithScripts(Bytes word) {
     addMentioned(word);
@@ -78,13 +120,28 @@ final class Mounts {
     return matches(OF_IMAGE, path);
   }
 
-  private void addUndeclared(Bytes name) {
-    follow(RawPath.of(workingFolder, name), /* declared= */ false);
+  private static boolean isOnSameDevice(Path one, Path other) {
+    try {
+      return Files.getAttribute(one, "unix:dev").equals(Files.getAttribute(other, "unix:dev"));
+    } catch (IOException removed) {
+      return false;
+    }
+  }
+
+  private static Stream<Path> upwardsFrom(Path path) {
+    return Stream.iterate(path, Objects::nonNull, Path::getParent);
+  }
+
+  private List<Path> below(Path folder) {
+    return paths.tailSet(folder).stream()
+        .takeWhile(path -> path.toString().startsWith(folder.toString()))
+        .filter(path -> path.startsWith(folder))
+        .toList();
   }
 
   private void follow(Path start, boolean declared) {
     Path next = start;
-    for (int links = 0; next != null && links < MAX_LINKS; links++) {
+    for (int step = 0; next != null && step < MAX_LINKS; step++) {
       Path path = next.normalize();
       if (!declared && !covers(path) && belongsToImage(path)) {
         return;
@@ -101,7 +158,7 @@ final class Mounts {
 
   /** The command may create a missing folder, which must not vanish with the container. */
   private void mountPlaceOf(Path missing) {
-    Stream.iterate(missing, Objects::nonNull, Path::getParent)
+    upwardsFrom(missing)
         .filter(Files::exists)
         .findFirst()
         .filter(Files::isWritable)
@@ -127,7 +184,8 @@ final class Mounts {
     return null;
   }
 
-  private void mount(Path path) {
+  /** Adds exactly this path, if it exists and may be mounted. */
+  void mount(Path path) {
     if (covers(path)
         || matches(NEVER, path)
         || !Files.exists(path)
@@ -135,10 +193,10 @@ final class Mounts {
       return;
     }
     Bytes name = RawPath.name(path);
-    if (!name.isUtf8() || AWKWARD.matcher(name.text()).find()) {
+    if (!name.isUtf8() || TemporaryFolder.AWKWARD.matcher(name.text()).find()) {
       mount(Objects.requireNonNull(path.getParent()));
     } else {
-      paths.removeIf(other -> other.startsWith(path));
+      below(path).forEach(paths::remove);
       paths.add(path);
     }
   }

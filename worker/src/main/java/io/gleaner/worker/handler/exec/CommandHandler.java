@@ -119,7 +119,7 @@ public final class CommandHandler extends ThreadedHandler<ProcessAttempt> {
                   input -> inputs != null && inputs.mayCopy(assignment.workItem(), input),
                   text -> stderr.line(assignment, text),
                   output -> runWithInput(attempt, assignment, allocation, output, running));
-      return outcome.using(allocation.usage());
+      return provisions.observed(outcome).using(allocation.usage());
     }
   }
 

@@ -1,5 +1,6 @@
 package io.gleaner.worker.handler.exec;
 
+import io.gleaner.ledger.AttemptOutcome;
 import io.gleaner.resources.ControlGroups;
 import io.gleaner.settings.HandlerSettings;
 import io.gleaner.settings.ItemSetup;
@@ -50,6 +51,14 @@ public record Provisions(
     if (containers != null) {
       containers.reportTo(left);
     }
+  }
+
+  /** Lets any containers comment on an attempt's outcome, and returns that outcome. */
+  AttemptOutcome observed(AttemptOutcome outcome) {
+    if (containers != null) {
+      containers.observe(outcome);
+    }
+    return outcome;
   }
 
   /** Returns these provisions for programs that run in containers. */

@@ -141,12 +141,13 @@ public final class StreamHandler extends ThreadedHandler<ProcessAttempt> {
   protected AttemptOutcome run(ProcessAttempt run, Assignment assignment, Stopwatch watch) {
     InputFiles inputs = provisions.inputs();
     if (inputs == null) {
-      return run(run, assignment, watch, 1);
+      return provisions.observed(run(run, assignment, watch, 1));
     }
     // An item with files must not be handed over before they have been fetched.
-    return command.hasInputFiles(assignment.item())
-        ? inputs.run(assignment, watch, run::stopRequested, here -> run(run, here, watch, 1))
-        : run(run, assignment.aheadUntil(command::hasInputFiles), watch, 1);
+    return provisions.observed(
+        command.hasInputFiles(assignment.item())
+            ? inputs.run(assignment, watch, run::stopRequested, here -> run(run, here, watch, 1))
+            : run(run, assignment.aheadUntil(command::hasInputFiles), watch, 1));
   }
 
   private AttemptOutcome run(

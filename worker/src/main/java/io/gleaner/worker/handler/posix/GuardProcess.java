@@ -3,6 +3,7 @@ package io.gleaner.worker.handler.posix;
 import io.gleaner.config.PackagedFile;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.item.Bytes;
+import io.gleaner.process.ContainerControl;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Locale;
@@ -41,9 +42,11 @@ final class GuardProcess {
 
   static GuardProcess start(String workerId) {
     String pid = Long.toString(ProcessHandle.current().pid());
-    String folder = HandlerGuard.folder(workerId).toString();
+    ContainerControl control = new ContainerControl(workerId);
+    String folder = control.workerFolder().toString();
+    String fixed = control.fixed().workerFolder().toString();
     List<Bytes> arguments =
-        Stream.of(SHELL, "-c", SCRIPT, "gleaner-guard", workerId, pid, folder)
+        Stream.of(SHELL, "-c", SCRIPT, "gleaner-guard", workerId, pid, folder, fixed)
             .map(Bytes::utf8)
             .toList();
     // Pass only PATH. The guard must not see secrets, nor have GLEANER_WORKER, by which it finds

@@ -1,6 +1,6 @@
 # Signals or removes a worker's containers. The worker, its guard and whoever has seen the worker die all run it.
 # Arguments: a signal's name or REMOVE, and a container's number or nothing for all. REMOVE succeeds only if no command can run any more.
-# Containers.java puts these definitions before it:
+# ControlScript.java puts these definitions before it:
 #
 #   engine    the path of docker or podman; empty for Apptainer, which keeps no list of containers
 #   worker    the worker's id

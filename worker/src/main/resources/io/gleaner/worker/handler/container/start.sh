@@ -72,9 +72,9 @@ if kill -0 -1; then
   # The files of background processes that were stopped may be incomplete.
   if [ -n "$_stopped" ] && [ "$_code" = 0 ]; then _code=143; fi
 fi
-# Hidden files are settings and caches, but any other may be a result.
+# Hidden files are settings and caches, and links lead to the image's home, but any other file may be a result.
 for _file in "$_folder"/home/*; do
-  if [ -e "$_file" ] && [ "$_code" = 0 ] && [ -z "$_stream" ]; then
+  if [ -e "$_file" ] && [ ! -L "$_file" ] && [ "$_code" = 0 ] && [ -z "$_stream" ]; then
     echo "gleaner: the command wrote ~/${_file##*/}, which is removed with its container. Add --env HOME to give it your home folder." >&9
     _code=1
   fi

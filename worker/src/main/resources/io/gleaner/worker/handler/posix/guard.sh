@@ -1,5 +1,5 @@
 # Kills what a worker has started when the worker is gone. Kills or pauses it when a deadline passes.
-# Arguments: the worker's id, the worker's pid, a folder that goes with the worker. Two pipes that only the worker writes:
+# Arguments: the worker's id, the worker's pid, two folders that go with the worker. Two pipes that only the worker writes:
 #   standard input:      N SECONDS  deadline N is so far away; its end is the worker's end
 #                        (empty)    read the second pipe now
 #   descriptor 2, read:  + GROUP    a process group runs          - GROUP    it is gone
@@ -15,6 +15,7 @@ cd /
 id=$1
 worker=$2
 folder=$3
+fixed_folder=$4
 if sleep 0.01 2>/dev/null; then fractions=yes; else fractions=; fi
 
 # Makes the guard read all waiting lines, and then the line $1. A dot marks the end of that batch.
@@ -124,7 +125,7 @@ keep() {
     fi
   done
   strike KILL
-  if containers REMOVE && [ -d "$folder" ]; then rm -rf "$folder"; fi
+  if containers REMOVE && { [ -d "$folder" ] || [ -d "$fixed_folder" ]; }; then rm -rf "$folder" "$fixed_folder"; fi
   # The last act: this guard's own process group, with the timers that are left. Named by number, so that it is never the caller's.
   kill -9 "-$$"
 }

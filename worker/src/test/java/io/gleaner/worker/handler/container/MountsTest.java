@@ -6,6 +6,7 @@ import io.gleaner.item.Bytes;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
@@ -14,7 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 class MountsTest {
   private Path root = Path.of("");
-  private Mounts mounts = new Mounts(root);
+  private Mounts mounts = new Mounts(root, new TopLinks());
 
   @BeforeEach
   void createFolders(@TempDir Path folder) throws IOException {
@@ -22,7 +23,7 @@ class MountsTest {
     for (String name : List.of("work", "a/x,y:z", "b")) {
       Files.createDirectories(root.resolve(name));
     }
-    mounts = new Mounts(root.resolve("work"));
+    mounts = new Mounts(root.resolve("work"), new TopLinks());
     mounts.add(root.resolve("work"));
   }
 
@@ -76,6 +77,30 @@ class MountsTest {
     mounts.add(root.resolve("a/x,y:z"));
 
     assertMounted("a", "work");
+  }
+
+  @Test
+  void theLinksAtTheTopOfANamedFolderAreFollowedButNotIntoTheSystem() throws IOException {
+    Files.createSymbolicLink(root.resolve("a/data"), root.resolve("b"));
+    Files.createSymbolicLink(root.resolve("a/tools"), Path.of("/usr/share/doc"));
+    mounts.addMentioned(Bytes.utf8("../a"));
+
+    assertMounted("a", "b", "work");
+  }
+
+  @Test
+  void aFewItemsInOneFolderBringTheFolderForAllThatFollow() throws IOException {
+    ItemFolders folders = new ItemFolders();
+    List<Path> samples = new ArrayList<>();
+    for (int number = 0; number < 4; number++) {
+      samples.add(Files.createDirectories(root.resolve("b/s" + number + "/raw")));
+    }
+
+    assertThat(folders.with(samples.subList(0, 2))).isEqualTo(samples.subList(0, 2));
+    assertThat(folders.with(samples.subList(2, 3))).isEqualTo(samples.subList(0, 3));
+    assertThat(folders.with(samples.subList(3, 4))).containsExactly(root.resolve("b"));
+    assertThat(folders.with(List.of(root.resolve("a"))))
+        .containsExactly(root.resolve("a"), root.resolve("b"));
   }
 
   private void assertMounted(String... names) {

@@ -1,0 +1,76 @@
+"""Finds the paths in pickled values, which a worker then mounts in its container."""
+
+from __future__ import annotations
+
+import contextlib
+import os
+from collections.abc import Iterable, Mapping
+from pathlib import PurePath
+from typing import Any
+
+from .._options import words
+
+_MAX_LENGTH = 4096
+_MAX_PATHS = 256
+
+
+class PathFinder:
+    """Collects the texts that may be paths. Only a worker can tell which of them exist."""
+
+    def __init__(self, names_here: frozenset[str]) -> None:
+        self.found: set[str] = set()
+        self._names_here = names_here
+
+    @classmethod
+    def of(cls, options: Mapping[str, Any]) -> PathFinder | None:
+        """Returns a finder if calls run in a container."""
+        further = {word.partition("=")[0] for word in words(options.get("args"))}
+        if not options.get("container") and "--container" not in further:
+            return None
+        names = [".."]
+        with contextlib.suppress(OSError):
+            names += os.listdir()
+        return cls(frozenset(names))
+
+    def another(self) -> PathFinder:
+        """Returns a finder that has found nothing yet."""
+        return PathFinder(self._names_here)
+
+    def see(self, value: object) -> None:
+        """Looks at one object. It serves as a pickler's ``persistent_id``, and changes no bytes."""
+        kind = type(value)
+        if issubclass(kind, PurePath):
+            value = str(value)
+        elif not issubclass(kind, (str, bytes)):
+            return
+        assert isinstance(value, (str, bytes))
+        if len(value) < _MAX_LENGTH:
+            text = os.fsdecode(value)
+            first = text.removeprefix("./").partition("/")[0]
+            if (first in self._names_here if first else text.strip("./")) and _is_name(text):
+                self.found.add(str.__str__(text))
+
+    def see_all(self, values: Iterable[object]) -> None:
+        for value in values:
+            self.see(value)
+
+    def take(self) -> set[str]:
+        """Returns the paths that were found since the last call."""
+        found, self.found = self.found, set()
+        return found
+
+
+def _is_name(text: str) -> bool:
+    try:
+        return b"\0" not in os.fsencode(text) and "\n" not in text
+    except UnicodeError:
+        return False
+
+
+def shortened(paths: Iterable[str]) -> list[bytes]:
+    """Returns the paths, or their folders if there are many. Stored batches rely on the result."""
+    kept = set(paths)
+    while len(kept) > _MAX_PATHS and (depth := max(it.count("/") for it in kept)) > 1:
+        kept = {it.rpartition("/")[0] if it.count("/") == depth else it for it in kept}
+    # A worker mounts its own folder anyway, so the relative paths matter least.
+    return sorted(map(os.fsencode, kept), key=lambda it: (it[:1] not in b"/.", it))[:_MAX_PATHS]
