@@ -42,6 +42,14 @@ def test_the_paths_that_a_function_captures_are_stored_with_it() -> None:
     assert b"/reference/genome" in Path("task/paths").read_bytes().split(b"\0")
 
 
+def test_a_notebooks_cell_is_not_a_path() -> None:
+    function = eval(compile("lambda: '/data'", "/tmp/ipykernel_0/1.py", "eval"), {})
+    os.mkdir("task")
+    Task(function, {"container": "image"}).write(Path("task"), "map")
+
+    assert Path("task/paths").read_bytes() == b"/data\0"
+
+
 def test_paths_are_no_part_of_a_lines_content() -> None:
     paths = {"/a b,{c}\t#", os.fsdecode(b"/\xff")}
     line = _items.plain(("text",)) or b""

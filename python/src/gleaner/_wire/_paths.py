@@ -6,6 +6,7 @@ import contextlib
 import os
 from collections.abc import Iterable, Mapping
 from pathlib import PurePath
+from types import CodeType
 from typing import Any
 
 from .._options import words
@@ -20,6 +21,7 @@ class PathFinder:
     def __init__(self, names_here: frozenset[str]) -> None:
         self.found: set[str] = set()
         self._names_here = names_here
+        self._cells: set[str] = set()
 
     @classmethod
     def of(cls, options: Mapping[str, Any]) -> PathFinder | None:
@@ -39,13 +41,15 @@ class PathFinder:
     def see(self, value: object) -> None:
         """Looks at one object. It serves as a pickler's ``persistent_id``, and changes no bytes."""
         kind = type(value)
+        # A notebook names each cell after a missing file in /tmp, which no call needs.
+        if type(value) is CodeType and not os.path.exists(value.co_filename):
+            self._cells.add(value.co_filename)
         if issubclass(kind, PurePath):
             value = str(value)
         elif not issubclass(kind, (str, bytes)):
             return
         assert isinstance(value, (str, bytes))
-        if len(value) < _MAX_LENGTH:
-            text = os.fsdecode(value)
+        if len(value) < _MAX_LENGTH and (text := os.fsdecode(value)) not in self._cells:
             first = text.removeprefix("./").partition("/")[0]
             if (first in self._names_here if first else text.strip("./")) and _is_name(text):
                 self.found.add(str.__str__(text))

@@ -478,7 +478,7 @@ until [ -e seen ]; do sleep 0.1; done
 END
 TMPDIR=${PWD%/*}/scratch run -- sh job ::: ../sample &
 await '[[ -s ready ]]'
-found=$(find ../scratch -name mine -o -name start -o -name "$(<ready)" | wc -l)
+found=$(find ../scratch/gleaner-* -name mine -o -name start -o -name "$(<ready)" | wc -l)
 touch seen
 wait $!
 echo $found
@@ -528,7 +528,7 @@ docker rmi "home-$$" >&2
 """);
 
     assertThat(out).as(errors).containsExactly("weights", "0", "exit 3");
-    assertThat(errors).containsOnlyOnce("the image's home folder /app: HOME is replaced");
+    assertThat(errors).containsOnlyOnce("HOME is not the image's home folder /app");
   }
 
   private static String push(String name, String version) {

@@ -142,22 +142,23 @@ record ImageHome(
    * @param isHomeGiven whether the command's HOME is not the private one
    */
   Optional<String> explanation(boolean isHomeGiven, Predicate<Path> isFromHost) {
-    String start =
-        "if the failed command needs a file in the image's home folder %s: ".formatted(path);
     if (!isReadable) {
-      return Optional.of(
-          start
-              + "HOME is another folder here, and the command runs as you, who may not read all of that one. Make it readable when you build the image (chmod -R a+rX).");
+      return explain(
+          "which you may not read in full",
+          "make it readable when you build the image (chmod -R a+rX)");
     }
     if (isFromHost.test(path) || linked.stream().anyMatch(isFromHost)) {
-      return Optional.of(
-          start
-              + "a folder of the host hides it, and HOME is replaced. Keep your files in another place.");
+      return explain("which a folder of the host hides", "keep your own files in another place");
     }
     return isHomeGiven && hasContent()
-        ? Optional.of(
-            start
-                + "HOME is replaced, because --env sets it or the command mentions ~ or $HOME. Name the file by its full path.")
+        ? explain(
+            "because --env sets it or the command mentions ~ or $HOME", "name it by its full path")
         : Optional.empty();
+  }
+
+  private Optional<String> explain(String reason, String advice) {
+    return Optional.of(
+        "HOME is not the image's home folder %s, %s. If the failed command needs a file there, %s."
+            .formatted(path, reason, advice));
   }
 }
