@@ -1,8 +1,8 @@
 package io.gleaner.worker.handler.container;
 
+import io.gleaner.platform.ShortProgram;
 import io.gleaner.prepare.Preparation;
 import io.gleaner.process.Executables;
-import io.gleaner.process.ShortProgram;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;

@@ -3,7 +3,7 @@ package io.gleaner.worker.handler.container;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gleaner.item.Bytes;
-import io.gleaner.process.ShortProgram;
+import io.gleaner.platform.ShortProgram;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
