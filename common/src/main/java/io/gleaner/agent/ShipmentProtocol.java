@@ -52,16 +52,24 @@ public final class ShipmentProtocol {
    * @param bytes the space that a copy needs
    * @param check a shell script that prints what else on the host a copy depends on
    * @param finish a shell script that runs in the unpacked copy, with the check's output as $1
+   * @param flaw what is wrong with a copy that is sent now, or an empty text. A host uses such a
+   *     copy only as long as it has no sound one and cannot get one.
    */
-  public record Offer(String digest, long bytes, String check, String finish) {
+  public record Offer(String digest, long bytes, String check, String finish, String flaw) {
+    /** Describes files of which a sound copy can be sent. */
+    public Offer(String digest, long bytes, String check, String finish) {
+      this(digest, bytes, check, finish, "");
+    }
+
     /** Returns the message. */
     public byte[] encode() throws IOException {
-      return message(digest, Long.toString(bytes), check, finish);
+      return message(digest, Long.toString(bytes), check, finish, flaw);
     }
 
     static Offer read(DataInputStream in) throws IOException {
       List<String> texts = readMessage(in);
-      return new Offer(texts.get(0), Long.parseLong(texts.get(1)), texts.get(2), texts.get(3));
+      return new Offer(
+          texts.get(0), Long.parseLong(texts.get(1)), texts.get(2), texts.get(3), texts.get(4));
     }
   }
 

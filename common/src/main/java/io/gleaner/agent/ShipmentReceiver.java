@@ -46,6 +46,10 @@ final class ShipmentReceiver {
     try {
       String found = offer.check().isEmpty() ? "" : ask(offer.check());
       String name = "sent-" + Preparation.digest(offer.digest(), platform, found);
+      if (!offer.flaw().isEmpty() && preparation.cached(name).isEmpty()) {
+        name = "sent-" + Preparation.digest(offer.digest(), platform, found, "flawed");
+        report(offer.flaw());
+      }
       reply(Reply.DONE, preparation.once(name, copy -> receive(offer, found, copy)).toString());
     } catch (GleanerException e) {
       reply(Reply.FAILED, String.valueOf(e.getMessage()));

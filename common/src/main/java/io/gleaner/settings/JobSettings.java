@@ -468,6 +468,13 @@ public final class JobSettings {
               .visibility(INTERNAL)
               .help("The copy of the image that the run has pulled or sent for Apptainer."));
 
+  public static final Setting<List<String>> EDITABLE_PATH =
+      declare(
+          forWorkers("--editable-path", SettingType.TEXTS)
+              .visibility(INTERNAL)
+              .help(
+                  "A folder of an editable package, named through a path of --send, that Python must search."));
+
   public static final Setting<Boolean> AS_MANY_AS_FIT =
       declare(
           forWorkers("--as-many-as-fit", SettingType.SWITCH)

@@ -96,7 +96,7 @@ public record Software(Path root, Kind kind) {
         .formatted(pythonVersion());
   }
 
-  private String configuration() {
+  String configuration() {
     Path file = root.resolve("pyvenv.cfg");
     try {
       return Files.readString(file, StandardCharsets.ISO_8859_1);

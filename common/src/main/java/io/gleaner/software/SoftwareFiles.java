@@ -38,7 +38,10 @@ public final class SoftwareFiles {
   /** Matches the files that Python itself puts into a virtual environment, and uv's lock. */
   private static final Pattern INTERPRETER =
       Pattern.compile(
-          "pyvenv\\.cfg|lib64|\\.lock|bin/((python|𝜋thon)[0-9.]*|[Aa]ctivate(\\.\\w+)?)");
+          "(extended/\\d+/)?(pyvenv\\.cfg|\\.lock|bin/((python|𝜋thon)[0-9.]*|[Aa]ctivate(\\.\\w+)?))");
+
+  /** Python makes this a link to lib, and does so on each host. virtualenv may make it a folder. */
+  private static final Pattern LIB64 = Pattern.compile("(extended/\\d+/)?lib64");
 
   /**
    * Outside environments, files up to this size are read, so that a fresh checkout is no change.
@@ -75,7 +78,15 @@ public final class SoftwareFiles {
     SoftwareFiles files = new SoftwareFiles(software);
     try {
       files.followed.add(software.root().toRealPath());
-      files.addContent(files.followed.getFirst(), "");
+      List<Path> layers =
+          ExtendedEnvironments.of(software).stream()
+              .filter(layer -> Files.isRegularFile(layer.resolve("pyvenv.cfg")))
+              .toList();
+      // uv makes its empty top layer anew for each run, which must not count as a change.
+      if (layers.isEmpty() || ExtendedEnvironments.hasPackages(software)) {
+        files.addContent(files.followed.getFirst(), "");
+      }
+      files.addLayers(layers);
     } catch (IOException e) {
       throw FileErrors.opening(
           e instanceof FileSystemException known ? known.getFile() : software.root(), e);
@@ -125,6 +136,16 @@ public final class SoftwareFiles {
     }
   }
 
+  /** Adds the environments that this one extends. virtual-environment.sh puts them to use. */
+  private void addLayers(List<Path> layers) throws IOException {
+    for (int i = 0; i < layers.size(); i++) {
+      if (i == 0) {
+        members.add(new Member("extended", software.root(), /* isFolder= */ true, null));
+      }
+      add(layers.get(i), "extended/" + (i + 1));
+    }
+  }
+
   private void addContent(Path folder, String prefix) throws IOException {
     List<Path> files = new ArrayList<>();
     try (DirectoryStream<Path> listing = Files.newDirectoryStream(folder)) {
@@ -134,20 +155,23 @@ public final class SoftwareFiles {
     for (Path file : files) {
       String last = String.valueOf(file.getFileName());
       String name = prefix + last;
-      if (!isLeftOut(name, last)) {
+      if (!isLeftOut(file, name, last)) {
         add(file, name);
       }
     }
   }
 
-  private boolean isLeftOut(String name, String last) {
+  private boolean isLeftOut(Path file, String name, String last) {
     return CREDENTIALS.contains(last)
         || GENERATED.contains(last)
         || last.startsWith(".gleaner-")
         || name.endsWith(OWN_PROGRAM)
         || switch (software.kind()) {
           case CONDA -> CONDA_CACHES.contains(name);
-          case VIRTUAL_ENVIRONMENT -> INTERPRETER.matcher(name).matches();
+          case VIRTUAL_ENVIRONMENT ->
+              INTERPRETER.matcher(name).matches()
+                  || last.equals(ExtendedEnvironments.OVERLAY)
+                  || (LIB64.matcher(name).matches() && Files.isSymbolicLink(file));
           case RECIPE, PLAIN -> false;
         };
   }

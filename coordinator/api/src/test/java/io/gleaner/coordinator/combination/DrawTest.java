@@ -43,7 +43,7 @@ class DrawTest {
           "It needs hosts with their own working folders, and threads share one.",
           List.of("--send", "--send-input", "--send-output", "--scratch-folder", "--run-folder"),
           "It has done its work before a worker takes its first item.",
-          List.of("--software", "--container-file"),
+          List.of("--software", "--container-file", "--editable-path"),
           "Only the backends for Slurm and Kubernetes set it.",
           List.of("--item-duration", "--least-size"),
           "It belongs to a run that ends early, which has no serial run to compare with.",

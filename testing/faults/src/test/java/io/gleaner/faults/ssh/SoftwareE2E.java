@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.gleaner.servers.Promised;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
@@ -68,6 +69,48 @@ class SoftwareE2E {
     here.run(0, "--setup 'ln -s /bin/false python3; PATH=$HOME:$PATH' " + run);
     assertThat(here.text("err")).contains("packing");
     assertThat(here.lines("out")).containsExactly("activated relocated conda");
+  }
+
+  @Test
+  void aCopyThatWasMadeWithoutThePackageCacheIsReplacedOnceAndNeverPreferred() {
+    here.write(
+        "env/conda-meta/tool.json",
+        "{\"name\": \"tool\", \"version\": \"1\", \"url\": \"\", \"link\": {\"source\": \"%s/pkgs\"}, \"files\": []}"
+            .formatted(folder));
+    here.write("env/conda-meta/history", "");
+    String run = "--ssh host2 --software env -- true ::: 1";
+
+    here.run(0, run);
+    assertThat(here.text("err")).contains("conda-pack warns", "may keep their old paths");
+
+    here.write("pkgs/info/paths.json", "{\"paths\": []}");
+    here.run(0, run);
+    assertThat(here.text("err")).contains("packing").doesNotContain("package cache");
+
+    here.sh("rm -r pkgs");
+    here.run(0, run);
+    assertThat(here.text("err")).doesNotContain("packing", "package cache");
+  }
+
+  @Test
+  void anEditablePackageIsFoundWhereverItsSourceIsSent() {
+    here.write("src/study/__init__.py", "print('found')");
+    here.sh(
+        """
+        uv venv -p /usr/bin/python3 env && cd env/lib/python*/site-packages && mkdir study-1.dist-info &&
+        echo "$OLDPWD/src" >study.pth &&
+        printf '{"url": "file://%s", "dir_info": {"editable": true}}' "$OLDPWD" >study-1.dist-info/direct_url.json
+        """);
+
+    for (String sent : List.of("src", folder + "/src/study")) {
+      here.run(
+          0,
+          "--ssh host2 --software env --send %s -- 'cd /; python -c \"import {}\"' ::: study"
+              .formatted(sent));
+
+      assertThat(here.lines("out")).containsExactly("found");
+      assertThat(here.text("err")).doesNotContain("editable");
+    }
   }
 
   @Test

@@ -3,6 +3,7 @@ package io.gleaner.coordinator.backend.shipment;
 import io.gleaner.agent.ShipmentProtocol.Offer;
 import io.gleaner.disk.OwnPath;
 import io.gleaner.failure.GleanerException;
+import io.gleaner.item.OneLine;
 import io.gleaner.prepare.Preparation;
 import io.gleaner.process.Executables;
 import io.gleaner.software.SoftwareFiles;
@@ -13,6 +14,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -21,12 +23,17 @@ import org.jspecify.annotations.Nullable;
 final class CondaShipment extends FolderShipment {
   private static final String PROGRAM = "conda-pack";
 
+  private static final int MAX_WARNING_LENGTH = 600;
+
   /** Stands for the folder of a host that can correct the environment's paths itself. */
   private static final String ANY_FOLDER = "";
 
   private final OwnPath scratch;
   private final Map<String, String> env;
+  private final Consumer<String> notices;
   private final Preparation preparation;
+  private final Optional<Path> program;
+  private final List<String> uncached;
   private final Map<String, Path> archives = new HashMap<>();
   private @Nullable GleanerException failure;
 
@@ -35,19 +42,44 @@ final class CondaShipment extends FolderShipment {
     super(files);
     this.scratch = scratch;
     this.env = env;
+    this.notices = notices;
     this.preparation = new Preparation(env, notices);
+    this.program = findProgram(files.software().root(), env);
+    this.uncached = PackageRecords.uncached(files);
+  }
+
+  /** A host that sees the environment or has a copy needs no packing, so the run goes on. */
+  @Override
+  Optional<String> notice() {
+    return program.isPresent()
+        ? Optional.empty()
+        : Optional.of(
+            "conda-pack is not installed, so --software works only on hosts that see %s or have a copy already. Run: conda install -c conda-forge conda-pack"
+                .formatted(folder()));
   }
 
   /** conda-unpack needs a Python: the environment's own, or else any that the host has. */
   @Override
   public Offer offer() {
+    // The suffix sets apart the copies of release 0.3.0, which does not say whether one is sound.
     return new Offer(
-        files.digest(),
+        files.digest() + "-2",
         files.bytes(),
         Files.exists(folder().resolve("bin/python"))
             ? "echo bin/python"
             : "if python3 -E -S -c ''; then echo python3; fi",
-        "[ -z \"$1\" ] || \"$1\" -E -s bin/conda-unpack");
+        "[ -z \"$1\" ] || \"$1\" -E -s bin/conda-unpack",
+        flaw());
+  }
+
+  private String flaw() {
+    if (uncached.isEmpty()) {
+      return "";
+    }
+    return "binary files in this host's copy of the environment may keep their old paths, because conda's package cache lacks %s%s. If a program cannot find its files, reinstall with conda install --force-reinstall or create the environment again, and the next run sends a sound copy."
+        .formatted(
+            uncached.get(0),
+            uncached.size() > 1 ? " and %s more".formatted(uncached.size() - 1) : "");
   }
 
   @Override
@@ -76,7 +108,15 @@ final class CondaShipment extends FolderShipment {
     List<String> words =
         new ArrayList<>(
             List.of(
-                program().toString(),
+                "/bin/sh",
+                "-c",
+                "exec \"$0\" \"$@\" 2>&1",
+                program
+                    .orElseThrow(
+                        () ->
+                            Preparation.failure(
+                                "it needs a copy of the conda environment, which cannot be packed without conda-pack"))
+                    .toString(),
                 "--prefix=" + folder(),
                 "--output=" + archive,
                 "--force",
@@ -93,22 +133,24 @@ final class CondaShipment extends FolderShipment {
     ProcessBuilder tool = new ProcessBuilder(words);
     tool.environment().putAll(env);
     tool.environment().put("TMPDIR", scratch.path().toString());
-    String unused = preparation.run("packing %s with %s".formatted(folder(), PROGRAM), tool);
+    // With --quiet, it prints only warnings.
+    String warning =
+        preparation.run("packing %s with %s".formatted(folder(), PROGRAM), tool).strip();
+    if (!warning.isEmpty() && archives.isEmpty()) {
+      notices.accept(
+          PROGRAM + " warns: " + OneLine.of(warning.replaceAll("\\s+", " "), MAX_WARNING_LENGTH));
+    }
     return archive;
   }
 
-  private Path program() {
+  private static Optional<Path> findProgram(Path folder, Map<String, String> env) {
     return Stream.of(
-            Stream.of(folder().resolve("bin").resolve(PROGRAM)),
+            Stream.of(folder.resolve("bin").resolve(PROGRAM)),
             Executables.onPath(PROGRAM, env).stream(),
             Stream.ofNullable(env.get("CONDA_EXE")).map(it -> Path.of(it).resolveSibling(PROGRAM)))
         .flatMap(places -> places)
         .filter(Files::isExecutable)
-        .findFirst()
-        .orElseThrow(
-            () ->
-                Preparation.failure(
-                    "--software sends a conda environment with conda-pack, which is not installed on the run's machine. Run: conda install -c conda-forge conda-pack"));
+        .findFirst();
   }
 
   @Override

@@ -7,12 +7,14 @@ import io.gleaner.item.Bytes;
 import io.gleaner.prepare.Preparation;
 import io.gleaner.settings.HandlerSettings;
 import io.gleaner.settings.JobSettings;
+import io.gleaner.settings.PythonHandler;
 import io.gleaner.software.Software;
 import io.gleaner.software.SoftwareFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 
 /** Software that travels as its files. */
 class FolderShipment implements Shipment {
@@ -20,6 +22,19 @@ class FolderShipment implements Shipment {
 
   FolderShipment(SoftwareFiles files) {
     this.files = files;
+  }
+
+  /** Returns what the user should know before any host is contacted. */
+  Optional<String> notice() {
+    return Optional.empty();
+  }
+
+  /** Returns nothing for a function of the Python package, which sends those packages itself. */
+  Optional<EditablePackages> editablePackages(HandlerSettings handler) {
+    return PythonHandler.isPickled(handler.handler())
+        ? Optional.empty()
+        : Optional.of(
+            new EditablePackages(files, handler.send().files(), Path.of("").toAbsolutePath()));
   }
 
   @Override
@@ -66,7 +81,14 @@ class FolderShipment implements Shipment {
 
   @Override
   public HandlerSettings adapt(HandlerSettings handler, String place) {
-    return handler.with(JobSettings.SOFTWARE, place);
+    HandlerSettings adapted = handler.with(JobSettings.SOFTWARE, place);
+    return place.equals(folder().toString())
+        ? adapted
+        : editablePackages(handler)
+            .map(EditablePackages::searchPath)
+            .filter(paths -> !paths.isEmpty())
+            .map(paths -> adapted.with(JobSettings.EDITABLE_PATH, paths))
+            .orElse(adapted);
   }
 
   @Override

@@ -7,7 +7,6 @@ import io.gleaner.disk.OwnPath;
 import io.gleaner.item.Bytes;
 import io.gleaner.settings.HandlerSettings;
 import io.gleaner.settings.JobSettings;
-import io.gleaner.settings.PythonHandler;
 import io.gleaner.software.SoftwareFiles;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -40,19 +39,15 @@ public interface Shipment extends AutoCloseable {
       return Optional.empty();
     }
     SoftwareFiles files = WorkSources.software(job);
-    List<String> editable = PackageRecords.editable(files);
-    // The Python package sends these itself.
-    if (!editable.isEmpty() && !PythonHandler.isPickled(job.handler().handler())) {
-      notices.accept(
-          "--software does not include the source of editable packages (%s). If a host does not see it, name it with --send, or install it without -e."
-              .formatted(String.join(", ", editable)));
-    }
-    return Optional.of(
+    FolderShipment shipment =
         switch (files.software().kind()) {
           case CONDA -> new CondaShipment(files, scratch, env, notices);
           case VIRTUAL_ENVIRONMENT -> new VirtualEnvironmentShipment(files);
           case RECIPE, PLAIN -> new FolderShipment(files);
-        });
+        };
+    shipment.notice().ifPresent(notices);
+    shipment.editablePackages(job.handler()).flatMap(EditablePackages::notice).ifPresent(notices);
+    return Optional.of(shipment);
   }
 
   /** Returns what messages call the files. */

@@ -3,9 +3,12 @@ package io.gleaner.coordinator.backend.shipment;
 import io.gleaner.agent.ShipmentProtocol.Offer;
 import io.gleaner.config.PackagedFile;
 import io.gleaner.prepare.Preparation;
+import io.gleaner.software.ExtendedEnvironments;
 import io.gleaner.software.Software;
 import io.gleaner.software.SoftwareFiles;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.util.Optional;
 
 /** A virtual environment, which travels as its packages and gets a Python of the host. */
 final class VirtualEnvironmentShipment extends FolderShipment {
@@ -14,6 +17,17 @@ final class VirtualEnvironmentShipment extends FolderShipment {
 
   VirtualEnvironmentShipment(SoftwareFiles files) {
     super(files);
+  }
+
+  @Override
+  Optional<String> notice() {
+    return ExtendedEnvironments.of(files.software()).stream()
+        .filter(base -> Files.isDirectory(base.resolve("conda-meta")))
+        .findFirst()
+        .map(
+            base ->
+                "the virtual environment extends the conda environment %s, as under uv run --with, and that one is not sent. If hosts lack its packages, install everything there and give it to --software."
+                    .formatted(base));
   }
 
   @Override

@@ -2,14 +2,20 @@ package io.gleaner.coordinator.backend.shipment;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.gleaner.coordinator.backend.bundle.JavaRuntime;
 import io.gleaner.disk.OwnPath;
+import io.gleaner.platform.ShortProgram;
+import io.gleaner.process.Executables;
 import io.gleaner.software.Software;
 import io.gleaner.software.SoftwareFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -75,18 +81,114 @@ class ShipmentTest {
   @Test
   void aCondaEnvironmentNamesWhatItLacks() throws IOException {
     write("sw/conda-meta/a.json", "{\"depends\": [\"__glibc >=2.17,<3.0.a0\"]}");
-    write(PACKAGES + "mine-1.0.dist-info/direct_url.json", "{\"dir_info\": {\"editable\": true}}");
-    Shipment conda =
+    CondaShipment conda =
         new CondaShipment(
             files(),
             OwnPath.ifAbsent(folder.resolve("packed")).orElseThrow(),
             Map.of(),
             notice -> {});
 
-    assertThat(PackageRecords.editable(files())).containsExactly("mine");
+    assertThat(conda.notice().orElseThrow()).contains("conda install");
     assertThatThrownBy(() -> conda.requireFit(new HostPlatform(JavaRuntime.platform(), "musl")))
         .hasMessageContaining("not musl");
-    assertThatThrownBy(() -> conda.pack("copy", "python3")).hasMessageContaining("conda install");
+    assertThatThrownBy(() -> conda.pack("copy", "python3"))
+        .hasMessageContaining("conda-pack")
+        .hasMessageNotContaining("conda install");
+  }
+
+  @Test
+  void aCondaCopyIsFlawedUntilThePackageCacheIsBackAndItsWarningIsPassedOn() throws IOException {
+    write("sw/conda-meta/a-1.json", "{\"link\": {\"source\": \"%s/pkgs/a\"}}".formatted(folder));
+    write("sw/bin/conda-pack", "#!/bin/sh\nprintf 'No cache.\\n\\n- a\\n' >&2")
+        .toFile()
+        .setExecutable(true);
+    List<String> notices = new ArrayList<>();
+    OwnPath scratch = OwnPath.ifAbsent(folder.resolve("packed")).orElseThrow();
+    CondaShipment flawed = new CondaShipment(files(), scratch, Map.of(), notices::add);
+    Shipment.Archive unused = flawed.pack("copy", "python3");
+    write("pkgs/a/info", "");
+    Shipment sound = new CondaShipment(files(), scratch, Map.of(), notices::add);
+
+    assertThat(flawed.notice()).isEmpty();
+    assertThat(flawed.offer().flaw()).contains("package cache lacks a-1.");
+    assertThat(notices).contains("conda-pack warns: No cache. - a");
+    assertThat(sound.offer().flaw()).isEmpty();
+  }
+
+  @Test
+  void aCopyHasLib64AndTheEnvironmentsThatUvAdds() throws Exception {
+    assumeTrue(Executables.exists("python3", System.getenv()));
+    String version = sh(folder, "python3 -c 'import sys; print(*sys.version_info[:2], sep=\".\")'");
+    String site = "/python" + version + "/site-packages";
+    write(
+        "sw/pyvenv.cfg",
+        "version = %s\nextends-environment = %s/.venv\n".formatted(version, folder));
+    write(
+        "sw/lib" + site + "/_uv_ephemeral_overlay.pth",
+        "import site; site.addsitedir(__import__(\"os\").fsdecode(b\"%s/w\\x69th/lib%s\"))"
+            .formatted(folder, site));
+    write("with/pyvenv.cfg", "");
+    write("with/lib" + site + "/first.py", "X = 'with'");
+    write(".venv/pyvenv.cfg", "");
+    write(".venv/lib" + site + "/first.py", "X = 'hidden'");
+    write(".venv/lib64" + site + "/second.py", "X = 'project'");
+    write(".venv/bin/tool", "#!/old/bin/python\nimport first, second\nprint(first.X, second.X)")
+        .toFile()
+        .setExecutable(true);
+    String before = files().digest();
+    write("sw/bin/activate_this.py", "made anew");
+
+    assertThat(files().digest()).isEqualTo(before);
+    assertThat(sh(installCopy("copy"), "PATH=$PWD/bin:$PATH; tool")).isEqualTo("with project");
+
+    write("sw/lib" + site + "/own.py", "");
+    write("sw/lib64" + site + "/compiled.py", "");
+    assertThat(sh(installCopy("other"), "bin/python -c 'import own, compiled, second; print(1)'"))
+        .isEqualTo("1");
+  }
+
+  @Test
+  void theSourceOfAnEditablePackageIsNamedUntilItIsSentAndThenSearched() throws IOException {
+    write("src/study/__init__.py", "");
+    write("flat/__init__.py", "");
+    write(PACKAGES + "study.pth", folder + "/src\n");
+    write(
+        PACKAGES + "study-1.dist-info/direct_url.json",
+        "{\"url\": \"%s\", \"dir_info\": {\"editable\": true}}".formatted(folder.toUri()));
+    assertThat(editable("data").notice().orElseThrow()).contains("(study)", "add --send src,");
+    assertThat(editable("src").notice()).isEmpty();
+    assertThat(editable("src").searchPath()).containsExactly("src/");
+    assertThat(editable("src/study").searchPath()).containsExactly("src/study/..");
+
+    write(PACKAGES + "study.pth", "import __editable___study_finder");
+    write(
+        PACKAGES + "__editable___study_finder.py",
+        "MAPPING = {'flat': '%s/flat'}".formatted(folder));
+    assertThat(editable("src").notice().orElseThrow()).contains("add --send flat,");
+    assertThat(editable("flat").searchPath()).containsExactly("flat/..");
+  }
+
+  private EditablePackages editable(String sent) {
+    return new EditablePackages(files(), List.of(sent), folder);
+  }
+
+  /** Does what a host does with a virtual environment. */
+  private Path installCopy(String name) throws IOException {
+    Shipment shipment = new VirtualEnvironmentShipment(files());
+    shipment.pack("", "python3").writeTo(Files.newOutputStream(folder.resolve("sent.tgz")));
+    Path copy = Files.createDirectory(folder.resolve(name));
+    assertThat(sh(copy, "tar -xzf ../sent.tgz; set -- python3\n" + shipment.offer().finish()))
+        .isEmpty();
+    return copy;
+  }
+
+  private static String sh(Path where, String script) {
+    ProcessBuilder shell = new ProcessBuilder("/bin/sh", "-c", script).directory(where.toFile());
+    return ShortProgram.of(shell.redirectErrorStream(true), Duration.ofMinutes(1))
+        .run()
+        .output()
+        .text()
+        .strip();
   }
 
   private SoftwareFiles files() {
