@@ -2,7 +2,7 @@ package io.gleaner.container;
 
 import io.gleaner.disk.DiskSpace;
 import io.gleaner.disk.OwnPath;
-import io.gleaner.failure.GleanerException;
+import io.gleaner.failure.HostException;
 import io.gleaner.item.Digests;
 import io.gleaner.prepare.Preparation;
 import io.gleaner.process.Executables;
@@ -126,12 +126,8 @@ public final class Images {
   private static <T> Optional<T> attempt(Supplier<T> step, Consumer<String> failures) {
     try {
       return Optional.of(step.get());
-    } catch (GleanerException e) {
-      String message = String.valueOf(e.getMessage());
-      if (!Preparation.isFailure(message)) {
-        throw e;
-      }
-      failures.accept(message.split(": ", 2)[1]);
+    } catch (HostException e) {
+      failures.accept(e.reason());
       return Optional.empty();
     }
   }

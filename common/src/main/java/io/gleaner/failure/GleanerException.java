@@ -11,6 +11,7 @@ public class GleanerException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
   private final ErrorKind kind;
+  private final transient @Nullable Advice advice;
 
   /** Creates an error without an underlying cause. */
   public GleanerException(ErrorKind kind, String message) {
@@ -21,6 +22,16 @@ public class GleanerException extends RuntimeException {
   public GleanerException(ErrorKind kind, String message, @Nullable Throwable cause) {
     super(message, cause);
     this.kind = kind;
+    this.advice = null;
+  }
+
+  /**
+   * Creates an error whose message contains remedies. {@link #getMessage} words them as options.
+   */
+  public GleanerException(ErrorKind kind, Advice advice, @Nullable Throwable cause) {
+    super(advice.forUserOf(FrontEnd.RUN), cause);
+    this.kind = kind;
+    this.advice = advice;
   }
 
   /** Returns a transient error, for an operation that may succeed if it is retried. */
@@ -39,6 +50,11 @@ public class GleanerException extends RuntimeException {
    */
   public static GleanerException configuration(String message, @Nullable Throwable cause) {
     return new GleanerException(ErrorKind.CONFIGURATION, message, cause);
+  }
+
+  /** Returns an error that the user must fix, and whose message says how. */
+  public static GleanerException configuration(Advice advice) {
+    return new GleanerException(ErrorKind.CONFIGURATION, advice, null);
   }
 
   /** Throws a configuration error with the given message if {@code invalid} is true. */
@@ -83,6 +99,18 @@ public class GleanerException extends RuntimeException {
     return cause != null
         ? rootMessage(cause)
         : Objects.requireNonNullElse(error.getMessage(), error.getClass().getSimpleName());
+  }
+
+  /** Returns the message of any error as a user of this front end should read it. */
+  public static String messageFor(FrontEnd frontEnd, Throwable error) {
+    return error instanceof GleanerException known && known.advice != null
+        ? known.advice.forUserOf(frontEnd)
+        : String.valueOf(error.getMessage());
+  }
+
+  /** Returns this error with its remedies in the words of a front end. */
+  public GleanerException wordedFor(FrontEnd frontEnd) {
+    return advice == null ? this : new GleanerException(kind, advice.forUserOf(frontEnd), this);
   }
 
   /** Returns the kind of this error, which tells callers whether to retry. */

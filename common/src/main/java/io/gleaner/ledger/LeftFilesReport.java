@@ -1,5 +1,7 @@
 package io.gleaner.ledger;
 
+import io.gleaner.failure.FrontEnd;
+import io.gleaner.failure.Remedy;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -12,27 +14,53 @@ import java.util.stream.Stream;
  *
  * @param place completes "has left a file in", as in "its container"
  * @param example the name of one of the files
- * @param remedy a sentence that says how to get such files
+ * @param fix how to get such files
  * @param count the number of files, or {@link #NOT_COUNTED} in the first report
  * @param kept how many of them stay on the host
  * @param keptIn the folder that holds those, or an empty string
  */
 public record LeftFilesReport(
-    String host,
-    String place,
-    String example,
-    String remedy,
-    long count,
-    long kept,
-    String keptIn) {
+    String host, String place, String example, Fix fix, long count, long kept, String keptIn) {
 
   /** The count in a worker's first report, when it has not counted the files yet. */
   public static final long NOT_COUNTED = -1;
 
+  /** What a user can do to get such files. */
+  public enum Fix {
+    RETURN_CONTENT,
+    DECLARE_OUTPUT,
+    WRITE_BESIDE_OUTPUT,
+    USE_OWN_HOME,
+    WRITE_ELSEWHERE;
+
+    /** Returns the sentence that advises it. */
+    public String advice(FrontEnd frontEnd) {
+      return switch (this) {
+        case RETURN_CONTENT ->
+            "Return the content as the item's result, or write to a folder that lasts.";
+        case DECLARE_OUTPUT ->
+            "To get such files, %s, and write or copy them to {output} or beside it."
+                .formatted(frontEnd.word(Remedy.DECLARE_OUTPUT));
+        case WRITE_BESIDE_OUTPUT ->
+            "To get such files, write them beside {output}, as in {output}.stats.";
+        case USE_OWN_HOME ->
+            "To use your own home folder, %s.".formatted(frontEnd.word(Remedy.USE_OWN_HOME));
+        case WRITE_ELSEWHERE ->
+            "Write below the working folder instead, or mount a folder there with %s."
+                .formatted(
+                    switch (frontEnd) {
+                      case JAVA -> "containerArg()";
+                      case PYTHON -> "container_args=";
+                      case RUN, FILL, COMPOSE -> "--container-arg";
+                    });
+      };
+    }
+  }
+
   /** Returns the notice about the first file. */
-  public String notice() {
+  public String notice(FrontEnd frontEnd) {
     return "an item on %s has left %s in %s, and it will not be brought back. %s"
-        .formatted(host, example, place, remedy);
+        .formatted(host, example, place, fix.advice(frontEnd));
   }
 
   /** Returns the sentence that counts the files of this report and those like it. */
@@ -53,7 +81,7 @@ public record LeftFilesReport(
     return new WorkerReport(
         WorkerReport.Kind.LEFT_FILES,
         worker,
-        Stream.of(host, place, example, remedy, keptIn, count, kept)
+        Stream.of(host, place, example, fix, keptIn, count, kept)
             .map(field -> field.toString().replace("%", "%25").replace("+", "%2B"))
             .map(field -> field.replace("|", "%7C").replace(' ', '+'))
             .collect(Collectors.joining("|")));
@@ -71,14 +99,18 @@ public record LeftFilesReport(
             .map(field -> field.replace('+', ' ').replace("%7C", "|"))
             .map(field -> field.replace("%2B", "+").replace("%25", "%"))
             .toList();
-    return Optional.of(
-        new LeftFilesReport(
-            fields.get(0),
-            fields.get(1),
-            fields.get(2),
-            fields.get(3),
-            Long.parseLong(fields.get(5)),
-            Long.parseLong(fields.get(6)),
-            fields.get(4)));
+    return Stream.of(Fix.values())
+        .filter(fix -> fix.name().equals(fields.get(3)))
+        .findAny()
+        .map(
+            fix ->
+                new LeftFilesReport(
+                    fields.get(0),
+                    fields.get(1),
+                    fields.get(2),
+                    fix,
+                    Long.parseLong(fields.get(5)),
+                    Long.parseLong(fields.get(6)),
+                    fields.get(4)));
   }
 }

@@ -5,7 +5,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.gleaner.disk.DiskSpace;
 import io.gleaner.disk.OwnPath;
 import io.gleaner.failure.ErrorKind;
+import io.gleaner.failure.ExitCause;
 import io.gleaner.failure.GleanerException;
+import io.gleaner.failure.HostException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -28,7 +30,6 @@ public final class Preparation {
   /** The name of the cache within the folder that Gleaner has on a host. */
   public static final String CACHE_NAME = "prepared";
 
-  private static final String FAILURE = "cannot prepare: ";
   private static final int DIGEST_BYTES = 8;
 
   private final Path cache;
@@ -163,12 +164,7 @@ public final class Preparation {
 
   /** Returns the error by which a worker has its host left out of the run. */
   public static GleanerException failure(String reason) {
-    return GleanerException.configuration(FAILURE + reason);
-  }
-
-  /** Returns whether a worker's last message is that of a {@link #failure}. */
-  public static boolean isFailure(String message) {
-    return message.startsWith(FAILURE);
+    return new HostException(ExitCause.UNPREPARED, reason);
   }
 
   /** Returns 16 hexadecimal digits that identify these texts, for use in a name. */

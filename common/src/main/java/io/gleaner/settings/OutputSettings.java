@@ -132,12 +132,12 @@ public record OutputSettings(
     refuseIf(
         !whenNewer.isEmpty() && !planned,
         "--when-newer cannot be used when output files are sent back with the results"
-            + " (--send-output, or by workers that do not share this folder), because workers cannot see the files of"
+            + " (by workers that do not share this folder), because workers cannot see the files of"
             + " earlier runs. Leave it out, or use gleaner run --refresh.");
     refuseIf(
         file.startsWith("/"),
         "--output must not begin with a slash when output files are sent back with the"
-            + " results (--send-output, or by workers that do not share this folder). Give a path relative to the folder in"
+            + " results (by workers that do not share this folder). Give a path relative to the folder in"
             + " which results are collected.");
   }
 }

@@ -76,6 +76,11 @@ final class PubSubClient extends RedisClient {
       SSLContext unused = files.context("The ledger");
       builder.sslOptions(SslOptions.builder().jdkSslProvider().sslContext(files::applyTo).build());
     }
+    try {
+      Lettuce7.disableMaintenanceNotifications(builder);
+    } catch (NoClassDefFoundError e) {
+      // Spring Boot manages Lettuce 6, which asks for no such notifications.
+    }
     return builder
         // Lettuce's reconnect would resend commands that were in flight, and a repeated barrier or
         // a late lease renewal would be wrong.
@@ -85,10 +90,16 @@ final class PubSubClient extends RedisClient {
         // an overdue reply can never arrive.
         .timeoutOptions(TimeoutOptions.builder().timeoutCommands(false).build())
         .protocolVersion(ProtocolVersion.RESP3)
-        .maintNotificationsConfig(MaintNotificationsConfig.disabled())
         .socketOptions(
             SocketOptions.builder().connectTimeout(options.timeout()).keepAlive(true).build())
         .build();
+  }
+
+  /** Holds the calls that only Lettuce 7 has, so that this client also loads with Lettuce 6. */
+  private static final class Lettuce7 {
+    static void disableMaintenanceNotifications(ClientOptions.Builder builder) {
+      builder.maintNotificationsConfig(MaintNotificationsConfig.disabled());
+    }
   }
 
   /** Lettuce's own support for Unix sockets needs a native library, while Netty's needs none. */

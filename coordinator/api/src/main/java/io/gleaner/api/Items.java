@@ -94,11 +94,17 @@ sealed interface Items {
 
       @Override
       public @Nullable WorkItem next() {
-        if (!values.hasNext()) {
-          return null;
+        try {
+          if (!values.hasNext()) {
+            return null;
+          }
+          Bytes body = convert(values.next(), index);
+          return new WorkItem(index++, body);
+        } catch (Error e) {
+          // The stream is the caller's code, and the run's threads expect only exceptions from it.
+          throw GleanerException.permanent(
+              "The item at index %s cannot be produced: %s.".formatted(index, e), e);
         }
-        Bytes body = convert(values.next(), index);
-        return new WorkItem(index++, body);
       }
 
       @Override

@@ -22,6 +22,7 @@ import io.gleaner.coordinator.job.sources.Surroundings;
 import io.gleaner.coordinator.job.sources.WorkSources;
 import io.gleaner.coordinator.revision.Redo;
 import io.gleaner.coordinator.revision.Work;
+import io.gleaner.failure.FrontEnd;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.item.Bytes;
 import io.gleaner.retry.FailureRule;
@@ -885,7 +886,7 @@ public final class JobBuilder {
         JobException.translating(
             () -> new Work(description.handler(), description.command(), List.of(), List.of()));
     try {
-      RerunOptions.check(mode, name != null, work, newCommand, redo, Naming.METHOD);
+      RerunOptions.check(mode, name != null, work, newCommand, redo, FrontEnd.JAVA);
       if (description.handler().hasSoftware()) {
         Software.check(settings.get(JobSettings.SOFTWARE));
       }
@@ -902,7 +903,7 @@ public final class JobBuilder {
             JobException.translating(() -> WorkSources.of(description, env, surroundings(backend))),
             newCommand,
             redo,
-            Naming.METHOD);
+            FrontEnd.JAVA);
     Consumer<JobSummary> progress = onProgress;
     return JobException.translating(
         () -> StartedJob.start(locator(), name, description, given, options, backend, progress));
@@ -1042,6 +1043,11 @@ public final class JobBuilder {
   }
 
   private record Program(Map<String, String> env, Consumer<String> notices) implements Caller {
+    @Override
+    public FrontEnd frontEnd() {
+      return FrontEnd.JAVA;
+    }
+
     @Override
     public void say(String sentence) {
       notices.accept(sentence);

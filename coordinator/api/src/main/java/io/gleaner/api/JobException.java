@@ -1,5 +1,6 @@
 package io.gleaner.api;
 
+import io.gleaner.failure.FrontEnd;
 import io.gleaner.failure.GleanerException;
 import java.util.function.Supplier;
 
@@ -11,12 +12,21 @@ public final class JobException extends RuntimeException {
     super(message, cause);
   }
 
+  /** Returns the exception that tells the caller about an error of any kind. */
+  static JobException of(Throwable error) {
+    String message =
+        error instanceof GleanerException
+            ? GleanerException.messageFor(FrontEnd.JAVA, error)
+            : "The run has stopped because of " + error;
+    return new JobException(LibraryConflict.explain(error).orElse(message), error);
+  }
+
   /** Runs internal code, and translates its errors for the caller. */
   static <T> T translating(Supplier<T> work) {
     try {
       return work.get();
-    } catch (GleanerException e) {
-      throw new JobException(String.valueOf(e.getMessage()), e);
+    } catch (GleanerException | LinkageError e) {
+      throw of(e);
     }
   }
 

@@ -27,11 +27,13 @@ import io.gleaner.coordinator.results.output.Results;
 import io.gleaner.coordinator.store.ResultLog;
 import io.gleaner.coordinator.transfer.FileSender;
 import io.gleaner.failure.ErrorKind;
+import io.gleaner.failure.FrontEnd;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.ledger.LedgerSpec;
 import io.gleaner.ledger.Phase;
+import io.gleaner.process.DaemonThreads;
 import io.gleaner.queue.amqp.QueueType;
-import io.gleaner.settings.Naming;
+import io.gleaner.report.WorkerLine;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -40,6 +42,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.stream.LongStream;
@@ -67,9 +70,16 @@ final class StartedJob implements Job, ResultIterator.Source {
   private final StopSignal stop;
   private final CloseStack resources;
   private final ScaleClient scaler;
+  private final Consumer<Throwable> supervisor;
   private volatile @Nullable Task task;
 
-  private StartedJob(JobRun run, Owner owner, StopSignal stop, CloseStack resources) {
+  private StartedJob(
+      JobRun run,
+      Owner owner,
+      StopSignal stop,
+      CloseStack resources,
+      Consumer<Throwable> supervisor) {
+    this.supervisor = supervisor;
     this.run = run;
     this.owner = owner;
     this.stop = stop;
@@ -90,6 +100,30 @@ final class StartedJob implements Job, ResultIterator.Source {
       RerunOptions options,
       WorkerBackend backend,
       Consumer<JobSummary> progress) {
+    CompletableFuture<Throwable> death = new CompletableFuture<>();
+    StartedJob job =
+        DaemonThreads.supervised(
+            death::complete,
+            () -> open(locator, given, description, items, options, backend, progress, death));
+    var unused =
+        death.thenAccept(
+            error ->
+                job.run.fail(
+                    GleanerException.permanent(
+                        "The run has stopped because one of its threads has died of " + error,
+                        error)));
+    return job;
+  }
+
+  private static StartedJob open(
+      JobLocator locator,
+      @Nullable JobName given,
+      JobDescription description,
+      Items items,
+      RerunOptions options,
+      WorkerBackend backend,
+      Consumer<JobSummary> progress,
+      CompletableFuture<Throwable> death) {
     Caller caller = locator.caller();
     items
         .first()
@@ -126,14 +160,14 @@ final class StartedJob implements Job, ResultIterator.Source {
       var unused = run.start(owner);
       run.discardOnClose(given == null);
 
-      StartedJob job = new StartedJob(run, owner, stop, resources);
+      StartedJob job = new StartedJob(run, owner, stop, resources, death::complete);
       resources.add(
           () -> job.stopRun(description.handler().maxStopTime().plus(backend.stopOverhead())));
       job.begin();
       OPEN.put(folder.path(), job);
       resources.add(() -> OPEN.remove(folder.path()));
       return job;
-    } catch (RuntimeException e) {
+    } catch (RuntimeException | Error e) {
       try (resources) {
         throw e;
       }
@@ -146,7 +180,9 @@ final class StartedJob implements Job, ResultIterator.Source {
   }
 
   private void begin() {
-    task = Task.start("gleaner-job-" + name(), this::execute);
+    task =
+        DaemonThreads.supervised(
+            supervisor, () -> Task.start("gleaner-job-" + name(), this::execute));
   }
 
   private void execute() {
@@ -330,7 +366,6 @@ final class StartedJob implements Job, ResultIterator.Source {
    * error of a worker.
    */
   private static final class Owner implements RunOwner {
-    private static final String WORKER_ERROR = "gleaner worker: ";
 
     private final Caller caller;
     private final Items items;
@@ -380,14 +415,14 @@ final class StartedJob implements Job, ResultIterator.Source {
     }
 
     @Override
-    public Naming naming() {
-      return Naming.METHOD;
+    public FrontEnd frontEnd() {
+      return FrontEnd.JAVA;
     }
 
     @Override
     public void notice(String sentence) {
-      if (sentence.startsWith(WORKER_ERROR)) {
-        workerError = sentence.substring(WORKER_ERROR.length());
+      if (WorkerLine.parse(sentence) instanceof WorkerLine.Message message) {
+        workerError = message.text();
       }
       caller.say(sentence);
     }
@@ -396,7 +431,8 @@ final class StartedJob implements Job, ResultIterator.Source {
     GleanerException withWorkerError(GleanerException error) {
       return workerError.isEmpty() || error.kind() != ErrorKind.CONFIGURATION
           ? error
-          : GleanerException.configuration(workerError + " " + error.getMessage(), error);
+          : GleanerException.configuration(
+              workerError + " " + GleanerException.messageFor(FrontEnd.JAVA, error), error);
     }
   }
 }

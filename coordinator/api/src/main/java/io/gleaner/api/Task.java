@@ -1,6 +1,5 @@
 package io.gleaner.api;
 
-import io.gleaner.failure.GleanerException;
 import io.gleaner.process.DaemonThreads;
 import java.time.Duration;
 import java.util.Objects;
@@ -39,12 +38,7 @@ final class Task {
     } catch (TimeoutException e) {
       return false;
     } catch (ExecutionException e) {
-      Throwable cause = Objects.requireNonNull(e.getCause());
-      throw new JobException(
-          cause instanceof GleanerException
-              ? String.valueOf(cause.getMessage())
-              : "The run has stopped because of " + cause,
-          cause);
+      throw JobException.of(Objects.requireNonNull(e.getCause()));
     }
   }
 

@@ -57,6 +57,8 @@ record WorkerJvm(@Nullable Class<?> handler, List<String> options) {
     if (handler == null) {
       // A worker that only starts commands gains nothing from the optimising compiler.
       command.add("-XX:TieredStopAtLevel=1");
+    } else {
+      command.addAll(CallerProperties.javaOptions());
     }
     command.addAll(options);
     return command;

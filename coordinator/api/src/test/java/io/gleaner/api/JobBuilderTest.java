@@ -76,6 +76,18 @@ class JobBuilderTest {
     return Arguments.of(message, change);
   }
 
+  @Test
+  void aLibraryThatIsTooOldIsNamedWithItsMavenProperty() {
+    Runnable start =
+        () -> {
+          throw new NoClassDefFoundError("io/lettuce/core/StaticCredentialsProvider");
+        };
+
+    assertThatThrownBy(() -> JobException.translating(start))
+        .isInstanceOf(JobException.class)
+        .hasMessageContainingAll("Lettuce", "lettuce.version");
+  }
+
   @ParameterizedTest(name = "{0}")
   @MethodSource("mistakes")
   void anInvalidSettingIsNamedByItsMethod(String message, UnaryOperator<JobBuilder> change) {

@@ -20,8 +20,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Locale;
 import java.util.Set;
+import java.util.TimeZone;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -359,6 +362,79 @@ public class JobIT {
     assertThatThrownBy(() -> named().attach())
         .isInstanceOf(JobException.class)
         .hasMessageContaining(name);
+  }
+
+  @Test
+  @Tag("queue-independent")
+  void anErrorInTheStreamOfItemsEndsTheJob() {
+    Stream<Object> items =
+        Stream.generate(
+            () -> {
+              throw new ExceptionInInitializerError("no setting");
+            });
+    try (Job job = script("true").items(items).start()) {
+      assertThatThrownBy(job::await)
+          .isInstanceOf(JobException.class)
+          .hasMessageContaining("no setting");
+    }
+  }
+
+  @Test
+  @Tag("queue-independent")
+  void theDeathOfABackgroundThreadEndsTheJob() {
+    // The listener is called on the thread that reads the worker's standard error.
+    JobBuilder builder =
+        script("echo fatal >&2; exec tail -f /dev/null")
+            .items(List.of(1))
+            .drain(Duration.ZERO)
+            .onNotice(
+                line -> {
+                  if (line.contains("fatal")) {
+                    throw new AssertionError("from the listener");
+                  }
+                });
+    try (Job job = builder.start()) {
+      assertThatThrownBy(job::await)
+          .isInstanceOf(JobException.class)
+          .hasMessageContaining("from the listener");
+    }
+  }
+
+  @Test
+  @Tag("queue-independent")
+  void aHandlerHasTheProgramsZoneAndLocaleAndItsErrorNamesATimeoutThatItIgnores() {
+    TimeZone zone = TimeZone.getDefault();
+    Locale locale = Locale.getDefault();
+    TimeZone.setDefault(TimeZone.getTimeZone("Pacific/Chatham"));
+    Locale.setDefault(Locale.CANADA_FRENCH);
+    try (Job job =
+        named()
+            .items(List.of("settings", "block"))
+            .handler(Inspecting.class)
+            .parallelism(1)
+            .concurrency(1)
+            .maxAttempts(1)
+            .itemTimeout(Duration.ofSeconds(3))
+            .grace(Duration.ofMillis(100))
+            .start()) {
+      List<Result> results = job.resultsInOrder().toList();
+
+      assertThat(results.get(0).output()).isEqualTo("Pacific/Chatham fr_CA 0,5");
+      assertThat(results.get(1).error()).contains("timed out after 3s");
+    } finally {
+      TimeZone.setDefault(zone);
+      Locale.setDefault(locale);
+    }
+  }
+
+  public static final class Inspecting implements WorkHandler {
+    @Override
+    public Bytes handle(WorkContext context, Bytes item) {
+      return item.text().equals("block")
+          ? new CompletableFuture<Bytes>().join()
+          : Bytes.utf8(
+              "%s %s %.1f".formatted(TimeZone.getDefault().getID(), Locale.getDefault(), 0.5));
+    }
   }
 
   /** Returns as many zero bytes as the item says. */

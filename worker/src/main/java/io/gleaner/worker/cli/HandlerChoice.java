@@ -5,6 +5,7 @@ import io.gleaner.failure.ExitCode;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.item.Bytes;
 import io.gleaner.item.TerminalText;
+import io.gleaner.report.WorkerLine;
 import io.gleaner.resources.ControlGroups;
 import io.gleaner.settings.HandlerSettings;
 import io.gleaner.settings.ItemInputs;
@@ -155,7 +156,7 @@ public interface HandlerChoice {
    * handler must not outlive its lease.
    */
   private static void halt(String sentence) {
-    System.err.println("gleaner worker: " + sentence);
+    System.err.println(new WorkerLine.Blocked(sentence).line());
     Runtime.getRuntime().halt(ExitCode.ERROR.code());
   }
 }

@@ -1,5 +1,6 @@
 package io.gleaner.worker.cli;
 
+import io.gleaner.failure.FrontEnd;
 import io.gleaner.ledger.LedgerSpec;
 import io.gleaner.ledger.LeftFilesReport;
 import io.gleaner.worker.handler.Handler;
@@ -41,7 +42,9 @@ final class LeftFilesWatch implements JobListener {
     if (run.uid().isEmpty() && report.count() != 0) {
       err.println(
           "gleaner worker: "
-              + (report.count() > 0 ? report.summary(report.count()) : report.notice()));
+              + (report.count() > 0
+                  ? report.summary(report.count())
+                  : report.notice(FrontEnd.RUN)));
     }
   }
 

@@ -1,12 +1,14 @@
 package io.gleaner.worker.cli;
 
 import io.gleaner.failure.GleanerException;
+import io.gleaner.failure.HostException;
 import io.gleaner.item.Bytes;
 import io.gleaner.platform.ShortProgram;
 import io.gleaner.process.UserShell;
 import io.gleaner.settings.HandlerSettings;
 import io.gleaner.worker.handler.Handler;
 import io.gleaner.worker.handler.posix.Environment;
+import io.gleaner.worker.handler.posix.ProgramSearch;
 import java.time.Duration;
 import java.util.List;
 import java.util.regex.Matcher;
@@ -56,7 +58,8 @@ final class ScriptCheck {
     if (!mayBeElsewhere
         && !program.contains(settings.style().item())
         && !isKnown(program, script)) {
-      throw GleanerException.configuration(
+      throw new HostException(
+          ProgramSearch.causeOfMissing(program),
           program.contains("/")
               ? "the command %s does not exist or is not executable".formatted(program)
               : "there is no command %s in PATH (%s)"

@@ -8,6 +8,7 @@ import io.gleaner.config.PodEnvironment;
 import io.gleaner.config.Quantities;
 import io.gleaner.config.StateFolder;
 import io.gleaner.disk.AttemptFolder;
+import io.gleaner.failure.ExitCause;
 import io.gleaner.failure.ExitCode;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.item.Bytes;
@@ -19,6 +20,7 @@ import io.gleaner.process.LogLevels;
 import io.gleaner.process.RawArguments;
 import io.gleaner.process.ThisHost;
 import io.gleaner.reconnect.ServerWait;
+import io.gleaner.report.WorkerLine;
 import io.gleaner.settings.Converters;
 import io.gleaner.settings.HandlerOptions;
 import io.gleaner.settings.HandlerSettings;
@@ -355,6 +357,20 @@ final class WorkerCommand implements Callable<Integer> {
     }
   }
 
+  /** Tells the run, if one has started this worker, what kind of error ends it. */
+  void reportExit(Exception error) {
+    ExitCause cause = ExitCause.of(error);
+    terminationLog.write(withCause(WorkerRun.sentence(error), cause));
+    if (launched && !allocation.isOnSlurm()) {
+      err.println(new WorkerLine.Exit(cause).line());
+    }
+  }
+
+  /** A run on Slurm reads the cause from the termination log, which elsewhere is for people. */
+  private String withCause(String sentence, ExitCause cause) {
+    return allocation.isOnSlurm() ? new WorkerLine.Exit(cause).line() + "\n" + sentence : sentence;
+  }
+
   /**
    * Tells whoever follows the Job about a usage error, unless a run or a cluster shows it. The
    * options may have been parsed only in part.
@@ -412,7 +428,7 @@ final class WorkerCommand implements Callable<Integer> {
       code = share.exitCode(end.code(), running.itemsDone(), ledger);
       // Write the message before completing "ended", because the shutdown hook then halts the
       // process.
-      terminationLog.write(end.sentence());
+      terminationLog.write(withCause(end.sentence(), end.cause()));
       log.ended(end.sentence());
       return code;
     } catch (GleanerException e) {

@@ -57,7 +57,7 @@ public final class WorkerMain {
         .setExecutionExceptionHandler(
             (error, line, parsed) -> {
               line.getErr().println("gleaner worker: " + WorkerRun.sentence(error));
-              terminationLog.write(WorkerRun.sentence(error));
+              command.reportExit(error);
               if (command.verbose) {
                 error.printStackTrace(line.getErr());
               }

@@ -167,7 +167,7 @@ public final class LeftFiles {
         host,
         place.phrase,
         OneLine.of(TerminalText.clean(example.toString()), MAX_NAME_LENGTH),
-        place.remedy(handler),
+        place.fix(handler),
         count,
         onHost == null ? 0 : onHost.count(),
         onHost == null ? "" : onHost.folder().toString());

@@ -1,7 +1,7 @@
 package io.gleaner.worker.scratch;
 
+import io.gleaner.ledger.LeftFilesReport.Fix;
 import io.gleaner.settings.HandlerSettings;
-import io.gleaner.settings.PythonHandler;
 
 /** The kinds of places whose files are thrown away, each with its own remedy. */
 public enum Place {
@@ -17,24 +17,16 @@ public enum Place {
     this.phrase = phrase;
   }
 
-  String remedy(HandlerSettings handler) {
-    boolean python = PythonHandler.isPickled(handler.handler());
+  Fix fix(HandlerSettings handler) {
     return switch (this) {
       case SCRATCH_FOLDER -> {
         if (handler.isStream() || handler.classpath() != null) {
-          yield "Return the content as the item's result, or write to a folder that lasts.";
+          yield Fix.RETURN_CONTENT;
         }
-        yield handler.output() == null
-            ? "To get such files, add --output PATH, and write or copy them to {output} or beside it."
-            : "To get such files, write them beside {output}, as in {output}.stats.";
+        yield handler.output() == null ? Fix.DECLARE_OUTPUT : Fix.WRITE_BESIDE_OUTPUT;
       }
-      case CONTAINER_HOME ->
-          python
-              ? "To use your own home folder, pass env={\"HOME\": os.environ[\"HOME\"]}."
-              : "To use your own home folder, add --env HOME.";
-      case CONTAINER ->
-          "Write below the working folder instead, or mount a folder there with %s."
-              .formatted(python ? "container_args=" : "--container-arg");
+      case CONTAINER_HOME -> Fix.USE_OWN_HOME;
+      case CONTAINER -> Fix.WRITE_ELSEWHERE;
     };
   }
 }

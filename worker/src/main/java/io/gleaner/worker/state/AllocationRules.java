@@ -1,5 +1,6 @@
 package io.gleaner.worker.state;
 
+import io.gleaner.failure.ExitCause;
 import io.gleaner.failure.ExitCode;
 import io.gleaner.ledger.AttemptOutcome;
 import io.gleaner.ledger.AttemptOutcome.Checkpoint;
@@ -261,6 +262,13 @@ final class AllocationRules {
     return allocation != null && draft.now >= allocation.endsAt()
         ? "stopped at " + FailedAttempt.TIME_LIMIT
         : "";
+  }
+
+  static ExitCause exitCause(WorkerDraft draft) {
+    AllocationState allocation = draft.lifetime.allocation();
+    return allocation != null && allocation.departure() == Departure.TIME_LIMIT
+        ? ExitCause.TIME_LIMIT
+        : ExitCause.OTHER;
   }
 
   /** Returns the sentence with which the worker exits because of a limit, or else {@code other}. */

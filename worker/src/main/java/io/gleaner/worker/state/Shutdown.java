@@ -244,6 +244,6 @@ final class Shutdown {
 
   private static void exit(WorkerDraft draft, ExitCode code, String sentence) {
     draft.lifetime.exit();
-    draft.effect(new WorkerEffect.Exit(code, sentence));
+    draft.effect(new WorkerEffect.Exit(code, sentence, AllocationRules.exitCause(draft)));
   }
 }

@@ -1,5 +1,6 @@
 package io.gleaner.worker.state;
 
+import io.gleaner.failure.ExitCause;
 import io.gleaner.failure.ExitCode;
 import io.gleaner.item.WorkItem;
 import io.gleaner.ledger.Grant;
@@ -86,5 +87,10 @@ public sealed interface WorkerEffect {
   record Discarded(WorkItem item, long ageMillis, boolean leaseEnded) implements WorkerEffect {}
 
   /** Ends the worker with an exit code and a message that explains it. */
-  record Exit(ExitCode code, String sentence) implements WorkerEffect {}
+  record Exit(ExitCode code, String sentence, ExitCause cause) implements WorkerEffect {
+    /** Creates an exit for a reason on which no run acts. */
+    public Exit(ExitCode code, String sentence) {
+      this(code, sentence, ExitCause.OTHER);
+    }
+  }
 }

@@ -79,7 +79,8 @@ class ScratchTest {
   @Test
   void aReportKeepsAnyName() {
     LeftFilesReport report =
-        new LeftFilesReport("lab", "a place", "a|b +%20 é", "Do this.", -1, 0, "/my files");
+        new LeftFilesReport(
+            "lab", "a place", "a|b +%20 é", LeftFilesReport.Fix.RETURN_CONTENT, -1, 0, "/my files");
 
     assertThat(LeftFilesReport.of(report.from("worker"))).contains(report);
   }

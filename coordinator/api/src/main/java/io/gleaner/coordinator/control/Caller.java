@@ -1,5 +1,6 @@
 package io.gleaner.coordinator.control;
 
+import io.gleaner.failure.FrontEnd;
 import io.gleaner.process.ThisHost;
 import java.util.HexFormat;
 import java.util.Map;
@@ -11,6 +12,11 @@ import java.util.regex.Pattern;
 public interface Caller {
   /** Returns the environment variables, which locate the state folder and the Redis program. */
   Map<String, String> env();
+
+  /** Returns how advice for the user is worded. */
+  default FrontEnd frontEnd() {
+    return FrontEnd.RUN;
+  }
 
   /** Shows a sentence to the user. May be called from several threads. */
   void say(String sentence);

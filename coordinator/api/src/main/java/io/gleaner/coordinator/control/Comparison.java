@@ -19,7 +19,10 @@ import io.gleaner.coordinator.revision.PlanReport;
 import io.gleaner.coordinator.revision.Redo;
 import io.gleaner.coordinator.revision.RepeatedJob;
 import io.gleaner.coordinator.revision.Revision;
+import io.gleaner.failure.Advice;
+import io.gleaner.failure.ErrorKind;
 import io.gleaner.failure.GleanerException;
+import io.gleaner.failure.Remedy;
 import io.gleaner.item.WorkItem;
 import io.gleaner.ledger.ItemResult;
 import io.gleaner.ledger.JobSummary;
@@ -139,7 +142,7 @@ record Comparison(
   /** Returns the plan and its notices. */
   List<String> report(Revision revision) {
     List<String> sentences =
-        new ArrayList<>(new PlanReport(revision).sentences(wasInterrupted(), options.naming()));
+        new ArrayList<>(new PlanReport(revision).sentences(wasInterrupted(), options.frontEnd()));
     if (!revision.redo().equals(options.redo())) {
       sentences.add(options.continuedRedoNotice());
     }
@@ -191,9 +194,11 @@ record Comparison(
           new HighWaterMark(job.opened().mark(), job.opened().digest())
               .check(() -> items.hasNext() ? items.next() : null);
     } catch (GleanerException e) {
-      throw GleanerException.configuration(
-          "Job %s was stored by a version of Gleaner that knew items only by their positions. Refresh it once with its old list, or add --redo-all."
-              .formatted(job.job()),
+      throw new GleanerException(
+          ErrorKind.CONFIGURATION,
+          Advice.of(
+              "Job %s was stored by a version of Gleaner that knew items only by their positions. Refresh it once with its old list, or %s.",
+              job.job(), Remedy.REDO_ALL),
           e);
     }
     BitSet done = job.endedItems();

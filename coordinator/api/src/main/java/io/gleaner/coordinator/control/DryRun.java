@@ -114,7 +114,7 @@ public record DryRun(
             && !options.newCommand()
             && !options.redo().all()) {
           ResultSources.changes(files, options.sources())
-              .notices(options.naming())
+              .notices(options.frontEnd())
               .forEach(caller::say);
         }
         Plan plan = revision.plan();

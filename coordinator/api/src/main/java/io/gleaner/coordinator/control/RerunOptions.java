@@ -8,9 +8,10 @@ import io.gleaner.coordinator.results.collect.ResultGap;
 import io.gleaner.coordinator.revision.Redo;
 import io.gleaner.coordinator.revision.Work;
 import io.gleaner.coordinator.terminal.Texts;
+import io.gleaner.failure.FrontEnd;
 import io.gleaner.failure.GleanerException;
+import io.gleaner.failure.Remedy;
 import io.gleaner.ledger.LedgerSpec;
-import io.gleaner.settings.Naming;
 import java.io.File;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -26,7 +27,7 @@ import java.util.Set;
  * @param sources what the results are made from. They are looked at once, so that the plan is
  *     stored with those from which it was made.
  * @param newCommand whether results are kept although the command, its folder or its sources differ
- * @param naming how the caller spells its options
+ * @param frontEnd how the caller spells its options
  */
 public record RerunOptions(
     Mode mode,
@@ -36,7 +37,7 @@ public record RerunOptions(
     WorkSources sources,
     boolean newCommand,
     Redo redo,
-    Naming naming) {
+    FrontEnd frontEnd) {
   /** How the list may differ from the last one, and which items run. */
   public enum Mode {
     /** The list is the same. Finished items run again only for {@code --when-newer}. */
@@ -47,25 +48,25 @@ public record RerunOptions(
 
   /** Throws a configuration error unless these choices go together. */
   public static void check(
-      Mode mode, boolean named, Work work, boolean newCommand, Redo redo, Naming naming) {
-    String option = spell(naming, mode == Mode.UPDATE ? "--update" : "--refresh", "refresh()");
-    String redoAll = spell(naming, "--redo-all", "redoAll()");
-    String redoOne = spell(naming, "--redo", "redo()");
+      Mode mode, boolean named, Work work, boolean newCommand, Redo redo, FrontEnd frontEnd) {
+    String option = spell(frontEnd, mode == Mode.UPDATE ? "--update" : "--refresh", "refresh()");
+    String redoAll = spell(frontEnd, "--redo-all", "redoAll()");
+    String redoOne = spell(frontEnd, "--redo", "redo()");
     GleanerException.refuseIf(
         mode != Mode.REFRESH && !redo.equals(Redo.NOTHING),
         "%s works only with %s."
-            .formatted(redo.all() ? redoAll : redoOne, spell(naming, "--refresh", "refresh()")));
+            .formatted(redo.all() ? redoAll : redoOne, spell(frontEnd, "--refresh", "refresh()")));
     GleanerException.refuseIf(
         redo.all() && newCommand,
         "%s keeps the finished items, and %s runs them again: leave one out."
-            .formatted(spell(naming, "--new-command", "newCommand()"), redoAll));
+            .formatted(spell(frontEnd, "--new-command", "newCommand()"), redoAll));
     GleanerException.refuseIf(
         redo.all() && !redo.numbers().isEmpty(),
         "%s covers every item: leave %s out.".formatted(redoAll, redoOne));
     GleanerException.refuseIf(
         mode != Mode.REPEAT && !named,
         "%s goes by what was done under a name: %s."
-            .formatted(option, spell(naming, "add --job NAME", "give the Job one")));
+            .formatted(option, spell(frontEnd, "add --job NAME", "give the Job one")));
     GleanerException.refuseIf(
         mode == Mode.UPDATE && work.isNumbered(),
         "With --update, {#} would begin at 1 again for the new items: use the item itself.");
@@ -101,7 +102,7 @@ public record RerunOptions(
             input ->
                 changes.add(
                     "its input %s is no longer declared with %s"
-                        .formatted(input, spell(naming, "--when-newer", "whenNewer()"))));
+                        .formatted(input, spell(frontEnd, "--when-newer", "whenNewer()"))));
     return changes;
   }
 
@@ -122,24 +123,24 @@ public record RerunOptions(
                         !workingFolder.get().toString().equals(before)
                             && new File(before).isDirectory())
                 .isPresent();
-    return "Job %s has the results of %s, but %s. %s add %s to run all items again, or %s to keep the finished ones.%s"
+    return "Job %s has the results of %s, but %s. %s %s to run all items again, or %s to keep the finished ones.%s"
         .formatted(
             files.folder().job(),
             Texts.count(finished, "finished item"),
             String.join(", and ", changes),
             mayBeOtherProject
-                ? "If this is another project, use %s. If it is the same one,"
-                    .formatted(spell(naming, "another --job name", "another name"))
+                ? "If this is another project, %s. If it is the same one,"
+                    .formatted(frontEnd.word(Remedy.ANOTHER_NAME))
                 : "If that is intended,",
-            spell(naming, "--redo-all", "redoAll()"),
-            spell(naming, "--new-command", "newCommand()"),
-            spell(naming, " Options go before the command.", ""));
+            frontEnd.word(mode == Mode.REFRESH ? Remedy.REDO_ALL : Remedy.REFRESH_AND_REDO_ALL),
+            frontEnd.word(Remedy.KEEP_RESULTS),
+            spell(frontEnd, " Options go before the command.", ""));
   }
 
   /** Returns these options with the choice to run all items again. */
   RerunOptions redoingAll() {
     return new RerunOptions(
-        mode, asked, work, workingFolder, sources, newCommand, new Redo(true, Set.of()), naming);
+        mode, asked, work, workingFolder, sources, newCommand, new Redo(true, Set.of()), frontEnd);
   }
 
   /**
@@ -165,7 +166,7 @@ public record RerunOptions(
                 gap.job(),
                 gap.describe(),
                 spell(
-                    naming,
+                    frontEnd,
                     refreshes
                         ? "add --redo missing"
                         : "use gleaner run with --refresh --redo missing",
@@ -177,11 +178,11 @@ public record RerunOptions(
     return "this continues the redo that an earlier run has begun, so what that run has redone is kept. To start over, run the command once without %s, and then with it."
         .formatted(
             redo.all()
-                ? spell(naming, "--redo-all", "redoAll()")
-                : spell(naming, "--redo", "redo()"));
+                ? spell(frontEnd, "--redo-all", "redoAll()")
+                : spell(frontEnd, "--redo", "redo()"));
   }
 
-  private static String spell(Naming naming, String flag, String method) {
-    return naming == Naming.METHOD ? method : flag;
+  private static String spell(FrontEnd frontEnd, String flag, String method) {
+    return frontEnd == FrontEnd.JAVA ? method : flag;
   }
 }

@@ -119,8 +119,8 @@ public final class ResultReader implements AutoCloseable {
   }
 
   /** Returns how the user can make the Job's lost results again. */
-  public ResultGap.Remedy remedy() {
-    return isApplied ? ResultGap.Remedy.APPLY_AGAIN : ResultGap.Remedy.REDO;
+  public ResultGap.Recovery recovery() {
+    return isApplied ? ResultGap.Recovery.APPLY_AGAIN : ResultGap.Recovery.REDO;
   }
 
   /** Returns the log of results, or null before it is open. May be called from any thread. */
@@ -249,7 +249,7 @@ public final class ResultReader implements AutoCloseable {
         gap = access.showRest(summary, stop);
       }
       whenRead.accept(session, summary);
-      LeftFileNotices.recall(session, locator.caller()::sayLoss);
+      LeftFileNotices.recall(session, locator.caller().frontEnd(), locator.caller()::sayLoss);
       if (gap().filter(it -> !it.waiting().isEmpty()).isPresent() && hasSilentOwner(attached)) {
         throw GleanerException.permanent(
             "The last results of job %1$s are missing, because its run on another machine has stopped answering, and has not put their files in place. To take the Job over, run: gleaner resume %1$s"

@@ -28,11 +28,11 @@ import io.gleaner.coordinator.lifecycle.RunOwner;
 import io.gleaner.coordinator.results.output.Results;
 import io.gleaner.coordinator.revision.Redo;
 import io.gleaner.coordinator.revision.Work;
+import io.gleaner.failure.FrontEnd;
 import io.gleaner.ledger.ItemResult;
 import io.gleaner.ledger.JobSummary;
 import io.gleaner.process.DaemonThreads;
 import io.gleaner.queue.amqp.QueueType;
-import io.gleaner.settings.Naming;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -131,7 +131,7 @@ final class Coordinator implements Caller, ListInput, RunOwner, AutoCloseable {
         WorkSources.of(job, env()),
         false,
         new Redo(false, Set.of()),
-        Naming.FLAG);
+        FrontEnd.RUN);
   }
 
   private ItemSource openList() {
@@ -141,6 +141,11 @@ final class Coordinator implements Caller, ListInput, RunOwner, AutoCloseable {
   @Override
   public Map<String, String> env() {
     return Map.of("XDG_STATE_HOME", options.folder().resolve("state").toString());
+  }
+
+  @Override
+  public FrontEnd frontEnd() {
+    return FrontEnd.RUN;
   }
 
   @Override

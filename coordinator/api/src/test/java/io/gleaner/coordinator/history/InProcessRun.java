@@ -39,6 +39,7 @@ import io.gleaner.coordinator.results.output.Results;
 import io.gleaner.coordinator.revision.Redo;
 import io.gleaner.coordinator.revision.Work;
 import io.gleaner.failure.ExitCode;
+import io.gleaner.failure.FrontEnd;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.item.Bytes;
 import io.gleaner.item.WorkItem;
@@ -158,7 +159,7 @@ final class InProcessRun implements Caller, ListInput, RunOwner {
         WorkSources.of(job, env()),
         invocation.has("--new-command"),
         new Redo(invocation.has("--redo-all"), invocation.redone().map(Set::of).orElse(Set.of())),
-        Naming.FLAG);
+        FrontEnd.RUN);
   }
 
   private void printCommands(ItemCursor items) {
@@ -175,6 +176,11 @@ final class InProcessRun implements Caller, ListInput, RunOwner {
   @Override
   public Map<String, String> env() {
     return project.variables(/* searchPath= */ "");
+  }
+
+  @Override
+  public FrontEnd frontEnd() {
+    return FrontEnd.RUN;
   }
 
   @Override

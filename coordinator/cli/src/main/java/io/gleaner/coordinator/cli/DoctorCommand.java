@@ -8,12 +8,14 @@ import io.gleaner.coordinator.cli.context.CliContext;
 import io.gleaner.coordinator.cli.context.CommonOptions;
 import io.gleaner.coordinator.doctor.Machine;
 import io.gleaner.coordinator.doctor.QueuePolicies;
+import io.gleaner.coordinator.watch.progress.ClientEvents;
 import io.gleaner.failure.ExitCode;
 import io.gleaner.failure.Finding;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.ledger.redis.RedisLedgers;
 import io.gleaner.queue.amqp.AmqpConnections;
 import io.gleaner.queue.amqp.QueueNames;
+import io.gleaner.report.WorkerLine;
 import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
@@ -33,7 +35,6 @@ import java.util.UUID;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -46,8 +47,6 @@ import picocli.CommandLine.Option;
     },
     footer = "  gleaner doctor")
 final class DoctorCommand extends CommonOptions implements Callable<Integer> {
-  /** Matches the progress lines of a healthy run. */
-  private static final Pattern PROGRESS = Pattern.compile("\\d (of \\d+ )?done ");
 
   /** How long the trial run of one item may take. */
   private static final Duration PATIENCE = Duration.ofSeconds(30);
@@ -143,7 +142,15 @@ final class DoctorCommand extends CommonOptions implements Callable<Integer> {
         });
     List<String> words = WorkerProgram.java(env, "coordinator");
     words.addAll(List.of("-cp", System.getProperty("java.class.path", "")));
-    words.addAll(List.of(GleanerMain.class.getName(), "run", "--job", job.value(), "-p", "1"));
+    words.addAll(
+        List.of(
+            GleanerMain.class.getName(),
+            "run",
+            ClientEvents.OPTION,
+            "--job",
+            job.value(),
+            "-p",
+            "1"));
     words.addAll(List.of("--", "true"));
     File said = folder().file("log").toFile();
     ProcessBuilder builder =
@@ -169,13 +176,16 @@ final class DoctorCommand extends CommonOptions implements Callable<Integer> {
       }
       String why =
           log.lines()
-              .filter(line -> !PROGRESS.matcher(line).find())
+              .flatMap(line -> ClientEvents.textOf(line).stream())
               .findFirst()
               .orElse(
                   ended
                       ? "it exited with " + run.exitValue()
                       : "it did not end within %s s".formatted(PATIENCE.toSeconds()));
-      return List.of(new Finding(why.replaceFirst("^gleaner( worker)?: ", ""), ""));
+      return List.of(
+          new Finding(
+              WorkerLine.parse(why) instanceof WorkerLine.Message message ? message.text() : why,
+              ""));
     } catch (IOException e) {
       throw GleanerException.configuration("it cannot be tried out: " + e.getMessage());
     } catch (InterruptedException e) {

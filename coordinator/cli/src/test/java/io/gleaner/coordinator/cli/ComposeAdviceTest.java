@@ -22,7 +22,7 @@ class ComposeAdviceTest {
 
   @Test
   void anotherListIsAnsweredWithVariables() {
-    context.say(String.valueOf(new OtherInputException("it is longer.").getMessage()));
+    var unused = context.tell(new OtherInputException("it is longer."), /* verbose= */ false);
 
     assertThat(said()).contains("FILL_OPTIONS=--update", "another JOB").doesNotContain("--refresh");
   }

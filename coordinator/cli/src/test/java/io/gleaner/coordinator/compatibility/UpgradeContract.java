@@ -228,6 +228,9 @@ abstract class UpgradeContract {
     assertThat(stored.started("killed")).containsOnlyOnce("a", "b", "d", "e", "f");
     if (release.equals("c732534")) {
       assertThat(resumed.err()).contains("no stored output for 2 items");
+      String advised = resumed.err().replaceFirst("(?s).*To run that item, add (.*?);.*", "$1");
+      String line = "run --job %killed --refresh -p 1 -k -a ./slow.txt " + advised + COMMAND;
+      assertThat(stored.gleaner(0, line).err()).contains("no stored output for 1 item");
     } else {
       assertThat(resumed.out().lines().toList()).isEqualTo(results("a b slow d e f"));
     }

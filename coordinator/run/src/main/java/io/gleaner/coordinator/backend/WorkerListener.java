@@ -1,10 +1,17 @@
 package io.gleaner.coordinator.backend;
 
+import io.gleaner.failure.FrontEnd;
+
 /**
  * Receives a backend's reports about its workers. Calls come from the backend's threads, and are in
  * order for each worker. Implementations must return quickly and must not call the backend.
  */
 public interface WorkerListener {
+  /** Returns how advice for the run's user is worded. */
+  default FrontEnd frontEnd() {
+    return FrontEnd.RUN;
+  }
+
   /**
    * Reports that a new worker runs where it may be stopped or lost through no fault of its items.
    * The attempts that it releases, or whose leases expire, are then refunded.

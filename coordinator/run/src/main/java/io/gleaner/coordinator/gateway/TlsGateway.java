@@ -10,8 +10,7 @@ import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
-import io.netty.channel.MultiThreadIoEventLoopGroup;
-import io.netty.channel.nio.NioIoHandler;
+import io.netty.channel.nio.NioEventLoopGroup;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.handler.ssl.ClientAuth;
 import io.netty.handler.ssl.SslContext;
@@ -60,10 +59,9 @@ public final class TlsGateway implements AutoCloseable {
    * @param redis the URI of the embedded Redis
    * @param secrets a private folder that the workers can read, which receives the key
    */
+  @SuppressWarnings("deprecation") // Netty 4.1, which Spring Boot 3 manages, has no replacement.
   public static TlsGateway open(URI redis, GatewayAddress address, StateFolder secrets) {
-    EventLoopGroup threads =
-        new MultiThreadIoEventLoopGroup(
-            THREADS, DaemonThreads.named("gateway"), NioIoHandler.newFactory());
+    EventLoopGroup threads = new NioEventLoopGroup(THREADS, DaemonThreads.named("gateway"));
     try {
       List<String> hosts = address.candidates();
       RunCertificate identity = RunCertificate.create(hosts);

@@ -1,7 +1,9 @@
 package io.gleaner.coordinator.input;
 
+import io.gleaner.failure.Advice;
 import io.gleaner.failure.ErrorKind;
 import io.gleaner.failure.GleanerException;
+import io.gleaner.failure.Remedy;
 
 /** The error for an input that differs from the one that its Job was started with. */
 public final class OtherInputException extends GleanerException {
@@ -14,9 +16,10 @@ public final class OtherInputException extends GleanerException {
   public OtherInputException(String difference) {
     super(
         ErrorKind.CONFIGURATION,
-        FACT
-            + difference
-            + " Give the same input to resume the job, --refresh or --update to go on with this one, or another --job for a new job.");
+        Advice.of(
+            "%s%s Give the same input to resume the job, %s to go on with this one, or %s for a new job.",
+            FACT, difference, Remedy.ACCEPT_LIST, Remedy.ANOTHER_NAME),
+        null);
     this.difference = difference;
   }
 

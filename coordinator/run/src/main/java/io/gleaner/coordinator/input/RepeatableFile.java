@@ -1,6 +1,8 @@
 package io.gleaner.coordinator.input;
 
+import io.gleaner.failure.Advice;
 import io.gleaner.failure.GleanerException;
+import io.gleaner.failure.Remedy;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;
@@ -48,8 +50,9 @@ final class RepeatableFile {
     Block first = blocks.get(index);
     if (!first.equals(Block.of(bytes, Math.min(length, first.length())))) {
       throw GleanerException.configuration(
-          "%s has changed during the run, which still needs its items. Restore it and repeat the command, or add --refresh or --update to continue with the new list. Finished items are kept."
-              .formatted(file));
+          Advice.of(
+              "%s has changed during the run, which still needs its items. Restore it and repeat the command, or %s to continue with the new list. Finished items are kept.",
+              file, Remedy.ACCEPT_LIST));
     }
     return first.length();
   }

@@ -1,6 +1,5 @@
 package io.gleaner.coordinator.lifecycle;
 
-import io.gleaner.container.ImageReport;
 import io.gleaner.coordinator.job.session.JobFiles;
 import io.gleaner.coordinator.job.session.ResultSources;
 import io.gleaner.coordinator.job.sources.Role;
@@ -10,22 +9,23 @@ import io.gleaner.coordinator.job.sources.SourceRecord;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.item.Digests;
 import io.gleaner.process.ThisHost;
+import io.gleaner.report.WorkerLine;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * Takes the workers' reports of their images out of their messages, and records them with the
- * results. It tells the user if hosts differ from each other or from earlier runs. Thread-safe.
+ * Records the workers' reports of their images with the results. It tells the user if hosts differ
+ * from each other or from earlier runs. Thread-safe.
  */
-final class HostImages implements Consumer<String> {
+final class HostImages {
   private final String image;
   private final JobFiles files;
   private final Consumer<String> notices;
   private final Consumer<SourceChanges> changes;
   private final SourceRecord earlier;
-  private final Set<ImageReport> reports = new LinkedHashSet<>();
+  private final Set<WorkerLine.Image> reports = new LinkedHashSet<>();
   private boolean changeTold;
 
   HostImages(
@@ -35,11 +35,6 @@ final class HostImages implements Consumer<String> {
     this.files = files;
     this.notices = notices;
     this.earlier = ResultSources.read(files);
-  }
-
-  @Override
-  public void accept(String message) {
-    ImageReport.parse(message).ifPresentOrElse(this::compare, () -> notices.accept(message));
   }
 
   /**
@@ -64,11 +59,12 @@ final class HostImages implements Consumer<String> {
     }
   }
 
-  private synchronized void compare(ImageReport report) {
+  /** Takes a worker's report. */
+  synchronized void compare(WorkerLine.Image report) {
     if (!reports.add(report)) {
       return;
     }
-    ImageReport first = reports.iterator().next();
+    WorkerLine.Image first = reports.iterator().next();
     if (!Digests.agree(first.digest(), report.digest())) {
       notices.accept(
           "the image %s is %s on %s, but %s on %s, so results may differ. Pull it again on each host, or name it by its digest."

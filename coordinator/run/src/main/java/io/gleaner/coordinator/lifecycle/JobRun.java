@@ -144,7 +144,7 @@ public final class JobRun implements AutoCloseable {
       RunPipeline pipeline =
           new RunPipeline(queue, session, servers.locate(session), servers.endWithRun(), stop);
       return new JobRun(home, backend, pipeline, resources, discard);
-    } catch (RuntimeException e) {
+    } catch (RuntimeException | Error e) {
       try (resources) {
         throw e;
       }
@@ -185,7 +185,14 @@ public final class JobRun implements AutoCloseable {
       owner.notice(String.join("\n  ", advice));
     }
     SourceChanges changes =
-        ResultSources.compare(files(), job, sources, newCommand, checkpoints, notes, owner::notice);
+        ResultSources.compare(
+            files(),
+            session().summary(),
+            sources,
+            newCommand,
+            checkpoints,
+            notes,
+            advice -> owner.notice(advice.forUserOf(owner.frontEnd())));
     notes.write();
     String container = description.handler().values().getOrNull(JobSettings.CONTAINER);
     pipeline.watchSources(
@@ -219,7 +226,9 @@ public final class JobRun implements AutoCloseable {
     if (adopted != null) {
       Work work = new Work(adopted.handler(), adopted.command(), List.of(), owner.destinations());
       if (!owner.isPlanned()) {
-        RepeatedJob.check(files(), opened.log(), work).notices().forEach(owner::notice);
+        RepeatedJob.check(files(), opened.log(), work)
+            .notices(owner.frontEnd())
+            .forEach(owner::notice);
       }
       if (!job.ended() && (owner.isPlanned() || !home.job().isGenerated())) {
         stampFiles(work, owner);
@@ -412,6 +421,13 @@ public final class JobRun implements AutoCloseable {
   /** Returns how many items may run at once, if known. Call it from {@link RunOwner#progress}. */
   public OptionalInt capacity() {
     return pipeline.capacity();
+  }
+
+  /**
+   * Ends the run with an error, because a thread that it needs has died. Any thread may call it.
+   */
+  public void fail(RuntimeException error) {
+    pipeline.fail(error);
   }
 
   /** Kills the workers without waiting for them. */

@@ -1,22 +1,24 @@
 package io.gleaner.coordinator.lifecycle;
 
 import io.gleaner.item.ItemNames;
+import io.gleaner.report.WorkerLine;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 
 /** Keeps the latest message of each worker, which may have several lines. Thread-safe. */
 final class LastMessages {
-  private static final String PREFIX = "gleaner worker: ";
+
   private static final int MAX_LENGTH = 4000;
 
   private final Map<String, String> messages = new ConcurrentHashMap<>();
 
   /** Takes a line of a worker's standard error. */
-  void add(String worker, String line) {
-    if (line.startsWith(PREFIX)) {
-      messages.put(worker, line.substring(PREFIX.length()));
+  void add(String worker, WorkerLine parsed) {
+    if (parsed instanceof WorkerLine.Message message) {
+      messages.put(worker, message.text());
     } else {
+      String line = parsed.line();
       messages.computeIfPresent(
           worker, (id, text) -> continues(text, line) ? text + "\n" + line : text);
     }

@@ -2,6 +2,7 @@ package io.gleaner.coordinator.lifecycle;
 
 import io.gleaner.coordinator.job.session.JobSession;
 import io.gleaner.coordinator.terminal.Texts;
+import io.gleaner.failure.FrontEnd;
 import io.gleaner.ledger.LeftFilesReport;
 import io.gleaner.ledger.WorkerReport;
 import io.gleaner.shell.ShellScript;
@@ -21,6 +22,7 @@ import java.util.stream.Collectors;
  */
 public final class LeftFileNotices {
   private final Consumer<String> notices;
+  private final FrontEnd frontEnd;
   private final Set<String> named = new HashSet<>();
 
   /** The latest report of each worker about each place. */
@@ -28,13 +30,14 @@ public final class LeftFileNotices {
 
   private record Source(String worker, String place) {}
 
-  LeftFileNotices(Consumer<String> notices) {
+  LeftFileNotices(FrontEnd frontEnd, Consumer<String> notices) {
+    this.frontEnd = frontEnd;
     this.notices = notices;
   }
 
   /** Repeats the counts for a reader of the results, who may not have seen the run's messages. */
-  public static void recall(JobSession session, Consumer<String> notices) {
-    LeftFileNotices all = new LeftFileNotices(notices);
+  public static void recall(JobSession session, FrontEnd frontEnd, Consumer<String> notices) {
+    LeftFileNotices all = new LeftFileNotices(frontEnd, notices);
     for (WorkerReport report :
         WorkerReport.parse(session.calls().streams(streams -> WorkerReport.read(streams, 0)))) {
       LeftFilesReport.of(report)
@@ -45,8 +48,9 @@ public final class LeftFileNotices {
         .map(
             it ->
                 it.kept() > 0
-                    ? "%s has kept them in %s. %s".formatted(it.host(), it.keptIn(), it.remedy())
-                    : it.remedy())
+                    ? "%s has kept them in %s. %s"
+                        .formatted(it.host(), it.keptIn(), it.fix().advice(frontEnd))
+                    : it.fix().advice(frontEnd))
         .distinct()
         .forEach(notices);
   }
@@ -54,7 +58,7 @@ public final class LeftFileNotices {
   void add(String worker, LeftFilesReport report) {
     latest.put(new Source(worker, report.place()), report);
     if (named.add(report.place())) {
-      notices.accept(report.notice());
+      notices.accept(report.notice(frontEnd));
     }
   }
 

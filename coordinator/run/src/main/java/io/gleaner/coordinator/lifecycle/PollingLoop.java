@@ -17,6 +17,7 @@ import io.gleaner.coordinator.results.collect.CollectorPace;
 import io.gleaner.coordinator.results.output.OutputPrinter.OutputClosedException;
 import io.gleaner.coordinator.results.output.Results;
 import io.gleaner.failure.ExitCode;
+import io.gleaner.failure.FrontEnd;
 import io.gleaner.ledger.Backlog;
 import io.gleaner.ledger.FailedAttempt;
 import io.gleaner.ledger.JobSummary;
@@ -26,11 +27,14 @@ import io.gleaner.ledger.LedgerReply;
 import io.gleaner.ledger.LedgerRequest;
 import io.gleaner.ledger.LedgerSpec;
 import io.gleaner.ledger.WorkerInfo;
+import io.gleaner.report.WorkerLine;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.OptionalLong;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
@@ -62,11 +66,16 @@ public final class PollingLoop implements WorkerListener {
   private final UnfitItems unfit;
   private final LastMessages lastMessages = new LastMessages();
 
+  /** Why workers are halting, for the errors of the attempts that are lost with them. */
+  private final Map<String, String> haltReasons = new ConcurrentHashMap<>();
+
   /** The latest snapshot of the backlog, until the loop has handled it. */
   private final AtomicReference<@Nullable Backlog> backlog = new AtomicReference<>();
 
   private StopToken pacing = this::awaitEvent;
   private Consumer<String> startFailures = reason -> {};
+  private Consumer<WorkerLine.Image> images = image -> {};
+  private FrontEnd frontEnd = FrontEnd.RUN;
   private @Nullable WorkerPool pool;
   private @Nullable LiveScaling scaling;
   private @Nullable BadHosts badHosts;
@@ -114,10 +123,21 @@ public final class PollingLoop implements WorkerListener {
     return this;
   }
 
-  /** Makes this loop report the last message of each worker that exits with a usage error. */
-  PollingLoop explainingTo(Consumer<String> reasons) {
-    startFailures = reasons;
+  /** Makes this loop tell the owner, in its own terms, why workers cannot start. */
+  PollingLoop explainingTo(RunOwner owner) {
+    startFailures = owner::workerCannotStart;
+    frontEnd = owner.frontEnd();
     return this;
+  }
+
+  /** Makes this loop pass on which images its workers have. */
+  void reportImagesTo(Consumer<WorkerLine.Image> listener) {
+    images = listener;
+  }
+
+  @Override
+  public FrontEnd frontEnd() {
+    return frontEnd;
   }
 
   /** Makes {@link #run} keep a backlog, for items that differ in their needs. */
@@ -394,8 +414,17 @@ public final class PollingLoop implements WorkerListener {
 
   @Override
   public void line(String workerId, String line) {
-    lastMessages.add(workerId, line);
-    notices.accept(line.startsWith("gleaner: ") ? line.substring("gleaner: ".length()) : line);
+    WorkerLine parsed = WorkerLine.parse(line);
+    if (parsed instanceof WorkerLine.Image image) {
+      images.accept(image);
+    } else if (parsed instanceof WorkerLine.Blocked blocked) {
+      haltReasons.put(
+          workerId, FailedAttempt.LOST + ", which exited because " + blocked.sentence());
+      notices.accept(blocked.sentence() + ", so its worker exits.");
+    } else if (!(parsed instanceof WorkerLine.Exit)) {
+      lastMessages.add(workerId, parsed);
+      notices.accept(line.startsWith("gleaner: ") ? line.substring("gleaner: ".length()) : line);
+    }
   }
 
   private void workerEnded(String id, int exitCode, boolean outOfMemory) {
@@ -406,7 +435,10 @@ public final class PollingLoop implements WorkerListener {
       return;
     }
     // The worker's commands are dead by now, so its items can go to other workers at once.
-    String reason = outOfMemory ? FailedAttempt.OUT_OF_MEMORY + ", which killed its worker" : "";
+    String reason =
+        outOfMemory
+            ? FailedAttempt.OUT_OF_MEMORY + ", which killed its worker"
+            : Objects.requireNonNullElse(haltReasons.remove(id), "");
     LedgerReply revoked = session.revoke(id, reason, /* refund= */ false);
     WorkerDeath death = WorkerDeath.of(id, exitCode, revoked, session.spec().chunk());
     if (stopping || stop.requested()) {

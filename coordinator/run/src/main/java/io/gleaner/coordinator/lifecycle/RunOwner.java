@@ -4,6 +4,7 @@ import io.gleaner.coordinator.input.ItemSource;
 import io.gleaner.coordinator.job.session.JobFiles;
 import io.gleaner.coordinator.job.sources.SourceChanges;
 import io.gleaner.coordinator.results.output.Results;
+import io.gleaner.failure.FrontEnd;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.ledger.ColumnRecord;
 import io.gleaner.ledger.JobSummary;
@@ -81,6 +82,11 @@ public interface RunOwner {
   /** Reports the Job's state several times a second, with the number of items once it is known. */
   default void progress(JobSummary job, OptionalLong total) {}
 
+  /** Returns how advice for the owner's user is worded. */
+  default FrontEnd frontEnd() {
+    return FrontEnd.RUN;
+  }
+
   /** Reports a sentence about the queue, the input or the results. */
   void notice(String sentence);
 
@@ -96,12 +102,12 @@ public interface RunOwner {
 
   /** Returns how the owner's user spells options. */
   default Naming naming() {
-    return Naming.FLAG;
+    return frontEnd() == FrontEnd.JAVA ? Naming.METHOD : Naming.FLAG;
   }
 
   /** Reports that something differs from what the Job's results were made with. */
   default void sourcesChanged(SourceChanges changes) {
-    changes.notices(naming()).forEach(this::notice);
+    changes.notices(frontEnd()).forEach(this::notice);
   }
 
   /** Repeats the last message of a worker that has exited because of its configuration. */

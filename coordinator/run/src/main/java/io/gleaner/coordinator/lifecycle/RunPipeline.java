@@ -71,6 +71,7 @@ final class RunPipeline {
   private volatile JobSession session;
   private volatile @Nullable Filler filler;
   private volatile @Nullable PollingLoop loop;
+  private volatile @Nullable RuntimeException fatalError;
   private volatile @Nullable WorkerPool pool;
   private Optional<ItemInputs> inputs = Optional.empty();
   private Consumer<WorkItem> publishing = item -> {};
@@ -233,15 +234,20 @@ final class RunPipeline {
           edited.poll();
           owner.progress(state, total);
         };
-    Consumer<String> notices =
-        image == null
-            ? owner::workerNotice
-            : new HostImages(image, job.files(), owner::workerNotice, owner::sourcesChanged);
+
     PollingLoop running =
-        new PollingLoop(session, stop, polled, notices)
+        new PollingLoop(session, stop, polled, owner::workerNotice)
             .scaledBy(scaling)
-            .explainingTo(owner::workerCannotStart);
+            .explainingTo(owner);
+    if (image != null) {
+      running.reportImagesTo(
+          new HostImages(image, job.files(), owner::workerNotice, owner::sourcesChanged)::compare);
+    }
     loop = running;
+    RuntimeException earlierError = fatalError;
+    if (earlierError != null) {
+      throw earlierError;
+    }
     try (LogCollector logs = LogCollector.start(session, job.files());
         ProgressNotes notes = ProgressNotes.start(job.files(), running::seen);
         WorkerPool workers = backend.start(job, running)) {
@@ -281,6 +287,15 @@ final class RunPipeline {
         && System.nanoTime() - deadline < 0
         && stop.pause(Duration.ofMillis(20))) {
       seen = session.summary();
+    }
+  }
+
+  /** Ends the current execution and all later ones with an error. Any thread may call it. */
+  void fail(RuntimeException error) {
+    fatalError = error;
+    PollingLoop running = loop;
+    if (running != null) {
+      running.failed(error);
     }
   }
 

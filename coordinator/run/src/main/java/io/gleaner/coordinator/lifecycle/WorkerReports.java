@@ -29,7 +29,7 @@ final class WorkerReports {
   WorkerReports(JobSession session, RunOwner owner) {
     this.session = session;
     this.notices = owner::notice;
-    this.leftFiles = new LeftFileNotices(owner::filesLeft);
+    this.leftFiles = new LeftFileNotices(owner.frontEnd(), owner::filesLeft);
     List<WorkerReport> unused = newReports();
   }
 

@@ -2,8 +2,10 @@ package io.gleaner.coordinator.owner;
 
 import io.gleaner.config.EmbeddedRun;
 import io.gleaner.config.StateFolder;
+import io.gleaner.failure.Advice;
 import io.gleaner.failure.ErrorKind;
 import io.gleaner.failure.GleanerException;
+import io.gleaner.failure.Remedy;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -16,8 +18,10 @@ public final class FolderInUseException extends GleanerException {
   FolderInUseException(StateFolder folder, @Nullable Owner elsewhere) {
     super(
         ErrorKind.CONFIGURATION,
-        "Job %s is already running %s: wait for it to finish, or choose another --job name."
-            .formatted(folder.job(), place(folder, elsewhere)));
+        Advice.of(
+            "Job %s is already running %s: wait for it to finish, or %s.",
+            folder.job(), place(folder, elsewhere), Remedy.ANOTHER_NAME),
+        null);
     this.elsewhere = elsewhere;
   }
 

@@ -3,6 +3,8 @@ package io.gleaner.coordinator.revision;
 import io.gleaner.coordinator.plan.Decision;
 import io.gleaner.coordinator.plan.Decision.State;
 import io.gleaner.coordinator.terminal.Texts;
+import io.gleaner.failure.FrontEnd;
+import io.gleaner.failure.Remedy;
 import io.gleaner.item.WorkItem;
 import java.util.ArrayList;
 import java.util.List;
@@ -36,12 +38,12 @@ final class KeptResults {
     return explanation.name(item) + ": " + reason.apply(item);
   }
 
-  List<String> notices() {
+  List<String> notices(FrontEnd frontEnd) {
     List<String> notices = new ArrayList<>();
     String advice =
         explanation.work().isNumbered()
             ? " Such items run again if you repeat the complete Job with --when-newer."
-            : " To run such items again, use gleaner run --refresh.";
+            : " To run such items again, %s.".formatted(frontEnd.word(Remedy.REFRESH));
     if (missingOutputs.count > 0) {
       notices.add(
           "%s of finished items %s missing, such as %s.%s"

@@ -6,11 +6,11 @@ import io.gleaner.coordinator.plan.Plan;
 import io.gleaner.coordinator.store.StampJournal;
 import io.gleaner.coordinator.terminal.Texts;
 import io.gleaner.disk.FileStamp;
+import io.gleaner.failure.FrontEnd;
+import io.gleaner.failure.Remedy;
 import io.gleaner.item.Fingerprint;
 import io.gleaner.item.WorkItem;
 import io.gleaner.settings.NamedFiles;
-import io.gleaner.settings.Naming;
-import io.gleaner.shell.ShellScript;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -20,7 +20,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -188,24 +187,18 @@ final class NamedFileCheck {
   }
 
   /** Returns the notice that counts those items and says how to run them, if there are any. */
-  Optional<String> notice(Naming naming) {
+  Optional<String> notice(FrontEnd frontEnd) {
     if (changed == 0) {
       return Optional.empty();
     }
     boolean one = changed == 1;
     return Optional.of(
-        "the %s of %s may be out of date, %s of %s. To run an item again when its file changes, add %s."
+        "the %s of %s may be out of date, %s of %s. To run an item again when its file changes, %s."
             .formatted(
                 one ? "result" : "results",
                 Texts.count(changed, "item"),
                 one ? "that" : "such as that",
                 example,
-                naming == Naming.METHOD
-                    ? advised()
-                        .map(it -> "whenNewer(\"" + it + "\")")
-                        .collect(Collectors.joining("."))
-                    : advised()
-                        .map(it -> "--when-newer " + ShellScript.quote(it))
-                        .collect(Collectors.joining(" "))));
+                frontEnd.word(Remedy.declareInputs(advised().toList()))));
   }
 }

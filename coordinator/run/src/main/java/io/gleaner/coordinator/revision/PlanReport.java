@@ -7,8 +7,9 @@ import io.gleaner.coordinator.plan.Plan;
 import io.gleaner.coordinator.plan.Policy;
 import io.gleaner.coordinator.store.StampJournal;
 import io.gleaner.coordinator.terminal.Texts;
+import io.gleaner.failure.FrontEnd;
+import io.gleaner.failure.Remedy;
 import io.gleaner.item.WorkItem;
-import io.gleaner.settings.Naming;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -42,9 +43,8 @@ public final class PlanReport {
    * Returns the plan in one line, followed by notices about the results that are kept.
    *
    * @param interrupted whether the previous list has items without a result, which are not new
-   * @param naming how the caller spells its options
    */
-  public List<String> sentences(boolean interrupted, Naming naming) {
+  public List<String> sentences(boolean interrupted, FrontEnd frontEnd) {
     List<String> sentences = new ArrayList<>();
     sentences.add(
         "Job %s: %s"
@@ -52,12 +52,12 @@ public final class PlanReport {
                 revision.log.job(),
                 revision.policy.kind() == Policy.Kind.REFRESH
                     ? ofRefresh(interrupted)
-                    : ofUpdate(interrupted)));
-    revision.namedFiles.notice(naming).ifPresent(sentences::add);
+                    : ofUpdate(interrupted, frontEnd)));
+    revision.namedFiles.notice(frontEnd).ifPresent(sentences::add);
     KeptResults kept = new KeptResults(explanation);
     plan.positions(it -> it.keeps() && (it.lacksInput() || it.state() != State.DONE))
         .forEach(at -> kept.add(plan.at(at), () -> revision.list.item(at), this::reason));
-    sentences.addAll(kept.notices());
+    sentences.addAll(kept.notices(frontEnd));
     int[] blank =
         plan.positions(Decision::keeps)
             .filter(
@@ -68,11 +68,12 @@ public final class PlanReport {
             .toArray();
     if (blank.length > 0 && revision.policy.kind() == Policy.Kind.REFRESH) {
       sentences.add(
-          "there is no stored output for %s that an earlier version of Gleaner may have skipped or did not record, such as %s. To run that item, add --redo %s; to run all items, add --redo-all."
+          "there is no stored output for %s that an earlier version of Gleaner may have skipped or did not record, such as %s. To run that item, %s; to run all items, %s."
               .formatted(
                   Texts.count(blank.length, "item"),
                   explanation.name(revision.list.item(blank[0])),
-                  blank[0] + 1));
+                  frontEnd.word(Remedy.redoItem(blank[0])),
+                  frontEnd.word(Remedy.REDO_ALL)));
     }
     return sentences;
   }
@@ -109,7 +110,7 @@ public final class PlanReport {
     }
   }
 
-  private String ofUpdate(boolean interrupted) {
+  private String ofUpdate(boolean interrupted, FrontEnd frontEnd) {
     long done = plan.count(Decision::keeps);
     long redone = plan.count(it -> !it.keeps() && it.state().isOutOfDate());
     String fresh = interrupted ? "left" : "new";
@@ -125,7 +126,8 @@ public final class PlanReport {
     return String.join(", ", parts)
         + "."
         + (redone > 0 && done > 0 && !revision.work.isNumbered()
-            ? " Redone items get new numbers, and come last in tables and in gleaner results -k; --refresh keeps the order of the list."
+            ? " Redone items get new numbers, and come last in tables and in gleaner results -k"
+                + (frontEnd == FrontEnd.RUN ? "; --refresh keeps the order of the list." : ".")
             : "");
   }
 

@@ -10,6 +10,7 @@ import io.gleaner.coordinator.plan.Planner;
 import io.gleaner.coordinator.store.ResultLog;
 import io.gleaner.coordinator.store.StampJournal;
 import io.gleaner.disk.RawPath;
+import io.gleaner.failure.FrontEnd;
 import io.gleaner.item.Bytes;
 import io.gleaner.item.WorkItem;
 import io.gleaner.ledger.ItemResult;
@@ -83,8 +84,8 @@ public final class RepeatedJob {
   }
 
   /** Returns a notice for each kind of result that is out of date. */
-  public List<String> notices() {
-    return kept.notices();
+  public List<String> notices(FrontEnd frontEnd) {
+    return kept.notices(frontEnd);
   }
 
   /** Returns the items of the current list that have ended, for a run that is given no input. */

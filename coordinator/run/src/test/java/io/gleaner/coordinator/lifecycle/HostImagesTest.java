@@ -7,10 +7,12 @@ import io.gleaner.config.StateFolder;
 import io.gleaner.coordinator.job.session.JobFiles;
 import io.gleaner.coordinator.job.session.ResultSources;
 import io.gleaner.coordinator.job.sources.WorkSources;
-import io.gleaner.settings.Naming;
+import io.gleaner.failure.FrontEnd;
+import io.gleaner.report.WorkerLine;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -60,34 +62,27 @@ class HostImagesTest {
   @Test
   void anImageWithANewIdAndEqualContentIsNoChange() {
     assertThat(run(report("lab1", "aa"))).isEmpty();
-    assertThat(run(report("lab1", "aa (content cc)"))).isEmpty();
-    assertThat(run(report("lab1", "bb (content cc)"), report("lab2", "dd (content cc)"))).isEmpty();
-    assertThat(run(report("lab1", "ee (content ff)")))
-        .singleElement()
-        .asString()
-        .contains("has changed");
-  }
-
-  @Test
-  void whatAnItemPrintsIsNoReport() {
-    String line = "[item 1] " + report("lab1", "aa");
-
-    assertThat(run(line)).containsExactly(line);
+    assertThat(run(report("lab1", "aa/cc"))).isEmpty();
+    assertThat(run(report("lab1", "bb/cc"), report("lab2", "dd/cc"))).isEmpty();
+    assertThat(run(report("lab1", "ee/ff"))).singleElement().asString().contains("has changed");
   }
 
   private static String report(String host, String digest) {
-    return host + " runs the image " + digest + " with podman.";
+    return new WorkerLine.Image(host, digest).line();
   }
 
   private List<String> run(String... lines) {
     List<String> notices = new ArrayList<>();
-    List.of(lines)
+    Stream.of(lines)
+        .map(WorkerLine::parse)
+        .map(WorkerLine.Image.class::cast)
         .forEach(
             new HostImages(
-                "tools:1",
-                files(),
-                notices::add,
-                changes -> notices.addAll(changes.notices(Naming.FLAG))));
+                    "tools:1",
+                    files(),
+                    notices::add,
+                    changes -> notices.addAll(changes.notices(FrontEnd.RUN)))
+                ::compare);
     return notices;
   }
 
@@ -97,7 +92,7 @@ class HostImagesTest {
             "tools:1",
             files(),
             notices::add,
-            changes -> notices.addAll(changes.notices(Naming.FLAG)))
+            changes -> notices.addAll(changes.notices(FrontEnd.RUN)))
         .reportUncompared();
     return notices;
   }

@@ -14,12 +14,12 @@ import io.gleaner.coordinator.plan.Decision;
 import io.gleaner.coordinator.plan.Plan;
 import io.gleaner.coordinator.results.output.Results;
 import io.gleaner.coordinator.store.ResultLog;
+import io.gleaner.failure.FrontEnd;
 import io.gleaner.item.Bytes;
 import io.gleaner.item.OutputFile;
 import io.gleaner.item.WorkItem;
 import io.gleaner.ledger.ItemResult;
 import io.gleaner.settings.HandlerSettings;
-import io.gleaner.settings.Naming;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -210,7 +210,7 @@ class NextVersionTest {
               work,
               refresh,
               pause -> true);
-      said = new PlanReport(revision).sentences(/* interrupted= */ false, Naming.FLAG);
+      said = new PlanReport(revision).sentences(/* interrupted= */ false, FrontEnd.RUN);
       job.leave(NextVersion.write(revision, draft));
       Plan plan = revision.plan();
       return new Difference(

@@ -334,6 +334,7 @@ run -- echo ::: 1 || echo "exit $?"
 """
 echo 'cd && touch result' >job.sh
 run --max-attempts 1 -- sh job.sh ::: 1 || echo "exit $?"
+run $(grep -m 1 -o -e '--env HOME' err) -- sh job.sh ::: 1 && rm ~/result
 run -- 'echo kept >~/{}' ::: result
 echo 'echo too >>~/result' >job.sh
 run -- sh job.sh ::: 1

@@ -205,7 +205,7 @@ class AnyImageE2E {
     Launch first = run(1, words);
     assertThat(first.await()).as("%s", first.said()).isZero();
     assertThat(first.said())
-        .noneMatch(line -> line.contains("runs the image"))
+        .noneMatch(line -> line.contains("gleaner report"))
         .anyMatch(line -> line.contains("has left copy-1 in a scratch folder"))
         .anyMatch(line -> line.contains("1 file in a scratch folder was not brought back"));
     String other =

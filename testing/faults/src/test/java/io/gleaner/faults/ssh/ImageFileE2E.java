@@ -38,7 +38,7 @@ class ImageFileE2E {
       assertThat(here.lines("in.out")).containsExactly("text value exec");
       assertThat(here.text("err"))
           .contains("--container needs apptainer or singularity")
-          .doesNotContain("has changed", "runs the image");
+          .doesNotContain("has changed", "gleaner report");
     }
   }
 }

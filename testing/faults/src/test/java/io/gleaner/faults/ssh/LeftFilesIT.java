@@ -18,13 +18,7 @@ class LeftFilesIT {
 
   @BeforeEach
   void hideTheFolderFromTheHost() {
-    here = StandInSsh.in(folder);
-    // The host's probe of the run's folder is answered after the file that it seeks has gone.
-    here.write("far.rc", "PATH=$here/tools:$PATH");
-    here.write(
-        "tools/head",
-        "#!/bin/sh\nPATH=${PATH#*:}\n[ \"$1\" = -n ] || exec head \"$@\"\n"
-            + "head \"$@\" | sed s/gleaner-probe/elsewhere/");
+    here = StandInSsh.withFarHost(folder);
   }
 
   @AfterEach

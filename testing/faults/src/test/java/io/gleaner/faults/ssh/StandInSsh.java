@@ -34,6 +34,18 @@ public final class StandInSsh {
     return here;
   }
 
+  /** Returns a workspace whose host "far" does not see its folder. */
+  public static Workspace withFarHost(Path folder) {
+    Workspace here = in(folder);
+    // The host's probe of the run's folder is answered after the file that it seeks has gone.
+    here.write("far.rc", "PATH=$here/tools:$PATH");
+    here.write(
+        "tools/head",
+        "#!/bin/sh\nPATH=${PATH#*:}\n[ \"$1\" = -n ] || exec head \"$@\"\n"
+            + "head \"$@\" | sed s/gleaner-probe/elsewhere/");
+    return here;
+  }
+
   /** Writes the stand-in to a folder, and returns the variables with which a run uses it. */
   public static Map<String, String> variablesIn(Path folder) {
     return in(folder).variables();

@@ -17,7 +17,7 @@ import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
 
 /** A folder in which shell lines run, with {@code gleaner} and a given {@code ssh} on the PATH. */
-final class Workspace implements AutoCloseable {
+public final class Workspace implements AutoCloseable {
   static final Path PROGRAM =
       Path.of(System.getProperty("gleaner.program", "gleaner")).toAbsolutePath();
 
@@ -56,7 +56,7 @@ final class Workspace implements AutoCloseable {
   }
 
   /** Runs a line that must succeed, and returns what it prints. */
-  String sh(String line) {
+  public String sh(String line) {
     int exitCode = exitCode(start("{ " + line + "\n} >.said 2>&1"));
     assertThat(exitCode).as("%s%n%s", line, text(".said")).isZero();
     return text(".said").strip();
@@ -94,7 +94,7 @@ final class Workspace implements AutoCloseable {
         .untilAsserted(() -> assertThat(condition.call()).as("%s", text("err")).isTrue());
   }
 
-  void write(String name, String content) {
+  public void write(String name, String content) {
     try {
       Path file = folder.resolve(name);
       Files.createDirectories(file.getParent());
@@ -105,7 +105,7 @@ final class Workspace implements AutoCloseable {
     }
   }
 
-  String text(String name) {
+  public String text(String name) {
     try {
       Path file = folder.resolve(name);
       return Files.exists(file) ? Files.readString(file) : "";

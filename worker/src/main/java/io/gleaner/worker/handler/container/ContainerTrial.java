@@ -2,15 +2,18 @@ package io.gleaner.worker.handler.container;
 
 import io.gleaner.container.Engine;
 import io.gleaner.container.Image;
-import io.gleaner.container.ImageReport;
 import io.gleaner.container.Images;
 import io.gleaner.disk.RawPath;
+import io.gleaner.failure.ExitCause;
 import io.gleaner.failure.GleanerException;
+import io.gleaner.failure.HostException;
 import io.gleaner.item.Bytes;
 import io.gleaner.platform.KernelFiles;
 import io.gleaner.prepare.Preparation;
 import io.gleaner.process.DaemonThreads;
+import io.gleaner.process.ThisHost;
 import io.gleaner.process.UserShell;
+import io.gleaner.report.WorkerLine;
 import io.gleaner.resources.ItemResources;
 import io.gleaner.settings.HandlerSettings;
 import io.gleaner.settings.JobSettings;
@@ -133,7 +136,9 @@ public final class ContainerTrial {
     }
     // The image's own scripts may have printed something first.
     String last = answer.get(answer.size() - 1);
-    GleanerException.refuseIf(last.equals("missing"), missingProgram(name));
+    if (last.equals("missing")) {
+      throw missingProgram(name);
+    }
     GleanerException.refuseIf(
         last.equals("crlf"),
         "the script %s has Windows line endings. Convert it with dos2unix."
@@ -149,7 +154,7 @@ public final class ContainerTrial {
           "the processes in containers are hidden from this system, so their memory is not measured, and %s is asked to limit it."
               .formatted(image.engine().command()));
     }
-    err.println("gleaner: " + ImageReport.line(image));
+    err.println(new WorkerLine.Image(ThisHost.name(), image.digest()).line());
     return new Containers(
         settings,
         command,
@@ -164,18 +169,21 @@ public final class ContainerTrial {
         this::say);
   }
 
-  private String missingProgram(String image) {
+  private HostException missingProgram(String image) {
     String name = program.text();
     if (name.contains("/") && !name.startsWith("/")) {
-      return "the command %s does not exist".formatted(name);
+      return new HostException(
+          ExitCause.MISSING_FILE, "the command %s does not exist".formatted(name));
     }
-    return "there is no command %s in the image %s. %s"
-        .formatted(
-            name,
-            image,
-            settings.isPython()
-                ? "Name the image's Python as the interpreter, or use an image that has one."
-                : "The image's entry point is not run: if it sets up the PATH, put it before the command.");
+    return new HostException(
+        ExitCause.MISSING_PROGRAM,
+        "there is no command %s in the image %s. %s"
+            .formatted(
+                name,
+                image,
+                settings.isPython()
+                    ? "Name the image's Python as the interpreter, or use an image that has one."
+                    : "The image's entry point is not run: if it sets up the PATH, put it before the command."));
   }
 
   private Container create(Containers containers, List<Bytes> homeAndUser, Gpus gpus) {

@@ -1,6 +1,7 @@
 package io.gleaner.worker.handler.exec;
 
 import io.gleaner.item.Bytes;
+import io.gleaner.report.ReleasedTexts;
 import io.gleaner.settings.WarnSignal;
 import io.gleaner.worker.handler.Assignment;
 import io.gleaner.worker.handler.output.Outputs;
@@ -125,7 +126,7 @@ public record ExecSettings(
   public String timedOut() {
     BigDecimal seconds =
         BigDecimal.valueOf(Objects.requireNonNull(timeout).toMillis(), MILLI_DIGITS);
-    return "timed out after " + seconds.stripTrailingZeros().toPlainString() + "s";
+    return ReleasedTexts.TIMED_OUT + " after " + seconds.stripTrailingZeros().toPlainString() + "s";
   }
 
   /** Returns how long an item runs before it is warned of its timeout, or null if it never is. */

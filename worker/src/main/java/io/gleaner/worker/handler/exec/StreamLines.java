@@ -218,7 +218,7 @@ final class StreamLines {
       require(stringOffset > 0, "is not UTF-8");
     } else if (value != JsonToken.VALUE_NULL) {
       try (JsonGenerator copy = JSON.createGenerator(out)) {
-        copy.copyCurrentStructureExact(json);
+        copyValue(json, copy);
       }
       out.write('\n');
     }
@@ -267,6 +267,16 @@ final class StreamLines {
     return value == JsonToken.VALUE_STRING ? text : Bytes.latin1(text.latin1() + "\n");
   }
 
+  /** Copies the value at which the parser stands, without rounding its numbers. */
+  private static void copyValue(JsonParser json, JsonGenerator copy) throws IOException {
+    int depth = 0;
+    do {
+      JsonToken token = json.currentToken();
+      depth += token.isStructStart() ? 1 : token.isStructEnd() ? -1 : 0;
+      copy.copyCurrentEventExact(json);
+    } while (depth > 0 && json.nextToken() != null);
+  }
+
   /** Returns the content of a JSON string, or the JSON text of any other value. */
   private static Bytes text(JsonToken value, JsonParser json) throws IOException {
     if (value == JsonToken.VALUE_STRING) {
@@ -274,7 +284,7 @@ final class StreamLines {
     }
     ByteArrayOutputStream out = new ByteArrayOutputStream();
     try (JsonGenerator copy = JSON.createGenerator(out)) {
-      copy.copyCurrentStructureExact(json);
+      copyValue(json, copy);
     }
     return Bytes.wrap(out.toByteArray());
   }

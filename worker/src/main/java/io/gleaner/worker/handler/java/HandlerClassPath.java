@@ -2,7 +2,9 @@ package io.gleaner.worker.handler.java;
 
 import static io.gleaner.failure.GleanerException.refuseIf;
 
+import io.gleaner.failure.ExitCause;
 import io.gleaner.failure.GleanerException;
+import io.gleaner.failure.HostException;
 import io.gleaner.worker.handler.WorkHandler;
 import java.io.IOException;
 import java.net.MalformedURLException;
@@ -30,9 +32,11 @@ record HandlerClassPath(String text, URLClassLoader loader) implements AutoClose
     URL[] urls = new URL[entries.size()];
     for (int i = 0; i < urls.length; i++) {
       Path entry = entries.get(i);
-      refuseIf(
-          !Files.isReadable(entry),
-          "--handler-classpath contains " + entry + ", which does not exist or cannot be read");
+      if (!Files.isReadable(entry)) {
+        throw new HostException(
+            ExitCause.MISSING_FILE,
+            "--handler-classpath contains " + entry + ", which does not exist or cannot be read");
+      }
       try {
         urls[i] = entry.toUri().toURL();
       } catch (MalformedURLException e) {

@@ -28,7 +28,24 @@ final class HandlerTrace {
     String lastLine =
         userFrame(thrown, handlerClass).map(frame -> "\nthrown at " + describe(frame)).orElse("");
     int room = Math.max(0, MAX_LENGTH - lastLine.length());
-    return trace.substring(0, Math.min(trace.length(), room)) + lastLine;
+    return shortened(trace, room) + lastLine;
+  }
+
+  /** Cuts a long trace, but keeps the beginning of its root cause, which comes last. */
+  private static String shortened(String trace, int room) {
+    if (trace.length() <= room) {
+      return trace;
+    }
+    int root = trace.lastIndexOf("\nCaused by: ");
+    if (root <= room / 2) {
+      return trace.substring(0, room);
+    }
+    int endOfLine = trace.lastIndexOf('\n', room / 2);
+    String kept =
+        trace.substring(0, endOfLine > 0 ? endOfLine : room / 2)
+            + "\n\t..."
+            + trace.substring(root);
+    return kept.substring(0, Math.min(kept.length(), room));
   }
 
   /**

@@ -1,6 +1,7 @@
 package io.gleaner.worker.handler.posix;
 
 import com.sun.jna.Platform;
+import io.gleaner.report.ReleasedTexts;
 import java.util.List;
 
 /**
@@ -38,6 +39,9 @@ public record ExitStatus(int code, int signal) {
       return "exited with " + code;
     }
     boolean named = Platform.isLinux() && signal < LINUX_SIGNALS.size();
-    return "killed by signal " + signal + (named ? " (SIG" + LINUX_SIGNALS.get(signal) + ")" : "");
+    return ReleasedTexts.KILLED_BY_SIGNAL
+        + " "
+        + signal
+        + (named ? " (SIG" + LINUX_SIGNALS.get(signal) + ")" : "");
   }
 }

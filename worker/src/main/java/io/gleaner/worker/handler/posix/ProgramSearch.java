@@ -2,7 +2,9 @@ package io.gleaner.worker.handler.posix;
 
 import com.sun.jna.Memory;
 import io.gleaner.disk.RawPath;
+import io.gleaner.failure.ExitCause;
 import io.gleaner.failure.GleanerException;
+import io.gleaner.failure.HostException;
 import io.gleaner.item.Bytes;
 import java.io.IOException;
 import java.io.InputStream;
@@ -30,49 +32,65 @@ public final class ProgramSearch {
     GleanerException.refuseIf(command.size() == 0, "the command is empty");
     String name = command.latin1();
     if (name.indexOf('/') >= 0) {
-      String problem = findProblem(name);
+      Problem problem = findProblem(name);
       if (problem != null) {
-        throw GleanerException.configuration("the command " + command.text() + " " + problem);
+        throw problem.of(name);
       }
       return command;
     }
     String path = environment.value("PATH").orElse(DEFAULT_PATH);
-    String seen = null;
+    HostException seen = null;
     for (String folder : path.split(":", -1)) {
       // An empty PATH entry means the current directory.
       String file = (folder.isEmpty() ? "." : folder) + "/" + name;
-      String problem = findProblem(file);
+      Problem problem = findProblem(file);
       if (problem == null) {
         return Bytes.latin1(file);
       }
       if (seen == null && access(file, EXISTS)) {
-        seen = "the command " + Bytes.latin1(file).text() + " " + problem;
+        seen = problem.of(file);
       }
     }
-    throw GleanerException.configuration(
-        seen != null
-            ? seen
-            : "there is no command %s in PATH (%s)"
+    throw seen != null
+        ? seen
+        : new HostException(
+            ExitCause.MISSING_PROGRAM,
+            "there is no command %s in PATH (%s)"
                 .formatted(command.text(), Bytes.latin1(path).text()));
   }
 
-  private static @Nullable String findProblem(String file) {
+  /**
+   * Returns whether a command that is not there is an installed program or a file of the user's.
+   */
+  public static ExitCause causeOfMissing(String command) {
+    return command.contains("/") && !command.contains("/bin/")
+        ? ExitCause.MISSING_FILE
+        : ExitCause.MISSING_PROGRAM;
+  }
+
+  private record Problem(ExitCause cause, String text) {
+    HostException of(String file) {
+      return new HostException(cause, "the command " + Bytes.latin1(file).text() + " " + text);
+    }
+  }
+
+  private static @Nullable Problem findProblem(String file) {
     if (!access(file, EXISTS)) {
-      return "does not exist";
+      return new Problem(causeOfMissing(file), "does not exist");
     }
     if (access(file + "/.", EXISTS)) {
-      return "is a directory";
+      return new Problem(ExitCause.OTHER, "is a directory");
     }
     return access(file, EXECUTABLE)
         ? findShebangProblem(file)
-        : "is not executable (no permission to execute it)";
+        : new Problem(ExitCause.OTHER, "is not executable (no permission to execute it)");
   }
 
   /**
    * Returns what is wrong with a script's #! line, or null if nothing is. If the interpreter is
    * missing, the system would misleadingly report that the script does not exist.
    */
-  private static @Nullable String findShebangProblem(String file) {
+  private static @Nullable Problem findShebangProblem(String file) {
     Matcher line;
     try (InputStream in = Files.newInputStream(RawPath.of(Bytes.latin1(file)))) {
       line = SHEBANG.matcher(Bytes.wrap(in.readNBytes(MAX_SHEBANG_BYTES)).latin1());
@@ -84,11 +102,15 @@ public final class ProgramSearch {
     }
     String interpreter = line.group(1);
     if (interpreter.endsWith("\r") || line.group().matches(".*/env +[^ ]+\r\n")) {
-      return "has Windows line endings: convert it, for example with dos2unix";
+      return new Problem(
+          ExitCause.OTHER, "has Windows line endings: convert it, for example with dos2unix");
     }
     return access(interpreter, EXISTS)
         ? null
-        : "names %s in its first line, which does not exist".formatted(Bytes.latin1(interpreter));
+        : new Problem(
+            ExitCause.MISSING_PROGRAM,
+            "names %s in its first line, which does not exist"
+                .formatted(Bytes.latin1(interpreter)));
   }
 
   private static boolean access(String file, int mode) {

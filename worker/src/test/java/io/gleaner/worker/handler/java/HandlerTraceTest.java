@@ -2,6 +2,7 @@ package io.gleaner.worker.handler.java;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.Collections;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -20,6 +21,17 @@ class HandlerTraceTest {
     assertThat(HandlerTrace.format(thrown, HANDLER))
         .contains("at com.library.Parser.run(")
         .endsWith("\nthrown at org.junit.jupiter.api.sub.Helper.run(File.java:7)");
+  }
+
+  @Test
+  void aLongTraceKeepsItsRootCause() {
+    String[] frames = Collections.nCopies(300, "org.framework.Proxy").toArray(String[]::new);
+    Throwable middle = thrownIn(frames).initCause(new IllegalStateException("no such table"));
+
+    assertThat(HandlerTrace.format(thrownIn(frames).initCause(middle), HANDLER))
+        .startsWith("java.lang.Exception: failed")
+        .contains("\nCaused by: java.lang.IllegalStateException: no such table")
+        .hasSizeLessThanOrEqualTo(4096);
   }
 
   @Test

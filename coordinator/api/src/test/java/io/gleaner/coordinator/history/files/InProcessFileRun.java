@@ -26,10 +26,10 @@ import io.gleaner.coordinator.results.output.ResultTable;
 import io.gleaner.coordinator.results.output.Results;
 import io.gleaner.coordinator.revision.Redo;
 import io.gleaner.coordinator.revision.Work;
+import io.gleaner.failure.FrontEnd;
 import io.gleaner.ledger.JobSummary;
 import io.gleaner.queue.amqp.QueueType;
 import io.gleaner.settings.JobSettings;
-import io.gleaner.settings.Naming;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -98,7 +98,7 @@ final class InProcessFileRun implements ListInput, RunOwner {
         WorkSources.of(job, caller.env()),
         /* newCommand= */ false,
         new Redo(options.contains("--redo-all"), Set.of()),
-        Naming.FLAG);
+        FrontEnd.RUN);
   }
 
   @Override

@@ -11,6 +11,7 @@ import io.gleaner.coordinator.watch.progress.Progress;
 import io.gleaner.disk.FileErrors;
 import io.gleaner.disk.WaitingOutput;
 import io.gleaner.failure.ExitCode;
+import io.gleaner.failure.FrontEnd;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.item.TerminalText;
 import java.io.FileDescriptor;
@@ -152,11 +153,26 @@ public record CliContext(
     return new PrintStream(out, true, StandardCharsets.UTF_8);
   }
 
+  @Override
+  public FrontEnd frontEnd() {
+    if (events != null) {
+      return FrontEnd.PYTHON;
+    }
+    return new ComposeEnvironment(env).isPresent() ? FrontEnd.COMPOSE : FrontEnd.RUN;
+  }
+
+  /** Returns how advice is worded for the user of {@code gleaner fill}. */
+  public FrontEnd frontEndOfFill() {
+    return frontEnd() == FrontEnd.RUN ? FrontEnd.FILL : frontEnd();
+  }
+
   /** Prints a message for the user on standard error. It is thread-safe. */
   @Override
   public void say(String sentence) {
-    boolean compose = new ComposeEnvironment(env).isPresent();
-    sayVerbatim(compose ? ComposeAdvice.adapt(sentence) : callable(sentence, PROGRAM));
+    sayVerbatim(
+        frontEnd() == FrontEnd.COMPOSE
+            ? ComposeAdvice.callable(sentence)
+            : callable(sentence, PROGRAM));
   }
 
   /** Prints a message like {@link #say}, but leaves any commands in it unchanged. */
@@ -215,7 +231,7 @@ public record CliContext(
     }
     sayError(
         error instanceof GleanerException
-            ? String.valueOf(error.getMessage())
+            ? GleanerException.messageFor(frontEnd(), error)
             : "internal error: " + error + ". Run it with --verbose, and report what it shows.");
     return error instanceof StoppedException ? ExitCode.STOPPED : ExitCode.of(error);
   }

@@ -1,6 +1,5 @@
 package io.gleaner.coordinator.cli.context;
 
-import java.util.Map;
 import java.util.regex.Pattern;
 
 /** Words the advice for a user of the compose file, who sets variables and has no gleaner run. */
@@ -12,34 +11,11 @@ public final class ComposeAdvice {
       Pattern.compile(
           "(?<![\\w./-])gleaner (?=(?:cancel|dead-letters|declare-dead|delete|logs|results|resume|retry|status)\\b)");
 
-  private static final Map<String, String> PHRASES =
-      Map.of(
-          "--refresh or --update",
-          "FILL_OPTIONS=--update",
-          ", --update to go on",
-          ", FILL_OPTIONS=--update to go on",
-          "gleaner run --refresh with the same servers, or --update",
-          "FILL_OPTIONS=--update",
-          "gleaner run --refresh or ",
-          "",
-          "use gleaner run --refresh.",
-          "use another JOB.",
-          "; --refresh keeps the order of the list",
-          "",
-          "another --job",
-          "another JOB");
-
   private ComposeAdvice() {}
 
-  /**
-   * Replaces the commands and options that a message suggests with ones that work under compose.
-   */
-  static String adapt(String message) {
-    String adapted = message;
-    for (Map.Entry<String, String> phrase : PHRASES.entrySet()) {
-      adapted = adapted.replace(phrase.getKey(), phrase.getValue());
-    }
-    return JOB_COMMAND.matcher(adapted).replaceAll(PROGRAM + " ");
+  /** Returns a message whose commands begin with the way in which compose runs the program. */
+  static String callable(String message) {
+    return JOB_COMMAND.matcher(message).replaceAll(PROGRAM + " ");
   }
 
   /** Says how to retry a Job. Workers that are still restarting would use the old command. */

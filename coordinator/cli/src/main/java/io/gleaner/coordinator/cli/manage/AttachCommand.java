@@ -168,13 +168,13 @@ public final class AttachCommand extends CommonOptions implements Callable<Integ
               this::watch)) {
         reader.whenRead(this::seen);
         ExitCode code = reader.read(stop);
-        return reader.gap().map(gap -> report(gap, reader.remedy(), code)).orElse(code);
+        return reader.gap().map(gap -> report(gap, reader.recovery(), code)).orElse(code);
       }
     }
 
     /** On another machine, this command is for following the Job, and so keeps its exit code. */
-    private ExitCode report(ResultGap gap, ResultGap.Remedy remedy, ExitCode code) {
-      ExitCode reported = options.report(gap, remedy, code, context);
+    private ExitCode report(ResultGap gap, ResultGap.Recovery recovery, ExitCode code) {
+      ExitCode reported = options.report(gap, recovery, code, context);
       boolean isElsewhere =
           !Files.exists(gap.log()) && gap.places().stream().noneMatch(it -> it.isAt(gap.log()));
       return options.toStandardOutput() && isElsewhere ? code : reported;

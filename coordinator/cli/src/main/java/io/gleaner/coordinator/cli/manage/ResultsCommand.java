@@ -75,7 +75,7 @@ public final class ResultsCommand extends CommonOptions implements Callable<Inte
       ExitCode code = reader.read(stop);
       return reader
           .gap()
-          .map(gap -> options.report(gap, reader.remedy(), code, context))
+          .map(gap -> options.report(gap, reader.recovery(), code, context))
           .orElse(code);
     }
   }

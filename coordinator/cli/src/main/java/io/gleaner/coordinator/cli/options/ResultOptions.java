@@ -29,6 +29,7 @@ import io.gleaner.coordinator.terminal.Texts;
 import io.gleaner.coordinator.watch.progress.Progress;
 import io.gleaner.disk.FileErrors;
 import io.gleaner.failure.ExitCode;
+import io.gleaner.failure.FrontEnd;
 import io.gleaner.item.Bytes;
 import io.gleaner.item.WorkItem;
 import io.gleaner.ledger.ItemResult;
@@ -210,9 +211,9 @@ public final class ResultOptions {
    * was to deliver them.
    */
   public ExitCode report(
-      ResultGap gap, ResultGap.Remedy remedy, ExitCode otherwise, CliContext context) {
+      ResultGap gap, ResultGap.Recovery recovery, ExitCode otherwise, CliContext context) {
     if (!gap.isEmpty()) {
-      context.say(gap.describeWith(hasClient() ? ResultGap.Remedy.DELETE_IN_PYTHON : remedy));
+      context.say(gap.describeWith(hasClient() ? ResultGap.Recovery.DELETE_IN_PYTHON : recovery));
     }
     return gap.isError() && otherwise == ExitCode.COMPLETE ? ExitCode.ERROR : otherwise;
   }
@@ -504,8 +505,12 @@ public final class ResultOptions {
     if (onlyNew && job.files().doneBefore() > 0 && kept.log().earlier().shown() > 0) {
       job.context()
           .say(
-              "only the new results are printed. For those of the whole list, use gleaner run --refresh or gleaner results %s."
-                  .formatted(state.job()));
+              "only the new results are printed. For those of the whole list, use %sgleaner results %s."
+                  .formatted(
+                      job.context().frontEnd() == FrontEnd.COMPOSE
+                          ? ""
+                          : "gleaner run --refresh or ",
+                      state.job()));
     }
     if (printsOnlyOutput()) {
       kept.deliverOnlyOutput();

@@ -19,11 +19,12 @@ import io.gleaner.coordinator.lifecycle.JobRun;
 import io.gleaner.coordinator.revision.Redo;
 import io.gleaner.coordinator.revision.Work;
 import io.gleaner.failure.ExitCode;
+import io.gleaner.failure.FrontEnd;
 import io.gleaner.failure.GleanerException;
+import io.gleaner.failure.Remedy;
 import io.gleaner.item.Chunk;
 import io.gleaner.ledger.LedgerSpec;
 import io.gleaner.settings.HandlerSettings;
-import io.gleaner.settings.Naming;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -93,7 +94,12 @@ public final class FillCommand extends CommonOptions implements Callable<Integer
     options.job.check();
     require(
         !items.refresh,
-        "--refresh must know the command and its files, and fill does not. Use gleaner run --refresh with the same servers, or --update.");
+        "--refresh must know the command and its files, and fill does not. To go on with a new list, %s instead.%s"
+            .formatted(
+                context.frontEndOfFill().word(Remedy.ACCEPT_LIST),
+                context.frontEnd() == FrontEnd.COMPOSE
+                    ? ""
+                    : " To refresh, use gleaner run --refresh with the same servers."));
     require(
         !(follow && noSeal),
         "--follow waits for the job's end, and with --no-seal it has none: leave one out.");
@@ -116,7 +122,11 @@ public final class FillCommand extends CommonOptions implements Callable<Integer
         "--on-end, --on-end-url and --metrics are for who stays until the end: add --follow.");
     items.check(context, first -> {});
     Interruption interruption = Interruption.listen(context, LONGEST_STOP, this::exitMessage);
-    return interruption.runWithExitMessage(() -> run(interruption)).code();
+    try {
+      return interruption.runWithExitMessage(() -> run(interruption)).code();
+    } catch (GleanerException e) {
+      throw e.wordedFor(context.frontEndOfFill());
+    }
   }
 
   private String exitMessage() {
@@ -152,7 +162,7 @@ public final class FillCommand extends CommonOptions implements Callable<Integer
             WorkSources.NONE,
             /* newCommand= */ false,
             Redo.NOTHING,
-            Naming.FLAG);
+            context.frontEndOfFill());
     RunRequest request =
         new GivenList(options, job, context, interruption::checkEnd)
             .request(servers, "fill", wanted, interruption.stop);

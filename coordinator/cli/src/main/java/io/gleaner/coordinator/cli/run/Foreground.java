@@ -18,6 +18,7 @@ import io.gleaner.coordinator.watch.progress.FailureTally;
 import io.gleaner.coordinator.watch.progress.JobMetrics;
 import io.gleaner.coordinator.watch.progress.Progress;
 import io.gleaner.failure.ExitCode;
+import io.gleaner.failure.FrontEnd;
 import io.gleaner.ledger.ColumnRecord;
 import io.gleaner.ledger.JobSummary;
 import io.gleaner.metrics.MetricsServer;
@@ -55,6 +56,11 @@ abstract class Foreground implements RunOwner {
   /** Returns whether a pipe may have further items after all those that an earlier one had. */
   boolean takesMoreItems() {
     return false;
+  }
+
+  @Override
+  public FrontEnd frontEnd() {
+    return context.frontEnd();
   }
 
   @Override
@@ -172,6 +178,6 @@ abstract class Foreground implements RunOwner {
     // The release that kept no log has delivered those results to this same command.
     return gap.excuse() == ResultGap.Excuse.FIRST_RELEASE
         ? verdict
-        : options.results.report(gap, ResultGap.Remedy.REDO, verdict, context);
+        : options.results.report(gap, ResultGap.Recovery.REDO, verdict, context);
   }
 }

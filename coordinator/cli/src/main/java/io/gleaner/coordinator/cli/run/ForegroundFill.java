@@ -16,7 +16,9 @@ import io.gleaner.coordinator.lifecycle.RunEnd;
 import io.gleaner.coordinator.results.output.Results;
 import io.gleaner.coordinator.terminal.Texts;
 import io.gleaner.failure.ExitCode;
+import io.gleaner.failure.FrontEnd;
 import io.gleaner.failure.GleanerException;
+import io.gleaner.failure.Remedy;
 import io.gleaner.ledger.ByteStreams;
 import io.gleaner.ledger.ItemResult;
 import io.gleaner.ledger.JobSummary;
@@ -28,8 +30,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Shows the filling of a Job whose workers others start, and works out the exit code. */
 final class ForegroundFill extends Foreground {
-  private static final String OTHER_INPUT_ADVICE =
-      "Give the same input to resume the job, --update to go on with this one, or another --job for a new job.";
 
   private final ComposeEnvironment compose;
   private @Nullable FollowedWorkers followed;
@@ -77,21 +77,28 @@ final class ForegroundFill extends Foreground {
     return !wasSealed();
   }
 
+  @Override
+  public FrontEnd frontEnd() {
+    return context.frontEndOfFill();
+  }
+
   /** Returns the error for another input with advice that {@code fill} can follow. */
   GleanerException advise(OtherInputException error, boolean seal) {
-    if (wasSealed()) {
+    if (wasSealed() && !seal) {
       return error.advising(
-          seal
-              ? OTHER_INPUT_ADVICE
-              : "The job is sealed, so no items can be added. Give the whole list with --update instead of --no-seal, or another --job for a new job.");
+          "The job is sealed, so no items can be added. Give the whole list with --update instead of --no-seal, or %s for a new job."
+              .formatted(frontEnd().word(Remedy.ANOTHER_NAME)));
     }
-    if (options.sortsItems() || run.files().haveEarlier()) {
-      return error.advising(OTHER_INPUT_ADVICE);
+    if (wasSealed() || options.sortsItems() || run.files().haveEarlier()) {
+      return error;
     }
-    return error.advising(
-        (seal ? OTHER_INPUT_ADVICE + " " : "")
-            + "To add items, give the earlier items followed by the new ones, as in: cat earlier new | gleaner fill --job %s%s"
-                .formatted(run.session().job(), seal ? "" : " --no-seal"));
+    String toAdd =
+        "To add items, give the earlier items followed by the new ones, as in: cat earlier new | gleaner fill --job %s"
+            .formatted(run.session().job());
+    return seal
+        ? GleanerException.configuration(
+            GleanerException.messageFor(frontEnd(), error) + " " + toAdd, error)
+        : error.advising(toAdd + " --no-seal");
   }
 
   /** Publishes the items, and shows the results until the Job has ended. */
@@ -110,7 +117,7 @@ final class ForegroundFill extends Foreground {
   }
 
   /** Says that results may be older than this command, which cannot know what has made them. */
-  private static Optional<String> earlierResults(JobSummary job) {
+  private Optional<String> earlierResults(JobSummary job) {
     // Uncollected results may be those of workers that were started together with this command.
     boolean nothingRuns = job.ended() && job.waitingResults() == 0;
     if (job.done() == 0 && (!nothingRuns || job.total() == 0)) {
@@ -122,7 +129,8 @@ final class ForegroundFill extends Foreground {
             : "job %s was begun earlier, so only its unfinished items ran.".formatted(job.job());
     return Optional.of(
         fact
-            + " Finished items do not run again, even if the workers' command has changed. To run them all again, use another --job.");
+            + " Finished items do not run again, even if the workers' command has changed. To run them all again, %s."
+                .formatted(frontEnd().word(Remedy.ANOTHER_NAME)));
   }
 
   @Override

@@ -166,7 +166,7 @@ public final class RunCommand extends CommonOptions implements Callable<Integer>
         workOf(describe()),
         finished.newCommand,
         finished.redo(),
-        Naming.FLAG);
+        context.frontEnd());
     FileSender.check(work.settings().send());
     if (detach && !dryRun) {
       return new Detachment(this, self, items, job).start();
@@ -317,7 +317,7 @@ public final class RunCommand extends CommonOptions implements Callable<Integer>
         sources,
         finished.newCommand,
         finished.redo(),
-        Naming.FLAG);
+        context.frontEnd());
   }
 
   private Work workOf(JobDescription description) {

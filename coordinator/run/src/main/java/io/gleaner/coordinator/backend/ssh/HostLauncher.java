@@ -12,7 +12,11 @@ import io.gleaner.coordinator.backend.WorkerOrder;
 import io.gleaner.coordinator.backend.local.ProcessLauncher;
 import io.gleaner.coordinator.backend.local.StartedWorker;
 import io.gleaner.coordinator.job.description.JobDescription;
+import io.gleaner.failure.ExitCause;
 import io.gleaner.failure.ExitCode;
+import io.gleaner.failure.Remedy;
+import io.gleaner.report.ReleasedTexts;
+import io.gleaner.report.WorkerLine;
 import io.gleaner.resources.ItemResources.Resource;
 import io.gleaner.settings.HandlerSettings;
 import java.nio.file.Path;
@@ -34,7 +38,6 @@ import org.jspecify.annotations.Nullable;
  * reports on to the run, and adds the host's name to their own messages.
  */
 final class HostLauncher implements AutoCloseable {
-  private static final String WORKER_MESSAGE = "gleaner worker: ";
 
   /**
    * How long a worker's own message is held back. If it is the worker's reason for a configuration
@@ -54,7 +57,8 @@ final class HostLauncher implements AutoCloseable {
   private final Map<SshHost, Supplier<String>> ids = new HashMap<>();
   private final Map<String, SshHost> hosts = new ConcurrentHashMap<>();
   private final Map<String, Message> lastMessages = new ConcurrentHashMap<>();
-  private final Map<String, String> fatalErrors = new ConcurrentHashMap<>();
+  private final Map<String, ExitCause> causes = new ConcurrentHashMap<>();
+  private final Map<String, FatalError> fatalErrors = new ConcurrentHashMap<>();
   private final Set<String> adopted = ConcurrentHashMap.newKeySet();
 
   HostLauncher(
@@ -158,9 +162,18 @@ final class HostLauncher implements AutoCloseable {
     return host == null ? List.of() : host.command();
   }
 
-  /** Returns why a worker has exited with a configuration error, or else an empty string. */
-  String takeFatalError(String id) {
-    return Objects.requireNonNullElse(fatalErrors.remove(id), "");
+  /** The last message of a worker that has exited with a configuration error, and its kind. */
+  record FatalError(String text, ExitCause cause) {}
+
+  /** Returns why a worker has exited with a configuration error. */
+  FatalError takeFatalError(String id) {
+    return Objects.requireNonNullElse(
+        fatalErrors.remove(id), new FatalError("its worker cannot start", ExitCause.OTHER));
+  }
+
+  /** Returns a remedy as the run's user should read it. */
+  String word(Remedy remedy) {
+    return listener.frontEnd().word(remedy);
   }
 
   void stop(String id) {
@@ -189,9 +202,13 @@ final class HostLauncher implements AutoCloseable {
     @Override
     public void exited(String id, int exitCode) {
       Message last = lastMessages.remove(id);
+      ExitCause cause = causes.remove(id);
       if (last != null && exitCode == ExitCode.USAGE.code()) {
         last.printed().set(true);
-        fatalErrors.put(id, last.text());
+        fatalErrors.put(
+            id,
+            new FatalError(
+                last.text(), cause != null ? cause : ReleasedTexts.causeOf(last.text())));
       } else if (last != null) {
         print(id, last);
       }
@@ -211,11 +228,17 @@ final class HostLauncher implements AutoCloseable {
 
     @Override
     public void line(String id, String line) {
-      if (!line.startsWith(WORKER_MESSAGE)) {
+      WorkerLine parsed = WorkerLine.parse(line);
+      if (parsed instanceof WorkerLine.Message said) {
+        holdBack(id, new Message(said.text(), new AtomicBoolean()));
+      } else if (parsed instanceof WorkerLine.Exit exit) {
+        causes.put(id, exit.cause());
+      } else {
         listener.line(id, line);
-        return;
       }
-      Message message = new Message(line.substring(WORKER_MESSAGE.length()), new AtomicBoolean());
+    }
+
+    private void holdBack(String id, Message message) {
       Message previous = lastMessages.put(id, message);
       if (previous != null) {
         print(id, previous);

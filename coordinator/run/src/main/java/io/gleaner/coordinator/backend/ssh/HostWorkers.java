@@ -9,11 +9,12 @@ import io.gleaner.coordinator.backend.ssh.HostConnector.LeftOut;
 import io.gleaner.coordinator.backend.ssh.HostConnector.State;
 import io.gleaner.coordinator.backend.ssh.HostConnector.Up;
 import io.gleaner.failure.ErrorKind;
+import io.gleaner.failure.ExitCause;
 import io.gleaner.failure.ExitCode;
 import io.gleaner.failure.GleanerException;
+import io.gleaner.failure.Remedy;
 import io.gleaner.ledger.Backlog;
 import io.gleaner.ledger.WorkerInfo;
-import io.gleaner.prepare.Preparation;
 import io.gleaner.reconnect.ExponentialBackoff;
 import java.time.Duration;
 import java.time.Instant;
@@ -255,7 +256,7 @@ final class HostWorkers {
   /** Takes note of a worker's end. */
   void settle(String id, WorkerEnd end, Instant now) {
     Worker worker = Objects.requireNonNull(workers.remove(id), id);
-    String error = launcher.takeFatalError(id);
+    HostLauncher.FatalError error = launcher.takeFatalError(id);
     if (!(end instanceof WorkerEnd.ContactLost)) {
       agents.forget(id);
     }
@@ -271,22 +272,17 @@ final class HostWorkers {
     disconnectIfUnfit();
   }
 
-  private String explain(String error, HostConnection connection) {
-    String reason = error.isEmpty() ? "its worker cannot start" : error;
-    if (reason.contains("--software") || reason.contains("software=")) {
-      return reason;
+  private String explain(HostLauncher.FatalError error, HostConnection connection) {
+    String reason = error.text().replaceFirst("\\.$", "");
+    if (error.cause() == ExitCause.MISSING_PROGRAM && launcher.usesInstalledPrograms()) {
+      return "%s. To bring a conda or virtual environment along, %s"
+          .formatted(reason, launcher.word(Remedy.BRING_SOFTWARE));
     }
-    if (launcher.usesInstalledPrograms()
-        && reason.matches(".*(there is no command|in its first line|/bin/\\S+ does not exist).*")) {
-      return reason.replaceFirst("\\.$", "")
-          + ". --software DIR brings a conda or virtual environment along";
+    if (error.cause() == ExitCause.MISSING_FILE && !connection.sharesFolder()) {
+      return "%s. The host does not share this folder. To copy a file there, %s"
+          .formatted(reason, launcher.word(Remedy.SEND_FILE));
     }
-    return connection.sharesFolder()
-            || Preparation.isFailure(reason)
-            || !reason.matches(".*(does not exist|cannot be read).*")
-        ? reason
-        : reason.replaceFirst("\\.$", "")
-            + ". The host does not share this folder: --send FILE copies a file there";
+    return reason;
   }
 
   /** Counts a failed worker towards this host's back-off limit, and delays the next start. */

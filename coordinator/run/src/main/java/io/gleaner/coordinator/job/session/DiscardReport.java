@@ -3,6 +3,7 @@ package io.gleaner.coordinator.job.session;
 import io.gleaner.coordinator.terminal.Texts;
 import io.gleaner.ledger.DiscardedWork;
 import io.gleaner.ledger.Ledger;
+import io.gleaner.report.ReleasedTexts;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -42,6 +43,6 @@ public final class DiscardReport implements Ledger.Hints {
         .formatted(
             Texts.duration(work.millis()),
             Texts.count(work.attempts(), "running item"),
-            work.attempts() == 1 ? work.reason() : work.reason().replaceAll("\\bits\\b", "their"));
+            work.attempts() == 1 ? work.reason() : ReleasedTexts.inPlural(work.reason()));
   }
 }

@@ -16,8 +16,10 @@ import io.gleaner.disk.AttemptFolder;
 import io.gleaner.disk.DiskSpace;
 import io.gleaner.disk.FileErrors;
 import io.gleaner.disk.OwnPath;
+import io.gleaner.failure.Advice;
 import io.gleaner.failure.ErrorKind;
 import io.gleaner.failure.GleanerException;
+import io.gleaner.failure.Remedy;
 import io.gleaner.item.Bytes;
 import io.gleaner.item.ItemNames;
 import io.gleaner.itemlog.LogFolder;
@@ -411,15 +413,19 @@ public record JobFiles(StateFolder folder, String uid, OptionalLong deliveredBef
    */
   public void runIn(String here, boolean mayChange, JobNotes notes) {
     boolean unknown = entries().read(StateEntry.WORKING_FOLDER).isDamaged();
-    GleanerException.refuseIf(
-        unknown && !mayChange,
-        "Job %s cannot go on, because %s. If it was started in this folder, add --new-command once."
-            .formatted(folder.job(), describeDamage(StateEntry.WORKING_FOLDER)));
+    if (unknown && !mayChange) {
+      throw GleanerException.configuration(
+          Advice.of(
+              "Job %s cannot go on, because %s. If it was started in this folder, %s once.",
+              folder.job(), describeDamage(StateEntry.WORKING_FOLDER), Remedy.KEEP_RESULTS));
+    }
     String before = workingFolder().orElse(here);
-    GleanerException.refuseIf(
-        !mayChange && !before.equals(here),
-        "Job %s was started in the folder %s, and its command may refer to different files here. Use another --job for the files in this folder. To go on with this Job, run it in that folder, or add --new-command to keep its results and run any remaining items here."
-            .formatted(folder.job(), before));
+    if (!mayChange && !before.equals(here)) {
+      throw GleanerException.configuration(
+          Advice.of(
+              "Job %s was started in the folder %s, and its command may refer to different files here. For the files in this folder, %s. To go on with this Job, run it in that folder, or %s to keep its results and run any remaining items here.",
+              folder.job(), before, Remedy.ANOTHER_NAME, Remedy.KEEP_RESULTS));
+    }
     if (!before.equals(here)) {
       CheckpointPlaces.leaveFolder(folder);
     }

@@ -7,6 +7,8 @@ import io.gleaner.coordinator.job.sources.SourceChange;
 import io.gleaner.coordinator.job.sources.SourceChanges;
 import io.gleaner.coordinator.job.sources.SourceRecord;
 import io.gleaner.coordinator.job.sources.WorkSources;
+import io.gleaner.failure.Advice;
+import io.gleaner.failure.Remedy;
 import io.gleaner.ledger.JobSummary;
 import java.util.List;
 import java.util.Optional;
@@ -31,7 +33,7 @@ public final class ResultSources {
       boolean accept,
       boolean checkpoints,
       JobNotes notes,
-      Consumer<String> notices) {
+      Consumer<Advice> notices) {
     boolean hasResults = job.done() > 0 || files.haveEarlier() || checkpoints;
     Note note = files.sources();
     Optional<SourceRecord> stored = note.text().filter(text -> hasResults).map(SourceRecord::parse);
@@ -39,8 +41,12 @@ public final class ResultSources {
     if (note.isDamaged() && hasResults && !accept) {
       // The note stays damaged, so that no later run takes the results for those of this one.
       notices.accept(
-          "Gleaner cannot tell whether the results of job %s are up to date, because %s. To run all items again, use --refresh --redo-all. To keep their results, add --new-command once."
-              .formatted(job.job(), files.describeDamage(StateEntry.SOURCES)));
+          Advice.of(
+              "Gleaner cannot tell whether the results of job %s are up to date, because %s. To run all items again, %s. To keep their results, %s once.",
+              job.job(),
+              files.describeDamage(StateEntry.SOURCES),
+              Remedy.REFRESH_AND_REDO_ALL,
+              Remedy.KEEP_RESULTS));
     } else if (stored.isPresent() && !accept) {
       SourceRecord record = stored.get();
       if (job.ended()) {

@@ -4,7 +4,9 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.gleaner.config.JobName;
 import io.gleaner.coordinator.job.description.JobParameters;
+import io.gleaner.failure.Advice;
 import io.gleaner.failure.GleanerException;
+import io.gleaner.failure.Remedy;
 import io.gleaner.ledger.LedgerSpec;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -77,16 +79,24 @@ public final class SpecDifference {
     }
     if (names.contains("order") && !order(old).equals(order(asked))) {
       throw GleanerException.configuration(
-          "Job %s was started %s, and cannot resume %s. Give the same options to resume it, or add --update to run its remaining items in the new order."
-              .formatted(job, order(old), order(asked)));
+          Advice.of(
+              "Job %s was started %s, and cannot resume %s. Give the same options to resume it, or %s to run its remaining items in the new order.",
+              job, order(old), order(asked), Remedy.ACCEPT_LIST));
     }
     StringJoiner differences = new StringJoiner("; ");
     names.forEach(name -> differences.add(describe(name, before, now)));
     boolean isCommand = COMMAND.containsAll(names);
-    String hint = isCommand ? "--new-command to run the remaining items with this command, " : "";
     throw GleanerException.configuration(
-        "Job %s exists with other parameters: %s. Give the same ones to resume it, %sor another name for a new job."
-            .formatted(job, differences, hint));
+        frontEnd ->
+            "Job %s exists with other parameters: %s. Give the same ones to resume it, %sor %s for a new job."
+                .formatted(
+                    job,
+                    differences,
+                    isCommand
+                        ? frontEnd.word(Remedy.KEEP_RESULTS)
+                            + " to run the remaining items with this command, "
+                        : "",
+                    frontEnd.word(Remedy.ANOTHER_NAME)));
   }
 
   private static List<String> words(@Nullable String json) {

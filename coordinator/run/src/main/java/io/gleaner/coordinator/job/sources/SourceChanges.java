@@ -1,7 +1,8 @@
 package io.gleaner.coordinator.job.sources;
 
 import io.gleaner.config.JobName;
-import io.gleaner.settings.Naming;
+import io.gleaner.failure.FrontEnd;
+import io.gleaner.failure.Remedy;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
@@ -32,15 +33,14 @@ public record SourceChanges(
   }
 
   /** Returns a notice about the code, and one about whatever else has changed. */
-  public List<String> notices(Naming naming) {
-    boolean java = naming == Naming.METHOD;
-    String redo = java ? "refresh() and redoAll()" : "--refresh --redo-all";
-    String keep = java ? "call newCommand() once" : "add --new-command once";
+  public List<String> notices(FrontEnd frontEnd) {
+    String redo = frontEnd.word(Remedy.REFRESH_AND_REDO_ALL);
+    String keep = frontEnd.word(Remedy.KEEP_RESULTS) + " once";
     List<String> notices = new ArrayList<>();
     List<String> code = names(Role::isCode);
     if (!code.isEmpty()) {
       notices.add(
-          "%s since job %s %s. To run them again, use %s, or start anew with gleaner delete %s.%s"
+          "%s since job %s %s. To run them again, %s, or start anew with gleaner delete %s.%s"
               .formatted(
                   haveChanged(code),
                   job,
@@ -65,7 +65,7 @@ public record SourceChanges(
               + ", so its results may be out of date. "
               + (JobName.isValid(job) && new JobName(job).isGenerated()
                   ? "To run all items again, start a new run."
-                  : "To run all items again, use %s, or start anew with gleaner delete %s. If that is not needed, %s."
+                  : "To run all items again, %s, or start anew with gleaner delete %s. If that is not needed, %s."
                       .formatted(redo, job, keep)));
     }
     return notices;

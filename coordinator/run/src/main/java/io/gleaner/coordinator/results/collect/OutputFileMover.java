@@ -149,7 +149,7 @@ final class OutputFileMover {
     } catch (NoSuchFileException e) {
       throw GleanerException.permanent(
           ("Cannot find the file %s that worker %s wrote for %s. Collect the results on"
-                  + " a machine that can see its folder, or start the workers with --send-output.")
+                  + " a machine that can see its folder, or give each gleaner worker that you start yourself the option --send-output.")
               .formatted(temporary.path(), result.worker(), describe(result)),
           e);
     } catch (IOException e) {

@@ -47,7 +47,7 @@ public record ResultGap(
   }
 
   /** How lost results can be made again, which depends on how the Job was started. */
-  public enum Remedy {
+  public enum Recovery {
     REDO,
     APPLY_AGAIN,
     DELETE_IN_PYTHON
@@ -86,13 +86,13 @@ public record ResultGap(
   }
 
   /** Returns {@link #describe()}, and for lost results how to make them again. */
-  public String describeWith(Remedy remedy) {
-    String description = describe(/* hasOptions= */ remedy != Remedy.DELETE_IN_PYTHON);
+  public String describeWith(Recovery recovery) {
+    String description = describe(/* hasOptions= */ recovery != Recovery.DELETE_IN_PYTHON);
     if (!isError() || lost.isEmpty()) {
       return description;
     }
     return description
-        + switch (remedy) {
+        + switch (recovery) {
           case REDO -> " To run those items again, use gleaner run with --refresh --redo missing.";
           case APPLY_AGAIN -> " To run all items again, delete the Job and apply it again.";
           case DELETE_IN_PYTHON ->

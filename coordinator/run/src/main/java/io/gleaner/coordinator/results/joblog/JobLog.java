@@ -7,6 +7,7 @@ import io.gleaner.disk.LineReader;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.item.Bytes;
 import io.gleaner.ledger.ItemResult;
+import io.gleaner.report.ReleasedTexts;
 import java.math.BigDecimal;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -171,9 +172,10 @@ public final class JobLog implements ResultSink {
   /** Returns the line of an outcome, with its newline. */
   static byte[] line(ItemResult outcome, Bytes command, boolean parallelExitValues) {
     int code = outcome.exitCode();
-    boolean timedOut = outcome.error().startsWith("timed out");
+    boolean timedOut = ReleasedTexts.hasTimedOut(outcome.error());
     // A command that exits with 137 has the same code as one that SIGKILL ended.
-    boolean signalled = code > 128 && (timedOut || outcome.error().contains("killed by signal"));
+    boolean signalled =
+        code > 128 && (timedOut || ReleasedTexts.wasKilledBySignal(outcome.error()));
     int exitValue = code == 0 && !outcome.done() ? -1 : code;
     if (signalled && parallelExitValues) {
       exitValue = timedOut ? -1 : 0;

@@ -1,9 +1,12 @@
 package io.gleaner.coordinator.watch.progress;
 
+import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.io.JsonStringEncoder;
+import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.gleaner.item.ItemNames;
 import io.gleaner.item.TerminalText;
 import java.io.PrintStream;
+import java.util.Optional;
 import java.util.regex.Matcher;
 
 /**
@@ -24,6 +27,18 @@ public final class ClientEvents {
   /** Returns the line of an event that has the fields of a JSON object, which must have some. */
   public static String line(String type, String object) {
     return "{\"event\":\"" + type + "\"," + object.substring(1);
+  }
+
+  /**
+   * Returns the text of an event that has one. A line that is no event, such as the JVM's, is all
+   * text.
+   */
+  public static Optional<String> textOf(String line) {
+    try {
+      return Optional.ofNullable(new JsonMapper().readTree(line).path("text").textValue());
+    } catch (JsonProcessingException e) {
+      return Optional.of(line);
+    }
   }
 
   /** Writes an event whose fields are texts, given as names and values in turn. */

@@ -4,6 +4,7 @@ import io.gleaner.item.ItemNames;
 import io.gleaner.item.OneLine;
 import io.gleaner.ledger.FailedAttempt;
 import io.gleaner.ledger.ItemResult;
+import io.gleaner.report.ReleasedTexts;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -60,8 +61,8 @@ public final class Timeline {
     for (FailedAttempt earlier : outcome.earlier()) {
       long to = earlier.endedAtMillis();
       long busy = earlier.durationMillis();
-      int lost = earlier.error().equals(FailedAttempt.LOST) ? 1 : 0;
-      int outrun = earlier.error().equals(FailedAttempt.OUTRUN) ? 1 : 0;
+      int lost = ReleasedTexts.wasLost(earlier.error()) ? 1 : 0;
+      int outrun = ReleasedTexts.wasOutrun(earlier.error()) ? 1 : 0;
       int retried = 1 - lost - outrun;
       add(
           earlier.worker(),

@@ -1,9 +1,9 @@
 package io.gleaner.coordinator.watch.statistics;
 
 import io.gleaner.item.ItemNames;
-import io.gleaner.ledger.FailedAttempt;
 import io.gleaner.ledger.ItemResult;
 import io.gleaner.ledger.ResourceUsage;
+import io.gleaner.report.ReleasedTexts;
 import java.util.BitSet;
 import java.util.Comparator;
 import java.util.List;
@@ -85,7 +85,7 @@ public final class UsageHistory implements Consumer<ItemResult> {
   }
 
   private static boolean isOutOfMemory(String error) {
-    return error.startsWith(FailedAttempt.OUT_OF_MEMORY);
+    return ReleasedTexts.ranOutOfMemory(error);
   }
 
   /** Returns a snapshot of the figures. */

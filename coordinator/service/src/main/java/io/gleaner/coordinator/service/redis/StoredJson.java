@@ -35,7 +35,9 @@ final class StoredJson {
           .addMixIn(WorkerRecord.class, FlattenMixIn.class)
           .addHandler(new ConstantNames())
           .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
-          .defaultPropertyInclusion(JsonInclude.Value.ALL_NON_NULL)
+          .defaultPropertyInclusion(
+              JsonInclude.Value.construct(
+                  JsonInclude.Include.NON_NULL, JsonInclude.Include.NON_NULL))
           .build();
 
   /**

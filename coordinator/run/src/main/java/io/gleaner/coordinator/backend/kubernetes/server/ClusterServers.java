@@ -22,8 +22,10 @@ import io.gleaner.coordinator.embedded.RedisAnswer;
 import io.gleaner.coordinator.owner.FolderInUseException;
 import io.gleaner.coordinator.owner.Ownership;
 import io.gleaner.coordinator.owner.StateLock;
+import io.gleaner.failure.Advice;
 import io.gleaner.failure.ErrorKind;
 import io.gleaner.failure.GleanerException;
+import io.gleaner.failure.Remedy;
 import java.net.URI;
 import java.time.Duration;
 import java.time.Instant;
@@ -169,10 +171,12 @@ public final class ClusterServers implements PrivateServers {
       return new ClusterServerNote(address, Login.random());
     }
     ClusterServerNote earlier = ClusterServerNote.read(folder);
-    GleanerException.refuseIf(
-        !earlier.isAt(address),
-        "Job %s keeps its data in %s: run it there, or choose another --job name."
-            .formatted(folder.job(), earlier.place()));
+    if (!earlier.isAt(address)) {
+      throw GleanerException.configuration(
+          Advice.of(
+              "Job %s keeps its data in %s: run it there, or %s.",
+              folder.job(), earlier.place(), Remedy.ANOTHER_NAME));
+    }
     return new ClusterServerNote(address, earlier.login());
   }
 

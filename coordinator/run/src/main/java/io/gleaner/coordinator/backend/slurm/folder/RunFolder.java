@@ -310,7 +310,7 @@ public record RunFolder(StateFolder state, StateFolder files, boolean followsUnf
     }
   }
 
-  /** Returns the sentence with which the worker has exited, or an empty text. */
+  /** Returns the report and the sentence with which the worker has exited, or an empty text. */
   public String exitMessage(String worker) {
     return files.note(worker + ".message").orElse("");
   }

@@ -3,10 +3,10 @@ package io.gleaner.coordinator.backend.slurm.pool;
 import io.gleaner.coordinator.backend.WorkerEnd;
 import io.gleaner.coordinator.backend.WorkerListener;
 import io.gleaner.coordinator.backend.slurm.scheduler.Scheduler;
+import io.gleaner.failure.ExitCause;
 import io.gleaner.failure.ExitCode;
 import io.gleaner.failure.GleanerException;
-import io.gleaner.ledger.FailedAttempt;
-import io.gleaner.prepare.Preparation;
+import io.gleaner.report.WorkerLine;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
@@ -155,7 +155,11 @@ final class EndReports {
   /** Returns whether a worker has ended because it could not prepare its node. */
   boolean isUnprepared(Allocation allocation, AllocationEnd end) {
     return end.equals(new AllocationEnd.Exited(ExitCode.USAGE.code()))
-        && Preparation.isFailure(setup.folder().exitMessage(allocation.worker));
+        && causeOf(allocation) == ExitCause.UNPREPARED;
+  }
+
+  private ExitCause causeOf(Allocation allocation) {
+    return WorkerLine.causeIn(setup.folder().exitMessage(allocation.worker));
   }
 
   private void leaveOut(String node) {
@@ -181,7 +185,7 @@ final class EndReports {
       tell(
           "%s was preempted or cancelled. Its items go back to the queue."
               .formatted(allocation.describe()));
-    } else if (setup.folder().exitMessage(allocation.worker).contains(FailedAttempt.TIME_LIMIT)) {
+    } else if (causeOf(allocation) == ExitCause.TIME_LIMIT) {
       tell("%s has ended, because its time limit was near.".formatted(allocation.describe()));
       giveUpFixedNode(allocation);
     }

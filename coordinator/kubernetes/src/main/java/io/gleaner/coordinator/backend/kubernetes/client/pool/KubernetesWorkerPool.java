@@ -1,7 +1,6 @@
 package io.gleaner.coordinator.backend.kubernetes.client.pool;
 
 import io.fabric8.kubernetes.api.model.DeletionPropagation;
-import io.gleaner.container.ImageReport;
 import io.gleaner.coordinator.backend.WorkerEnd;
 import io.gleaner.coordinator.backend.WorkerListener;
 import io.gleaner.coordinator.backend.WorkerPool;
@@ -17,6 +16,7 @@ import io.gleaner.coordinator.concurrent.StopSignal;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.ledger.Backlog;
 import io.gleaner.ledger.JobSummary;
+import io.gleaner.report.WorkerLine;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashSet;
@@ -171,8 +171,7 @@ public final class KubernetesWorkerPool implements WorkerPool {
         .filter(pod -> !pod.deleted())
         .flatMap(pod -> pod.imageDigest().stream())
         .filter(images::add)
-        .forEach(
-            digest -> listener.line("", new ImageReport("Kubernetes", digest).line("kubelet")));
+        .forEach(digest -> listener.line("", new WorkerLine.Image("Kubernetes", digest).line()));
   }
 
   /** A main Job without pods needs one in order to finish, and that pod needs the run's servers. */

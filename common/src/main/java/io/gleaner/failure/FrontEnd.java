@@ -1,0 +1,111 @@
+package io.gleaner.failure;
+
+import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
+
+/** The way in which a user has started a Job, which decides how advice is worded. */
+public enum FrontEnd {
+  /** {@code gleaner run}, and the commands that manage its Jobs. */
+  RUN,
+  /** {@code gleaner fill}, which does not know the command and so cannot refresh. */
+  FILL,
+  /** The compose file, whose user sets variables. */
+  COMPOSE,
+  JAVA,
+  PYTHON;
+
+  /** Returns a remedy as an instruction that begins with a verb, such as "add --refresh". */
+  public String word(Remedy remedy) {
+    return switch (this) {
+      case RUN -> forRun(remedy);
+      case FILL -> forFill(remedy);
+      case COMPOSE -> forCompose(remedy);
+      case JAVA -> forJava(remedy);
+      case PYTHON -> forPython(remedy);
+    };
+  }
+
+  private static String forRun(Remedy remedy) {
+    return switch (remedy.kind()) {
+      case ACCEPT_LIST, REFRESH -> "add --refresh";
+      case ANOTHER_NAME -> "use another --job";
+      case REDO_ALL -> "add --redo-all";
+      case REFRESH_AND_REDO_ALL -> "add --refresh --redo-all";
+      case REDO_ITEM -> "add --redo " + (Long.parseLong(remedy.arguments().get(0)) + 1);
+      case KEEP_RESULTS -> "add --new-command";
+      case DECLARE_INPUTS -> "add " + each(remedy, it -> "--when-newer " + forShell(it), " ");
+      case SEND_FILE -> "add --send FILE";
+      case BRING_SOFTWARE -> "add --software DIR";
+      case DECLARE_OUTPUT -> "add --output PATH";
+      case USE_OWN_HOME -> "add --env HOME";
+    };
+  }
+
+  private static String forFill(Remedy remedy) {
+    return switch (remedy.kind()) {
+      case ACCEPT_LIST -> "add --update";
+      case REFRESH, REDO_ALL, REFRESH_AND_REDO_ALL, REDO_ITEM, ANOTHER_NAME -> "use another --job";
+      case DECLARE_OUTPUT -> "start the workers with --output PATH";
+      case USE_OWN_HOME -> "start the workers with --env HOME";
+      case KEEP_RESULTS, DECLARE_INPUTS, SEND_FILE, BRING_SOFTWARE ->
+          "use gleaner run, and " + forRun(remedy);
+    };
+  }
+
+  private static String forCompose(Remedy remedy) {
+    return switch (remedy.kind()) {
+      case ACCEPT_LIST -> "set FILL_OPTIONS=--update";
+      case REFRESH, REDO_ALL, REFRESH_AND_REDO_ALL, REDO_ITEM, ANOTHER_NAME -> "use another JOB";
+      case DECLARE_OUTPUT -> "add --output PATH to WORKER_OPTIONS";
+      case USE_OWN_HOME -> "add --env HOME to WORKER_OPTIONS";
+      case KEEP_RESULTS, DECLARE_INPUTS, SEND_FILE, BRING_SOFTWARE -> forFill(remedy);
+    };
+  }
+
+  private static String forJava(Remedy remedy) {
+    return switch (remedy.kind()) {
+      case ACCEPT_LIST, REFRESH -> "call refresh()";
+      case ANOTHER_NAME -> "use another name";
+      case REDO_ALL -> "call redoAll()";
+      case REFRESH_AND_REDO_ALL -> "call refresh().redoAll()";
+      case REDO_ITEM -> "call redo(%s)".formatted(remedy.arguments().get(0));
+      case KEEP_RESULTS -> "call newCommand()";
+      case DECLARE_INPUTS -> "call " + each(remedy, it -> "whenNewer(" + literal(it) + ")", ".");
+      case SEND_FILE -> "call send(FILE)";
+      case BRING_SOFTWARE -> "call software(DIR)";
+      case DECLARE_OUTPUT -> "call output(PATH)";
+      case USE_OWN_HOME -> "call env(\"HOME\", System.getenv(\"HOME\"))";
+    };
+  }
+
+  /** The package decides by itself which calls run again, and only a new Job overrules that. */
+  private static String forPython(Remedy remedy) {
+    return switch (remedy.kind()) {
+      case ACCEPT_LIST,
+          REFRESH,
+          ANOTHER_NAME,
+          REDO_ALL,
+          REFRESH_AND_REDO_ALL,
+          REDO_ITEM,
+          DECLARE_INPUTS ->
+          "use another job=";
+      case KEEP_RESULTS -> "pass if_changed=\"keep\"";
+      case SEND_FILE -> "pass send=[FILE]";
+      case BRING_SOFTWARE -> "pass software=DIR";
+      case DECLARE_OUTPUT -> "return their content from the function";
+      case USE_OWN_HOME -> "pass env={\"HOME\": os.environ[\"HOME\"]}";
+    };
+  }
+
+  private static String each(Remedy remedy, UnaryOperator<String> spelling, String separator) {
+    return remedy.arguments().stream().map(spelling).collect(Collectors.joining(separator));
+  }
+
+  private static String forShell(String text) {
+    return text.matches("[\\w./-]+") ? text : "'" + text.replace("'", "'\\''") + "'";
+  }
+
+  private static String literal(String text) {
+    return '"' + text.replace("\\", "\\\\").replace("\"", "\\\"") + '"';
+  }
+}

@@ -1,0 +1,59 @@
+package io.gleaner.failure;
+
+import java.util.List;
+
+/**
+ * Something that a user can do about a problem. A message holds it as a value, and the {@link
+ * FrontEnd} that shows the message puts it into words.
+ *
+ * @param arguments the values that its kind needs
+ */
+public record Remedy(Kind kind, List<String> arguments) {
+  public static final Remedy ACCEPT_LIST = of(Kind.ACCEPT_LIST);
+  public static final Remedy REFRESH = of(Kind.REFRESH);
+  public static final Remedy ANOTHER_NAME = of(Kind.ANOTHER_NAME);
+  public static final Remedy REDO_ALL = of(Kind.REDO_ALL);
+  public static final Remedy REFRESH_AND_REDO_ALL = of(Kind.REFRESH_AND_REDO_ALL);
+  public static final Remedy KEEP_RESULTS = of(Kind.KEEP_RESULTS);
+  public static final Remedy SEND_FILE = of(Kind.SEND_FILE);
+  public static final Remedy BRING_SOFTWARE = of(Kind.BRING_SOFTWARE);
+  public static final Remedy DECLARE_OUTPUT = of(Kind.DECLARE_OUTPUT);
+  public static final Remedy USE_OWN_HOME = of(Kind.USE_OWN_HOME);
+
+  /** The remedies that front ends spell differently. */
+  public enum Kind {
+    /** Continues a Job with a list that differs from its last one. */
+    ACCEPT_LIST,
+    /** Runs the finished items whose results are out of date. */
+    REFRESH,
+    ANOTHER_NAME,
+    /** Runs all finished items again, in a run that already refreshes. */
+    REDO_ALL,
+    REFRESH_AND_REDO_ALL,
+    /** Runs the finished item with the index in the argument again, in a run that refreshes. */
+    REDO_ITEM,
+    /** Keeps the finished results although the work has changed. */
+    KEEP_RESULTS,
+    /** Declares the patterns in the arguments as the items' inputs. */
+    DECLARE_INPUTS,
+    SEND_FILE,
+    BRING_SOFTWARE,
+    DECLARE_OUTPUT,
+    /** Gives a container the user's home folder instead of a private one. */
+    USE_OWN_HOME
+  }
+
+  private static Remedy of(Kind kind) {
+    return new Remedy(kind, List.of());
+  }
+
+  /** Returns the remedy that runs a finished item again. Indexes count from 0. */
+  public static Remedy redoItem(long index) {
+    return new Remedy(Kind.REDO_ITEM, List.of(Long.toString(index)));
+  }
+
+  /** Returns the remedy that declares these patterns as the items' inputs. */
+  public static Remedy declareInputs(List<String> patterns) {
+    return new Remedy(Kind.DECLARE_INPUTS, List.copyOf(patterns));
+  }
+}

@@ -1,0 +1,139 @@
+package io.gleaner.faults.places;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.gleaner.failure.Remedy;
+import io.gleaner.faults.ssh.StandInSsh;
+import io.gleaner.faults.ssh.Workspace;
+import java.nio.file.Path;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/**
+ * Provokes each remedy, adds the options that the run prints to its line, and sees that they help.
+ */
+class RemediesE2E {
+  @TempDir Path folder;
+  private Workspace here;
+
+  /**
+   * A line that meets a problem, and what it prints once the advice has been followed.
+   *
+   * @param before prepares the problem
+   * @param advice finds the advised options in the line's messages
+   * @param value replaces the placeholder, such as FILE, in those options
+   */
+  private record Trial(String before, String line, String advice, String value, String output) {}
+
+  @BeforeEach
+  void createFiles() {
+    here = StandInSsh.withFarHost(folder);
+    here.write("a", "old\n");
+    here.write("work", "#!/bin/sh\ncat \"$1\"\n");
+  }
+
+  @AfterEach
+  void close() {
+    here.close();
+  }
+
+  private static Trial trialOf(Remedy.Kind kind) {
+    String first = "gleaner run --job j -- ./work ::: a; ";
+    String refreshed = "gleaner run --job j --refresh -- ./work ::: a; ";
+    String edit = "echo 'echo edited' >>work";
+    return switch (kind) {
+      case ACCEPT_LIST ->
+          new Trial(
+              first + "echo new >b",
+              "-k --job j -- ./work ::: a b",
+              "add (.*?) to go on",
+              "",
+              "old\nnew");
+      case REFRESH ->
+          new Trial(
+              "gleaner run --job j --output {}.out -- cp {} {output} ::: a; rm a.out",
+              "--job j --output {}.out -- cp {} {output} ::: a; cat a.out",
+              "such items again, add (.*?)\\.$",
+              "",
+              "old");
+      case ANOTHER_NAME ->
+          new Trial(first, "--job j -- echo ::: a", "use another (--job) for", " k", "a");
+      case REDO_ALL ->
+          new Trial(
+              refreshed + edit,
+              "--job j --refresh -- ./work ::: a",
+              "add (\\S+) to run all",
+              "",
+              "old\nedited");
+      case REFRESH_AND_REDO_ALL ->
+          new Trial(
+              first + edit, "--job j -- ./work ::: a", "them again, add (.*?),", "", "old\nedited");
+      case KEEP_RESULTS ->
+          new Trial(
+              refreshed + edit,
+              "--job j --refresh -- ./work ::: a",
+              "add (\\S+) to keep",
+              "",
+              "old");
+      case DECLARE_INPUTS ->
+          new Trial(
+              refreshed + "echo edited >a",
+              "--job j --refresh -- ./work ::: a",
+              "changes, add (.*)\\.$",
+              "",
+              "edited");
+      case SEND_FILE ->
+          new Trial(
+              "printf '#!/bin/sh\\necho sent' >work",
+              "--ssh far -- ./work ::: a",
+              "there, add (\\S+) FILE",
+              " work",
+              "sent");
+      case BRING_SOFTWARE ->
+          new Trial(
+              "mkdir -p env/bin; printf '#!/bin/sh\\necho brought' >env/bin/tool; chmod +x env/bin/tool",
+              "--ssh far -- tool ::: a",
+              "along, add (\\S+) DIR",
+              " env",
+              "brought");
+      case DECLARE_OUTPUT ->
+          new Trial(
+              ":",
+              "--ssh far -- 'echo made >${GLEANER_OUTPUT:-file}; : {}' ::: a; cat file",
+              "files, add (\\S+) PATH",
+              " file",
+              "made");
+      case REDO_ITEM, USE_OWN_HOME -> throw new AssertionError("It has a test elsewhere.");
+    };
+  }
+
+  /** UpgradeContract and ContainerContractE2E follow the two that need an old Job or an engine. */
+  @ParameterizedTest
+  @EnumSource(
+      mode = EnumSource.Mode.EXCLUDE,
+      names = {"REDO_ITEM", "USE_OWN_HOME"})
+  void theAdvisedOptionsHelp(Remedy.Kind kind) {
+    Trial trial = trialOf(kind);
+
+    String unused = here.sh(trial.before);
+    String messages = here.sh("(gleaner run %s) >/dev/null || true".formatted(trial.line));
+
+    String options =
+        Pattern.compile(trial.advice, Pattern.MULTILINE)
+            .matcher(messages)
+            .results()
+            .map((MatchResult found) -> found.group(1) + trial.value)
+            .findFirst()
+            .orElseThrow(() -> new AssertionError("There is no such advice in: " + messages));
+    String line = kind == Remedy.Kind.ANOTHER_NAME ? trial.line.replace("--job j", "") : trial.line;
+
+    assertThat(here.sh("(gleaner run %s %s) 2>err || cat err".formatted(options, line)))
+        .as(() -> here.text("err"))
+        .isEqualTo(trial.output);
+  }
+}
