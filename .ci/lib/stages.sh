@@ -52,7 +52,9 @@ stage_faults() {
 stage_examples() {
   command -v gnuplot >/dev/null || .ci/install gnuplot-nox
   check junit_tagged "${in_one_jvm[@]}"
-  [[ -n ${GLEANER_TEST_PAGES:-} ]] || check testing/java-example '-Pprebuilt,!strict'
+  [[ -z ${GLEANER_TEST_PAGES:-} ]] || return 0
+  start_servers
+  GLEANER_BROKER=$GLEANER_TEST_BROKER GLEANER_LEDGER=$GLEANER_TEST_LEDGER check testing/java-example '-Pprebuilt,!strict'
 }
 
 stage_runs() {

@@ -192,7 +192,7 @@ public final class JobRun implements AutoCloseable {
             newCommand,
             checkpoints,
             notes,
-            advice -> owner.notice(advice.forUserOf(owner.frontEnd())));
+            doubt -> owner.notice(doubt.forUserOf(owner.frontEnd())));
     notes.write();
     String container = description.handler().values().getOrNull(JobSettings.CONTAINER);
     pipeline.watchSources(

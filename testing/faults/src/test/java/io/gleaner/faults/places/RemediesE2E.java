@@ -2,14 +2,16 @@ package io.gleaner.faults.places;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.gleaner.failure.Remedy;
 import io.gleaner.faults.ssh.StandInSsh;
 import io.gleaner.faults.ssh.Workspace;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -20,6 +22,19 @@ import org.junit.jupiter.params.provider.EnumSource;
 class RemediesE2E {
   @TempDir Path folder;
   private Workspace here;
+
+  private enum Kind {
+    ACCEPT_LIST,
+    REFRESH,
+    ANOTHER_NAME,
+    REDO_ALL,
+    REFRESH_AND_REDO_ALL,
+    KEEP_RESULTS,
+    DECLARE_INPUTS,
+    SEND_FILE,
+    BRING_SOFTWARE,
+    DECLARE_OUTPUT
+  }
 
   /**
    * A line that meets a problem, and what it prints once the advice has been followed.
@@ -42,7 +57,7 @@ class RemediesE2E {
     here.close();
   }
 
-  private static Trial trialOf(Remedy.Kind kind) {
+  private static Trial trialOf(Kind kind) {
     String first = "gleaner run --job j -- ./work ::: a; ";
     String refreshed = "gleaner run --job j --refresh -- ./work ::: a; ";
     String edit = "echo 'echo edited' >>work";
@@ -108,16 +123,26 @@ class RemediesE2E {
               "files, add (\\S+) PATH",
               " file",
               "made");
-      case REDO_ITEM, USE_OWN_HOME -> throw new AssertionError("It has a test elsewhere.");
     };
   }
 
-  /** UpgradeContract and ContainerContractE2E follow the two that need an old Job or an engine. */
+  @Test
+  void everyRemedyHasATest() throws IOException {
+    String source =
+        Files.readString(Path.of("../../common/src/main/java/io/gleaner/failure/Remedy.java"));
+    Stream<String> declared =
+        Pattern.compile("(?m)^    ([A-Z_]+),?$").matcher(source).results().map(it -> it.group(1));
+    // UpgradeContract and ContainerContractE2E follow the two that need an old Job or an engine.
+    Stream<String> tested =
+        Stream.concat(
+            Stream.of(Kind.values()).map(Kind::name), Stream.of("REDO_ITEM", "USE_OWN_HOME"));
+
+    assertThat(declared).containsExactlyInAnyOrderElementsOf(tested.toList());
+  }
+
   @ParameterizedTest
-  @EnumSource(
-      mode = EnumSource.Mode.EXCLUDE,
-      names = {"REDO_ITEM", "USE_OWN_HOME"})
-  void theAdvisedOptionsHelp(Remedy.Kind kind) {
+  @EnumSource
+  void theAdvisedOptionsHelp(Kind kind) {
     Trial trial = trialOf(kind);
 
     String unused = here.sh(trial.before);
@@ -127,10 +152,10 @@ class RemediesE2E {
         Pattern.compile(trial.advice, Pattern.MULTILINE)
             .matcher(messages)
             .results()
-            .map((MatchResult found) -> found.group(1) + trial.value)
+            .map(found -> found.group(1) + trial.value)
             .findFirst()
             .orElseThrow(() -> new AssertionError("There is no such advice in: " + messages));
-    String line = kind == Remedy.Kind.ANOTHER_NAME ? trial.line.replace("--job j", "") : trial.line;
+    String line = kind == Kind.ANOTHER_NAME ? trial.line.replace("--job j", "") : trial.line;
 
     assertThat(here.sh("(gleaner run %s %s) 2>err || cat err".formatted(options, line)))
         .as(() -> here.text("err"))

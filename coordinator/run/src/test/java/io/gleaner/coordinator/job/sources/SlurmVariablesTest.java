@@ -6,6 +6,7 @@ import io.gleaner.coordinator.input.InputRule;
 import io.gleaner.coordinator.input.ItemFormat;
 import io.gleaner.coordinator.job.description.JobDescription;
 import io.gleaner.coordinator.job.sources.SlurmVariables.Place;
+import io.gleaner.failure.FrontEnd;
 import io.gleaner.item.Bytes;
 import io.gleaner.settings.JobSettings;
 import io.gleaner.settings.Naming;
@@ -135,7 +136,7 @@ class SlurmVariablesTest {
 
     assertThat(now.ledgerSpec(InputRule.RAW)).isEqualTo(before.ledgerSpec(InputRule.RAW));
     assertThat(changes.only(Role::isCode).all()).isEmpty();
-    assertThat(changes.notices(Naming.FLAG))
+    assertThat(changes.notices(FrontEnd.RUN))
         .singleElement()
         .asString()
         .startsWith("the variable " + INDEX + " has changed");
