@@ -513,7 +513,7 @@ public class JobIT {
     Files.writeString(file, "newer");
 
     assertThat(refreshed(builder)).containsExactly("0 old");
-    assertThat(notices).filteredOn(it -> it.endsWith("add whenNewer(\"{}\").")).hasSize(1);
+    assertThat(notices).filteredOn(it -> it.endsWith("call whenNewer(\"{}\").")).hasSize(1);
     assertThat(refreshed(builder.whenNewer("{}"))).containsExactly("0 newer");
   }
 

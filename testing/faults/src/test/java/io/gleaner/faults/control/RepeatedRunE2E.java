@@ -307,7 +307,7 @@ class RepeatedRunE2E extends ShellLines {
             line -> line.endsWith("1 item was done before, 1 is tried again after a failure."));
     assertThat(lines("out.jsonl")).hasSize(3).noneMatch(line -> line.contains("\"failed\""));
     assertThat(exit(shell(run.replace("--update", "")))).as("without --update").isEqualTo(2);
-    assertThat(lines("said")).last().asString().contains("--refresh or --update to go on");
+    assertThat(lines("said")).last().asString().contains("add --refresh to go on");
   }
 
   @Test

@@ -119,9 +119,9 @@ class RemediesE2E {
       case DECLARE_OUTPUT ->
           new Trial(
               ":",
-              "--ssh far -- 'echo made >${GLEANER_OUTPUT:-file}; : {}' ::: a; cat file",
+              "--ssh far -- 'echo made >${GLEANER_OUTPUT:-file}; : {}' ::: a; cat a.txt",
               "files, add (\\S+) PATH",
-              " file",
+              " {}.txt",
               "made");
     };
   }
