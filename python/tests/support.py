@@ -18,7 +18,7 @@ TIMEOUT = 400
 
 
 def write(name: str, source: str) -> str:
-    Path(name).parent.mkdir(exist_ok=True)
+    Path(name).parent.mkdir(parents=True, exist_ok=True)
     Path(name).write_text(textwrap.dedent(source))
     return name
 
