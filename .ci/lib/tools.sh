@@ -102,7 +102,7 @@ lint_shell() {
 
 lint_python() (
   cd python || exit
-  mapfile -t sources < <(git ls-files '../*/src/main/*.py' ../testing/rigs/line)
+  mapfile -t sources < <(git ls-files '../*/src/main/*.py' '../testing/*/places/*.py' ../testing/rigs/line)
   "$GLEANER_TEST_PYTHON" -m ruff check --config pyproject.toml src tests "${sources[@]}" &&
     "$GLEANER_TEST_PYTHON" -m ruff format --config pyproject.toml --check src tests "${sources[@]}" &&
     "$GLEANER_TEST_PYTHON" -m mypy src "${sources[@]}"

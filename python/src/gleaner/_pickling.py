@@ -16,7 +16,7 @@ from typing import Any
 import cloudpickle
 
 from . import _scope
-from ._code import _bytecode, _variables
+from ._code import _bytecode, _expectations, _variables
 from ._scope import Scope
 
 PROTOCOL = 5
@@ -117,6 +117,8 @@ class Needs:
         """The globals that their code assigns to."""
         self.variables: set[str] = set()
         """The environment variables that their code may read."""
+        self.home_files: set[str] = set()
+        """The paths that their code may join to the home folder."""
         self.files: set[str] = set()
         """The files and notebook cells with the source of their code."""
         self.definitions: dict[str, Any] = {}
@@ -140,6 +142,7 @@ class Needs:
         self.files.add(code.co_filename)
         self.names.update(_bytecode.names(code))
         self.variables.update(_variables.of_function(function))
+        self.home_files.update(_expectations.possible_home_files(code))
         self.assigned.update(_bytecode.names(code, "STORE_GLOBAL"))
         if imports := _bytecode.names(code, "IMPORT_NAME"):
             self.modules.update(imports, [function.__globals__.get("__package__") or ""])

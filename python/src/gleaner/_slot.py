@@ -34,7 +34,7 @@ class Slot:
         """Why this host must take no more items. The runner reads it after ``failure``."""
         self._libraries = script.libraries
         self._call = self._call_one if script.manifest["kind"] == "map" else self._call_batch
-        self.call = self._call_with_note if self._libraries.differences else self._call
+        self.call = self._call_with_note if self._libraries.may_note() else self._call
         with self._libraries.explaining():
             self._scope.initialize(
                 lambda: None if initializer is None else initializer(*initargs),

@@ -29,7 +29,7 @@ from .._wire._paths import PathFinder, shortened
 from .._wire._payload import Packer, Payload
 from .._worker import _imports
 from .._worker._script import python_version
-from . import _bytecode, _libraries
+from . import _bytecode, _expectations, _libraries
 from ._digest import sha256
 from ._drift import Drift
 from ._fingerprint import Fingerprinter
@@ -143,6 +143,7 @@ class Task:
             "versions": {name: it[0] for name, it in _libraries.distributions().items()},
             "advice": _interpreter.library_advice(self.options),
             "python_advice": _interpreter.python_advice(self.options),
+            "expected": _expectations.of_caller(self._uses.variables, self._needs.home_files),
             "path": [os.path.abspath(entry) for entry in sys.path],
             "argv": list(map(str, sys.argv)),
             "started_runs": self._started_runs,

@@ -15,11 +15,11 @@ _NAME = re.compile(r"[A-Za-z]\w{0,99}")
 _IN_SHELL = re.compile(r"\$\{?([A-Z][A-Z0-9_]*)")
 
 
-def among(constants: Iterable[object], mentioned: Iterable[str]) -> frozenset[str]:
+def among(values: Iterable[object], mentioned: Iterable[str]) -> frozenset[str]:
     """Returns the possible variables, given the code's constants and the names that it mentions."""
     reads_environment = not _READERS.isdisjoint(mentioned)
     found = set()
-    for text in constants:
+    for text in values:
         if type(text) is str:
             found.update(_IN_SHELL.findall(text))
             # A name in capitals may be passed to other code that reads it.
@@ -40,12 +40,13 @@ def of_function(function: FunctionType) -> frozenset[str]:
 @functools.lru_cache(maxsize=4096)
 def _of_code(code: CodeType) -> tuple[frozenset[str], bool]:
     mentioned = _bytecode.names(code)
-    return among(_constants(code), mentioned), not _READERS.isdisjoint(mentioned)
+    return among(constants(code), mentioned), not _READERS.isdisjoint(mentioned)
 
 
-def _constants(value: object) -> Iterator[object]:
+def constants(value: object) -> Iterator[object]:
+    """Yields the constants of some code, and of the functions in it."""
     if isinstance(value, (CodeType, tuple, frozenset)):
         for part in value.co_consts if isinstance(value, CodeType) else value:
-            yield from _constants(part)
+            yield from constants(part)
     else:
         yield value

@@ -1,4 +1,4 @@
-"""Tells the caller which libraries have other versions on a host.
+"""Tells the caller which libraries have other versions on a host, and what else it lacks.
 
 A note precedes a result, which reaches the caller from every kind of worker. It has the form of
 pickle instructions that load a text and drop it, so the result stays the pickle of its value.
@@ -25,8 +25,12 @@ class Reporter:
         self._said: set[tuple[str, str]] = set()
 
     def read(self, result: bytes) -> None:
-        """Reports the note of a result that begins with ``START``."""
-        place, differences, advice = json.loads(result[len(START) : result.index(b"\n")])
-        if new := [it for it in differences if (place, it) not in self._said]:
-            self._said.update((place, it) for it in new)
-            self._say(f"gleaner: {place} ran calls with {', '.join(new)}. {advice}")
+        """Reports the notes of a result that begins with ``START``."""
+        at = 0
+        while result.startswith(START, at):
+            end = result.index(b"\n", at)
+            place, differences, advice = json.loads(result[at + len(START) : end])
+            if new := [it for it in differences if (place, it) not in self._said]:
+                self._said.update((place, it) for it in new)
+                self._say(f"gleaner: {place} ran calls with {', '.join(new)}. {advice}")
+            at = end + len(b"\n" + pickle.POP)

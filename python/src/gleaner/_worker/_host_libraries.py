@@ -1,4 +1,4 @@
-"""Compares the libraries of a worker's process with those of the caller."""
+"""Compares the libraries and the surroundings of a worker's process with the caller's."""
 
 from __future__ import annotations
 
@@ -10,7 +10,7 @@ import time
 from collections.abc import Iterator
 from typing import Any
 
-from .._code import _libraries, _modules
+from .._code import _expectations, _libraries, _modules
 from .._wire import _version_notes
 
 _REPEAT_SECONDS = 1
@@ -25,6 +25,7 @@ class HostLibraries:
         self._expected = {*manifest["installed"], *manifest["modules"]}
         self._noted: list[str] = []
         self._noted_at = -math.inf
+        self._lacking, self._lacking_advice = _expectations.lacking(manifest.get("expected", ()))
         self.differences: dict[str, str] = {}
         """A phrase for each top-level module that has another version here."""
         for name, (version, metadata) in _libraries.distributions().items():
@@ -33,14 +34,18 @@ class HostLibraries:
                 for module in _libraries.provided(metadata) - {*sys.modules, *manifest["modules"]}:
                     self.differences[module] = f"{name} {version} instead of {wanted}"
 
+    def may_note(self) -> bool:
+        return bool(self.differences or self._lacking)
+
     def with_note(self, result: bytes) -> bytes:
         """Adds the differences to a result, and repeats them now and then in case one is lost."""
         imported = sorted({it for module, it in self.differences.items() if module in sys.modules})
         is_due = imported != self._noted or time.monotonic() > self._noted_at + _REPEAT_SECONDS
-        if not imported or not is_due:
+        if not (imported or self._lacking) or not is_due:
             return result
         self._noted, self._noted_at = imported, time.monotonic()
-        return _version_notes.encode(self._place, imported, self._advice) + result
+        notes = (imported, self._advice), (self._lacking, self._lacking_advice)
+        return b"".join(_version_notes.encode(self._place, *it) for it in notes if it[0]) + result
 
     @contextlib.contextmanager
     def explaining(self) -> Iterator[None]:

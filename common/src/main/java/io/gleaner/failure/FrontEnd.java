@@ -37,7 +37,7 @@ public enum FrontEnd {
       case SEND_FILE -> "add --send FILE";
       case BRING_SOFTWARE -> "add --software DIR";
       case DECLARE_OUTPUT -> "add --output PATH";
-      case USE_OWN_HOME -> "add --env HOME";
+      case PASS_VARIABLES -> "add " + each(remedy, it -> "--env " + it, " ");
     };
   }
 
@@ -46,7 +46,7 @@ public enum FrontEnd {
       case ACCEPT_LIST -> "add --update";
       case REFRESH, REDO_ALL, REFRESH_AND_REDO_ALL, REDO_ITEM, ANOTHER_NAME -> "use another --job";
       case DECLARE_OUTPUT -> "start the workers with --output PATH";
-      case USE_OWN_HOME -> "start the workers with --env HOME";
+      case PASS_VARIABLES -> forRun(remedy) + " to the options of the workers";
       case KEEP_RESULTS, DECLARE_INPUTS, SEND_FILE, BRING_SOFTWARE ->
           "use gleaner run, and " + forRun(remedy);
     };
@@ -57,7 +57,7 @@ public enum FrontEnd {
       case ACCEPT_LIST -> "set FILL_OPTIONS=--update";
       case REFRESH, REDO_ALL, REFRESH_AND_REDO_ALL, REDO_ITEM, ANOTHER_NAME -> "use another JOB";
       case DECLARE_OUTPUT -> "add --output PATH to WORKER_OPTIONS";
-      case USE_OWN_HOME -> "add --env HOME to WORKER_OPTIONS";
+      case PASS_VARIABLES -> forRun(remedy) + " to WORKER_OPTIONS";
       case KEEP_RESULTS, DECLARE_INPUTS, SEND_FILE, BRING_SOFTWARE -> forFill(remedy);
     };
   }
@@ -74,7 +74,9 @@ public enum FrontEnd {
       case SEND_FILE -> "call send(FILE)";
       case BRING_SOFTWARE -> "call software(DIR)";
       case DECLARE_OUTPUT -> "call output(PATH)";
-      case USE_OWN_HOME -> "call env(\"HOME\", System.getenv(\"HOME\"))";
+      case PASS_VARIABLES ->
+          "call "
+              + each(remedy, it -> "env(%1$s, System.getenv(%1$s))".formatted(literal(it)), ".");
     };
   }
 
@@ -93,7 +95,9 @@ public enum FrontEnd {
       case SEND_FILE -> "pass send=[FILE]";
       case BRING_SOFTWARE -> "pass software=DIR";
       case DECLARE_OUTPUT -> "return their content from the function";
-      case USE_OWN_HOME -> "pass env={\"HOME\": os.environ[\"HOME\"]}";
+      case PASS_VARIABLES ->
+          "pass env={%s}"
+              .formatted(each(remedy, it -> "%1$s: os.environ[%1$s]".formatted(literal(it)), ", "));
     };
   }
 

@@ -18,7 +18,6 @@ public record Remedy(Kind kind, List<String> arguments) {
   public static final Remedy SEND_FILE = of(Kind.SEND_FILE);
   public static final Remedy BRING_SOFTWARE = of(Kind.BRING_SOFTWARE);
   public static final Remedy DECLARE_OUTPUT = of(Kind.DECLARE_OUTPUT);
-  public static final Remedy USE_OWN_HOME = of(Kind.USE_OWN_HOME);
 
   /** The remedies that front ends spell differently. */
   public enum Kind {
@@ -36,11 +35,11 @@ public record Remedy(Kind kind, List<String> arguments) {
     KEEP_RESULTS,
     /** Declares the patterns in the arguments as the items' inputs. */
     DECLARE_INPUTS,
+    /** Passes the variables in the arguments from the caller's environment to the commands. */
+    PASS_VARIABLES,
     SEND_FILE,
     BRING_SOFTWARE,
-    DECLARE_OUTPUT,
-    /** Gives a container the user's home folder instead of a private one. */
-    USE_OWN_HOME
+    DECLARE_OUTPUT
   }
 
   private static Remedy of(Kind kind) {
@@ -50,6 +49,11 @@ public record Remedy(Kind kind, List<String> arguments) {
   /** Returns the remedy that runs a finished item again. Indexes count from 0. */
   public static Remedy redoItem(long index) {
     return new Remedy(Kind.REDO_ITEM, List.of(Long.toString(index)));
+  }
+
+  /** Returns the remedy that passes these variables on. */
+  public static Remedy passVariables(List<String> names) {
+    return new Remedy(Kind.PASS_VARIABLES, List.copyOf(names));
   }
 
   /** Returns the remedy that declares these patterns as the items' inputs. */

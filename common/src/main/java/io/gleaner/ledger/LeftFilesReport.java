@@ -44,7 +44,8 @@ public record LeftFilesReport(
         case WRITE_BESIDE_OUTPUT ->
             "To get such files, write them beside {output}, as in {output}.stats.";
         case USE_OWN_HOME ->
-            "To use your own home folder, %s.".formatted(frontEnd.word(Remedy.USE_OWN_HOME));
+            "To use your own home folder, %s."
+                .formatted(frontEnd.word(Remedy.passVariables(List.of("HOME"))));
         case WRITE_ELSEWHERE ->
             "Write below the working folder instead, or mount a folder there with %s."
                 .formatted(

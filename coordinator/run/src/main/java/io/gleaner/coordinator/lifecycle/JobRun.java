@@ -19,6 +19,7 @@ import io.gleaner.coordinator.job.session.JobSession;
 import io.gleaner.coordinator.job.session.LastSeen;
 import io.gleaner.coordinator.job.session.QueueAccess;
 import io.gleaner.coordinator.job.session.ResultSources;
+import io.gleaner.coordinator.job.sources.Expectations;
 import io.gleaner.coordinator.job.sources.Role;
 import io.gleaner.coordinator.job.sources.SlurmVariables;
 import io.gleaner.coordinator.job.sources.SourceChanges;
@@ -180,9 +181,18 @@ public final class JobRun implements AutoCloseable {
         CheckpointPlaces.record(
             files(), session().spec().lineage(files().uid()), description.handler(), owner::notice);
     JobSummary job = session().summary();
-    List<String> advice = backend.adviceOn(new SlurmVariables(description, env), owner.naming());
+    SlurmVariables script = new SlurmVariables(description, env);
+    List<String> advice = backend.adviceOn(script, owner.naming());
     if (!advice.isEmpty() && !job.ended()) {
       owner.notice(String.join("\n  ", advice));
+    }
+    if (!job.ended()
+        && (description.handler().usesContainer() || backend.workingFolder().isEmpty())) {
+      List<String> variables = new Expectations(description, env, script.code()).variables();
+      if (!variables.isEmpty()) {
+        owner.notice(
+            Expectations.aboutVariables(variables, "containers").forUserOf(owner.frontEnd()));
+      }
     }
     SourceChanges changes =
         ResultSources.compare(

@@ -20,6 +20,8 @@ import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /**
  * Runs each program of programs.sh directly, and then under Gleaner in every place, as a command
@@ -100,6 +102,7 @@ class PlacesE2E {
   }
 
   @TestFactory
+  @Execution(ExecutionMode.CONCURRENT)
   Stream<DynamicTest> aProgramBehavesAsItDoesWithoutGleanerOrTheCauseIsNamed() throws IOException {
     List<String> programs =
         Pattern.compile("(?m)^program_(\\w+)")

@@ -31,6 +31,7 @@ class RemediesE2E {
     REFRESH_AND_REDO_ALL,
     KEEP_RESULTS,
     DECLARE_INPUTS,
+    PASS_VARIABLES,
     SEND_FILE,
     BRING_SOFTWARE,
     DECLARE_OUTPUT
@@ -102,6 +103,13 @@ class RemediesE2E {
               "changes, add (.*)\\.$",
               "",
               "edited");
+      case PASS_VARIABLES ->
+          new Trial(
+              ":",
+              "--ssh far -- 'echo ${EXPORTED:-default}; : {}' ::: a",
+              "it on, add (.*)\\.$",
+              "",
+              "given");
       case SEND_FILE ->
           new Trial(
               "printf '#!/bin/sh\\necho sent' >work",
@@ -132,10 +140,9 @@ class RemediesE2E {
         Files.readString(Path.of("../../common/src/main/java/io/gleaner/failure/Remedy.java"));
     Stream<String> declared =
         Pattern.compile("(?m)^    ([A-Z_]+),?$").matcher(source).results().map(it -> it.group(1));
-    // UpgradeContract and ContainerContractE2E follow the two that need an old Job or an engine.
+    // UpgradeContract follows the one that needs a Job of an old release.
     Stream<String> tested =
-        Stream.concat(
-            Stream.of(Kind.values()).map(Kind::name), Stream.of("REDO_ITEM", "USE_OWN_HOME"));
+        Stream.concat(Stream.of(Kind.values()).map(Kind::name), Stream.of("REDO_ITEM"));
 
     assertThat(declared).containsExactlyInAnyOrderElementsOf(tested.toList());
   }
@@ -146,7 +153,8 @@ class RemediesE2E {
     Trial trial = trialOf(kind);
 
     String unused = here.sh(trial.before);
-    String messages = here.sh("(gleaner run %s) >/dev/null || true".formatted(trial.line));
+    String messages =
+        here.sh("(EXPORTED=given gleaner run %s) >/dev/null || true".formatted(trial.line));
 
     String options =
         Pattern.compile(trial.advice, Pattern.MULTILINE)
@@ -157,7 +165,8 @@ class RemediesE2E {
             .orElseThrow(() -> new AssertionError("There is no such advice in: " + messages));
     String line = kind == Kind.ANOTHER_NAME ? trial.line.replace("--job j", "") : trial.line;
 
-    assertThat(here.sh("(gleaner run %s %s) 2>err || cat err".formatted(options, line)))
+    assertThat(
+            here.sh("(EXPORTED=given gleaner run %s %s) 2>err || cat err".formatted(options, line)))
         .as(() -> here.text("err"))
         .isEqualTo(trial.output);
   }

@@ -1,16 +1,12 @@
-"""Runs ./work for each item from ``gleaner.map``, for compare.sh."""
+"""Calls a function for each item with ``gleaner.map``, for compare.sh."""
 
 import os
-import subprocess
 import sys
+from collections.abc import Callable
 from pathlib import Path
 from typing import Any
 
 import gleaner
-
-
-def work(item: Path) -> str:
-    return subprocess.run(["./work", item], check=True, stdout=subprocess.PIPE, text=True).stdout
 
 
 def keywords(place: str, engine: str, image: str) -> dict[str, Any]:
@@ -31,7 +27,8 @@ def keywords(place: str, engine: str, image: str) -> dict[str, Any]:
     return {**remote, "software": True} if place == "software" else {}
 
 
-if __name__ == "__main__":
+def main(work: Callable[[Path], str]) -> None:
     items = [Path(item) for item in sys.argv[4:]]
     options = keywords(*sys.argv[1:4])
-    print(*gleaner.map(work, items, parallelism=1, max_attempts=1, **options), sep="", end="")
+    results = gleaner.map(work, items, parallelism=1, max_attempts=1, show_output=True, **options)
+    print(*results, sep="", end="")

@@ -25,6 +25,10 @@ seq 3 >b
 
 items=(a b) cause='' only_as_command=''
 work() { printf '%s\n' '#!/bin/sh' "$@" >work && chmod +x work; }
+in_python() {
+  { echo 'def work(item):' && printf '    %s\n' "$@"; } >"$top/function"
+}
+in_python 'return subprocess.run(["./work", item], check=True, stdout=subprocess.PIPE, text=True).stdout'
 differs() { [[ " $1 " != *" $place "* ]] || cause=$2; }
 directly() { ./work "$1"; }
 # shellcheck source=/dev/null
@@ -47,7 +51,9 @@ as_command() {
 }
 
 as_python() {
-  PYTHONPATH=$tools/python python3 "$tools/call.py" "$place" "$engine" "$image" "${items[@]}"
+  { echo 'import os, shutil, subprocess; from pathlib import Path; import call' && cat "$top/function" && echo 'call.main(work)'; } >"$top/main.py"
+  cp "$tools/call.py" "$top"
+  PYTHONPATH=$tools/python python3 "$top/main.py" "$place" "$engine" "$image" "${items[@]}"
 }
 
 in_a_loop() {

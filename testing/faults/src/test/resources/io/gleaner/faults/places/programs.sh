@@ -1,6 +1,7 @@
 # The ordinary programs of PlacesE2E. Each function prepares one in the empty folder $root/project, beside which are other, home, tmp and env.
 #
 #   work LINE...            writes the program, which takes one item
+#   in_python LINE...       gives the body of the function that does the same, which otherwise starts the program
 #   items=(...)             sets its items, which are otherwise the files a and b
 #   differs PLACES PATTERN  lets it behave differently in these places, if the run's messages then match the pattern
 #
@@ -51,14 +52,15 @@ program_names_a_reference_elsewhere() {
 program_reads_settings_in_the_home() {
   echo 'LEVEL=9' >../home/.toolrc
   work 'LEVEL=1' '[ ! -f ~/.toolrc ] || . ~/.toolrc' 'echo $LEVEL'
-  differs 'ssh software' 'does not share'
-  differs container HOME
+  differs 'ssh software container' 'does not share|HOME'
+  in_python 'settings = Path.home() / ".toolrc"' 'return (settings.read_text()[6] if settings.exists() else "1") + "\n"'
 }
 
 program_writes_to_the_home() {
+  mkdir ../home/results
   work 'mkdir -p ~/results && cp "$1" ~/results'
-  differs 'ssh software' 'does not share'
-  differs container HOME
+  differs 'ssh software container' 'does not share|HOME'
+  in_python '(Path.home() / "results").mkdir(exist_ok=True)' 'shutil.copy(item, Path.home() / "results")' 'return ""'
 }
 
 program_uses_a_temporary_file() {
@@ -68,6 +70,8 @@ program_uses_a_temporary_file() {
 program_reads_what_was_staged_in_tmpdir() {
   echo staged >../tmp/index
   work 'cat "${TMPDIR:-/tmp}/index"'
+  # Nothing shows that a Python function needs more of TMPDIR than a place to write.
+  differs container "TMPDIR$([[ $caller == command ]] || echo '|/tmp/index')"
   differs 'ssh software' 'does not share'
 }
 
@@ -100,6 +104,7 @@ program_reads_a_variable() {
   export THRESHOLD=0.01
   work 'echo "$1 ${THRESHOLD:-0.05}"'
   differs 'ssh software container' THRESHOLD
+  in_python 'return str(item) + " " + os.environ.get("THRESHOLD", "0.05") + "\n"'
 }
 
 program_calls_a_tool_of_the_environment() {
@@ -126,12 +131,12 @@ program_imports_an_editable_package() {
   echo "$PWD/src" >"$site/study.pth"
   echo "{\"url\": \"file://$PWD\", \"dir_info\": {\"editable\": true}}" >"$site/study-1.0.dist-info/direct_url.json"
   imports study
-  differs software PYTHONPATH
 }
 
 imports() {
   work "python3 -Bc 'import $1; print($1.FACTOR)'"
-  differs 'ssh container' 'No module named|python3: .*not found'
+  differs 'ssh container' '[Nn]o module|python3: .*not found'
+  in_python "import $1" "return f'{$1.FACTOR}\\n'"
 }
 
 program_is_an_array_script() {

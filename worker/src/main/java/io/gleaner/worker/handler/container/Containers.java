@@ -69,6 +69,7 @@ public final class Containers {
   private final AtomicBoolean hasExplainedHome = new AtomicBoolean();
   private volatile Optional<String> homeExplanation = Optional.empty();
   private volatile @Nullable LeftFiles leftFiles;
+  private final AtomicBoolean mayExplainTmpdir = new AtomicBoolean();
 
   Containers(
       HandlerSettings settings,
@@ -98,6 +99,10 @@ public final class Containers {
             .flatMap(list -> Stream.of(list.split(",", -1)))
             .flatMap(name -> Stream.of(name, "BASH_FUNC_" + name + "%%"))
             .collect(Collectors.toSet());
+    mayExplainTmpdir.set(
+        TemporaryFolder.chosen().isPresent()
+            && !named.contains("TMPDIR")
+            && Mentions.ofTmpdir(command, workingFolder));
     // A command that mentions the home folder means the real one.
     boolean usesHome = Mentions.ofHome(command, workingFolder);
     this.inherited =
@@ -119,10 +124,14 @@ public final class Containers {
     leftFiles = left;
   }
 
-  /** Says after the first failure if the command could not find the files in the image's home. */
+  /** Says after the first failure why the command may have missed a file in HOME or TMPDIR. */
   public void observe(AttemptOutcome outcome) {
     if (FAILURES.contains(outcome.kind())) {
       homeExplanation.filter(unused -> !hasExplainedHome.getAndSet(true)).ifPresent(notices);
+      if (mayExplainTmpdir.getAndSet(false)) {
+        notices.accept(
+            "each container has an empty TMPDIR of its own. If the failed command needs a file in yours, add --env TMPDIR.");
+      }
     }
   }
 

@@ -15,6 +15,8 @@ import java.util.stream.Stream;
 final class Mentions {
   private static final Pattern SEPARATORS = Pattern.compile("[\\s;|&()<>'\"`=,]+");
   private static final Pattern HOME = Pattern.compile("(?<![\\w$])~/|\\bcd ~|\\$\\{?HOME\\b");
+  private static final Pattern TMPDIR = Pattern.compile("\\$\\{?TMPDIR\\b");
+
   private static final Pattern COMMENT = Pattern.compile("(?m)^[ \\t]*#.*");
   private static final int MAX_PATH_BYTES = 4096;
   private static final int MAX_SCRIPT_BYTES = 256 << 10;
@@ -43,9 +45,18 @@ final class Mentions {
 
   /** Returns whether a command or one of its scripts refers to the home folder. */
   static boolean ofHome(List<Bytes> command, Path workingFolder) {
+    return mentions(HOME, command, workingFolder);
+  }
+
+  /** Returns whether a command or one of its scripts expands TMPDIR. */
+  static boolean ofTmpdir(List<Bytes> command, Path workingFolder) {
+    return mentions(TMPDIR, command, workingFolder);
+  }
+
+  private static boolean mentions(Pattern pattern, List<Bytes> command, Path workingFolder) {
     return command.stream()
         .flatMap(word -> Stream.concat(Stream.of(word.latin1()), scripts(word, workingFolder)))
-        .anyMatch(text -> HOME.matcher(text).find());
+        .anyMatch(text -> pattern.matcher(text).find());
   }
 
   private static Stream<String> scripts(Bytes word, Path workingFolder) {

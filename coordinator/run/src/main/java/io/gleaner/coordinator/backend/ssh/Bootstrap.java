@@ -50,9 +50,15 @@ final class Bootstrap {
    * What the script and the agent are told.
    *
    * @param folder the folder in which the run was started
+   * @param expected the question of {@link HostGaps}
    */
   record Terms(
-      int minJava, String remoteDir, Path folder, Map<String, String> env, ItemResources needs) {}
+      int minJava,
+      String remoteDir,
+      Path folder,
+      Map<String, String> env,
+      ItemResources needs,
+      String expected) {}
 
   Bootstrap(ProgramBundle program, JavaRuntime runtime, Terms terms) {
     this.program = program;
@@ -64,8 +70,9 @@ final class Bootstrap {
    * Prepares a host.
    *
    * @param progress is told about steps that may take long
+   * @param missing is told which of the expected variables and files the host lacks
    */
-  AgentFacts run(HostShell shell, Consumer<String> progress)
+  AgentFacts run(HostShell shell, Consumer<String> progress, Consumer<String> missing)
       throws HostFailure, InterruptedException {
     SshProcess ssh = shell.ssh();
     String session = "session-" + UUID.randomUUID().toString().substring(0, 13);
@@ -90,6 +97,7 @@ final class Bootstrap {
             }
             install(ssh, rest);
           }
+          case "missing" -> missing.accept(rest);
           case "probe" -> answer(ssh, probe.nameToFind(rest));
           case "ready" -> {
             return new AgentFacts(facts);
@@ -103,13 +111,22 @@ final class Bootstrap {
 
   private Map<String, String> variables(String session) {
     return Map.of(
-        "_program", programName(),
-        "_entries", String.join(" ", program.names()),
-        "_min_java", Integer.toString(terms.minJava()),
-        "_remote_dir", terms.remoteDir(),
-        "_session", session,
-        "_agent", JAVA_OPTIONS + " " + HostAgent.class.getName(),
-        "_needs", HostCapacity.encode(terms.needs()));
+        "_program",
+        programName(),
+        "_entries",
+        String.join(" ", program.names()),
+        "_min_java",
+        Integer.toString(terms.minJava()),
+        "_remote_dir",
+        terms.remoteDir(),
+        "_session",
+        session,
+        "_expected",
+        terms.expected(),
+        "_agent",
+        JAVA_OPTIONS + " " + HostAgent.class.getName(),
+        "_needs",
+        HostCapacity.encode(terms.needs()));
   }
 
   private String programName() {

@@ -12,6 +12,7 @@ import io.gleaner.coordinator.backend.ssh.HostConnector.State;
 import io.gleaner.coordinator.backend.ssh.HostConnector.Up;
 import io.gleaner.coordinator.terminal.Texts;
 import io.gleaner.failure.GleanerException;
+import io.gleaner.failure.Remedy;
 import io.gleaner.item.Size;
 import io.gleaner.ledger.Backlog;
 import io.gleaner.ledger.JobSummary;
@@ -58,6 +59,8 @@ final class HostPool implements WorkerPool {
   private @Nullable Instant firstUpAt;
   private boolean over;
   private boolean anyUsed;
+  private boolean explainedScratchFolder;
+  private long failedBefore = -1;
   private Optional<String> failure = Optional.empty();
 
   /** When the run gives up because no host is up, or null while one is. */
@@ -104,6 +107,23 @@ final class HostPool implements WorkerPool {
       requireHosts(states, now);
     }
     hosts.forEach(HostWorkers::announceIfLeftOut);
+    explainScratchFolder(job);
+  }
+
+  /** Names the likeliest reason why an item that works here has failed on a host. */
+  private void explainScratchFolder(JobSummary job) {
+    failedBefore = failedBefore < 0 ? job.failed() : failedBefore;
+    if (job.failed() > failedBefore && !explainedScratchFolder) {
+      explainedScratchFolder = true;
+      hosts.stream()
+          .filter(HostWorkers::usesScratchFolder)
+          .findFirst()
+          .ifPresent(
+              it ->
+                  notices.accept(
+                      "%s does not share this folder, so commands there find only that host's own files and those that are sent. If an item has failed for lack of a file, %s."
+                          .formatted(it.host.name(), launcher.word(Remedy.SEND_FILE))));
+    }
   }
 
   private boolean lostHostHoldsLeases() {

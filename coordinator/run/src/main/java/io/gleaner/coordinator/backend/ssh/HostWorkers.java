@@ -119,6 +119,11 @@ final class HostWorkers {
     return current == null && connector.hasAnswered() && state() instanceof HostConnector.Starting;
   }
 
+  /** Returns whether commands run here, in a scratch folder instead of the run's own. */
+  boolean usesScratchFolder() {
+    return current != null && !current.sharesFolder() && unfit == null;
+  }
+
   /** Returns how many slots the host should have. */
   int slots() {
     return slots;

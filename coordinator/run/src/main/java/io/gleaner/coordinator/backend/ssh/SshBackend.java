@@ -16,8 +16,10 @@ import io.gleaner.coordinator.backend.local.StartedWorker;
 import io.gleaner.coordinator.backend.shipment.Shipment;
 import io.gleaner.coordinator.concurrent.StopToken;
 import io.gleaner.coordinator.job.description.JobDescription;
+import io.gleaner.coordinator.job.sources.Expectations;
 import io.gleaner.coordinator.job.sources.Surroundings;
 import io.gleaner.coordinator.job.sources.WorkSources;
+import io.gleaner.failure.FrontEnd;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.process.Executables;
 import java.net.URI;
@@ -103,7 +105,7 @@ public final class SshBackend implements WorkerBackend {
             job.files().folder().own().child(StateEntry.PACKED_SOFTWARE.fileName()),
             env,
             notices);
-    Connections connections = connections(job, local, notices);
+    Connections connections = connections(job, local, listener.frontEnd(), notices);
     List<HostWorkers> hosts = new ArrayList<>();
     List<AgentNote> adopted =
         AgentNote.readAll(job.files().folder()).stream().filter(it -> fits(it, job)).toList();
@@ -132,13 +134,19 @@ public final class SshBackend implements WorkerBackend {
   }
 
   private Connections connections(
-      OpenJob job, StartedWorker.Starter local, Consumer<String> notices) {
+      OpenJob job, StartedWorker.Starter local, FrontEnd frontEnd, Consumer<String> notices) {
     Optional<URI> privateRedis = privateRedis(job);
     if (privateRedis.isEmpty()) {
       warnOfLoopback(job.endpoints(), notices);
     }
     ProgramBundle bundle = program();
     Logins logins = new Logins(settings.setup(), /* hurried= */ false, env, notices);
+    HostGaps gaps =
+        new HostGaps(
+            new Expectations(description, env),
+            description.handler().usesContainer(),
+            frontEnd,
+            notices);
     Bootstrap bootstrap =
         new Bootstrap(
             bundle,
@@ -148,7 +156,8 @@ public final class SshBackend implements WorkerBackend {
                 settings.remoteDir(),
                 Path.of("").toAbsolutePath(),
                 env,
-                description.handler().resources()));
+                description.handler().resources(),
+                gaps.question()));
     AgentConnection.Workload workload =
         new AgentConnection.Workload(
             bundle,
@@ -169,7 +178,11 @@ public final class SshBackend implements WorkerBackend {
           HostShell shell = HostShell.open(ssh, !settings.setup().isBlank());
           Consumer<String> progress = step -> notices.accept(host.name() + ": " + step);
           HostAgents.Start start =
-              () -> new AgentNote(job.files().folder(), origin, bootstrap.run(shell, progress));
+              () ->
+                  new AgentNote(
+                      job.files().folder(),
+                      origin,
+                      bootstrap.run(shell, progress, missing -> gaps.report(host, missing)));
           AgentConnection connection =
               AgentConnection.open(ssh, agents.connect(shell, bundle, start), workload);
           if (shipment.isPresent()) {

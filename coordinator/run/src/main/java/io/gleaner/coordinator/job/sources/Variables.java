@@ -95,6 +95,10 @@ final class Variables {
         null);
   }
 
+  static boolean isIncidental(String name) {
+    return INCIDENTAL.matcher(name).matches();
+  }
+
   static Source ofFunction(String name, String body) {
     return Source.ofText(Role.FUNCTION, "the function " + name, body);
   }

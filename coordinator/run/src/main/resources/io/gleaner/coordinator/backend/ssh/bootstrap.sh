@@ -10,6 +10,7 @@
 #   _session     a unique name for the agent and its folder
 #   _agent       the agent's JVM options and main class, separated by spaces
 #   _needs       the agent's first argument
+#   _expected    what the command uses on the machine of the run, separated by spaces
 #
 # The arguments of main are the paths under which this host may see the run's folder.
 # shellcheck shell=sh disable=SC2154
@@ -155,10 +156,24 @@ choose_working_folder() {
     ask probe "$(stat -c '%i %Z' "$_path/." 2>/dev/null)"
     if [ -e "$_path/$_answer" ] && cd "$_path"; then
       say shared
+      _is_shared=yes
       return
     fi
   done
   cd "$_folder/work" || exit
+}
+
+# Says which of the variables ($NAME) and files in _expected this host lacks. One that shares the folder has the user's files.
+report_missing() {
+  _missing=
+  for _name in $_expected; do
+    case $_name in
+      \$*) printenv "${_name#?}" >/dev/null ;;
+      \~/*) [ -n "${_is_shared:-}" ] || [ -e "$HOME${_name#?}" ] ;;
+      *) [ -n "${_is_shared:-}" ] || [ -e "$_name" ] ;;
+    esac || _missing="$_missing $_name"
+  done
+  [ -z "$_missing" ] || say "missing$_missing"
 }
 
 # Saves variable $1 for the commands, as bin/gleaner does, then sets it to $2, or unsets it if there is no $2.
@@ -254,6 +269,7 @@ main() {
   choose_base
   [ -z "$_runtime" ] || _java=$_base/$_runtime/bin/java
   choose_working_folder "$@"
+  report_missing
   say program "$_base/$_program"
   say folder "$_folder"
   say java "$_java"

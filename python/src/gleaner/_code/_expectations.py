@@ -1,0 +1,55 @@
+"""Finds the variables and the files in the home folder that code uses, and that a host lacks."""
+
+from __future__ import annotations
+
+import functools
+import os
+import re
+from collections.abc import Iterable
+from types import CodeType
+
+from . import _bytecode, _variables
+
+_USERS_OF_HOME = frozenset({"home", "expanduser"})
+_HOME_PATH = re.compile(r"(?:~/|/)?(\.?\w[\w.+/-]{0,200})")
+# These describe a machine, a login or a scheduler's job, so another place rightly has its own.
+_OF_PLACE = re.compile(
+    "HOME|USER|LOGNAME|SHELL|LANG|TZ|TMPDIR|(OLD)?PWD|HOSTNAME|TERM|COLUMNS|DISPLAY|.*PATH|_"
+    "|VIRTUAL_ENV|(LC|CONDA|SLURMD?|PBS|LSB|SGE|GLEANER|SSH|XDG|KUBERNETES)_.*"
+    "|.*_(HOME|NUM_THREADS|VISIBLE_DEVICES)|(?i:.*_proxy)"
+)
+
+
+@functools.lru_cache(maxsize=4096)
+def possible_home_files(code: CodeType) -> frozenset[str]:
+    """Returns the strings that code which looks up the home folder may join to it."""
+    texts = [it for it in _variables.constants(code) if type(it) is str]
+    if _USERS_OF_HOME.isdisjoint(_bytecode.names(code)) and "HOME" not in texts:
+        return frozenset()
+    return frozenset(found[1] for it in texts if (found := _HOME_PATH.fullmatch(it)))
+
+
+def of_caller(variables: Iterable[str], home_files: Iterable[str]) -> list[str]:
+    """Returns those that exist here, as ``$NAME`` and ``~/FILE``."""
+    names = [f"${it}" for it in variables if not _OF_PLACE.fullmatch(it)]
+    return sorted(filter(_exists, [*names, *(f"~/{it}" for it in home_files)]))
+
+
+def lacking(expected: Iterable[str]) -> tuple[list[str], str]:
+    """Returns a phrase for each of the caller's that does not exist here, and the advice."""
+    missing = [it for it in expected if not _exists(it)]
+    advice = []
+    if name := next((it[1:] for it in missing if it.startswith("$")), None):
+        advice.append(f'To copy a variable, pass env={{"{name}": os.environ["{name}"]}}.')
+    if any(it.startswith("~") for it in missing):
+        advice.append(
+            "HOME is another folder there, so keep such a file in the working folder, and name it"
+            " in send= for other machines."
+        )
+    return [f"no {it}" for it in missing], " ".join(advice)
+
+
+def _exists(name: str) -> bool:
+    if name.startswith("$"):
+        return name[1:] in os.environ
+    return os.path.exists(os.path.expanduser(name))
