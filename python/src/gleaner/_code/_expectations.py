@@ -35,9 +35,13 @@ def of_caller(variables: Iterable[str], home_files: Iterable[str]) -> list[str]:
     return sorted(filter(_exists, [*names, *(f"~/{it}" for it in home_files)]))
 
 
-def lacking(expected: Iterable[str]) -> tuple[list[str], str]:
-    """Returns a phrase for each of the caller's that does not exist here, and the advice."""
-    missing = [it for it in expected if not _exists(it)]
+def lacking(expected: Iterable[str]) -> list[str]:
+    """Returns those of the caller's that do not exist here."""
+    return [it for it in expected if not _exists(it)]
+
+
+def describe(missing: list[str]) -> tuple[list[str], str]:
+    """Returns a phrase for each, and the advice."""
     advice = []
     if name := next((it[1:] for it in missing if it.startswith("$")), None):
         advice.append(f'To copy a variable, pass env={{"{name}": os.environ["{name}"]}}.')

@@ -25,7 +25,7 @@ class HostLibraries:
         self._expected = {*manifest["installed"], *manifest["modules"]}
         self._noted: list[str] = []
         self._noted_at = -math.inf
-        self._lacking, self._lacking_advice = _expectations.lacking(manifest.get("expected", ()))
+        self._lacking = _expectations.lacking(manifest.get("expected", ()))
         self.differences: dict[str, str] = {}
         """A phrase for each top-level module that has another version here."""
         for name, (version, metadata) in _libraries.distributions().items():
@@ -44,7 +44,9 @@ class HostLibraries:
         if not (imported or self._lacking) or not is_due:
             return result
         self._noted, self._noted_at = imported, time.monotonic()
-        notes = (imported, self._advice), (self._lacking, self._lacking_advice)
+        # The user's code may have set a variable or made a file by now.
+        self._lacking = _expectations.lacking(self._lacking)
+        notes = (imported, self._advice), _expectations.describe(self._lacking)
         return b"".join(_version_notes.encode(self._place, *it) for it in notes if it[0]) + result
 
     @contextlib.contextmanager

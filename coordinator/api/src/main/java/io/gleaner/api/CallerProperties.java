@@ -1,9 +1,13 @@
 package io.gleaner.api;
 
+import java.io.IOException;
 import java.lang.management.ManagementFactory;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.TimeZone;
 
 /**
@@ -22,7 +26,9 @@ final class CallerProperties {
     List<String> options = new ArrayList<>();
     // The JVM stores the zone that it finds in the property, and setDefault leaves that alone.
     String zone = TimeZone.getDefault().getID();
-    if (isGiven("user.timezone", given) || !zone.equals(System.getProperty("user.timezone"))) {
+    if (isGiven("user.timezone", given)
+        || !zone.equals(System.getProperty("user.timezone"))
+        || zoneOfSystem().filter(it -> !it.hasSameRules(TimeZone.getDefault())).isPresent()) {
       options.add("-Duser.timezone=" + zone);
     }
     Locale locale = Locale.getDefault();
@@ -34,6 +40,21 @@ final class CallerProperties {
       addLocale(format, ".format", options);
     }
     return options;
+  }
+
+  /** Returns the operating system's zone. Only it shows that the program has set the property. */
+  private static Optional<TimeZone> zoneOfSystem() {
+    String name = System.getenv().getOrDefault("TZ", "");
+    try {
+      if (name.isEmpty()) {
+        Path file = Path.of("/etc/localtime");
+        name = Files.exists(file) ? file.toRealPath().toString() : "UTC";
+      }
+    } catch (IOException e) {
+      return Optional.empty();
+    }
+    String id = name.replaceFirst("^:|.*/zoneinfo[^/]*/(posix/)?", "");
+    return Optional.of(TimeZone.getTimeZone(id)).filter(zone -> zone.getID().equals(id));
   }
 
   private static boolean isGiven(String property, List<String> options) {

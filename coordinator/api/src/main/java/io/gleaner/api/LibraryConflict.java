@@ -3,6 +3,7 @@ package io.gleaner.api;
 import io.gleaner.failure.GleanerException;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Explains an error that arises when a program's build has given Gleaner a library that is too old.
@@ -20,10 +21,24 @@ final class LibraryConflict {
 
   private LibraryConflict() {}
 
+  /** The caller's own code, such as its stream of items, may lack a class too. */
+  private static boolean isFromGleaner(LinkageError error) {
+    return Stream.of(error.getStackTrace())
+        .map(StackTraceElement::getClassName)
+        .takeWhile(name -> !name.startsWith("io.gleaner."))
+        .allMatch(
+            name ->
+                name.matches("(java|jdk|reactor)\\..*")
+                    || LIBRARIES.stream().anyMatch(it -> name.startsWith(it.prefix)));
+  }
+
   /** Returns the explanation, if a class or method of one of Gleaner's libraries is missing. */
   static Optional<String> explain(Throwable error) {
     LinkageError linkage = GleanerException.behind(error, LinkageError.class);
-    String missing = linkage == null ? "" : String.valueOf(linkage.getMessage()).replace('/', '.');
+    if (linkage == null || !isFromGleaner(linkage)) {
+      return Optional.empty();
+    }
+    String missing = String.valueOf(linkage.getMessage()).replace('/', '.');
     return LIBRARIES.stream()
         .filter(library -> missing.contains(library.prefix))
         .findFirst()

@@ -109,7 +109,7 @@ record WorkerJvm(@Nullable Class<?> handler, List<String> options) {
         .orElseThrow(
             () ->
                 new IllegalArgumentException(
-                    "Workers cannot load %s, because it is not in a plain jar or folder. If the program is a jar that contains other jars, unpack it first."
+                    "Workers cannot load %s, because it is not in a plain jar or folder. If the program is a jar that contains other jars, unpack it first, as with java -Djarmode=tools -jar app.jar extract."
                         .formatted(type.getName())));
   }
 

@@ -405,7 +405,9 @@ public class JobIT {
   void aHandlerHasTheProgramsZoneAndLocaleAndItsErrorNamesATimeoutThatItIgnores() {
     TimeZone zone = TimeZone.getDefault();
     Locale locale = Locale.getDefault();
-    TimeZone.setDefault(TimeZone.getTimeZone("Pacific/Chatham"));
+    // This is the choice that is hardest to notice, because the JVM sets the same property.
+    String property = System.setProperty("user.timezone", "Pacific/Chatham");
+    TimeZone.setDefault(null);
     Locale.setDefault(Locale.CANADA_FRENCH);
     try (Job job =
         named()
@@ -422,6 +424,7 @@ public class JobIT {
       assertThat(results.get(0).output()).isEqualTo("Pacific/Chatham fr_CA 0,5");
       assertThat(results.get(1).error()).contains("timed out after 3s");
     } finally {
+      System.setProperty("user.timezone", property);
       TimeZone.setDefault(zone);
       Locale.setDefault(locale);
     }

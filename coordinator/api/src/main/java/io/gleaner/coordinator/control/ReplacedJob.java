@@ -13,7 +13,9 @@ import io.gleaner.coordinator.results.output.Results;
 import io.gleaner.coordinator.results.place.EarlierRecord;
 import io.gleaner.coordinator.results.place.PrintedRecord;
 import io.gleaner.coordinator.revision.RepeatedJob;
+import io.gleaner.failure.FrontEnd;
 import io.gleaner.failure.GleanerException;
+import io.gleaner.failure.Remedy;
 import io.gleaner.ledger.JobSummary;
 import io.gleaner.ledger.LedgerRequest;
 import java.nio.file.Path;
@@ -143,8 +145,11 @@ final class ReplacedJob implements AutoCloseable {
     if (options.mode() == RerunOptions.Mode.REFRESH) {
       GleanerException.refuseIf(
           seen.total() > seen.mark(),
-          "Job %s cannot be refreshed, because its items have added others, which are in no list. Use --update, or another --job."
-              .formatted(servers.job()));
+          "Job %s cannot be refreshed, because its items have added others, which are in no list. Instead, %s%s."
+              .formatted(
+                  servers.job(),
+                  options.frontEnd() == FrontEnd.RUN ? "use --update, or " : "",
+                  options.frontEnd().word(Remedy.ANOTHER_NAME)));
     }
     GleanerException.refuseIf(
         !session.read(it -> it.found(seen.mark(), seen.total())).isEmpty(),

@@ -191,7 +191,9 @@ public final class JobRun implements AutoCloseable {
       List<String> variables = new Expectations(description, env, script.code()).variables();
       if (!variables.isEmpty()) {
         owner.notice(
-            Expectations.aboutVariables(variables, "containers").forUserOf(owner.frontEnd()));
+            Expectations.aboutVariables(
+                    variables, "containers, which get only the image's variables")
+                .forUserOf(owner.frontEnd()));
       }
     }
     SourceChanges changes =

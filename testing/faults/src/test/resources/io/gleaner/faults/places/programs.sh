@@ -6,7 +6,12 @@
 #   differs PLACES PATTERN  lets it behave differently in these places, if the run's messages then match the pattern
 #
 # The places are local, slurm, ssh, software (over SSH) and container. Everywhere else it must behave as it does without Gleaner.
-# shellcheck shell=bash disable=SC2016,SC2034,SC2154,SC2088
+# shellcheck shell=bash disable=SC2016,SC2034,SC2154,SC2088,SC2317
+
+# Gleaner cannot see the files of a program that a Python function starts. That call must fail with the program's own error.
+needs_our_files() {
+  differs 'ssh software' "does not share$([[ $caller == command ]] || echo '|No such file')"
+}
 
 program_counts_lines() {
   work 'wc -l <"$1"'
@@ -28,7 +33,7 @@ program_gets_a_folder_elsewhere() {
   mkdir ../other/s1 && touch ../other/s1/{1,2}.csv
   items=("$root/other/s1")
   work 'ls "$1"'
-  differs 'ssh software' 'does not share'
+  needs_our_files
 }
 
 program_gets_a_folder_with_a_link() {
@@ -46,7 +51,7 @@ program_gets_a_link() {
 program_names_a_reference_elsewhere() {
   echo genome >../other/reference
   work "cat $root/other/reference \"\$1\""
-  differs 'ssh software' 'does not share'
+  needs_our_files
 }
 
 program_reads_settings_in_the_home() {
@@ -57,10 +62,12 @@ program_reads_settings_in_the_home() {
 }
 
 program_writes_to_the_home() {
-  mkdir ../home/results
-  work 'mkdir -p ~/results && cp "$1" ~/results'
+  # The host's home outlasts this trial.
+  local name=results-${top##*.}
+  mkdir "../home/$name"
+  work "cp \"\$1\" ~/$name"
   differs 'ssh software container' 'does not share|HOME'
-  in_python '(Path.home() / "results").mkdir(exist_ok=True)' 'shutil.copy(item, Path.home() / "results")' 'return ""'
+  in_python "shutil.copy(item, Path.home() / '$name')" 'return ""'
 }
 
 program_uses_a_temporary_file() {
@@ -70,9 +77,8 @@ program_uses_a_temporary_file() {
 program_reads_what_was_staged_in_tmpdir() {
   echo staged >../tmp/index
   work 'cat "${TMPDIR:-/tmp}/index"'
-  # Nothing shows that a Python function needs more of TMPDIR than a place to write.
   differs container "TMPDIR$([[ $caller == command ]] || echo '|/tmp/index')"
-  differs 'ssh software' 'does not share'
+  needs_our_files
 }
 
 program_writes_a_second_output() {

@@ -127,7 +127,10 @@ public final class Containers {
   /** Says after the first failure why the command may have missed a file in HOME or TMPDIR. */
   public void observe(AttemptOutcome outcome) {
     if (FAILURES.contains(outcome.kind())) {
-      homeExplanation.filter(unused -> !hasExplainedHome.getAndSet(true)).ifPresent(notices);
+      homeExplanation
+          .or(() -> findings.home().explainWriteError(outcome.errorTail()))
+          .filter(unused -> !hasExplainedHome.getAndSet(true))
+          .ifPresent(notices);
       if (mayExplainTmpdir.getAndSet(false)) {
         notices.accept(
             "each container has an empty TMPDIR of its own. If the failed command needs a file in yours, add --env TMPDIR.");
@@ -261,7 +264,7 @@ public final class Containers {
       mounts.add(task.resolveSibling(""));
       Path named = task.resolve(PickledItem.PATHS);
       if (Files.exists(named)) {
-        RawArguments.split(Files.readAllBytes(named)).forEach(mounts::addUndeclared);
+        RawArguments.split(Files.readAllBytes(named)).forEach(mounts::addHeldByFunction);
       }
     }
     Optional<Bytes> source = PythonHandler.sourceOfHandler(handler).map(Bytes::utf8);

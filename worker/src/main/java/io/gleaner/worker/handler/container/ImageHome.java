@@ -10,7 +10,10 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
@@ -23,12 +26,20 @@ import org.jspecify.annotations.Nullable;
  *
  * @param folders the folders that the private home gets too, each before its content
  * @param linked the files and folders to which it gets links
+ * @param small the content of the small files among those, which are copied instead, so that
+ *     programs can rewrite their locks and indexes
  * @param isReadable whether the user may read all of them
  * @param userBase the folder with the image's packages from {@code pip install --user}, if any
  */
 record ImageHome(
-    Path path, List<Path> folders, List<Path> linked, boolean isReadable, @Nullable Path userBase) {
-  static final ImageHome NONE = new ImageHome(Path.of("/"), List.of(), List.of(), true, null);
+    Path path,
+    List<Path> folders,
+    List<Path> linked,
+    Map<Path, Bytes> small,
+    boolean isReadable,
+    @Nullable Path userBase) {
+  static final ImageHome NONE =
+      new ImageHome(Path.of("/"), List.of(), List.of(), Map.of(), true, null);
 
   /** Defines the shell function {@code list_homes}, whose output {@link #parse} reads. */
   static final String SCRIPT = PackagedFile.text(ImageHome.class, "image-home.sh");
@@ -68,9 +79,17 @@ record ImageHome(
   static ImageHome parse(Bytes listing, Predicate<Path> isFromHost) {
     List<List<Entry>> homes = new ArrayList<>();
     Path userBase = null;
+    Map<Path, Bytes> small = new HashMap<>();
+    Path previous = NONE.path();
     for (Bytes line : RawArguments.split(listing.array())) {
       String text = line.latin1();
+      if (text.startsWith("c")) {
+        small.put(
+            previous, Bytes.wrap(HexFormat.of().parseHex(text.substring(1).replaceAll("\\s", ""))));
+        continue;
+      }
       Entry entry = new Entry(text.charAt(0), RawPath.of(Bytes.latin1(text.substring(1))));
+      previous = entry.path();
       if (entry.type() == 'u') {
         userBase = entry.path();
       } else if (entry.type() == 'h') {
@@ -80,19 +99,20 @@ record ImageHome(
       }
     }
     Path declaredBase = userBase;
-    List<ImageHome> candidates = homes.stream().map(home -> of(home, declaredBase)).toList();
+    List<ImageHome> candidates = homes.stream().map(home -> of(home, small, declaredBase)).toList();
     return Stream.concat(
             candidates.stream().filter(ImageHome::hasContent),
             candidates.stream().filter(home -> !home.isReadable()))
         .findFirst()
         .or(() -> candidates.stream().filter(home -> candidates.size() == 1).findFirst())
-        .orElse(new ImageHome(NONE.path(), List.of(), List.of(), true, declaredBase));
+        .orElse(new ImageHome(NONE.path(), List.of(), List.of(), Map.of(), true, declaredBase));
   }
 
   /** A line of the listing. image-home.sh describes the types. */
   private record Entry(char type, Path path) {}
 
-  private static ImageHome of(List<Entry> entries, @Nullable Path declaredBase) {
+  private static ImageHome of(
+      List<Entry> entries, Map<Path, Bytes> small, @Nullable Path declaredBase) {
     Path path = entries.get(0).path();
     List<Path> linked = ofType('l', entries);
     Path local = path.resolve(".local");
@@ -102,6 +122,7 @@ record ImageHome(
         path,
         ofType('d', entries),
         linked,
+        small,
         ofType('x', entries).isEmpty(),
         declaredBase == null && hasPackages ? local : declaredBase);
   }
@@ -124,7 +145,12 @@ record ImageHome(
       if (!isFromHost.test(target)) {
         Path link = home.resolve(path.relativize(target));
         Files.createDirectories(link.getParent());
-        Files.createSymbolicLink(link, target);
+        Bytes content = small.get(target);
+        if (content == null) {
+          Files.createSymbolicLink(link, target);
+        } else {
+          Files.write(link, content.array());
+        }
       }
     }
   }
@@ -153,6 +179,19 @@ record ImageHome(
     return isHomeGiven && hasContent()
         ? explain(
             "because --env sets it or the command mentions ~ or $HOME", "name it by its full path")
+        : Optional.empty();
+  }
+
+  /**
+   * Returns why a command may have been unable to write, if the system's error shows that it was.
+   */
+  Optional<String> explainWriteError(String errorOutput) {
+    return hasContent()
+            && Stream.of("Read-only file system", "Permission denied")
+                .anyMatch(errorOutput::contains)
+        ? Optional.of(
+            "HOME has read-only links into the image's home folder %s. If the failed command must rewrite a file there, give it an empty home with --env HOME=/tmp."
+                .formatted(path))
         : Optional.empty();
   }
 

@@ -32,9 +32,23 @@ final class Mounts {
   private static final int MAX_ENTRIES_SEARCHED = 1000;
   private static final int MAX_LINKS = 40;
 
+  private static final Path TMP = Path.of("/tmp");
+
   private final Path workingFolder;
   private final TopLinks links;
   private final NavigableSet<Path> paths = new TreeSet<>();
+
+  /** How sure it is that a command needs a path of the host. */
+  private enum Evidence {
+    DECLARED,
+    /** The command, its script or the item names it. */
+    MENTIONED,
+    /**
+     * It was only found nearby. It must not make items share the host's /tmp, or hide a folder of
+     * the image behind a parent that the host happens to have.
+     */
+    INCIDENTAL
+  }
 
   Mounts(Path workingFolder, TopLinks links) {
     this.workingFolder = workingFolder;
@@ -57,7 +71,7 @@ final class Mounts {
 
   /** Adds a folder, or a file with its neighbours, and whatever links on the way lead to. */
   void add(Path path) {
-    follow(path, /* declared= */ true);
+    follow(path, Evidence.DECLARED);
   }
 
   /** Adds a declared input. If it is a folder, the links among its first entries count too. */
@@ -79,15 +93,27 @@ final class Mounts {
   /** Adds what may be a path, unless it is the system's. For a folder, its links count too. */
   void addUndeclared(Bytes name) {
     Path path = RawPath.of(workingFolder, name);
-    follow(path, /* declared= */ false);
+    follow(path, Evidence.MENTIONED);
     if (covers(path.normalize()) && Files.isDirectory(path)) {
+      addLinksIn(path);
+    }
+  }
+
+  /** Adds a path that a Python function holds. A file directly in /tmp is taken for its scratch. */
+  void addHeldByFunction(Bytes name) {
+    Path path = RawPath.of(workingFolder, name);
+    boolean isFolder = Files.isDirectory(path);
+    if (isFolder || !TMP.equals(path.normalize().getParent())) {
+      follow(path, Evidence.INCIDENTAL);
+    }
+    if (isFolder && covers(path.normalize())) {
       addLinksIn(path);
     }
   }
 
   /** Adds what the links at the top of a folder lead to, except for the system's files. */
   void addLinksIn(Path folder) {
-    links.in(folder).forEach(link -> follow(link, /* declared= */ false));
+    links.in(folder).forEach(link -> follow(link, Evidence.INCIDENTAL));
   }
 
   /** Replaces several paths of one file system with the nearest folder that has them all. */
@@ -139,16 +165,22 @@ final class Mounts {
         .toList();
   }
 
-  private void follow(Path start, boolean declared) {
+  private void follow(Path start, Evidence evidence) {
     Path next = start;
     for (int step = 0; next != null && step < MAX_LINKS; step++) {
       Path path = next.normalize();
-      if (!declared && !covers(path) && belongsToImage(path)) {
+      if (evidence != Evidence.DECLARED && !covers(path) && belongsToImage(path)) {
         return;
       }
       Path folder = Files.isDirectory(path) ? path : path.getParent();
-      if (folder != null && !Files.exists(folder)) {
-        mountPlaceOf(folder);
+      if (evidence == Evidence.INCIDENTAL && TMP.equals(folder)) {
+        if (!path.equals(TMP)) {
+          mount(path);
+        }
+      } else if (folder != null && !Files.exists(folder)) {
+        if (evidence != Evidence.INCIDENTAL) {
+          mountPlaceOf(folder);
+        }
       } else {
         mount(folder == null || matches(NEVER, folder) ? path : folder);
       }

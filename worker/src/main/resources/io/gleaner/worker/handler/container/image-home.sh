@@ -4,6 +4,7 @@
 #   h   a home, to which the following entries belong
 #   d   a hidden folder whose entries follow
 #   l   any other readable file or folder
+#   c   the content of the preceding file in hexadecimal digits, if it is small and hidden
 #   x   a file or folder that cannot be read
 #   u   the image's PYTHONUSERBASE
 # shellcheck shell=sh
@@ -45,6 +46,13 @@ is_readable() {
   [ -r "$1" ] && { [ ! -d "$1" ] || [ -x "$1" ]; }
 }
 
+# An image without head or od gets only links.
+print_if_small() {
+  [ -f "$1" ] && [ ! -L "$1" ] && [ ! -x "$1" ] || return 0
+  _digits=$({ head -c 16384 <"$1" | od -An -v -tx1; } 2>/dev/null)
+  if [ ${#_digits} -lt 40000 ] && { [ -n "$_digits" ] || [ ! -s "$1" ]; }; then printf 'c%s\0' "$_digits"; fi
+}
+
 count() {
   _count=$#
 }
@@ -76,6 +84,7 @@ list_home() {
       esac
       is_readable "$_entry" || _type=x
       if [ $_type = d ]; then set -- "$@" "$_entry"; else printf '%s%s\0' $_type "$_entry"; fi
+      case $_type${_entry#"$_top"/} in l.*) print_if_small "$_entry" ;; esac
     done
   done
 }

@@ -35,6 +35,22 @@ class ImageHomeTest {
   }
 
   @Test
+  void aSmallHiddenFileCanBeRewrittenAndALargeOneIsLinked() throws IOException {
+    write("image/.cache/tool/lock");
+    byte[] index = {0, 10, -1};
+    Files.write(root.resolve("image/.cache/tool/index"), index);
+    Files.write(root.resolve("image/.cache/tool/model"), new byte[20_000]);
+    Path home = Files.createDirectory(root.resolve("home"));
+
+    list().linkInto(home, path -> false);
+
+    assertThat(home.resolve(".cache/tool/index")).hasBinaryContent(index);
+    Files.writeString(home.resolve(".cache/tool/lock"), "taken");
+    assertThat(root.resolve("image/.cache/tool/lock")).isEmptyFile();
+    assertThat(home.resolve(".cache/tool/model")).isSymbolicLink();
+  }
+
+  @Test
   void aHostsFolderInThePlaceOfTheImagesHomeDoesNotLetItsPackagesIn() throws IOException {
     write("image/.local/lib/tool.py");
     ImageHome image = list();

@@ -73,6 +73,19 @@ class MountsTest {
   }
 
   @Test
+  void anIncidentalPathBringsNeitherTmpNorTheParentOfAMissingFolder() throws IOException {
+    Files.createSymbolicLink(root.resolve("work/latest"), Path.of("/tmp/gone/run"));
+    Files.createSymbolicLink(root.resolve("work/lock"), Path.of("/tmp/gone.lock"));
+
+    mounts.addLinksIn(root.resolve("work"));
+    Stream.of("/tmp", "/tmp/work.txt", root + "/model/weights")
+        .map(Bytes::utf8)
+        .forEach(mounts::addHeldByFunction);
+
+    assertMounted("work");
+  }
+
+  @Test
   void aNameCannotAddOptionsToAMount() {
     mounts.add(root.resolve("a/x,y:z"));
 

@@ -90,8 +90,8 @@ public final class Expectations {
   }
 
   /**
-   * Returns the paths that the code spells out and no option sends: those in the home folder, which
-   * begin with a tilde, and the absolute ones that exist here.
+   * Returns the paths that the code spells out, that exist here and that no option sends. Those in
+   * the home folder begin with a tilde.
    */
   public List<String> files() {
     List<String> sent = job.handler().send().files();
@@ -100,10 +100,16 @@ public final class Expectations {
             .filter(name -> !OF_SYSTEM.matcher(name).matches() && Files.exists(Path.of(name)))
             .filter(name -> sent.stream().noneMatch(it -> (name + "/").startsWith(it + "/")))
             .filter(name -> !isSoftware(name));
-    return Stream.concat(groups(IN_HOME).map(name -> "~/" + name), absolute)
+    return Stream.concat(
+            groups(IN_HOME).filter(this::mattersInHome).map(name -> "~/" + name), absolute)
         .distinct()
         .limit(MAX_NAMES)
         .toList();
+  }
+
+  /** A file that is missing here too is optional, and a cache is made where it is needed. */
+  private boolean mattersInHome(String name) {
+    return !name.startsWith(".cache") && Files.exists(Path.of(env.getOrDefault("HOME", "/"), name));
   }
 
   private boolean isSoftware(String name) {

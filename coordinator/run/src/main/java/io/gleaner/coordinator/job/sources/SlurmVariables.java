@@ -74,7 +74,22 @@ public final class SlurmVariables {
     return arrayScript().isPresent()
         && !job.handler().columns()
         && !env.containsKey(INDEX)
-        && !isGiven(INDEX);
+        && !isGiven(INDEX)
+        && !takesIndexFromArgument();
+  }
+
+  /** Such a script has worked without the variable, and may rely on the item's leading zeros. */
+  private boolean takesIndexFromArgument() {
+    List<String> uses =
+        parts()
+            .flatMap(SlurmVariables::linesWithSlurm)
+            .filter(line -> line.contains(INDEX))
+            .toList();
+    List<String> fallbacks =
+        uses.stream().filter(Pattern.compile(INDEX_FROM_ARGUMENT).asPredicate()).toList();
+    return !fallbacks.isEmpty()
+        && (fallbacks.size() == uses.size()
+            || fallbacks.stream().anyMatch(Pattern.compile(INDEX + ":?=").asPredicate()));
   }
 
   /** Returns a sentence or two for each variable that the user should know about. */

@@ -41,6 +41,8 @@ class SlurmVariablesTest {
         "#SBATCH -p long -a 1-3 # samples|true",
         "#SBATCH -a1-3|true",
         "##SBATCH --array=1-3|false",
+        "#SBATCH -a 1-3\\ni=${SLURM_ARRAY_TASK_ID:-$1}|false",
+        "#SBATCH -a 1-3\\ni=${SLURM_ARRAY_TASK_ID:-$1}\\nj=$SLURM_ARRAY_TASK_ID|true",
         "#SBATCH -p long # --array=1-3|false",
         "set -e\\n#SBATCH --array=1-3|false"
       })
