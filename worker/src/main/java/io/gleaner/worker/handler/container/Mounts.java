@@ -103,7 +103,7 @@ final class Mounts {
   void addHeldByFunction(Bytes name) {
     Path path = RawPath.of(workingFolder, name);
     boolean isFolder = Files.isDirectory(path);
-    if (isFolder || !TMP.equals(path.normalize().getParent())) {
+    if (isFolder || !Objects.equals(path.normalize().getParent(), TMP)) {
       follow(path, Evidence.INCIDENTAL);
     }
     if (isFolder && covers(path.normalize())) {
@@ -173,7 +173,7 @@ final class Mounts {
         return;
       }
       Path folder = Files.isDirectory(path) ? path : path.getParent();
-      if (evidence == Evidence.INCIDENTAL && TMP.equals(folder)) {
+      if (evidence == Evidence.INCIDENTAL && Objects.equals(folder, TMP)) {
         if (!path.equals(TMP)) {
           mount(path);
         }
