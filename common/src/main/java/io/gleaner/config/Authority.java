@@ -46,7 +46,7 @@ public record Authority(@Nullable String user, @Nullable String password, List<H
     int at = raw.lastIndexOf('@');
     List<Host> hosts = new ArrayList<>();
     for (String text : raw.substring(at + 1).split(",", -1)) {
-      Matcher host = HOST.matcher(text);
+      Matcher host = HOST.matcher(text.replace("%5B", "[").replace("%5D", "]"));
       if (!host.matches()) {
         return Optional.empty();
       }
@@ -69,6 +69,11 @@ public record Authority(@Nullable String user, @Nullable String password, List<H
   /** Formats hosts for messages, as a comma-separated list of {@code name:port}. */
   public static String place(List<Host> hosts) {
     return hosts.stream().map(Host::toString).collect(Collectors.joining(","));
+  }
+
+  /** Formats hosts for a {@link URI}, which allows brackets only if it has a single host. */
+  public static String inUri(List<Host> hosts) {
+    return hosts.size() == 1 ? place(hosts) : place(hosts).replace("[", "%5B").replace("]", "%5D");
   }
 
   /**

@@ -19,8 +19,9 @@ public final class ArrayIndex {
    * zeros, with which a shell would read it as an octal number.
    */
   public static Optional<String> of(Bytes item) {
-    return item.size() <= MAX_DIGITS && DIGITS.matcher(item.latin1()).matches()
-        ? Optional.of(Long.toString(Long.parseLong(item.latin1())))
+    String text = item.size() <= MAX_DIGITS ? item.latin1().strip() : "";
+    return DIGITS.matcher(text).matches()
+        ? Optional.of(Long.toString(Long.parseLong(text)))
         : Optional.empty();
   }
 }

@@ -127,7 +127,7 @@ public final class TlsGateway implements AutoCloseable {
         "rediss://%s@%s?cacertfile=%s&certfile=%s&keyfile=%s"
             .formatted(
                 redis.getRawUserInfo(),
-                Authority.place(addresses),
+                Authority.inUri(addresses),
                 certificate,
                 certificate,
                 encoded(secrets.file(KEY_FILE)));

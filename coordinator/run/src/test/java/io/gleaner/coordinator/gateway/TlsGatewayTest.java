@@ -3,11 +3,13 @@ package io.gleaner.coordinator.gateway;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.gleaner.config.Authority;
 import io.gleaner.config.JobName;
 import io.gleaner.config.StateFolder;
 import io.gleaner.config.TlsFiles;
 import io.gleaner.coordinator.concurrent.Background;
 import io.gleaner.failure.GleanerException;
+import io.gleaner.ledger.redis.RedisOptions;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -16,6 +18,7 @@ import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.List;
 import java.util.Random;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -67,6 +70,17 @@ class TlsGatewayTest {
   void close() throws IOException {
     gateway.close();
     server.close();
+  }
+
+  @Test
+  void theUriCanListAnIpv6AddressAmongOthers() {
+    List<Authority.Host> hosts =
+        List.of(new Authority.Host("192.0.2.2", 7), new Authority.Host("2001:db8::2", 7));
+    StateFolder secrets = new StateFolder(new JobName("job"), folder.resolve("a run & more"));
+
+    URI uri = TlsGateway.uriOf(URI.create("redis://:secret@127.0.0.1:1"), hosts, secrets);
+
+    assertThat(RedisOptions.of(uri, "test").nodes()).isEqualTo(hosts);
   }
 
   @Test

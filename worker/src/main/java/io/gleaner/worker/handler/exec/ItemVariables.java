@@ -20,11 +20,16 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** The environment variables that come from --env and from an item's resources. */
 public final class ItemVariables {
+  private static final Logger LOG = LoggerFactory.getLogger(ItemVariables.class);
+
   /** Sets no variables. */
   static final ItemVariables NONE =
       new ItemVariables(Map.of(), List.of(), 0, 0, /* setsArrayIndex= */ false, Set.of());
@@ -64,6 +69,7 @@ public final class ItemVariables {
   private final int slurmCpus;
 
   private final boolean setsArrayIndex;
+  private final AtomicBoolean warnedOfIndex = new AtomicBoolean();
 
   /** The inherited variables that these replace. */
   private final Set<String> replaced;
@@ -138,6 +144,16 @@ public final class ItemVariables {
         ::expand;
   }
 
+  /** The run has checked only the first item. */
+  private void warnOfIndex(Assignment assignment) {
+    if (assignment.index() > 0 && !warnedOfIndex.getAndSet(true)) {
+      LOG.warn(
+          "{} is not a whole number, so {} is empty for it, and for any other such item.",
+          assignment.describe(),
+          ArrayIndex.VARIABLE);
+    }
+  }
+
   /** Returns an environment without the variables that are set for each item. */
   Environment without(Environment inherited) {
     return inherited.filter(name -> !replaced.contains(name));
@@ -165,7 +181,9 @@ public final class ItemVariables {
     }
     if (setsArrayIndex) {
       ArrayIndex.of(assignment.item())
-          .ifPresent(index -> entries.add(Bytes.utf8(ArrayIndex.VARIABLE + "=" + index)));
+          .ifPresentOrElse(
+              index -> entries.add(Bytes.utf8(ArrayIndex.VARIABLE + "=" + index)),
+              () -> warnOfIndex(assignment));
     }
     if (values.isEmpty() && allocation.variables().isEmpty()) {
       return entries;

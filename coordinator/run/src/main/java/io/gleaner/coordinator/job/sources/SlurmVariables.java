@@ -32,7 +32,7 @@ public final class SlurmVariables {
   /** Matches a line that only prints, tests or looks up a value, and names no file after it. */
   private static final String HARMLESS =
       "(echo|printf)\\s(?!.*(>\\s*|\\|\\s*tee\\s+(-a\\s+)?)[^\\s;]*SLURM_)[^;]*"
-          + "|(el)?if\\s+\\[+\\s+-[nz]\\s.*then|(scontrol|squeue|sacct|sstat|seff)\\s[^>]*";
+          + "|((el)?if\\s+)?\\[+\\s+-[nz]\\s[^]]*]+(?!.*SLURM_).*|(scontrol|squeue|sacct|sstat|seff)\\s[^>]*";
 
   /** Matches a part of a name that differs between the items that run at the same time. */
   private static final String PER_ITEM =
@@ -40,6 +40,16 @@ public final class SlurmVariables {
 
   /** Matches a variable of Slurm that a shell expands without a default. Its group is the name. */
   private static final String WITHOUT_DEFAULT = "\\$\\{?(SLURM_\\w++)(?!:?[-=+])";
+
+  private static final String SCRATCH = "\\$\\{?(TMPDIR|LOCAL_SCRATCH|LSCRATCH)(?::-[^}]*)?}?\"?";
+  private static final String FIXED_SCRATCH_FILE = SCRATCH + "/[\\w.][\\w./+-]*+(?![$*{]|\"\\$)";
+  private static final String ENTERED_SCRATCH = "\\b(?:cd|pushd)\\s+\"?" + SCRATCH + "(?![\\w/])";
+  private static final String OF_ALLOCATION =
+      "\\$\\{?(SLURM_(?:MEM_PER_\\w+|CPUS_ON_NODE|JOB_CPUS_PER_NODE|NTASKS\\w*|NPROCS))";
+  private static final String SEVERAL_TASKS =
+      "(?:.*\\s)?(?:--n?tasks(?:-per-node)?[=\\s]|-n)\\s*(?!1\\b)[0-9].*";
+  private static final String SRUN_WITHOUT_COUNT =
+      "(?:.*[;&|(]\\s*)?srun\\s(?!(?:.*\\s)?(?:-n|--ntasks)).*";
 
   private final JobDescription job;
   private final Map<String, String> env;
@@ -101,6 +111,10 @@ public final class SlurmVariables {
     List<String> advice = new ArrayList<>();
     aboutIndex(place, naming).ifPresent(advice::add);
     parts().flatMap(part -> aboutJobId(part, place).stream()).findFirst().ifPresent(advice::add);
+    parts().flatMap(part -> aboutScratch(part).stream()).findFirst().ifPresent(advice::add);
+    if (place == Place.SLURM) {
+      parts().flatMap(this::aboutSizes).forEach(advice::add);
+    }
     parts().flatMap(part -> aboutOthers(part, place, naming).stream()).forEach(advice::add);
     return advice;
   }
@@ -113,7 +127,7 @@ public final class SlurmVariables {
                   "%s asks for an array, so %s is set to each item that is a whole number."
                       .formatted(script.name(), INDEX));
     }
-    if (isSet(INDEX, place) || parts().anyMatch(part -> has(part, INDEX_FROM_ARGUMENT))) {
+    if (isSet(INDEX, place) || takesIndexFromArgument()) {
       return Optional.empty();
     }
     String remedy =
@@ -149,6 +163,54 @@ public final class SlurmVariables {
                         place == Place.SLURM || isSet(name, place)
                             ? "the same for items that run side by side"
                             : "empty for all items"));
+  }
+
+  /** Many clusters give each job a scratch folder of its own, as each container has. */
+  private Optional<String> aboutScratch(CommandCode.Script part) {
+    if (part.directives().isEmpty() || job.handler().usesContainer()) {
+      return Optional.empty();
+    }
+    return part.statements()
+        .filter(line -> !line.contains("mktemp"))
+        .flatMap(
+            line -> Stream.concat(names(FIXED_SCRATCH_FILE, line), names(ENTERED_SCRATCH, line)))
+        .filter(
+            name ->
+                !isAssigned(name)
+                    && part.statements().noneMatch(Pattern.compile(assignment(name)).asPredicate()))
+        .findFirst()
+        .map(
+            name ->
+                "%1$s uses fixed names in $%2$s, which the items that run side by side share. Give each its own folder by beginning the script with: export %2$s=$(mktemp -d -p \"$%2$s\")"
+                    .formatted(part.name(), name));
+  }
+
+  /** Slurm's variables and defaults describe an allocation, which holds several items. */
+  private Stream<String> aboutSizes(CommandCode.Script part) {
+    boolean hasTasks = part.directives().stream().anyMatch(it -> it.matches(SEVERAL_TASKS));
+    Stream<String> variables =
+        linesWithSlurm(part)
+            .filter(line -> !line.matches(HARMLESS))
+            .flatMap(line -> names(OF_ALLOCATION, line))
+            .distinct()
+            .filter(
+                name -> (hasTasks || !name.matches("SLURM_(NTASKS.*|NPROCS)")) && !isGiven(name))
+            .map(
+                name ->
+                    "%s uses %s, which describes the whole allocation or is empty. For an item's share, use $%s."
+                        .formatted(
+                            part.name(),
+                            name,
+                            name.contains("MEM") ? "GLEANER_MEMORY_MB" : "GLEANER_CPUS"));
+    Stream<String> steps =
+        part.statements()
+            .filter(line -> hasTasks && line.matches(SRUN_WITHOUT_COUNT))
+            .limit(1)
+            .map(
+                line ->
+                    "%s calls srun without -n, which would start one task. Give it the number."
+                        .formatted(part.name()));
+    return Stream.concat(variables, steps);
   }
 
   /** Slurm sets its other variables, except those of an array. Other places set none. */

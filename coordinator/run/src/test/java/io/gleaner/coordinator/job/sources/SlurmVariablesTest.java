@@ -83,6 +83,12 @@ class SlurmVariablesTest {
         "HERE^SLURM_ARRAY_TASK_ID=${SLURM_ARRAY_TASK_ID:-1}^--env 'SLURM_ARRAY_TASK_ID={}'",
         "ELSEWHERE^i = os.environ['SLURM_ARRAY_TASK_ID']^--env 'SLURM_ARRAY_TASK_ID={}'",
         "SLURM^shard --of $SLURM_ARRAY_TASK_COUNT^--env 'SLURM_ARRAY_TASK_COUNT=VALUE'",
+        "HERE^n=${SLURM_ARRAY_TASK_ID:-$1}\\ntouch out_$SLURM_ARRAY_TASK_ID^--env 'SLURM_ARRAY_TASK_ID={}'",
+        "SLURM^#SBATCH -t 5\\ncp $1 \"$TMPDIR/input\"^fixed names in $TMPDIR",
+        "HERE^#SBATCH -t 5\\ncd $LSCRATCH^fixed names in $LSCRATCH",
+        "SLURM^java -Xmx${SLURM_MEM_PER_NODE}m Tool^use $GLEANER_MEMORY_MB",
+        "SLURM^#SBATCH --ntasks=2\\nmpirun -np $SLURM_NTASKS tool^use $GLEANER_CPUS",
+        "SLURM^#SBATCH -n 2\\nsrun tool^srun without -n",
         "SLURM^d=/tmp/$SLURM_JOB_ID^SLURM_JOB_ID, which is the same",
         "SLURM^d=/tmp/$SLURM_JOB_ID; cat $1 >$d/in^SLURM_JOB_ID, which is the same",
         "SLURM^cp $1 $SLURM_TMPDIR/in^SLURM_TMPDIR, which is the same",
@@ -106,6 +112,10 @@ class SlurmVariablesTest {
         "if [ -n \"$SLURM_JOB_ID\" ]; then",
         "d=/tmp/$SLURM_JOB_ID.$GLEANER_ITEM_INDEX",
         "d=$(mktemp -d -p $SLURM_TMPDIR)",
+        "[ -n \"$SLURM_JOB_ID\" ] || echo use sbatch >&2",
+        "#SBATCH -t 5\\nsort -T $TMPDIR $1 >$TMPDIR/sorted-$1; cp $1 \"$TMPDIR/$1\"",
+        "#SBATCH -t 5\\nexport TMPDIR=$(mktemp -d -p \"$TMPDIR\")\\ncd $TMPDIR",
+        "#SBATCH -n 2\\nsrun -n 2 tool",
         "#SBATCH -c 2\\ncd $SLURM_SUBMIT_DIR; sort --parallel=$SLURM_CPUS_PER_TASK"
       })
   void aScriptThatIsRightOnSlurmGetsNoAdvice(String lines) throws IOException {

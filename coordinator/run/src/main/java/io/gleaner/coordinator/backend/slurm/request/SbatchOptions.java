@@ -164,7 +164,8 @@ public final class SbatchOptions {
           isLong
               ? word.substring(2).split("=", 2)
               : new String[] {longName(word), word.substring(2)};
-      String name = parts[0];
+      String name =
+          !refusesSome && parts[0].equals("tasks-per-node") ? "ntasks-per-node" : parts[0];
       boolean hasValue = parts.length == 2 && (isLong || !parts[1].isEmpty());
       String value = hasValue ? parts[1] : "";
       if (!hasValue

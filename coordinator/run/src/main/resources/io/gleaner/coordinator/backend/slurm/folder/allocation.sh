@@ -124,6 +124,9 @@ if [[ -f $folder/addresses ]]; then
   # The worker prefers the address at the front of its list.
   GLEANER_LEDGER=$(<"$folder/ledger")
   GLEANER_LEDGER=${GLEANER_LEDGER/@/@$first,}
+  # A URI with several hosts must escape the brackets of IPv6 addresses.
+  GLEANER_LEDGER=${GLEANER_LEDGER//\[/%5B}
+  GLEANER_LEDGER=${GLEANER_LEDGER//]/%5D}
   GLEANER_BROKER=$GLEANER_LEDGER
 else
   GLEANER_BROKER=$(<"$folder/broker")
