@@ -187,13 +187,11 @@ public final class JobRun implements AutoCloseable {
       owner.notice(String.join("\n  ", advice));
     }
     if (!job.ended()
-        && (description.handler().usesContainer() || backend.workingFolder().isEmpty())) {
+        && (description.handler().usesContainer() || backend.surroundings().image() != null)) {
       List<String> variables = new Expectations(description, env, script.code()).variables();
       if (!variables.isEmpty()) {
         owner.notice(
-            Expectations.aboutVariables(
-                    variables, "containers, which get only the image's variables")
-                .forUserOf(owner.frontEnd()));
+            Expectations.aboutVariables(variables, "containers").forUserOf(owner.frontEnd()));
       }
     }
     SourceChanges changes =
