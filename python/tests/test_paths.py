@@ -42,6 +42,21 @@ def test_the_paths_that_a_function_captures_are_stored_with_it() -> None:
     assert b"/reference/genome" in Path("task/paths").read_bytes().split(b"\0")
 
 
+def test_patterns_templates_and_shell_commands_name_their_folders() -> None:
+    task = Task(len, {"container": "image"})
+
+    found = task.paths_of_item(("/a/*/x.csv", "/b/{}/in", "ls /c/d | wc -l", "/tmp/{}.part"))
+
+    assert found >= {"/a", "/b", "/c/d"}
+    assert "/tmp" not in found
+
+
+def test_an_array_of_strings_names_its_paths() -> None:
+    numpy = pytest.importorskip("numpy")
+
+    assert Task(len, {"container": "image"}).paths_of_item([numpy.array(["/a/b"])]) == {"/a/b"}
+
+
 def test_a_notebooks_cell_is_not_a_path() -> None:
     function = eval(compile("lambda: '/data'", "/tmp/ipykernel_0/1.py", "eval"), {})
     os.mkdir("task")

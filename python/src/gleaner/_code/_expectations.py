@@ -15,7 +15,7 @@ _HOME_PATH = re.compile(r"(?:~/|/)?(\.?\w[\w.+/-]{0,200})")
 # These describe a machine, a login or a scheduler's job, so another place rightly has its own.
 _OF_PLACE = re.compile(
     "HOME|USER|LOGNAME|SHELL|LANG|TZ|TMPDIR|(OLD)?PWD|HOSTNAME|TERM|COLUMNS|DISPLAY|.*PATH|_"
-    "|VIRTUAL_ENV|(LC|CONDA|SLURMD?|PBS|LSB|SGE|GLEANER|SSH|XDG|KUBERNETES)_.*"
+    "|SHLVL|VIRTUAL_ENV|(LC|CONDA|SLURMD?|PBS|LSB|SGE|GLEANER|SSH|XDG|KUBERNETES)_.*"
     "|.*_(HOME|NUM_THREADS|VISIBLE_DEVICES)|(?i:.*_proxy)"
 )
 
@@ -26,7 +26,8 @@ def possible_home_files(code: CodeType) -> frozenset[str]:
     texts = [it for it in _variables.constants(code) if type(it) is str]
     if _USERS_OF_HOME.isdisjoint(_bytecode.names(code)) and "HOME" not in texts:
         return frozenset()
-    return frozenset(found[1] for it in texts if (found := _HOME_PATH.fullmatch(it)))
+    names = frozenset(found[1] for it in texts if (found := _HOME_PATH.fullmatch(it)))
+    return names - {".cache", ".config", ".local"}
 
 
 def of_caller(variables: Iterable[str], home_files: Iterable[str]) -> list[str]:

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import contextlib
 import os
+import re
 from collections.abc import Iterable, Mapping
 from pathlib import PurePath
 from types import CodeType
@@ -13,6 +14,9 @@ from .._options import words
 
 _MAX_LENGTH = 4096
 _MAX_PATHS = 256
+_MAX_ARRAY_ELEMENTS = 10_000
+_ABSOLUTE_WORD = re.compile(r"""(?<=[\s='"<>])/[^\s'";|&<>()]+""")
+_FROM_WILDCARD = re.compile(r"/[^/]*[*?\[{%].*")
 
 
 class PathFinder:
@@ -47,12 +51,26 @@ class PathFinder:
         if issubclass(kind, PurePath):
             value = str(value)
         elif not issubclass(kind, (str, bytes)):
+            if kind.__name__ == "ndarray":
+                self._see_array(value)
             return
         assert isinstance(value, (str, bytes))
         if len(value) < _MAX_LENGTH and (text := os.fsdecode(value)) not in self._cells:
-            first = text.removeprefix("./").partition("/")[0]
-            if (first in self._names_here if first else text.strip("./")) and _is_name(text):
-                self.found.add(str.__str__(text))
+            # The text may also be a shell command, a pattern or a template.
+            for word in [text, *_ABSOLUTE_WORD.findall(text)] if "/" in text else [text]:
+                self._add(word)
+                if (folder := _FROM_WILDCARD.sub("", word)) not in (word, "/tmp"):
+                    self._add(folder)
+
+    def _see_array(self, array: Any) -> None:
+        """NumPy pickles an array of strings as one block of bytes."""
+        if getattr(getattr(array, "dtype", None), "kind", "") in ("U", "S"):
+            self.see_all(array.flat[:_MAX_ARRAY_ELEMENTS].tolist())
+
+    def _add(self, text: str) -> None:
+        first = text.removeprefix("./").partition("/")[0]
+        if (first in self._names_here if first else text.strip("./")) and _is_name(text):
+            self.found.add(str.__str__(text))
 
     def see_all(self, values: Iterable[object]) -> None:
         for value in values:

@@ -39,6 +39,7 @@ public final class ArchitectureRules {
           "io.gleaner.queue",
           "io.gleaner.placeholder",
           "io.gleaner.retry",
+          "io.gleaner.report",
           "io.gleaner.shell",
           "io.gleaner.failure");
 

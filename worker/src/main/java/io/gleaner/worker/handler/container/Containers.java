@@ -294,7 +294,7 @@ public final class Containers {
     }
     files.inputs(assignment.workItem()).forEach(mounts::addInput);
     if (PythonHandler.isPickled(settings.handler())) {
-      PickledItem.namedPaths(assignment.item()).forEach(mounts::addUndeclared);
+      PickledItem.namedPaths(assignment.item()).forEach(mounts::addArgumentOfCall);
     } else if (!settings.stdin()) {
       valuesOf(assignment.item()).forEach(mounts::addMentioned);
     }

@@ -99,15 +99,29 @@ final class Mounts {
     }
   }
 
-  /** Adds a path that a Python function holds. A file directly in /tmp is taken for its scratch. */
+  /** Adds a path that a Python function holds. A file below /tmp is taken for its scratch. */
   void addHeldByFunction(Bytes name) {
     Path path = RawPath.of(workingFolder, name);
     boolean isFolder = Files.isDirectory(path);
-    if (isFolder || !Objects.equals(path.normalize().getParent(), TMP)) {
+    if (isFolder || covers(path.normalize()) || !path.normalize().startsWith(TMP)) {
       follow(path, Evidence.INCIDENTAL);
     }
     if (isFolder && covers(path.normalize())) {
       addLinksIn(path);
+    }
+  }
+
+  /**
+   * Adds a path in the arguments of a Python call. One of which the host has only the first folder,
+   * such as /srv, is more likely the image's than a file to be written.
+   */
+  void addArgumentOfCall(Bytes name) {
+    Path path = RawPath.of(workingFolder, name).normalize();
+    if (path.startsWith(TMP)
+        || covers(path)
+        || Files.exists(path)
+        || upwardsFrom(path).anyMatch(it -> it.getNameCount() > 1 && Files.exists(it))) {
+      addUndeclared(name);
     }
   }
 
@@ -173,7 +187,7 @@ final class Mounts {
         return;
       }
       Path folder = Files.isDirectory(path) ? path : path.getParent();
-      if (evidence == Evidence.INCIDENTAL && Objects.equals(folder, TMP)) {
+      if (evidence == Evidence.INCIDENTAL && folder != null && folder.getNameCount() == 1) {
         if (!path.equals(TMP)) {
           mount(path);
         }

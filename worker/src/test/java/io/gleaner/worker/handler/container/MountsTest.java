@@ -78,9 +78,15 @@ class MountsTest {
     Files.createSymbolicLink(root.resolve("work/lock"), Path.of("/tmp/gone.lock"));
 
     mounts.addLinksIn(root.resolve("work"));
-    Stream.of("/tmp", "/tmp/work.txt", root + "/model/weights")
+    Stream.of(
+            "/tmp",
+            "/tmp/work.txt",
+            root + "/model/weights",
+            root + "/a/part.txt",
+            "/srv/only-in-image")
         .map(Bytes::utf8)
         .forEach(mounts::addHeldByFunction);
+    mounts.addArgumentOfCall(Bytes.utf8("/srv/only-in-image/models"));
 
     assertMounted("work");
   }
