@@ -2,7 +2,7 @@
 #
 #   docker compose -f compose/compose.yaml -f compose/compose.coordinator.yaml up -d control
 #
-# docs/guides/containers.md shows how to apply something.
+# docs/guides/compose-and-images.md shows how to apply something.
 services:
   control:
     image: ${GLEANER_COORDINATOR_IMAGE:-gleaner-coordinator}

@@ -10,7 +10,7 @@
 #
 # Where the command writes files there, RUN_AS=$(id -u):$(id -g) makes them yours. COMMAND_IMAGE=python:3.13 runs it in that image.
 #
-# docs/guides/containers.md says what else can be set.
+# docs/guides/compose-and-images.md says what else can be set.
 name: gleaner
 
 x-gleaner: &gleaner

@@ -90,7 +90,8 @@ final class ExampleFolder implements AutoCloseable {
         "nightly.yaml",
         Example.file(docs.resolve("getting-started/recipes.md"), "yaml", "# nightly.yaml"));
     write(
-        "thumbs.yaml", Example.file(docs.resolve("guides/manifests.md"), "yaml", "# thumbs.yaml"));
+        "thumbs.yaml",
+        Example.file(docs.resolve("guides/jobs-without-a-cluster.md"), "yaml", "# thumbs.yaml"));
     // Many pages apply this Job, so it computes fewer digits here.
     write(
         "pi.yaml",

@@ -39,7 +39,7 @@ class PagesE2E {
     Files.write(folder.resolve("names.txt"), NAMES);
     try {
       firstRun(Page.read("guides/kubernetes.md"));
-      ownImage(Page.read("guides/containers.md"));
+      ownImage(Page.read("guides/compose-and-images.md"));
       ownOverlay(Page.read("guides/kubernetes.md"));
       fromThisMachine(
           Page.read("guides/run-on-kubernetes.md"), Page.read("reference/kubernetes.md"));
