@@ -159,7 +159,7 @@ final class BenchmarkCommand implements Callable<Integer> {
   }
 
   /** Returns when, how and on which machine a measure was run. */
-  private List<String> facts(Measure measure, MachineLoad load) throws IOException {
+  private Facts facts(Measure measure, MachineLoad load) throws IOException {
     String how =
         "%s, `testing/bench --measure %s --repetitions %s%s"
             .formatted(
@@ -169,15 +169,13 @@ final class BenchmarkCommand implements Callable<Integer> {
                 site.quick() ? " --quick`: a tenth of the sizes" : "`");
     // The work of servers, and of hosts or a cluster on this machine, cannot be told from other
     // load.
-    List<String> facts =
-        new ArrayList<>(
-            Facts.now(
-                how,
-                measure.usesServers() ? serverVersions : versions,
-                measure.usesHosts() || measure.usesServers() || measure == Measure.KUBERNETES
-                    ? MachineLoad.NONE
-                    : load));
-    Contenders.note(measure, site).ifPresent(facts::add);
-    return facts;
+    Facts facts =
+        Facts.now(
+            how,
+            measure.usesServers() ? serverVersions : versions,
+            measure.usesHosts() || measure.usesServers() || measure == Measure.KUBERNETES
+                ? MachineLoad.NONE
+                : load);
+    return Contenders.note(measure, site).map(facts::with).orElse(facts);
   }
 }

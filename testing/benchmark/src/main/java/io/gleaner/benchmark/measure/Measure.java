@@ -42,19 +42,17 @@ Gleaner's first run is not timed. The peers' outputs are created directly, so Sn
       """
       One item starts the Python of a conda environment on one SSH host that already has Gleaner's files. \
       In the first run, `--software` sends the environment. Its peer packs, copies and unpacks it by hand, with the programs' defaults, and then runs the same item. \
-      In the second run, the host has the environment in its cache, and the peer uses the copy that was made by hand. \
-      The targets are at most 1.5 times the peer's time for the first run, and 1.3 times for the second."""),
+      In the second run, the host has the environment in its cache, and the peer uses the copy that was made by hand."""),
   DISTANCE(
       "Idle slots on a distant host",
 """
 `testing/rigs/line` adds 40 ms each way to the connection to one SSH host. \
-The figure is the mean time from one start in a slot to the next, less the item's 0.2 s, in round trips of 80 ms. It includes the time that starting the commands takes. \
-The targets are at most 1.5 without files, and 3 with them."""),
+The figure is the mean time from one start in a slot to the next, less the item's 0.2 s, in round trips of 80 ms. It includes the time that starting the commands takes."""),
   TRANSFER(
       "Files to and from a distant host",
 """
 One file of random bytes travels over the line of the previous section. Both times leave out the login. \
-Gleaner's is the time between two commands in one slot, and that of `scp` is what it needs beyond its time for a tiny file. The target is a ratio of at least 0.7."""),
+Gleaner's is the time between two commands in one slot, and that of `scp` is what it needs beyond its time for a tiny file."""),
   UNEVEN(
       "Uneven items",
 """
@@ -66,36 +64,35 @@ The five repetitions are the lists of the seeds 1 to 5. Their runs overlap, beca
       "Short items with sizes",
 """
 Each row states a memory between 100 and 1,000 MB, as in `cat items | gleaner run -p 2 --item-memory {} -- true`. \
-Gleaner reserves that memory for each item, and `xargs` ignores it. The target is a ratio of at least 0.35."""),
+Gleaner reserves that memory for each item, and `xargs` ignores it."""),
   CONTAINER(
       "Items in containers",
 """
 Each item runs `echo` in a new container of BusyBox, two at a time, as in `cat items | gleaner run -p 2 --container busybox -- echo`. \
-`xargs` calls `docker run --rm --network host`, the same with Podman, or `apptainer exec --containall`. The image is already on the machine. The target is a ratio of at least 0.85."""),
+`xargs` calls `docker run --rm --network host`, the same with Podman, or `apptainer exec --containall`. The image is already on the machine."""),
   KUBERNETES(
       "Short items on Kubernetes",
       """
       Gleaner runs `gleaner run --on kubernetes -p 4 -- echo`, which first starts its own Redis in the namespace. \
       The Indexed Job has a pod for each item and the same parallelism and image, and its results are read with `kubectl logs`. \
-      Both are timed from the start to the last result, which leaves out cleaning up. The target is a ratio of at least 5."""),
+      Both are timed from the start to the last result, which leaves out cleaning up."""),
   CELERY(
       "Python calls on RabbitMQ and Redis",
       """
       `gleaner.map` and Celery use the same two servers and two worker processes, and return their results in order. A tiny call squares a number. \
       Celery acknowledges late (`task_acks_late`) and stores its results in Redis, and otherwise has its defaults. \
-      Both are timed from the start, which includes that of their workers, to the last result. The target is a ratio of at least 10."""),
+      Both are timed from the start, which includes that of their workers, to the last result."""),
   FILL(
       "Filling a RabbitMQ queue",
 """
 `gleaner fill` publishes 5,000,000 items of 64 bytes to a quorum queue, with confirms. RabbitMQ's load generator PerfTest publishes 300,000. \
 Only the second half is timed, which leaves out the start of the JVM, and that time is scaled to a million items. \
-[Chunks](scaling.md#short-items) are the reason for the ratio: Gleaner puts 512 items into a message, and PerfTest sends a message for each. \
-The target is a ratio of at least 20."""),
+[Chunks](scaling.md#short-items) are the reason for the ratio: Gleaner puts 512 items into a message, and PerfTest sends a message for each."""),
   DRAIN(
       "Draining a RabbitMQ queue",
 """
 Two workers with an empty Java handler, or two consumers of PerfTest, drain the queues of the previous section, and are timed in the same way. \
-Gleaner also commits each result to Redis, but again gets 512 items in a message. The target is a ratio of at least 3."""),
+Gleaner also commits each result to Redis, but again gets 512 items in a message."""),
   WORKERS(
       "Many workers on RabbitMQ",
 """
@@ -105,13 +102,12 @@ Once all have joined, `gleaner fill --follow` publishes four items for each work
 An item takes 20 s, except that the first ones are shorter so that the workers do not run in step. \
 With sizes, an item needs 1 to 16 CPUs and 0.5 to 64 GiB, and any worker can hold it.
 
-Each row is one run, measured from 20 to 50 s after its first result. In the largest runs, a tenth of the workers then gets SIGKILL, and the others finish the Job. \
-The targets for 1,000 workers are slots that are 90 % busy, at most twice the CPU time of Redis for an item as with 100 workers, and every result once."""),
+Each row is one run, measured from 20 to 50 s after its first result. In the largest runs, a tenth of the workers then gets SIGKILL, and the others finish the Job."""),
   QUIET(
       "A quiet run",
 """
 `gleaner run` has one worker and 5,000 long items on RabbitMQ. Redis' commands, including those inside scripts, are counted once, for 10 s in which no item starts or ends. \
-Without sizes, eight items run. With the sizes of the previous section, as many run as fit into 32 CPUs and 256 GB. The target is a ratio of at most 3.""");
+Without sizes, eight items run. With the sizes of the previous section, as many run as fit into 32 CPUs and 256 GB.""");
 
   /** The number of lists of {@link #UNEVEN}. */
   public static final int UNEVEN_SEEDS = 5;

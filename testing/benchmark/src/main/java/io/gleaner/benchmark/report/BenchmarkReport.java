@@ -19,7 +19,8 @@ Unless a section says otherwise, each program is timed from its start to its exi
 
 A figure is the median of the repetitions, with the lowest and highest value in parentheses. \
 The ratio is taken for each pair of runs; above 1, Gleaner is faster. \
-A figure after > is a lower bound, from a run that was stopped at its time limit.
+A figure after > is a lower bound, from a run that was stopped at its time limit. \
+A row that names no work compares another peer with the same runs of Gleaner.
 """;
 
   /** Smaller figures get three decimals instead of two. */
@@ -29,15 +30,19 @@ A figure after > is a lower bound, from a run that was stopped at its time limit
 
   /**
    * Returns a page in which one measure's section is replaced, or added in the order of the
-   * measures. The rest of the page stays as it is.
+   * measures. Apart from the table of machines, the rest of the page stays as it is.
    *
    * @param page an earlier report, or an empty string to begin a new one
    * @param facts when, how and on which machine the measure was run
    */
-  public static String withSection(String page, Measure measure, String table, List<String> facts) {
+  public static String withSection(String page, Measure measure, String table, Facts facts) {
     List<String> parts =
         new ArrayList<>(List.of((page.isBlank() ? HEAD : page).split("(?m)^(?=## )", -1)));
     parts.removeIf(part -> part.startsWith(heading(measure)));
+    parts.removeIf(part -> part.startsWith(MachineTable.HEADING));
+    MachineTable machines = new MachineTable(page, String.join("", parts));
+    String conditions =
+        machines.register(facts.machine()) + ", " + String.join(". ", facts.notes()) + ".";
     List<String> later =
         Stream.of(Measure.values())
             .filter(each -> each.compareTo(measure) > 0)
@@ -47,14 +52,8 @@ A figure after > is a lower bound, from a run that was stopped at its time limit
         parts.stream().takeWhile(part -> later.stream().noneMatch(part::startsWith)).count();
     parts.add(
         (int) position,
-        String.join(
-            "\n",
-            heading(measure),
-            measure.method(),
-            "",
-            table,
-            "",
-            "- " + String.join("\n- ", facts)));
+        String.join("\n", heading(measure), measure.method(), "", table, "", conditions));
+    parts.add(machines.section());
     return parts.stream().map(String::strip).collect(Collectors.joining("\n\n", "", "\n"));
   }
 
@@ -70,13 +69,17 @@ A figure after > is a lower bound, from a run that was stopped at its time limit
     lines.add(row("Work", "Peer", "Gleaner, " + unit, "Peer, " + unit, "Peer's time ÷ Gleaner's"));
     lines.add("|---|---|---|---|---|");
     for (Race race : races) {
+      String work = race.work();
       String gleaner = time(race.gleaner(), unitsPerSecond);
       if (race.peers().isEmpty()) {
-        lines.add(row(race.work(), "", gleaner, "", ""));
+        lines.add(row(work, "", gleaner, "", ""));
       }
       for (Entry peer : race.peers()) {
         String ratio = race.ratio(peer).map(spread -> show(peer, spread)).orElse("");
-        lines.add(row(race.work(), peer.name(), gleaner, time(peer, unitsPerSecond), ratio));
+        lines.add(row(work, peer.name(), gleaner, time(peer, unitsPerSecond), ratio));
+        // Further peers are compared with the same runs of Gleaner.
+        work = "";
+        gleaner = "";
       }
     }
 

@@ -38,7 +38,24 @@ class BenchmarkReportTest {
 
   @Test
   void aWorkloadWithoutPeersHasOneRow() {
-    assertThat(report(ran("Gleaner", 0.015))).endsWith("| work |  | 0.015 |  |  |\n\n- a fact\n");
+    assertThat(report(ran("Gleaner", 0.015)))
+        .contains("| work |  | 0.015 |  |  |\n\n[Machine 1](#machines), a fact.\n");
+  }
+
+  @Test
+  void gleanersTimeIsShownOnceForAllPeers() {
+    assertThat(report(ran("Gleaner", 10), ran("one", 20), ran("two", 30)))
+        .contains("| work | one | 10.00 | 20.00 | 2.00 |\n|  | two |  | 30.00 | 3.00 |");
+  }
+
+  @Test
+  void aMachineIsListedOnceForAsLongAsASectionUsesIt() {
+    String page = measuredOn("old", "", Measure.WHOLE);
+    page = measuredOn("old", page, Measure.RUN);
+    page = measuredOn("new", page, Measure.WHOLE);
+
+    assertThat(page).endsWith("|---|---|\n| 1 | old |\n| 2 | new |\n");
+    assertThat(measuredOn("new", page, Measure.RUN)).endsWith("|---|---|\n| 2 | new |\n");
   }
 
   @Test
@@ -62,7 +79,12 @@ class BenchmarkReportTest {
 
     assertThat(page.lines().filter(line -> line.startsWith("#")))
         .containsExactly(
-            "# Benchmarks", "## Whole runs", "## A short run", "## Large output", "## SSH hosts");
+            "# Benchmarks",
+            "## Whole runs",
+            "## A short run",
+            "## Large output",
+            "## SSH hosts",
+            "## Machines");
   }
 
   private static Entry ran(String name, double... seconds) {
@@ -78,6 +100,14 @@ class BenchmarkReportTest {
   private static String withSection(String page, Measure measure, Entry... entries) {
     List<Race> races = List.of(new Race("work", List.of(entries)));
     return BenchmarkReport.withSection(
-        page, measure, BenchmarkReport.table(measure, races), List.of("a fact"));
+        page, measure, BenchmarkReport.table(measure, races), factsOf("a machine"));
+  }
+
+  private static String measuredOn(String machine, String page, Measure measure) {
+    return BenchmarkReport.withSection(page, measure, "a table", factsOf(machine));
+  }
+
+  private static Facts factsOf(String machine) {
+    return new Facts(machine, List.of("a fact"));
   }
 }
