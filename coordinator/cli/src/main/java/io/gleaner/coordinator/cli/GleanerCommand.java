@@ -46,7 +46,7 @@ import picocli.CommandLine.Parameters;
     synopsisSubcommandLabel = "COMMAND",
     footerHeading = "%nExample:%n",
     footer = {
-      "  seq 100 | gleaner run -p 4 -- sh -c 'echo $(($1 * $1))' sh {}",
+      "  seq 100 | gleaner run -p 4 -- 'echo $(({} * {}))'",
       "",
       "Start with gleaner run -h. For all details, run gleaner COMMAND --help.",
       "Exit codes: 0 complete, 1 error, 2 usage, 3 the Job failed."

@@ -28,6 +28,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import picocli.CommandLine.Help;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 
 /**
@@ -91,11 +92,16 @@ record OptionTopic(String heading, Set<Object> members) {
         .findFirst();
   }
 
+  /** Returns true if a command parses an option only to explain why it cannot be used. */
+  static boolean isRefused(CommandSpec command, OptionSpec option) {
+    return command.userObject() instanceof FillCommand && option.longestName().equals("--refresh");
+  }
+
   /** Lists a command's visible options by topic. */
   static String render(Help help) {
     Map<OptionTopic, List<OptionSpec>> options =
         help.commandSpec().options().stream()
-            .filter(option -> !option.hidden())
+            .filter(option -> !option.hidden() && !isRefused(help.commandSpec(), option))
             .collect(Collectors.groupingBy(option -> of(option).orElseThrow()));
     return ALL.stream()
         .filter(options::containsKey)

@@ -156,7 +156,9 @@ class ReferenceTest {
     commands.forEach(
         (name, command) -> {
           for (OptionSpec option : command.getCommandSpec().options()) {
-            if (!option.usageHelp() && !(option.hidden() && isInternal(option))) {
+            if (!option.usageHelp()
+                && !(option.hidden() && isInternal(option))
+                && !OptionTopic.isRefused(command.getCommandSpec(), option)) {
               byText
                   .computeIfAbsent(
                       line(option, ""), text -> new SharedOption(option, new ArrayList<>()))

@@ -82,7 +82,7 @@ public final class ItemOptions {
   @Option(
       names = "--refresh",
       description =
-          "Bring a named Job up to date: run the items that are new, have failed, or whose cells, inputs or output have changed, and give the results of the whole list. Only gleaner run can do this.")
+          "Bring a named Job up to date: run the items that are new, have failed, or whose cells, inputs or output have changed, and give the results of the whole list.")
   public boolean refresh;
 
   /**
