@@ -1,3 +1,3 @@
-# For `docker compose up` at the top of a checkout; compose/compose.yaml says what it does, and what can be set.
+# This file lets `docker compose up` work at the top of a checkout. compose/compose.yaml describes the services.
 name: gleaner
 include: [compose/compose.yaml]

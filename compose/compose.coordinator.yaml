@@ -1,4 +1,4 @@
-# Adds the coordinator service, which runs the Jobs and CronJobs that were applied, as processes in its container. Laid over compose.yaml:
+# Adds the service control, which runs applied Jobs and CronJobs as processes in its container. Use it together with compose.yaml:
 #
 #   docker compose -f compose/compose.yaml -f compose/compose.coordinator.yaml up -d control
 #

@@ -1,4 +1,4 @@
-# TLS to both servers, with an authority of our own and a certificate for Gleaner too. Laid over compose.yaml:
+# Turns on mutual TLS to both servers, with a generated certificate authority. Use it together with compose.yaml:
 #
 #   docker compose -f compose/compose.yaml -f compose/compose.tls.yaml run --rm coordinator
 x-gleaner: &tls

@@ -1,16 +1,17 @@
-# One Job on a RabbitMQ and a Redis of its own: a coordinator fills it, PARALLELISM workers run a command for each item.
+# Runs one Job on its own RabbitMQ and Redis. A coordinator fills the queue, and PARALLELISM workers run a command for each item.
 #
-#   docker compose up                       # builds, starts, shows progress and results; returns at the Job's end, leaving the servers up
-#   docker compose run --rm coordinator     # the same with the results alone, and it ends with the Job's exit code
-#   docker compose down -v                  # forgets the Job, the servers' data and the passwords
+#   docker compose up                       # shows progress and results until the Job ends, and leaves the servers running
+#   docker compose run --rm coordinator     # prints only the results, and exits with the Job's code
+#   docker compose down -v                  # deletes the Job, the servers' data and the passwords
 #
-# Your own Job: a file of items and a command, in the folder FOLDER, which the workers see as theirs.
+# To run your own Job, name a file of items and a command. Both are relative to FOLDER, which is the workers' working directory.
 #
 #   JOB=mine FOLDER=$PWD ITEMS=names.txt COMMAND='./process {}' docker compose run --rm coordinator
 #
-# Where the command writes files there, RUN_AS=$(id -u):$(id -g) makes them yours. COMMAND_IMAGE=python:3.13 runs it in that image.
+# If the command writes files there, set RUN_AS=$(id -u):$(id -g) so that you own them. COMMAND_IMAGE=python:3.13 runs the command in that
+# image.
 #
-# docs/guides/compose-and-images.md says what else can be set.
+# docs/guides/compose-and-images.md lists the other variables.
 name: gleaner
 
 x-gleaner: &gleaner
@@ -18,7 +19,7 @@ x-gleaner: &gleaner
   tmpfs: /tmp
   cap_drop: [ALL]
   security_opt: [no-new-privileges:true]
-  # Reaps what a handler leaves behind; the signal to stop goes through.
+  # An init process reaps the orphans of commands, and forwards signals.
   init: true
   # The coordinator moves the workers' --output files into place, so both run as the same user.
   user: ${RUN_AS:-65532:65532}
@@ -27,7 +28,7 @@ x-gleaner: &gleaner
     GLEANER_LEDGER_FILE: /run/secrets/ledger-uri
     # Long items survive an outage of Redis. Nobody reports a worker's death here, so its items may wait this long.
     GLEANER_MAX_LEASE: ${MAX_LEASE:-3m}
-    # From these two, the coordinator and the workers know whether to wait for each other.
+    # These two variables tell the coordinator and the workers whether to wait for each other.
     GLEANER_COMPOSE_WORKERS: ${PARALLELISM:-4}
     GLEANER_COMPOSE_FILL_OPTIONS: ${FILL_OPTIONS:-}
 
@@ -36,7 +37,7 @@ services:
     <<: *gleaner
     image: ${GLEANER_COORDINATOR_IMAGE:-gleaner-coordinator}
     build: {context: .., dockerfile: packaging/images/Dockerfile, target: coordinator}
-    # Built where it is missing, from the sources; no registry is asked for it.
+    # The image is built from the sources if it is missing, and is never pulled.
     pull_policy: never
     command: fill --job ${JOB:-sample} --items "${ITEMS:-sample.txt}" --follow --await-servers 1m --ui-address 0.0.0.0:${PAGE_PORT:-4577} ${FILL_OPTIONS:---chunk=32}
     working_dir: /work
@@ -46,9 +47,9 @@ services:
       - gleaner-secrets:/run/secrets:ro
       - "${FOLDER:-.}:/work"
       - coordinator:/var/lib/gleaner
-    # Of the page. The same on both sides, or the link that it prints would name another one.
+    # The web page has the same port inside and outside the container, so that the printed link works.
     ports: ["127.0.0.1:${PAGE_PORT:-4577}:${PAGE_PORT:-4577}"]
-    # Its exit code is the Job's outcome.
+    # The coordinator is not restarted, because its exit code reports the Job's outcome.
     restart: "no"
 
   worker:
@@ -69,9 +70,9 @@ services:
     deploy:
       replicas: ${PARALLELISM:-4}
       resources: {limits: {memory: "${WORKER_MEMORY:-512M}", pids: 256}}
-    # 0, the Job is complete, stays out. 1 is worth a new start. 2 and 3 are not: they cannot be told apart here, and end after six.
+    # A restart helps after exit code 1. Compose cannot tell that code from 2 and 3, so it limits the restarts for all three.
     restart: on-failure:6
-    # The time to drain, 20 s, and to give back what is not finished.
+    # This must exceed --drain plus --grace plus 1 s, which is 23 s by default.
     stop_grace_period: 45s
 
   rabbitmq:
@@ -80,7 +81,7 @@ services:
     user: rabbitmq
     cap_drop: [ALL]
     security_opt: [no-new-privileges:true]
-    # The node's name, and so its folder in the volume.
+    # The host name determines the name of RabbitMQ's node, and so its folder in the volume.
     hostname: rabbitmq
     depends_on:
       secrets: {condition: service_completed_successfully}
@@ -89,7 +90,7 @@ services:
       - ./rabbitmq.conf:/etc/rabbitmq/conf.d/20-gleaner.conf:ro
       - rabbitmq:/var/lib/rabbitmq
     ports: ["127.0.0.1:${RABBITMQ_PORT:-5672}:5672", "127.0.0.1:${MANAGEMENT_PORT:-15672}:15672"]
-    # The port is opened last, when all queues are there.
+    # RabbitMQ opens this port last, when all queues are available.
     healthcheck:
       test: [CMD, bash, -c, "</dev/tcp/127.0.0.1/5672"]
       interval: 3s
@@ -97,7 +98,7 @@ services:
       retries: 60
     restart: unless-stopped
     stop_grace_period: 60s
-    # `up` shows the Job; `docker compose logs rabbitmq` shows this.
+    # This keeps the log out of `docker compose up`. Read it with `docker compose logs rabbitmq`.
     attach: false
 
   redis:
@@ -122,7 +123,7 @@ services:
     restart: unless-stopped
     attach: false
 
-  # Makes passwords and certificates at the first start, each server's and the clients' in a volume of their own. Then there is nothing to do.
+  # Generates passwords and certificates at the first start. Each server and the clients get theirs in a separate volume.
   secrets:
     image: ${RABBITMQ_IMAGE:-rabbitmq:4.3-management}
     user: root

@@ -1,5 +1,5 @@
-# What `gleaner run --on kubernetes`, `apply --on kubernetes` and `get workers --on kubernetes` need in a namespace, and what the kubectl
-# commands of docs/guides/run-on-kubernetes.md need:
+# This Role allows `gleaner run --on kubernetes`, `apply --on kubernetes`, `get workers --on kubernetes`, and the kubectl commands of
+# docs/guides/run-on-kubernetes.md. To grant it:
 #
 #   kubectl -n gleaner apply -f k8s-manifests/launcher-rbac.yaml
 #   kubectl -n gleaner create rolebinding gleaner-launcher --role=gleaner-launcher --user=anna

@@ -1,5 +1,5 @@
-# A pod to read results with and to ask Gleaner, also after the coordinator's has ended; on the same node as that, where the volume is
-# ReadWriteOnce:
+# Use this pod to read results and run Gleaner's commands, also after the coordinator has ended. With a ReadWriteOnce volume, it must run
+# on the coordinator's node.
 #
 #   kubectl -n gleaner apply -f k8s-manifests/reader.yaml
 #   kubectl -n gleaner wait pod/gleaner-reader --timeout=5m --for=condition=Ready

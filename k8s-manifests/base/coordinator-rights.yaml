@@ -1,4 +1,4 @@
-# The coordinator looks at the workers' Job, its pods and why there are none; it changes nothing.
+# The coordinator only reads the workers' Job, its pods and the events that explain missing pods.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
 metadata:

@@ -1,5 +1,5 @@
-# Fills and seals the Job, then collects results until its end. Its exit code is the Job's: 0 complete, 3 failed.
-# Workers may be there before: they wait for the Job to be opened.
+# The coordinator fills and seals the Job, and collects results until it ends. It exits with 0 if the Job is complete, and with 3 if it
+# has failed. Workers may start first, because they wait for the Job.
 apiVersion: batch/v1
 kind: Job
 metadata:
@@ -9,7 +9,7 @@ metadata:
 spec:
   completions: 1
   parallelism: 1
-  # A pod that dies is replaced: fill goes on where it was, and results are told apart by their index.
+  # A pod that dies is replaced. Its replacement continues to fill, and recognizes repeated results by their index.
   backoffLimit: 6
   activeDeadlineSeconds: 86400
   ttlSecondsAfterFinished: 86400
@@ -40,7 +40,7 @@ spec:
     spec:
       restartPolicy: Never
       serviceAccountName: gleaner-coordinator
-      # To see what becomes of the workers' Job: coordinator-rights.yaml.
+      # The token lets the coordinator watch the workers' Job; see coordinator-rights.yaml.
       automountServiceAccountToken: true
       enableServiceLinks: false
       terminationGracePeriodSeconds: 30
@@ -58,13 +58,13 @@ spec:
         imagePullPolicy: IfNotPresent
         # The files that workers send are saved below this folder.
         workingDir: /results
-        # The ledger's own deadline comes before Kubernetes': it ends the Job with a reason and with its results. Without
-        # --on=kubernetes nobody would notice that the cluster starts no workers any more.
+        # Gleaner's deadline comes before that of Kubernetes, so an overdue Job ends with a reason and with its results. With
+        # --on=kubernetes, the coordinator notices if the cluster has stopped starting workers.
         args:
         - fill
         - --job=$(JOB)
         - --items=/items/items.txt
-        # For workers that start a command for each item; leave it out for a stream or Java handler.
+        # This chunk size suits workers that start a command for each item. Leave it out for a stream or Java handler.
         - --chunk=32
         - --follow
         - --results=/results/$(JOB).jsonl

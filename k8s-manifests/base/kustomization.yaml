@@ -1,4 +1,4 @@
-# A Job's coordinator and its workers; no servers. Use an overlay.
+# This base has a Job's coordinator and workers, but no servers. Use it through an overlay.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 namespace: gleaner
@@ -6,7 +6,7 @@ labels:
 - pairs:
     app.kubernetes.io/name: gleaner
     app.kubernetes.io/part-of: gleaner
-    # The Job's name for Gleaner: every pod reads it from here. Another run needs another name.
+    # Every pod reads the Job's name from this label. Each new Job needs another name.
     gleaner.io/job: sample
   includeTemplates: true
 resources:

@@ -31,10 +31,10 @@ spec:
     - {protocol: TCP, port: 5672}
     - {protocol: TCP, port: 6379}
     - {protocol: TCP, port: 6380}
-    # Redis Sentinel.
+    # Redis Sentinel listens on this port.
     - {protocol: TCP, port: 26379}
 ---
-# The coordinator speaks to the API server too.
+# The coordinator also connects to the API server.
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:

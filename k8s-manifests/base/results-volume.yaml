@@ -1,4 +1,4 @@
-# What was collected leaves the ledger, so it must be somewhere that outlives the coordinator's pod.
+# Collected results are removed from the ledger, so they need a volume that outlives the coordinator's pod.
 apiVersion: v1
 kind: PersistentVolumeClaim
 metadata:

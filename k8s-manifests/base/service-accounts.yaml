@@ -1,4 +1,4 @@
-# Neither has a token by itself. The workers' has no right either; the coordinator's are in coordinator-rights.yaml.
+# Neither account mounts a token by default. The workers have no rights, and those of the coordinator are in coordinator-rights.yaml.
 apiVersion: v1
 kind: ServiceAccount
 metadata:

@@ -1,5 +1,5 @@
-# The workers: a Job with a work queue. Without completions, Kubernetes counts pods and not items, and starts no pod after the
-# first that succeeded; a worker exits 0 only when all of the Job is done.
+# The workers are a Kubernetes Job with a work queue, so it has no completions. Kubernetes starts no pod after the first one has
+# succeeded, and a worker exits with 0 only when the whole Job is complete.
 apiVersion: batch/v1
 kind: Job
 metadata:
@@ -44,7 +44,7 @@ spec:
       serviceAccountName: gleaner-worker
       automountServiceAccountToken: false
       enableServiceLinks: false
-      # More than --drain and the 40 s that a worker takes at most to give everything back after it.
+      # This must exceed --drain plus --grace plus 1 s, which is the longest that a worker takes to stop.
       terminationGracePeriodSeconds: 75
       securityContext:
         runAsNonRoot: true
@@ -65,11 +65,11 @@ spec:
       - name: worker
         image: gleaner-worker
         imagePullPolicy: IfNotPresent
-        # What runs for each item stands behind the --. A handler of your own: an image FROM gleaner-worker or components/any-image.
+        # The command for each item follows the --. For your own program, build an image FROM gleaner-worker, or use components/any-image.
         args:
         - --job=$(JOB)
         - --drain=30s
-        # Everything is started at once: a pod that gave up would count for backoffLimit.
+        # The servers may still be starting, and a pod that gave up on them would count towards backoffLimit.
         - --await-servers=15m
         - --metrics=0.0.0.0:9464
         - --
@@ -91,8 +91,8 @@ spec:
           value: /dev/termination-log
         - name: XDG_STATE_HOME
           value: /tmp/state
-        # Handlers run in the worker's container: what they need is to be added here. No limit of CPU: a worker whose heartbeats
-        # are throttled loses its lease.
+        # Commands run in the worker's container, so add what they need here. There is no CPU limit, because a throttled worker can miss
+        # heartbeats and lose its leases.
         ports:
         - {name: metrics, containerPort: 9464}
         resources:

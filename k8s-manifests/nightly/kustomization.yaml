@@ -1,4 +1,4 @@
-# As ../job, but as a CronJob, with the further value SCHEDULE. Its pod starts the workers itself, with gleaner run --on kubernetes.
+# This is like ../job, but makes a CronJob and needs the value SCHEDULE. Its pod starts the workers with gleaner run --on kubernetes.
 apiVersion: kustomize.config.k8s.io/v1alpha1
 kind: Component
 resources:

@@ -5,7 +5,7 @@ metadata:
   labels:
     kueue.x-k8s.io/queue-name: gleaner
   annotations:
-    # Fewer workers are slower, not wrong: one may begin where there is no room for all.
+    # The Job also completes with fewer workers, so Kueue may admit it when there is room for only one.
     kueue.x-k8s.io/job-min-parallelism: "1"
 spec:
   suspend: true

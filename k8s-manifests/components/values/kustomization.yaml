@@ -1,4 +1,5 @@
-# A part of job and nightly. It adds the scripts that read the values, and names all objects after JOB, so that Jobs share none.
+# The components job and nightly use this one. It adds the scripts that read the values, and names all objects after JOB, so that Jobs
+# share none.
 apiVersion: kustomize.config.k8s.io/v1alpha1
 kind: Component
 namespace: gleaner

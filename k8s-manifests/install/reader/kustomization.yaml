@@ -1,4 +1,4 @@
-# A part of both installations.
+# Both installations include this folder.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 namespace: gleaner

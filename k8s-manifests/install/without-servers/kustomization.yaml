@@ -1,4 +1,5 @@
-# As with-servers, for your own RabbitMQ and Redis. The Secret gleaner-servers has their URIs, in the keys broker and ledger.
+# This is like with-servers, but uses your own RabbitMQ and Redis. Put their URIs into the keys broker and ledger of the Secret
+# gleaner-servers.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 resources:

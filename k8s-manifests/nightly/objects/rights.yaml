@@ -1,4 +1,4 @@
-# What `gleaner run --on kubernetes` needs in this namespace; ../../launcher-rbac.yaml explains the rules.
+# `gleaner run --on kubernetes` needs these rights in the namespace. ../../launcher-rbac.yaml explains them.
 apiVersion: v1
 kind: ServiceAccount
 metadata:

@@ -16,7 +16,7 @@ spec:
     spec:
       completions: 1
       parallelism: 1
-      # A pod that dies is replaced, under the same name: the run is resumed.
+      # A pod that dies is replaced, and its replacement resumes the same Job.
       backoffLimit: 6
       activeDeadlineSeconds: 86400
       ttlSecondsAfterFinished: 604800
@@ -63,7 +63,8 @@ spec:
             imagePullPolicy: IfNotPresent
             # The files that workers send are saved below this folder.
             workingDir: /results
-            # Each night has a name of its own, from its Job: gleaner-nightly-29401560. The Job of its workers needs another one.
+            # Each night is named after its Kubernetes Job, such as gleaner-nightly-29401560. The workers' Kubernetes Job needs a
+            # different name.
             args:
             - run
             - --on=kubernetes
@@ -84,7 +85,7 @@ spec:
               valueFrom:
                 fieldRef:
                   fieldPath: metadata.labels['batch.kubernetes.io/job-name']
-            # In the ConfigMap that kustomization.yaml makes: `images:` does not reach what a program is told.
+            # These values come from the ConfigMap in kustomization.yaml, because `images:` cannot change a program's arguments.
             - name: WORKER_IMAGE
               valueFrom:
                 configMapKeyRef:

@@ -1,5 +1,5 @@
-# As `existing`, every night: a CronJob whose pod fills a Job, starts its workers as a Kubernetes Job, collects the results and
-# ends with the verdict. It has the rights for that: see launcher.yaml.
+# This is like `existing`, but runs every night. The CronJob's pod fills a Job, starts its workers as a Kubernetes Job, collects the
+# results and exits with the Job's code. launcher.yaml gives it the rights for that.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 namespace: gleaner

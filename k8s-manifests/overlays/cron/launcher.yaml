@@ -1,5 +1,5 @@
-# What `gleaner run --on kubernetes` may do, in this namespace and no other: the first four rules of ../../launcher-rbac.yaml.
-# This is a Role of its own, because the other overlays replace the Role gleaner-coordinator.
+# These are the rights of `gleaner run --on kubernetes` in this namespace: the first four rules of ../../launcher-rbac.yaml. This is a
+# separate Role, because the other overlays replace the Role gleaner-coordinator.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
 metadata:
@@ -8,7 +8,7 @@ rules:
 - apiGroups: [batch]
   resources: [jobs]
   verbs: [get, list, create, patch, delete]
-# The workers' servers are in a Secret that belongs to their Job: written and never read.
+# Gleaner passes the servers' URIs to the workers in a Secret, which it writes and never reads.
 - apiGroups: [""]
   resources: [secrets]
   verbs: [create, patch]

@@ -1,5 +1,5 @@
-# As `existing`, with workers that Kueue admits. Kueue starts and suspends them as there is room; a suspended worker gives its
-# items back and ends with 75. The coordinator is not queued: it fills meanwhile.
+# This is like `existing`, but Kueue admits the workers, and may suspend them. A suspended worker returns its items and exits with 75. The
+# coordinator is not queued, so it fills the Job meanwhile.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 resources:

@@ -1,4 +1,4 @@
-# Not to any RabbitMQ and Redis, but to these.
+# Gleaner's pods may connect only to the RabbitMQ and Redis of this overlay, instead of to those ports on any address.
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:
@@ -25,7 +25,7 @@ spec:
           app.kubernetes.io/component: ledger
     ports:
     - {protocol: TCP, port: 6379}
-  # The Redis that `gleaner run --on kubernetes` may start.
+  # They may also connect to the Redis that `gleaner run --on kubernetes` starts.
   - to:
     - podSelector:
         matchLabels:

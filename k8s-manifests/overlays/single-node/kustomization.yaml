@@ -1,4 +1,4 @@
-# RabbitMQ and Redis included, one of each with a volume. Their passwords are made by k8s-manifests/new-secrets.
+# This overlay includes one RabbitMQ and one Redis, each with a volume. k8s-manifests/new-secrets generates their passwords.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 namespace: gleaner

@@ -1,4 +1,4 @@
-# The two servers answer Gleaner's pods, on one port each, and speak to nobody.
+# Each server accepts connections from Gleaner's pods on one port, and may open none itself.
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:

@@ -32,7 +32,7 @@ spec:
     spec:
       automountServiceAccountToken: false
       enableServiceLinks: false
-      # Time to stop in good order, so that no queue has to be recovered.
+      # RabbitMQ needs this time to stop cleanly, so that no queue has to be recovered.
       terminationGracePeriodSeconds: 60
       securityContext:
         runAsNonRoot: true
@@ -67,7 +67,8 @@ spec:
         - {name: config, mountPath: /etc/rabbitmq/rabbitmq.conf, subPath: rabbitmq.conf, readOnly: true}
         - {name: config, mountPath: /etc/rabbitmq/enabled_plugins, subPath: enabled_plugins, readOnly: true}
         - {name: user, mountPath: /run/secrets/rabbitmq, readOnly: true}
-        # The home with the Erlang cookie, which nobody but its owner may read: not on the volume, whose files its group may read.
+        # The home folder holds the Erlang cookie, which only its owner may read. It is not on the volume, because the volume's files are
+        # readable by their group.
         - {name: home, mountPath: /var/lib/rabbitmq}
         - {name: data, mountPath: /var/lib/rabbitmq/mnesia}
         - {name: tmp, mountPath: /tmp}
