@@ -35,7 +35,7 @@ enum Durability {
 
   private static final String OVERRIDE_ADVICE =
       ". If its writes are made durable in another way, add ?durability=replicas:1 or"
-          + " ?durability=appendonly to its URI (docs/guides/servers.md)";
+          + " ?durability=appendonly to its URI (docs/reference/servers.md)";
 
   /**
    * Chooses the barrier method for a server. Throws a configuration error if the server is not safe

@@ -140,7 +140,7 @@ record RedisErrors(String where) {
       return configuration(
           "cannot keep a ledger: it forbids a command in Lua scripts, as Redis Enterprise, Redis"
               + " Cloud and Azure Managed Redis do with INFO. Without INFO a failover that loses"
-              + " writes would go unnoticed. Use another Redis or Valkey (docs/guides/servers.md)",
+              + " writes would go unnoticed. Use another Redis or Valkey (docs/reference/servers.md)",
           refused);
     }
     Matcher unknown = UNKNOWN_COMMAND.matcher(message);
@@ -175,12 +175,12 @@ record RedisErrors(String where) {
               + ", so Gleaner cannot tell when a write has reached a replica. Use another"
               + " server, or, if"
               + " this one makes every write durable before it answers, end its URI with"
-              + " ?durability=appendonly (docs/guides/servers.md)";
+              + " ?durability=appendonly (docs/reference/servers.md)";
       case "WAITAOF" ->
           lack
               + ", so Gleaner cannot tell when a write has reached its disk. Use another"
               + " server, or, if"
-              + " this one has replicas, end its URI with ?durability=replicas:1 (docs/guides/servers.md)";
+              + " this one has replicas, end its URI with ?durability=replicas:1 (docs/reference/servers.md)";
       default -> lack + ". Use a Redis or Valkey that has the commands in docs/guides/security.md";
     };
   }

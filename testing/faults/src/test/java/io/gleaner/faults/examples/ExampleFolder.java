@@ -88,7 +88,7 @@ final class ExampleFolder implements AutoCloseable {
     write("Shout.java", Example.file(docs.resolve("guides/handlers.md"), "java", "class Shout"));
     write(
         "nightly.yaml",
-        Example.file(docs.resolve("getting-started/recipes.md"), "yaml", "# nightly.yaml"));
+        Example.file(docs.resolve("guides/jobs-without-a-cluster.md"), "yaml", "# nightly.yaml"));
     write(
         "thumbs.yaml",
         Example.file(docs.resolve("guides/jobs-without-a-cluster.md"), "yaml", "# thumbs.yaml"));
