@@ -95,6 +95,11 @@ public final class GleanerMain {
       others.remove(1);
       return run(others.toArray(String[]::new), context.withEvents());
     }
+    if (args.length == 1 && args[0].equals("--version")) {
+      // The parser would first build every subcommand, which is slow.
+      Stream.of(PackagedFile.version(GleanerMain.class)).forEach(context::println);
+      return ExitCode.COMPLETE.code();
+    }
     boolean help = args.length == 0 || args[0].equals("help");
     String[] given =
         help
