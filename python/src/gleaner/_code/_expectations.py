@@ -41,6 +41,11 @@ def lacking(expected: Iterable[str]) -> list[str]:
     return [it for it in expected if not _exists(it)]
 
 
+def still_lacking(missing: Iterable[str]) -> list[str]:
+    """Leaves out the variables that the code has set. A file that it has made is out of reach."""
+    return [it for it in missing if not (it.startswith("$") and _exists(it))]
+
+
 def describe(missing: list[str]) -> tuple[list[str], str]:
     """Returns a phrase for each, and the advice."""
     advice = []

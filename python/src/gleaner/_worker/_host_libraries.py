@@ -44,8 +44,7 @@ class HostLibraries:
         if not (imported or self._lacking) or not is_due:
             return result
         self._noted, self._noted_at = imported, time.monotonic()
-        # The user's code may have set a variable or made a file by now.
-        self._lacking = _expectations.lacking(self._lacking)
+        self._lacking = _expectations.still_lacking(self._lacking)
         notes = (imported, self._advice), _expectations.describe(self._lacking)
         return b"".join(_version_notes.encode(self._place, *it) for it in notes if it[0]) + result
 
