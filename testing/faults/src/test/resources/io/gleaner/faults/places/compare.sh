@@ -67,8 +67,8 @@ observe() {
   "$1" </dev/null 2>"$top/$1.err" || code=$?
   echo "exit code $code"
   cd "$root"
-  # Podman keeps a lock in the home folder.
-  find project other home -type f ! -name cni.lock -print0 | sort -z | xargs -0 cksum
+  # Podman keeps a lock in the home folder, and Python in a container compiles its modules.
+  find project other home -type f ! -name cni.lock ! -name '*.pyc' -print0 | sort -z | xargs -0 cksum
 }
 
 cp -a "$root" "$top/pristine"
