@@ -151,7 +151,7 @@ final class DoctorCommand extends CommonOptions implements Callable<Integer> {
             job.value(),
             "-p",
             "1"));
-    words.addAll(List.of("--", "true"));
+    words.addAll(List.of("--progress=json", "--", "true"));
     File said = folder().file("log").toFile();
     ProcessBuilder builder =
         new ProcessBuilder(words).redirectOutput(Redirect.DISCARD).redirectError(said);

@@ -37,7 +37,7 @@ public final class ClientEvents {
     try {
       return Optional.ofNullable(new JsonMapper().readTree(line).path("text").textValue());
     } catch (JsonProcessingException e) {
-      return Optional.of(line);
+      return Optional.of(line.replaceFirst("^gleaner: ", ""));
     }
   }
 
