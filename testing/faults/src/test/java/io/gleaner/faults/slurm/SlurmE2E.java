@@ -81,6 +81,7 @@ class SlurmE2E {
         "cat >sort.sh <<'END'\n%sEND\nchmod +x sort.sh"
             .formatted(page.replaceFirst("(?s).*?```bash\n(.*?)```.*", "$1")));
 
+    cluster.sh("sed -i 's|^scratch=.*|scratch=$(mktemp -d)|' sort.sh");
     String printed = String.join("\n", examples.stream().map(cluster::sh).toList());
     cluster.until(() -> cluster.queue().isEmpty());
 
