@@ -473,7 +473,7 @@ public final class JobSettings {
           forWorkers("--editable-path", SettingType.TEXTS)
               .visibility(INTERNAL)
               .help(
-                  "A folder of an editable package, named through a path of --send, that Python must search."));
+                  "A folder with the source of an editable package, which is added to PYTHONPATH. It lies in or above a path of --send."));
 
   public static final Setting<Boolean> AS_MANY_AS_FIT =
       declare(

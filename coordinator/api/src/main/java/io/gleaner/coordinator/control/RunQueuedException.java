@@ -14,7 +14,7 @@ final class RunQueuedException extends GleanerException {
   private static final long serialVersionUID = 1L;
   private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
 
-  /** Slurm's controller is asked only once in this many looks at the state folder. */
+  /** The state folder is polled this many times for each query to Slurm's controller. */
   private static final int POLLS_PER_QUESTION = 20;
 
   private final transient BatchRun run;

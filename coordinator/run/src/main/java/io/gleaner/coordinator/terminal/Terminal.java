@@ -26,7 +26,10 @@ public final class Terminal {
   private static final Window USUAL = new Window(24, 80);
   private static final long ASK_AGAIN_MILLIS = 5_000;
 
-  /** In the background, stty is stopped until the user brings the program to the foreground. */
+  /**
+   * This is long because a background stty is suspended until the user brings the job to the
+   * foreground.
+   */
   private static final Duration STTY_TIMEOUT = Duration.ofDays(1);
 
   /** Caches the answers of {@code test}, because each costs a process and none changes. */

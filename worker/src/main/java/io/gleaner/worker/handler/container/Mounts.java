@@ -26,7 +26,10 @@ final class Mounts {
   private static final Pattern OF_IMAGE =
       Pattern.compile("/(usr|s?bin|lib(32|64)?|etc|opt|run(?!/media)|var/(lib|run))(/.*)?");
 
-  /** So many paths in one folder suggest that more will follow. */
+  /**
+   * Once this many mounted paths share a parent folder, the parent is mounted instead, because
+   * later items probably need more paths in it.
+   */
   private static final int MIN_NEIGHBOURS = 4;
 
   private static final int MAX_ENTRIES_SEARCHED = 1000;
@@ -99,7 +102,10 @@ final class Mounts {
     }
   }
 
-  /** Adds a path that a Python function holds. A file below /tmp is taken for its scratch. */
+  /**
+   * Adds a path that a Python function holds. A file below /tmp counts as temporary, and is not
+   * mounted.
+   */
   void addHeldByFunction(Bytes name) {
     Path path = RawPath.of(workingFolder, name);
     boolean isFolder = Files.isDirectory(path);
@@ -112,8 +118,8 @@ final class Mounts {
   }
 
   /**
-   * Adds a path in the arguments of a Python call. One of which the host has only the first folder,
-   * such as /srv, is more likely the image's than a file to be written.
+   * Adds a path in the arguments of a Python call. If only its top folder, such as /srv, exists on
+   * the host, it probably names a file of the image, and nothing is mounted.
    */
   void addArgumentOfCall(Bytes name) {
     Path path = RawPath.of(workingFolder, name).normalize();

@@ -61,7 +61,7 @@ final class CondaShipment extends FolderShipment {
   /** conda-unpack needs a Python: the environment's own, or else any that the host has. */
   @Override
   public Offer offer() {
-    // The suffix sets apart the copies of release 0.3.0, which does not say whether one is sound.
+    // The suffix keeps hosts from reusing copies made by release 0.3.0, which may have old paths.
     return new Offer(
         files.digest() + "-2",
         files.bytes(),

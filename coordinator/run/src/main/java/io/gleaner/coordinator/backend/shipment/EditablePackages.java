@@ -122,7 +122,10 @@ final class EditablePackages {
     return Stream.concat(listed, mapped);
   }
 
-  /** A project's own folder has more than its code, so only the package counts there. */
+  /**
+   * Returns the package inside a project's root folder, which also holds data, or else the whole
+   * folder.
+   */
   private static Path packageIn(Path folder, String name) {
     return Stream.of(name, name + ".py")
         .map(folder::resolve)

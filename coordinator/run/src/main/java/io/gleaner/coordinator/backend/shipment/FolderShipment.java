@@ -29,7 +29,10 @@ class FolderShipment implements Shipment {
     return Optional.empty();
   }
 
-  /** Returns nothing for a function of the Python package, which sends those packages itself. */
+  /**
+   * Returns the editable packages, except for a Job of Gleaner's Python package, which sends their
+   * modules itself.
+   */
   Optional<EditablePackages> editablePackages(HandlerSettings handler) {
     return PythonHandler.isPickled(handler.handler())
         ? Optional.empty()
