@@ -26,7 +26,7 @@ final class UnsupportedPlaceholders {
     Matcher perl = PERL.matcher(line);
     if (perl.find() && (shell || PERL_CODE.matcher(perl.group()).find())) {
       throw GleanerException.configuration(
-          "Perl expressions such as %s are not supported. With --shell, the shell can do the same: 'f={}; echo \"${f%%.txt}\"'."
+          "Perl expressions such as %s are not supported. A command in one quoted string can do the same: 'f={}; echo \"${f%%.txt}\"'."
               .formatted(OneLine.of(perl.group(), 80)));
     }
     Matcher plus = PLUS.matcher(line);

@@ -79,6 +79,13 @@ public record StoredRun(
             json.path("obstacle").asText()));
   }
 
+  /** Returns whether the run was started with {@code --refresh}. */
+  public boolean refreshes() {
+    return arguments.stream()
+        .takeWhile(word -> !word.equals(Bytes.utf8("--")))
+        .anyMatch(word -> word.equals(Bytes.utf8("--refresh")));
+  }
+
   /** Stores this run in place of any earlier one. */
   public void write(StateFolder to) {
     // Every run writes this, and a streaming writer starts much faster than a mapper.

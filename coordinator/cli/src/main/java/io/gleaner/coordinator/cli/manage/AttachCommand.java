@@ -14,6 +14,7 @@ import io.gleaner.coordinator.control.JobServers;
 import io.gleaner.coordinator.control.ResultAccess;
 import io.gleaner.coordinator.control.ResultReader;
 import io.gleaner.coordinator.control.RunElsewhereException;
+import io.gleaner.coordinator.control.StoredRun;
 import io.gleaner.coordinator.control.Verdict;
 import io.gleaner.coordinator.job.session.CollectingRun;
 import io.gleaner.coordinator.job.session.JobFiles;
@@ -119,16 +120,22 @@ public final class AttachCommand extends CommonOptions implements Callable<Integ
         failures.summary(last.failed()).ifPresent(context::say);
         context.say(Verdict.sentence(last));
         if (last.failed() > 0) {
-          context.say(
-              "gleaner dead-letters %s shows the details. %s"
-                  .formatted(
-                      job,
-                      BatchRun.read(folder(job))
-                          .map(BatchRun::retrySentence)
-                          .orElse("To try again: gleaner retry " + job + " --run")));
+          context.say("gleaner dead-letters %s shows the details. %s".formatted(job, toTryAgain()));
         }
       }
       return code;
+    }
+
+    /** Returns a sentence with the way to run the failed items again. */
+    private String toTryAgain() {
+      Optional<BatchRun> batch = BatchRun.read(folder(job));
+      if (batch.isPresent()) {
+        return batch.get().retrySentence();
+      }
+      // Only a run knows whether its command allows --refresh.
+      return StoredRun.read(folder(job)).filter(StoredRun::refreshes).isPresent()
+          ? "The command that started the Job tries again."
+          : "To try again: gleaner retry " + job + " --run";
     }
 
     /** Shows only the progress of a run on another machine, which has the results. */

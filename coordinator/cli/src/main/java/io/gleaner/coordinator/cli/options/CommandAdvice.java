@@ -153,7 +153,7 @@ final class CommandAdvice {
         .findFirst()
         .map(
             word ->
-                "'%s' is passed to the command as an argument. If it is meant for a shell, add --shell."
+                "'%s' is passed to the command as an argument. If it is meant for a shell, write the whole command as one quoted string."
                     .formatted(word));
   }
 }

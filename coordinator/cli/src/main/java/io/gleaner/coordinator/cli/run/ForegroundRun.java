@@ -262,18 +262,20 @@ final class ForegroundRun extends Foreground {
       return "The same command tries again.";
     }
     JobName name = session.job();
+    boolean canRefresh =
+        !work.isNumbered() && job.total() <= job.mark() && !options.results.skipsItems();
+    if (canRefresh) {
+      return "To try again, also after editing the list, repeat the run with %s--refresh."
+          .formatted(name.isGenerated() ? "--job " + name + " " : "");
+    }
     if (!withThisCommand
         && StoredRun.read(files.folder(), files.uid())
             .filter(stored -> stored.obstacle().isEmpty())
             .isPresent()) {
       return "To try again: gleaner retry %s --run".formatted(name);
     }
-    if (work.isNumbered() || job.total() > job.mark() || options.results.skipsItems()) {
-      return "To try again, run gleaner retry %1$s and then repeat the command with --job %1$s."
-          .formatted(name);
-    }
-    return "To try again, also after editing the list, repeat the command with %s--refresh."
-        .formatted(name.isGenerated() ? "--job " + name + " " : "");
+    return "To try again, run gleaner retry %1$s and then repeat the command with --job %1$s."
+        .formatted(name);
   }
 
   private void say(String sentence) {
