@@ -46,10 +46,8 @@ final class Prerequisites {
       help/report :: thumbs :: completed thumbs
       help/results :: thumbs :: completed thumbs
       help/resume :: thumbs :: filled thumbs; gleaner suspend thumbs
-      help/resume :: sweep :: failed sweep 1; gleaner retry sweep
       help/resume :: job/pi :: pi_running; gleaner suspend job/pi
       help/retry :: thumbs :: failed thumbs 1
-      help/retry :: demo :: failed demo 1
       help/retry :: frames :: failed frames 42
       help/scale :: train :: gleaner run --job train -p 1 --detach -- 'until [ -e scaled ]; do sleep 0.2; done; echo {}' ::: 1
       help/scale :: job/pi :: touch scaled; gleaner wait train; pi_running

@@ -18,7 +18,7 @@ import picocli.CommandLine.Mixin;
 @Command(
     name = "resume",
     description = "Resume a suspended Job or CronJob, or with --run a stopped run.",
-    footer = {"  gleaner resume thumbs", "  gleaner resume sweep --run", "  gleaner resume job/pi"})
+    footer = {"  gleaner resume thumbs", "  gleaner resume job/pi"})
 public final class ResumeCommand extends Suspension implements Callable<Integer> {
   @Mixin private final RestartOptions restart = new RestartOptions();
 

@@ -16,11 +16,7 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "retry",
     description = "Put permanently failed items back in the queue.",
-    footer = {
-      "  gleaner retry thumbs",
-      "  gleaner retry demo --run",
-      "  gleaner retry frames 17 42"
-    })
+    footer = {"  gleaner retry thumbs", "  gleaner retry frames 17 42"})
 public final class RetryCommand extends CommonOptions implements Callable<Integer> {
 
   @Parameters(index = "0", paramLabel = "NAME", description = "The job's name.")
