@@ -1,6 +1,7 @@
 import static java.util.stream.Collectors.joining;
 
 import io.gleaner.coordinator.cli.GleanerMain;
+import io.gleaner.coordinator.cli.OptionTopic;
 import io.gleaner.coordinator.cli.context.CliContext;
 import io.gleaner.worker.cli.WorkerMain;
 import java.io.IOException;
@@ -151,7 +152,9 @@ final class Manual {
   }
 
   private static List<OptionSpec> options(CommandSpec command) {
-    return command.options().stream().filter(option -> !option.hidden()).toList();
+    return command.options().stream()
+        .filter(option -> !option.hidden() && !OptionTopic.isRefused(command, option))
+        .toList();
   }
 
   private static String values(ArgSpec option) {

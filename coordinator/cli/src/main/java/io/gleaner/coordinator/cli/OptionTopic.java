@@ -37,7 +37,7 @@ import picocli.CommandLine.Model.OptionSpec;
  * @param members the topic's options, each given by its longest name, or together with others by
  *     their {@link Section}, their class or their package
  */
-record OptionTopic(String heading, Set<Object> members) {
+public record OptionTopic(String heading, Set<Object> members) {
   static final List<OptionTopic> ALL =
       List.of(
           topic(
@@ -93,7 +93,7 @@ record OptionTopic(String heading, Set<Object> members) {
   }
 
   /** Returns true if a command parses an option only to explain why it cannot be used. */
-  static boolean isRefused(CommandSpec command, OptionSpec option) {
+  public static boolean isRefused(CommandSpec command, OptionSpec option) {
     return command.userObject() instanceof FillCommand && option.longestName().equals("--refresh");
   }
 
