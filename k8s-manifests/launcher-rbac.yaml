@@ -30,8 +30,8 @@ rules:
 - apiGroups: [""]
   resources: [limitranges, resourcequotas]
   verbs: [list]
-# These four are for the Redis that a run starts in the namespace. It needs none if its servers are configured and its image is based
-# on Gleaner's.
+# These four rules are for the Redis that a run starts in the namespace. A run needs none of them if its servers are configured and its
+# image is based on Gleaner's.
 - apiGroups: [apps]
   resources: [statefulsets]
   verbs: [get, create, patch, delete]

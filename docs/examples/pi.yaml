@@ -1,6 +1,6 @@
 # The Job of the Kubernetes documentation (https://kubernetes.io/docs/concepts/workloads/controllers/job/,
 # controllers/job.yaml), with the ttlSecondsAfterFinished of its page on clean-up
-# (https://kubernetes.io/docs/concepts/workloads/controllers/ttlafterfinished/). It runs here as it is: perl is this machine's.
+# (https://kubernetes.io/docs/concepts/workloads/controllers/ttlafterfinished/). `gleaner apply` runs it with this machine's perl.
 apiVersion: batch/v1
 kind: Job
 metadata:

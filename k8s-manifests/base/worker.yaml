@@ -17,7 +17,7 @@ spec:
       onExitCodes:
         operator: In
         values: [2, 3]
-    - action: Ignore # 75: asked to stop, and all given back
+    - action: Ignore # 75: the worker was asked to stop, and has returned its items
       onExitCodes:
         operator: In
         values: [75]

@@ -11,7 +11,7 @@ spec:
     - key: app.kubernetes.io/part-of
       operator: In
       values: [gleaner]
-    # A coordinator needs the way out to list a bucket, and for --on-end-url.
+    # A coordinator needs outside connections to list a bucket, and for --on-end-url.
     - key: app.kubernetes.io/component
       operator: In
       values: [worker, coordinator]

@@ -1,5 +1,5 @@
 # Functions for the scripts beside this one. Their folder, /job, is the Job's ConfigMap, with a file for each value.
-# The variables' names begin with gleaner_, because a variable of the image with the same name would reach commands changed.
+# The variables' names begin with gleaner_, so that they do not overwrite variables of the image that commands inherit.
 # shellcheck shell=sh disable=SC2034 # the other scripts use the variables
 
 gleaner_value() {
