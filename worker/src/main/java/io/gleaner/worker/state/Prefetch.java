@@ -102,8 +102,17 @@ record Prefetch(
     int singles = Math.min(used, maxSingleItems(settings.slots()));
     int maxChunks = Math.min(MAX_CHUNKS, CHUNKS_PER_SLOT * settings.slots());
     int max = Math.min(chunks ? maxChunks : singles, settings.maxAhead());
-    int next = chunks ? ahead(fitting / items, 1, max) : ahead(fitting, FIRST_STEP, max);
+    int next = chunks ? ahead(fitting / items, 1, max) : ahead(fitting, firstStep(settings), max);
     return new Prefetch(meanNanos, meanBytes, next, lastProgressAt, barrierMillis);
+  }
+
+  /**
+   * Returns the smallest number of single items that is worth prefetching: one for each slot. A
+   * worker with one slot prefetches only very short items, because a lost attempt of a prefetched
+   * item does not count, and only there would it otherwise be the item's last.
+   */
+  private static int firstStep(WorkerSettings settings) {
+    return settings.slots() > 1 ? Math.min(settings.slots(), FIRST_STEP) : FIRST_STEP;
   }
 
   /**

@@ -31,6 +31,7 @@ final class WholeRuns {
         // GNU parallel starts commands several times more slowly, so it gets a shorter list.
         workload("`true`", "true", 2, silent(2_000, "item"), Peer.PARALLEL),
         workload("`sha256sum` of a small file", "sha256sum", 2, smallFiles(20_000), Peer.XARGS),
+        workload("`sleep 0.1`", "sleep", 2, silent(400, "0.1"), Peer.XARGS),
         workload("`sleep 0.1`", "sleep", 64, silent(2_000, "0.1"), Peer.XARGS),
         workload("`sleep 1`", "sleep", 200, silent(1_000, "1"), Peer.XARGS));
   }
