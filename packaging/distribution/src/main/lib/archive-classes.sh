@@ -15,6 +15,10 @@ train() (
   unset GLEANER_BROKER GLEANER_BROKER_FILE GLEANER_LEDGER GLEANER_LEDGER_FILE GLEANER_JAVA_OPTS
   export XDG_STATE_HOME="$work" GLEANER_JAVA_OPTS="-Xshare:auto -XX:DumpLoadedClassList=$work/classes.%p"
   seq 200 | "$GLEANER_HOME/bin/gleaner" run -p 2 -- echo || return
+  # The second refresh finds a stored Job, whose description needs further classes.
+  for item in 1 2; do
+    "$GLEANER_HOME/bin/gleaner" run --job again --refresh -- echo ::: "$item" || return
+  done
   # Servers of one's own, as far as it gets without them.
   "$GLEANER_HOME/bin/gleaner" run --broker amqp://127.0.0.1:1 --ledger redis://127.0.0.1:1 -- echo ::: 1
   seq 200 | "$GLEANER_HOME/bin/gleaner" run -p 1 -c 1 --job beside --results "$work/beside" -- true

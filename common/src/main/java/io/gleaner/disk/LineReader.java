@@ -3,6 +3,7 @@ package io.gleaner.disk;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -12,13 +13,17 @@ import java.util.Arrays;
  * newline has been written.
  */
 public final class LineReader {
+  private static final long EACH_BYTE = 0x0101010101010101L;
+
   private final Path file;
   private final FileChannel channel;
-  private final ByteBuffer buffer = ByteBuffer.allocate(1 << 16).limit(0);
+  private final ByteBuffer buffer =
+      ByteBuffer.allocate(1 << 16).order(ByteOrder.nativeOrder()).limit(0);
   private byte[] line = {};
   private long bufferEnd;
   private long offset;
   private long end;
+  private boolean zeros;
 
   /** Creates a reader that starts at byte offset {@code start}. */
   public LineReader(Path file, FileChannel channel, long start) {
@@ -48,17 +53,18 @@ public final class LineReader {
    */
   public boolean next() {
     offset = end;
+    zeros = false;
     ByteArrayOutputStream found = null;
     boolean whole = false;
     while (!whole && fill()) {
       byte[] bytes = buffer.array();
       int from = buffer.position();
-      int to = from;
       int limit = buffer.limit();
+      int to = nextControlByte(from);
       while (to < limit && bytes[to] != '\n') {
-        to++;
+        zeros |= bytes[to] == 0;
+        to = nextControlByte(to + 1);
       }
-
       whole = to < limit;
       buffer.position(whole ? to + 1 : to);
       if (whole && found == null) {
@@ -72,6 +78,24 @@ public final class LineReader {
     line = found == null ? new byte[0] : found.toByteArray();
     end = whole ? offset + line.length + 1 : end;
     return whole;
+  }
+
+  /** Returns the position of the buffer's next byte from 0 to a newline, or else its limit. */
+  private int nextControlByte(int from) {
+    int limit = buffer.limit();
+    int at = from;
+    // Eight bytes are tested at once. Subtracting sets the high bit of each that is small enough.
+    for (; at <= limit - Long.BYTES; at += Long.BYTES) {
+      long word = buffer.getLong(at);
+      if (((word - EACH_BYTE * ('\n' + 1)) & ~word & (EACH_BYTE << 7)) != 0) {
+        break;
+      }
+    }
+    byte[] bytes = buffer.array();
+    while (at < limit && Byte.toUnsignedInt(bytes[at]) > '\n') {
+      at++;
+    }
+    return at;
   }
 
   private boolean fill() {
@@ -110,12 +134,7 @@ public final class LineReader {
    * unwritten data.
    */
   public boolean hasZeros() {
-    for (byte each : line) {
-      if (each == 0) {
-        return true;
-      }
-    }
-    return false;
+    return zeros;
   }
 
   /**

@@ -8,7 +8,6 @@ import io.gleaner.coordinator.plan.FingerprintIndex;
 import io.gleaner.coordinator.plan.Identities;
 import io.gleaner.coordinator.plan.Identity;
 import io.gleaner.coordinator.store.StampJournal;
-import io.gleaner.disk.RawPath;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.item.Bytes;
 import io.gleaner.item.WorkItem;
@@ -56,7 +55,7 @@ public final class NewList implements AutoCloseable {
   private void add(WorkItem item, Work work, boolean distinctOutputs) {
     work.requireKey(item);
     Bytes name = work.files().output(item);
-    long output = name == null ? 0 : StampJournal.fingerprint(RawPath.of(name));
+    long output = name == null ? 0 : StampJournal.fingerprint(name);
     if (name != null) {
       int other = outputs.peek(output);
       if (distinctOutputs && other != FingerprintIndex.ABSENT) {

@@ -1,5 +1,6 @@
 package io.gleaner.coordinator.revision;
 
+import io.gleaner.coordinator.concurrent.Background;
 import io.gleaner.coordinator.input.ItemCursor;
 import io.gleaner.coordinator.input.Spool;
 import io.gleaner.coordinator.job.session.JobFiles;
@@ -34,6 +35,7 @@ import java.util.BitSet;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.Future;
 
 /**
  * Writes the files of the Job that carries out a {@link Revision}. They are drafts, which count
@@ -66,9 +68,17 @@ public final class NextVersion {
       NextVersion next = new NextVersion(revision, draft, journal);
       boolean wholeList =
           revision.policy.kind() == Policy.Kind.REFRESH || revision.work.isNumbered();
-      EarlierResults results = wholeList ? next.rewriteLog() : next.continueLog();
-      next.carryLogs(results);
-      next.recordEarlierOutputs();
+      Future<PlacedFiles> placed = Background.begin("placed files", next::readPlacedFiles);
+      EarlierResults results;
+      try {
+        results = wholeList ? next.rewriteLog() : next.continueLog();
+        next.carryLogs(results);
+      } finally {
+        // Reading may rewrite that record, which must not go on after this run has given up the
+        // Job.
+        var unused = Background.result(placed);
+      }
+      next.recordEarlierOutputs(Background.result(placed));
       FingerprintIndex ownFiles = revision.stamps.ownFiles();
       revision.survey.addOwnFilesTo(ownFiles);
       ownFiles.forEachKey(
@@ -197,15 +207,22 @@ public final class NextVersion {
     }
   }
 
-  /**
-   * Tells the collector which outputs were edited, where only the stamps of an earlier release show
-   * it.
-   */
-  private void recordEarlierOutputs() {
+  private PlacedFiles readPlacedFiles() {
     PlacedFiles placed =
         new PlacedFiles(
             revision.files.placedFiles(),
             () -> Optional.of(Path.of("").toAbsolutePath().toString()));
+    if (revision.work.wantsOutput() && plan.count(it -> !it.keeps()) > 0) {
+      placed.load();
+    }
+    return placed;
+  }
+
+  /**
+   * Tells the collector which outputs were edited, where only the stamps of an earlier release show
+   * it.
+   */
+  private void recordEarlierOutputs(PlacedFiles placed) {
     for (Iterator<WorkItem> items = revision.list.items();
         revision.work.wantsOutput() && items.hasNext(); ) {
       WorkItem item = items.next();

@@ -11,7 +11,6 @@ import io.gleaner.coordinator.store.LogRewriter;
 import io.gleaner.coordinator.store.ResultLog;
 import io.gleaner.coordinator.store.ResultOutput;
 import io.gleaner.coordinator.store.StampJournal;
-import io.gleaner.disk.RawPath;
 import io.gleaner.item.WorkItem;
 import io.gleaner.ledger.ItemResult;
 import java.time.Duration;
@@ -89,8 +88,7 @@ final class RecordTable extends AbstractList<ItemRecord> {
       superseded.set(index);
       return;
     }
-    long output =
-        result.file().isThere() ? StampJournal.fingerprint(RawPath.of(result.file().name())) : 0;
+    long output = result.file().isThere() ? StampJournal.fingerprint(result.file().name()) : 0;
     if (result.done()) {
       doneIndexes.set(index);
       noteOutput(index, result, output);

@@ -9,7 +9,6 @@ import io.gleaner.coordinator.plan.ItemRecord;
 import io.gleaner.coordinator.plan.Planner;
 import io.gleaner.coordinator.store.ResultLog;
 import io.gleaner.coordinator.store.StampJournal;
-import io.gleaner.disk.RawPath;
 import io.gleaner.failure.FrontEnd;
 import io.gleaner.item.Bytes;
 import io.gleaner.item.WorkItem;
@@ -52,7 +51,7 @@ public final class RepeatedJob {
 
   private void noteOutput(ItemResult result) {
     if (result.file().isThere()) {
-      stamps.ownFiles().add(StampJournal.fingerprint(RawPath.of(result.file().name())), 0);
+      stamps.ownFiles().add(StampJournal.fingerprint(result.file().name()), 0);
     }
   }
 

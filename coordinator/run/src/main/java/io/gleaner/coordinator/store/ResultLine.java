@@ -16,9 +16,11 @@ import io.gleaner.ledger.ResourceUsage;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,6 +31,8 @@ record ResultLine(String uid, long index, long number, String status) {
   /** The bytes with which every line begins. */
   static final byte[] BEGINNING = "{\"index\":".getBytes(StandardCharsets.US_ASCII);
 
+  private static final byte[] PATH = "{\"path\":".getBytes(StandardCharsets.US_ASCII);
+  private static final int MAX_PLAIN_DIGITS = 9;
   private static final Set<String> STATUSES = Set.of("done", "failed", "retried");
 
   private static final JsonFactory JSON =
@@ -66,6 +70,55 @@ record ResultLine(String uid, long index, long number, String status) {
     }
   }
 
+  /**
+   * Returns a parser for the lines of one log. It does what {@link #parse} does, but is much faster
+   * for the usual line of a done item.
+   */
+  static Function<byte[], @Nullable ResultLine> parserFor(String uid) {
+    byte[] between =
+        (",\"status\":\"done\",\"uid\":\"" + uid + "\",\"number\":")
+            .getBytes(StandardCharsets.UTF_8);
+    return line -> {
+      int indexEnd = endOfPlainNumber(line, BEGINNING.length);
+      if (indexEnd < 0
+          || !continuesWith(line, 0, BEGINNING)
+          || !continuesWith(line, indexEnd, between)) {
+        return parse(line);
+      }
+      int numberStart = indexEnd + between.length;
+      int numberEnd = endOfPlainNumber(line, numberStart);
+      return numberEnd < 0
+          ? parse(line)
+          : new ResultLine(
+              uid,
+              valueOf(line, BEGINNING.length, indexEnd),
+              valueOf(line, numberStart, numberEnd),
+              "done");
+    };
+  }
+
+  /** Returns the position of the comma after a few digits without a leading zero, or else -1. */
+  private static int endOfPlainNumber(byte[] line, int start) {
+    int end = start;
+    while (end < line.length && line[end] >= '0' && line[end] <= '9') {
+      end++;
+    }
+    boolean isPlain = end > start && end - start <= MAX_PLAIN_DIGITS && line[start] != '0';
+    return isPlain && end < line.length && line[end] == ',' ? end : -1;
+  }
+
+  private static long valueOf(byte[] line, int start, int end) {
+    long value = 0;
+    for (int at = start; at < end; at++) {
+      value = 10 * value + (line[at] - '0');
+    }
+    return value;
+  }
+
+  private static boolean continuesWith(byte[] line, int at, byte[] text) {
+    return Arrays.equals(line, at, Math.min(line.length, at + text.length), text, 0, text.length);
+  }
+
   private static boolean isNext(JsonParser json, String name, JsonToken type) throws IOException {
     return name.equals(json.nextFieldName()) && json.nextToken() == type;
   }
@@ -79,7 +132,12 @@ record ResultLine(String uid, long index, long number, String status) {
 
   /** Returns false if the line cannot refer to a large output. */
   static boolean mayNameLargeOutput(byte[] line) {
-    return new String(line, StandardCharsets.ISO_8859_1).contains("{\"path\":");
+    for (int at = 1; at < line.length; at++) {
+      if (line[at] == '{' && continuesWith(line, at, PATH)) {
+        return true;
+      }
+    }
+    return false;
   }
 
   /** Returns the length of a line without the white space at its end. */

@@ -16,6 +16,7 @@ import java.util.BitSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
@@ -44,6 +45,7 @@ public final class ResultLog implements ResultSink {
 
   private final LogFile files;
   private final ResultEncoder encoder;
+  private final Function<byte[], @Nullable ResultLine> heads;
   private final OutputFolder outputs;
   private final LoggedItems items;
   private final DamagedLines damaged = new DamagedLines();
@@ -65,6 +67,7 @@ public final class ResultLog implements ResultSink {
     this.own = own;
     this.files = new LogFile(file, job, earlier.uid());
     this.encoder = new ResultEncoder(job, earlier.uid());
+    this.heads = ResultLine.parserFor(earlier.uid());
     this.outputs = OutputFolder.beside(file, own);
     this.items = new LoggedItems(earlier);
   }
@@ -319,7 +322,7 @@ public final class ResultLog implements ResultSink {
 
   /** Returns null for a line that is not a result, and throws for the result of another Job. */
   private @Nullable ResultLine parseHead(byte[] bytes, long number) {
-    ResultLine line = ResultLine.parse(bytes);
+    ResultLine line = heads.apply(bytes);
     if (line == null
         ? UnnumberedResults.uidOf(bytes).isPresent()
         : !line.uid().equals(earlier.uid())) {

@@ -3,6 +3,7 @@ package io.gleaner.coordinator.store;
 import io.gleaner.disk.DiskSpace;
 import io.gleaner.disk.FileErrors;
 import io.gleaner.disk.RawPath;
+import io.gleaner.item.Bytes;
 import io.gleaner.item.Fingerprint;
 import java.io.IOException;
 import java.io.InputStream;
@@ -50,6 +51,7 @@ public record StampJournal(Path file) {
 
   private static final int ENTRY_BYTES = 4 * Long.BYTES;
   private static final int BUFFER_BYTES = 1 << 16;
+  private static final String WORKING_FOLDER = RawPath.name(Path.of("")).latin1() + "/";
 
   /** Receives entries. */
   public interface Reader {
@@ -60,6 +62,18 @@ public record StampJournal(Path file) {
   /** Returns the fingerprint of a path, however it is spelled. Symbolic links are not resolved. */
   public static long fingerprint(Path path) {
     return Fingerprint.of(RawPath.name(path.toAbsolutePath().normalize()));
+  }
+
+  /** Returns the {@linkplain #fingerprint(Path) fingerprint} of the path with this name. */
+  public static long fingerprint(Bytes name) {
+    String text = name.latin1();
+    String whole = text.startsWith("/") ? text : WORKING_FOLDER.concat(text);
+    boolean isNormal = !whole.endsWith("/");
+    for (int at = whole.indexOf('/'); isNormal && at >= 0; at = whole.indexOf('/', at + 1)) {
+      isNormal = whole.charAt(at + 1) != '/' && whole.charAt(at + 1) != '.';
+    }
+    // Most names need no path, which would take several times as long.
+    return isNormal ? Fingerprint.of(Bytes.latin1(whole)) : fingerprint(RawPath.of(name));
   }
 
   /**

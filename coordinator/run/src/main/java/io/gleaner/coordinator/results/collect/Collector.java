@@ -134,6 +134,9 @@ public final class Collector {
     catchUp();
     caughtUp = true;
     resultsLogged.signal();
+    if (results.bytes() > 0 && !session.summary().ended()) {
+      files.prepare();
+    }
     long emptyRounds = 0;
     long sweepAt = System.nanoTime();
     while (!stopCollecting.requested()) {

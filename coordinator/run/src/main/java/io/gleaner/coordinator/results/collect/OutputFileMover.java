@@ -9,6 +9,7 @@ import io.gleaner.coordinator.job.session.JobSession;
 import io.gleaner.coordinator.results.output.CopyReport;
 import io.gleaner.coordinator.results.output.OutputRules;
 import io.gleaner.coordinator.results.output.OutputStamps;
+import io.gleaner.coordinator.results.output.PlacedFiles;
 import io.gleaner.coordinator.store.OutputFolder;
 import io.gleaner.coordinator.terminal.Texts;
 import io.gleaner.disk.AppendChannel;
@@ -76,6 +77,11 @@ final class OutputFileMover {
     this.session = session;
     this.names = names;
     this.job = session.job().value();
+  }
+
+  /** Reads what {@link #place} will need, so that the first result does not wait for that. */
+  void prepare() {
+    Optional.ofNullable(rules.get().placed()).ifPresent(PlacedFiles::load);
   }
 
   /**

@@ -2,43 +2,37 @@ package io.gleaner.coordinator.results.output;
 
 import io.gleaner.coordinator.plan.FingerprintIndex;
 import io.gleaner.coordinator.plan.LongColumn;
-import io.gleaner.coordinator.store.StampJournal;
 import io.gleaner.disk.DiskSpace;
 import io.gleaner.disk.DraftFile;
 import io.gleaner.disk.FileErrors;
+import io.gleaner.disk.LineReader;
 import io.gleaner.disk.RawPath;
 import io.gleaner.disk.TreeVersion;
 import io.gleaner.item.Bytes;
 import io.gleaner.item.Fingerprint;
-import java.io.BufferedReader;
+import java.io.BufferedOutputStream;
 import java.io.IOException;
-import java.io.Writer;
-import java.net.URLDecoder;
-import java.net.URLEncoder;
-import java.nio.channels.Channels;
+import java.io.OutputStream;
 import java.nio.channels.FileChannel;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
-import java.util.BitSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 
 /**
  * The record of the files that a named Job's items have put in place, across all versions of its
  * list. It shows which of them were edited since, and which an item no longer makes.
  *
- * <p>Each line describes one placement: a checksum, the attempt, the item's fingerprint, and then a
- * path and its {@link TreeVersion} for the output and for each file beside it. Paths in the Job's
- * working folder are relative, so that the folder can be moved. The last line for an output counts.
- * Lines are not synced, because a missing one only keeps more files. Not thread-safe.
+ * <p>Each {@link PlacementLine} describes one placement, with the {@link TreeVersion} of each file.
+ * Paths in the Job's working folder are relative, so that the folder can be moved. The last line
+ * for an output counts. Lines are not synced, because a missing one only keeps more files. Not
+ * thread-safe.
  */
 public final class PlacedFiles {
   /** The version of a folder beside an output, whose files are recorded one by one. */
@@ -49,6 +43,9 @@ public final class PlacedFiles {
 
   private static final long SEVERAL_WRITERS = 1;
   private static final int MAX_REMEMBERED_FOLDERS = 1_000;
+
+  /** The record is rewritten once more than one in this many lines has been replaced. */
+  private static final int LINES_PER_REPLACED_LINE = 10;
 
   /** A path as it was put in place. */
   public record Placed(Path path, long version) {}
@@ -62,17 +59,31 @@ public final class PlacedFiles {
   /** The working folder with a slash at its end, or empty if none is known. */
   private String base = "";
 
-  private final Map<Path, Path> realFolders = new HashMap<>();
-  private final FingerprintIndex rows = new FingerprintIndex();
+  /** The real names of folders, each with a slash at its end. */
+  private final Map<String, String> realFolders = new HashMap<>();
+
+  private FingerprintIndex rows = new FingerprintIndex();
   private final LongColumn versions = new LongColumn();
 
   /** For each path, the fingerprint of the output with which it was written. */
   private final LongColumn writers = new LongColumn();
 
+  /** For each path, the offset of the latest line that has it. */
+  private final LongColumn lastMentions = new LongColumn();
+
   /** For each output, the offset of its latest line. */
   private final LongColumn offsets = new LongColumn();
 
+  /** For each output, the sum of the keys of its latest line's paths. */
+  private final LongColumn pathSums = new LongColumn();
+
   private int rowCount;
+  private int lineCount;
+  private int replacedLines;
+
+  /** Whether a replaced line has other paths than its successor, which must no longer count. */
+  private boolean hasStalePaths;
+
   private boolean loaded;
 
   /** A first run has nothing to look up, so it keeps nothing in memory. */
@@ -105,12 +116,10 @@ public final class PlacedFiles {
       return Optional.empty();
     }
     try (FileChannel channel = FileChannel.open(file)) {
-      String line =
-          new BufferedReader(
-                  Channels.newReader(
-                      channel.position(offsets.get(row)), StandardCharsets.ISO_8859_1))
-              .readLine();
-      return Optional.ofNullable(line).flatMap(this::parse);
+      LineReader reader = new LineReader(file, channel, offsets.get(row));
+      // The last line has no line break.
+      boolean unused = reader.next();
+      return Optional.ofNullable(PlacementLine.parse(reader.line())).map(this::toPlacement);
     } catch (IOException e) {
       throw FileErrors.reading(file, e);
     }
@@ -119,15 +128,15 @@ public final class PlacedFiles {
   /** Records a placement. If the disk is full, this waits until there is space. */
   public void add(Placement placement) {
     load();
-    // The line break comes first, so that a torn line harms no later one.
-    byte[] line = ("\n" + format(placement)).getBytes(StandardCharsets.ISO_8859_1);
+    PlacementLine line = toLine(placement);
+    byte[] bytes = line.bytes();
     try {
       Path unused =
           DiskSpace.insist(
               file,
-              () -> Files.write(file, line, StandardOpenOption.CREATE, StandardOpenOption.APPEND));
+              () -> Files.write(file, bytes, StandardOpenOption.CREATE, StandardOpenOption.APPEND));
       if (indexed) {
-        index(placement, Files.size(file) - line.length + 1);
+        index(line, Files.size(file) - bytes.length + 1);
       }
     } catch (IOException e) {
       throw FileErrors.writing(file, e);
@@ -136,27 +145,37 @@ public final class PlacedFiles {
 
   /** Returns a fingerprint that all names of a file share, also those through a linked folder. */
   public long key(Path path) {
-    return StampJournal.fingerprint(resolveFolders(path.toAbsolutePath()));
+    return key(RawPath.name(path.toAbsolutePath()).latin1());
   }
 
-  private Path resolveFolders(Path path) {
-    Path folder = path.getParent();
-    if (folder == null) {
-      return path;
-    }
-    Path real = realFolders.get(folder);
+  /** Works on a name, because creating a path for each line of a long record takes too long. */
+  private long key(String name) {
+    int start = name.lastIndexOf('/') + 1;
+    String folder = name.substring(0, start);
+    String real = realFolders.get(folder);
     if (real == null) {
-      try {
-        real = folder.toRealPath();
-      } catch (IOException missing) {
-        real = resolveFolders(folder);
-      }
       if (realFolders.size() >= MAX_REMEMBERED_FOLDERS) {
         realFolders.clear();
       }
+      Path parent = realPath(pathOf(folder + ".")).normalize();
+      real = RawPath.name(parent).latin1() + (parent.getParent() == null ? "" : "/");
       realFolders.put(folder, real);
     }
-    return real.resolve(path.getFileName());
+    return Fingerprint.of(Bytes.latin1(real.concat(name.substring(start))));
+  }
+
+  /** Resolves the links in as much of a path as exists. */
+  private static Path realPath(Path path) {
+    try {
+      return path.toRealPath();
+    } catch (IOException missing) {
+      Path parent = path.getParent();
+      return parent == null ? path : realPath(parent).resolve(path.getFileName());
+    }
+  }
+
+  private int rowOf(PlacementLine.Entry entry) {
+    return rows.peek(key(entry.name()));
   }
 
   private int rowOf(long path) {
@@ -164,8 +183,11 @@ public final class PlacedFiles {
     return rows.peek(path);
   }
 
-  /** Reads the record, and rewrites it without the lines that later ones have replaced. */
-  private void load() {
+  /**
+   * Reads the record, which the first lookup would otherwise do. If that is due, it is rewritten
+   * without the lines that were replaced.
+   */
+  public void load() {
     if (loaded) {
       return;
     }
@@ -175,8 +197,13 @@ public final class PlacedFiles {
     indexed = Files.exists(file);
     try {
       if (indexed) {
+        forEachLine(this::index);
+      }
+      if (hasStalePaths || replacedLines > lineCount / LINES_PER_REPLACED_LINE) {
         DiskSpace.insist(file, this::compact);
-        forEachLine((offset, placement) -> index(placement, offset));
+        rows = new FingerprintIndex();
+        rowCount = 0;
+        forEachLine(this::index);
       }
     } catch (IOException e) {
       throw FileErrors.reading(file, e);
@@ -184,34 +211,17 @@ public final class PlacedFiles {
   }
 
   private Path compact() throws IOException {
-    FingerprintIndex outputs = new FingerprintIndex();
-    FingerprintIndex lastLines = new FingerprintIndex();
-    BitSet live = new BitSet();
-    AtomicInteger lines = new AtomicInteger();
-    forEachLine(
-        (offset, placement) -> {
-          int earlier = outputs.peek(key(placement.files.get(0).path));
-          if (earlier != FingerprintIndex.ABSENT) {
-            live.clear(earlier);
-          }
-          live.set(lines.get());
-          placement.files.forEach(it -> lastLines.add(key(it.path), lines.get()));
-          outputs.add(key(placement.files.get(0).path), lines.getAndIncrement());
-        });
-    if (live.cardinality() < lines.getAndSet(0)) {
-      try (DraftFile draft = DraftFile.beside(file)) {
-        try (Writer out = Files.newBufferedWriter(draft.path(), StandardCharsets.ISO_8859_1)) {
-          forEachLine(
-              (offset, placement) -> {
-                int line = lines.getAndIncrement();
-                for (Placement kept :
-                    live.get(line) ? List.of(placement) : leftBehind(placement, line, lastLines)) {
-                  out.write("\n" + format(kept));
-                }
-              });
-        }
-        draft.commit();
+    try (DraftFile draft = DraftFile.beside(file)) {
+      try (OutputStream out = new BufferedOutputStream(Files.newOutputStream(draft.path()))) {
+        forEachLine(
+            (line, offset) -> {
+              boolean isLatest = offsets.get(rowOf(line.entries().get(0))) == offset;
+              for (PlacementLine kept : isLatest ? List.of(line) : leftBehind(line, offset)) {
+                out.write(kept.bytes());
+              }
+            });
       }
+      draft.commit();
     }
     return file;
   }
@@ -220,79 +230,79 @@ public final class PlacedFiles {
    * Returns a line for each file that still exists, and whose version only this replaced line has.
    * Without it, an edit would go unnoticed when an item makes the file again.
    */
-  private List<Placement> leftBehind(Placement replaced, int line, FingerprintIndex lastLines) {
-    return replaced.files.stream()
-        .filter(it -> it.version != FOLDER && lastLines.peek(key(it.path)) == line)
-        .filter(it -> Files.exists(it.path, LinkOption.NOFOLLOW_LINKS))
-        .map(it -> new Placement("left", replaced.item, List.of(it)))
+  private List<PlacementLine> leftBehind(PlacementLine replaced, long offset) {
+    return replaced.entries().stream()
+        .filter(it -> it.version() != FOLDER && lastMentions.get(rowOf(it)) == offset)
+        .filter(it -> Files.exists(pathOf(it.name()), LinkOption.NOFOLLOW_LINKS))
+        .map(it -> new PlacementLine("left", replaced.item(), List.of(it)))
         .toList();
   }
 
-  private void index(Placement placement, long offset) {
-    long output = key(placement.files.get(0).path);
-    for (Placed placed : placement.files) {
-      long path = key(placed.path);
-      if (rows.peek(path) == FingerprintIndex.ABSENT) {
-        writers.set(rowCount, output);
-        rows.add(path, rowCount++);
-      }
+  private void index(PlacementLine line, long offset) {
+    long output = 0;
+    long sum = 0;
+    int outputRow = FingerprintIndex.ABSENT;
+    for (PlacementLine.Entry entry : line.entries()) {
+      long path = key(entry.name());
+      output = outputRow == FingerprintIndex.ABSENT ? path : output;
       int row = rows.peek(path);
-      versions.set(row, placed.version);
+      if (row == FingerprintIndex.ABSENT) {
+        row = rowCount++;
+        rows.add(path, row);
+        writers.set(row, output);
+        offsets.set(row, 0);
+      }
+      outputRow = outputRow == FingerprintIndex.ABSENT ? row : outputRow;
+      sum += path;
+      versions.set(row, entry.version());
+      lastMentions.set(row, offset);
       writers.set(row, writers.get(row) == output ? output : SEVERAL_WRITERS);
     }
-    offsets.set(rows.peek(output), offset);
+    lineCount++;
+    if (offsets.get(outputRow) != 0) {
+      replacedLines++;
+      hasStalePaths |= pathSums.get(outputRow) != sum;
+    }
+    offsets.set(outputRow, offset);
+    pathSums.set(outputRow, sum);
   }
 
   private interface LineConsumer {
-    void accept(long offset, Placement placement) throws IOException;
+    void accept(PlacementLine line, long offset) throws IOException;
   }
 
   private void forEachLine(LineConsumer consumer) throws IOException {
-    try (BufferedReader in = Files.newBufferedReader(file, StandardCharsets.ISO_8859_1)) {
-      long offset = 0;
-      for (String line = in.readLine(); line != null; line = in.readLine()) {
-        Optional<Placement> placement = parse(line);
-        if (placement.isPresent()) {
-          consumer.accept(offset, placement.get());
+    try (FileChannel channel = FileChannel.open(file)) {
+      LineReader reader = new LineReader(file, channel, 0);
+      for (boolean more = true; more; ) {
+        more = reader.next();
+        PlacementLine line = PlacementLine.parse(reader.line());
+        if (line != null) {
+          consumer.accept(line, reader.offset());
         }
-        offset += line.length() + 1;
       }
     }
   }
 
-  private String format(Placement placement) {
-    StringBuilder text = new StringBuilder(placement.attempt + " " + placement.item);
+  private PlacementLine toLine(Placement placement) {
+    List<PlacementLine.Entry> entries = new ArrayList<>();
     for (Placed placed : placement.files) {
       String name = RawPath.name(placed.path).latin1();
-      text.append(' ')
-          .append(
-              URLEncoder.encode(
-                      name.startsWith(base) ? name.substring(base.length()) : name,
-                      StandardCharsets.ISO_8859_1)
-                  .replace("%2F", "/"))
-          .append(' ')
-          .append(placed.version);
+      entries.add(
+          new PlacementLine.Entry(
+              name.startsWith(base) ? name.substring(base.length()) : name, placed.version));
     }
-    return checksum(text.toString()) + " " + text;
+    return new PlacementLine(placement.attempt, placement.item, entries);
   }
 
-  private Optional<Placement> parse(String line) {
-    String[] words = line.split(" ", -1);
-    if (words.length < 5 || !words[0].equals(checksum(line.substring(words[0].length() + 1)))) {
-      return Optional.empty();
-    }
-    List<Placed> files = new ArrayList<>();
-    for (int at = 3; at + 1 < words.length; at += 2) {
-      String name = URLDecoder.decode(words[at], StandardCharsets.ISO_8859_1);
-      files.add(
-          new Placed(
-              RawPath.of(Bytes.latin1(name.startsWith("/") ? name : base + name)),
-              Long.parseLong(words[at + 1])));
-    }
-    return Optional.of(new Placement(words[1], Long.parseLong(words[2]), files));
+  private Placement toPlacement(PlacementLine line) {
+    return new Placement(
+        line.attempt(),
+        line.item(),
+        line.entries().stream().map(it -> new Placed(pathOf(it.name()), it.version())).toList());
   }
 
-  private static String checksum(String text) {
-    return Long.toHexString(Fingerprint.of(Bytes.latin1(text)));
+  private Path pathOf(String name) {
+    return RawPath.of(Bytes.latin1(name.startsWith("/") ? name : base + name));
   }
 }
