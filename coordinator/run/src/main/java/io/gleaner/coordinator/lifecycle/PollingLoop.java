@@ -158,7 +158,10 @@ public final class PollingLoop implements WorkerListener {
     inputTotal = items::total;
     items.whenDeclared(() -> declared(over));
     filling = Background.run("filler", () -> fill(items, over), this::failed);
-    collector.start(new CollectorPace(() -> withoutResult(items, results)));
+    collector.start(
+        new CollectorPace(
+            () -> withoutResult(items, results),
+            () -> seen.stream().anyMatch(job -> job.total() >= 0)));
     JobSummary end;
     try {
       end = watch(workers);

@@ -62,7 +62,7 @@ class CollectorTest {
           new Collector(session, results, error -> stage.notices.add(error.toString()));
       stage.server.breakBarriers(true);
       stop.request();
-      collector.start(new CollectorPace(() -> 0));
+      collector.start(new CollectorPace(() -> 0, () -> false));
       collector.stop();
       stage.server.breakBarriers(false);
       assertThat(collector.finish(stop)).isTrue();
@@ -169,7 +169,7 @@ class CollectorTest {
           new OutputPrinter(out, false, Screen.NONE, OutputPlace.UNKNOWN), false, false);
       Collector collector =
           new Collector(session, results, error -> stage.notices.add(error.toString()));
-      collector.start(new CollectorPace(() -> 0, Duration.ofDays(1)));
+      collector.start(new CollectorPace(() -> 0, () -> false, Duration.ofDays(1)));
 
       for (int index = 0; index < 100; index++) {
         commit(worker, index, Bytes.wrap(new byte[] {(byte) index}));
