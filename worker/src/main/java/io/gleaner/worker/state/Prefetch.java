@@ -135,7 +135,8 @@ record Prefetch(
     for (long next = firstStep; next <= fitting && step < max; next *= GROWTH_FACTOR) {
       step = (int) Math.min(next, max);
     }
-    return step < ahead && ahead <= max && fitting >= ahead / 2 ? ahead : step;
+    boolean isAllowed = ahead <= max && ahead >= Math.min(firstStep, max);
+    return step < ahead && isAllowed && fitting >= ahead / 2 ? ahead : step;
   }
 
   Prefetch moved(long now) {

@@ -85,6 +85,20 @@ final class Unpacking {
   }
 
   /**
+   * Returns whether a chunk that has just arrived should be unpacked without being run. It would be
+   * split anyway if the items are too slow for it, and slots would idle until then. RabbitMQ
+   * delivers unpacked items last, so this lasts only while prefetched items keep the slots busy.
+   */
+  static boolean isBetterThanRunning(WorkerDraft draft) {
+    long chunkMillis =
+        draft.workload.prefetch().meanNanos() * draft.spec().chunk() / Prefetch.NANOS_PER_MILLI;
+    return chunkMillis > draft.settings.longestChunkMillis()
+        && !draft.items.hasChunk()
+        && draft.items.count(Step.RUNNING) > draft.slots()
+        && draft.lanes.aside().size() < draft.slots();
+  }
+
+  /**
    * Unpacks the waiting chunks instead of running them. That needs no claim, because the first
    * claim of one of its items makes a chunk loose.
    */

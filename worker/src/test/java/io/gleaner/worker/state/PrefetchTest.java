@@ -28,6 +28,22 @@ class PrefetchTest {
   }
 
   @Test
+  void eachOfAFewSlotsGetsItsNextItemInAdvance() {
+    Prefetch measured = Prefetch.UNKNOWN.ended(1, BATCH_MILLIS * 1_000, 64, 0);
+    assertThat(measured.fitted(1, 2, SETTINGS.withSlots(2)).ahead()).isEqualTo(2);
+    assertThat(measured.fitted(1, 5, SETTINGS.withSlots(5)).ahead()).isEqualTo(5);
+  }
+
+  /** An item whose only attempt is lost with such a worker must not run again. */
+  @Test
+  void aWorkerWithOneSlotPrefetchesOnlyVeryShortItemsAlsoAfterItWasScaledDown() {
+    Prefetch measured = Prefetch.UNKNOWN.ended(1, BATCH_MILLIS * 1_000 / 2, 64, 0);
+    assertThat(measured.fitted(1, 1, SETTINGS).ahead()).isZero();
+    assertThat(measured.fitted(1, 2, SETTINGS.withSlots(2)).fitted(1, 2, SETTINGS).ahead())
+        .isZero();
+  }
+
+  @Test
   void shortItemsAreTakenAheadByStepsToTheMost() {
     run(10_000, i -> 20);
     assertThat(prefetch.ahead()).isEqualTo(MOST);

@@ -96,6 +96,7 @@ class ProtocolModelFaultIT {
         Setup.of(2, CRASH, FAILURE).ahead(1).attempts(2),
         // Items that were lost together run in isolation.
         Setup.of(2, RUN_KILLED, REDELIVERY).workers(1).slots(2).attempts(1),
+        Setup.of(3, CRASH).workers(1).slots(2).ahead(2).attempts(1).relaunching().itemsAlike(),
         // The run is scaled: workers grow, shrink, or finish their items and leave.
         Setup.of(2, SCALE, SCALE).workers(1).slots(2).attempts(1).relaunching(),
         Setup.of(2, SCALE, FAILURE).workers(1).inChunksOf(2).relaunching(),
