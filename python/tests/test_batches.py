@@ -10,6 +10,7 @@ from support import note, notes
 
 import gleaner
 from gleaner._driver import _program
+from gleaner._mapping import _pace, _session
 from gleaner._mapping._pace import MAX_CALLS, Pace
 
 
@@ -20,6 +21,24 @@ def test_automatic_batches_grow_for_short_calls_and_shrink_for_long_ones() -> No
             pace.observe(pace.size(), pace.size() * seconds_per_call)
         sizes.append(pace.size())
     assert sizes == [MAX_CALLS, pytest.approx(20, abs=1), 1]
+
+
+@pytest.mark.parametrize(
+    ("calls_per_second", "slots", "expected"),
+    [(30_000, 2, True), (2_400, 2, False), (40_000, 64, True), (6_400, 64, False)],
+)
+def test_overhead_dominates_only_at_high_rates(calls_per_second, slots, expected) -> None:
+    assert _pace.is_mostly_overhead(10 * calls_per_second, 10, slots) == expected
+
+
+@pytest.mark.parametrize(("chunksize", "notices"), [(None, 1), (1, 0)])
+def test_batches_are_suggested_once_unless_a_chunksize_was_chosen(
+    chunksize, notices, monkeypatch, capfd
+) -> None:
+    monkeypatch.setattr(_session, "_HINT_EVERY_CALLS", 5)
+    monkeypatch.setattr(_pace, "_FAST_CALLS_PER_SECOND", 0)
+    assert list(gleaner.map(abs, range(20), chunksize=chunksize)) == list(range(20))
+    assert capfd.readouterr().err.count('chunksize="auto"') == notices
 
 
 @pytest.mark.servers

@@ -98,7 +98,7 @@ class Run:
         if not self._has_suggested:
             self._has_suggested = True
             self.display.say(
-                'gleaner: tracking these calls takes longer than they do. Pass chunksize="auto".'
+                'gleaner: these calls are very short. They would run faster with chunksize="auto".'
             )
 
     def send(self, data: bytes) -> None:

@@ -1,4 +1,4 @@
-"""Chooses the sizes of batches for ``chunksize="auto"``."""
+"""Chooses the sizes of batches for ``chunksize="auto"``, and tells when that would help."""
 
 from __future__ import annotations
 
@@ -14,6 +14,10 @@ MAX_CALLS = 32_768
 
 _BATCH_SECONDS = 0.2
 _MAX_GROWTH = 4
+
+_FAST_CALLS_PER_SLOT_SECOND = 5_000
+_FAST_CALLS_PER_SECOND = 20_000
+"""One coordinator tracks the calls of all slots, so more slots do not make tracking faster."""
 
 
 def check(chunksize: ChunkSize, options: Options, needs: ItemNeeds) -> None:
@@ -40,3 +44,9 @@ class Pace:
         """Returns the number of calls for the next batch."""
         growth = _BATCH_SECONDS / max(self._seconds, _BATCH_SECONDS / _MAX_GROWTH)
         return max(1, min(int(self._calls * growth), MAX_CALLS))
+
+
+def is_mostly_overhead(calls: int, seconds: float, slots: int) -> bool:
+    """Returns whether single calls have ended so quickly that tracking them limits the speed."""
+    fast = min(max(1, slots) * _FAST_CALLS_PER_SLOT_SECOND, _FAST_CALLS_PER_SECOND)
+    return calls > seconds * fast

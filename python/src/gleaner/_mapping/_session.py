@@ -16,10 +16,10 @@ from .._scope import Scope
 from .._state._job import Job
 from .._wire import _failures, _items, _outcomes
 from .._wire._failures import Failure
+from . import _pace
 from ._feeder import Feeder
 
-_HINT_AFTER_CALLS = 50_000
-_HINT_ABOVE_CALLS_PER_SLOT_SECOND = 1_000
+_HINT_EVERY_CALLS = 20_000
 
 
 class Session:
@@ -102,7 +102,7 @@ class Session:
                 self._items += 1
                 if failure is not None:
                     failed.add(index)
-                if self._items == _HINT_AFTER_CALLS:
+                if self._items % _HINT_EVERY_CALLS == 0:
                     self._consider_hint()
                 first, outcomes = self._outcomes(index, result, failure)
                 for self.index, outcome in enumerate(outcomes, first):
@@ -148,9 +148,10 @@ class Session:
         return int(tag), outcomes
 
     def _consider_hint(self) -> None:
-        slot_seconds = (time.monotonic() - self._began) * max(1, self._run.slots)
-        is_fast = self._items > slot_seconds * _HINT_ABOVE_CALLS_PER_SLOT_SECOND
-        if self.may_suggest_batches and self.job.is_new and is_fast:
+        # Stored results of an earlier run arrive quickly however long their calls took.
+        applies = self.may_suggest_batches and self.job.is_new
+        seconds = time.monotonic() - self._began
+        if applies and _pace.is_mostly_overhead(self._items, seconds, self._run.slots):
             self._run.suggest_batches()
 
     def _check_end(self) -> None:
