@@ -16,6 +16,7 @@ public final class Invariants {
           new DoubtIsNeverSuccess(),
           new Order(),
           new WholeResults(),
+          new UserFilesStay(),
           new NoOverlap(),
           new NothingLeft(),
           new TakenOverInTime(),

@@ -20,7 +20,8 @@ import java.util.stream.Stream;
  * @param events the journal
  * @param results the results that all coordinators have written
  * @param deliveries what each coordinator had delivered when it exited
- * @param files the name and content of everything in the items' output folder
+ * @param files the name and content of everything that the Job has put into the output folder
+ * @param harmedFiles the user's files that are gone or have changed
  * @param ledger the ledger's state at the end
  * @param left the Job's processes that are still alive after every worker has exited
  */
@@ -37,6 +38,7 @@ public record Evidence(
     List<Result> results,
     List<Delivery> deliveries,
     Map<String, String> files,
+    List<String> harmedFiles,
     LedgerEnd ledger,
     List<String> left) {
   public Evidence {
@@ -44,6 +46,7 @@ public record Evidence(
     results = List.copyOf(results);
     deliveries = List.copyOf(deliveries);
     files = Map.copyOf(files);
+    harmedFiles = List.copyOf(harmedFiles);
     left = List.copyOf(left);
   }
 

@@ -76,6 +76,7 @@ public final class FaultedJob {
         "faults-%d-%s".formatted(run, Long.toString(ProcFs.uptimeMillis(), Character.MAX_RADIX));
     Path shared = hosts == null ? path : hosts.sharedFolder().resolve(job);
     RunFolder folder = RunFolder.create(path, shared, items);
+    UserFiles userFiles = UserFiles.plant(path, job);
     Journal journal = new Journal(folder.journal());
     Program program = new Program(gleaner, backend, job, folder, shape, hosts);
     long began = System.nanoTime();
@@ -106,10 +107,13 @@ public final class FaultedJob {
         throw new CancellationException("run " + run + " was given up");
       }
       journal.note(EventKind.OVER, "-", ended ? "ended" : "late");
-      Evidence evidence = collect(shape, items, folder, job, stage.deliveries());
+      Evidence evidence = collect(shape, items, folder, userFiles, job, stage.deliveries());
       List<Violation> violations = Invariants.check(evidence);
       if (violations.isEmpty()) {
         await(stage.delete());
+        violations = Violation.of("Deleting the Job keeps your files", userFiles.harmed());
+      }
+      if (violations.isEmpty()) {
         folder.delete();
       } else {
         folder.keepJournal();
@@ -132,6 +136,7 @@ public final class FaultedJob {
       Shape shape,
       List<Shape.Item> items,
       RunFolder folder,
+      UserFiles userFiles,
       String job,
       List<Delivery> deliveries) {
     List<String> left = processesWith("GLEANER_JOB=" + job);
@@ -147,7 +152,8 @@ public final class FaultedJob {
         ExitsInLogs.added(RunFiles.journal(folder.journal()), folder.workerLogs(job)),
         RunFiles.results(folder.results()),
         deliveries,
-        RunFiles.contents(folder.files()),
+        userFiles.otherOutputs(),
+        userFiles.harmed(),
         ledger(job),
         Stream.concat(left.stream(), leftBehind(folder).stream()).toList());
   }

@@ -12,6 +12,12 @@ class InvariantsTest {
   private static final String LAUNCHED = "vm-7-1-a0f3";
 
   @Test
+  void a_harmed_file_of_the_user_is_seen() {
+    assertThat(Invariants.check(Plot.sound().harmed("notes").evidence()))
+        .containsExactly(new Violation("9 Your files stay", "notes was deleted or changed"));
+  }
+
+  @Test
   void a_sound_run_violates_nothing() {
     assertThat(Invariants.check(Plot.sound().evidence())).isEmpty();
   }
@@ -27,7 +33,8 @@ class InvariantsTest {
             "5 Live end",
             "6 Doubt is never success",
             "7 Order",
-            "8 Whole results");
+            "8 Whole results",
+            "9 Your files stay");
   }
 
   @Test

@@ -28,6 +28,7 @@ final class Plot {
   private final List<Result> results = new ArrayList<>();
   private final List<Delivery> deliveries = new ArrayList<>();
   private final Map<String, String> files = new HashMap<>();
+  private final List<String> harmedFiles = new ArrayList<>();
   private final List<String> left = new ArrayList<>();
   private final Set<Integer> done = new HashSet<>(Set.of(0, 1));
   private Set<Integer> dead = Set.of();
@@ -209,6 +210,11 @@ final class Plot {
     return this;
   }
 
+  Plot harmed(String file) {
+    harmedFiles.add(file);
+    return this;
+  }
+
   Plot left(String process) {
     left.add(process);
     return this;
@@ -229,6 +235,7 @@ final class Plot {
         results,
         deliveries,
         files,
+        harmedFiles,
         ledger,
         left);
   }

@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -20,6 +21,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Runs each trial of declarations.txt before and after its change. What counts gives the fresh
  * result, a refusal or a notice, and never silence. What is excused gives nothing but silence.
  */
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class ChangedWorkE2E {
   /** A regular expression that selects some trials by their titles. */
   private static final String WANTED = System.getProperty("gleaner.trials", ".*");
@@ -38,7 +40,7 @@ class ChangedWorkE2E {
     }
   }
 
-  static Stream<Trial> trials() {
+  Stream<Trial> trials() {
     return Declaration.all().stream()
         .flatMap(declaration -> declaration.trials().stream())
         .filter(trial -> trial.toString().matches(WANTED));
