@@ -51,7 +51,7 @@ SCRIPT = """
     print(*[it.number if type(it) is Sample else "failed" for it in results])
 """
 
-each_release = pytest.mark.parametrize("release", ["018647d0", "feed6a64", "88cdfe12"])
+each_release = pytest.mark.parametrize("release", ["018647d0", "feed6a64", "88cdfe12", "0.4.0"])
 
 
 def store_with(release: str, source: str, job: str) -> str:

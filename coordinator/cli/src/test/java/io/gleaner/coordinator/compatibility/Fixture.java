@@ -26,6 +26,7 @@ import java.util.jar.JarOutputStream;
 import java.util.jar.Manifest;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import java.util.zip.CRC32C;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
 
@@ -39,6 +40,8 @@ final class Fixture implements AutoCloseable {
   // Both are replaced by texts of the same length, which keeps Redis' files and all offsets valid.
   private static final String RECORDED_ROOT = "/tmp/gleaner-fixture";
   private static final String RECORDED_SUFFIX = "fixture0";
+
+  private static final String NOTE_TITLE = "gleaner-note ";
 
   private final String suffix = UUID.randomUUID().toString().substring(0, 8);
   final Path root = Path.of("/tmp/glean-u-" + suffix.substring(1));
@@ -64,12 +67,9 @@ final class Fixture implements AutoCloseable {
         Path file = root.resolve(relocated(name));
         if (entry.isDirectory()) {
           Files.createDirectories(file);
-        } else if (String.valueOf(file.getFileName()).startsWith("folder-")) {
-          // A Job resumes only in the folder where it began, and a JVM cannot change its own.
-          Files.writeString(file, System.getProperty("user.dir"));
         } else {
           Files.writeString(
-              file, relocated(new String(zip.readAllBytes(), ISO_8859_1)), ISO_8859_1);
+              file, relocatedContent(file, new String(zip.readAllBytes(), ISO_8859_1)), ISO_8859_1);
         }
       }
     }
@@ -103,6 +103,19 @@ final class Fixture implements AutoCloseable {
     long command = Fingerprint.of(Bytes.utf8(commandName(root)));
     Path fromCheckpoints = Path.of(root, "work").relativize(Path.of(folder));
     return Long.toHexString(Fingerprint.add(command, Bytes.utf8(fromCheckpoints.toString())));
+  }
+
+  /** Since 0.4.0, a note begins with a line that has the CRC-32C of the rest. */
+  private String relocatedContent(Path file, String text) {
+    boolean hasChecksum = text.startsWith(NOTE_TITLE);
+    // A Job resumes only in the folder where it began, and a JVM cannot change its own.
+    String content =
+        String.valueOf(file.getFileName()).startsWith("folder-")
+            ? System.getProperty("user.dir")
+            : relocated(hasChecksum ? text.substring(text.indexOf('\n') + 1) : text);
+    CRC32C checksum = new CRC32C();
+    checksum.update(content.getBytes(ISO_8859_1));
+    return hasChecksum ? "%s%08x\n%s".formatted(NOTE_TITLE, checksum.getValue(), content) : content;
   }
 
   private String relocated(String text) {

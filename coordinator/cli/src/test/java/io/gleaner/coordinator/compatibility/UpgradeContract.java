@@ -248,6 +248,26 @@ abstract class UpgradeContract {
     assertThat(stored.started("updated")).containsExactly("a", "b", "c", "d");
   }
 
+  @ParameterizedTest(name = "stored by {0}")
+  @MethodSource("recordingsWithARefresh")
+  void aRefreshedJobKeepsTheResultOfAnItemThatLeftItsList(String release) throws Exception {
+    Fixture stored = open(release, "refreshed");
+    stored.repair();
+
+    Fixture.Output run =
+        stored.gleaner(0, "run --job %refreshed --refresh -p 1 -k" + COMMAND + " ::: b bad a");
+
+    assertThat(run.out().lines().toList()).isEqualTo(results("b bad a"));
+    assertThat(run.err()).doesNotContain("changed", "damaged");
+    assertThat(stored.started("refreshed")).containsExactly("a", "b", "c", "bad", "bad");
+  }
+
+  static List<String> recordingsWithARefresh() throws IOException {
+    return Fixture.releases().stream()
+        .filter(name -> name.contains(".") && !name.equals("0.3.0"))
+        .toList();
+  }
+
   static List<String> releasesWithTables() throws IOException {
     return releasesWithLogs().stream().filter(release -> !release.equals("018647d0")).toList();
   }
