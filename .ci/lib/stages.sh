@@ -3,8 +3,8 @@
 . .ci/lib/backends.sh
 . .ci/lib/tools.sh
 
-default_stages=(lint unit integration servers)
-other_stages=(faults examples runs python python-versions joblib ssh slurm software release containers compose kubernetes)
+default_stages=(lint unit integration servers python)
+other_stages=(faults examples runs python-versions joblib ssh slurm software release containers compose kubernetes)
 
 # A JUnit test that is tagged with one of these stages belongs to it. Any other test belongs to a stage by the name of its class.
 tagged_stages=examples,ssh,slurm,software,release,compose,kubernetes

@@ -30,8 +30,7 @@ jobs:
         env:
           DOCKER: '["release", "containers", "compose", "kubernetes"]'
         run: |
-          # The stage software needs both Debian and Docker, which neither kind of job has.
-          debian=$(.ci/run --list | jq -cRn --argjson docker "$DOCKER" '[inputs] - $docker - ["software"]')
+          debian=$(.ci/run --list | jq -cRn --argjson docker "$DOCKER" '[inputs] - $docker')
           printf 'debian=%s\ndocker=%s\n' "$debian" "$DOCKER" >>"$GITHUB_OUTPUT"
 
   debian:
@@ -47,6 +46,8 @@ jobs:
       # The tests kill processes, so something must reap the orphans.
       # The test hosts are Linux namespaces, which only a privileged container may create.
       options: --init --privileged
+      # Container engines cannot keep their layers in another container's file system.
+      volumes: [/var/lib/docker, /var/tmp]
     timeout-minutes: 90
     steps:
       - name: Install Git and the process tools
@@ -60,6 +61,13 @@ jobs:
       - uses: mamba-org/setup-micromamba@v2
         with:
           init-shell: none
+      # The runner's own Docker would not see the folders that the tests mount.
+      - name: Start a Docker engine in this container
+        if: matrix.stage == 'software'
+        run: |
+          .ci/install docker.io
+          setsid dockerd >/var/log/dockerd.log 2>&1 &
+          timeout 60 sh -c 'until docker info >/dev/null 2>&1; do sleep 1; done'
       - run: .ci/run ${SOAK:+"$SOAK"} ${{ matrix.stage }}
 
   docker:
