@@ -19,6 +19,7 @@ import io.gleaner.coordinator.job.session.JobSession;
 import io.gleaner.coordinator.job.session.LastSeen;
 import io.gleaner.coordinator.job.session.QueueAccess;
 import io.gleaner.coordinator.job.session.ResultSources;
+import io.gleaner.coordinator.job.sources.CommandCode;
 import io.gleaner.coordinator.job.sources.Expectations;
 import io.gleaner.coordinator.job.sources.Role;
 import io.gleaner.coordinator.job.sources.SlurmVariables;
@@ -396,6 +397,11 @@ public final class JobRun implements AutoCloseable {
     try (resources) {
       finish();
     }
+  }
+
+  /** Returns whether the adopted command looks as if it adds items to its Job. */
+  public boolean mayAddItems(Map<String, String> env) {
+    return adopted != null && CommandCode.of(adopted, env).mentions("GLEANER_MORE");
   }
 
   /** Returns whether the adopted command starts containers itself, whose memory is not measured. */

@@ -47,6 +47,20 @@ class RefreshIT extends ShellLines {
   }
 
   @Test
+  void aFailedRunAdvisesARefreshUnlessItsCommandAddsItems() {
+    write("crawl.sh", "test -e up && { [ $1 != root ] || echo page >$GLEANER_MORE; } && echo $1");
+    assertThat(run(3, "gleaner run --job plain --max-attempts 1 false ::: a"))
+        .contains("repeat the run with --refresh");
+
+    assertThat(run(3, "gleaner run --job crawl --max-attempts 1 sh crawl.sh ::: root"))
+        .contains("gleaner retry crawl --run")
+        .doesNotContain("--refresh");
+    run(0, "touch up; gleaner retry crawl --run >out");
+
+    assertThat(lines("out")).contains("page");
+  }
+
+  @Test
   void aChangedScriptNeedsAChoiceAndARepeatedRedoContinues() {
     String command = "--max-attempts 1 -k sh step.sh ::: a b >out";
     write("step.sh", "echo old $1");

@@ -9,6 +9,8 @@ import io.gleaner.coordinator.concurrent.StopSignal;
 import io.gleaner.coordinator.control.ResultAccess;
 import io.gleaner.coordinator.control.ResultReader;
 import io.gleaner.coordinator.results.output.OutputPrinter.Screen;
+import io.gleaner.coordinator.store.AbsentOutputFiles;
+import io.gleaner.coordinator.store.ResultLog;
 import io.gleaner.coordinator.terminal.Texts;
 import io.gleaner.failure.ExitCode;
 import io.gleaner.ledger.JobSummary;
@@ -73,6 +75,10 @@ public final class ResultsCommand extends CommonOptions implements Callable<Inte
             (servers, session) -> cluster.workers(servers, session, seen -> Optional.empty()))) {
       reader.whenRead((session, summary) -> reportUnfinished(summary));
       ExitCode code = reader.read(stop);
+      ResultLog log = reader.log();
+      if (log != null && locator().configured().isPresent()) {
+        AbsentOutputFiles.describe(log).ifPresent(context::say);
+      }
       return reader
           .gap()
           .map(gap -> options.report(gap, reader.recovery(), code, context))

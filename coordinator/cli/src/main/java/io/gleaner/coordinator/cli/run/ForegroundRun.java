@@ -263,7 +263,10 @@ final class ForegroundRun extends Foreground {
     }
     JobName name = session.job();
     boolean canRefresh =
-        !work.isNumbered() && job.total() <= job.mark() && !options.results.skipsItems();
+        !work.isNumbered()
+            && job.total() <= job.mark()
+            && !run.mayAddItems(context.env())
+            && !options.results.skipsItems();
     if (canRefresh) {
       return "To try again, also after editing the list, repeat the run with %s--refresh."
           .formatted(name.isGenerated() ? "--job " + name + " " : "");

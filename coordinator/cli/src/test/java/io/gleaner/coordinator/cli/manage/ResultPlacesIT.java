@@ -213,6 +213,20 @@ class ResultPlacesIT {
   }
 
   @Test
+  void aLaterReaderIsToldOfOutputFilesThatItCannotSee() throws IOException {
+    on("a", "fill", "--job=j", ":::", "1", "2");
+    work("--output", path("a/{}.txt"), "--", "sh", "-c", "echo $0 | tee $1", "{}", "{output}");
+    assertThat(on("a", "results", "j", "--results", path("all.jsonl")).err).doesNotContain("lacks");
+    assertThat(on("b", "results", "j").err).isEmpty();
+
+    hide("a");
+    Outcome later = on("b", "results", "j");
+
+    assertThat(later.code).isZero();
+    assertThat(later.err).contains("lacks 2 output files of job j, such as " + path("a/"));
+  }
+
+  @Test
   void aFollowerCollectsIntoThePlaceWhenAWorkerWaitsForACollector() {
     leavePlace("1");
     CompletableFuture<Outcome> following =

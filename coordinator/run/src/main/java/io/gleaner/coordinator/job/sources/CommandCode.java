@@ -54,6 +54,11 @@ public record CommandCode(String line, List<Script> scripts) {
     return CommandScan.codeOf(handler, new Variables(env, handler.setup().variables()), words);
   }
 
+  /** Returns whether the command or one of its scripts contains a text. */
+  public boolean mentions(String text) {
+    return line.contains(text) || scripts.stream().anyMatch(script -> script.text.contains(text));
+  }
+
   static boolean submitsJob(String text) {
     return text.contains("sbatch") && SBATCH.matcher(text).find();
   }

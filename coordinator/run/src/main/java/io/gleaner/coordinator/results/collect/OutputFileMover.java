@@ -154,9 +154,9 @@ final class OutputFileMover {
       return placement;
     } catch (NoSuchFileException e) {
       throw GleanerException.permanent(
-          ("Cannot find the file %s that worker %s wrote for %s. Collect the results on"
+          ("Cannot find the file %s that worker %s wrote for %s. Collect the results with gleaner results %s --take-over on"
                   + " a machine that can see its folder, or give each gleaner worker that you start yourself the option --send-output.")
-              .formatted(temporary.path(), result.worker(), describe(result)),
+              .formatted(temporary.path(), result.worker(), describe(result), job),
           e);
     } catch (IOException e) {
       throw FileErrors.writing(target, e);
