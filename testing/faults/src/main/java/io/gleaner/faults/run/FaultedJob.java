@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Runs one Job under faults and checks the evidence that it leaves. */
 public final class FaultedJob {
-  private static final Duration DELETING = Duration.ofSeconds(30);
+  private static final Duration DELETING = Duration.ofMinutes(2);
   private static final Duration ALL_GONE_WITHIN = Duration.ofSeconds(30);
 
   private final Path gleaner;
@@ -110,8 +110,7 @@ public final class FaultedJob {
       Evidence evidence = collect(shape, items, folder, userFiles, job, stage.deliveries());
       List<Violation> violations = Invariants.check(evidence);
       if (violations.isEmpty()) {
-        await(stage.delete());
-        violations = Violation.of("Deleting the Job keeps your files", userFiles.harmed());
+        violations = checkDeletion(stage.delete(), userFiles);
       }
       if (violations.isEmpty()) {
         folder.delete();
@@ -225,9 +224,15 @@ public final class FaultedJob {
     return exits;
   }
 
-  private static void await(Process process) {
-    if (!Polling.until(DELETING, () -> !process.isAlive())) {
-      process.destroyForcibly();
+  private static List<Violation> checkDeletion(Process delete, UserFiles userFiles) {
+    List<String> found = new ArrayList<>();
+    if (!Polling.until(DELETING, () -> !delete.isAlive())) {
+      delete.destroyForcibly();
+      found.add("gleaner delete did not end");
+    } else if (delete.exitValue() != 0) {
+      found.add("gleaner delete exited with " + delete.exitValue());
     }
+    userFiles.harmed().forEach(name -> found.add(name + " was deleted or changed"));
+    return Violation.of("The Job can be deleted, and your files stay", found);
   }
 }
