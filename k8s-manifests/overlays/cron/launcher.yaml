@@ -35,4 +35,3 @@ roleRef:
 subjects:
 - kind: ServiceAccount
   name: gleaner-coordinator
-  namespace: gleaner

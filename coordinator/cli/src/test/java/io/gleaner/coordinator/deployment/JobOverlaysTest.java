@@ -54,6 +54,22 @@ class JobOverlaysTest {
   }
 
   @ParameterizedTest
+  @MethodSource("overlays")
+  void rightsFollowAnOverlayIntoAnotherNamespace(String overlay) throws IOException {
+    Path source = folder.toRealPath().relativize(Kustomize.SOURCES.resolve(overlay).toRealPath());
+    Files.writeString(
+        folder.resolve("kustomization.yaml"),
+        "namespace: other\nresources: [%s]\n".formatted(source));
+
+    assertThat(render(folder.toString()).objects())
+        .filteredOn(object -> object.has("subjects"))
+        .allSatisfy(
+            binding ->
+                assertThat(binding.path("subjects").findValuesAsText("namespace"))
+                    .containsOnly("other"));
+  }
+
+  @ParameterizedTest
   @ValueSource(strings = {"examples/factor", "examples/bucket"})
   void aJobAndItsInstallationKeepEveryRuleOfTheDesign(String example) {
     Manifests both = together(render(INSTALLATION), render(example));
