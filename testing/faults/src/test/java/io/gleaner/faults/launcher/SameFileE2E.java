@@ -71,7 +71,11 @@ class SameFileE2E {
     apply(where, apply, "never", "backoffLimit: 0", "[/no/such/program]");
     List<String> complete =
         List.of(wait(where, "good"), where.gleaner("results", "good", "--keep-order"));
-    List<String> deadLetters = List.of(wait(where, "bad"), where.gleaner("dead-letters", "bad"));
+    // A dead letter names its machine unless that is this one.
+    List<String> deadLetters =
+        List.of(
+            wait(where, "bad"),
+            where.gleaner("dead-letters", "bad").replaceFirst(", on [^\t]+", ""));
     return new Ends(complete, deadLetters, Integer.parseInt(wait(where, "never")));
   }
 
