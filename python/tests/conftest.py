@@ -39,4 +39,5 @@ def stand_in(folder: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setenv("REAL_PROGRAM", _program.locate())
     os.chmod(write("stand-in", f'#!/bin/sh\nexec {command} "$@"\n'), 0o700)
     monkeypatch.setenv("GLEANER_PROGRAM", str(folder / "stand-in"))
+    monkeypatch.delenv("GLEANER_BROKER", raising=False)
     monkeypatch.delenv("GLEANER_LEDGER", raising=False)
