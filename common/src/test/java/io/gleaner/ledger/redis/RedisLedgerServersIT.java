@@ -6,6 +6,7 @@ import io.gleaner.ledger.CommitOutcome;
 import io.gleaner.ledger.LedgerReply;
 import io.gleaner.ledger.LedgerRequest;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -13,6 +14,7 @@ import org.junit.jupiter.api.Test;
  */
 class RedisLedgerServersIT extends RedisLedgerContract {
   private static final int SEEDS = 200;
+  private static final int FEW_SEEDS = 20;
 
   RedisLedgerServersIT() {
     super(TestServers.ledger(System.getenv()));
@@ -20,6 +22,14 @@ class RedisLedgerServersIT extends RedisLedgerContract {
 
   @Test
   void everyReplyAndTheWholeStateAreThoseOfTheRules() {
+    try (ScriptReplay replay = new ScriptReplay(TestServers.ledger(System.getenv()))) {
+      replay.replay(500, FEW_SEEDS);
+    }
+  }
+
+  @Test
+  @Tag("soak")
+  void theRulesHoldForEveryKindOfRequestAndReply() {
     try (ScriptReplay replay = new ScriptReplay(TestServers.ledger(System.getenv()))) {
       replay.replay(1_000, SEEDS, kinds());
     }

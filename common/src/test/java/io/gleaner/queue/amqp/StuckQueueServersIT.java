@@ -24,6 +24,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -66,6 +67,7 @@ class StuckQueueServersIT {
 
   /** As after kill -9 soon after it was made: its member begins anew, and calls no election. */
   @Test
+  @Tag("soak")
   void oneThatNeverElectsALeaderIsDeletedAndOnlyItsConsumersLoseTheirLanes() throws IOException {
     RecordingListener ofStuck = new RecordingListener();
     RecordingListener ofSound = new RecordingListener();

@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -39,6 +40,7 @@ abstract class UpgradeContract {
   abstract Fixture open(String release, String... scenarios) throws Exception;
 
   @EachRelease
+  @Tag("queue-independent")
   void jobsAreListedAsTheyWereLeft(String release) throws Exception {
     Fixture stored = open(release);
 
@@ -49,6 +51,7 @@ abstract class UpgradeContract {
   }
 
   @EachRelease
+  @Tag("queue-independent")
   void aCompleteJobRunsNothingAgainAndCanBeDeleted(String release) throws Exception {
     Fixture stored = open(release, "complete");
     String run = "run --job %complete -p 1 --results ./complete.jsonl -a ";
@@ -113,6 +116,7 @@ abstract class UpgradeContract {
   }
 
   @EachRelease
+  @Tag("queue-independent")
   void aKilledRunPrintsWhatItHeldBackInOrder(String release) throws Exception {
     Fixture stored = open(release, "killed");
     String before = Files.readString(stored.file("killed.out"));
@@ -130,6 +134,7 @@ abstract class UpgradeContract {
 
   @ParameterizedTest(name = "stored by {0}")
   @MethodSource("releasesWithUpdate")
+  @Tag("queue-independent")
   void anUpdatedJobRunsOnlyWhatIsNewInTheNextList(String release) throws Exception {
     Fixture stored = open(release, "updated");
     Files.writeString(stored.file("next.txt"), "a\nb\nd\ne\n");
@@ -147,6 +152,7 @@ abstract class UpgradeContract {
 
   @ParameterizedTest(name = "stored by {0}")
   @MethodSource("releasesWithLogs")
+  @Tag("queue-independent")
   void largeOutputsAndLogsAreShownWhole(String release) throws Exception {
     Fixture stored = open(release, "large");
 
@@ -175,6 +181,7 @@ abstract class UpgradeContract {
 
   @ParameterizedTest(name = "stored by {0}")
   @MethodSource("releasesWithTables")
+  @Tag("queue-independent")
   void aCheckpointFollowsItsItemIntoARefreshedList(String release) throws Exception {
     Fixture stored = open(release, "checkpoints");
     stored.repair();
@@ -188,6 +195,7 @@ abstract class UpgradeContract {
 
   @ParameterizedTest(name = "stored by {0}")
   @MethodSource("releasesWithTables")
+  @Tag("queue-independent")
   void aFailedItemContinuesFromItsCheckpoint(String release) throws Exception {
     Fixture stored = open(release, "checkpoints");
     stored.repair();
@@ -201,6 +209,7 @@ abstract class UpgradeContract {
 
   @ParameterizedTest(name = "stored by {0}")
   @MethodSource("releasesWithTables")
+  @Tag("queue-independent")
   void aTableThatWasUpdatedByItsKeyRunsOnlyNewKeys(String release) throws Exception {
     Fixture stored = open(release, "keyed");
     Files.writeString(stored.file("keyed.csv"), "name,note\nd,x\nc,x\nb,x\na,x\n");
@@ -238,6 +247,7 @@ abstract class UpgradeContract {
 
   @ParameterizedTest(name = "stored by {0}")
   @MethodSource("releasesWithUpdate")
+  @Tag("queue-independent")
   void aRefreshFindsTheResultsOfAllEarlierLists(String release) throws Exception {
     Fixture stored = open(release, "updated");
 
@@ -250,6 +260,7 @@ abstract class UpgradeContract {
 
   @ParameterizedTest(name = "stored by {0}")
   @MethodSource("recordingsWithARefresh")
+  @Tag("queue-independent")
   void aRefreshedJobKeepsTheResultOfAnItemThatLeftItsList(String release) throws Exception {
     Fixture stored = open(release, "refreshed");
     stored.repair();

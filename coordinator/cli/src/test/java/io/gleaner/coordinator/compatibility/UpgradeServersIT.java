@@ -20,6 +20,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Upgrades on RabbitMQ, and on a Redis that grants only what release b707c54b documents. */
@@ -73,6 +74,14 @@ class UpgradeServersIT extends UpgradeContract {
     for (AutoCloseable resource : opened) {
       resource.close();
     }
+  }
+
+  /** This mostly waits for leases, so only a soak repeats it on RabbitMQ. */
+  @Override
+  @EachRelease
+  @Tag("soak")
+  void appliedObjectsAreShownAndGoOn(String release) throws Exception {
+    super.appliedObjectsAreShownAndGoOn(release);
   }
 
   @EachRelease
