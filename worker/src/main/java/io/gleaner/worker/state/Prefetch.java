@@ -107,9 +107,11 @@ record Prefetch(
   }
 
   /**
-   * Returns the smallest number of single items that is worth prefetching: one for each slot. A
-   * worker with one slot prefetches only very short items, because a lost attempt of a prefetched
-   * item does not count, and only there would it otherwise be the item's last.
+   * Returns the smallest number of single items that is worth prefetching: one for each slot.
+   *
+   * <p>A worker with one slot waits for a larger step. When it dies, its running item normally
+   * loses an attempt, whereas a prefetched item is repeated for free. Earlier prefetching would
+   * therefore repeat items despite {@code --max-attempts 1}.
    */
   private static int firstStep(WorkerSettings settings) {
     return settings.slots() > 1 ? Math.min(settings.slots(), FIRST_STEP) : FIRST_STEP;

@@ -25,7 +25,7 @@ public final class AbsentOutputFiles {
   /** Returns a notice about them, if there are any. */
   public static Optional<String> describe(ResultLog log) {
     AbsentOutputFiles files = new AbsentOutputFiles(log);
-    // The first results show whether the Job has such files, so that no other log is read again.
+    // Skip the rest of the log if its first results all succeeded without an output file.
     long offset = log.readSome(0, FIRST_BYTES, files::check);
     if (files.namesFiles) {
       long unused = log.read(offset, files::check);

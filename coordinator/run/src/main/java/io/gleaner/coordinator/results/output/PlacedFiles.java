@@ -184,8 +184,8 @@ public final class PlacedFiles {
   }
 
   /**
-   * Reads the record, which the first lookup would otherwise do. If that is due, it is rewritten
-   * without the lines that were replaced.
+   * Reads the record now instead of at the first lookup. If too many of its lines have been
+   * replaced by later ones, the file is rewritten without them.
    */
   public void load() {
     if (loaded) {
