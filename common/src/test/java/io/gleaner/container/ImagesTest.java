@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.gleaner.prepare.Preparation;
+import io.gleaner.process.StandInProgram;
 import io.gleaner.settings.HandlerSettings;
 import io.gleaner.settings.JobSettings;
 import java.io.IOException;
@@ -58,10 +59,7 @@ class ImagesTest {
   }
 
   private void install(String engine, String script) throws IOException {
-    assertThat(
-            Files.writeString(folder.resolve(engine), "#!/bin/sh\n" + script)
-                .toFile()
-                .setExecutable(true))
-        .isTrue();
+    StandInProgram.makeExecutable(
+        Files.writeString(folder.resolve(engine), "#!/bin/sh\n" + script));
   }
 }

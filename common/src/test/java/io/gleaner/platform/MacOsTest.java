@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.gleaner.process.Executables;
+import io.gleaner.process.StandInProgram;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -89,6 +90,6 @@ class MacOsTest {
     Path file = root.resolve(program);
     Files.createDirectories(file.getParent());
     Files.writeString(file, "#!/bin/sh\n" + script);
-    assertThat(file.toFile().setExecutable(true)).isTrue();
+    StandInProgram.makeExecutable(file);
   }
 }

@@ -5,11 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.gleaner.item.Size;
+import io.gleaner.process.StandInProgram;
 import io.gleaner.resources.ItemResources.Resource;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -226,9 +226,7 @@ class CapacityTest {
   }
 
   private void nvidiaSmi(String script) throws IOException {
-    Files.setPosixFilePermissions(
-        write("bin/nvidia-smi", "#!/bin/sh\n" + script + "\n"),
-        PosixFilePermissions.fromString("rwx------"));
+    StandInProgram.makeExecutable(write("bin/nvidia-smi", "#!/bin/sh\n" + script + "\n"));
     env.put("PATH", root.resolve("bin").toString());
   }
 

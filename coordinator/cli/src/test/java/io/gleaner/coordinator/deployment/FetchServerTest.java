@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gleaner.process.Executables;
+import io.gleaner.process.StandInProgram;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -226,7 +227,7 @@ class FetchServerTest {
 
   private void script(String name, String body) throws IOException {
     Path file = Files.writeString(folder.resolve(name), "#!/bin/sh\n" + body + "\n");
-    assertThat(file.toFile().setExecutable(true)).isTrue();
+    StandInProgram.makeExecutable(file);
   }
 
   private List<String> calls() throws IOException {

@@ -2,6 +2,7 @@ package io.gleaner.coordinator.deployment;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.gleaner.process.StandInProgram;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -44,8 +45,7 @@ class PodScriptsTest {
           Kustomize.SOURCES.resolve("components/values").resolve(name),
           top.resolve("job").resolve(name));
     }
-    assertThat(Files.writeString(top.resolve("gleaner"), STAND_IN).toFile().setExecutable(true))
-        .isTrue();
+    StandInProgram.makeExecutable(Files.writeString(top.resolve("gleaner"), STAND_IN));
     value("JOB", "j");
     value("PARALLELISM", "2");
   }

@@ -3,6 +3,7 @@ package io.gleaner.coordinator.deployment;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.gleaner.process.StandInProgram;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -84,7 +85,7 @@ class ScriptsTest {
     Path bin = Files.createDirectories(folder.resolve("bin"));
     Files.copy(start, bin.resolve("gleaner"), StandardCopyOption.COPY_ATTRIBUTES);
     Path java = Files.writeString(bin.resolve("java"), "#!/bin/sh\necho \"$@\"\n");
-    assertThat(java.toFile().setExecutable(true)).isTrue();
+    StandInProgram.makeExecutable(java);
     Files.writeString(folder.resolve("release"), "JAVA_VERSION=\"17\"\n");
     Files.copy(
         Path.of("../..", "gleaner"), folder.resolve("x"), StandardCopyOption.COPY_ATTRIBUTES);

@@ -7,10 +7,10 @@ import io.gleaner.config.StateFolder;
 import io.gleaner.coordinator.owner.RedisData;
 import io.gleaner.failure.ErrorKind;
 import io.gleaner.failure.GleanerException;
+import io.gleaner.process.StandInProgram;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -78,7 +78,7 @@ class RedisBinaryTest {
     Path program = home.resolve(name);
     Files.createDirectories(program.getParent());
     Files.writeString(program, "#!/bin/sh\necho '" + version + "'\n");
-    Files.setPosixFilePermissions(program, PosixFilePermissions.fromString("rwxr-xr-x"));
+    StandInProgram.makeExecutable(program);
     return program;
   }
 }

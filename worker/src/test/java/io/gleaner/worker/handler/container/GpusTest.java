@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.gleaner.container.Engine;
 import io.gleaner.item.Bytes;
+import io.gleaner.process.StandInProgram;
 import io.gleaner.resources.ItemResources;
 import io.gleaner.settings.HandlerSettings;
 import io.gleaner.settings.JobSettings;
@@ -75,7 +76,7 @@ class GpusTest {
   private Map<String, String> inSlurmJob(String nvidiaSmi) throws IOException {
     Files.createFile(dev.resolve("nvidiactl"));
     Path program = Files.writeString(dev.resolve("nvidia-smi"), "#!/bin/sh\n" + nvidiaSmi);
-    assertThat(program.toFile().setExecutable(true)).isTrue();
+    StandInProgram.makeExecutable(program);
     return Map.of("SLURM_JOB_ID", "7", "CUDA_VISIBLE_DEVICES", "0,1", "PATH", dev.toString());
   }
 }

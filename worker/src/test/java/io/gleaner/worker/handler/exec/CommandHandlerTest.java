@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import io.gleaner.item.Bytes;
 import io.gleaner.ledger.AttemptOutcome;
 import io.gleaner.ledger.AttemptOutcome.Kind;
+import io.gleaner.process.StandInProgram;
 import io.gleaner.worker.handler.Assignment;
 import java.io.IOException;
 import java.net.ServerSocket;
@@ -247,6 +248,6 @@ class CommandHandlerTest {
   }
 
   private static void executable(Path file) {
-    assertThat(file.toFile().setExecutable(true)).isTrue();
+    StandInProgram.makeExecutable(file);
   }
 }

@@ -8,6 +8,7 @@ import io.gleaner.coordinator.backend.bundle.JavaRuntime;
 import io.gleaner.disk.OwnPath;
 import io.gleaner.platform.ShortProgram;
 import io.gleaner.process.Executables;
+import io.gleaner.process.StandInProgram;
 import io.gleaner.software.Software;
 import io.gleaner.software.SoftwareFiles;
 import java.io.IOException;
@@ -99,9 +100,8 @@ class ShipmentTest {
   @Test
   void aCondaCopyIsFlawedUntilThePackageCacheIsBackAndItsWarningIsPassedOn() throws IOException {
     write("sw/conda-meta/a-1.json", "{\"link\": {\"source\": \"%s/pkgs/a\"}}".formatted(folder));
-    write("sw/bin/conda-pack", "#!/bin/sh\nprintf 'No cache.\\n\\n- a\\n' >&2")
-        .toFile()
-        .setExecutable(true);
+    StandInProgram.makeExecutable(
+        write("sw/bin/conda-pack", "#!/bin/sh\nprintf 'No cache.\\n\\n- a\\n' >&2"));
     List<String> notices = new ArrayList<>();
     OwnPath scratch = OwnPath.ifAbsent(folder.resolve("packed")).orElseThrow();
     CondaShipment flawed = new CondaShipment(files(), scratch, Map.of(), notices::add);

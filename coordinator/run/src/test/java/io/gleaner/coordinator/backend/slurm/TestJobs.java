@@ -6,12 +6,12 @@ import io.gleaner.coordinator.input.ItemFormat;
 import io.gleaner.coordinator.job.description.JobDescription;
 import io.gleaner.coordinator.job.description.JobPolicy;
 import io.gleaner.item.Bytes;
+import io.gleaner.process.StandInProgram;
 import io.gleaner.settings.HandlerSettings;
 import io.gleaner.settings.JobSettings;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -35,7 +35,7 @@ public final class TestJobs {
       Path file = programs.resolve(program.getKey());
       Files.writeString(
           file, "#!/bin/sh\ncluster='%s'\n%s\n".formatted(folder, program.getValue()));
-      Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rwx------"));
+      StandInProgram.makeExecutable(file);
     }
     return new HashMap<>(Map.of("PATH", programs + ":" + System.getenv("PATH")));
   }

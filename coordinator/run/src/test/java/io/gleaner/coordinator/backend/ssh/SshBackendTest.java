@@ -10,6 +10,7 @@ import io.gleaner.coordinator.input.ItemFormat;
 import io.gleaner.coordinator.job.description.JobDescription;
 import io.gleaner.coordinator.job.description.JobPolicy;
 import io.gleaner.item.Bytes;
+import io.gleaner.process.StandInProgram;
 import io.gleaner.settings.HandlerSettings;
 import io.gleaner.settings.JobSettings;
 import java.io.IOException;
@@ -18,7 +19,6 @@ import java.io.UncheckedIOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
@@ -49,8 +49,7 @@ class SshBackendTest extends WorkerBackendContract {
         HOME=${0%%/*} XDG_CACHE_HOME= JAVA_HOME='%s' exec sh -c "$command"
         """
             .formatted(System.getProperty("java.home")));
-    Files.setPosixFilePermissions(
-        home.resolve("ssh"), PosixFilePermissions.fromString("rwx------"));
+    StandInProgram.makeExecutable(home.resolve("ssh"));
     String name = StandInWorker.class.getName().replace('.', '/') + ".class";
     Path copy = home.resolve("classes").resolve(name);
     Files.createDirectories(copy.getParent());

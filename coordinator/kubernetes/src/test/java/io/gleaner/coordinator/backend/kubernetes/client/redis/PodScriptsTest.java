@@ -9,6 +9,7 @@ import io.gleaner.coordinator.backend.bundle.Bundle;
 import io.gleaner.coordinator.backend.kubernetes.client.spec.ImageFacts;
 import io.gleaner.coordinator.embedded.EmbeddedServers;
 import io.gleaner.process.Executables;
+import io.gleaner.process.StandInProgram;
 import io.gleaner.servers.Promised;
 import java.io.IOException;
 import java.net.URI;
@@ -87,13 +88,11 @@ class PodScriptsTest {
           *) mkdir unanswered && exec tail -f /dev/null; cat archive; echo ;;
         esac
         """;
-    assertThat(Files.writeString(folder.resolve("redis-cli"), client).toFile().setExecutable(true))
-        .isTrue();
+    StandInProgram.makeExecutable(Files.writeString(folder.resolve("redis-cli"), client));
 
     // This stand-in passes each request to the real timeout, with a limit of one second.
     String timeout = "#!/bin/sh\nshift; PATH=${PATH#*:} exec timeout 1 ./\"$@\"\n";
-    assertThat(Files.writeString(folder.resolve("timeout"), timeout).toFile().setExecutable(true))
-        .isTrue();
+    StandInProgram.makeExecutable(Files.writeString(folder.resolve("timeout"), timeout));
     Map<String, String> env = Map.of("PATH", folder + ":" + System.getenv("PATH"));
     run(env, "spec/fetch-program.sh", "127.0.0.1", "1", "/dev/null", "hash", "program");
 
@@ -105,7 +104,7 @@ class PodScriptsTest {
   void theProbeFindsJavaAndLooksUpAUser() throws Exception {
     Path java =
         Files.writeString(folder.resolve("java"), "echo 'openjdk version \"21.0.2\" 2024' >&2\n");
-    assertThat(java.toFile().setExecutable(true)).isTrue();
+    StandInProgram.makeExecutable(java);
 
     run(Map.of("PATH", folder + ":" + System.getenv("PATH")), "probe.sh", "report", "root");
 
@@ -120,7 +119,7 @@ class PodScriptsTest {
   @Test
   void theWorkerGetsAHomeAndNotTheJavaOptionsOfTheUsersPrograms() throws Exception {
     Path java = Files.writeString(folder.resolve("java"), "env\n");
-    assertThat(java.toFile().setExecutable(true)).isTrue();
+    StandInProgram.makeExecutable(java);
 
     String environment =
         run(
