@@ -26,6 +26,12 @@ abstract class SoakRuns {
   static final int FEW_ITEMS = 40;
   static final long LEASE_MILLIS = 3_000;
 
+  private static final int MIN_FAULTS = 6;
+  private static final int MAX_RUNS = 5;
+
+  /** Runs whose numbers differ by this much have the same features. */
+  private static final int SHAPE_PERIOD = 12;
+
   @TempDir(cleanup = CleanupMode.ON_SUCCESS)
   Path folder;
 
@@ -46,33 +52,47 @@ abstract class SoakRuns {
     Assumptions.assumeTrue(missing.isEmpty(), () -> "skipped: " + missing.orElse(""));
   }
 
-  void holds(int run, int items) {
-    System.err.println(getClass().getSimpleName() + ": seed " + SEED + ", run " + run);
-    RunOutcome unused =
-        holds(
-            (gleaner, backend) ->
-                new Soak(
-                        gleaner,
-                        backend,
-                        /* hosts= */ null,
-                        SEED,
-                        items,
-                        LEASE_MILLIS,
-                        folder,
-                        () -> false)
-                    .run(run));
+  /** A small Job may end after a few faults, so others like it follow until there were enough. */
+  void holds(int firstRun, int items) {
+    int faults = 0;
+    for (int count = 0; count < MAX_RUNS && faults < MIN_FAULTS; count++) {
+      int run = firstRun + count * SHAPE_PERIOD;
+      System.err.println(getClass().getSimpleName() + ": seed " + SEED + ", run " + run);
+      RunOutcome outcome =
+          runWithoutViolations(
+              (gleaner, backend) ->
+                  new Soak(
+                          gleaner,
+                          backend,
+                          /* hosts= */ null,
+                          SEED,
+                          items,
+                          LEASE_MILLIS,
+                          folder,
+                          () -> false)
+                      .run(run));
+      faults += faultCount(outcome);
+    }
+    assertThat(faults).as("faults").isGreaterThanOrEqualTo(MIN_FAULTS);
   }
 
   static RunOutcome holds(BiFunction<Path, Backend, RunOutcome> job) {
+    RunOutcome outcome = runWithoutViolations(job);
+    assertThat(faultCount(outcome)).as("faults").isGreaterThanOrEqualTo(MIN_FAULTS);
+    return outcome;
+  }
+
+  private static int faultCount(RunOutcome outcome) {
+    return outcome.faults().values().stream().mapToInt(Integer::intValue).sum();
+  }
+
+  private static RunOutcome runWithoutViolations(BiFunction<Path, Backend, RunOutcome> job) {
     Path gleaner = Path.of(System.getProperty("gleaner.program", "gleaner")).normalize();
     assertThat(gleaner).as("the assembled program").matches(Files::isExecutable);
     try (Backend backend = NativeBackend.create(Fsync.ALWAYS)) {
       backend.start();
       RunOutcome outcome = job.apply(gleaner, backend);
       assertThat(outcome.violations()).as("seed %d", SEED).isEmpty();
-      assertThat(outcome.faults().values().stream().mapToInt(Integer::intValue).sum())
-          .as("faults")
-          .isGreaterThan(5);
       return outcome;
     }
   }
