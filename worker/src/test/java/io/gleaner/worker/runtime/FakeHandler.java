@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -21,6 +22,8 @@ final class FakeHandler implements Handler {
   private final Function<Bytes, List<Bytes>> finds;
   private final List<Attempt> attempts = new CopyOnWriteArrayList<>();
 
+  private final AtomicLong running = new AtomicLong();
+  private final AtomicLong mostAtOnce = new AtomicLong();
   private Executor ending = Runnable::run;
 
   private FakeHandler(Predicate<Assignment> atOnce) {
@@ -69,8 +72,13 @@ final class FakeHandler implements Handler {
   @Override
   public RunningAttempt start(Assignment assignment, Consumer<AttemptOutcome> whenEnded) {
     List<Bytes> found = finds.apply(assignment.item());
-    Attempt attempt =
-        new Attempt(assignment, output, outcome -> whenEnded.accept(outcome.finding(found)));
+    Consumer<AttemptOutcome> end =
+        outcome -> {
+          running.decrementAndGet();
+          whenEnded.accept(outcome.finding(found));
+        };
+    Attempt attempt = new Attempt(assignment, output, end);
+    mostAtOnce.accumulateAndGet(running.incrementAndGet(), Math::max);
     attempts.add(attempt);
     if (atOnce.test(assignment)) {
       ending.execute(attempt::done);
@@ -86,6 +94,11 @@ final class FakeHandler implements Handler {
   /** Returns all attempts in the order of their starts. */
   List<Attempt> attempts() {
     return attempts;
+  }
+
+  /** Returns the largest number of attempts that have run at the same time. */
+  long mostAtOnce() {
+    return mostAtOnce.get();
   }
 
   /** Returns the attempts of one item in the order of their starts. */

@@ -46,11 +46,11 @@ class WorkerTest extends WorkerCase {
     for (int started = 2; started <= 5; started++) {
       int expected = started;
       await().until(() -> handler.attempts().size() == expected);
-      assertThat(server.state().leases).hasSizeLessThanOrEqualTo(2);
       handler.attempts().get(started - 2).done();
     }
     handler.attempts().get(4).done();
     assertThat(exit.get()).isEqualTo(ExitCode.COMPLETE);
+    assertThat(handler.mostAtOnce()).isEqualTo(2);
   }
 
   @Test
