@@ -11,12 +11,10 @@ tagged_stages=examples,ssh,slurm,software,release,compose,kubernetes
 
 stage_lint() {
   .ci/install
-  use_python
-  check lint_shell
-  check luacheck --quiet common/src/main/resources/io/gleaner/ledger/redis
-  check lint_python
+  start_beside .ci/lint-scripts
   check maven -q --fail-at-end spotless:check
   ((failed)) || build_program -Pstrict -Dspotless.check.skip
+  check finish_beside
 }
 
 stage_unit() {
@@ -66,8 +64,10 @@ stage_runs() {
 }
 
 stage_python() {
+  local excluded='quick or wheel or joblib or software'
+  [[ -n $soak ]] || excluded+=' or servers or soak'
   use_python
-  check pytest 'not (quick or wheel or joblib or software)'
+  check pytest "not ($excluded)"
   check pytest_on_rabbitmq 'not (wheel or joblib or software)'
 }
 

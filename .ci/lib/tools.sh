@@ -77,33 +77,3 @@ pytest_on_rabbitmq() {
   [[ -n $soak ]] || markers+=' and servers'
   start_servers && GLEANER_BROKER=$GLEANER_TEST_BROKER GLEANER_LEDGER=$GLEANER_TEST_LEDGER pytest "$markers" "${@:2}"
 }
-
-# Lists each file that is named *.sh or whose first line names a shell, except Maven's own wrapper.
-shell_scripts() {
-  git ls-files --cached --others --exclude-standard '*.sh'
-  git grep --untracked -InE '^#!.*[/ ](ba)?sh\b' -- ':!mvnw' ':!*.sh' | sed -n 's/:1:#!.*//p'
-}
-
-lint_shell() {
-  local scripts script options code=0
-  scripts=$(shell_scripts) || return
-  while read -r script; do
-    options=(--external-sources)
-    grep -qE '^#!|^# shellcheck shell=' "$script" || options+=(--shell=sh)
-    case $script in
-      */bin/gleaner | */archive-classes.sh) options+=('--exclude=SC1091,SC2154') ;; # The first reads the second.
-      */images/assemble | */guard.sh) options+=('--exclude=SC2002,SC2013,SC2046,SC2086') ;; # They split words on purpose.
-      */distribution/release) options+=(--exclude=SC2016) ;; # It passes an expression to Maven.
-    esac
-    shellcheck "${options[@]}" "$script" || code=1
-  done <<<"$scripts"
-  return "$code"
-}
-
-lint_python() (
-  cd python || exit
-  mapfile -t sources < <(git ls-files '../*/src/main/*.py' '../testing/*/places/*.py' ../testing/rigs/line)
-  "$GLEANER_TEST_PYTHON" -m ruff check --config pyproject.toml src tests "${sources[@]}" &&
-    "$GLEANER_TEST_PYTHON" -m ruff format --config pyproject.toml --check src tests "${sources[@]}" &&
-    "$GLEANER_TEST_PYTHON" -m mypy src "${sources[@]}"
-)

@@ -85,6 +85,7 @@ def test_a_longer_list_keeps_its_results_and_reports_them_while_the_input_is_ope
     assert len(set(longer)) == 9001
 
 
+@pytest.mark.soak
 def test_a_detached_run_extends_a_failed_job(job: str) -> None:
     first = results(arguments(job), b"a\nfail 1\n", code=3)
     command(*arguments(job, "--client-extend", "--detach"), stdin="a\nfail 1\nb\n")
@@ -116,6 +117,7 @@ def test_deleting_can_keep_the_files_of_the_package(job: str) -> None:
     assert not folder.exists()
 
 
+@pytest.mark.soak
 def test_a_terminal_gets_advice_instead_of_pickles(job: str) -> None:
     results(arguments(job), b"pickle\n")
     for name in ("results", "attach"):

@@ -38,6 +38,7 @@ def test_a_script_with_the_real_program(seed: int, job: str) -> None:
 
 
 @pytest.mark.parametrize("seed", range(GROUP_SIZE))
+@pytest.mark.soak
 def test_every_edit(seed: int, job: str, stand_in: None) -> None:
     program = Program(seed, job)
     compare(program, program.edits)

@@ -1,6 +1,8 @@
+import pytest
 from support import examples, script
 
 
+@pytest.mark.soak
 def test_the_local_examples_work_as_printed() -> None:
     source = "".join(block for block in examples("docs/guides/python.md") if "ssh=" not in block)
     lines = script(source).splitlines()

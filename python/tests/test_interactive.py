@@ -43,6 +43,7 @@ def test_a_terminal_shows_a_bar_and_erases_it_before_each_result(job: str) -> No
     assert b"\033[Kresult 1\r\n" in shown
 
 
+@pytest.mark.soak
 def test_an_interrupted_cell_stops_its_work_and_resumes_in_a_new_kernel(job: str) -> None:
     pytest.importorskip("ipykernel")
     start = pytest.importorskip("jupyter_client.manager").start_new_kernel

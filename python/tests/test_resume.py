@@ -172,6 +172,7 @@ def test_correcting_the_file_of_a_failed_call_gets_no_warning(job: str, capsys) 
     assert capsys.readouterr().err == f"gleaner: job {job} remembered 2 of 3 calls.\n"
 
 
+@pytest.mark.soak
 def test_an_image_that_has_changed_on_a_host_is_named_by_each_later_run(job: str, capsys) -> None:
     for number in range(3):
         with gleaner.Executor(1, job=job) as pool:
