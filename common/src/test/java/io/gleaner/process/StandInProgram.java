@@ -17,8 +17,8 @@ public final class StandInProgram {
    * Makes a file that this JVM has just written safe to execute at once.
    *
    * <p>A process that another test starts during the write briefly inherits the open file, and
-   * Linux then refuses to execute it ("Text file busy"). So another process replaces it with a
-   * copy.
+   * Linux then refuses to execute it ("Text file busy"). To avoid that, the file is replaced with a
+   * copy that {@code cp} writes, which this JVM never has open.
    */
   public static void makeExecutable(Path file) {
     try {

@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
+import org.awaitility.core.ConditionTimeoutException;
 import org.junit.jupiter.api.Assumptions;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -192,18 +193,23 @@ public final class InstalledRabbit implements RabbitServer {
 
   /** Whether it has taken our password, and not ended: an open port may be anybody's. */
   private boolean awaitUp() {
-    Awaitility.await()
-        .atMost(Duration.ofMinutes(3))
-        .ignoreExceptions()
-        .until(
-            () -> {
-              if (process.isAlive()) {
-                ConnectionFactory login = new ConnectionFactory();
-                login.setUri(uri());
-                login.newConnection().close();
-              }
-              return true;
-            });
+    try {
+      Awaitility.await()
+          .atMost(Duration.ofMinutes(3))
+          .ignoreExceptions()
+          .until(
+              () -> {
+                if (process.isAlive()) {
+                  ConnectionFactory login = new ConnectionFactory();
+                  login.setUri(uri());
+                  login.newConnection().close();
+                }
+                return true;
+              });
+    } catch (ConditionTimeoutException e) {
+      close();
+      throw e;
+    }
     return process.isAlive();
   }
 

@@ -116,7 +116,6 @@ abstract class UpgradeContract {
   }
 
   @EachRelease
-  @Tag("queue-independent")
   void aKilledRunPrintsWhatItHeldBackInOrder(String release) throws Exception {
     Fixture stored = open(release, "killed");
     String before = Files.readString(stored.file("killed.out"));
@@ -195,7 +194,6 @@ abstract class UpgradeContract {
 
   @ParameterizedTest(name = "stored by {0}")
   @MethodSource("releasesWithTables")
-  @Tag("queue-independent")
   void aFailedItemContinuesFromItsCheckpoint(String release) throws Exception {
     Fixture stored = open(release, "checkpoints");
     stored.repair();

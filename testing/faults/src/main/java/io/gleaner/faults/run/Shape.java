@@ -56,6 +56,9 @@ public record Shape(
    */
   private static final int TURN = 6;
 
+  /** Runs whose numbers differ by this much are alike, except for how they handle dead letters. */
+  static final int PERIOD = 2 * TURN;
+
   /** A brief run has this many times more items. */
   private static final int BRIEF_TIMES = 8;
 
@@ -103,8 +106,8 @@ public record Shape(
     boolean deadly = brief ? run % 4 == 1 : run % TURN == 4;
     Deaths deaths = deadly ? Deaths.ofTurn(run / 4) : Deaths.NONE;
     // Backup attempts need idle workers, so only sparse runs have them.
-    boolean speculates = run % (2 * TURN) == 2;
-    boolean sized = !brief && run % (2 * TURN) >= TURN;
+    boolean speculates = run % PERIOD == 2;
+    boolean sized = !brief && run % PERIOD >= TURN;
     int concurrency = sparse ? 2 : 1 + new Random(seed).nextInt(2);
     if (deaths != Deaths.NONE) {
       // An item that kills its worker every time would use up its neighbour's attempts.

@@ -29,9 +29,6 @@ abstract class SoakRuns {
   private static final int MIN_FAULTS = 6;
   private static final int MAX_RUNS = 5;
 
-  /** Runs whose numbers differ by this much have the same features. */
-  private static final int SHAPE_PERIOD = 12;
-
   @TempDir(cleanup = CleanupMode.ON_SUCCESS)
   Path folder;
 
@@ -56,7 +53,7 @@ abstract class SoakRuns {
   void holds(int firstRun, int items) {
     int faults = 0;
     for (int count = 0; count < MAX_RUNS && faults < MIN_FAULTS; count++) {
-      int run = firstRun + count * SHAPE_PERIOD;
+      int run = firstRun + count * Shape.PERIOD;
       System.err.println(getClass().getSimpleName() + ": seed " + SEED + ", run " + run);
       RunOutcome outcome =
           runWithoutViolations(

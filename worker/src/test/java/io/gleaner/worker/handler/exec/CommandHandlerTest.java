@@ -167,7 +167,7 @@ class CommandHandlerTest {
   @Test
   void aScriptWithoutAFirstLineIsRunByTheShell(@TempDir Path folder) throws Exception {
     Path script = Files.writeString(folder.resolve("script"), "echo \"$0 $#: $1\"\n");
-    executable(script);
+    StandInProgram.makeExecutable(script);
     try (Commands commands = Commands.of(script.toString())) {
       AttemptOutcome ending = commands.run("an item");
       assertThat(ending.output().text()).isEqualTo(script + " 1: an item\n");
@@ -177,7 +177,7 @@ class CommandHandlerTest {
   @Test
   void aCommandThatVanishesFailsTheAttemptOnly(@TempDir Path folder) throws Exception {
     Path script = Files.writeString(folder.resolve("script"), "#!/bin/sh\necho\n");
-    executable(script);
+    StandInProgram.makeExecutable(script);
     try (Commands commands = Commands.of(script.toString())) {
       Files.delete(script);
       AttemptOutcome ending = commands.run("x");
@@ -245,9 +245,5 @@ class CommandHandlerTest {
     } catch (IOException closedMeanwhile) {
       return false;
     }
-  }
-
-  private static void executable(Path file) {
-    StandInProgram.makeExecutable(file);
   }
 }
