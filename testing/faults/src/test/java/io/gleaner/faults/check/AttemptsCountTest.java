@@ -31,6 +31,13 @@ class AttemptsCountTest {
   }
 
   @Test
+  void a_restart_of_redis_refunds_the_attempt_of_an_item_that_has_killed_its_worker() {
+    assertThat(seen(killingTwiceBefore("kill_-9_of_Redis"))).isEmpty();
+    assertThat(seen(killingTwiceBefore("clean_restart_of_Redis"))).isEmpty();
+    assertThat(seen(killingTwiceBefore("kill_-9_of_RabbitMQ"))).hasSize(1);
+  }
+
+  @Test
   void an_attempt_is_repeated_where_its_batch_was_lost_with_a_neighbour() {
     Plot plot = new Plot().start("a", 1, 1, 9);
     plot.event(EventKind.SUICIDE, "a", 0, 1, 10, "-").start("b", 1, 1, 20);
@@ -59,6 +66,13 @@ class AttemptsCountTest {
     Plot plot = new Plot().start("a", 0, 2, 10).start("b", 0, 1, 20);
     assertThat(seen(plot)).containsExactly("item 0 was started as attempt 1 after attempt 2");
     assertThat(seen(plot.fates(new Fates(Set.of(0), false, true)))).isEmpty();
+  }
+
+  /** Returns two fatal starts of attempt 1, then the fault, and then a third start. */
+  private static Plot killingTwiceBefore(String fault) {
+    return killing(new Plot(), 1, 1)
+        .event(EventKind.FAULT, "-", 0, 0, 0, fault)
+        .start("b", 0, 1, 20);
   }
 
   /** Adds starts with these attempt numbers, in each of which item 0 kills its worker. */
