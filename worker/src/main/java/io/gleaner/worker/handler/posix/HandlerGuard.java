@@ -20,9 +20,10 @@ import org.slf4j.LoggerFactory;
  *
  * <p>When the worker closes the pipes or dies, the guard kills every registered process group. If
  * /proc exists, it also kills every process whose GLEANER_WORKER variable has this worker's id,
- * which covers processes that left their group or were not registered yet. If a deadline passes
- * because the worker is frozen, the guard kills the same processes but keeps running, or
- * {@linkplain #pauseAtDeadlines pauses} them.
+ * which covers processes that left their group or were not registered yet. If the worker has died,
+ * it repeats that search for a few seconds, because a process that is just starting has no readable
+ * environment. If a deadline passes because the worker is frozen, the guard kills the same
+ * processes but keeps running, or {@linkplain #pauseAtDeadlines pauses} them.
  *
  * <p>If the guard dies, it is restarted and sent the current groups and deadline.
  */
@@ -121,6 +122,7 @@ public final class HandlerGuard implements ProcessGuard, AutoCloseable {
   @Override
   public void close() {
     synchronized (this) {
+      send("e");
       closed = true;
       process.closeInput();
     }

@@ -5,6 +5,7 @@
 #   descriptor 2, read:  + GROUP    a process group runs          - GROUP    it is gone
 #                        d N        deadline N is set, whatever it was before
 #                        p          from now on, a passed deadline pauses the processes until the next one is set
+#                        e          the worker is ending in an orderly way, and starts nothing more
 # Descriptor 1 is the second pipe's other end, for what the timers say.
 # Groups come and go thousands of times a second, so their lines stay in the pipe until the guard is
 # woken through a third one, whose ends are descriptors 3 (read) and 4 (write).
@@ -59,6 +60,11 @@ containers() {
 strike() {
   for group in $groups; do kill "-$1" "-$group"; done 2>/dev/null
   containers "$1"
+  search "$1"
+}
+
+# Sends the signal $1 to the processes that have the worker's id in their environment.
+search() {
   round=0
   struck=' '
   # A process may start another between being found and being signalled: look until no new one is found.
@@ -102,6 +108,7 @@ read_batch() {
         fi
         ;;
       p) signal=STOP ;;
+      e) orderly=yes ;;
       .) return 0 ;;
       q) break ;;
     esac
@@ -114,6 +121,7 @@ keep() {
   timer=0
   signal=KILL
   late=
+  orderly=
   while :; do
     if [ -z "$late" ]; then
       read -r _ <&3
@@ -126,6 +134,13 @@ keep() {
   done
   strike KILL
   if containers REMOVE && { [ -d "$folder" ] || [ -d "$fixed_folder" ]; }; then rm -rf "$folder" "$fixed_folder"; fi
+  # The worker may have died while it was starting a command, whose environment shows only once its exec is complete.
+  if [ -z "$orderly" ]; then
+    for pause in 0.1 0.3 1 2; do
+      sleep "$pause"
+      search KILL
+    done
+  fi
   # The last act: this guard's own process group, with the timers that are left. Named by number, so that it is never the caller's.
   kill -9 "-$$"
 }

@@ -45,6 +45,27 @@ class HandlerGuardTest extends GuardCase {
     Looks.awaitEnd(handlers);
   }
 
+  /** A process in the middle of an exec shows no environment, so the first search misses it. */
+  @Test
+  void aHandlerThatAppearsJustAfterTheWorkersDeathDiesToo() throws Exception {
+    Process worker = worker(FAR, "guarded", TWO_SLEEPS);
+    awaitPids(2);
+    Path workerFolder = Files.createDirectories(HandlerGuard.folder(id));
+    String line = "read _; GLEANER_WORKER=$0 exec sleep 1000";
+    Process handler = new ProcessBuilder("sh", "-c", line, id).start();
+    try {
+      worker.destroyForcibly();
+      // The guard removes this folder after its first search.
+      await().until(() -> Files.notExists(workerFolder));
+      handler.getOutputStream().close();
+
+      Looks.awaitEnd(List.of(handler.pid()));
+      assertThat(handler.waitFor()).isEqualTo(137);
+    } finally {
+      handler.destroyForcibly();
+    }
+  }
+
   @Test
   void aHandlerThatLeftItsGroupDiesToo() throws Exception {
     Process worker = worker(FAR, "guarded", ESCAPED);
