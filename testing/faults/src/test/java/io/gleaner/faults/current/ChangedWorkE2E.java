@@ -88,6 +88,7 @@ class ChangedWorkE2E {
   /** Proves that the trial's change matters. */
   private String freshOutput(String script, Run first) throws IOException {
     Run fresh = run(script, "fresh", 2);
+    assertThat(fresh.exitCode()).as(fresh.err()).isZero();
     assertThat(fresh.out()).as(fresh.err()).isNotEqualTo(first.out());
     return fresh.out();
   }
