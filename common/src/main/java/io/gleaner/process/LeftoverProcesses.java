@@ -6,18 +6,22 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.List;
 import java.util.concurrent.locks.LockSupport;
 
 /**
  * Kills the processes that a dead worker or command left running. They are recognized by an
- * inherited environment variable, such as {@code GLEANER_WORKER=<id>}. This ensures that a worker's
- * processes end before its leases do, and so before its items run again.
+ * inherited environment variable, such as {@code GLEANER_WORKER=<id>}. A launcher does this before
+ * it ends a worker's leases. A command that has been forked but has not yet called exec lacks the
+ * variable, and is left to the worker's guard.
  */
 public final class LeftoverProcesses {
   private static final String WORKER = "GLEANER_WORKER";
   private static final Duration KILL_TIMEOUT = Duration.ofSeconds(10);
+  private static final Duration EXEC_TIMEOUT = Duration.ofSeconds(3);
   private static final long PAUSE_NANOS = 2_000_000;
+
+  /** False on emulations of Linux such as gVisor, where every process seems to be in an exec. */
+  private static final boolean SHOWS_SIZES = environmentSize(ProcessHandle.current().pid()) >= 0;
 
   private LeftoverProcesses() {}
 
@@ -49,26 +53,44 @@ public final class LeftoverProcesses {
 
   /**
    * Sends SIGKILL to every other process whose environment contains {@code name=value}, and returns
-   * how many were found. They may have forked meanwhile, so call this until it returns 0.
+   * how many were found. They may have forked meanwhile, so call this until it returns 0. Waits up
+   * to three seconds in all for processes whose environment an exec is replacing.
    */
   public static int killOnce(String name, String value) {
     Bytes variable = Bytes.utf8(name + "=" + value);
+    long deadline = System.nanoTime() + (SHOWS_SIZES ? EXEC_TIMEOUT.toNanos() : 0);
+    int found = 0;
     // A ProcessHandle records the start time, so it never kills a new process that reused the pid
     // after the environment was read.
-    List<ProcessHandle> found =
-        ProcessHandle.allProcesses()
-            .filter(process -> !process.equals(ProcessHandle.current()) && has(process, variable))
-            .toList();
-    found.forEach(ProcessHandle::destroyForcibly);
-    return found.size();
+    for (ProcessHandle process : ProcessHandle.allProcesses().toList()) {
+      if (!process.equals(ProcessHandle.current()) && has(process.pid(), variable, deadline)) {
+        process.destroyForcibly();
+        found++;
+      }
+    }
+    return found;
   }
 
-  private static boolean has(ProcessHandle process, Bytes variable) {
-    Path environment = Path.of("/proc", String.valueOf(process.pid()), "environ");
+  private static boolean has(long pid, Bytes variable, long deadline) {
     try {
-      return RawArguments.split(Files.readAllBytes(environment)).contains(variable);
+      while (true) {
+        byte[] read = Files.readAllBytes(Path.of("/proc", String.valueOf(pid), "environ"));
+        if (RawArguments.split(read).contains(variable)) {
+          return true;
+        }
+        // An exec hides the environment, or cuts it short while it is being read.
+        long size = environmentSize(pid);
+        if ((size >= 0 && size <= read.length) || System.nanoTime() - deadline >= 0) {
+          return false;
+        }
+        LockSupport.parkNanos(PAUSE_NANOS);
+      }
     } catch (IOException goneOrNotOurs) {
       return false;
     }
+  }
+
+  private static long environmentSize(long pid) {
+    return ProcessStat.of(pid).map(ProcessStat::environmentSize).orElse(0L);
   }
 }

@@ -15,9 +15,16 @@ import java.util.Optional;
  * @param executed whether the process has called exec since it was forked
  * @param startTime the start time, which distinguishes the process from a later one with the same
  *     pid
+ * @param environmentSize the size of its environment in bytes, or -1 while exec is loading a
+ *     program
  */
 public record ProcessStat(
-    boolean ended, long group, long foreground, boolean executed, String startTime) {
+    boolean ended,
+    long group,
+    long foreground,
+    boolean executed,
+    String startTime,
+    long environmentSize) {
   private static final int PF_FORKNOEXEC = 0x40;
 
   /** Reads the state of a process, or returns empty if the process or /proc does not exist. */
@@ -31,10 +38,21 @@ public record ProcessStat(
       boolean ended = "ZX".contains(fields[0]);
       boolean executed = (Long.parseLong(fields[6]) & PF_FORKNOEXEC) == 0;
       long group = Long.parseLong(fields[2]);
+      // Exec first gives the process new memory, and sets the address of its code last.
+      boolean loading = !fields[20].equals("0") && fields[23].equals("0");
+      long environmentSize = loading ? -1 : environmentSize(fields);
       return Optional.of(
-          new ProcessStat(ended, group, Long.parseLong(fields[5]), executed, fields[19]));
+          new ProcessStat(
+              ended, group, Long.parseLong(fields[5]), executed, fields[19], environmentSize));
     } catch (IOException e) {
       return Optional.empty();
     }
+  }
+
+  private static long environmentSize(String[] fields) {
+    // Linux before 3.5 and some emulations of it end the line before these fields.
+    return fields.length < 50
+        ? 0
+        : Long.parseUnsignedLong(fields[48]) - Long.parseUnsignedLong(fields[47]);
   }
 }

@@ -43,6 +43,25 @@ class LeftoverProcessesTest {
   }
 
   @Test
+  void aProcessThatIsLoadingAProgramIsKilled() throws Exception {
+    // This shell replaces itself again and again, so it spends much of its time in exec.
+    String command = "exec sh -c 'exec sh -c \"$0\" \"$0\"' 'exec sh -c \"$0\" \"$0\"'";
+    for (int round = 0; round < 100; round++) {
+      Process shell = start(worker, command);
+      assertThat(LeftoverProcesses.kill(worker)).as("found in round %d", round).isEqualTo(1);
+      assertThat(shell.waitFor()).isEqualTo(137);
+    }
+  }
+
+  @Test
+  void anEmptyEnvironmentIsNotTakenForAnUnfinishedExec() throws Exception {
+    Process empty = new ProcessBuilder("env", "-i", "/bin/sh", "-c", "echo; read line").start();
+    started.add(empty);
+    assertThat(empty.getInputStream().read()).isEqualTo('\n');
+    assertThat(ProcessStat.of(empty.pid()).map(ProcessStat::environmentSize)).contains(0L);
+  }
+
+  @Test
   void aWorkerThatLeftNothingIsNoError() {
     assertThat(LeftoverProcesses.kill(worker)).isZero();
   }
