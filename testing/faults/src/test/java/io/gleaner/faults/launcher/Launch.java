@@ -72,10 +72,10 @@ final class Launch {
     process.destroyForcibly();
   }
 
-  int await() throws InterruptedException {
+  int await() throws IOException, InterruptedException {
     if (!process.waitFor(8, TimeUnit.MINUTES)) {
       process.destroyForcibly();
-      throw new AssertionError("it did not end");
+      throw new AssertionError("the run did not end, and said: " + said());
     }
     return process.exitValue();
   }
