@@ -10,6 +10,8 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.Predicate;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
@@ -21,6 +23,8 @@ import java.util.regex.Pattern;
  *     worked on the Job. Such files then count as the Job's if they belong to this user.
  */
 public record HiddenFiles(String job, Set<String> uids, boolean hadOldWorkers) {
+  private static final Pattern TOKEN = Pattern.compile("(?:^|\\.)([0-9]{1,18})(?:\\.|$)");
+
   /**
    * Removes the temporary files of all of this Job's attempts at an item. The ledger has named
    * {@code attempt}.
@@ -28,6 +32,22 @@ public record HiddenFiles(String job, Set<String> uids, boolean hadOldWorkers) {
   public void removeAttempts(PrivateFile attempt) {
     OwnPath.recorded(attempt.attemptFolder()).deleteQuietly();
     removeAttemptsIn(attempt.itemFolder());
+  }
+
+  /**
+   * Removes the temporary files of a dead letter's last attempt and of earlier ones. Later attempts
+   * are left alone, because the item may have been retried meanwhile.
+   */
+  public void removeAttemptsUpTo(PrivateFile last) {
+    OwnPath.recorded(last.attemptFolder()).deleteQuietly();
+    long limit = token(last.attemptFolder());
+    removeAttemptsIn(last.itemFolder(), attempt -> token(attempt) <= limit);
+  }
+
+  /** Returns the fencing token in the name of an attempt's folder or note, or 0 if it has none. */
+  private static long token(Path attempt) {
+    Matcher token = TOKEN.matcher(name(attempt));
+    return token.find() ? Long.parseLong(token.group(1)) : 0;
   }
 
   /** Removes from a folder the temporary files of all items. */
@@ -42,7 +62,11 @@ public record HiddenFiles(String job, Set<String> uids, boolean hadOldWorkers) {
   }
 
   private void removeAttemptsIn(Path itemFolder) {
-    for (Path attempt : entries(itemFolder)) {
+    removeAttemptsIn(itemFolder, attempt -> true);
+  }
+
+  private void removeAttemptsIn(Path itemFolder, Predicate<Path> isOver) {
+    for (Path attempt : entries(itemFolder).stream().filter(isOver).toList()) {
       uids.forEach(uid -> OwnPath.ifNamedAfter(attempt, uid).ifPresent(OwnPath::deleteQuietly));
       if (name(attempt).matches("[0-9]+") && isOfOldWorker(attempt)) {
         OwnPath.recorded(attempt).deleteQuietly();

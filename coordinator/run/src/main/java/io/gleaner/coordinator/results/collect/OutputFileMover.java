@@ -235,18 +235,27 @@ final class OutputFileMover {
   }
 
   /**
-   * Removes the temporary files of all attempts at these items, whose results must already be
+   * Removes the temporary files of the attempts that led to these results, which must already be
    * logged.
    */
   void clean(List<ItemResult> results) {
     for (ItemResult result : results) {
       if (result.file().isThere()) {
         PrivateFile.at(RawPath.of(result.file().path()), job, result.index())
-            .ifPresent(attempt -> hiddenFiles(attempt.lacksUid()).removeAttempts(attempt));
+            .ifPresent(attempt -> removeAttempts(result, attempt));
         if (result.done()) {
           hiddenFiles(/* oldWorker= */ false).removeFailures(target(result));
         }
       }
+    }
+  }
+
+  private void removeAttempts(ItemResult result, PrivateFile last) {
+    HiddenFiles files = hiddenFiles(last.lacksUid());
+    if (result.done()) {
+      files.removeAttempts(last);
+    } else {
+      files.removeAttemptsUpTo(last);
     }
   }
 

@@ -82,6 +82,24 @@ class OutputFileMoverTest {
   }
 
   @Test
+  void collectingADeadLetterSparesTheAttemptThatFollowedItsRetry() throws IOException {
+    Path target = folder.resolve("a.txt");
+    PrivateFile killed = written(target, 0, 9, "half");
+    PrivateFile failed = written(target, 0, 10, "wrong");
+    commit(0, 2, AttemptOutcome.Kind.FAILED_FOR_GOOD, OutputFile.at(name(failed.path())));
+    PrivateFile retried = written(target, 0, 11, "whole");
+    retried.noteInputs(List.of(target));
+
+    collect();
+
+    assertThat(collected).extracting(ItemResult::done).containsExactly(false);
+    assertThat(retried.path()).hasContent("whole");
+    assertThat(retried.notedInputs()).containsExactly(target);
+    assertThat(killed.attemptFolder()).doesNotExist();
+    assertThat(failed.attemptFolder()).doesNotExist();
+  }
+
+  @Test
   void whatAKilledCollectorHasLeftIsDoneByTheNext() throws IOException {
     PrivateFile moved = written(folder.resolve("moved"), 0, 1, "moved");
     done(0, 1, OutputFile.at(name(moved.path())));
@@ -271,6 +289,10 @@ class OutputFileMoverTest {
   }
 
   private void done(long index, int attempt, OutputFile file) {
+    commit(index, attempt, AttemptOutcome.Kind.DONE, file);
+  }
+
+  private void commit(long index, int attempt, AttemptOutcome.Kind kind, OutputFile file) {
     Exchanged reply =
         (Exchanged)
             worker.send(
@@ -278,8 +300,7 @@ class OutputFileMoverTest {
                     "w", List.of(), List.of(new Claim(index, 0, null, false))));
     Grant grant = new Grant(index, ((Granted) reply.claims().get(0)).token());
     AttemptOutcome outcome =
-        new AttemptOutcome(
-                AttemptOutcome.Kind.DONE, 0, Bytes.EMPTY, "", "", 0, 5, List.of(), OutputFile.NONE)
+        new AttemptOutcome(kind, 0, Bytes.EMPTY, "", "", 0, 5, List.of(), OutputFile.NONE)
             .with(file);
     Commit commit = new Commit(grant, attempt, Bytes.utf8("item"), outcome, 0);
     worker.send(new LedgerRequest.Exchange("w", List.of(commit), List.of()));
