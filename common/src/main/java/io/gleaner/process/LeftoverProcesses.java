@@ -21,7 +21,8 @@ public final class LeftoverProcesses {
   private static final long PAUSE_NANOS = 2_000_000;
 
   /** False on emulations of Linux such as gVisor, where every process seems to be in an exec. */
-  private static final boolean SHOWS_SIZES = environmentSize(ProcessHandle.current().pid()) >= 0;
+  private static final boolean CAN_DETECT_EXEC =
+      environmentSize(ProcessHandle.current().pid()) >= 0;
 
   private LeftoverProcesses() {}
 
@@ -58,7 +59,7 @@ public final class LeftoverProcesses {
    */
   public static int killOnce(String name, String value) {
     Bytes variable = Bytes.utf8(name + "=" + value);
-    long deadline = System.nanoTime() + (SHOWS_SIZES ? EXEC_TIMEOUT.toNanos() : 0);
+    long deadline = System.nanoTime() + (CAN_DETECT_EXEC ? EXEC_TIMEOUT.toNanos() : 0);
     int found = 0;
     // A ProcessHandle records the start time, so it never kills a new process that reused the pid
     // after the environment was read.

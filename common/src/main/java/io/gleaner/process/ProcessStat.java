@@ -27,6 +27,12 @@ public record ProcessStat(
     long environmentSize) {
   private static final int PF_FORKNOEXEC = 0x40;
 
+  // These are positions after the program's name, and so three less than the numbers in proc(5).
+  private static final int MEMORY_SIZE = 20;
+  private static final int CODE_START = 23;
+  private static final int ENVIRONMENT_START = 47;
+  private static final int ENVIRONMENT_END = 48;
+
   /** Reads the state of a process, or returns empty if the process or /proc does not exist. */
   public static Optional<ProcessStat> of(long pid) {
     try {
@@ -39,7 +45,7 @@ public record ProcessStat(
       boolean executed = (Long.parseLong(fields[6]) & PF_FORKNOEXEC) == 0;
       long group = Long.parseLong(fields[2]);
       // Exec first gives the process new memory, and sets the address of its code last.
-      boolean loading = !fields[20].equals("0") && fields[23].equals("0");
+      boolean loading = !fields[MEMORY_SIZE].equals("0") && fields[CODE_START].equals("0");
       long environmentSize = loading ? -1 : environmentSize(fields);
       return Optional.of(
           new ProcessStat(
@@ -53,6 +59,7 @@ public record ProcessStat(
     // Linux before 3.5 and some emulations of it end the line before these fields.
     return fields.length < 50
         ? 0
-        : Long.parseUnsignedLong(fields[48]) - Long.parseUnsignedLong(fields[47]);
+        : Long.parseUnsignedLong(fields[ENVIRONMENT_END])
+            - Long.parseUnsignedLong(fields[ENVIRONMENT_START]);
   }
 }

@@ -233,8 +233,8 @@ public final class ProcessLauncher implements WorkerLauncher {
           LeftoverProcesses.kill(id);
           return;
         } catch (GleanerException e) {
-          // The failed call has already waited. The worker does not count as ended while a command
-          // that was found is alive.
+          // The failed call has already waited. The worker does not count as ended while one of its
+          // commands has survived SIGKILL.
           report(e.getMessage() + "; trying again");
         }
       }
