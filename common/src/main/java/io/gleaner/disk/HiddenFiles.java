@@ -7,11 +7,13 @@ import java.nio.file.DirectoryIteratorException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.function.Predicate;
-import java.util.regex.Matcher;
+import java.util.function.BooleanSupplier;
 import java.util.regex.Pattern;
 
 /**
@@ -23,15 +25,13 @@ import java.util.regex.Pattern;
  *     worked on the Job. Such files then count as the Job's if they belong to this user.
  */
 public record HiddenFiles(String job, Set<String> uids, boolean hadOldWorkers) {
-  private static final Pattern TOKEN = Pattern.compile("(?:^|\\.)([0-9]{1,18})(?:\\.|$)");
-
   /**
    * Removes the temporary files of all of this Job's attempts at an item. The ledger has named
    * {@code attempt}.
    */
   public void removeAttempts(PrivateFile attempt) {
     OwnPath.recorded(attempt.attemptFolder()).deleteQuietly();
-    removeAttemptsIn(attempt.itemFolder());
+    removeAttemptsIn(attempt.itemFolder(), entries(attempt.itemFolder()));
   }
 
   /**
@@ -40,33 +40,39 @@ public record HiddenFiles(String job, Set<String> uids, boolean hadOldWorkers) {
    */
   public void removeAttemptsUpTo(PrivateFile last) {
     OwnPath.recorded(last.attemptFolder()).deleteQuietly();
-    long limit = token(last.attemptFolder());
-    removeAttemptsIn(last.itemFolder(), attempt -> token(attempt) <= limit);
+    removeAttemptsIn(
+        last.itemFolder(),
+        entries(last.itemFolder()).stream().filter(entry -> !last.precedes(entry)).toList());
   }
 
-  /** Returns the fencing token in the name of an attempt's folder or note, or 0 if it has none. */
-  private static long token(Path attempt) {
-    Matcher token = TOKEN.matcher(name(attempt));
-    return token.find() ? Long.parseLong(token.group(1)) : 0;
-  }
-
-  /** Removes from a folder the temporary files of all items. */
+  /** Removes from a folder the temporary files of all items, when the Job is deleted. */
   public void removeAttemptsBelow(Path folder) {
+    removeAttemptsBelow(List.of(folder), () -> true);
+  }
+
+  /**
+   * Lists the temporary files of all items in the folders. If there are any, it asks {@code
+   * areUnused} once, and then removes only what it has listed. The files of an attempt that starts
+   * meanwhile are therefore safe.
+   */
+  public void removeAttemptsBelow(Collection<Path> folders, BooleanSupplier areUnused) {
     Pattern item = Pattern.compile(Pattern.quote(PrivateFile.PREFIX + job + ".") + "[0-9]+");
-    try (DirectoryStream<Path> items =
-        Files.newDirectoryStream(folder, entry -> item.matcher(name(entry)).matches())) {
-      items.forEach(this::removeAttemptsIn);
-    } catch (IOException | DirectoryIteratorException e) {
-      // The folder cannot be listed, normally because it has been removed with everything in it.
+    Map<Path, List<Path>> listed = new HashMap<>();
+    for (Path folder : folders) {
+      try (DirectoryStream<Path> items =
+          Files.newDirectoryStream(folder, entry -> item.matcher(name(entry)).matches())) {
+        items.forEach(itemFolder -> listed.put(itemFolder, entries(itemFolder)));
+      } catch (IOException | DirectoryIteratorException e) {
+        // The folder cannot be listed, normally because it has been removed with everything in it.
+      }
+    }
+    if (!listed.isEmpty() && areUnused.getAsBoolean()) {
+      listed.forEach(this::removeAttemptsIn);
     }
   }
 
-  private void removeAttemptsIn(Path itemFolder) {
-    removeAttemptsIn(itemFolder, attempt -> true);
-  }
-
-  private void removeAttemptsIn(Path itemFolder, Predicate<Path> isOver) {
-    for (Path attempt : entries(itemFolder).stream().filter(isOver).toList()) {
+  private void removeAttemptsIn(Path itemFolder, List<Path> attempts) {
+    for (Path attempt : attempts) {
       uids.forEach(uid -> OwnPath.ifNamedAfter(attempt, uid).ifPresent(OwnPath::deleteQuietly));
       if (name(attempt).matches("[0-9]+") && isOfOldWorker(attempt)) {
         OwnPath.recorded(attempt).deleteQuietly();

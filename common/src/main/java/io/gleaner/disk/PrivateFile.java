@@ -14,6 +14,8 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
@@ -29,6 +31,7 @@ import java.util.stream.StreamSupport;
 public record PrivateFile(Path path) {
   static final String PREFIX = ".gleaner.";
   private static final int MAX_TRIES = 100;
+  private static final Pattern TOKEN = Pattern.compile("(?:^|\\.)([0-9]{1,18})(?:\\.|$)");
 
   /**
    * Returns the temporary file for {@code target} that belongs to the attempt with the given item
@@ -65,6 +68,17 @@ public record PrivateFile(Path path) {
    */
   public boolean lacksUid() {
     return String.valueOf(attemptFolder().getFileName()).matches("[0-9]+");
+  }
+
+  /** Returns whether an entry of the item's folder belongs to a later attempt than this file. */
+  boolean precedes(Path entry) {
+    return token(attemptFolder()) < token(entry);
+  }
+
+  /** Returns the fencing token in the name of an attempt's folder or note, or 0 if it has none. */
+  private static long token(Path entry) {
+    Matcher token = TOKEN.matcher(String.valueOf(entry.getFileName()));
+    return token.find() ? Long.parseLong(token.group(1)) : 0;
   }
 
   /** Returns the final path to which this temporary file is moved. */

@@ -322,8 +322,11 @@ public final class Collector {
     catchUp();
     JobView end = session.summary().view();
     over = end.phase().terminal();
-    files.finish(end.isOver());
+    if (end.isOver()) {
+      files.sweep(this::catchUp);
+    }
     tidy(end);
+    files.finish();
     stopPrinting.request();
     resultsLogged.signal();
     int polls = 0;

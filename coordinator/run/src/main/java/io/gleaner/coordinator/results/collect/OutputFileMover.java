@@ -279,10 +279,28 @@ final class OutputFileMover {
   }
 
   /**
-   * Reports how many items were skipped and how many files were overwritten. If the Job is {@code
-   * over}, also removes its remaining temporary files.
+   * Removes the remaining temporary files, if the Job is over.
+   *
+   * @param collect collects all waiting results, because one of them may name such a file
    */
-  void finish(boolean over) {
+  void sweep(Runnable collect) {
+    if (folders.isEmpty()) {
+      return;
+    }
+    hiddenFiles(/* oldWorker= */ false)
+        .removeAttemptsBelow(
+            folders,
+            () -> {
+              boolean over = session.durably(() -> session.summary().view().isOver());
+              if (over) {
+                collect.run();
+              }
+              return over;
+            });
+  }
+
+  /** Reports how many items were skipped and how many files were overwritten. */
+  void finish() {
     if (upToDate > 0) {
       session.tell(
           "skipped because the --output file is up to date: "
@@ -297,9 +315,6 @@ final class OutputFileMover {
       session.tell(
           "the files of %s are kept in the same way."
               .formatted(Texts.count(keptFailures - MAX_FAILURES_NAMED, "more failed item")));
-    }
-    if (over) {
-      folders.forEach(folder -> hiddenFiles(/* oldWorker= */ false).removeAttemptsBelow(folder));
     }
   }
 }

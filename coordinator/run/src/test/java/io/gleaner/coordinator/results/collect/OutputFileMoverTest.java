@@ -1,6 +1,7 @@
 package io.gleaner.coordinator.results.collect;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.gleaner.coordinator.concurrent.StopSignal;
@@ -97,6 +98,51 @@ class OutputFileMoverTest {
     assertThat(retried.notedInputs()).containsExactly(target);
     assertThat(killed.attemptFolder()).doesNotExist();
     assertThat(failed.attemptFolder()).doesNotExist();
+  }
+
+  @Test
+  void theFinalSweepCollectsFirstAndSparesAnAttemptThatStartsMeanwhile() throws IOException {
+    OutputFileMover mover = moverThatHasPlacedAFile();
+    PrivateFile late = written(folder.resolve("late"), 1, 1, "late");
+    done(1, 1, OutputFile.at(name(late.path())));
+    PrivateFile killed = written(folder.resolve("retried"), 2, 1, "half");
+    PrivateFile retried = PrivateFile.of(killed.target(), "primes", session.uid(), 2, 2);
+    session.cancel();
+
+    mover.sweep(
+        () -> {
+          collect();
+          assertThatCode(retried::makeFolders).doesNotThrowAnyException();
+        });
+
+    assertThat(late.target()).hasContent("late");
+    assertThat(killed.attemptFolder()).doesNotExist();
+    assertThat(retried.attemptFolder()).exists();
+  }
+
+  @Test
+  void theFinalSweepRemovesNothingIfTheJobIsRunningAgain() throws IOException {
+    OutputFileMover mover = moverThatHasPlacedAFile();
+    PrivateFile running = written(folder.resolve("running"), 1, 1, "half");
+
+    mover.sweep(this::collect);
+
+    assertThat(running.path()).hasContent("half");
+  }
+
+  private OutputFileMover moverThatHasPlacedAFile() throws IOException {
+    done(0, 1, OutputFile.at(name(written(folder.resolve("first"), 0, 1, "first").path())));
+    try (Results results = results()) {
+      OutputFileMover mover =
+          new OutputFileMover(
+              session,
+              results.itemNames(),
+              results.outputStamps(),
+              results::outputRules,
+              results.copyReport(session::tell));
+      assertThat(mover.place(Collector.read(session, 0).stream().toList())).hasSize(1);
+      return mover;
+    }
   }
 
   @Test
