@@ -33,6 +33,9 @@ public record PrivateFile(Path path) {
   private static final int MAX_TRIES = 100;
   private static final Pattern TOKEN = Pattern.compile("(?:^|\\.)([0-9]{1,18})(?:\\.|$)");
 
+  /** A token is a time in microseconds, and this one is after the year 5000. */
+  private static final long AFTER_ALL_TOKENS = 100_000_000_000_000_000L;
+
   /**
    * Returns the temporary file for {@code target} that belongs to the attempt with the given item
    * index and fencing token.
@@ -40,6 +43,15 @@ public record PrivateFile(Path path) {
   public static PrivateFile of(Path target, String job, String uid, long index, long token) {
     Path itemFolder = target.resolveSibling(PREFIX + job + "." + index);
     return new PrivateFile(itemFolder.resolve(uid + "." + token).resolve(target.getFileName()));
+  }
+
+  /**
+   * Returns the temporary file in which a collector stores what a worker has sent with the result
+   * of this number. It counts as later than every attempt, so the removal of a failure's files
+   * leaves it alone.
+   */
+  public static PrivateFile received(Path target, String job, String uid, long index, long result) {
+    return of(target, job, uid, index, AFTER_ALL_TOKENS + result);
   }
 
   /**

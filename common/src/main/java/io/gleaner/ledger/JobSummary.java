@@ -82,6 +82,14 @@ public record JobSummary(
     return view.phase().terminal();
   }
 
+  /**
+   * Returns true if no attempt that has started can still be committed. It is not enough that the
+   * Job is over: the lease of a silent worker counts again if a retry reopens the Job.
+   */
+  public boolean allAttemptsAreOver() {
+    return view.isOver() && leased == 0;
+  }
+
   /** Returns the number of items known so far, counting both input items and found items. */
   public long filled() {
     return Math.max(mark, total);

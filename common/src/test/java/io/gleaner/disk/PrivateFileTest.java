@@ -62,6 +62,19 @@ class PrivateFileTest {
     assertThat(folder).isEmptyDirectory();
   }
 
+  @Test
+  void removingTheFilesOfAFailureSparesAFileThatIsBeingReceived() throws IOException {
+    PrivateFile failed = written(17, 1_798_761_600_000_000L);
+    PrivateFile received = PrivateFile.received(failed.target(), "thumbs", "uid-1", 17, 3);
+    received.makeFolders();
+    HiddenFiles own = new HiddenFiles("thumbs", Set.of("uid-1"), /* hadOldWorkers= */ false);
+
+    own.removeAttemptsUpTo(failed);
+
+    assertThat(failed.attemptFolder()).doesNotExist();
+    assertThat(received.attemptFolder()).exists();
+  }
+
   private PrivateFile written(long index, long token) throws IOException {
     PrivateFile file = PrivateFile.of(folder.resolve("a.jpg"), "thumbs", "uid-1", index, token);
     file.makeFolders();

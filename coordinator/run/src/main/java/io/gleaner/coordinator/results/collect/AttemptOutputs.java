@@ -109,7 +109,7 @@ final class AttemptOutputs {
 
   /** Returns those of the names whose attempts have been committed or superseded. */
   private List<String> over(Set<String> names) {
-    if (session.summary().view().isOver()) {
+    if (session.summary().allAttemptsAreOver()) {
       return List.copyOf(names);
     }
     // The ledger also counts a retried item as settled for a while, although it may be running.

@@ -322,11 +322,14 @@ public final class Collector {
     catchUp();
     JobView end = session.summary().view();
     over = end.phase().terminal();
-    if (end.isOver()) {
-      files.sweep(this::catchUp);
+    try {
+      if (end.isOver()) {
+        files.sweep(this::catchUp);
+      }
+      tidy(end);
+    } finally {
+      files.finish();
     }
-    tidy(end);
-    files.finish();
     stopPrinting.request();
     resultsLogged.signal();
     int polls = 0;

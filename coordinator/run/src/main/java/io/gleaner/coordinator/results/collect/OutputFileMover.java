@@ -97,7 +97,7 @@ final class OutputFileMover {
         Path path = RawPath.of(result.file().path());
         PrivateFile temporary =
             result.file().isSent()
-                ? PrivateFile.of(path, job, session.uid(), result.index(), result.number())
+                ? PrivateFile.received(path, job, session.uid(), result.index(), result.number())
                 : PrivateFile.at(path, job, result.index()).orElse(null);
         if (temporary == null) {
           if (PrivateFile.isTemporary(path, job, result.index())) {
@@ -279,7 +279,7 @@ final class OutputFileMover {
   }
 
   /**
-   * Removes the remaining temporary files, if the Job is over.
+   * Removes the remaining temporary files, unless one of their attempts may still be committed.
    *
    * @param collect collects all waiting results, because one of them may name such a file
    */
@@ -291,7 +291,7 @@ final class OutputFileMover {
         .removeAttemptsBelow(
             folders,
             () -> {
-              boolean over = session.durably(() -> session.summary().view().isOver());
+              boolean over = session.durably(() -> session.summary().allAttemptsAreOver());
               if (over) {
                 collect.run();
               }

@@ -130,6 +130,25 @@ class OutputFileMoverTest {
     assertThat(running.path()).hasContent("half");
   }
 
+  @Test
+  void theFileOfASilentWorkerIsStillThereWhenItCommitsAfterARetry() throws IOException {
+    done(0, 1, OutputFile.at(name(written(folder.resolve("first"), 0, 1, "first").path())));
+    Grant grant = claim(1);
+    PrivateFile file = written(folder.resolve("late"), 1, grant.token(), "whole");
+    stage.server.advance(MemoryServers.SPEC.leaseMillis() + 1);
+    session.cancel();
+    assertThat(session.summary().view().isOver()).isTrue();
+    try (Results results = results()) {
+      assertThat(new Collector(session, results, error -> {}).finish(new StopSignal())).isTrue();
+    }
+
+    session.retry();
+    commit(grant, 1, AttemptOutcome.Kind.DONE, OutputFile.at(name(file.path())));
+    collect();
+
+    assertThat(file.target()).hasContent("whole");
+  }
+
   private OutputFileMover moverThatHasPlacedAFile() throws IOException {
     done(0, 1, OutputFile.at(name(written(folder.resolve("first"), 0, 1, "first").path())));
     try (Results results = results()) {
@@ -339,12 +358,19 @@ class OutputFileMoverTest {
   }
 
   private void commit(long index, int attempt, AttemptOutcome.Kind kind, OutputFile file) {
+    commit(claim(index), attempt, kind, file);
+  }
+
+  private Grant claim(long index) {
     Exchanged reply =
         (Exchanged)
             worker.send(
                 new LedgerRequest.Exchange(
                     "w", List.of(), List.of(new Claim(index, 0, null, false))));
-    Grant grant = new Grant(index, ((Granted) reply.claims().get(0)).token());
+    return new Grant(index, ((Granted) reply.claims().get(0)).token());
+  }
+
+  private void commit(Grant grant, int attempt, AttemptOutcome.Kind kind, OutputFile file) {
     AttemptOutcome outcome =
         new AttemptOutcome(kind, 0, Bytes.EMPTY, "", "", 0, 5, List.of(), OutputFile.NONE)
             .with(file);
