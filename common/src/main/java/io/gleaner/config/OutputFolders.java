@@ -46,9 +46,14 @@ public final class OutputFolders {
   }
 
   /** Lists the folder of an output, unless it is listed already. */
-  public synchronized void add(Path output) {
+  public void add(Path output) {
+    addFolder(output.resolveSibling(""));
+  }
+
+  /** Lists a folder, unless it is listed already. */
+  public synchronized void addFolder(Path folder) {
     append(Bytes.latin1(UID + uid));
-    append(RawPath.name(output.resolveSibling("")));
+    append(RawPath.name(folder));
   }
 
   /** Notes that a worker has named its files without a uid. */

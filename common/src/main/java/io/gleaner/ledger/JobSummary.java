@@ -87,7 +87,8 @@ public record JobSummary(
    * Job is over: the lease of a silent worker counts again if a retry reopens the Job.
    */
   public boolean allAttemptsAreOver() {
-    return view.isOver() && leased == 0;
+    // A commit that came after the end leaves a lease too, but its worker has given the item up.
+    return view.isOver() && (leased == 0 || workers.stream().allMatch(this::isLive));
   }
 
   /** Returns the number of items known so far, counting both input items and found items. */

@@ -284,19 +284,19 @@ final class OutputFileMover {
    * @param collect collects all waiting results, because one of them may name such a file
    */
   void sweep(Runnable collect) {
-    if (folders.isEmpty()) {
-      return;
+    if (!folders.isEmpty()) {
+      hiddenFiles(/* oldWorker= */ false).removeAttemptsBelow(folders, () -> mayRemove(collect));
     }
-    hiddenFiles(/* oldWorker= */ false)
-        .removeAttemptsBelow(
-            folders,
-            () -> {
-              boolean over = session.durably(() -> session.summary().allAttemptsAreOver());
-              if (over) {
-                collect.run();
-              }
-              return over;
-            });
+  }
+
+  private boolean mayRemove(Runnable collect) {
+    if (session.durably(() -> session.summary().allAttemptsAreOver())) {
+      collect.run();
+      return true;
+    }
+    // The files stay, so deleting the Job must find them.
+    Optional.ofNullable(rules.get().folders()).ifPresent(list -> folders.forEach(list::addFolder));
+    return false;
   }
 
   /** Reports how many items were skipped and how many files were overwritten. */

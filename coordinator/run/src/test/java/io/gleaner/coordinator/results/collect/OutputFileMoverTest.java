@@ -149,6 +149,21 @@ class OutputFileMoverTest {
     assertThat(file.target()).hasContent("whole");
   }
 
+  @Test
+  void theFileOfACommitThatCameAfterTheEndIsRemoved() throws IOException {
+    done(0, 1, OutputFile.at(name(written(folder.resolve("first"), 0, 1, "first").path())));
+    Grant grant = claim(1);
+    PrivateFile file = written(folder.resolve("refused"), 1, grant.token(), "whole");
+    session.cancel();
+    commit(grant, 1, AttemptOutcome.Kind.DONE, OutputFile.at(name(file.path())));
+
+    try (Results results = results()) {
+      assertThat(new Collector(session, results, error -> {}).finish(new StopSignal())).isTrue();
+    }
+
+    assertThat(names()).containsExactly("first");
+  }
+
   private OutputFileMover moverThatHasPlacedAFile() throws IOException {
     done(0, 1, OutputFile.at(name(written(folder.resolve("first"), 0, 1, "first").path())));
     try (Results results = results()) {
