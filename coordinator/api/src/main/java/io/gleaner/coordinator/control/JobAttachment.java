@@ -157,7 +157,7 @@ public record JobAttachment(JobServers servers, JobSession session) implements A
     List<ResultPlace> places = ResultPlace.of(session);
     session.delete();
     JobFiles files = servers.files(session.uid());
-    places.forEach(place -> files.deleteIfHiddenLog(place.log()));
+    places.forEach(place -> files.deleteHiddenFilesAt(place.log()));
   }
 
   /**

@@ -145,9 +145,11 @@ public record JobFiles(StateFolder folder, String uid, OptionalLong deliveredBef
   }
 
   /**
-   * Deletes a log with its large outputs, if it has the {@linkplain #hiddenLogName hidden name}.
+   * Deletes the files of attempts that wait beside a log. The log and its large outputs are deleted
+   * too, if it has the {@linkplain #hiddenLogName hidden name}.
    */
-  public void deleteIfHiddenLog(Path log) {
+  public void deleteHiddenFilesAt(Path log) {
+    OwnPath.ifNamedAfter(attemptsBeside(log), entries().uid()).orElseThrow().deleteQuietly();
     try {
       if (log.endsWith(hiddenLogName())) {
         for (Path part : List.of(OutputFolder.beside(log).path(), log)) {
@@ -198,9 +200,13 @@ public record JobFiles(StateFolder folder, String uid, OptionalLong deliveredBef
   /** Returns the folder in which large outputs wait until they are added to this log. */
   public AttemptFolder attemptsOf(ResultLog log) {
     // If the user's own file is the log, the state folder may be small or may not last.
-    Path hidden =
-        log.file().toAbsolutePath().resolveSibling(HIDDEN + entries().name(StateEntry.ATTEMPTS));
-    return log.file().equals(results()) ? attempts() : new AttemptFolder(hidden);
+    return log.file().equals(results())
+        ? attempts()
+        : new AttemptFolder(attemptsBeside(log.file()));
+  }
+
+  private Path attemptsBeside(Path log) {
+    return log.toAbsolutePath().resolveSibling(HIDDEN + entries().name(StateEntry.ATTEMPTS));
   }
 
   private FolderUpgrade upgrade() {

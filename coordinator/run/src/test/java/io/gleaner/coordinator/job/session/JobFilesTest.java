@@ -14,6 +14,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.UUID;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -31,6 +32,19 @@ class JobFilesTest {
     assertThatThrownBy(() -> files("u").earlier())
         .isInstanceOf(GleanerException.class)
         .hasMessageContainingAll(file.toString(), "damaged");
+  }
+
+  @Test
+  void deletingAJobRemovesItsAttemptsBesideTheUsersLogAndKeepsTheLog(@TempDir Path work)
+      throws IOException {
+    String uid = UUID.randomUUID().toString();
+    Path log = Files.writeString(work.resolve("out.jsonl"), "{}\n");
+    Files.writeString(
+        Files.createDirectory(work.resolve(".gleaner-attempts-" + uid)).resolve("part"), "half");
+
+    files(uid).deleteHiddenFilesAt(log);
+
+    assertThat(work.toFile().list()).containsExactly("out.jsonl");
   }
 
   @Test
