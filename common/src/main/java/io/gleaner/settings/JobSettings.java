@@ -232,7 +232,7 @@ public final class JobSettings {
               .help(
                   "How long running items may take to finish when the run is interrupted or the worker is asked to stop. Default: "
                       + SettingType.DURATION.describe(ATTENDED_DRAIN)
-                      + " (or the duration of --warn-signal) for gleaner run, and ${DEFAULT-VALUE} for gleaner worker and manifests."));
+                      + " (or the duration of --warn-signal) for gleaner run, and ${DEFAULT-VALUE} for gleaner worker and a WorkQueueJob."));
 
   public static final Setting<Long> MAX_RESULT =
       declare(

@@ -48,7 +48,7 @@ final class ShortRunHelp {
       Examples:
         gleaner run -p 4 -- gzip ::: *.log
         gleaner run --output '{.}.jpg' -- convert {} {output} ::: *.png
-        gleaner run --job align --refresh --csv samples.csv -- ./align {file}
+        gleaner run --job sums --refresh --when-newer {} -- sha256sum ::: *.png
         gleaner run --ssh lab1,lab2 --send process -a ids.txt -- ./process {}
         gleaner run --on slurm -p 200 --slurm '-p long' -a ids.txt -- ./process {}
 
