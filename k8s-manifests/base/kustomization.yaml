@@ -23,6 +23,6 @@ configMapGenerator:
   - items.txt
 images:
 - name: gleaner-coordinator
-  newTag: 0.4.0
+  newTag: 0.5.0
 - name: gleaner-worker
-  newTag: 0.4.0
+  newTag: 0.5.0

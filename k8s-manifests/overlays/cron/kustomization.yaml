@@ -14,11 +14,11 @@ labels:
   includeTemplates: true
 images:
 - name: gleaner-coordinator
-  newTag: 0.4.0
+  newTag: 0.5.0
 configMapGenerator:
 - name: gleaner-nightly
   literals:
-  - worker-image=gleaner-worker:0.4.0
+  - worker-image=gleaner-worker:0.5.0
   - parallelism=4
 patches:
 - patch: |-
