@@ -58,6 +58,7 @@ final class CommandParser {
   }
 
   private Part parse(boolean nested) {
+    in.observer.enter(hasCommands);
     while (!in.ended()) {
       if (nested && in.peek() == ')' && subshells == 0 && !inCasePattern) {
         break;
@@ -65,6 +66,10 @@ final class CommandParser {
       next();
     }
     endCommand();
+    if ((nested && in.ended()) || subshells != 0) {
+      in.observer.unclosed();
+    }
+    in.observer.leave();
     return new Part.Word(out.toWord().parts(), List.of());
   }
 
@@ -75,12 +80,19 @@ final class CommandParser {
     } else if (c == '#') {
       comment();
     } else if (!inDoubleBrackets && !inCasePattern && in.isArithmetic(0)) {
+      int from = in.at;
       new WordParser(in, out).arithmetic();
+      in.observer.arithmetic(in.text.substring(from, in.at));
     } else if (in.isAt("<<") && !in.isAt("<<<")) {
       hereDocument();
     } else if (in.lengthOf(REDIRECTION) > 0) {
-      out.append(in.take(in.lengthOf(REDIRECTION)));
+      char before = in.peek(-1);
+      String operator = in.take(in.lengthOf(REDIRECTION));
+      out.append(operator);
       afterRedirection = !inDoubleBrackets;
+      if (afterRedirection) {
+        in.observer.redirection(operator, before);
+      }
     } else if (in.lengthOf(END_OF_CASE_BRANCH) > 0) {
       out.append(in.take(in.lengthOf(END_OF_CASE_BRANCH)));
       endCommand();
@@ -109,6 +121,7 @@ final class CommandParser {
     Token delimiter = WordParser.word(in);
     out.add(delimiter.toWord());
     hereDocuments.add(new HereDocument(delimiter, stripsTabs));
+    in.observer.hereDocument();
   }
 
   private void operator(char c) {
@@ -117,6 +130,7 @@ final class CommandParser {
       inCasePattern = c != ')';
     } else if (c == '(' || c == ')') {
       subshells += c == '(' ? 1 : -1;
+      observeParenthesis(c);
     }
     if (!inDoubleBrackets) {
       endCommand();
@@ -127,9 +141,22 @@ final class CommandParser {
     }
   }
 
+  private void observeParenthesis(char c) {
+    if (inDoubleBrackets) {
+      return;
+    }
+    if (c == '(') {
+      in.observer.endCommand();
+      in.observer.enter(true);
+    } else {
+      in.observer.leave();
+    }
+  }
+
   private void word(Token word) {
     out.add(word.toWord());
     if (!hasCommands) {
+      in.observer.word(word, false);
       return;
     }
     String first = command.isEmpty() ? "" : command.get(0).source;
@@ -137,6 +164,7 @@ final class CommandParser {
         command.isEmpty() || (command.size() == 1 && first.equals("time")) || isFunctionHead();
     if (afterRedirection) {
       afterRedirection = false;
+      in.observer.word(word, false);
       joinValues(word);
     } else if ((atStart || inCasePattern) && word.source.equals("esac")) {
       cases--;
@@ -148,27 +176,33 @@ final class CommandParser {
       word.slots.forEach(slot -> slot.restrict(Unquoted.NOTHING));
       if (inDoubleBrackets) {
         command.add(word);
+        in.observer.word(word, false);
         inDoubleBrackets = !word.source.equals("]]");
       }
     } else if (atStart && (RESERVED.contains(word.source) || word.source.equals("[["))) {
       command.clear();
+      in.observer.endCommand();
       inDoubleBrackets = word.source.equals("[[");
       if (inDoubleBrackets) {
         command.add(word);
+        in.observer.word(word, false);
       }
     } else if (first.equals("case") && command.size() == 2 && word.source.equals("in")) {
       joinValues(command.get(1));
       command.clear();
+      in.observer.endCommand();
       cases++;
       inCasePattern = true;
     } else if ((atStart || DECLARATIONS.contains(first))
         && ASSIGNMENT.matcher(word.source).matches()) {
       joinValues(word);
+      in.observer.word(word, true);
     } else {
       if (atStart && !word.source.contains("/")) {
         word.slots.forEach(slot -> slot.restrict(Unquoted.NOTHING));
       }
       command.add(word);
+      in.observer.word(word, false);
     }
   }
 
@@ -185,6 +219,9 @@ final class CommandParser {
    * the shell evaluates a second time, as in {@code let}, {@code trap} and {@code sh -c}.
    */
   private void endCommand() {
+    if (hasCommands) {
+      in.observer.endCommand();
+    }
     if (command.isEmpty()) {
       return;
     }

@@ -31,9 +31,11 @@ record HereDocument(Token delimiter, boolean stripsTabs) {
       }
     }
     String body = lines.toString();
+    boolean isQuoted = QUOTE.matcher(delimiter.source).find();
+    in.observer.body(body, isQuoted);
     if (body.indexOf(MARKER) < 0) {
       out.append(body);
-    } else if (QUOTE.matcher(delimiter.source).find() && delimiter.slots.isEmpty()) {
+    } else if (isQuoted && delimiter.slots.isEmpty()) {
       String unquoted = "END";
       while (body.contains(unquoted)) {
         unquoted += "_";

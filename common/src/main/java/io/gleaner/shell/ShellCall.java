@@ -47,6 +47,20 @@ public final class ShellCall {
     return SHELL.matcher(name(program)).matches();
   }
 
+  /**
+   * Returns the index of the program that the words run behind any wrappers, as in {@code nice
+   * timeout 5 PROGRAM}, or their number if there is none.
+   */
+  public static int programIndex(List<String> words) {
+    int at = 0;
+    while (at < words.size()
+        && (PREFIXES.contains(name(words.get(at)))
+            || (at > 0 && OWN_ARGUMENT.matcher(words.get(at)).matches()))) {
+      at++;
+    }
+    return at;
+  }
+
   /** Returns the index of the word that a shell gets as its script, or -1 if there is none. */
   public static int scriptIndex(List<String> words) {
     int first = 0;

@@ -17,14 +17,20 @@ final class Source {
 
   final String text;
   final List<Slot> slots;
+  final Observer observer;
   int at;
 
   Source(String text) {
-    this(text, new ArrayList<>());
+    this(text, Observer.NONE);
   }
 
-  private Source(String text, List<Slot> slots) {
+  Source(String text, Observer observer) {
+    this(text, new ArrayList<>(), observer);
+  }
+
+  private Source(String text, List<Slot> slots, Observer observer) {
     this.text = text;
+    this.observer = observer;
     this.slots = slots;
   }
 
@@ -33,7 +39,7 @@ final class Source {
    * are added to this cursor's list.
    */
   Source piece(String piece) {
-    return new Source(piece, slots);
+    return new Source(piece, slots, observer);
   }
 
   boolean ended() {
@@ -70,6 +76,14 @@ final class Source {
    */
   String takeIf(String expected) {
     return isAt(expected) ? take(expected.length()) : "";
+  }
+
+  /** Consumes and returns the character that closes a quote or a substitution. */
+  String takeClosing() {
+    if (ended()) {
+      observer.unclosed();
+    }
+    return take(1);
   }
 
   /**

@@ -113,7 +113,7 @@ final class WordParser {
         literal(1);
       }
     }
-    out.append(in.take(1));
+    out.append(in.takeClosing());
   }
 
   private void doubleQuoted() {
@@ -121,7 +121,7 @@ final class WordParser {
     while (!in.ended() && in.peek() != '"') {
       quoted(Quoting.DOUBLE);
     }
-    out.append(in.take(1));
+    out.append(in.takeClosing());
   }
 
   /** Reads the whole source as the body of a here-document in which expansions work. */
@@ -185,9 +185,11 @@ final class WordParser {
     } else if (in.peek() == '$' || in.peek() == '`') {
       int length = out.value.length();
       int slots = out.slots.size();
+      int from = in.at;
       expansion(quoting);
       out.value.setLength(length);
       out.value.append('x').append(String.valueOf(MARKER).repeat(out.slots.size() - slots));
+      in.observer.expansion(out, length, in.text.substring(from, in.at), in.peek());
     } else {
       literal(1);
     }
@@ -299,7 +301,7 @@ final class WordParser {
     while (!in.ended() && in.peek() != '}') {
       operand(offset, around == Quoting.NONE || pattern, around);
     }
-    out.append(in.take(1));
+    out.append(in.takeClosing());
     if (offset) {
       out.slotsSince(operand).forEach(slot -> slot.restrict(Accepted.NUMBER));
     }
