@@ -24,6 +24,7 @@ stage_unit() {
 }
 
 stage_integration() {
+  command -v strace >/dev/null || .ci/install strace
   use_fetched_server
   check junit_named '*IT' quick -Dfailsafe.excludes='*ServersIT,*FaultIT,*ContainersIT' "${in_one_jvm[@]}" \
     -Dgleaner.unit.skip=false -Dgleaner.unit.tags=slow
@@ -57,6 +58,12 @@ stage_examples() {
 
 stage_runs() {
   command -v chromium >/dev/null || .ci/install chromium
+  command -v strace >/dev/null || .ci/install strace
+  command -v Rscript >/dev/null || .ci/install r-base-core
+  command -v node >/dev/null || .ci/install nodejs
+  command -v sqlite3 >/dev/null || .ci/install sqlite3
+  command -v make >/dev/null || .ci/install make
+  command -v jq >/dev/null || .ci/install jq
   require browser
   check testing/smoke "$GLEANER_PROGRAM"
   start_servers

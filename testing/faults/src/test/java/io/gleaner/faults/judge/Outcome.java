@@ -1,0 +1,33 @@
+package io.gleaner.faults.judge;
+
+import java.util.List;
+import java.util.regex.Pattern;
+
+/** The exit code of a script, and what it printed. */
+record Outcome(int exitCode, String out, String err) {
+  private static final Pattern PLAN_PROGRESS_OR_SUMMARY =
+      Pattern.compile(
+          "(gleaner: )?(Job \\S+: [^.]*\\d+ up to date\\."
+              + "|[^:]*\\d done \\(.*"
+              + "|complete: \\d+ items? done.*"
+              + "|job \\S+ is complete: .*)");
+
+  /** Returns the lines that are neither the plan, nor progress, nor the summary. */
+  List<String> notices() {
+    return err.lines().filter(PLAN_PROGRESS_OR_SUMMARY.asMatchPredicate().negate()).toList();
+  }
+
+  /** Returns true if the refresh ran nothing, refused nothing and reported nothing. */
+  boolean isSilent() {
+    return exitCode == 0 && notices().isEmpty() && err.contains("Nothing was run.");
+  }
+
+  List<String> sortedOutput() {
+    return out.lines().sorted().toList();
+  }
+
+  @Override
+  public String toString() {
+    return "exit code " + exitCode + "\n" + err.indent(4).stripTrailing();
+  }
+}
