@@ -8,16 +8,10 @@ import re
 from collections.abc import Iterable
 from types import CodeType
 
-from . import _bytecode, _variables
+from . import _bytecode, _incidental, _variables
 
 _USERS_OF_HOME = frozenset({"home", "expanduser"})
 _HOME_PATH = re.compile(r"(?:~/|/)?(\.?\w[\w.+/-]{0,200})")
-# These describe a machine, a login or a scheduler's job, so another place rightly has its own.
-_OF_PLACE = re.compile(
-    "HOME|USER|LOGNAME|SHELL|LANG|TZ|TMPDIR|(OLD)?PWD|HOSTNAME|TERM|COLUMNS|DISPLAY|.*PATH|_"
-    "|SHLVL|VIRTUAL_ENV|(LC|CONDA|SLURMD?|PBS|LSB|SGE|GLEANER|SSH|XDG|KUBERNETES)_.*"
-    "|.*_(HOME|NUM_THREADS|VISIBLE_DEVICES)|(?i:.*_proxy)"
-)
 
 
 @functools.lru_cache(maxsize=4096)
@@ -32,7 +26,7 @@ def possible_home_files(code: CodeType) -> frozenset[str]:
 
 def of_caller(variables: Iterable[str], home_files: Iterable[str]) -> list[str]:
     """Returns those that exist here, as ``$NAME`` and ``~/FILE``."""
-    names = [f"${it}" for it in variables if not _OF_PLACE.fullmatch(it)]
+    names = [f"${it}" for it in variables if not _incidental.differs_between_machines(it)]
     return sorted(filter(_exists, [*names, *(f"~/{it}" for it in home_files)]))
 
 

@@ -7,23 +7,17 @@ from __future__ import annotations
 
 import json
 import os
-import re
 from collections.abc import Iterable
 from typing import Any, NamedTuple
 
 from .._code import _libraries
 from .._code._digest import sha256
+from .._code._incidental import differs_between_runs
 from .._driver import _program
 from .._errors import warn
 from .._options import Options, words
 from . import _work
 from ._work import Change, Work
-
-# These say where, when and how fast a call runs, and differ between equal runs.
-_INCIDENTAL = re.compile(
-    "TMPDIR|(OLD)?PWD|HOSTNAME|TERM|COLUMNS|DISPLAY|JOB_ID|NSLOTS"
-    "|(SLURMD?|PBS|LSB|SGE|GLEANER|SSH|XDG|KUBERNETES)_.*|.*_(NUM_THREADS|VISIBLE_DEVICES)"
-)
 
 
 class Uses(NamedTuple):
@@ -105,7 +99,7 @@ def _differences(old: dict[str, Any], new: dict[str, Any]) -> list[str]:
         if (now := new["libraries"].get(name, version)) != version:
             found.append(f"with {name} {version} instead of {now}")
     for name, checksum in old["variables"].items():
-        if new["variables"].get(name, checksum) != checksum and not _INCIDENTAL.fullmatch(name):
+        if new["variables"].get(name, checksum) != checksum and not differs_between_runs(name):
             found.append(f"with another value of the environment variable {name}")
     return found
 

@@ -31,7 +31,8 @@ public enum FrontEnd {
       case ANOTHER_NAME -> "use another --job";
       case REDO_ALL -> "add --redo-all";
       case REFRESH_AND_REDO_ALL -> "add --refresh --redo-all";
-      case REDO_ITEM -> "add --redo " + (Long.parseLong(remedy.arguments().get(0)) + 1);
+      case REDO_ITEM ->
+          "add --redo " + each(remedy, it -> Long.toString(Long.parseLong(it) + 1), ",");
       case KEEP_RESULTS -> "add --new-command";
       case DECLARE_INPUTS -> "add " + each(remedy, it -> "--when-newer " + forShell(it), " ");
       case SEND_FILE -> "add --send FILE";
@@ -68,7 +69,7 @@ public enum FrontEnd {
       case ANOTHER_NAME -> "use another name";
       case REDO_ALL -> "call redoAll()";
       case REFRESH_AND_REDO_ALL -> "call refresh().redoAll()";
-      case REDO_ITEM -> "call redo(%s)".formatted(remedy.arguments().get(0));
+      case REDO_ITEM -> "call " + each(remedy, it -> "redo(" + it + ")", ".");
       case KEEP_RESULTS -> "call newCommand()";
       case DECLARE_INPUTS -> "call " + each(remedy, it -> "whenNewer(" + literal(it) + ")", ".");
       case SEND_FILE -> "call send(FILE)";

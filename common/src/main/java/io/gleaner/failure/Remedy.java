@@ -1,6 +1,7 @@
 package io.gleaner.failure;
 
 import java.util.List;
+import java.util.stream.LongStream;
 
 /**
  * Something that a user can do about a problem. A message holds it as a value, and the {@link
@@ -29,7 +30,7 @@ public record Remedy(Kind kind, List<String> arguments) {
     /** Runs all finished items again, in a run that already refreshes. */
     REDO_ALL,
     REFRESH_AND_REDO_ALL,
-    /** Runs the finished item with the index in the argument again, in a run that refreshes. */
+    /** Runs the finished items with the indexes in the arguments again, in a run that refreshes. */
     REDO_ITEM,
     /** Keeps the finished results although the work has changed. */
     KEEP_RESULTS,
@@ -46,9 +47,9 @@ public record Remedy(Kind kind, List<String> arguments) {
     return new Remedy(kind, List.of());
   }
 
-  /** Returns the remedy that runs a finished item again. Indexes count from 0. */
-  public static Remedy redoItem(long index) {
-    return new Remedy(Kind.REDO_ITEM, List.of(Long.toString(index)));
+  /** Returns the remedy that runs finished items again. Indexes count from 0. */
+  public static Remedy redoItems(long... indexes) {
+    return new Remedy(Kind.REDO_ITEM, LongStream.of(indexes).mapToObj(Long::toString).toList());
   }
 
   /** Returns the remedy that passes these variables on. */

@@ -43,6 +43,11 @@ public record ItemSetup(
     return entry.contains("=");
   }
 
+  /** Returns whether {@code --env} gives a variable a value. */
+  public boolean assigns(String name) {
+    return variables.stream().anyMatch(it -> it.startsWith(name + "="));
+  }
+
   /** Returns AMD's GPU variables that the user has named, to have them set on any maker's GPUs. */
   public List<String> demandedGpuVariables() {
     return exported.stream()

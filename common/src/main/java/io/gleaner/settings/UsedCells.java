@@ -81,7 +81,7 @@ public final class UsedCells {
   }
 
   /** Returns the positions of an item's used cells. A column that the item lacks is -1. */
-  List<Integer> used(Bytes item, Columns row) {
+  public List<Integer> used(Bytes item, Columns row) {
     return wholeItem ? all(row) : positions(item, row);
   }
 

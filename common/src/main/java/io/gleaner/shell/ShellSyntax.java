@@ -7,7 +7,6 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.IdentityHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 
@@ -51,7 +50,7 @@ public final class ShellSyntax {
     private final List<SimpleCommand> commands = new ArrayList<>();
     private final Deque<Draft> drafts = new ArrayDeque<>(List.of(new Draft("")));
     private final Deque<SimpleCommand> awaitingBody = new ArrayDeque<>();
-    private final Map<Token, List<Expansion>> expansions = new IdentityHashMap<>();
+    private final IdentityHashMap<Token, List<Expansion>> expansions = new IdentityHashMap<>();
     private int subshells;
     private boolean isWhole = true;
 

@@ -884,7 +884,13 @@ public final class JobBuilder {
     JobDescription description = describe(given.format());
     Work work =
         JobException.translating(
-            () -> new Work(description.handler(), description.command(), List.of(), List.of()));
+            () ->
+                new Work(
+                    description.handler(),
+                    description.command(),
+                    description.reading(env),
+                    List.of(),
+                    List.of()));
     try {
       RerunOptions.check(mode, name != null, work, newCommand, redo, FrontEnd.JAVA);
       if (description.handler().hasSoftware()) {
@@ -1023,6 +1029,7 @@ public final class JobBuilder {
     if (!settings.has(JobSettings.DRAIN)) {
       description = description.with(description.handler().withAttendedDrain());
     }
+    description = description.read(env);
     if (new SlurmVariables(description, env).needsArrayIndex()) {
       description = description.with(description.handler().with(JobSettings.ARRAY_INDEX, true));
     }

@@ -10,6 +10,8 @@ import io.gleaner.coordinator.input.Spool;
 import io.gleaner.coordinator.job.session.JobFiles;
 import io.gleaner.coordinator.job.session.JobSession;
 import io.gleaner.coordinator.job.session.PlanNote;
+import io.gleaner.coordinator.job.session.ResultSources;
+import io.gleaner.coordinator.job.sources.Role;
 import io.gleaner.coordinator.plan.ItemNumbering;
 import io.gleaner.coordinator.results.collect.ResultCheck;
 import io.gleaner.coordinator.results.output.Results;
@@ -122,8 +124,26 @@ record Comparison(
                 results.log(),
                 uncollected(session),
                 unstored(session, list),
-                changes.isEmpty() ? begunRedo(session.summary()) : Set.of());
-    return new Revision(past, list, options.work(), refreshes() ? options.redo() : null, stop);
+                changes.isEmpty() && !hasChangedSourceFile()
+                    ? begunRedo(session.summary())
+                    : Set.of());
+    return new Revision(
+        past,
+        list,
+        options.work(),
+        refreshes() ? options.redo() : null,
+        options.newCommand(),
+        stop);
+  }
+
+  /**
+   * Such a change gets only a notice, but what an unfinished redo has made is out of date again.
+   */
+  private boolean hasChangedSourceFile() {
+    return !ResultSources.changes(files, options.sources())
+        .only(Role.SOURCE_FILE::equals)
+        .all()
+        .isEmpty();
   }
 
   /** Returns what a refresh has to ask about. Other runs have their own checks. */

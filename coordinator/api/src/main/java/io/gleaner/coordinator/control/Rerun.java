@@ -210,7 +210,7 @@ public final class Rerun {
     EarlierResults results = NextVersion.write(revision, draft);
     if (options.mode() == Mode.REFRESH) {
       files.clearForRefresh();
-      boolean accepted = options.newCommand() || options.redo().all() || revision.finished() == 0;
+      boolean accepted = options.newCommand() || revision.redo().all() || revision.finished() == 0;
       JobNotes notes = draft.notes();
       ResultSources.handOn(files, options.sources(), accepted, notes);
       notes.putDeclaredInputs(options.work().inputTemplates());

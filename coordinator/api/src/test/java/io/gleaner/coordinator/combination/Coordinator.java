@@ -126,7 +126,7 @@ final class Coordinator implements Caller, ListInput, RunOwner, AutoCloseable {
     return new RerunOptions(
         options.draw().has(Feature.REFRESH) ? RerunOptions.Mode.REFRESH : RerunOptions.Mode.REPEAT,
         job.ledgerSpec(InputRule.RAW),
-        new Work(job.handler(), job.command(), List.of(), List.of()),
+        new Work(job.handler(), job.command(), job.reading(env()), List.of(), List.of()),
         Optional.empty(),
         WorkSources.of(job, env()),
         false,

@@ -154,7 +154,7 @@ final class InProcessRun implements Caller, ListInput, RunOwner {
             ? RerunOptions.Mode.REFRESH
             : invocation.has("--update") ? RerunOptions.Mode.UPDATE : RerunOptions.Mode.REPEAT,
         job.ledgerSpec(InputRule.RAW),
-        new Work(job.handler(), job.command(), key, destinations()),
+        new Work(job.handler(), job.command(), job.reading(env()), key, destinations()),
         Optional.empty(),
         WorkSources.of(job, env()),
         invocation.has("--new-command"),

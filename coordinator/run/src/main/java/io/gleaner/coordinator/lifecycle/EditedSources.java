@@ -32,25 +32,37 @@ final class EditedSources {
   /** Looks a last time, when no item runs any more. */
   void finish() {
     record(watch.changed());
+    watch.grown().forEach(source -> add(source.name(), source.digest()));
   }
 
-  private void record(List<Source> changed) {
+  private void record(List<SourceWatch.Change> changes) {
     Set<String> named = new HashSet<>();
-    for (Source source : changed) {
-      if (!source.role().isCode()) {
-        // It is probably a log that the items write.
-        add(source.name(), Digests.ANY);
-      } else if (named.add(source.digest())) {
-        owner.sourcesChanged(
-            SourceChanges.of(files.folder().job().value(), Role.EDIT, source.name()));
-        add(Source.EDIT + source.name(), source.digest());
+    for (SourceWatch.Change change : changes) {
+      Source source = change.source();
+      switch (change.cause()) {
+        case WRITTEN -> add(source.name(), Digests.ANY);
+        // If the run is killed before it finishes, the next one takes the file as it finds it.
+        case GROWN ->
+            update(
+                source.name(), () -> ResultSources.remove(files, source.name(), source.digest()));
+        case EDITED -> {
+          if (named.add(source.digest())) {
+            owner.sourcesChanged(
+                SourceChanges.of(files.folder().job().value(), Role.EDIT, source.name()));
+            add(Source.EDIT + source.name(), source.digest());
+          }
+        }
       }
     }
   }
 
   private void add(String name, String digest) {
+    update(name, () -> ResultSources.add(files, name, digest));
+  }
+
+  private void update(String name, Runnable change) {
     try {
-      ResultSources.add(files, name, digest);
+      change.run();
     } catch (GleanerException e) {
       owner.notice("%s cannot be recorded: %s".formatted(name, e.getMessage()));
     }

@@ -1,6 +1,7 @@
 package io.gleaner.coordinator.lifecycle;
 
-import io.gleaner.container.EngineCall;
+import io.gleaner.command.Code;
+import io.gleaner.command.CommandReading;
 import io.gleaner.coordinator.backend.WorkerBackend;
 import io.gleaner.coordinator.concurrent.Background;
 import io.gleaner.coordinator.concurrent.CloseStack;
@@ -19,7 +20,6 @@ import io.gleaner.coordinator.job.session.JobSession;
 import io.gleaner.coordinator.job.session.LastSeen;
 import io.gleaner.coordinator.job.session.QueueAccess;
 import io.gleaner.coordinator.job.session.ResultSources;
-import io.gleaner.coordinator.job.sources.CommandCode;
 import io.gleaner.coordinator.job.sources.Expectations;
 import io.gleaner.coordinator.job.sources.Role;
 import io.gleaner.coordinator.job.sources.SlurmVariables;
@@ -84,6 +84,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class JobRun implements AutoCloseable {
   private static final String NOT_STARTED = "the run has not started";
+  private static final String ENGINE_NOTICE =
+      "the command calls %s run, whose containers may keep running after a timeout or Ctrl-C, and whose memory is not measured. Use --container IMAGE to let Gleaner start and stop them.";
   private static final WorkerBackend NO_WORKERS =
       (job, listener) -> {
         throw new IllegalStateException("Job " + job.name() + " was opened only to be filled.");
@@ -99,6 +101,7 @@ public final class JobRun implements AutoCloseable {
   private final AtomicBoolean discard;
 
   private @Nullable JobDescription adopted;
+  private CommandReading reading = CommandReading.NONE;
   private Map<String, String> env = Map.of();
   private @Nullable ItemSource input;
   private volatile @Nullable Results results;
@@ -175,7 +178,8 @@ public final class JobRun implements AutoCloseable {
     pipeline.send(description.handler().send());
     pipeline.watchOutputs(description.handler(), description.command());
     sizeItemsBy(description.handler());
-    EngineCall.in(description.command()).map(EngineCall::notice).ifPresent(owner::notice);
+    reading = description.reading(env);
+    reading.code().get(0).containerEngine().map(ENGINE_NOTICE::formatted).ifPresent(owner::notice);
     JobNotes notes = files().notes();
     backend.workingFolder().ifPresent(here -> files().runIn(here.toString(), newCommand, notes));
     boolean checkpoints =
@@ -189,7 +193,7 @@ public final class JobRun implements AutoCloseable {
     }
     if (!job.ended()
         && (description.handler().usesContainer() || backend.surroundings().image() != null)) {
-      List<String> variables = new Expectations(description, env, script.code()).variables();
+      List<String> variables = new Expectations(description, env).variables();
       if (!variables.isEmpty()) {
         owner.notice(
             Expectations.aboutVariables(variables, "containers").forUserOf(owner.frontEnd()));
@@ -235,7 +239,8 @@ public final class JobRun implements AutoCloseable {
     }
     JobSummary job = session().summary();
     if (adopted != null) {
-      Work work = new Work(adopted.handler(), adopted.command(), List.of(), owner.destinations());
+      Work work =
+          new Work(adopted.handler(), adopted.command(), reading, List.of(), owner.destinations());
       if (!owner.isPlanned()) {
         RepeatedJob.check(files(), opened.log(), work)
             .notices(owner.frontEnd())
@@ -400,13 +405,13 @@ public final class JobRun implements AutoCloseable {
   }
 
   /** Returns whether the adopted command looks as if it adds items to its Job. */
-  public boolean mayAddItems(Map<String, String> env) {
-    return adopted != null && CommandCode.of(adopted, env).mentions("GLEANER_MORE");
+  public boolean mayAddItems() {
+    return reading.variables().contains("GLEANER_MORE");
   }
 
   /** Returns whether the adopted command starts containers itself, whose memory is not measured. */
   public boolean callsEngine() {
-    return adopted != null && EngineCall.in(adopted.command()).isPresent();
+    return reading.ownCode().stream().map(Code::containerEngine).anyMatch(Optional::isPresent);
   }
 
   /** Returns the connection to the Job's ledger. */
@@ -470,7 +475,8 @@ public final class JobRun implements AutoCloseable {
             results().tell(stamper::ended);
             return stamper;
           });
-    } else if (work.watchesNamedFiles()) {
+    }
+    if (work.watchesNamedFiles() || work.redirectsOutput()) {
       inputAndResults.add(NamedFileStamper.start(session(), files(), work, results())::close);
     }
   }

@@ -1,17 +1,19 @@
 package io.gleaner.coordinator.revision;
 
+import io.gleaner.command.ItemPath.Use;
 import io.gleaner.coordinator.concurrent.ParallelMap;
 import io.gleaner.coordinator.plan.ItemRecord;
 import io.gleaner.coordinator.plan.Plan;
+import io.gleaner.coordinator.revision.NamedFileSurvey.Seen;
+import io.gleaner.coordinator.revision.NamedFiles.Origin;
 import io.gleaner.coordinator.store.StampJournal;
 import io.gleaner.coordinator.terminal.Texts;
-import io.gleaner.disk.FileStamp;
+import io.gleaner.disk.RawPath;
 import io.gleaner.failure.FrontEnd;
 import io.gleaner.failure.Remedy;
 import io.gleaner.item.Fingerprint;
 import io.gleaner.item.WorkItem;
-import io.gleaner.settings.NamedFiles;
-import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -20,7 +22,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 
 /**
  * Finds the kept items of a refresh whose undeclared files have changed. They do not run, because
@@ -38,167 +39,166 @@ final class NamedFileCheck {
   private final Stamps stamps;
   private final RecordTable records;
   private final FileSurvey survey;
-  private final List<Entry> added = new ArrayList<>();
+  private final NamedFileSurvey named;
 
-  /** The patterns of the changed items' inputs, and among them those of the files that differ. */
-  private final Map<String, Kind> patterns = new TreeMap<>();
+  /** The positions of the items with a file that has changed. */
+  private final BitSet changed = new BitSet();
 
-  private final Set<String> modifiedPatterns = new HashSet<>();
+  /** For each pattern that declares such a file, the items that it would run. */
+  private final Map<String, BitSet> patterns = new TreeMap<>();
 
-  /** How many of the kept items have a file of each kind, or an empty cell in its place. */
-  private final Map<Kind, Long> counts = new HashMap<>();
+  /** How many of the kept items have a file of each pattern. */
+  private final Map<String, Long> counts = new HashMap<>();
 
+  private final Set<String> patternsOfCells = new HashSet<>();
   private long checked;
-  private long changed;
   private String example = "";
-
-  private record Entry(int index, long name, long version) {}
-
-  private record Seen(NamedFiles.Found file, FileStamp stamp) {
-    Kind kind() {
-      return new Kind(file.column(), file.inWorkdir(), file.template());
-    }
-  }
-
-  /** What the files of one pattern have in common. */
-  private record Kind(int column, boolean inWorkdir, String template) {}
 
   NamedFileCheck(Work work, Stamps stamps, RecordTable records, FileSurvey survey) {
     this.work = work;
     this.stamps = stamps;
     this.records = records;
     this.survey = survey;
+    this.named = new NamedFileSurvey(work, /* whileItemsRun= */ false);
   }
 
-  /** Returns whether a file was modified after an attempt that ended at this time. */
-  static boolean isModifiedAfter(FileStamp file, long endMillis) {
-    return TimeUnit.NANOSECONDS.toMillis(file.modifiedAt()) > endMillis + CLOCK_TOLERANCE_MILLIS;
+  /** Returns whether a file was modified after a time that a worker has taken. */
+  static boolean isModifiedAfter(Seen seen, long millis) {
+    return TimeUnit.NANOSECONDS.toMillis(seen.version().newest()) > millis + CLOCK_TOLERANCE_MILLIS;
   }
 
   /** Compares the files of some kept items, and completes their stamps in memory. */
   void check(List<WorkItem> kept, Plan plan) {
-    List<List<Seen>> files = ParallelMap.apply(kept, this::look);
+    List<List<Seen>> files = ParallelMap.apply(kept, named::inputs);
     for (int at = 0; at < kept.size(); at++) {
       WorkItem item = kept.get(at);
       int record = plan.recordOf((int) item.index());
-      List<Seen> inputs = inputsAmong(files.get(at), record);
-      List<Seen> modified = inputs.stream().filter(seen -> hasChanged(record, seen)).toList();
       checked++;
-      work.namedFiles()
-          .emptyCells(item)
-          .forEach(column -> counts.merge(new Kind(column, false, ""), 1L, Long::sum));
-      inputs.forEach(seen -> counts.merge(seen.kind(), 1L, Long::sum));
-      if (modified.isEmpty()) {
-        continue;
+      for (Seen seen : inputsAmong(files.get(at), record)) {
+        counts.merge(seen.file().pattern(), 1L, Long::sum);
+        if (hasChanged(record, seen)) {
+          add(item, record, seen);
+        }
       }
-      inputs.stream()
-          .filter(seen -> modified.contains(seen) || !isWritten(record, seen))
-          .forEach(seen -> patterns.put(work.namedFiles().pattern(item, seen.file), seen.kind()));
-      modified.forEach(seen -> modifiedPatterns.add(work.namedFiles().pattern(item, seen.file)));
-      if (changed++ == 0) {
-        example =
-            "%s: its file %s has changed"
-                .formatted(
-                    work.names().describe(item.index(), item.body()),
-                    Explanation.shown(modified.get(0).file.name()));
-      }
+    }
+  }
+
+  private void add(WorkItem item, int record, Seen seen) {
+    if (changed.isEmpty()) {
+      example =
+          "%s: its %s %s has changed"
+              .formatted(
+                  work.names().describe(item.index(), item.body()),
+                  seen.isGroup() && seen.file().origin() != Origin.WILDCARD ? "folder" : "file",
+                  Explanation.shown(seen.file().name()));
+    }
+    changed.set((int) item.index());
+    String pattern = seen.file().pattern();
+    boolean isCell = seen.file().origin() == Origin.CELL && !seen.isGroup();
+    // An item would run at every refresh if it wrote into a declared input.
+    if (pattern.isEmpty() || (!isCell && isWritten(record, seen))) {
+      return;
+    }
+    patterns.computeIfAbsent(pattern, first -> new BitSet()).set((int) item.index());
+    if (isCell) {
+      patternsOfCells.add(pattern);
+    } else if (seen.isGroup()) {
+      stamps.add(records.logIndexOf(record), Fingerprint.of(seen.file().declared()), LOST_VERSION);
     }
   }
 
   /**
-   * Leaves out the files that an item has written, unless it has no others and so edits in place.
+   * Leaves out what an item has made. A file that it has written still counts if it has no other
+   * input, and so edits in place.
    */
   private List<Seen> inputsAmong(List<Seen> files, int record) {
-    if (files.size() < 2) {
-      return files;
-    }
-    List<Seen> read = files.stream().filter(seen -> !isWritten(record, seen)).toList();
-    return read.isEmpty() ? files : read;
+    List<Seen> possible = files.stream().filter(seen -> !isProduct(record, seen)).toList();
+    List<Seen> read =
+        possible.stream().filter(seen -> seen.isGroup() || !isWritten(record, seen)).toList();
+    return read.isEmpty() && !work.hasInputsOfItems() ? possible : read;
+  }
+
+  private boolean isProduct(int record, Seen seen) {
+    return (seen.isGroup() && stamps.anyHas(StampJournal.made(seen.subject()), StampJournal.MADE))
+        || (seen.file().use() == Use.PROBABLE_OUTPUT
+            && (isWritten(record, seen)
+                || !stamps.has(records.logIndexOf(record), seen.subject())));
   }
 
   private boolean isWritten(int record, Seen seen) {
-    return stamps.has(
-        records.logIndexOf(record), StampJournal.written(Fingerprint.of(seen.file.name())));
-  }
-
-  private List<Seen> look(WorkItem item) {
-    List<Seen> seen = new ArrayList<>(1);
-    for (NamedFiles.Found file : work.namedFiles().of(item)) {
-      FileStamp stamp = FileStamp.of(file.path());
-      if (stamp != null) {
-        seen.add(new Seen(file, stamp));
-      }
-    }
-    return seen;
+    return stamps.has(records.logIndexOf(record), StampJournal.written(seen.subject()));
   }
 
   private boolean hasChanged(int record, Seen seen) {
     int index = records.logIndexOf(record);
-    long name = Fingerprint.of(seen.file.name());
-    long version = seen.stamp.version();
-    long recorded = stamps.get(index, name);
+    long version = seen.version().value();
+    long recorded = stamps.get(index, seen.subject());
     if (recorded == version) {
       return false;
     }
     if (recorded == ItemRecord.UNKNOWN) {
-      boolean newer =
-          stamps.watchesNamedFiles()
-              && isModifiedAfter(seen.stamp, records.endOf(record))
-              && !survey.isOwn(seen.file.path());
-      put(index, name, newer ? LOST_VERSION : version);
-      return newer;
+      return judgeByTime(record, seen);
     }
-    long written = StampJournal.written(name);
+    long written = StampJournal.written(seen.subject());
     // Several items may write one file, such as a log. It is then as the last of them has left it.
     if (stamps.has(index, written) && stamps.anyHas(written, version)) {
-      put(index, name, version);
+      stamps.add(index, seen.subject(), version);
       return false;
     }
     return true;
   }
 
-  private void put(int index, long name, long version) {
-    stamps.put(index, name, version);
-    added.add(new Entry(index, name, version));
-  }
-
-  /** Writes the stamps that the check has added. */
-  void save(StampJournal journal) {
-    try (StampJournal.Appender appender = journal.appender()) {
-      added.forEach(entry -> appender.add(entry.index, entry.name, entry.version));
-    }
-  }
-
   /**
-   * Returns the patterns to declare. No undeclared file is watched once one has been declared, so
-   * they include the inputs that all items have. An item would fail for lack of any other.
+   * Records what the collector has not, and returns whether it has changed since its item ended.
    */
-  private Stream<String> advised() {
-    return patterns.keySet().stream()
-        .filter(
-            it ->
-                modifiedPatterns.contains(it)
-                    || counts.getOrDefault(patterns.get(it), 0L) == checked);
+  private boolean judgeByTime(int record, Seen seen) {
+    int index = records.logIndexOf(record);
+    // Other items may have written into a folder.
+    long end = seen.isGroup() ? records.latestEnd() : records.endOf(record);
+    boolean newer =
+        stamps.watchesNamedFiles()
+            && isModifiedAfter(seen, end)
+            && !survey.isOwn(RawPath.of(seen.file().name()));
+    stamps.add(index, seen.subject(), newer ? LOST_VERSION : seen.version().value());
+    long start = TimeUnit.MILLISECONDS.toNanos(records.startOf(record));
+    if (!newer && start > 0 && seen.version().newest() >= start) {
+      stamps.add(index, StampJournal.written(seen.subject()), seen.version().value());
+      if (seen.isGroup() && (seen.isShared() || seen.version().oldest() >= start)) {
+        stamps.add(index, StampJournal.made(seen.subject()), StampJournal.MADE);
+      }
+    }
+    return newer;
   }
 
-  /** Returns how many items have a file that has changed. */
-  long changed() {
+  /** Returns the positions of the items that have a file which has changed. */
+  BitSet changed() {
     return changed;
   }
 
   /** Returns the notice that counts those items and says how to run them, if there are any. */
   Optional<String> notice(FrontEnd frontEnd) {
-    if (changed == 0) {
+    if (changed.isEmpty()) {
       return Optional.empty();
     }
-    boolean one = changed == 1;
+    // An item would fail for lack of a declared file that only some items have.
+    List<String> advised =
+        patterns.keySet().stream()
+            .filter(it -> patternsOfCells.contains(it) || counts.getOrDefault(it, 0L) >= checked)
+            .toList();
+    BitSet others = (BitSet) changed.clone();
+    advised.forEach(it -> others.andNot(patterns.getOrDefault(it, new BitSet())));
+    boolean one = changed.cardinality() == 1;
     return Optional.of(
-        "the %s of %s may be out of date, %s of %s. To run an item again when its file changes, %s."
-            .formatted(
-                one ? "result" : "results",
-                Texts.count(changed, "item"),
-                one ? "that" : "such as that",
-                example,
-                frontEnd.word(Remedy.declareInputs(advised().toList()))));
+        "the %s of %s may be out of date, %s of %s."
+                .formatted(
+                    one ? "result" : "results",
+                    Texts.count(changed.cardinality(), "item"),
+                    one ? "that" : "such as that",
+                    example)
+            + (advised.isEmpty()
+                ? ""
+                : " To run an item again when its file changes, %s."
+                    .formatted(frontEnd.word(Remedy.declareInputs(advised))))
+            + (others.isEmpty() ? "" : " " + Redo.advise(others, checked, frontEnd)));
   }
 }

@@ -4,22 +4,30 @@ import io.gleaner.coordinator.job.session.JobFiles;
 import io.gleaner.coordinator.job.session.JobSession;
 import io.gleaner.coordinator.plan.ItemNumbering;
 import io.gleaner.coordinator.results.output.Results;
+import io.gleaner.coordinator.revision.NamedFileSurvey.Seen;
 import io.gleaner.coordinator.store.StampJournal;
-import io.gleaner.disk.FileStamp;
-import io.gleaner.item.Fingerprint;
+import io.gleaner.disk.RawPath;
+import io.gleaner.item.Bytes;
 import io.gleaner.item.WorkItem;
 import io.gleaner.ledger.ItemResult;
 import io.gleaner.settings.JobSettings;
-import io.gleaner.settings.NamedFiles;
+import java.nio.file.Files;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
 
 /**
  * Records the versions of the files that an item names when its result is collected, so that what
- * the item itself has written is no change. {@link NamedFileCheck} compares them.
+ * the item itself has written is no change. {@link NamedFileCheck} and {@link GoneOutputs} compare
+ * them.
  */
 public final class NamedFileStamper implements AutoCloseable {
+  /** How far the clock of a file server may be behind a worker's. */
+  private static final long CLOCK_SKEW_MILLIS = 2_000;
+
   private final Work work;
+  private final NamedFileSurvey survey;
   private final StampJournal.Appender journal;
   private final ItemNumbering numbering;
   private final boolean resumed;
@@ -27,6 +35,7 @@ public final class NamedFileStamper implements AutoCloseable {
 
   private NamedFileStamper(JobFiles files, Work work, boolean resumed) {
     this.work = work;
+    this.survey = new NamedFileSurvey(work, /* whileItemsRun= */ true);
     this.journal = files.stamps().appender();
     this.numbering = files.earlier().numbering();
     this.resumed = resumed;
@@ -50,26 +59,35 @@ public final class NamedFileStamper implements AutoCloseable {
 
   private void record(ItemResult result) {
     int index = numbering.toLog(result.index());
-    for (NamedFiles.Found file :
-        work.namedFiles().of(new WorkItem(result.index(), result.item()))) {
-      FileStamp stamp = FileStamp.of(file.path());
-      if (stamp == null) {
-        continue;
+    WorkItem item = new WorkItem(result.index(), result.item());
+    for (Bytes name : result.done() ? work.namedFiles().outputs(item) : List.<Bytes>of()) {
+      if (Files.isRegularFile(RawPath.of(name))) {
+        journal.add(index, GoneOutputs.subjectOf(name), StampJournal.MADE);
       }
-      long name = Fingerprint.of(file.name());
-      boolean written = stamp.modifiedAt() > runStartNanos;
-      if (written) {
-        journal.add(index, StampJournal.written(name), stamp.version());
+    }
+    if (work.watchesNamedFiles()) {
+      survey.inputs(item).forEach(seen -> record(result, index, seen));
+    }
+  }
+
+  private void record(ItemResult result, int index, Seen seen) {
+    long itemStartNanos = TimeUnit.MILLISECONDS.toNanos(result.startedAt() - CLOCK_SKEW_MILLIS);
+    long start = seen.isShared() ? runStartNanos : Math.max(runStartNanos, itemStartNanos);
+    boolean written = seen.version().newest() > start;
+    if (written) {
+      journal.add(index, StampJournal.written(seen.subject()), seen.version().value());
+      // Such a folder has nothing but results, or is where several items put theirs.
+      if (seen.isGroup() && (seen.isShared() || seen.version().oldest() > start)) {
+        journal.add(index, StampJournal.made(seen.subject()), StampJournal.MADE);
       }
-      // A killed run may have left the result, and the file may have changed since.
-      boolean late =
-          resumed
-              && !written
-              && NamedFileCheck.isModifiedAfter(
-                  stamp, result.startedAt() + result.durationMillis());
-      if (result.done() && !late) {
-        journal.add(index, name, stamp.version());
-      }
+    }
+    // A killed run may have left the result, and the file may have changed since.
+    boolean late =
+        resumed
+            && !written
+            && NamedFileCheck.isModifiedAfter(seen, result.startedAt() + result.durationMillis());
+    if (result.done() && !late) {
+      journal.add(index, seen.subject(), seen.version().value());
     }
   }
 

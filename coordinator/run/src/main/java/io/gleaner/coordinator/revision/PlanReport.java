@@ -54,6 +54,7 @@ public final class PlanReport {
                     ? ofRefresh(interrupted)
                     : ofUpdate(interrupted, frontEnd)));
     revision.namedFiles.notice(frontEnd).ifPresent(sentences::add);
+    revision.goneOutputs.notice(frontEnd).ifPresent(sentences::add);
     KeptResults kept = new KeptResults(explanation);
     plan.positions(it -> it.keeps() && (it.lacksInput() || it.state() != State.DONE))
         .forEach(at -> kept.add(plan.at(at), () -> revision.list.item(at), this::reason));
@@ -72,7 +73,7 @@ public final class PlanReport {
               .formatted(
                   Texts.count(blank.length, "item"),
                   explanation.name(revision.list.item(blank[0])),
-                  frontEnd.word(Remedy.redoItem(blank[0])),
+                  frontEnd.word(Remedy.redoItems(blank[0])),
                   frontEnd.word(Remedy.REDO_ALL)));
     }
     return sentences;
@@ -84,14 +85,19 @@ public final class PlanReport {
     add(parts, count(State.FAILED), "failed before");
     addChanged(parts);
     add(parts, count(State.REDO), "to redo");
-    long doubtful = revision.namedFiles.changed();
+    long doubtful = revision.namedFiles.changed().cardinality();
     add(
         parts,
         doubtful,
         doubtful == 1
             ? "kept although its file has changed"
             : "kept although their files have changed");
-    parts.add(Texts.number(count(State.DONE) - doubtful) + " up to date");
+    long lacking =
+        revision.goneOutputs.items().stream()
+            .filter(at -> !revision.namedFiles.changed().get(at))
+            .count();
+    add(parts, lacking, "kept although a file has gone");
+    parts.add(Texts.number(count(State.DONE) - doubtful - lacking) + " up to date");
     add(parts, plan.departed(), "gone from the list");
     return String.join(", ", parts) + ".";
   }

@@ -47,6 +47,8 @@ final class RecordTable extends AbstractList<ItemRecord> {
   /** The index of the item that last wrote each output. */
   private final FingerprintIndex writers = new FingerprintIndex();
 
+  private long latestEnd;
+
   private RecordTable(ResultLog log, Stamps stamps, Work work) {
     this.log = log;
     this.stamps = stamps;
@@ -94,8 +96,9 @@ final class RecordTable extends AbstractList<ItemRecord> {
       noteOutput(index, result, output);
     }
     indexes.set(size(), index);
-    starts.set(size(), work.files().hasInputs() ? result.startedAt() : 0);
+    starts.set(size(), work.hasInputs() || work.watchesNamedFiles() ? result.startedAt() : 0);
     ends.set(size(), work.watchesNamedFiles() ? result.startedAt() + result.durationMillis() : 0);
+    latestEnd = Math.max(latestEnd, result.startedAt() + result.durationMillis());
     failed.set(size(), !result.done());
     neverStarted.set(size(), result.attempt() == 0);
     large.set(size(), result.large().isThere());
@@ -156,6 +159,16 @@ final class RecordTable extends AbstractList<ItemRecord> {
   /** Returns the index in the log of a record's item. */
   int logIndexOf(int at) {
     return (int) indexes.get(at);
+  }
+
+  /** Returns when a record's last attempt began, in milliseconds since the epoch. */
+  long startOf(int at) {
+    return starts.get(at);
+  }
+
+  /** Returns when the last attempt of all ended. */
+  long latestEnd() {
+    return latestEnd;
   }
 
   /** Returns when a record's last attempt ended, in milliseconds since the epoch. */

@@ -50,6 +50,7 @@ public final class Revision {
   final Redo redo;
   final Plan plan;
   final NamedFileCheck namedFiles;
+  final GoneOutputs goneOutputs;
 
   /** The marks of all redos that the next Job has to complete. */
   final Set<String> redoMarks = new TreeSet<>();
@@ -78,8 +79,15 @@ public final class Revision {
    * Reads the records and looks at the files.
    *
    * @param refresh what to redo in a refresh, or null for an update
+   * @param acceptsGoneFiles whether the user accepts that files which items have made have gone
    */
-  public Revision(Past past, NewList list, Work work, @Nullable Redo refresh, StopToken stop) {
+  public Revision(
+      Past past,
+      NewList list,
+      Work work,
+      @Nullable Redo refresh,
+      boolean acceptsGoneFiles,
+      StopToken stop) {
     this.files = past.files;
     this.log = past.log;
     this.list = list;
@@ -109,12 +117,28 @@ public final class Revision {
               return surveyed.remove();
             });
     this.namedFiles = new NamedFileCheck(work, stamps, records, survey);
-    if (refresh != null && work.watchesNamedFiles() && finished() > 0) {
-      for (Iterator<WorkItem> all = list.items(); all.hasNext(); ) {
-        stop.goOnOrThrow(Duration.ZERO);
-        namedFiles.check(
-            nextBatch(all).stream().filter(item -> plan.at((int) item.index()).keeps()).toList(),
-            plan);
+    this.goneOutputs =
+        new GoneOutputs(work, stamps, records, files.placedFiles(), acceptsGoneFiles);
+    if (refresh != null && finished() > 0) {
+      checkKeptItems(stop);
+    }
+  }
+
+  /** Looks at the files of the kept items that no option declares. */
+  private void checkKeptItems(StopToken stop) {
+    boolean hasOutputs = goneOutputs.prepare();
+    if (!work.watchesNamedFiles() && !hasOutputs) {
+      return;
+    }
+    for (Iterator<WorkItem> all = list.items(); all.hasNext(); ) {
+      stop.goOnOrThrow(Duration.ZERO);
+      List<WorkItem> kept =
+          nextBatch(all).stream().filter(item -> plan.at((int) item.index()).keeps()).toList();
+      if (work.watchesNamedFiles()) {
+        namedFiles.check(kept, plan);
+      }
+      if (hasOutputs) {
+        goneOutputs.check(kept, plan);
       }
     }
   }
@@ -242,7 +266,7 @@ public final class Revision {
 
   /** Records the files that were seen for the first time, for a Job that is resumed. */
   public void saveNewStamps() {
-    namedFiles.save(files.stamps());
+    stamps.saveAdded(files.stamps());
   }
 
   /** Returns whether a kept item may have an input or an output without a stamp. */

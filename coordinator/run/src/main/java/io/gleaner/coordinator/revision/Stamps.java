@@ -6,6 +6,8 @@ import io.gleaner.coordinator.plan.LongColumn;
 import io.gleaner.coordinator.store.StampJournal;
 import io.gleaner.disk.AppendChannel;
 import io.gleaner.item.Fingerprint;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
@@ -18,9 +20,12 @@ final class Stamps {
   private final LongColumn subjects = new LongColumn();
   private final LongColumn values = new LongColumn();
   private final FingerprintIndex ownFiles = new FingerprintIndex();
+  private final List<Entry> added = new ArrayList<>();
   private int entries;
   private boolean watchesNamedFiles;
   private @Nullable FingerprintIndex allEntries;
+
+  private record Entry(int index, long subject, long value) {}
 
   static Stamps read(StampJournal journal) {
     return read(journal, index -> true);
@@ -78,6 +83,21 @@ final class Stamps {
       firstEntries.set(index, entry);
     }
     values.set(entry, value);
+  }
+
+  /** Puts an entry that {@link #saveAdded} also writes. */
+  void add(int index, long subject, long value) {
+    if (get(index, subject) != value) {
+      put(index, subject, value);
+      added.add(new Entry(index, subject, value));
+    }
+  }
+
+  /** Appends the entries that were added to a journal. */
+  void saveAdded(StampJournal journal) {
+    try (StampJournal.Appender appender = journal.appender()) {
+      added.forEach(entry -> appender.add(entry.index, entry.subject, entry.value));
+    }
   }
 
   private int find(int index, long subject) {

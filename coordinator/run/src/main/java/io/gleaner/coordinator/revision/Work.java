@@ -1,5 +1,6 @@
 package io.gleaner.coordinator.revision;
 
+import io.gleaner.command.CommandReading;
 import io.gleaner.coordinator.input.KeyColumn;
 import io.gleaner.coordinator.plan.Identity;
 import io.gleaner.coordinator.plan.Policy;
@@ -8,10 +9,10 @@ import io.gleaner.item.Columns;
 import io.gleaner.item.Fingerprint;
 import io.gleaner.item.ItemNames;
 import io.gleaner.item.WorkItem;
+import io.gleaner.placeholder.PathTemplate;
 import io.gleaner.settings.HandlerSettings;
 import io.gleaner.settings.ItemFiles;
 import io.gleaner.settings.JobSettings;
-import io.gleaner.settings.NamedFiles;
 import io.gleaner.settings.PythonHandler;
 import io.gleaner.settings.UsedCells;
 import java.nio.file.Path;
@@ -28,6 +29,7 @@ public final class Work {
   private final List<KeyColumn> key;
   private final List<Path> destinations;
   private final boolean numbered;
+  private final boolean hasInputsOfItems;
   private final boolean watchesNamedFiles;
 
   /**
@@ -36,12 +38,19 @@ public final class Work {
    * @param destinations the files to which the run itself writes, such as its table
    */
   public Work(
-      HandlerSettings handler, List<Bytes> command, List<KeyColumn> key, List<Path> destinations) {
+      HandlerSettings handler,
+      List<Bytes> command,
+      CommandReading reading,
+      List<KeyColumn> key,
+      List<Path> destinations) {
     this.handler = handler;
     this.cells = new UsedCells(handler, command);
     this.files = new ItemFiles(handler);
-    this.named = new NamedFiles(handler, command, cells);
-    this.watchesNamedFiles = !files.hasInputs() && !PythonHandler.isPickled(handler.handler());
+    this.named = new NamedFiles(handler, reading.itemPaths(), cells, files);
+    this.watchesNamedFiles = named.mayHaveInputs() && !PythonHandler.isPickled(handler.handler());
+    this.hasInputsOfItems =
+        inputTemplates().stream()
+            .anyMatch(it -> new PathTemplate(it, handler.columns()).hasPlaceholder());
     this.key = key;
     this.destinations = destinations;
     this.numbered =
@@ -64,7 +73,17 @@ public final class Work {
     return files.hasInputs();
   }
 
-  /** Returns whether the files that items name are looked at, for want of declared inputs. */
+  /** Returns whether a declared input differs from item to item. */
+  boolean hasInputsOfItems() {
+    return hasInputsOfItems;
+  }
+
+  /** Returns whether the command redirects its output to files that belong to items. */
+  public boolean redirectsOutput() {
+    return named.hasOutputs();
+  }
+
+  /** Returns whether items may name inputs that are not declared, which are then looked at. */
   public boolean watchesNamedFiles() {
     return watchesNamedFiles;
   }

@@ -20,9 +20,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>An entry is four big-endian longs: an item's index in the log, a subject, a value, and the
  * {@link Fingerprint} of those three. The subject is the fingerprint of an input's name, whether
- * the input was declared or only named by the item, or {@link #written} of it, or one of this
- * class's constants. Entries are appended with single writes, so any thread or process may add
- * some. A run does not sync them, because an input without an entry is judged by its time.
+ * the input was declared or only named by the item, or {@link #written} or {@link #made} of it, or
+ * one of this class's constants. Entries are appended with single writes, so any thread or process
+ * may add some. A run does not sync them, because an input without an entry is judged by its time.
  */
 public record StampJournal(Path file) {
   /** The value is the version of the item's output, as in {@code ItemRecord}. */
@@ -48,6 +48,12 @@ public record StampJournal(Path file) {
    * value are unused.
    */
   public static final long WATCHES_NAMED_FILES = 6;
+
+  /** The value for a {@link #made} file that existed when its item ended. */
+  public static final long MADE = 1;
+
+  /** The value for a {@link #made} file of which the user has accepted that it has gone. */
+  public static final long NOT_NEEDED = 2;
 
   private static final int ENTRY_BYTES = 4 * Long.BYTES;
   private static final int BUFFER_BYTES = 1 << 16;
@@ -83,6 +89,15 @@ public record StampJournal(Path file) {
    */
   public static long written(long name) {
     return Fingerprint.add(name, 1);
+  }
+
+  /**
+   * Returns the subject for the fact that a file or folder is an item's product.
+   *
+   * @param name the fingerprint of its name
+   */
+  public static long made(long name) {
+    return Fingerprint.add(name, 2);
   }
 
   /** Reads all entries that are undamaged, oldest first. */

@@ -3,6 +3,7 @@ package io.gleaner.coordinator.revision;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.gleaner.command.CommandReading;
 import io.gleaner.config.JobName;
 import io.gleaner.config.StateFolder;
 import io.gleaner.coordinator.input.ItemCursor;
@@ -197,7 +198,12 @@ class NextVersionTest {
 
   private Difference next(JobFiles job, String... items) {
     Work work =
-        new Work(HandlerSettings.DEFAULT, List.of(), Stream.ofNullable(key).toList(), List.of());
+        new Work(
+            HandlerSettings.DEFAULT,
+            List.of(),
+            CommandReading.NONE,
+            Stream.ofNullable(key).toList(),
+            List.of());
     JobFiles draft = job.newDraft();
     try (ResultLog log = job.openLog(job.results());
         NewList list =
@@ -209,6 +215,7 @@ class NextVersionTest {
               list,
               work,
               refresh,
+              /* acceptsGoneFiles= */ false,
               pause -> true);
       said = new PlanReport(revision).sentences(/* interrupted= */ false, FrontEnd.RUN);
       job.leave(NextVersion.write(revision, draft));

@@ -1,5 +1,6 @@
 package io.gleaner.worker.handler.container;
 
+import io.gleaner.command.CommandReading;
 import io.gleaner.container.Engine;
 import io.gleaner.container.Image;
 import io.gleaner.container.Images;
@@ -55,7 +56,7 @@ public final class ContainerTrial {
     """;
 
   private final HandlerSettings settings;
-  private final List<Bytes> command;
+  private final CommandReading reading;
   private final String worker;
   private final PrintStream err;
   private final Preparation preparation;
@@ -66,7 +67,7 @@ public final class ContainerTrial {
   private ContainerTrial(
       HandlerSettings settings, List<Bytes> command, String worker, PrintStream err) {
     this.settings = settings;
-    this.command = command;
+    this.reading = CommandReading.of(settings, command, System.getenv());
     this.worker = worker;
     this.err = err;
     this.preparation = new Preparation(System.getenv(), this::say);
@@ -101,7 +102,7 @@ public final class ContainerTrial {
     Container container =
         create(
             new Containers(
-                settings, command, engine, gpus, TrialFindings.before(image.engine()), this::say),
+                settings, reading, engine, gpus, TrialFindings.before(image.engine()), this::say),
             ImageHome.declaredBy(image, preparation),
             tried);
     CompletableFuture<Boolean> seen = new CompletableFuture<>();
@@ -157,7 +158,7 @@ public final class ContainerTrial {
     err.println(new WorkerLine.Image(ThisHost.name(), image.digest()).line());
     return new Containers(
         settings,
-        command,
+        reading,
         engine,
         gpus,
         new TrialFindings(
@@ -188,7 +189,7 @@ public final class ContainerTrial {
 
   private Container create(Containers containers, List<Bytes> homeAndUser, Gpus gpus) {
     try {
-      Mounts mounts = containers.commonMounts(List.of(program));
+      Mounts mounts = containers.commonMounts();
       Path here = Path.of("").toAbsolutePath();
       GleanerException.refuseIf(
           !mounts.covers(here),

@@ -1,13 +1,16 @@
 package io.gleaner.worker.handler.container;
 
+import io.gleaner.command.Code;
+import io.gleaner.command.CommandReading;
 import io.gleaner.config.Endpoints;
 import io.gleaner.disk.DiskSpace;
 import io.gleaner.disk.RawPath;
 import io.gleaner.item.Bytes;
-import io.gleaner.item.Columns;
 import io.gleaner.item.PickledItem;
+import io.gleaner.item.WorkItem;
 import io.gleaner.ledger.AttemptOutcome;
 import io.gleaner.ledger.AttemptOutcome.Kind;
+import io.gleaner.placeholder.CommandWords.ReplacementValues;
 import io.gleaner.process.ContainerControl;
 import io.gleaner.process.RawArguments;
 import io.gleaner.process.TemporaryFolder;
@@ -61,7 +64,7 @@ public final class Containers {
   private final HostGpus hostGpus;
   private final Consumer<String> notices;
   private final ItemFiles files;
-
+  private final CommandPaths paths;
   private final List<Bytes> inherited;
   private final Path workingFolder = Path.of("").toAbsolutePath();
   private final TopLinks links = new TopLinks();
@@ -73,7 +76,7 @@ public final class Containers {
 
   Containers(
       HandlerSettings settings,
-      List<Bytes> command,
+      CommandReading reading,
       EngineLine engine,
       HostGpus hostGpus,
       TrialFindings findings,
@@ -83,7 +86,7 @@ public final class Containers {
     this.notices = notices;
     this.settings = settings;
     this.engine = engine;
-
+    this.paths = new CommandPaths(settings, reading, workingFolder);
     this.files = new ItemFiles(settings);
     Environment own =
         Environment.ofThisProcess()
@@ -102,9 +105,9 @@ public final class Containers {
     mayExplainTmpdir.set(
         TemporaryFolder.chosen().isPresent()
             && !named.contains("TMPDIR")
-            && Mentions.ofTmpdir(command, workingFolder));
+            && reading.variables().contains("TMPDIR"));
     // A command that mentions the home folder means the real one.
-    boolean usesHome = Mentions.ofHome(command, workingFolder);
+    boolean usesHome = reading.certainCode().stream().anyMatch(Code::usesHome);
     this.inherited =
         own.filter(
                 name ->
@@ -153,7 +156,12 @@ public final class Containers {
       @Nullable Bytes output,
       Allocation allocation)
       throws IOException {
-    Mounts mounts = commonMounts(words);
+    Mounts mounts = commonMounts();
+    if (!settings.isStream()) {
+      WorkItem item = assignment.workItem();
+      paths.addOfItem(
+          new ReplacementValues(item.body(), item.index(), assignment.slot(), output), mounts);
+    }
     List<Path> ofItem =
         foldersOf(assignment).stream().filter(path -> !mounts.covers(path)).toList();
     (settings.isStream() ? itemFolders.with(ofItem) : ofItem).forEach(mounts::mount);
@@ -241,7 +249,7 @@ public final class Containers {
   }
 
   /** Creates the worker's folder, and returns what a command needs whatever its item is. */
-  Mounts commonMounts(List<Bytes> words) throws IOException {
+  Mounts commonMounts() throws IOException {
     control.write();
     Mounts mounts = new Mounts(workingFolder, links);
     mounts.add(workingFolder);
@@ -251,7 +259,7 @@ public final class Containers {
     if (Files.isDirectory(VAR_TMP) && VAR_TMP.toRealPath().equals(VAR_TMP)) {
       mounts.add(VAR_TMP);
     }
-    words.forEach(mounts::addWithScripts);
+    paths.addCommon(mounts);
     inherited.forEach(mounts::addMentioned);
     settings.send().files().stream()
         .map(Bytes::utf8)
@@ -264,12 +272,10 @@ public final class Containers {
       mounts.add(task.resolveSibling(""));
       Path named = task.resolve(PickledItem.PATHS);
       if (Files.exists(named)) {
-        RawArguments.split(Files.readAllBytes(named)).forEach(mounts::addHeldByFunction);
+        RawArguments.split(Files.readAllBytes(named)).forEach(mounts::addIncidental);
       }
     }
-    Optional<Bytes> source = PythonHandler.sourceOfHandler(handler).map(Bytes::utf8);
-    source.ifPresent(mounts::addInput);
-    source.ifPresent(mounts::addWithScripts);
+    PythonHandler.sourceOfHandler(handler).map(Bytes::utf8).ifPresent(mounts::addInput);
     String workdir = settings.style().workdir();
     if (workdir != null) {
       mounts.add(
@@ -296,12 +302,8 @@ public final class Containers {
     if (PythonHandler.isPickled(settings.handler())) {
       PickledItem.namedPaths(assignment.item()).forEach(mounts::addArgumentOfCall);
     } else if (!settings.stdin()) {
-      valuesOf(assignment.item()).forEach(mounts::addMentioned);
+      paths.valuesOf(assignment.item()).forEach(mounts::addMentioned);
     }
     return mounts.paths();
-  }
-
-  private List<Bytes> valuesOf(Bytes item) {
-    return settings.columns() ? Columns.of(item).values() : List.of(item);
   }
 }

@@ -1,5 +1,7 @@
 package io.gleaner.worker.handler.container;
 
+import io.gleaner.command.CommandReading;
+import io.gleaner.command.SystemFolder;
 import io.gleaner.disk.RawPath;
 import io.gleaner.item.Bytes;
 import io.gleaner.process.TemporaryFolder;
@@ -12,20 +14,11 @@ import java.util.List;
 import java.util.NavigableSet;
 import java.util.Objects;
 import java.util.TreeSet;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Collects the paths of the host that a container gets under the same names. Not thread-safe. */
 final class Mounts {
-  /** Mounting one of these would replace the image's own system. */
-  private static final Pattern NEVER =
-      Pattern.compile(
-          "/(etc|opt|run|var|home|usr|usr/local|(usr/(local/)?)?(s?bin|lib(32|64)?|share))?|/(proc|sys|dev(?!/shm))(/.*)?");
-
-  private static final Pattern OF_IMAGE =
-      Pattern.compile("/(usr|s?bin|lib(32|64)?|etc|opt|run(?!/media)|var/(lib|run))(/.*)?");
-
   /**
    * Once this many mounted paths share a parent folder, the parent is mounted instead, because
    * later items probably need more paths in it.
@@ -88,9 +81,9 @@ final class Mounts {
     }
   }
 
-  /** Adds the files that a word or its parts may name, except those of the system. */
-  void addMentioned(Bytes word) {
-    Mentions.inWord(word).forEach(this::addUndeclared);
+  /** Adds the files that a value or its parts may name, except those of the system. */
+  void addMentioned(Bytes value) {
+    CommandReading.possiblePaths(value).forEach(this::addUndeclared);
   }
 
   /** Adds what may be a path, unless it is the system's. For a folder, its links count too. */
@@ -103,10 +96,10 @@ final class Mounts {
   }
 
   /**
-   * Adds a path that a Python function holds. A file below /tmp counts as temporary, and is not
-   * mounted.
+   * Adds a path that a Python function or a module holds. A file below /tmp counts as temporary,
+   * and is not mounted.
    */
-  void addHeldByFunction(Bytes name) {
+  void addIncidental(Bytes name) {
     Path path = RawPath.of(workingFolder, name);
     boolean isFolder = Files.isDirectory(path);
     if (isFolder || covers(path.normalize()) || !path.normalize().startsWith(TMP)) {
@@ -155,15 +148,8 @@ final class Mounts {
     }
   }
 
-  /** Adds the files that a word of the command mentions, and those that its scripts mention. */
-  void addWithScripts(Bytes word) {
-    addMentioned(word);
-    Mentions.inScripts(word, workingFolder).forEach(this::addUndeclared);
-  }
-
-  /** Returns whether a path in a command means the image's file, even if the host has one too. */
-  static boolean belongsToImage(Path path) {
-    return matches(OF_IMAGE, path);
+  private static boolean belongsToImage(Path path) {
+    return SystemFolder.of(path).belongsToImage();
   }
 
   private static boolean isOnSameDevice(Path one, Path other) {
@@ -202,7 +188,7 @@ final class Mounts {
           mountPlaceOf(folder);
         }
       } else {
-        mount(folder == null || matches(NEVER, folder) ? path : folder);
+        mount(folder == null || SystemFolder.isNeverMounted(folder) ? path : folder);
       }
       next = throughFirstLink(next);
     }
@@ -239,7 +225,7 @@ final class Mounts {
   /** Adds exactly this path, if it exists and may be mounted. */
   void mount(Path path) {
     if (covers(path)
-        || matches(NEVER, path)
+        || SystemFolder.isNeverMounted(path)
         || !Files.exists(path)
         || (Files.isDirectory(path) && !Files.isExecutable(path))) {
       return;
@@ -251,9 +237,5 @@ final class Mounts {
       below(path).forEach(paths::remove);
       paths.add(path);
     }
-  }
-
-  private static boolean matches(Pattern pattern, Path path) {
-    return pattern.matcher(path.toString()).matches();
   }
 }

@@ -2,16 +2,23 @@ package io.gleaner.worker.handler.container;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.gleaner.command.CommandReading;
 import io.gleaner.item.Bytes;
+import io.gleaner.placeholder.CommandWords.ReplacementValues;
+import io.gleaner.settings.HandlerSettings;
+import io.gleaner.settings.JobSettings;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class MountsTest {
   private Path root = Path.of("");
@@ -58,9 +65,40 @@ class MountsTest {
         root.resolve("work/job"),
         "#!/bin/sh\n# Reads ../a/old\nout=%s/b/new; mkdir -p $out\n".formatted(root));
     Files.writeString(root.resolve("work/list.txt"), "../a/file");
-    mounts.addWithScripts(Bytes.utf8("./job list.txt"));
+    addCommand("./job list.txt", "item");
 
     assertMounted("b", "work");
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "cd sub && ./job",
+        "cd {} && ./job",
+        "sh {}/job",
+        "echo sub/job | xargs sh",
+        "./outer",
+        "cd sub && cat ../../b/{}.txt",
+        "python3 -c 'open(\"../b/{}\")'",
+        "d=a; true || d=b; cat ../b/$d/file"
+      })
+  void aPathIsMountedHoweverTheCommandGetsThere(String line) throws IOException {
+    Files.createDirectories(root.resolve("work/sub"));
+    Files.createDirectories(root.resolve("b/a"));
+    Files.writeString(root.resolve("work/sub/job"), "#!/bin/sh\ncat %s/b/ref\n".formatted(root));
+    Files.writeString(root.resolve("work/outer"), "#!/bin/sh\n\"$(dirname \"$0\")\"/sub/job\n");
+    addCommand(line, "sub");
+
+    assertThat(mounts.covers(root.resolve("b"))).isTrue();
+  }
+
+  private void addCommand(String line, String item) {
+    HandlerSettings settings = HandlerSettings.DEFAULT.with(JobSettings.SHELL, true);
+    Path work = root.resolve("work");
+    CommandReading reading = CommandReading.of(settings, List.of(Bytes.utf8(line)), Map.of(), work);
+    CommandPaths paths = new CommandPaths(settings, reading, work);
+    paths.addCommon(mounts);
+    paths.addOfItem(new ReplacementValues(Bytes.utf8(item), 0, 1), mounts);
   }
 
   @Test
@@ -85,7 +123,7 @@ class MountsTest {
             root + "/a/part.txt",
             "/srv/only-in-image")
         .map(Bytes::utf8)
-        .forEach(mounts::addHeldByFunction);
+        .forEach(mounts::addIncidental);
     mounts.addArgumentOfCall(Bytes.utf8("/srv/only-in-image/models"));
 
     assertMounted("work");

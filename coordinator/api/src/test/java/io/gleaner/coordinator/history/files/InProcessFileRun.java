@@ -93,7 +93,8 @@ final class InProcessFileRun implements ListInput, RunOwner {
             ? RerunOptions.Mode.REFRESH
             : options.contains("--update") ? RerunOptions.Mode.UPDATE : RerunOptions.Mode.REPEAT,
         job.ledgerSpec(InputRule.RAW),
-        new Work(job.handler(), job.command(), List.of(), destinations()),
+        new Work(
+            job.handler(), job.command(), job.reading(caller.env()), List.of(), destinations()),
         Optional.empty(),
         WorkSources.of(job, caller.env()),
         /* newCommand= */ false,

@@ -1,5 +1,6 @@
 package io.gleaner.coordinator.cli.run;
 
+import io.gleaner.command.CommandReading;
 import io.gleaner.config.ComposeEnvironment;
 import io.gleaner.config.JobName;
 import io.gleaner.coordinator.cli.backend.kubernetes.ClusterOptions;
@@ -152,7 +153,9 @@ public final class FillCommand extends CommonOptions implements Callable<Integer
                 compose ? COMPOSE_CHUNK : Chunk.SIZE,
                 options.items.haveColumns());
     JobServers servers = locator().shared(job);
-    Work unknown = new Work(HandlerSettings.DEFAULT, List.of(), options.items.key, List.of());
+    Work unknown =
+        new Work(
+            HandlerSettings.DEFAULT, List.of(), CommandReading.NONE, options.items.key, List.of());
     RerunOptions wanted =
         new RerunOptions(
             options.items.mode(),

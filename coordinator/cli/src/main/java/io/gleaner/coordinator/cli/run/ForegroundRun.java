@@ -265,7 +265,7 @@ final class ForegroundRun extends Foreground {
     boolean canRefresh =
         !work.isNumbered()
             && job.total() <= job.mark()
-            && !run.mayAddItems(context.env())
+            && !run.mayAddItems()
             && !options.results.skipsItems();
     if (canRefresh) {
       return "To try again, also after editing the list, repeat the run with %s--refresh."

@@ -1,5 +1,6 @@
 package io.gleaner.coordinator.cli.run;
 
+import io.gleaner.command.CommandReading;
 import io.gleaner.config.JobName;
 import io.gleaner.config.StateFolder;
 import io.gleaner.coordinator.backend.NoWorkersLeftException;
@@ -126,6 +127,9 @@ public final class RunCommand extends CommonOptions implements Callable<Integer>
   @Mixin private final ClientReports reports = new ClientReports();
   @Mixin private final ClientSources clientSources = new ClientSources();
 
+  /** What the command names, once its options have been checked. */
+  private @Nullable CommandReading reading;
+
   private volatile @Nullable ForegroundRun opened;
 
   /** Whether an earlier run has left the Job's folder. */
@@ -150,6 +154,7 @@ public final class RunCommand extends CommonOptions implements Callable<Integer>
         place.parallelismCountsItems() && work.mayShare() && !options.job.policy().speculate();
     SlotPlan plan = parallelism.plan(work.settings(), countsItems);
     parallel.applyTo(options, work, job != null, plan.slots());
+    reading = describe().reading(context.env());
     if (new SlurmVariables(describe(), context.env()).needsArrayIndex()) {
       work.setArrayIndex();
     }
@@ -187,7 +192,7 @@ public final class RunCommand extends CommonOptions implements Callable<Integer>
 
   private JobDescription describe() {
     return new JobDescription(
-            options.items.format(), work.command(), work.settings(), options.job.policy())
+            options.items.format(), work.command(), work.settings(), options.job.policy(), reading)
         .forRun();
   }
 
@@ -227,7 +232,7 @@ public final class RunCommand extends CommonOptions implements Callable<Integer>
     // With configured servers, the folder is empty or another run's until the Job is open, so it is
     // not deleted.
     boolean isNew = !folderExisted && endpoints().isEmpty();
-    WorkSources sources = WorkSources.of(description, context.env(), backend.surroundings());
+    WorkSources sources = sourcesOf(description, backend.surroundings());
     JobHome home =
         new NamedJobHome(
             locator(),
@@ -320,10 +325,16 @@ public final class RunCommand extends CommonOptions implements Callable<Integer>
         context.frontEnd());
   }
 
+  private WorkSources sourcesOf(JobDescription description, Surroundings around) {
+    return WorkSources.of(description, context.env(), around)
+        .without(options.results.destinations(context));
+  }
+
   private Work workOf(JobDescription description) {
     return new Work(
         description.handler(),
         description.command(),
+        description.reading(context.env()),
         options.items.key,
         options.results.destinations(context));
   }
@@ -344,9 +355,7 @@ public final class RunCommand extends CommonOptions implements Callable<Integer>
     JobDescription description = describe();
     Consumer<ItemCursor> printer = items -> work.print(items, description.order(), context);
     WorkSources sources =
-        options.items.refresh
-            ? WorkSources.of(description, context.env(), around.get())
-            : WorkSources.NONE;
+        options.items.refresh ? sourcesOf(description, around.get()) : WorkSources.NONE;
     RerunOptions wanted =
         rerunOptions(description, Optional.of(Path.of("").toAbsolutePath()), sources);
     if (wanted.mode() == RerunOptions.Mode.REPEAT && !wanted.work().comparesTimes()) {

@@ -1,7 +1,6 @@
 package io.gleaner.coordinator.backend.slurm;
 
 import io.gleaner.coordinator.job.description.JobDescription;
-import io.gleaner.coordinator.job.sources.CommandCode;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.item.Bytes;
 import io.gleaner.process.Executables;
@@ -47,7 +46,7 @@ final class ProgramCheck {
     GleanerException.refuseIf(
         !handler.needsPreparation()
             && !List.of(env.getOrDefault("PATH", "").split(":", -1)).contains(".")
-            && CommandCode.of(job, env).scripts().stream()
+            && job.reading(env).certainCode().stream()
                 .anyMatch(
                     script -> script.name().equals(program) && !script.directives().isEmpty()),
         "There is no command %1$s on the PATH. The file of that name here is ./%1$s."

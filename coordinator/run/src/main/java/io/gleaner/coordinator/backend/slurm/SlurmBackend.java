@@ -202,7 +202,7 @@ public final class SlurmBackend implements WorkerBackend {
     boolean hasGpus =
         surrounding != null && surrounding.resources().stream().anyMatch(node -> node.gpus() > 0);
     requests.adviceOnGpus(hasGpus, runsSeveralInOneAllocation()).ifPresent(advice::add);
-    script.code().scripts().forEach(each -> requests.adviceOn(each).ifPresent(advice::add));
+    script.jobScripts().forEach(each -> requests.adviceOn(each).ifPresent(advice::add));
     return advice;
   }
 

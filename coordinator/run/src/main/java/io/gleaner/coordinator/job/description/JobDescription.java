@@ -1,5 +1,6 @@
 package io.gleaner.coordinator.job.description;
 
+import io.gleaner.command.CommandReading;
 import io.gleaner.coordinator.input.InputRule;
 import io.gleaner.coordinator.input.ItemFormat;
 import io.gleaner.item.Bytes;
@@ -11,8 +12,10 @@ import io.gleaner.settings.Setting.Applier;
 import io.gleaner.settings.Settings;
 import io.gleaner.settings.SettingsCheck;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What a Job does, wherever it runs. Flags, manifests and the Java API all produce this value, and
@@ -20,9 +23,20 @@ import java.util.function.BiConsumer;
  *
  * @param format how the input is split into items
  * @param command the command for each item, with its placeholders; empty for a Java handler
+ * @param knownReading what the command names, or null if {@link #read} has not been called
  */
 public record JobDescription(
-    ItemFormat format, List<Bytes> command, HandlerSettings handler, JobPolicy policy) {
+    ItemFormat format,
+    List<Bytes> command,
+    HandlerSettings handler,
+    JobPolicy policy,
+    @Nullable CommandReading knownReading) {
+  /** Describes a Job whose command has not been read. */
+  public JobDescription(
+      ItemFormat format, List<Bytes> command, HandlerSettings handler, JobPolicy policy) {
+    this(format, command, handler, policy, null);
+  }
+
   /** Describes a Job with these settings, which may be invalid. */
   public static JobDescription of(ItemFormat format, List<Bytes> command, Settings settings) {
     return new JobDescription(
@@ -65,8 +79,21 @@ public record JobDescription(
     return StartOrder.of(policy.values(), handler.columns());
   }
 
-  /** Returns a copy with other handler settings. */
+  /**
+   * Returns a copy that keeps the {@link #reading} of its command, so that all steps of a run share
+   * one. The description must be valid.
+   */
+  public JobDescription read(Map<String, String> env) {
+    return new JobDescription(format, command, handler, policy, reading(env));
+  }
+
+  /** Returns what the command names. It is read now, unless {@link #read} has done that. */
+  public CommandReading reading(Map<String, String> env) {
+    return knownReading != null ? knownReading : CommandReading.of(handler, command, env);
+  }
+
+  /** Returns a copy with other handler settings, which must give the command the same meaning. */
   public JobDescription with(HandlerSettings other) {
-    return new JobDescription(format, command, other, policy);
+    return new JobDescription(format, command, other, policy, knownReading);
   }
 }

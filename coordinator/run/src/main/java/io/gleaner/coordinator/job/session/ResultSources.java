@@ -100,6 +100,11 @@ public final class ResultSources {
     update(files, record -> record.add(name, digest));
   }
 
+  /** Forgets a digest that a run has recorded at its start. */
+  public static void remove(JobFiles files, String name, String digest) {
+    update(files, record -> record.remove(name, digest));
+  }
+
   /** Records the digests that the images of another record have had. */
   public static void addImages(JobFiles files, SourceRecord other) {
     update(files, record -> record.addImages(other));

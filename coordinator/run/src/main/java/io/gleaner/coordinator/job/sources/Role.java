@@ -14,7 +14,9 @@ public enum Role {
   VARIABLE(true),
   /** A variable that the command or one of its scripts only mentions. */
   MENTIONED_VARIABLE(false),
-  /** A file that the command names for all items, and that is not code. */
+  /** A source file that a script names, and may load. */
+  SOURCE_FILE(false),
+  /** A file that the command or a script names for all items, and that is not code. */
   DATA_FILE(false),
   /** An option that sets up or configures the handler's surroundings. */
   OPTION(false),

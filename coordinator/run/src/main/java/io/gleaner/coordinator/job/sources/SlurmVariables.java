@@ -1,13 +1,17 @@
 package io.gleaner.coordinator.job.sources;
 
+import io.gleaner.command.Code;
+import io.gleaner.command.Code.VariableUse;
 import io.gleaner.coordinator.job.description.JobDescription;
 import io.gleaner.settings.ArrayIndex;
 import io.gleaner.settings.JobSettings;
 import io.gleaner.settings.Naming;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -19,41 +23,38 @@ public final class SlurmVariables {
   private static final String INDEX = ArrayIndex.VARIABLE;
   private static final String ARRAY_OPTION = "(?:.*\\s)?(?:--array[=\\s]|-a\\s*[0-9]).*";
 
-  /** Matches code that takes the index from the script's first argument. */
+  /** Matches a word that takes the index from the script's first argument. */
   private static final String INDEX_FROM_ARGUMENT =
       INDEX + "(=|:?[-=])\"?\\$\\{?1\\b|\\$\\{1:?-\"?\\$\\{?" + INDEX;
 
   /** Matches the variables that belong to a whole Slurm job, and that scripts name files after. */
   private static final String JOB_VARIABLE = "SLURM_(?:JOB_?ID|TMPDIR)";
 
-  /** Matches a line in which a shell expands a variable of Slurm, or that seems to build a path. */
-  private static final String MAY_NAME_FILE = "(?i).*(\\$\\{?SLURM_|/|tmp|scratch|dir|path).*";
+  /** Matches a word in which a shell expands a variable of Slurm, or a line that builds a path. */
+  private static final String MAY_NAME_FILE = "(?is).*(\\$\\{?SLURM_|/|tmp|scratch|dir|path).*";
 
-  /** Matches a line that only prints, tests or looks up a value, and names no file after it. */
-  private static final String HARMLESS =
-      "(echo|printf)\\s(?!.*(>\\s*|\\|\\s*tee\\s+(-a\\s+)?)[^\\s;]*SLURM_)[^;]*"
-          + "|((el)?if\\s+)?\\[+\\s+-[nz]\\s[^]]*]+(?!.*SLURM_).*|(scontrol|squeue|sacct|sstat|seff)\\s[^>]*";
+  /** These only print, test or look up a value, or make a name of their own from it. */
+  private static final Set<String> HARMLESS_PROGRAMS =
+      Set.of("echo printf test [ [[ scontrol squeue sacct sstat seff mktemp".split(" "));
 
   /** Matches a part of a name that differs between the items that run at the same time. */
   private static final String PER_ITEM =
       INDEX + "|GLEANER_(ITEM_INDEX|SLOT)|\\$\\$|\\$\\{?(1|RANDOM|BASHPID)\\b|(?<!\\$)\\{[#%/.]*}";
 
-  /** Matches a variable of Slurm that a shell expands without a default. Its group is the name. */
-  private static final String WITHOUT_DEFAULT = "\\$\\{?(SLURM_\\w++)(?!:?[-=+])";
-
-  private static final String SCRATCH = "\\$\\{?(TMPDIR|LOCAL_SCRATCH|LSCRATCH)(?::-[^}]*)?}?\"?";
-  private static final String FIXED_SCRATCH_FILE = SCRATCH + "/[\\w.][\\w./+-]*+(?![$*{]|\"\\$)";
-  private static final String ENTERED_SCRATCH = "\\b(?:cd|pushd)\\s+\"?" + SCRATCH + "(?![\\w/])";
+  private static final Set<String> SCRATCH_VARIABLES =
+      Set.of("TMPDIR", "LOCAL_SCRATCH", "LSCRATCH");
+  private static final String SCRATCH = "\\$(?:%1$s|\\{%1$s(?::-[^}]*)?})";
+  private static final String FIXED_FILE = "/[\\w.][\\w./+-]*+(?![$*{`])";
   private static final String OF_ALLOCATION =
-      "\\$\\{?(SLURM_(?:MEM_PER_\\w+|CPUS_ON_NODE|JOB_CPUS_PER_NODE|NTASKS\\w*|NPROCS))";
+      "SLURM_(?:MEM_PER_\\w+|CPUS_ON_NODE|JOB_CPUS_PER_NODE|NTASKS\\w*|NPROCS)";
   private static final String SEVERAL_TASKS =
       "(?:.*\\s)?(?:--n?tasks(?:-per-node)?[=\\s]|-n)\\s*(?!1\\b)[0-9].*";
-  private static final String SRUN_WITHOUT_COUNT =
-      "(?:.*[;&|(]\\s*)?srun\\s(?!(?:.*\\s)?(?:-n|--ntasks)).*";
 
   private final JobDescription job;
   private final Map<String, String> env;
-  private final CommandCode code;
+
+  /** The scripts, followed by the command. A stream handler serves many items, and has none. */
+  private final List<Code> parts;
 
   /** Where the commands run. */
   public enum Place {
@@ -65,15 +66,21 @@ public final class SlurmVariables {
     ELSEWHERE
   }
 
-  /** Reads the Job's command and scripts. */
+  /** Takes the Job's command and scripts. */
   public SlurmVariables(JobDescription job, Map<String, String> env) {
     this.job = job;
     this.env = env;
-    this.code = CommandCode.of(job, env);
+    List<Code> code = job.handler().isStream() ? List.of() : job.reading(env).certainCode();
+    this.parts = code.stream().sorted(Comparator.comparing(SlurmVariables::isCommand)).toList();
   }
 
-  public CommandCode code() {
-    return code;
+  private static boolean isCommand(Code part) {
+    return part.origin() == Code.Origin.COMMAND;
+  }
+
+  /** Returns the scripts that have {@code #SBATCH} lines. */
+  public List<Code> jobScripts() {
+    return parts.stream().filter(part -> !part.directives().isEmpty()).toList();
   }
 
   /**
@@ -91,9 +98,11 @@ public final class SlurmVariables {
   /** Such a script has worked without the variable, and may rely on the item's leading zeros. */
   private boolean takesIndexFromArgument() {
     List<String> uses =
-        parts()
-            .flatMap(SlurmVariables::linesWithSlurm)
-            .filter(line -> line.contains(INDEX))
+        parts.stream()
+            .flatMap(part -> part.uses().stream())
+            .map(VariableUse::context)
+            .filter(word -> word.contains(INDEX))
+            .distinct()
             .toList();
     List<String> fallbacks =
         uses.stream().filter(Pattern.compile(INDEX_FROM_ARGUMENT).asPredicate()).toList();
@@ -104,18 +113,18 @@ public final class SlurmVariables {
 
   /** Returns a sentence or two for each variable that the user should know about. */
   public List<String> advice(Place where, Naming naming) {
-    if (code.scripts().isEmpty() && !code.line().contains("SLURM_")) {
-      return List.of();
-    }
     Place place = where == Place.HERE && job.handler().usesContainer() ? Place.ELSEWHERE : where;
     List<String> advice = new ArrayList<>();
     aboutIndex(place, naming).ifPresent(advice::add);
-    parts().flatMap(part -> aboutJobId(part, place).stream()).findFirst().ifPresent(advice::add);
-    parts().flatMap(part -> aboutScratch(part).stream()).findFirst().ifPresent(advice::add);
+    parts.stream()
+        .flatMap(part -> aboutJobId(part, place).stream())
+        .findFirst()
+        .ifPresent(advice::add);
+    parts.stream().flatMap(part -> aboutScratch(part).stream()).findFirst().ifPresent(advice::add);
     if (place == Place.SLURM) {
-      parts().flatMap(this::aboutSizes).forEach(advice::add);
+      parts.stream().flatMap(this::aboutSizes).forEach(advice::add);
     }
-    parts().flatMap(part -> aboutOthers(part, place, naming).stream()).forEach(advice::add);
+    parts.stream().flatMap(part -> aboutOthers(part, place, naming).stream()).forEach(advice::add);
     return advice;
   }
 
@@ -136,22 +145,20 @@ public final class SlurmVariables {
                 .formatted(envOption(INDEX, "{COLUMN}", naming))
             : "Use the array's indexes as the items, and add %s."
                 .formatted(envOption(INDEX, job.handler().style().item(), naming));
-    return parts()
-        .filter(part -> has(part, "\\b" + INDEX + "\\b"))
+    return parts.stream()
+        .filter(part -> part.reads(INDEX))
         .findFirst()
         .map(part -> "%s uses %s, which is not set. %s".formatted(part.name(), INDEX, remedy));
   }
 
-  private Optional<String> aboutJobId(CommandCode.Script part, Place place) {
+  private Optional<String> aboutJobId(Code part, Place place) {
     if (place != Place.SLURM && part.directives().isEmpty()) {
       return Optional.empty();
     }
-    return linesWithSlurm(part)
-        .filter(line -> !line.matches(HARMLESS) && !line.contains("mktemp"))
-        .filter(line -> line.matches(MAY_NAME_FILE))
-        .flatMap(line -> Stream.of(line.split("[\\s;]+", -1)))
-        .filter(Pattern.compile(PER_ITEM).asPredicate().negate())
-        .flatMap(word -> names("\\b(" + JOB_VARIABLE + ")\\b", word))
+    return usesOfSlurm(part)
+        .filter(use -> use.name().matches(JOB_VARIABLE) && use.context().matches(MAY_NAME_FILE))
+        .filter(use -> !Pattern.compile(PER_ITEM).matcher(use.context()).find())
+        .map(VariableUse::name)
         .filter(name -> !isAssigned(name))
         .findFirst()
         .map(
@@ -166,18 +173,14 @@ public final class SlurmVariables {
   }
 
   /** Many clusters give each job a scratch folder of its own, as each container has. */
-  private Optional<String> aboutScratch(CommandCode.Script part) {
+  private Optional<String> aboutScratch(Code part) {
     if (part.directives().isEmpty() || job.handler().usesContainer()) {
       return Optional.empty();
     }
-    return part.statements()
-        .filter(line -> !line.contains("mktemp"))
-        .flatMap(
-            line -> Stream.concat(names(FIXED_SCRATCH_FILE, line), names(ENTERED_SCRATCH, line)))
-        .filter(
-            name ->
-                !isAssigned(name)
-                    && part.statements().noneMatch(Pattern.compile(assignment(name)).asPredicate()))
+    return part.uses().stream()
+        .filter(use -> SCRATCH_VARIABLES.contains(use.name()) && namesFixedFile(use))
+        .map(VariableUse::name)
+        .filter(name -> !isAssigned(name) && !part.assigned().contains(name))
         .findFirst()
         .map(
             name ->
@@ -185,13 +188,20 @@ public final class SlurmVariables {
                     .formatted(part.name(), name));
   }
 
+  private static boolean namesFixedFile(VariableUse use) {
+    String folder = SCRATCH.formatted(use.name());
+    return (use.program().matches("cd|pushd") && use.context().matches(folder))
+        || (!use.program().equals("mktemp")
+            && Pattern.compile(folder + FIXED_FILE).matcher(use.context()).find());
+  }
+
   /** Slurm's variables and defaults describe an allocation, which holds several items. */
-  private Stream<String> aboutSizes(CommandCode.Script part) {
+  private Stream<String> aboutSizes(Code part) {
     boolean hasTasks = part.directives().stream().anyMatch(it -> it.matches(SEVERAL_TASKS));
     Stream<String> variables =
-        linesWithSlurm(part)
-            .filter(line -> !line.matches(HARMLESS))
-            .flatMap(line -> names(OF_ALLOCATION, line))
+        usesOfSlurm(part)
+            .filter(use -> use.context().contains("$") && use.name().matches(OF_ALLOCATION))
+            .map(VariableUse::name)
             .distinct()
             .filter(
                 name -> (hasTasks || !name.matches("SLURM_(NTASKS.*|NPROCS)")) && !isGiven(name))
@@ -203,27 +213,28 @@ public final class SlurmVariables {
                             name,
                             name.contains("MEM") ? "GLEANER_MEMORY_MB" : "GLEANER_CPUS"));
     Stream<String> steps =
-        part.statements()
-            .filter(line -> hasTasks && line.matches(SRUN_WITHOUT_COUNT))
+        part.calls().stream()
+            .filter(call -> hasTasks && call.get(0).equals("srun"))
+            .filter(call -> call.stream().noneMatch(it -> it.matches("(-n|--ntasks).*")))
             .limit(1)
             .map(
-                line ->
+                call ->
                     "%s calls srun without -n, which would start one task. Give it the number."
                         .formatted(part.name()));
     return Stream.concat(variables, steps);
   }
 
   /** Slurm sets its other variables, except those of an array. Other places set none. */
-  private Optional<String> aboutOthers(CommandCode.Script part, Place place, Naming naming) {
+  private Optional<String> aboutOthers(Code part, Place place, Naming naming) {
     boolean lacksAll = place != Place.SLURM && !part.directives().isEmpty();
     List<String> unset =
-        linesWithSlurm(part)
-            .filter(line -> !line.matches(HARMLESS))
-            .flatMap(line -> names(WITHOUT_DEFAULT, line))
+        usesOfSlurm(part)
+            .filter(use -> !use.hasDefault())
+            .map(VariableUse::name)
             .filter(name -> lacksAll || name.startsWith("SLURM_ARRAY_"))
             .filter(name -> !name.equals(INDEX) && !name.matches(JOB_VARIABLE))
             .distinct()
-            .filter(name -> !isSet(name, place) && !has(part, assignment(name)))
+            .filter(name -> !isSet(name, place) && !part.assigned().contains(name))
             .toList();
     return unset.stream()
         .findFirst()
@@ -237,16 +248,10 @@ public final class SlurmVariables {
                         envOption(first, "VALUE", naming)));
   }
 
-  private Optional<CommandCode.Script> arrayScript() {
-    return code.scripts().stream()
+  private Optional<Code> arrayScript() {
+    return parts.stream()
         .filter(script -> script.directives().stream().anyMatch(it -> it.matches(ARRAY_OPTION)))
         .findFirst();
-  }
-
-  private Stream<CommandCode.Script> parts() {
-    return Stream.concat(
-        code.scripts().stream(),
-        Stream.of(new CommandCode.Script("the command", code.line(), /* isInCommand= */ false)));
   }
 
   private boolean isSet(String name, Place place) {
@@ -259,25 +264,14 @@ public final class SlurmVariables {
   }
 
   private boolean isAssigned(String name) {
-    return job.handler().setup().variables().stream().anyMatch(it -> it.startsWith(name + "="))
-        || Pattern.compile(assignment(name)).matcher(code.line()).find();
+    return job.handler().setup().assigns(name)
+        || parts.stream().anyMatch(part -> isCommand(part) && part.assigned().contains(name));
   }
 
-  /** Returns a pattern for an assignment that does not just repeat the variable's value. */
-  private static String assignment(String name) {
-    return "\\b" + name + "=(?!\"?\\$\\{?" + name + ")";
-  }
-
-  private static Stream<String> linesWithSlurm(CommandCode.Script part) {
-    return part.statements().filter(line -> line.contains("SLURM_"));
-  }
-
-  private static boolean has(CommandCode.Script part, String pattern) {
-    return linesWithSlurm(part).anyMatch(Pattern.compile(pattern).asPredicate());
-  }
-
-  private static Stream<String> names(String pattern, String line) {
-    return Pattern.compile(pattern).matcher(line).results().map(match -> match.group(1));
+  private static Stream<VariableUse> usesOfSlurm(Code part) {
+    return part.uses().stream()
+        .filter(
+            use -> use.name().startsWith("SLURM_") && !HARMLESS_PROGRAMS.contains(use.program()));
   }
 
   private static String envOption(String name, String value, Naming naming) {

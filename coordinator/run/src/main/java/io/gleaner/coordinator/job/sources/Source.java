@@ -36,12 +36,16 @@ public record Source(Role role, String name, String digest, @Nullable Watched fi
   /** The digest of a data file that does not exist. */
   static final String NO_FILE = "none";
 
-  /** A file with the attributes that it had just before it was read, or null if it was missing. */
-  public record Watched(Path path, @Nullable BasicFileAttributes facts) {}
+  /**
+   * A file with the attributes that it had just before it was read, or null if it was missing.
+   *
+   * @param mayBeWritten whether a change during a run is probably the items' doing
+   */
+  public record Watched(Path path, @Nullable BasicFileAttributes facts, boolean mayBeWritten) {}
 
   /** Returns a data file that the command names, and that does not exist. */
   static Source ofMissingFile(String name, Path path) {
-    return new Source(Role.DATA_FILE, name, NO_FILE, new Watched(path, null));
+    return new Source(Role.DATA_FILE, name, NO_FILE, new Watched(path, null, true));
   }
 
   /** Returns a source that is a text, of which only a hash is kept. */
@@ -55,6 +59,11 @@ public record Source(Role role, String name, String digest, @Nullable Watched fi
 
   /** Reads a file or folder. Returns nothing if it is not on this machine or cannot be read. */
   static Optional<Source> ofFile(Role role, String name, Path path) {
+    return ofFile(role, name, path, /* mayBeWritten= */ false);
+  }
+
+  /** Reads a file that the items may be writing. */
+  static Optional<Source> ofFile(Role role, String name, Path path, boolean mayBeWritten) {
     try {
       BasicFileAttributes facts = Files.readAttributes(path, BasicFileAttributes.class);
       return Optional.of(
@@ -62,7 +71,7 @@ public record Source(Role role, String name, String digest, @Nullable Watched fi
               role,
               name,
               digest(role, path, facts.isRegularFile()),
-              facts.isRegularFile() ? new Watched(path, facts) : null));
+              facts.isRegularFile() ? new Watched(path, facts, mayBeWritten) : null));
     } catch (IOException e) {
       // If the items need it, a later step reports that it cannot be read.
       return Optional.empty();
@@ -92,6 +101,13 @@ public record Source(Role role, String name, String digest, @Nullable Watched fi
     return role == Role.DATA_FILE || role == Role.LIBRARY
         ? FileDigests.ofData(path)
         : FileDigests.ofCode(path);
+  }
+
+  /** Reads a watched file again. Returns nothing if it is no regular file any more. */
+  Optional<Source> again() {
+    return Optional.ofNullable(file)
+        .flatMap(it -> ofFile(role, name, it.path, it.mayBeWritten))
+        .filter(now -> now.file != null);
   }
 
   /** Returns the digest that depends on nothing but the content. */

@@ -170,6 +170,14 @@ public final class SourceRecord {
     }
   }
 
+  /** Forgets one digest of a source. A source without any is taken as it is found. */
+  public void remove(String name, String digest) {
+    Set<String> digests = seen.getOrDefault(name, new HashSet<>());
+    if (digests.remove(digest) && digests.isEmpty()) {
+      seen.remove(name);
+    }
+  }
+
   /** Notes the sources that this record lacks or agrees with, for a run that makes no results. */
   public void complete(WorkSources now) {
     for (Source source : now.all()) {

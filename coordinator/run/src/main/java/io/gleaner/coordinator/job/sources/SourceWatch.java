@@ -3,11 +3,11 @@ package io.gleaner.coordinator.job.sources;
 import io.gleaner.item.Digests;
 import java.io.IOException;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
@@ -16,11 +16,23 @@ import java.util.stream.Collectors;
 public final class SourceWatch {
   private static final long INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-  private final List<Source> watched;
+  /** What a change during a run means. */
+  public enum Cause {
+    /** Someone has edited code. */
+    EDITED,
+    /** The items write the file, so it is no source. */
+    WRITTEN,
+    /** Something has appended to a data file. It may be a log, but later changes still count. */
+    GROWN
+  }
 
-  /**
-   * The sources that changed before this run. A data file that changes again is taken for a log.
-   */
+  /** A change of a source, which is given as it was before. */
+  public record Change(Source source, Cause cause) {}
+
+  private final List<Source> watched;
+  private final List<Source> grown = new ArrayList<>();
+
+  /** The sources that changed before this run. The items seem to write one that changes again. */
   private final Set<String> changedBefore;
 
   private long nextAt = System.nanoTime();
@@ -29,12 +41,15 @@ public final class SourceWatch {
   public SourceWatch(WorkSources sources, List<SourceChange> sinceLastRun) {
     changedBefore = sinceLastRun.stream().map(SourceChange::name).collect(Collectors.toSet());
     watched = new ArrayList<>(sources.all());
-    watched.removeIf(
-        it -> it.file() == null || !(it.role().isCode() || it.role() == Role.DATA_FILE));
+    watched.removeIf(it -> it.file() == null || !(isProgram(it) || it.role() == Role.DATA_FILE));
+  }
+
+  private static boolean isProgram(Source source) {
+    return source.role().isCode() || source.role() == Role.SOURCE_FILE;
   }
 
   /** Does what {@link #changed} does, but at most once a second. */
-  public List<Source> poll() {
+  public List<Change> poll() {
     if (System.nanoTime() - nextAt < 0) {
       return List.of();
     }
@@ -43,11 +58,11 @@ public final class SourceWatch {
   }
 
   /**
-   * Returns the code that was edited, and the data files that the items seem to write, as they were
-   * before. Each is returned only once. Any other change of data is left for the next run to find.
+   * Returns each source that has changed only once. A data file that someone else seems to have
+   * replaced is left for the next run to find.
    */
-  public List<Source> changed() {
-    List<Source> changed = new ArrayList<>();
+  public List<Change> changed() {
+    List<Change> changes = new ArrayList<>();
     for (Source before : List.copyOf(watched)) {
       Source.Watched file = Objects.requireNonNull(before.file());
       BasicFileAttributes now;
@@ -57,28 +72,37 @@ public final class SourceWatch {
         continue;
       }
       BasicFileAttributes old = file.facts();
-      if (!now.isRegularFile()
-          || (old != null
-              && now.size() == old.size()
-              && now.lastModifiedTime().equals(old.lastModifiedTime()))) {
-        continue;
-      }
-      watched.remove(before);
-      if (before.role().isCode()) {
-        Source.ofFile(before.role(), before.name(), file.path())
-            .filter(it -> it.file() != null && Digests.agree(it.digest(), before.digest()))
-            .ifPresentOrElse(watched::add, () -> changed.add(before));
-      } else if (old == null
-          || changedBefore.contains(before.name())
-          || isLog(file.path(), old, now)) {
-        changed.add(before);
+      if (now.isRegularFile()
+          && (old == null
+              || now.size() != old.size()
+              || !now.lastModifiedTime().equals(old.lastModifiedTime()))) {
+        watched.remove(before);
+        causeOf(before, file, now).ifPresent(cause -> changes.add(new Change(before, cause)));
       }
     }
-    return changed;
+    return changes;
   }
 
-  private static boolean isLog(Path file, BasicFileAttributes old, BasicFileAttributes now) {
-    return file.toString().matches(".*\\.(log|db|sqlite3?)")
-        || (Objects.equals(now.fileKey(), old.fileKey()) && now.size() > old.size());
+  private Optional<Cause> causeOf(Source before, Source.Watched file, BasicFileAttributes now) {
+    if (isProgram(before)) {
+      Optional<Source> same =
+          before.again().filter(it -> Digests.agree(it.digest(), before.digest()));
+      same.ifPresent(watched::add);
+      return same.isPresent() ? Optional.empty() : Optional.of(Cause.EDITED);
+    }
+    BasicFileAttributes old = file.facts();
+    if (old == null || file.mayBeWritten()) {
+      return Optional.of(Cause.WRITTEN);
+    }
+    if (Objects.equals(now.fileKey(), old.fileKey()) && now.size() > old.size()) {
+      grown.add(before);
+      return Optional.of(Cause.GROWN);
+    }
+    return changedBefore.contains(before.name()) ? Optional.of(Cause.WRITTEN) : Optional.empty();
+  }
+
+  /** Returns the data files that have grown, as they are now. */
+  public List<Source> grown() {
+    return grown.stream().flatMap(source -> source.again().stream()).toList();
   }
 }

@@ -1,8 +1,8 @@
 package io.gleaner.coordinator.job.sources;
 
+import io.gleaner.command.CommandReading;
 import io.gleaner.container.Images;
 import io.gleaner.coordinator.job.description.JobDescription;
-import io.gleaner.item.Bytes;
 import io.gleaner.item.Digests;
 import io.gleaner.process.CallerEnvironment;
 import io.gleaner.settings.HandlerSettings;
@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -54,10 +55,10 @@ public final class WorkSources {
   public static WorkSources of(JobDescription job, Map<String, String> env, Surroundings around) {
     HandlerSettings handler = job.handler();
     WorkSources sources = new WorkSources(new LinkedHashMap<>());
-    Variables variables = new Variables(env, handler.setup().variables());
-    variables.ofOptions(handler.setup(), env).forEach(sources::add);
+    VariableSources variables = new VariableSources(env, handler.setup());
+    variables.ofOptions().forEach(sources::add);
     if (handler.get(JobSettings.ARRAY_INDEX)) {
-      sources.add(Variables.ofArrayIndex());
+      sources.add(VariableSources.ofArrayIndex());
     }
     sources.addPlace(job, env, around);
     sources.addSentFiles(handler);
@@ -68,18 +69,31 @@ public final class WorkSources {
     sources.addOptions(handler, variables, around);
     // The Python package compares its code itself.
     if (!PythonHandler.isPickled(handler.handler())) {
-      CommandScan scan = new CommandScan(handler, variables, around.areLikeOurs(), sources::add);
       PythonHandler.sourceOfHandler(handler.handler())
           .ifPresent(name -> sources.addFile(Role.PROGRAM, name));
-      List<String> words = new ArrayList<>(job.command().stream().map(Bytes::text).toList());
-      PythonHandler.moduleOfHandler(handler.handler())
-          .filter(module -> PythonHandler.sourceOfHandler(handler.handler()).isEmpty())
-          .ifPresent(
-              module ->
-                  words.addAll(module.endsWith(".py") ? List.of(module) : List.of("-m", module)));
-      scan.scan(words);
+      CommandReading reading = job.reading(env);
+      boolean isLikeHere = around.areLikeOurs() && !handler.usesContainer();
+      reading
+          .functions()
+          .forEach((name, body) -> sources.add(VariableSources.ofFunction(name, body)));
+      new FileSources(handler, isLikeHere).of(reading).forEach(sources::add);
+      if (isLikeHere) {
+        variables.readBy(reading).forEach(sources::add);
+      }
     }
     return sources;
+  }
+
+  /** Returns a copy without the data files to which the run itself writes, such as its table. */
+  public WorkSources without(List<Path> destinations) {
+    Map<String, Source> kept = new LinkedHashMap<>(byName);
+    kept.values()
+        .removeIf(
+            it ->
+                it.role() == Role.DATA_FILE
+                    && it.file() != null
+                    && FileSources.isBelow(it.file().path(), destinations));
+    return new WorkSources(kept);
   }
 
   /** Of two sources with one name, the first counts, unless only the second is code. */
@@ -91,7 +105,7 @@ public final class WorkSources {
   }
 
   private void addFile(Role role, String name) {
-    CommandScan.path(name).flatMap(path -> Source.ofFile(role, name, path)).ifPresent(this::add);
+    FileSources.path(name).flatMap(path -> Source.ofFile(role, name, path)).ifPresent(this::add);
   }
 
   private void addPlace(JobDescription job, Map<String, String> env, Surroundings around) {
@@ -160,13 +174,16 @@ public final class WorkSources {
             role, name, (role.isCode() ? digests : digests.stream().sorted().toList()).toString()));
   }
 
-  private void addOptions(HandlerSettings handler, Variables variables, Surroundings given) {
+  private void addOptions(HandlerSettings handler, VariableSources variables, Surroundings given) {
     Surroundings around =
         given.with(
             Surroundings.Setup.CONTAINER_ARGUMENTS,
             String.join("\0", handler.get(JobSettings.CONTAINER_ARG)));
     if (handler.classpath() != null && given.areLikeOurs()) {
-      String options = variables.expand("$JAVA_TOOL_OPTIONS $JDK_JAVA_OPTIONS $_JAVA_OPTIONS");
+      String options =
+          Stream.of("JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS", "_JAVA_OPTIONS")
+              .map(variables::value)
+              .collect(Collectors.joining(" "));
       around = around.withJavaOptions(List.of(options.split("\\s+", -1)));
     }
     for (Surroundings.Setup option : Surroundings.Setup.values()) {
@@ -190,7 +207,8 @@ public final class WorkSources {
             it ->
                 it.role().isCode()
                     || it.role() == Role.MENTIONED_VARIABLE
-                    || it.role() == Role.OPTION)
+                    || it.role() == Role.OPTION
+                    || (it.role() == Role.SOURCE_FILE && job.handler().isStream()))
         // Other hosts have their own copies, so a pull on this one must not cost their running
         // work.
         .filter(it -> it.role() != Role.IMAGE || image == null || Images.isFile(image))

@@ -125,6 +125,37 @@ public final class PlacedFiles {
     }
   }
 
+  /**
+   * Returns the files that the latest placements have put beside their outputs, by the {@link #key}
+   * of the output. It does not change the record.
+   */
+  public Map<Long, List<Path>> filesBesideOutputs() {
+    base = baseName();
+    Map<Long, List<Path>> beside = new HashMap<>();
+    if (!Files.exists(file)) {
+      return beside;
+    }
+    try (FileChannel channel = FileChannel.open(file)) {
+      LineReader reader = new LineReader(file, channel, 0);
+      for (boolean more = true; more; ) {
+        more = reader.next();
+        // Most Jobs have no such files, and parsing all their lines would slow each refresh.
+        PlacementLine line =
+            beside.isEmpty() && !PlacementLine.hasSeveralEntries(reader.line())
+                ? null
+                : PlacementLine.parse(reader.line());
+        if (line != null) {
+          beside.put(
+              key(line.entries().get(0).name()),
+              line.entries().stream().skip(1).map(entry -> pathOf(entry.name())).toList());
+        }
+      }
+    } catch (IOException e) {
+      throw FileErrors.reading(file, e);
+    }
+    return beside;
+  }
+
   /** Records a placement. If the disk is full, this waits until there is space. */
   public void add(Placement placement) {
     load();
@@ -192,8 +223,7 @@ public final class PlacedFiles {
       return;
     }
     loaded = true;
-    base =
-        workingFolder.get().map(folder -> RawPath.name(Path.of(folder)).latin1() + "/").orElse("");
+    base = baseName();
     indexed = Files.exists(file);
     try {
       if (indexed) {
@@ -208,6 +238,13 @@ public final class PlacedFiles {
     } catch (IOException e) {
       throw FileErrors.reading(file, e);
     }
+  }
+
+  private String baseName() {
+    return workingFolder
+        .get()
+        .map(folder -> RawPath.name(Path.of(folder)).latin1() + "/")
+        .orElse("");
   }
 
   private Path compact() throws IOException {

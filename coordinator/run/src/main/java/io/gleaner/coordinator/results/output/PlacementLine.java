@@ -33,6 +33,15 @@ record PlacementLine(String attempt, long item, List<Entry> entries) {
     return new PlacementLine(words[1], Long.parseLong(words[2]), entries);
   }
 
+  /** Returns whether a line has a file beside its output, without checking the line. */
+  static boolean hasSeveralEntries(byte[] line) {
+    int spaces = 0;
+    for (byte each : line) {
+      spaces += each == ' ' ? 1 : 0;
+    }
+    return spaces > 4;
+  }
+
   private static String decode(String word) {
     boolean isPlain = word.indexOf('%') < 0 && word.indexOf('+') < 0;
     return isPlain ? word : URLDecoder.decode(word, StandardCharsets.ISO_8859_1);

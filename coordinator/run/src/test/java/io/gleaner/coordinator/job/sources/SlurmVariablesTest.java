@@ -93,7 +93,7 @@ class SlurmVariablesTest {
         "SLURM^d=/tmp/$SLURM_JOB_ID; cat $1 >$d/in^SLURM_JOB_ID, which is the same",
         "SLURM^cp $1 $SLURM_TMPDIR/in^SLURM_TMPDIR, which is the same",
         "SLURM^echo done > log.${SLURM_JOBID}^SLURM_JOBID, which is the same",
-        "SLURM^scratch = os.environ['SLURM_JOB_ID']^SLURM_JOB_ID, which is the same",
+        "SLURM^python3 -c \"scratch = os.environ['SLURM_JOB_ID']\"^SLURM_JOB_ID, which is the same",
         "HERE^#SBATCH -t 5\\nrm -r /scratch/$SLURM_JOB_ID^SLURM_JOB_ID, which is empty",
         "HERE^#SBATCH -t 5\\ncd $SLURM_SUBMIT_DIR^SLURM_SUBMIT_DIR, which is not set"
       })

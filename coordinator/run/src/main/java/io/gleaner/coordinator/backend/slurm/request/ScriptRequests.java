@@ -1,6 +1,6 @@
 package io.gleaner.coordinator.backend.slurm.request;
 
-import io.gleaner.coordinator.job.sources.CommandCode;
+import io.gleaner.command.Code;
 import io.gleaner.resources.ItemResources;
 import io.gleaner.settings.HandlerSettings;
 import io.gleaner.settings.JobSettings;
@@ -67,7 +67,7 @@ public record ScriptRequests(
           "signal");
 
   /** Returns the advice for a script, unless the run's options cover all that it asks for. */
-  public Optional<String> adviceOn(CommandCode.Script script) {
+  public Optional<String> adviceOn(Code script) {
     SbatchOptions asked = SbatchOptions.ofDirectives(script.directives());
     List<String> options = new ArrayList<>(itemOptions(asked));
     List<String> forSbatch = submits ? sbatchOptions(asked) : List.of();

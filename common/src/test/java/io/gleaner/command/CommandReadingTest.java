@@ -1,0 +1,269 @@
+package io.gleaner.command;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.gleaner.command.NamedFile.Kind;
+import io.gleaner.item.Bytes;
+import io.gleaner.settings.HandlerSettings;
+import io.gleaner.settings.JobSettings;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Random;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class CommandReadingTest {
+  private final Map<String, String> env = new HashMap<>();
+  private HandlerSettings settings = HandlerSettings.DEFAULT;
+  private Path root = Path.of("");
+
+  @BeforeEach
+  void createFolders(@TempDir Path folder) throws IOException {
+    root = Files.createDirectories(folder.toRealPath().resolve("project"));
+    env.put("HOME", Files.createDirectories(root.resolveSibling("home")).toString());
+    env.put("PATH", "/usr/bin:/bin");
+  }
+
+  /** Jobs have stored digests under these names, which are those of release 0.4.0. */
+  @ParameterizedTest
+  @CsvSource(
+      delimiterString = " is ",
+      quoteCharacter = '^',
+      textBlock =
+          """
+          tools/step.sh {} | sort is tools/step.sh
+          sh $(pwd)/tools/step.sh is ./tools/step.sh
+          "${TOOLS}"/step.sh {} is ${TOOLS}/step.sh
+          ~/../project/tools/step.sh {} is ~/../project/tools/step.sh
+          cd tools && ./step.sh is tools/step.sh
+          (cd none); (cd tools; sh step.sh) is tools/step.sh
+          PATH=$TOOLS:$PATH; timeout 5 step.sh is step.sh
+          F=tools/step.sh; sh $F is tools/step.sh
+          bash -c 'cd tools; ./step.sh "$1"' sh {} is tools/step.sh
+          tool --script=tools/step.sh is tools/step.sh
+          echo `tools/step.sh` is tools/step.sh
+          tools/step.sh "unclosed is tools/step.sh
+          """)
+  void aScriptIsKnownByTheWordThatNamesIt(String line, String name) throws IOException {
+    write("tools/step.sh", "#!/bin/sh\n");
+    env.put("TOOLS", root + "/tools");
+
+    assertThat(names(read(line), Kind.PROGRAM)).contains(name);
+  }
+
+  @Test
+  void theSearchFollowsNamesAndNothingElse() throws IOException {
+    write(
+        "sim.py",
+        """
+        \"""Writes what plot.py shows.\"""
+        import model  # not legacy
+        from pkg.sub import rates
+        out = open(os.path.join("conf", "site.ini"))
+        """);
+    write("model.py", "import units, numpy");
+    write("src/units.py", "");
+    for (String name :
+        List.of("pkg/__init__.py", "pkg/sub/rates.py", "conf/site.ini", "plot.py", "legacy.py")) {
+      write(name, "");
+    }
+    for (String name : List.of("out", "other/model.py", "conf/site.bak", "pkg/unused.py")) {
+      write(name, "");
+    }
+
+    CommandReading reading = read("python3 sim.py {}");
+
+    assertThat(names(reading, Kind.SOURCE))
+        .containsExactlyInAnyOrder("model.py", "src/units.py", "pkg/__init__.py", "pkg/sub/rates.py");
+    assertThat(names(reading, Kind.DATA)).containsExactly("conf/site.ini");
+  }
+
+  @Test
+  void installedPackagesAreLeftOut() throws IOException {
+    write("run.sh", "#!/bin/sh\n. venv/bin/activate\nnode main.js\n");
+    write("venv/pyvenv.cfg", "");
+    write("venv/bin/activate", "echo $PROMPT_COLOR\n");
+    write("main.js", "require('./node_modules/left/index.js')");
+    write("node_modules/left/index.js", "");
+
+    CommandReading reading = read("./run.sh {}");
+
+    assertThat(names(reading, Kind.SOURCE)).containsExactly("main.js");
+    assertThat(reading.variables()).isEmpty();
+  }
+
+  @Test
+  void aFolderThatIsTooLargeToListStillGivesItsModules() throws IOException {
+    for (int number = 0; number < 1_100; number++) {
+      Files.createFile(root.resolve(number + ".dat"));
+    }
+    write("sim.py", "import model\nopen('rates.csv')");
+    write("model.py", "");
+    write("rates.csv", "");
+
+    assertThat(read("python3 sim.py {}").files())
+        .extracting(NamedFile::name)
+        .contains("model.py", "rates.csv");
+  }
+
+  @Test
+  void whatTheCodeWritesIsNoSource() throws IOException {
+    write("run.sh", "#!/bin/sh\nLOG=history.txt\nwc history.txt\necho $1 >>\"$LOG\"\npython3 a.py\n");
+    write("a.py", "open('seen.txt', 'a')\nopen('catalog.txt')\n");
+    for (String name : List.of("history.txt", "seen.txt", "catalog.txt")) {
+      write(name, "");
+    }
+
+    assertThat(read("./run.sh {}").files())
+        .filteredOn(it -> it.kind() == Kind.DATA)
+        .extracting(it -> it.name() + " " + it.mayBeWritten())
+        .containsExactlyInAnyOrder("seen.txt true", "catalog.txt false");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiterString = " has ",
+      quoteCharacter = '^',
+      textBlock =
+          """
+          wc <in/{} has INPUT in/{}
+          cat logs/{}/*.log has INPUT logs/{}/*.log
+          cd cases/{} && make has INPUT cases/{}
+          cd data; wc --files0-from={.}.txt has INPUT data/{.}.txt
+          ./run.sh {} has INPUT reads/{}.fq
+          ./run.sh --fast | cat has INPUT {}
+          sort {} >{.}.out has OUTPUT {.}.out
+          sort {} | tee {.}.out has OUTPUT {.}.out
+          sort {} 2>{.}.err has LOG {.}.err
+          sort {} >>{.}.all has LOG {.}.all
+          sort {} -o {.}.out has PROBABLE_OUTPUT {.}.out
+          """)
+  void aPathWithAPlaceholderBelongsToTheItem(String line, String expected) throws IOException {
+    write("run.sh", "#!/bin/sh\nsample=$1\nwc \"reads/$sample.fq\"\n");
+
+    assertThat(read(line).itemPaths())
+        .extracting(it -> it.use() + " " + it.template())
+        .contains(expected);
+  }
+
+  @Test
+  void aColumnAndTheWorkingFolderMayBeInAPath() {
+    settings = settings.with(JobSettings.COLUMNS, true).with(JobSettings.WORKDIR, "runs/{id}");
+
+    assertThat(read("wc ../../reads/{first name}.fq >{output}").itemPaths())
+        .extracting(ItemPath::template)
+        .containsExactlyInAnyOrder("runs/{id}", "reads/{first name}.fq");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiterString = " in ",
+      quoteCharacter = '^',
+      textBlock =
+          """
+          echo ${SEED:-1} in a.sh
+          echo $((SEED + 1)) in a.sh
+          os.environ.get("SEED", 1) in a.py
+          Sys.getenv('SEED') in a.R
+          print $ENV{SEED} in a.pl
+          process.env.SEED in a.js
+          BEGIN { print ENVIRON["SEED"] } in a.awk
+          """)
+  void aVariableCountsInAnyLanguage(String text, String script) throws IOException {
+    write("run.sh", "#!/bin/sh\n# Not $OTHER.\n./" + script);
+    write(script, text);
+
+    assertThat(read("./run.sh {}").variables()).containsExactly("SEED");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiterString = " gives ",
+      quoteCharacter = '^',
+      textBlock =
+          """
+          cat ~/ref {} gives true
+          cat "$HOME"/ref {} gives true
+          cd ~; ls gives true
+          python3 -c 'open(expanduser("~/ref"))' gives true
+          awk '$1 ~/chr/' {} gives false
+          """)
+  void aTildeMayBeAnOperator(String line, boolean usesHome) {
+    assertThat(read(line).code().get(0).usesHome()).isEqualTo(usesHome);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "docker run x, docker",
+    "sudo /usr/bin/podman container run x, podman",
+    "cat {} | A=1 docker run -i x, docker",
+    "sh -c 'docker run x', docker",
+    "echo docker run x,",
+    "docker pull run,",
+    "mydocker run x,"
+  })
+  void aCallOfAContainerEngineIsFound(String line, String engine) {
+    assertThat(read(line).code().get(0).containerEngine()).isEqualTo(Optional.ofNullable(engine));
+  }
+
+  @Test
+  void aShimIsNotTheUsersCode() throws IOException {
+    write("../home/.pyenv/shims/python3", "#!/bin/sh\nexport ROOT=/srv/pyenv\necho $DEBUG\n");
+    env.put("PATH", env.get("HOME") + "/.pyenv/shims");
+
+    assertThat(read("python3 -V {}").ownCode()).extracting(Code::name).containsExactly("the command");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"./run.sh x$1 $1; ./run.sh y$1", "A=$A$A$1; eval \"$A; ./run.sh $A\""})
+  void aScriptThatCallsItselfIsReadInFiniteTime(String text) throws IOException {
+    write("run.sh", "#!/bin/sh\n" + text);
+
+    assertThat(read("./run.sh {}").code()).hasSize(2);
+  }
+
+  @Test
+  void anyCommandCanBeRead() throws IOException {
+    List<String> pieces =
+        List.of(
+            "$( ) ${ } $A :- ` ' \" \\ << > \n = ~ / .. * [ ] {} cd sh -c -m ./a.sh a.py tee for é \0 \t \t \t"
+                .split(" "));
+    Random random = new Random(1);
+    for (int i = 0; i < 1_000; i++) {
+      String text =
+          random.ints(10, 0, pieces.size()).mapToObj(pieces::get).collect(Collectors.joining());
+      write("a.sh", text);
+      write("a.py", text);
+
+      assertThat(names(read("./a.sh {}; python3 a.py; " + text.replace("\0", "").replace(">", "")), Kind.PROGRAM))
+          .as(text)
+          .containsAnyOf("./a.sh", "a.py");
+    }
+  }
+
+  private CommandReading read(String line) {
+    return CommandReading.of(
+        settings.with(JobSettings.SHELL, true), List.of(Bytes.utf8(line)), env, root);
+  }
+
+  private static Stream<String> names(CommandReading reading, Kind kind) {
+    return reading.files().stream().filter(it -> it.kind() == kind).map(NamedFile::name);
+  }
+
+  private void write(String name, String text) throws IOException {
+    Path file = root.resolve(name).normalize();
+    Files.createDirectories(file.getParent());
+    assertThat(Files.writeString(file, text).toFile().setExecutable(true)).isTrue();
+  }
+}

@@ -1,0 +1,190 @@
+package io.gleaner.coordinator.revision;
+
+import io.gleaner.command.ItemPath;
+import io.gleaner.command.ItemPath.Use;
+import io.gleaner.command.Wildcards;
+import io.gleaner.failure.GleanerException;
+import io.gleaner.item.Bytes;
+import io.gleaner.item.Columns;
+import io.gleaner.item.WorkItem;
+import io.gleaner.placeholder.CommandWords.ReplacementValues;
+import io.gleaner.placeholder.PathTemplate;
+import io.gleaner.settings.HandlerSettings;
+import io.gleaner.settings.ItemFiles;
+import io.gleaner.settings.UsedCells;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Names the paths that belong to an item although no option declares them: the item or its used
+ * cells, and the command's paths with placeholders. It does not look at any file. Thread-safe.
+ */
+final class NamedFiles {
+  private static final int MAX_PATH_BYTES = 4096;
+  private static final Pattern PLAIN_COLUMN = Pattern.compile("(?!output$)[A-Za-z_][\\w-]*");
+  private static final Pattern CELL = Pattern.compile("\\{([^{}]*[^{}./])?}");
+
+  /** Where a name comes from. */
+  enum Origin {
+    CELL,
+    TEMPLATE,
+    /** A template with wildcards. */
+    WILDCARD
+  }
+
+  /**
+   * A possible input of an item.
+   *
+   * @param name its name, relative to the run's folder unless it is absolute
+   * @param pattern what declares it with {@code --when-newer}, or an empty text if nothing does
+   * @param declared what that pattern names for this item
+   */
+  record Named(Bytes name, Origin origin, Use use, String pattern, Bytes declared) {}
+
+  private record Template(ItemPath path, Function<ReplacementValues, List<Bytes>> names) {}
+
+  private final List<Template> templates = new ArrayList<>();
+  private final HandlerSettings handler;
+  private final UsedCells cells;
+  private final ItemFiles files;
+  private final @Nullable Template workdir;
+
+  /** Takes a command with valid settings. */
+  NamedFiles(HandlerSettings handler, List<ItemPath> paths, UsedCells cells, ItemFiles files) {
+    this.handler = handler;
+    this.cells = cells;
+    this.files = files;
+    for (ItemPath path : paths) {
+      boolean isCell = !isWritten(path.use()) && CELL.matcher(path.template()).matches();
+      // The folder of an item's file has the other items' files too.
+      if (!isCell && !path.template().endsWith("//}") && !isDeclared(path.template())) {
+        templates.add(compile(path));
+      }
+    }
+    // What is written comes first, so that it is not taken for an input under another pattern.
+    templates.sort((one, other) -> other.path.use().compareTo(one.path.use()));
+    String folder = handler.style().workdir();
+    this.workdir =
+        folder == null
+            ? null
+            : compile(new ItemPath(folder.endsWith("/") ? folder : folder + "/", Use.INPUT));
+  }
+
+  private static boolean isWritten(Use use) {
+    return use == Use.OUTPUT || use == Use.LOG;
+  }
+
+  private boolean isDeclared(String template) {
+    return handler.pathTemplates().contains(template);
+  }
+
+  private Template compile(ItemPath path) {
+    return new Template(path, new PathTemplate(path.template(), handler.columns()).compile());
+  }
+
+  /** Returns false if the options declare everything that any item names. */
+  boolean mayHaveInputs() {
+    return handler.columns()
+        || workdir != null
+        || !isDeclared("{}")
+        || templates.stream().anyMatch(it -> !isWritten(it.path.use()));
+  }
+
+  /** Returns whether the command redirects its output to a file of the item's. */
+  boolean hasOutputs() {
+    return templates.stream().anyMatch(it -> it.path.use() == Use.OUTPUT);
+  }
+
+  /** Returns the files to which the command redirects an item's output. */
+  List<Bytes> outputs(WorkItem item) {
+    return templates.stream()
+        .filter(it -> it.path.use() == Use.OUTPUT)
+        .map(it -> expand(it, item))
+        .filter(NamedFiles::mayBePath)
+        .toList();
+  }
+
+  /** Returns an item's possible inputs, each of which has a name of its own. */
+  List<Named> inputs(WorkItem item) {
+    List<Named> inputs = new ArrayList<>();
+    Set<Bytes> known = new HashSet<>(files.inputs(item));
+    known.add(files.output(item));
+    for (Template template : templates) {
+      Bytes name = expand(template, item);
+      if (mayBePath(name) && known.add(name) && !isWritten(template.path.use())) {
+        inputs.add(ofTemplate(template.path, name));
+      }
+    }
+    List<Named> ofCells = new ArrayList<>();
+    if (handler.columns()) {
+      Columns row = Columns.of(item.body());
+      for (int at : cells.used(item.body(), row)) {
+        if (at >= 0) {
+          addCell(item, row.values().get(at), "{" + column(row, at) + "}", ofCells);
+        }
+      }
+    } else {
+      addCell(item, item.body(), "{}", ofCells);
+    }
+    ofCells.stream().filter(it -> known.add(it.name)).forEach(inputs::add);
+    return inputs;
+  }
+
+  /** The folder with the first wildcard declares its matches, if it is the item's own. */
+  private static Named ofTemplate(ItemPath path, Bytes name) {
+    String template = path.template();
+    if (Wildcards.indexIn(template) < 0) {
+      return new Named(name, Origin.TEMPLATE, path.use(), template, name);
+    }
+    String folder = beforeWildcards(template);
+    boolean isOwn = folder.contains("}") && !folder.endsWith("//}");
+    return new Named(
+        name,
+        Origin.WILDCARD,
+        path.use(),
+        isOwn && folder.lastIndexOf('{') < folder.lastIndexOf('}') ? folder : "",
+        Bytes.latin1(beforeWildcards(name.latin1())));
+  }
+
+  private static String beforeWildcards(String name) {
+    return name.substring(0, Math.max(0, name.lastIndexOf('/', Wildcards.indexIn(name))));
+  }
+
+  /** A relative name may start in the command's folder, or in the run's. */
+  private void addCell(WorkItem item, Bytes value, String pattern, List<Named> names) {
+    if (!mayBePath(value)) {
+      return;
+    }
+    Bytes folder = workdir == null || value.array()[0] == '/' ? Bytes.EMPTY : expand(workdir, item);
+    if (workdir != null && mayBePath(folder)) {
+      Bytes name = Bytes.latin1(folder.latin1() + value.latin1());
+      names.add(new Named(name, Origin.CELL, Use.INPUT, workdir.path.template() + pattern, name));
+    }
+    names.add(new Named(value, Origin.CELL, Use.INPUT, pattern, value));
+  }
+
+  private static String column(Columns row, int at) {
+    String name = row.names().isEmpty() ? "" : row.names().get(at);
+    return PLAIN_COLUMN.matcher(name).matches() && row.indexOf(name) == at
+        ? name
+        : Integer.toString(at + 1);
+  }
+
+  private static Bytes expand(Template template, WorkItem item) {
+    try {
+      List<Bytes> names = template.names.apply(new ReplacementValues(item.body(), item.index(), 1));
+      return names.size() == 1 ? names.get(0) : Bytes.EMPTY;
+    } catch (GleanerException lacksColumn) {
+      return Bytes.EMPTY;
+    }
+  }
+
+  private static boolean mayBePath(Bytes name) {
+    return name.size() > 0 && name.size() <= MAX_PATH_BYTES && name.latin1().indexOf('\0') < 0;
+  }
+}
