@@ -54,6 +54,14 @@ class SiteHabitsE2E {
     assertThat(cluster.lines("started")).containsExactlyInAnyOrder("2 300 0", "2 300 1");
   }
 
+  @Test
+  void anAllocationUsesTheCpusThatSlurmGrantsEvenIfItsKernelShowsFewer() {
+    cluster.begin(2, "-p 2 --item-cpus 2" + WAITING);
+    cluster.awaitStarts(2);
+    finish();
+    assertThat(cluster.read("err")).doesNotContain("running only");
+  }
+
   @ParameterizedTest
   @ValueSource(strings = {"", "--exclusive -n1"})
   @Tag("soak")

@@ -145,6 +145,12 @@ unset SLURM_TRES_PER_TASK
 left=$("$BASH" "$folder/time-left.sh") || left=$((${SLURM_JOB_END_TIME:-0} - $(date +%s)))
 ((left <= 0)) || words+=("--time-limit=${left}s")
 
+# Items share the CPUs that Slurm has granted, even if the node's kernel shows fewer than the site has configured.
+if [[ $mode == batch && -n $SLURM_CPUS_ON_NODE && -z $GLEANER_WORKER_CPUS &&
+  ${words[*]} == *" --item-cpus="* && ${words[*]} != *" --worker-cpus="* ]]; then
+  words+=("--worker-cpus=$SLURM_CPUS_ON_NODE")
+fi
+
 [[ -z $signalled ]] || finish 75
 # Without job control, the shell would make the worker and its commands ignore SIGINT and SIGQUIT.
 set -m
