@@ -31,6 +31,7 @@ final class WatchedCommand {
   private volatile long peak = -1;
   private volatile long latest;
   private volatile boolean exceededLimit;
+  private volatile boolean startedStep;
 
   WatchedCommand(Child process, long limit) {
     this.process = process;
@@ -50,6 +51,9 @@ final class WatchedCommand {
     long highest = peak;
     for (int pid : pids) {
       String status = read(pid, "status");
+      if (status.startsWith("Name:\tsrun\n")) {
+        startedStep = true;
+      }
       highest = Math.max(highest, field(status, "VmHWM:").orElse(-1) << 10);
       total += bytes(status, "RssAnon:") + bytes(status, "RssShmem:") + bytes(status, "VmSwap:");
     }
@@ -106,8 +110,13 @@ final class WatchedCommand {
 
   /**
    * Combines the samples with what the kernel reports about the command once it has been reaped.
+   * The usage is unknown if the command has run {@code srun}, because Slurm starts the tasks of a
+   * step outside the command's processes.
    */
   ResourceUsage usage() {
+    if (startedStep) {
+      return ResourceUsage.UNKNOWN;
+    }
     ResourceUsage reaped = process.usage();
     return new ResourceUsage(Math.max(peak, reaped.peakMemoryBytes()), reaped.cpuMillis());
   }

@@ -145,6 +145,21 @@ class ItemResourcesTest {
   }
 
   @Test
+  void theUsageOfACommandThatRunsASlurmStepIsUnknown() throws IOException {
+    // The stand-in is killed for its memory, which proves that it has been sampled.
+    Path srun = Files.createSymbolicLink(root.resolve("srun"), Path.of("/bin/sh"));
+    Handler handler =
+        worker(
+            "--item-memory=10M",
+            "'%s' -c 'dd if=/dev/zero bs=60M count=1 | tail -f /dev/null; exit'".formatted(srun));
+
+    AttemptOutcome outcome = start(handler, "", 1, 0).join();
+
+    assertThat(outcome.error()).startsWith("out of memory");
+    assertThat(outcome.usage().isKnown()).isFalse();
+  }
+
+  @Test
   void aKillIsPutDownToMemoryOnlyIfTheKernelHasCountedOne() {
     Handler handler = worker("--grace=1s", "eval \"$1\"");
 

@@ -17,7 +17,7 @@ public final class MemoryAdvice {
 
   /**
    * Returns the advice for the Job's results, including those of earlier runs. There is none if no
-   * item's memory was measured.
+   * item's memory was measured, or if the item that needs the most may be one that was not.
    */
   public static Optional<String> of(ResultLog log, ItemResources resources, ItemNames names) {
     long given = resources.memoryBytes();
@@ -29,14 +29,15 @@ public final class MemoryAdvice {
         log.read(
             log.earlier().bytes(),
             entry -> history.accept(log.numbering().toLedger(entry.outcome())));
-    return of(history.usage(), given);
+    return of(history, given);
   }
 
   /**
    * Returns the advice for items that were given this many bytes, or each its own amount if that is
    * 0.
    */
-  static Optional<String> of(Usage usage, long given) {
+  static Optional<String> of(UsageHistory history, long given) {
+    Usage usage = history.usage();
     if (usage.failed() > 0) {
       return Optional.of(
           "%s ran out of memory in the last attempt. Raise %s, or --max-attempts: each attempt gets twice as much, up to what a worker has."
@@ -44,7 +45,9 @@ public final class MemoryAdvice {
                   Texts.count(usage.failed(), "item"),
                   given == 0 ? "the memory that is stated for each" : "--item-memory"));
     }
-    if (usage.largest().isEmpty() || usage.largest().get(0).peakMemoryBytes() < 0) {
+    if (history.lacksItem()
+        || usage.largest().isEmpty()
+        || usage.largest().get(0).peakMemoryBytes() < 0) {
       return Optional.empty();
     }
     Item largest = usage.largest().get(0);

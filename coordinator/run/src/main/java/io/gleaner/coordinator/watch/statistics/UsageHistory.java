@@ -16,6 +16,9 @@ public final class UsageHistory implements Consumer<ItemResult> {
   private static final int MAX_ITEMS = 50;
   private static final int MAX_NAME_LENGTH = 80;
 
+  /** An item that ends this soon may have been skipped, or have ended before the first sample. */
+  private static final long MAX_UNSAMPLED_MILLIS = 50;
+
   private static final Comparator<Item> LARGEST_FIRST =
       Comparator.comparingLong(Item::peakMemoryBytes)
           .thenComparingLong(Item::cpuMillis)
@@ -31,6 +34,7 @@ public final class UsageHistory implements Consumer<ItemResult> {
   private long measured;
   private long cpuMillis;
   private long recovered;
+  private boolean lacksItem;
 
   /** Creates a history without results. */
   public UsageHistory(ItemNames names) {
@@ -66,6 +70,7 @@ public final class UsageHistory implements Consumer<ItemResult> {
     }
     ResourceUsage usage = result.usage();
     if (!usage.isKnown()) {
+      lacksItem |= result.durationMillis() > MAX_UNSAMPLED_MILLIS;
       return;
     }
     measured++;
@@ -86,6 +91,11 @@ public final class UsageHistory implements Consumer<ItemResult> {
 
   private static boolean isOutOfMemory(String error) {
     return ReleasedTexts.ranOutOfMemory(error);
+  }
+
+  /** Returns whether an item has run without being measured, as one that calls srun does. */
+  public boolean lacksItem() {
+    return lacksItem;
   }
 
   /** Returns a snapshot of the figures. */

@@ -55,6 +55,16 @@ class MemoryAdviceTest {
   }
 
   @Test
+  void thereIsNoAdviceIfAnItemHasRunUnmeasured() {
+    ended(0, 9 * MIB, "");
+    ended(1, ResourceUsage.UNKNOWN, 1, "");
+    assertThat(advice(500)).as("a skipped item does not matter").isPresent();
+
+    ended(2, ResourceUsage.UNKNOWN, 4000, "");
+    assertThat(advice(500)).isEmpty();
+  }
+
+  @Test
   void itemsWithTheirOwnAmountsAreNotAdvisedToShareOne() {
     ended(0, 99 * MIB, "");
 
@@ -62,10 +72,14 @@ class MemoryAdviceTest {
   }
 
   private Optional<String> advice(long mebibytes) {
-    return MemoryAdvice.of(history.usage(), mebibytes * MIB);
+    return MemoryAdvice.of(history, mebibytes * MIB);
   }
 
   private void ended(long index, long peak, String error) {
+    ended(index, new ResourceUsage(peak, 7), 10, error);
+  }
+
+  private void ended(long index, ResourceUsage usage, long millis, String error) {
     history.accept(
         new ItemResult(
             index,
@@ -77,12 +91,12 @@ class MemoryAdviceTest {
             error.isEmpty(),
             0,
             0,
-            10,
+            millis,
             Bytes.EMPTY,
             error,
             OutputFile.NONE,
             List.of(),
             LargeOutput.NONE,
-            new ResourceUsage(peak, 7)));
+            usage));
   }
 }
