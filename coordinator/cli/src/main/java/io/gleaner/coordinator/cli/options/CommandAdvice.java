@@ -26,6 +26,13 @@ final class CommandAdvice {
   private static final Pattern OPERATOR =
       Pattern.compile("[0-9&]?>>?|<|\\|[|&]?|&&?|;|[0-9]?>&[0-9]|[0-9&]?>>?[\\w./{}#%-]*[./}]\\w*");
 
+  /**
+   * The programs that often get an operator as an argument, as in {@code grep -c '>'}. One that was
+   * meant for a shell makes them fail with an error, except for ssh, which passes it to a shell.
+   */
+  private static final Set<String> TAKE_OPERATORS =
+      Set.of("[ awk cut egrep expr fgrep find gawk grep mawk rg sort ssh test tr zgrep".split(" "));
+
   /** Reserved words and builtins with which a script may begin. */
   private static final Set<String> SHELL_WORDS =
       Set.of(
@@ -144,16 +151,24 @@ final class CommandAdvice {
     }
   }
 
-  /** Returns a warning if a command without a shell has a word such as {@code >} or {@code |}. */
+  /**
+   * Returns a warning if a command without a shell has a word such as {@code >} or {@code |},
+   * unless that is probably meant for its program.
+   */
   static Optional<String> operatorWarning(List<String> command) {
-    boolean endsFindAction = command.stream().anyMatch(word -> word.matches("-(exec|ok)(dir)?"));
-    return command.stream()
-        .skip(1)
-        .filter(word -> OPERATOR.matcher(word).matches() && !(endsFindAction && word.equals(";")))
-        .findFirst()
-        .map(
-            word ->
-                "'%s' is passed to the command as an argument. If it is meant for a shell, write the whole command as one quoted string."
-                    .formatted(word));
+    for (int i = 1; i < command.size(); i++) {
+      String before = command.get(i - 1);
+      String word = command.get(i);
+      if (TAKE_OPERATORS.contains(before.substring(before.lastIndexOf('/') + 1))) {
+        break;
+      }
+      boolean isSeparator = word.matches("[|;&]") && before.matches("--?[A-Za-z][\\w-]*");
+      if (OPERATOR.matcher(word).matches() && !isSeparator) {
+        return Optional.of(
+            "'%s' is passed to the command as an argument. If it is meant for a shell, write the whole command as one quoted string, or add --shell."
+                .formatted(word));
+      }
+    }
+    return Optional.empty();
   }
 }

@@ -175,7 +175,22 @@ class WorkOptionsTest {
   })
   void an_operator_without_a_shell_gets_a_warning(String word, boolean warned) {
     assertThat(CommandAdvice.operatorWarning(List.of("echo", word)).isPresent()).isEqualTo(warned);
-    assertThat(CommandAdvice.operatorWarning(List.of("find", "-exec", "ls", ";"))).isEmpty();
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "cut -d | -f 1 {},false",
+    "./split {} --sep ;,false",
+    "timeout 5 /bin/grep -c > {},false",
+    "tr x |,false",
+    "expr {} < 3,false",
+    "find -exec ls ;,false",
+    "./sim -v > {}.out,true",
+    "echo {} | tr a b,true"
+  })
+  void an_operator_that_a_program_takes_as_data_gets_no_warning(String line, boolean warned) {
+    assertThat(CommandAdvice.operatorWarning(List.of(line.split(" ", -1))).isPresent())
+        .isEqualTo(warned);
   }
 
   @ParameterizedTest
