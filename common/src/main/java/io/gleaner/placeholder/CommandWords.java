@@ -15,6 +15,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.BooleanSupplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -128,18 +129,53 @@ public final class CommandWords {
 
   /** Returns whether a word selects one of this item's columns, by its name or its number. */
   public boolean namesColumnOf(Bytes item) {
-    return markedFor(item).namedColumn();
-  }
-
-  /** Returns the texts in braces that look like column names but match none of this item's. */
-  public List<String> unknownColumnsOf(Bytes item) {
-    return markedFor(item).unknownColumns();
-  }
-
-  private Expansion markedFor(Bytes item) {
     Expansion expansion = new Expansion(this, new ReplacementValues(item, 0, 1), false);
-    words.forEach(expansion::mark);
-    return expansion;
+    words.forEach(expansion::markWord);
+    return expansion.namedColumn();
+  }
+
+  /** Returns whether, for some items, the words have a count that could be taken for a column. */
+  public boolean mayHaveCounts() {
+    return columns
+        && words.stream().anyMatch(word -> Expansion.COUNT.matcher(word).find())
+        && !namesIn(bytes(words)).isEmpty();
+  }
+
+  /**
+   * Returns whether a word has a count, as in {@code [0-9]{2}}, that releases before 0.5.0 replaced
+   * with one of this item's columns.
+   */
+  public boolean hasCountInPlaceOfColumn(Bytes item) {
+    Expansion expansion = Expansion.lenient(this, item);
+    words.forEach(expansion::markWord);
+    return expansion.hasCountInPlaceOfColumn();
+  }
+
+  /**
+   * Returns the texts in braces that are probably meant as columns, but match none of this item's.
+   *
+   * @param isNewJob is asked only if the command would otherwise be refused
+   * @throws GleanerException a configuration error, if a new Job's command redirects its output to
+   *     a file whose name has a misspelt column
+   */
+  public List<String> checkNames(Bytes item, BooleanSupplier isNewJob) {
+    return new UnknownNames(this, Expansion.lenient(this, item)).check(isNewJob);
+  }
+
+  /**
+   * Returns warnings about braces that may not be read as the user means them. Throws like {@link
+   * #checkNames}.
+   */
+  public List<String> checkBraces(Bytes item, BooleanSupplier isNewJob) {
+    Expansion expansion = Expansion.lenient(this, item);
+    List<String> unknown = new UnknownNames(this, expansion).check(isNewJob);
+    List<String> warnings = new ArrayList<>(expansion.ambiguityNotices());
+    if (!unknown.isEmpty()) {
+      warnings.add(
+          "no column matches %s, so the command gets that text as it is. The items have %s."
+              .formatted(OneLine.of(String.join(", ", unknown), 200), expansion.columnList()));
+    }
+    return warnings;
   }
 
   /** Returns the item's column names that are also in {@code names}, ignoring case. */
@@ -234,20 +270,15 @@ public final class CommandWords {
   /**
    * Checks the command against the Job's first item.
    *
+   * @param isNewJob see {@link #checkNames}
    * @return warnings about usage that is allowed but probably unintended
    * @throws GleanerException a configuration error, if the command cannot work for any item
    */
-  public List<String> check(Bytes first) {
+  public List<String> check(Bytes first, BooleanSupplier isNewJob) {
     ReplacementValues values = new ReplacementValues(first, 0, 1, first);
     Expansion expansion = new Expansion(this, values, true);
     List<MarkedText> marked = expansion.words();
-    List<String> warnings = new ArrayList<>();
-    List<String> unknown = expansion.unknownColumns();
-    if (!unknown.isEmpty()) {
-      warnings.add(
-          "no column matches %s, so the command gets that text as it is. The items have %s."
-              .formatted(OneLine.of(String.join(", ", unknown), 200), expansion.columnList()));
-    }
+    List<String> warnings = new ArrayList<>(checkBraces(first, isNewJob));
     if (style.startsShell()) {
       refuseIf(
           new ShellLine(this, expansion, values).misplacesItem(),
@@ -309,7 +340,7 @@ public final class CommandWords {
     List<Integer> positions = new ArrayList<>();
     Expansion expansion = new Expansion(this, item, false);
     expansion.reportColumnsTo(positions::add);
-    words.forEach(expansion::mark);
+    words.forEach(expansion::markWord);
     if (mayAppend() && !expansion.usedItem()) {
       var unused = expansion.wholeItem();
     }

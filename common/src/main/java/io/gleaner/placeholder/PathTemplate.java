@@ -32,7 +32,7 @@ public record PathTemplate(String text, boolean columns) {
     BRACES
         .matcher(text)
         .results()
-        .forEach(column -> words(column.group()).withKeys(keys).check(firstItem));
+        .forEach(column -> words(column.group()).withKeys(keys).check(firstItem, () -> false));
   }
 
   /**
@@ -45,7 +45,7 @@ public record PathTemplate(String text, boolean columns) {
       // would stay as literal text, and all items would name the same file.
       BRACES.matcher(text).results().forEach(column -> words(column.group()).expand(values));
     }
-    return words(text).expand(values);
+    return readable(values);
   }
 
   /** Returns a function that does what {@link #expand} does, but is faster for many items. */
@@ -73,7 +73,9 @@ public record PathTemplate(String text, boolean columns) {
 
   /** Returns the names for display. Unlike {@link #expand}, it tolerates a missing column. */
   public List<Bytes> readable(ReplacementValues values) {
-    return words(text).readable(values);
+    CommandWords words = words(text);
+    MarkedText marked = new Expansion(words, values, false).mark(words.words().get(0));
+    return marked.arguments().stream().map(Bytes::latin1).toList();
   }
 
   /** Wraps a name as a one-word command. For items without columns, {1} means the whole item. */

@@ -58,6 +58,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
@@ -312,14 +313,20 @@ public record HandlerSettings(Settings values) {
     return CommandWords.of(command, stdin() || isStream(), columns(), style(), keys());
   }
 
+  /** Returns whether a command may have a count that could be taken for a column. */
+  public boolean mayHaveCounts(List<Bytes> command) {
+    return columns() && !isStream() && words(command).mayHaveCounts();
+  }
+
   /**
    * Checks the command, its variables and the output file name against the Job's first item, and
    * returns any warnings.
    *
+   * @param isNewJob tells whether a mistake that earlier releases only warned of is refused
    * @throws io.gleaner.failure.GleanerException a configuration error, if they refer to a column
    *     that does not exist
    */
-  public List<String> checkFirst(List<Bytes> command, Bytes item) {
+  public List<String> checkFirst(List<Bytes> command, Bytes item, BooleanSupplier isNewJob) {
     // A refresh could give up good results for a command that fails every item.
     GleanerException.refuseIf(
         get(JobSettings.PLANNED)
@@ -329,14 +336,17 @@ public record HandlerSettings(Settings values) {
                 .anyMatch(word -> word.text().replace("${", "").contains(OutputSettings.PLACE))
             && CommandWords.keysAmong(List.of("output"), item).isEmpty(),
         "The command has {output}, but no --output names the file that it stands for.");
-    List<String> warnings = new ArrayList<>(words(command).check(item));
+    List<String> warnings =
+        new ArrayList<>(words(command).check(item, () -> !isStream() && isNewJob.getAsBoolean()));
     if (columns() && !isStream()) {
       setup()
           .values()
           .forEach(
               value ->
                   warnings.addAll(
-                      CommandWords.of(List.of(value), true, true).withKeys(keys()).check(item)));
+                      CommandWords.of(List.of(value), true, true)
+                          .withKeys(keys())
+                          .check(item, () -> false)));
     }
     pathTemplates().forEach(path -> new PathTemplate(path, columns()).check(item, keys()));
     if (get(JobSettings.ARRAY_INDEX) && ArrayIndex.of(item).isEmpty()) {

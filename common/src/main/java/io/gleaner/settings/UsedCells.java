@@ -70,10 +70,7 @@ public final class UsedCells {
   List<Bytes> valuesApartFrom(String template, Bytes item) {
     Columns row = Columns.of(item);
     List<Integer> apart =
-        template.isEmpty()
-            ? List.of()
-            : CommandWords.of(List.of(Bytes.utf8(template)), true, true)
-                .columnsUsed(new ReplacementValues(item, 0, 1), List.of());
+        template.isEmpty() ? List.of() : columnsInPaths(List.of(Bytes.utf8(template)), item);
     return used(item, row).stream()
         .filter(at -> at >= 0 && !apart.contains(at))
         .map(row.values()::get)
@@ -105,14 +102,17 @@ public final class UsedCells {
     List<Bytes> paths = handler.pathTemplates().stream().map(Bytes::utf8).toList();
     try {
       List<Integer> positions = new ArrayList<>(command.columnsUsed(values, texts));
-      // Paths always have the default placeholders, whatever the command's style.
-      positions.addAll(
-          CommandWords.of(paths, true, true)
-              .columnsUsed(new ReplacementValues(item, 0, 1), List.of()));
+      positions.addAll(columnsInPaths(paths, item));
       return positions;
     } catch (GleanerException lacksColumn) {
       return all(row);
     }
+  }
+
+  /** Paths always have the default placeholders, whatever the command's style. */
+  private static List<Integer> columnsInPaths(List<Bytes> paths, Bytes item) {
+    return CommandWords.of(List.of(), true, true)
+        .columnsUsed(new ReplacementValues(item, 0, 1), paths);
   }
 
   private static List<Integer> all(Columns row) {

@@ -117,7 +117,7 @@ class CommandWordsTest {
                 + " space inside its braces.");
     assertThatThrownBy(() -> expand(ROW, "{3}")).hasMessageStartingWith("There is no column {3}.");
     CommandWords words = CommandWords.of(List.of(Bytes.utf8("a{3}")), false, true);
-    assertThatThrownBy(() -> words.check(Bytes.utf8("[\"a\",\"b\"]")))
+    assertThatThrownBy(() -> words.check(Bytes.utf8("[\"a\",\"b\"]"), () -> true))
         .hasMessage("There is no column {3}. The items have {1} to {2}.");
   }
 

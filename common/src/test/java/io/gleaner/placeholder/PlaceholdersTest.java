@@ -28,16 +28,16 @@ class PlaceholdersTest {
   void bracesOfOtherProgramsStayAndGetOneWarning() {
     CommandWords words = command(PLAIN, "awk", "/x/{next}", "%{url}", "{name}");
     assertThat(expand(words, ROW)).containsExactly("awk", "/x/{next}", "%{url}", "a");
-    assertThat(words.check(Bytes.utf8(ROW)))
+    assertThat(words.check(Bytes.utf8(ROW), () -> true))
         .singleElement()
         .asString()
-        .contains("{next}, {url}", "NAME, URL, NEXT");
+        .contains("matches {next}, {url}", "NAME, URL, NEXT");
   }
 
   @Test
   void anItemThatLacksAKeyOfOtherItemsFailsAlone() {
     CommandWords words = command(PLAIN, "{b}.txt", "{b}").withKeys(Set.of("b"));
-    assertThat(words.check(Bytes.utf8("{\"a\":1}"))).isEmpty();
+    assertThat(words.check(Bytes.utf8("{\"a\":1}"), () -> true)).isEmpty();
     assertThatThrownBy(() -> expand(words, "{\"a\":1}")).hasMessageContaining("no key for {b}");
     assertThat(expand(words, "{\"b\":2}")).containsExactly("2.txt", "2");
   }
@@ -76,7 +76,8 @@ class PlaceholdersTest {
 
   @Test
   void anItemIsNotAppendedWhereItWouldBeACommand() {
-    assertThatThrownBy(() -> command(PLAIN.withShell(), "echo a;").check(Bytes.utf8("x")))
+    assertThatThrownBy(
+            () -> command(PLAIN.withShell(), "echo a;").check(Bytes.utf8("x"), () -> true))
         .hasMessageContaining("cannot be appended");
     assertThat(command(PLAIN.withShell(), "echo a\n").readable(values("x")))
         .containsExactly(Bytes.utf8("echo a x"));

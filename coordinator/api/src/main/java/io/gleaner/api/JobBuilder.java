@@ -897,7 +897,7 @@ public final class JobBuilder {
     RerunOptions options =
         new RerunOptions(
             mode,
-            description.ledgerSpec(InputRule.RAW),
+            JobException.translating(() -> description.ledgerSpec(InputRule.RAW, given::first)),
             work,
             backend.workingFolder(),
             JobException.translating(() -> WorkSources.of(description, env, surroundings(backend))),

@@ -125,19 +125,19 @@ final class StartedJob implements Job, ResultIterator.Source {
       Consumer<JobSummary> progress,
       CompletableFuture<Throwable> death) {
     Caller caller = locator.caller();
+    JobName name = given != null ? given : JobName.generate();
     items
         .first()
         .ifPresent(
             first ->
                 description
                     .handler()
-                    .checkFirst(description.command(), first)
+                    .checkFirst(description.command(), first, locator.newJobTest(name))
                     .forEach(caller::say));
     items
         .preview()
         .ifPresent(source -> source.check(description.handler().needs()).forEach(caller::say));
     FileSender.check(description.handler().send());
-    JobName name = given != null ? given : JobName.generate();
     StateFolder folder = locator.folder(name);
     GleanerException.refuseIf(
         !CLAIMED.add(folder.path()),

@@ -126,6 +126,9 @@ class JobBuilderTest {
     assertThatThrownBy(() -> builder.itemsFromCsv(table).start())
         .isInstanceOf(JobException.class)
         .hasMessageContaining("{nme}");
+    assertThatThrownBy(() -> builder.command("sh", "-c", "echo >{nme}").start())
+        .isInstanceOf(JobException.class)
+        .hasMessageContaining("Did you mean {name}?");
     assertThat(home.resolve("gleaner")).doesNotExist();
   }
 

@@ -8,27 +8,29 @@ import io.gleaner.placeholder.CommandWords;
 import io.gleaner.settings.HandlerSettings;
 import io.gleaner.settings.JobSettings;
 import io.gleaner.worker.runtime.JobListener;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /**
  * Decides whether a worker without {@code --columns} reads its items as columns. It does if its
  * command names one of those that the Job has recorded, unless the command asks for the whole item
- * as well.
+ * as well. With or without that option, the command's braces are checked against those columns.
  */
 record ColumnUse(HandlerSettings settings, List<Bytes> command, Consumer<String> notices) {
   private static final int MAX_LIST_LENGTH = 200;
 
   /** Returns whether the worker must know the Job's columns before it can open its handler. */
   static boolean dependsOnJob(HandlerSettings settings, List<Bytes> command) {
-    return isUndecided(settings)
+    return hasPlaceholders(settings)
         && CommandWords.mayNameColumn(settings.textsWithPlaceholders(command));
   }
 
   /** Only a command that is started for each item has placeholders. */
-  private static boolean isUndecided(HandlerSettings settings) {
-    return !settings.columns() && settings.classpath() == null && !settings.isStream();
+  private static boolean hasPlaceholders(HandlerSettings settings) {
+    return settings.classpath() == null && !settings.isStream();
   }
 
   HandlerSettings withColumns() {
@@ -37,22 +39,26 @@ record ColumnUse(HandlerSettings settings, List<Bytes> command, Consumer<String>
 
   /**
    * Returns the settings for a Job with these columns. Throws a configuration error if the command
-   * names one of them, and also one that does not exist.
+   * names one of them, and also one that does not exist, or if a new Job's command writes to a file
+   * whose name has a misspelt column.
    */
-  HandlerSettings settingsFor(ColumnRecord columns) {
+  HandlerSettings settingsFor(ColumnRecord columns, BooleanSupplier isNewJob) {
     Bytes sample = columns.sample();
     if (sample == null) {
       // Such a Job has ended without any item, so no column is missing.
       return columns.awaitsFirstItem() ? withColumns() : settings;
     }
-    CommandWords texts = words(settings.textsWithPlaceholders(command));
-    if (texts.namesColumnOf(sample)) {
+    if (settings.columns()) {
+      settings.words(command).checkBraces(sample, isNewJob).forEach(notices);
+      return settings;
+    }
+    if (namesColumn(settings.textsWithPlaceholders(command), sample)) {
       if (readsJson() && !namesColumn(settings.textsWithPlaceholders(List.of()), sample)) {
         notices.accept(
             "The command has a column's name in braces, but it also reads the whole item. The braces are therefore left unchanged, and the item is passed as JSON. To replace each name with its column's value, add --columns.");
         return settings;
       }
-      withColumns().checkFirst(command, sample).forEach(notices);
+      withColumns().checkFirst(command, sample, isNewJob).forEach(notices);
 
       if (!readsJson()
           && namesColumn(command.stream().filter(this::mayBeProgram).toList(), sample)) {
@@ -61,7 +67,9 @@ record ColumnUse(HandlerSettings settings, List<Bytes> command, Consumer<String>
       }
       return withColumns();
     }
-    List<String> unknown = texts.unknownColumnsOf(sample);
+    List<String> unknown = new ArrayList<>(words(command).checkNames(sample, isNewJob));
+    unknown.addAll(
+        words(settings.textsWithPlaceholders(List.of())).checkNames(sample, () -> false));
     // Braces in a command that has {} too are usually meant for its program.
     if (!unknown.isEmpty() && withColumns().words(command).addsItem()) {
       notices.accept(
@@ -78,10 +86,11 @@ record ColumnUse(HandlerSettings settings, List<Bytes> command, Consumer<String>
 
   /**
    * An argument with spaces, or a quoted part of a shell command, may be a program that has braces
-   * of its own.
+   * of its own. Numbers in braces are not meant for JSON.
    */
   private boolean mayBeProgram(Bytes word) {
-    return word.latin1().matches(command.size() == 1 ? "(?s).*['\"].*" : "(?s).* .*");
+    return !CommandWords.namesIn(List.of(word)).isEmpty()
+        && word.latin1().matches(command.size() == 1 ? "(?s).*['\"].*" : "(?s).* .*");
   }
 
   private boolean namesColumn(List<Bytes> texts, Bytes sample) {
@@ -97,7 +106,7 @@ record ColumnUse(HandlerSettings settings, List<Bytes> command, Consumer<String>
     return new JobListener() {
       @Override
       public void working() {
-        if (isUndecided(settings) && !settings.stdin()) {
+        if (hasPlaceholders(settings) && !settings.columns() && !settings.stdin()) {
           // The record is certain to be stored only once there is an item.
           var unused =
               ColumnRecord.read(streams)

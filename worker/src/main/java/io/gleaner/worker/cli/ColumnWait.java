@@ -22,13 +22,17 @@ final class ColumnWait {
   private static final long POLL_MILLIS = 250;
 
   private final RedisLedger ledger;
+  private final boolean columnsGiven;
   private final WorkerLog log;
   private final TerminationLog terminationLog;
   private volatile boolean waiting = true;
   private boolean saidWaitingForItem;
   private boolean cutOff;
+  private boolean newJob;
 
-  ColumnWait(RedisLedger ledger, WorkerLog log, TerminationLog terminationLog) {
+  ColumnWait(
+      RedisLedger ledger, boolean columnsGiven, WorkerLog log, TerminationLog terminationLog) {
+    this.columnsGiven = columnsGiven;
     this.ledger = ledger;
     this.log = log;
     this.terminationLog = terminationLog;
@@ -61,6 +65,11 @@ final class ColumnWait {
   /** Returns true if the last attempt to read the ledger has failed. */
   boolean isCutOff() {
     return cutOff;
+  }
+
+  /** Returns true if no item of the Job, or of an earlier version of it, had ended. */
+  boolean foundNewJob() {
+    return newJob;
   }
 
   private void watch(OrphanDetector detector, BlockingQueue<String> runGone) {
@@ -98,11 +107,12 @@ final class ColumnWait {
   }
 
   private Optional<ColumnRecord> columnsOf(JobSummary job) {
+    newJob = job.done() + job.failed() == 0 && !job.spec().hasLineage();
     Optional<ColumnRecord> stored =
         ColumnRecord.read(ledger.streams()).toCompletableFuture().join();
     if (stored.isEmpty() && (job.mark() > 0 || job.ended())) {
       // A filler that keeps a record stores it before any mark.
-      if (job.spec().isTable()) {
+      if (job.spec().isTable() && !columnsGiven) {
         log.say(
             "The Job was filled from a table, but its columns are not recorded. Add --columns if the command names one.");
       }

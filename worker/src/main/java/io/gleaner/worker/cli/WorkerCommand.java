@@ -249,12 +249,12 @@ final class WorkerCommand implements Callable<Integer> {
     if (needsColumns) {
       try (MetricsServer answering = metrics.serve(() -> "");
           RedisLedger ledger = connect(name, "gleaner-worker-" + worker)) {
-        ColumnWait wait = new ColumnWait(ledger, log, terminationLog);
+        ColumnWait wait = new ColumnWait(ledger, fitted.columns(), log, terminationLog);
         Optional<ColumnRecord> columns = wait.await(detector);
         if (columns.isEmpty()) {
           return (wait.isCutOff() ? ExitCode.ERROR : ExitCode.STOPPED).code();
         }
-        handling = columnUse.settingsFor(columns.get());
+        handling = columnUse.settingsFor(columns.get(), wait::foundNewJob);
       }
       check(typed.with(JobSettings.COLUMNS, handling.columns()), words);
       choice = choose(handling, command, name, worker);

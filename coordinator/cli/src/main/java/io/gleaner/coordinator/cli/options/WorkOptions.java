@@ -48,11 +48,15 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** The options that say what runs for each item. They are passed on to the workers. */
 public final class WorkOptions extends HandlerOptions {
+  private @Nullable Bytes firstItem;
+
   /** Creates the options of {@code run}, which decides itself whether workers send their output. */
   public WorkOptions() {
     super(Set.of(SEND_OUTPUT));
@@ -90,6 +94,16 @@ public final class WorkOptions extends HandlerOptions {
   /** Returns the column names that the placeholders of the command and its files could mean. */
   Set<String> columnNames() {
     return settings().columnNames(decodedCommand().stream().map(Bytes::utf8).toList());
+  }
+
+  /** A program that reads the item, as jq does with --stdin, may have its keys in braces. */
+  private Set<String> namesMeantAsColumns() {
+    if (!settings().stdin()) {
+      return columnNames();
+    }
+    List<String> outsidePrograms =
+        settings().with(COLUMNS, true).words(command()).checkNames(Bytes.utf8("{}"), () -> false);
+    return settings().columnNames(outsidePrograms.stream().map(Bytes::utf8).toList());
   }
 
   /** Tells the workers that the run has chosen the items, as it does for a refreshed Job. */
@@ -255,22 +269,48 @@ public final class WorkOptions extends HandlerOptions {
   }
 
   /** Checks the command against the first item, now or when it arrives. */
-  public void checkItems(ItemOptions items, Optional<StartOrder> order, CliContext context) {
+  public void checkItems(
+      ItemOptions items, Optional<StartOrder> order, BooleanSupplier isNewJob, CliContext context) {
     UsedKeys keys = keysToFind(items);
-    if (keys.isIncomplete()) {
-      items.preview(context, keys::add);
+    if (keys.isIncomplete() || settings().mayHaveCounts(command())) {
+      items.preview(context, item -> keys.add(noteIfFirst(item)));
       addAll(KNOWN_KEYS, keys.found());
     }
     items.check(
         context,
         first -> {
           HandlerSettings handler = settings();
-          handler.checkFirst(command(), first).forEach(context::say);
+          handler.checkFirst(command(), first, isNewJob).forEach(context::say);
           if (!handler.columns() && !handler.isStream()) {
-            CommandAdvice.unsplitItemsWarning(columnNames(), first.text()).ifPresent(context::say);
+            CommandAdvice.unsplitItemsWarning(namesMeantAsColumns(), first.text())
+                .ifPresent(context::say);
           }
         });
     items.checkNeeds(settings().needs(), order, context);
+  }
+
+  /**
+   * Returns the first item that {@link #checkItems} has seen, or else that of an input that an
+   * earlier run has kept.
+   */
+  public Optional<Bytes> firstItem(StateFolder folder) {
+    JobFiles.keptInputs(folder)
+        .forEach(
+            file ->
+                Spool.peek(
+                    file,
+                    item -> {
+                      var unused = noteIfFirst(item);
+                      return false;
+                    }));
+    return Optional.ofNullable(firstItem);
+  }
+
+  private Bytes noteIfFirst(Bytes item) {
+    if (firstItem == null) {
+      firstItem = item;
+    }
+    return item;
   }
 
   /** Learns the keys of an input that an earlier run has kept, which need not be given again. */

@@ -171,14 +171,14 @@ public final class RunCommand extends CommonOptions implements Callable<Integer>
     if (detach && !dryRun) {
       return new Detachment(this, self, items, job).start();
     }
-    work.checkItems(items, describe().order(), context);
+    // The printed command for resuming repeats a generated name.
+    StateFolder folder = folder(job != null ? job : relaunch.defaultName());
+    work.checkItems(items, describe().order(), locator().newJobTest(folder.job()), context);
     work.warn(context, self.optionsMap().keySet(), arguments());
     if (dryRun) {
       printCommands(() -> surroundings(place, plan, backoffLimit));
       return ExitCode.COMPLETE.code();
     }
-    // The printed command for resuming repeats a generated name.
-    StateFolder folder = folder(job != null ? job : relaunch.defaultName());
     work.learnKeptKeys(items, folder);
     work.nameRows(items, folder);
     JobDescription description = describe();
@@ -311,7 +311,9 @@ public final class RunCommand extends CommonOptions implements Callable<Integer>
       JobDescription description, Optional<Path> workingFolder, WorkSources sources) {
     return new RerunOptions(
         options.items.mode(),
-        description.ledgerSpec(InputRule.RAW),
+        description.ledgerSpec(
+            InputRule.RAW,
+            () -> Optional.ofNullable(job).map(this::folder).flatMap(work::firstItem)),
         workOf(description),
         workingFolder,
         sources,

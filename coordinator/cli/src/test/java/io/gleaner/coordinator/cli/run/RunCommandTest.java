@@ -273,6 +273,22 @@ class RunCommandTest {
   }
 
   @Test
+  void the_keys_in_a_program_that_reads_the_item_get_no_warning() {
+    String item = "{\"id\":1}\n";
+    assertThat(run(item, out, "run", "--dry-run", "--stdin", "--shell", "jq '{id}'")).isZero();
+    assertThat(err.size()).isZero();
+
+    assertThat(run(item, out, "run", "--dry-run", "--stdin", "cat >{id}.json")).isZero();
+    assertThat(err.toString(StandardCharsets.UTF_8)).contains("add --jsonl");
+  }
+
+  @Test
+  void a_new_job_that_would_write_to_a_misspelt_column_is_refused() {
+    assertThat(run("name\nx\n", out, "run", "--dry-run", "--csv=-", "echo >{nmae}")).isEqualTo(2);
+    assertThat(err.toString(StandardCharsets.UTF_8)).contains("Did you mean {name}?");
+  }
+
+  @Test
   void what_is_seldom_meant_is_told_and_done() {
     assertThat(run("x\n", out, "run", "--dry-run", "sh", "-c", "echo ${1}", "sh", "{}")).isZero();
     assertThat(err.size()).isZero();

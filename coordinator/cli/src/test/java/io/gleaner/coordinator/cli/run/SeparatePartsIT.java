@@ -122,6 +122,7 @@ class SeparatePartsIT {
       value = {
         "--csv=-|echo hello {NAME}|hello ann",
         "--csv=-|echo {2}|ann",
+        "--csv=-|echo [0-9]{2} {id}|[0-9]{2} 1",
         "--csv=- --longest-first={id}|echo {name}|ann",
         "--csv=-|--env=WHO={name} --stdin printenv WHO|ann",
         "--colsep=, --header=:|echo {id}-{name}|1-ann",
@@ -193,6 +194,20 @@ class SeparatePartsIT {
 
     assertThat(worker("--", "echo", "{nmae}")).isZero();
     assertThat(workerLog.toString()).contains("No column matches {nmae}");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"--|echo {id}", "--|echo", "--columns|--|echo {id}"})
+  void aMistypedColumnInAWrittenFileIsRefusedUntilAnItemHasEnded(String start) {
+    String[] words = (start + " >" + home + "/{nmae}").split("\\|", -1);
+    assertThat(fill(TABLE, "--csv=-", "--chunk=0").code).isZero();
+
+    assertThat(worker(words)).isEqualTo(2);
+    assertThat(workerLog.toString()).contains("There is no column {nmae}", "Did you mean {name}?");
+
+    assertThat(worker("--", "true")).isZero();
+    assertThat(worker(words)).isZero();
+    assertThat(workerLog.toString()).containsIgnoringCase("no column matches {nmae}");
   }
 
   @ParameterizedTest

@@ -13,6 +13,7 @@ import io.gleaner.settings.SettingsCheck;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BiConsumer;
+import java.util.function.Supplier;
 
 /**
  * What a Job does, wherever it runs. Flags, manifests and the Java API all produce this value, and
@@ -44,10 +45,25 @@ public record JobDescription(
 
   /** Returns what the ledger stores for a valid description whose input is read by this rule. */
   public LedgerSpec ledgerSpec(InputRule rule) {
+    return ledgerSpec(rule, Optional::empty);
+  }
+
+  /**
+   * Returns what the ledger stores, in a form that also shows whether an earlier release expanded
+   * the command in another way.
+   *
+   * @param first supplies the first item, if it is known. It is asked only if {@link
+   *     HandlerSettings#mayHaveCounts} is true.
+   */
+  public LedgerSpec ledgerSpec(InputRule rule, Supplier<Optional<Bytes>> first) {
+    String parameters = JobParameters.text(format, handler, command);
+    if (handler.mayHaveCounts(command)) {
+      boolean matters =
+          first.get().map(handler.words(command)::hasCountInPlaceOfColumn).orElse(true);
+      parameters = JobParameters.withCounts(parameters, matters);
+    }
     return policy.ledgerSpec(
-        JobParameters.withInputRule(JobParameters.text(format, handler, command), rule),
-        handler.chunk(),
-        handler.columns());
+        JobParameters.withInputRule(parameters, rule), handler.chunk(), handler.columns());
   }
 
   /**

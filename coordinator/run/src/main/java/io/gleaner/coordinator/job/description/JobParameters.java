@@ -31,6 +31,9 @@ import java.util.StringJoiner;
  * about 5% of a short run.
  */
 public final class JobParameters {
+  /** The name of the member that {@link #withCounts} adds. */
+  public static final String COUNTS = "counts";
+
   /**
    * The settings of the command that have members of their own. All others that need {@code
    * --new-command} are listed in the member {@code style}, unless they have their defaults.
@@ -81,6 +84,15 @@ public final class JobParameters {
     return json.toString();
   }
 
+  /**
+   * Records that a Job's command leaves counts such as {@code [0-9]{2}} unchanged.
+   *
+   * @param matters false if releases before 0.5.0 are known to have left them unchanged too
+   */
+  static String withCounts(String parameters, boolean matters) {
+    return withMember(parameters, COUNTS, String.valueOf(matters));
+  }
+
   /** Adds a Job's input rule to its parameters. {@link InputRule#RAW} leaves them unchanged. */
   public static String withInputRule(String parameters, InputRule rule) {
     if (rule.equals(InputRule.RAW)) {
@@ -126,12 +138,11 @@ public final class JobParameters {
   }
 
   private static String withObject(String parameters, String name, String members) {
-    return parameters.substring(0, parameters.length() - 1)
-        + ","
-        + quoted(name)
-        + ":{"
-        + members
-        + "}}";
+    return withMember(parameters, name, "{" + members + "}");
+  }
+
+  private static String withMember(String parameters, String name, String json) {
+    return parameters.substring(0, parameters.length() - 1) + "," + quoted(name) + ":" + json + "}";
   }
 
   private static JsonNode member(String parameters, String name) {

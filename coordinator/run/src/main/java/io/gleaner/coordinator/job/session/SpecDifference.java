@@ -1,5 +1,7 @@
 package io.gleaner.coordinator.job.session;
 
+import static io.gleaner.coordinator.job.description.JobParameters.COUNTS;
+
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.gleaner.config.JobName;
@@ -24,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class SpecDifference {
   private static final Set<String> COMMAND =
-      Set.of("command", "stdin", "columns", "style", "handler", "output");
+      Set.of("command", "stdin", "columns", "style", "handler", "output", COUNTS);
 
   private SpecDifference() {}
 
@@ -43,7 +45,7 @@ public final class SpecDifference {
   /** Returns a clause for each difference that needs {@code --new-command}. */
   public static List<String> ofCommand(LedgerSpec old, LedgerSpec asked) {
     Map<String, String> before = fixed(old);
-    Map<String, String> now = fixed(asked);
+    Map<String, String> now = comparable(asked, before);
     return COMMAND.stream()
         .sorted()
         .filter(name -> !Objects.equals(before.get(name), now.get(name)))
@@ -53,12 +55,16 @@ public final class SpecDifference {
 
   /** Returns whether a Job can be resumed with these settings. */
   public static boolean isNone(LedgerSpec old, LedgerSpec asked) {
-    return fixed(old).equals(fixed(asked));
+    Map<String, String> before = fixed(old);
+    return before.equals(comparable(asked, before));
   }
 
   private static String describe(String name, Map<String, String> before, Map<String, String> now) {
     if (name.equals("command")) {
       return CommandDifference.describe(words(before.get(name)), words(now.get(name)));
+    }
+    if (name.equals(COUNTS)) {
+      return "an earlier release replaced a count in its command, as in [0-9]{2}, with the column of that number, and this one does not";
     }
     return "%s was %s and is now %s"
         .formatted(
@@ -70,7 +76,7 @@ public final class SpecDifference {
   private static void check(
       JobName job, LedgerSpec old, LedgerSpec asked, Predicate<String> mayDiffer) {
     Map<String, String> before = fixed(old);
-    Map<String, String> now = fixed(asked);
+    Map<String, String> now = comparable(asked, before);
     Set<String> names = new LinkedHashSet<>(before.keySet());
     names.addAll(now.keySet());
     names.removeIf(name -> mayDiffer.test(name) || Objects.equals(before.get(name), now.get(name)));
@@ -111,6 +117,21 @@ public final class SpecDifference {
     return JobParameters.order(spec)
         .map(order -> "with " + order)
         .orElse("in the order of its input");
+  }
+
+  /**
+   * Returns the requested settings for a comparison with the stored ones. Their note on counts is a
+   * difference only if an earlier release has stored the same command, and has put a column there.
+   */
+  private static Map<String, String> comparable(LedgerSpec asked, Map<String, String> stored) {
+    Map<String, String> now = fixed(asked);
+    if (stored.containsKey(COUNTS)) {
+      now.put(COUNTS, stored.get(COUNTS));
+    } else if (!"true".equals(now.get(COUNTS))
+        || !Objects.equals(stored.get("command"), now.get("command"))) {
+      now.remove(COUNTS);
+    }
+    return now;
   }
 
   /**

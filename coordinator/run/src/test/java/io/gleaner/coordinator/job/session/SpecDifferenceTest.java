@@ -3,6 +3,7 @@ package io.gleaner.coordinator.job.session;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gleaner.config.JobName;
+import io.gleaner.coordinator.input.InputRule;
 import io.gleaner.coordinator.input.ItemFormat;
 import io.gleaner.coordinator.job.description.JobDescription;
 import io.gleaner.coordinator.job.description.JobParameters;
@@ -16,7 +17,9 @@ import io.gleaner.settings.Setting.Applier;
 import io.gleaner.settings.Setting.Resuming;
 import io.gleaner.settings.Settings;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.NullMarked;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -45,6 +48,33 @@ class SpecDifferenceTest {
     if (setting.applier() == Applier.LEDGER) {
       assertThat(after).as("the ledger stores the setting").isNotEqualTo(before);
     }
+  }
+
+  @Test
+  void aCountIsAChangeOnlyIfAnEarlierReleasePutAColumnInItsPlace() {
+    JobDescription job =
+        JobDescription.of(
+            ItemFormat.CSV,
+            List.of(Bytes.utf8("grep -E '[0-9]{2}' {file}")),
+            Settings.NONE.with(JobSettings.COLUMNS, true));
+    LedgerSpec narrow = withFirstItem(job, "{\"file\":\"a\"}");
+    LedgerSpec wide = withFirstItem(job, "{\"file\":\"a\",\"n\":\"1\"}");
+    LedgerSpec released =
+        wide.withParameters(JobParameters.text(job.format(), job.handler(), job.command()));
+
+    assertThat(SpecDifference.isNone(released, narrow)).isTrue();
+    assertThat(SpecDifference.ofCommand(released, wide))
+        .singleElement()
+        .asString()
+        .contains("a count");
+    assertThat(resumes(released, wide, /* newCommand= */ false)).isFalse();
+    assertThat(resumes(released, wide, /* newCommand= */ true)).isTrue();
+    assertThat(SpecDifference.isNone(narrow, wide)).isTrue();
+    assertThat(SpecDifference.isNone(narrow, job.ledgerSpec(InputRule.RAW))).isTrue();
+  }
+
+  private static LedgerSpec withFirstItem(JobDescription job, String item) {
+    return job.ledgerSpec(InputRule.RAW, () -> Optional.of(Bytes.utf8(item)));
   }
 
   /** Returns settings in which this one has a value other than its default. */

@@ -60,7 +60,9 @@ public record KeptItems(Path folder, Consumer<String> notices) {
       if (file != null) {
         copy(file, own.create(), uid, spec);
       } else {
-        ItemSource.of(spec.items().list()).check(spec.handler().needs()).forEach(notices);
+        ItemSource list = ItemSource.of(spec.items().list());
+        list.check(spec.handler().needs()).forEach(notices);
+        spec.withKeysOf(list).checkBraces(list).forEach(notices);
       }
       spec.description().order().ifPresent(order -> sort(order, own.create(), uid, spec));
     } catch (RuntimeException e) {
@@ -87,7 +89,7 @@ public record KeptItems(Path folder, Consumer<String> notices) {
         // The spool copies each item as it is read.
       }
       WorkQueueSpec known = spec.withKeysOf(spool);
-      known.check(spool).forEach(notices);
+      known.check(spool, () -> true).forEach(notices);
       if (!known.handler().keys().isEmpty()) {
         own.write(KEYS, String.join("\0", known.handler().keys()));
       }

@@ -8,6 +8,7 @@ import io.gleaner.coordinator.service.manifest.Findings.Position;
 import io.gleaner.coordinator.service.objects.Kind;
 import io.gleaner.coordinator.service.objects.Namespace;
 import io.gleaner.coordinator.service.objects.ObjectKey;
+import io.gleaner.failure.Spelling;
 import io.gleaner.placeholder.KubernetesWord;
 import java.util.ArrayList;
 import java.util.HashMap;

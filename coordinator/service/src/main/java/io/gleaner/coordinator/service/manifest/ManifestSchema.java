@@ -8,6 +8,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.gleaner.config.PackagedFile;
 import io.gleaner.config.Quantities;
 import io.gleaner.failure.GleanerException;
+import io.gleaner.failure.Spelling;
 import io.gleaner.resources.MemorySize;
 import io.gleaner.settings.ItemValue;
 import io.gleaner.settings.WarnSignal;

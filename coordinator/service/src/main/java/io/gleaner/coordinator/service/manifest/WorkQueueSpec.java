@@ -37,6 +37,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -107,6 +108,11 @@ public record WorkQueueSpec(
     return description.ledgerSpec(rule);
   }
 
+  /** Returns what the ledger stores, for a comparison with a Job that may exist already. */
+  public LedgerSpec ledger(ItemSource source) {
+    return description.ledgerSpec(rule, () -> firstItem(source));
+  }
+
   private static Cleaning cleaning(boolean automatic) {
     return Cleaning.of(automatic, new InputNotices("spec.items.raw: true"));
   }
@@ -151,15 +157,26 @@ public record WorkQueueSpec(
   }
 
   /** Checks what each item needs, and the command against the first item. Returns any warnings. */
-  public List<String> check(ItemSource source) {
+  public List<String> check(ItemSource source, BooleanSupplier isNewJob) {
     List<String> warnings = new ArrayList<>(source.check(handler().needs()));
-    try (ItemCursor cursor = source.items()) {
-      WorkItem first = cursor.next();
-      if (first != null) {
-        warnings.addAll(handler().checkFirst(description.command(), first.body()));
-      }
-    }
+    firstItem(source)
+        .ifPresent(
+            first -> warnings.addAll(handler().checkFirst(description.command(), first, isNewJob)));
     return warnings;
+  }
+
+  /** Checks only the braces of a new Job's command against the first item. Returns any warnings. */
+  public List<String> checkBraces(ItemSource source) {
+    return firstItem(source)
+        .filter(first -> handler().columns() && !handler().isStream())
+        .map(first -> handler().words(description.command()).checkBraces(first, () -> true))
+        .orElse(List.of());
+  }
+
+  private static Optional<Bytes> firstItem(ItemSource source) {
+    try (ItemCursor cursor = source.items()) {
+      return Optional.ofNullable(cursor.next()).map(WorkItem::body);
+    }
   }
 
   /**

@@ -1,6 +1,7 @@
 package io.gleaner.coordinator.service.loop;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.gleaner.config.JobName;
@@ -67,6 +68,22 @@ class ItemFilesTest {
     WorkQueueSpec again = spec("a\r\n", ", \"raw\": true", "{}").continuing(Optional.of(cleaned));
     assertThat(again.ledger()).isEqualTo(cleaned);
     assertThat(read(again)).containsExactly("a");
+  }
+
+  @Test
+  void aMisspeltColumnInAWrittenFileIsRefusedForAFileAndForAList() throws IOException {
+    Path file = Files.writeString(folder.resolve("items"), "name\nx\n");
+    for (String items :
+        List.of(
+            "{\"file\": \"%s\", \"format\": \"csv\"}".formatted(file),
+            "{\"list\": [\"{\\\"name\\\": 1}\"]}")) {
+      String manifest =
+          Town.queueManifest("\"items\": %s, \"handler\": {\"columns\": true}, ".formatted(items))
+              .replace("\"true\"", "\"sh\", \"-c\", \"echo >{nmae}\"");
+      WorkQueueSpec spec = WorkQueueSpec.read((ObjectNode) Json.of(manifest).path("spec"), true);
+
+      assertThatThrownBy(() -> keep(spec)).hasMessageContaining("Did you mean {name}?");
+    }
   }
 
   private WorkQueueSpec spec(String content, String fields, String argument) throws IOException {

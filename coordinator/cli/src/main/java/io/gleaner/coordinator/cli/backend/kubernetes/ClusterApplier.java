@@ -105,7 +105,7 @@ public final class ClusterApplier {
     WorkQueueSpec read = WorkQueueSpec.read(json, false);
     ItemSource items = items(read);
     WorkQueueSpec spec = read.withKeysOf(items);
-    spec.check(items).forEach(common.context::say);
+    spec.check(items, common.locator().newJobTest(new JobName(name))).forEach(common.context::say);
     JobSpec wanted = spec.job();
     Long deadline = wanted.activeDeadlineSeconds();
     Integer ttl = wanted.ttlSecondsAfterFinished();
@@ -141,7 +141,11 @@ public final class ClusterApplier {
             "apply",
             QueueType.QUORUM,
             /* newCommand= */ false,
-            earlier -> wanted.spec().continuing(earlier.stored().map(JobSummary::spec)).ledger());
+            earlier ->
+                wanted
+                    .spec()
+                    .continuing(earlier.stored().map(JobSummary::spec))
+                    .ledger(items(wanted.spec())));
     JobHome home = NamedJobHome.on(common.locator().shared(name), request);
     try (JobRun run = JobRun.openToFill(home, new StopSignal())) {
       JobSession session = run.session();

@@ -1,8 +1,9 @@
-package io.gleaner.coordinator.service.manifest;
+package io.gleaner.failure;
 
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.function.ToIntFunction;
 
 /** Guesses what a mistyped name was meant to be. */
@@ -14,17 +15,20 @@ public final class Spelling {
    * similar enough.
    */
   public static String nearest(String name, Collection<String> known) {
+    return findNearest(name, known).map(" Did you mean %s?"::formatted).orElse("");
+  }
+
+  /** Returns the most similar known name, unless none is similar enough. */
+  public static Optional<String> findNearest(String name, Collection<String> known) {
     if (name.length() > 64) {
-      return "";
+      return Optional.empty();
     }
     String wanted = name.toLowerCase(Locale.ROOT);
     ToIntFunction<String> distance = it -> distance(wanted, it.toLowerCase(Locale.ROOT));
     // Up to a third of the known name's letters may differ.
     return known.stream()
         .filter(it -> distance.applyAsInt(it) <= Math.max(1, it.length() / 3))
-        .min(Comparator.comparingInt(distance).thenComparing(Comparator.naturalOrder()))
-        .map(" Did you mean %s?"::formatted)
-        .orElse("");
+        .min(Comparator.comparingInt(distance).thenComparing(Comparator.naturalOrder()));
   }
 
   /**
