@@ -127,7 +127,7 @@ public final class SpecDifference {
     Map<String, String> now = fixed(asked);
     if (stored.containsKey(COUNTS)) {
       now.put(COUNTS, stored.get(COUNTS));
-    } else if (!"true".equals(now.get(COUNTS))
+    } else if (!Boolean.parseBoolean(now.get(COUNTS))
         || !Objects.equals(stored.get("command"), now.get("command"))) {
       now.remove(COUNTS);
     }
