@@ -49,6 +49,7 @@ final class NamedFiles {
   private record Template(ItemPath path, Function<ReplacementValues, List<Bytes>> names) {}
 
   private final List<Template> templates = new ArrayList<>();
+  private final List<Template> outputs = new ArrayList<>();
   private final HandlerSettings handler;
   private final UsedCells cells;
   private final ItemFiles files;
@@ -60,23 +61,22 @@ final class NamedFiles {
     this.cells = cells;
     this.files = files;
     for (ItemPath path : paths) {
-      boolean isCell = !isWritten(path.use()) && CELL.matcher(path.template()).matches();
+      String text = path.template();
       // The folder of an item's file has the other items' files too.
-      if (!isCell && !path.template().endsWith("//}") && !isDeclared(path.template())) {
+      if (path.use() == Use.LOG || text.endsWith("//}") || isDeclared(text)) {
+        continue;
+      }
+      if (path.use() == Use.OUTPUT) {
+        outputs.add(compile(path));
+      } else if (!CELL.matcher(text).matches()) {
         templates.add(compile(path));
       }
     }
-    // What is written comes first, so that it is not taken for an input under another pattern.
-    templates.sort((one, other) -> other.path.use().compareTo(one.path.use()));
     String folder = handler.style().workdir();
     this.workdir =
         folder == null
             ? null
             : compile(new ItemPath(folder.endsWith("/") ? folder : folder + "/", Use.INPUT));
-  }
-
-  private static boolean isWritten(Use use) {
-    return use == Use.OUTPUT || use == Use.LOG;
   }
 
   private boolean isDeclared(String template) {
@@ -92,18 +92,17 @@ final class NamedFiles {
     return handler.columns()
         || workdir != null
         || !isDeclared("{}")
-        || templates.stream().anyMatch(it -> !isWritten(it.path.use()));
+        || !templates.isEmpty();
   }
 
   /** Returns whether the command redirects its output to a file of the item's. */
   boolean hasOutputs() {
-    return templates.stream().anyMatch(it -> it.path.use() == Use.OUTPUT);
+    return !outputs.isEmpty();
   }
 
   /** Returns the files to which the command redirects an item's output. */
   List<Bytes> outputs(WorkItem item) {
-    return templates.stream()
-        .filter(it -> it.path.use() == Use.OUTPUT)
+    return outputs.stream()
         .map(it -> expand(it, item))
         .filter(NamedFiles::mayBePath)
         .toList();
@@ -116,7 +115,7 @@ final class NamedFiles {
     known.add(files.output(item));
     for (Template template : templates) {
       Bytes name = expand(template, item);
-      if (mayBePath(name) && known.add(name) && !isWritten(template.path.use())) {
+      if (mayBePath(name) && known.add(name)) {
         inputs.add(ofTemplate(template.path, name));
       }
     }

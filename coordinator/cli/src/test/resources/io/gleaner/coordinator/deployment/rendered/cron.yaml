@@ -665,7 +665,7 @@ metadata:
   labels:
     app.kubernetes.io/name: gleaner
     app.kubernetes.io/part-of: gleaner
-  name: gleaner-nightly-5gtc2hg56h
+  name: gleaner-nightly-g9ff9t8dcb
   namespace: gleaner
 ---
 apiVersion: v1
@@ -760,12 +760,12 @@ spec:
               valueFrom:
                 configMapKeyRef:
                   key: worker-image
-                  name: gleaner-nightly-5gtc2hg56h
+                  name: gleaner-nightly-g9ff9t8dcb
             - name: PARALLELISM
               valueFrom:
                 configMapKeyRef:
                   key: parallelism
-                  name: gleaner-nightly-5gtc2hg56h
+                  name: gleaner-nightly-g9ff9t8dcb
             - name: NAMESPACE
               valueFrom:
                 fieldRef:
