@@ -85,7 +85,8 @@ class CommandReadingTest {
     CommandReading reading = read("python3 sim.py {}");
 
     assertThat(names(reading, Kind.SOURCE))
-        .containsExactlyInAnyOrder("model.py", "src/units.py", "pkg/__init__.py", "pkg/sub/rates.py");
+        .containsExactlyInAnyOrder(
+            "model.py", "src/units.py", "pkg/__init__.py", "pkg/sub/rates.py");
     assertThat(names(reading, Kind.DATA)).containsExactly("conf/site.ini");
   }
 
@@ -119,7 +120,8 @@ class CommandReadingTest {
 
   @Test
   void whatTheCodeWritesIsNoSource() throws IOException {
-    write("run.sh", "#!/bin/sh\nLOG=history.txt\nwc history.txt\necho $1 >>\"$LOG\"\npython3 a.py\n");
+    write(
+        "run.sh", "#!/bin/sh\nLOG=history.txt\nwc history.txt\necho $1 >>\"$LOG\"\npython3 a.py\n");
     write("a.py", "open('seen.txt', 'a')\nopen('catalog.txt')\n");
     for (String name : List.of("history.txt", "seen.txt", "catalog.txt")) {
       write(name, "");
@@ -222,7 +224,9 @@ class CommandReadingTest {
     write("../home/.pyenv/shims/python3", "#!/bin/sh\nexport ROOT=/srv/pyenv\necho $DEBUG\n");
     env.put("PATH", env.get("HOME") + "/.pyenv/shims");
 
-    assertThat(read("python3 -V {}").ownCode()).extracting(Code::name).containsExactly("the command");
+    assertThat(read("python3 -V {}").ownCode())
+        .extracting(Code::name)
+        .containsExactly("the command");
   }
 
   @ParameterizedTest
@@ -246,7 +250,10 @@ class CommandReadingTest {
       write("a.sh", text);
       write("a.py", text);
 
-      assertThat(names(read("./a.sh {}; python3 a.py; " + text.replace("\0", "").replace(">", "")), Kind.PROGRAM))
+      assertThat(
+              names(
+                  read("./a.sh {}; python3 a.py; " + text.replace("\0", "").replace(">", "")),
+                  Kind.PROGRAM))
           .as(text)
           .containsAnyOf("./a.sh", "a.py");
     }

@@ -89,10 +89,7 @@ final class NamedFiles {
 
   /** Returns false if the options declare everything that any item names. */
   boolean mayHaveInputs() {
-    return handler.columns()
-        || workdir != null
-        || !isDeclared("{}")
-        || !templates.isEmpty();
+    return handler.columns() || workdir != null || !isDeclared("{}") || !templates.isEmpty();
   }
 
   /** Returns whether the command redirects its output to a file of the item's. */
@@ -102,10 +99,7 @@ final class NamedFiles {
 
   /** Returns the files to which the command redirects an item's output. */
   List<Bytes> outputs(WorkItem item) {
-    return outputs.stream()
-        .map(it -> expand(it, item))
-        .filter(NamedFiles::mayBePath)
-        .toList();
+    return outputs.stream().map(it -> expand(it, item)).filter(NamedFiles::mayBePath).toList();
   }
 
   /** Returns an item's possible inputs, each of which has a name of its own. */

@@ -5,6 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * What a refresh writes to each destination, and what it refuses. Generated histories test which
@@ -101,6 +104,75 @@ class RefreshIT extends ShellLines {
         .contains("Job again: 2 changed (modified input), 1 up to date.");
     assertThat(lines("ran")).containsExactly("a", "b", "c", "a", "c");
     assertThat(lines("out")).containsExactly("2", "1", "2");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "cat in/{}/data.txt, in/{}/data.txt",
+    "cat in/{}/*.txt, in/{}",
+    "cd in/{} && cat *, in/{}"
+  })
+  void aPathWithAPlaceholderIsWatchedBesideADeclaredInput(String reading, String pattern) {
+    String line = REFRESH + "--when-newer conf %s -k 'echo {} >>ran; " + reading + "' ::: a b >out";
+    run(0, "mkdir -p in/a in/b; touch conf; echo 1 | tee in/a/data.txt >in/b/data.txt");
+    run(0, line.formatted(""));
+    run(0, "echo 2 >in/b/data.txt; touch -t 202001010000 in/b/data.txt");
+
+    String advice = "--when-newer '%s'".formatted(pattern);
+    assertThat(run(0, line.formatted(""))).contains("item 2 \"b\"", "add " + advice + ".");
+    assertThat(run(0, line.formatted(advice)))
+        .contains("1 changed (modified input), 1 up to date.");
+    assertThat(lines("ran")).containsExactly("a", "b", "b");
+    assertThat(lines("out")).containsExactly("1", "2");
+  }
+
+  @Test
+  void anItemThatWritesIntoItsFolderIsRedoneAndNotDeclared() {
+    String command = "'cd {} && cat in >out' ::: a b";
+    run(0, "mkdir a b; touch -t 202001010000 a/in b/in; " + REFRESH + command);
+
+    assertThat(run(0, "touch b/more; " + REFRESH + command))
+        .contains("its folder b has changed. To run that item again, add --redo 2.");
+    run(0, REFRESH + "--redo 2 " + command);
+    assertThat(run(0, REFRESH + command)).contains("Job again: 2 up to date.");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"'echo {} >{}.idx'", "--output {} 'echo | tee {output} >{output}.idx'"})
+  void aFileThatAnItemMadeIsMissedUntilItIsRedoneOrAccepted(String command) {
+    String rest = command + " ::: a b c";
+    run(0, REFRESH + rest);
+
+    assertThat(run(0, "rm a.idx c.idx; " + REFRESH + rest))
+        .contains("files of 2 items have gone, such as a.idx of item 1", "add --redo 1,3.");
+    assertThat(run(0, REFRESH + "--redo 1 " + rest + " && test -e a.idx"))
+        .contains("the file c.idx of item 3");
+    run(0, REFRESH + "--new-command " + rest);
+    assertThat(run(0, REFRESH + rest)).contains("Job again: 3 up to date.").doesNotContain("gone");
+  }
+
+  @Test
+  void aDataFileThatHasGrownDuringARunIsStillCompared() {
+    String line = REFRESH + "'f=pat; wc -l patterns.txt; echo {} >>${f%x}terns.txt' ::: a";
+    run(0, "echo x >patterns.txt; " + line);
+
+    assertThat(run(0, line + " b")).doesNotContain("patterns.txt");
+    assertThat(run(0, "echo z >patterns.txt; " + line + " b")).contains("patterns.txt has changed");
+  }
+
+  @Test
+  void onlyAnEditOfASourceFileEndsAnUnfinishedRedo() {
+    write("step.sh", ". ./lib.sh; cat data.txt; echo $1 >>ran; [ $1 = a ] || [ ! -e broken ]");
+    String line = REFRESH + "--max-attempts 1 %s sh step.sh ::: a b";
+    String redo = line.formatted("--redo-all");
+    run(0, "touch lib.sh data.txt; " + line.formatted(""));
+    run(3, "touch broken; " + redo);
+
+    assertThat(run(3, "echo 1 >data.txt; " + redo))
+        .contains("continues the redo", "data.txt has changed");
+    assertThat(run(0, "rm broken; echo : >lib.sh; " + redo))
+        .doesNotContain("continues", "has changed");
+    assertThat(lines("ran")).containsExactly("a", "b", "a", "b", "b", "a", "b");
   }
 
   @Test
