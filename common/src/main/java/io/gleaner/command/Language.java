@@ -7,6 +7,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /** The little that a loose scan must know about a language. */
+@SuppressWarnings("ImmutableEnumChecker") // Its lists come from List.of.
 enum Language {
   SHELL("sh bash zsh ksh", "", "#", ""),
   PYTHON("py pyx", "python pypy ipython", "#", "__init__.py __main__.py"),
