@@ -17,6 +17,7 @@ import java.util.regex.Pattern;
 /** Collects a {@link Code} while it is read. */
 final class CodeDraft {
   private static final Pattern IN_ARITHMETIC = Pattern.compile("(?<![\\w$])[A-Za-z_]\\w*");
+  private static final Pattern HOME_VARIABLE = Pattern.compile("^\\$(HOME|\\{HOME})(?=/)");
   private static final Pattern FIXED_PATH =
       Pattern.compile("(~|\\$HOME|\\$\\{HOME})?(/[\\w.+/-]*\\w)(?=/|$)");
 
@@ -71,30 +72,23 @@ final class CodeDraft {
     }
   }
 
+  /** Notes and returns whether a text refers to the home folder. */
+  boolean checkHome(String text, Language language) {
+    boolean meansHome = LooseScan.mentionsHome(text, language);
+    usesHome |= meansHome;
+    return meansHome;
+  }
+
   /** Notes a word that may be a path, and returns its value with a tilde replaced. */
   String addWord(String typed, String value, Scope scope) {
     addFixedPath(typed);
-    usesHome |= value.startsWith("~/");
     return value.startsWith("~/") ? scope.withHome(value) : value;
   }
 
-  /**
-   * Does what {@link #addWord} does for a part of a text that is not parsed. A tilde there may be
-   * an operator, as in awk's {@code $1 ~/chr/}, so it counts only after a quote or if the path
-   * exists.
-   */
-  String addLoosePart(String part, String text, Scope scope, Project project) {
-    String name = part.replaceFirst("^\\$(HOME|\\{HOME})(?=/)", "~");
-    if (part.startsWith("~/") && !text.contains("'" + part) && !text.contains('"' + part)) {
-      String first = scope.withHome("~/" + part.split("/", -1)[1]);
-      if (part.startsWith("~//")
-          || part.length() == 2
-          || !(project.isFile(first) || project.isFolder(first))) {
-        return "";
-      }
-    }
-    // Other paths in the text come from variables, and are not spelled out.
-    return addWord(text.contains(part) ? name : "", name, scope);
+  /** Does what {@link #addWord} does for a part of a text, where a tilde may be an operator. */
+  String addPart(String typed, String value, boolean meansHome, Scope scope) {
+    String name = HOME_VARIABLE.matcher(value).replaceFirst("~");
+    return name.startsWith("~/") && !meansHome ? "" : addWord(typed, name, scope);
   }
 
   private void addFixedPath(String typed) {

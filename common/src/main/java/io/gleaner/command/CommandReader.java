@@ -10,6 +10,7 @@ import io.gleaner.process.Scripts;
 import io.gleaner.settings.HandlerSettings;
 import io.gleaner.settings.PythonHandler;
 import io.gleaner.shell.ShellScript;
+import io.gleaner.shell.SimpleCommand;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -33,6 +34,7 @@ final class CommandReader {
   private static final List<String> USUAL_FOLDERS = List.of("src", "lib");
   private static final int MAX_TEXT_BYTES = 4 << 20;
   private static final int MAX_DEPTH = 16;
+  private static final int MAX_FUNCTION_CALLS = 100;
 
   /** A shell script is read again for other arguments, so this counts calls and not files. */
   private static final int MAX_SHELL_TEXTS = 500;
@@ -41,6 +43,9 @@ final class CommandReader {
   final Placeholders placeholders;
   final FileFinder finder;
   final ProjectSearch search;
+
+  /** The bodies of the functions that the shell code has defined so far. */
+  final Map<String, List<SimpleCommand>> shellFunctions = new HashMap<>();
 
   private final HandlerSettings handler;
   private final Map<String, String> env;
@@ -53,6 +58,7 @@ final class CommandReader {
   private final ItemPaths itemPaths;
   private int textBytes;
   private int shellTexts;
+  private int functionCalls;
   private int depth;
 
   CommandReader(HandlerSettings handler, Map<String, String> given, Path folder) {
@@ -153,6 +159,21 @@ final class CommandReader {
     depth--;
   }
 
+  /** Reads a function of a script again with the arguments of a call, if the words are one. */
+  void callFunction(List<String> words, Scope scope, CodeDraft code) {
+    List<SimpleCommand> body = shellFunctions.get(words.get(0));
+    if (body != null
+        && words.size() > 1
+        && depth < MAX_DEPTH
+        && functionCalls < MAX_FUNCTION_CALLS
+        && calls.add(List.of(code, words))) {
+      functionCalls++;
+      depth++;
+      new ShellReader(this, code).read(body, scope.inFunction(words.subList(1, words.size())));
+      depth--;
+    }
+  }
+
   /** Reads an exported function of this name, if there is one. */
   void readFunction(List<String> words, Scope scope, CodeDraft code) {
     String name = words.get(0);
@@ -202,6 +223,7 @@ final class CommandReader {
       Project.target(path).ifPresent(target -> searchFrom(target.resolveSibling(""), scope));
     }
     if (language == Language.SHELL) {
+      search.addLanguage(language);
       List<String> words = new ArrayList<>(arguments);
       words.add(0, project.absolute(project.nameOf(path)));
       readShell(text, scope.called(words), code);
@@ -237,10 +259,10 @@ final class CommandReader {
   void readLoosely(String text, Language language, Scope scope, CodeDraft code) {
     LooseScan scan = new LooseScan(text, language);
     code.uses.addAll(LooseScan.variables(scan.code, language == Language.SHELL));
+    boolean meansHome = code.checkHome(scan.code, language);
     for (String part : LooseScan.parts(scan.code)) {
       if (part.contains("/")) {
-        String name = code.addLoosePart(part, scan.code, scope, project);
-        addPath(name, scope, code);
+        addPath(code.addPart(part, part, meansHome, scope), scope, code);
       }
     }
     if (code.origin == Origin.INSTALLED) {
@@ -248,12 +270,11 @@ final class CommandReader {
     }
     search.addLanguage(language);
     search.addNames(LooseScan.words(scan.code), /* mayBeData= */ language == Language.SHELL);
-    Set<String> written = LooseScan.writtenNames(scan.code);
-    written.forEach(finder::addProbablyWritten);
+    LooseScan.writtenNames(scan.code).forEach(finder::addProbablyWritten);
     for (String string : scan.strings) {
       addString(string, language, scope, code);
-      if (written.contains(string) && scope.folder().isEmpty()) {
-        finder.addMissing(string, string);
+      if (scope.folder().isEmpty()) {
+        finder.addMissingMention(string);
       }
     }
   }

@@ -32,7 +32,8 @@ final class FileFinder {
   private final Map<Path, NamedFile> ofScripts = new LinkedHashMap<>();
 
   private final Map<String, NamedFile> missing = new LinkedHashMap<>();
-  private final Set<Path> written = new HashSet<>();
+  private final Set<Path> writtenByCommand = new HashSet<>();
+  private final Set<Path> writtenByScripts = new HashSet<>();
   private final Set<String> probablyWritten = new HashSet<>();
 
   /** A regular file, which may be a script. */
@@ -43,12 +44,14 @@ final class FileFinder {
     this.searchesPath = searchesPath;
   }
 
-  /** Notes a file that the code is seen to write, and that is therefore no source. */
-  void addWritten(String name) {
+  /**
+   * Notes a file that the code is seen to write, and that is therefore no source. What a script
+   * does with its arguments is less certain, so it cannot exclude a file that the command names.
+   */
+  void addWritten(String name, boolean isInCommand) {
     if (Names.isFixed(name)) {
-      written.add(project.path(name).normalize());
+      (isInCommand ? writtenByCommand : writtenByScripts).add(project.path(name).normalize());
     }
-    addProbablyWritten(name);
   }
 
   /** Notes that the code may write any file with this name's last step. */
@@ -67,15 +70,21 @@ final class FileFinder {
       String file = Names.join(folder, value);
       if (project.isFile(file)) {
         exists = true;
-        String name = folder.isEmpty() || value.startsWith("/") ? typed : project.relative(file);
+        boolean isAsTyped =
+            (folder.isEmpty() || value.startsWith("/"))
+                && !(scope.hasSourced() && typed.contains("$"));
+        String name = isAsTyped ? typed : project.relative(file);
         addFile(new Found(name, project.path(file)), value.contains("/")).ifPresent(found::add);
       }
     }
     if (!exists && scope.folders().size() == 1) {
-      addMissing(typed, value);
+      addMissing(typed, value, /* isInCommand= */ true);
     }
     String name = exists ? typed + " in the PATH" : typed;
-    onPath(value, scope).flatMap(file -> addFromPath(name, file)).ifPresent(found::add);
+    // Release 0.4.0 did not follow a sourced script, so its record of this name is of another file.
+    onPath(value, scope)
+        .flatMap(file -> addFromPath(scope.hasSourced() ? file : name, file))
+        .ifPresent(found::add);
     return found;
   }
 
@@ -113,7 +122,7 @@ final class FileFinder {
     return searchesPath && PROGRAM_NAME.matcher(program).matches()
         ? scope
             .entries("PATH")
-            .map(folder -> folder.replaceFirst("/+$", "") + "/" + program)
+            .map(folder -> (folder.endsWith("/") ? folder : folder + "/") + program)
             .filter(file -> project.isFile(file) && Files.isExecutable(project.path(file)))
             .findFirst()
         : Optional.empty();
@@ -128,29 +137,37 @@ final class FileFinder {
             top + "/__main__.py",
             module.replace('.', '/') + ".py",
             top + ".py");
-    Optional<Path> file =
+    List<Path> files =
         Stream.concat(scope.folders().stream(), scope.entries("PYTHONPATH"))
             .filter(folder -> top.matches("[\\w\\x80-\\xff]+"))
-            .flatMap(folder -> names.stream().map(name -> Names.join(folder, name)))
-            .filter(project::isFile)
+            .flatMap(
+                folder ->
+                    names.stream()
+                        .map(name -> Names.join(folder, name))
+                        .filter(project::isFile)
+                        .limit(1))
             .map(project::path)
-            .findFirst();
-    file.ifPresent(
-        it -> {
-          if (it.endsWith("__init__.py") || it.endsWith("__main__.py")) {
-            add(Kind.PACKAGE, top, it.resolveSibling(""));
-          } else {
-            add(Kind.PROGRAM, Names.of(it), it);
-          }
-        });
-    return file.map(it -> new Found(project.nameOf(it), it));
+            .toList();
+    if (files.isEmpty()) {
+      return Optional.empty();
+    }
+    Path file = files.get(0);
+    boolean isPackage = file.endsWith("__init__.py") || file.endsWith("__main__.py");
+    Path path = isPackage ? file.resolveSibling("") : file;
+    // Release 0.4.0 may have recorded another of several modules under the short name.
+    boolean isAmbiguous = scope.hasSourced() || (scope.folders().size() > 1 && files.size() > 1);
+    add(
+        isPackage ? Kind.PACKAGE : Kind.PROGRAM,
+        isAmbiguous ? project.absolute(project.nameOf(path)) : Names.of(path),
+        path);
+    return Optional.of(new Found(project.nameOf(file), file));
   }
 
   /** Of two files with one name, the first counts, unless only the second is a program. */
   private void add(Kind kind, String name, Path path) {
     ofCommand.merge(
         kind == Kind.PACKAGE ? name + "/" : name,
-        new NamedFile(kind, Names.decode(name), path, false),
+        new NamedFile(kind, Names.decode(name), path, true, false),
         (first, second) -> first.kind() != Kind.PROGRAM && kind == Kind.PROGRAM ? second : first);
   }
 
@@ -182,7 +199,9 @@ final class FileFinder {
       String name = project.nameOf(path);
       boolean isSource = Language.ofFile(name).isPresent() || Scripts.isScript(path);
       ofScripts.put(
-          path, new NamedFile(isSource ? Kind.SOURCE : Kind.DATA, Names.decode(name), path, false));
+          path,
+          new NamedFile(
+              isSource ? Kind.SOURCE : Kind.DATA, Names.decode(name), path, false, false));
     }
   }
 
@@ -190,15 +209,29 @@ final class FileFinder {
     return ofScripts.size() >= MAX_FILES;
   }
 
-  /** Adds a name that no file has, if it looks like that of a file in the run's folder. */
-  void addMissing(String typed, String value) {
-    if (missing.size() < MAX_MISSING
-        && FILE_NAME.matcher(typed).matches()
+  /** Adds a script's name that no file has, if it looks like that of a file of the user's. */
+  void addMissingMention(String name) {
+    if (looksLikeFile(name) && project.mayBeOwn(project.path(name).normalize(), false)) {
+      addMissing(project.relative(name), name, /* isInCommand= */ false);
+    }
+  }
+
+  private void addMissing(String typed, String value, boolean isInCommand) {
+    if (looksLikeFile(typed)
         && Names.isFixed(value)
         && mayBeData(project.path(value))
         && !project.isFile(value)) {
-      missing.put(typed, new NamedFile(Kind.MISSING, typed, project.path(value), false));
+      missing.merge(
+          typed,
+          new NamedFile(Kind.MISSING, typed, project.path(value), isInCommand, false),
+          (first, second) -> first.isInCommand() ? first : second);
     }
+  }
+
+  private boolean looksLikeFile(String name) {
+    return missing.size() < MAX_MISSING
+        && name.length() < Names.MAX_LENGTH
+        && FILE_NAME.matcher(name).matches();
   }
 
   private static boolean mayBeData(Path path) {
@@ -214,8 +247,12 @@ final class FileFinder {
         .filter(file -> !paths.contains(file.path().normalize()))
         .forEach(file -> all.putIfAbsent(Names.encode(file.name()), file));
     return all.values().stream()
-        .filter(file -> !written.contains(file.path().normalize()))
-        .map(file -> new NamedFile(file.kind(), file.name(), file.path(), mayBeWritten(file)))
+        .filter(file -> !writtenByCommand.contains(file.path().normalize()))
+        .filter(file -> file.isInCommand() || !writtenByScripts.contains(file.path().normalize()))
+        .map(
+            file ->
+                new NamedFile(
+                    file.kind(), file.name(), file.path(), file.isInCommand(), mayBeWritten(file)))
         .toList();
   }
 

@@ -7,15 +7,13 @@ package io.gleaner.command;
  *     wildcards.
  */
 public record ItemPath(String template, Use use) {
-  /** What the command does with the path. If it does several things, the last of these counts. */
+  /** What the command does with the path. If it does several things, the path occurs again. */
   public enum Use {
     /** It follows an option such as {@code -o}, or is created as a folder. */
     PROBABLE_OUTPUT,
     /** Nothing shows that it is written. */
     INPUT,
-    /** It is appended to, receives standard error, or is temporary. */
-    LOG,
-    /** It follows {@code >} or {@code tee}. */
+    /** It follows {@code >} or {@code tee}, and is neither a log nor temporary. */
     OUTPUT
   }
 }

@@ -1,10 +1,11 @@
 package io.gleaner.command;
 
 import io.gleaner.shell.ShellCall;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /** The little that a loose scan must know about a language. */
 @SuppressWarnings("ImmutableEnumChecker") // Its lists come from List.of.
@@ -22,7 +23,18 @@ enum Language {
   WITH_SLASHES("java php", "php", "//", ""),
   WITH_DASHES("sql lua", "lua luajit", "--", ""),
   WITH_PERCENT("m", "octave matlab", "%", ""),
-  OTHER("rb jl tcl awk sed jq ipynb", "ruby julia tclsh awk gawk mawk nawk jq", "#", "");
+  AWK("awk", "awk gawk mawk nawk", "#", ""),
+  OTHER("rb jl tcl sed jq ipynb", "ruby julia tclsh jq", "#", "");
+
+  private static final Map<String, Language> BY_EXTENSION = new HashMap<>();
+  private static final Map<String, Language> BY_PROGRAM = new HashMap<>();
+
+  static {
+    for (Language language : values()) {
+      language.extensions.forEach(extension -> BY_EXTENSION.put(extension, language));
+      language.programs.forEach(program -> BY_PROGRAM.put(program, language));
+    }
+  }
 
   /** The extensions of its source files, in lower case. */
   private final List<String> extensions;
@@ -60,10 +72,10 @@ enum Language {
   static Optional<Language> ofFile(String name) {
     String base = Names.base(name);
     int dot = base.lastIndexOf('.');
-    String extension = dot < 0 ? "" : base.substring(dot + 1).toLowerCase(Locale.ROOT);
-    return MAKE.implicitFiles.contains(base)
-        ? Optional.of(MAKE)
-        : Stream.of(values()).filter(it -> it.extensions.contains(extension)).findFirst();
+    if (dot < 0) {
+      return Optional.of(MAKE).filter(make -> make.implicitFiles.contains(base));
+    }
+    return Optional.ofNullable(BY_EXTENSION.get(base.substring(dot + 1).toLowerCase(Locale.ROOT)));
   }
 
   /** Returns the language that a program interprets. Its name may end in a version. */
@@ -73,10 +85,9 @@ enum Language {
     while (end > 0 && "0123456789.".indexOf(name.charAt(end - 1)) >= 0) {
       end--;
     }
-    String plain = name.substring(0, end);
-    return ShellCall.isShell(name)
+    return name.contains("sh") && ShellCall.isShell(name)
         ? Optional.of(SHELL)
-        : Stream.of(values()).filter(it -> it.programs.contains(plain)).findFirst();
+        : Optional.ofNullable(BY_PROGRAM.get(name.substring(0, end)));
   }
 
   /** Returns the language that the first line of a script names after {@code #!}. */

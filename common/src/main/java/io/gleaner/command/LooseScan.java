@@ -18,8 +18,19 @@ final class LooseScan {
   private static final String SEPARATORS = " \t\r\n;|&()<>'\"`=,";
   private static final Pattern VARIABLE =
       Pattern.compile(
-          "(?:(?:environ(?:\\.get)?|[gG]etenv|ENV(?:IRON)?(?:\\.fetch)?|\\benv(?:\\.get)?)\\s*[(\\[{]\\s*['\"]?"
+          "(?:(?:environ(?:\\.get)?|[gG]etenv|ENVIRON|\\benv)[(\\[]\\s*['\"]|ENV\\{['\"]?"
               + "|(?:\\benv|\\$ENV)\\.|\\$\\{?(?=[A-Z_]{2})(?!ENV\\b)|\\b(?=SLURM_|GLEANER_))([A-Za-z_]\\w*)");
+
+  /** In a line that uses the environment, any name in capitals may be that of a variable. */
+  private static final Pattern ENVIRONMENT =
+      Pattern.compile("\\benviron\\b|[gG]etenv|\\.env\\b|\\bENV\\b");
+
+  private static final Pattern IN_CAPITALS = Pattern.compile("\\b(?!ENV\\b)[A-Z][A-Z0-9_]*\\b");
+  private static final Pattern BROKEN_CALL = Pattern.compile("\\(\\s*\\n\\s*");
+  private static final Pattern HOME = Pattern.compile("(?<![\\w$])~/|\\bcd ~|\\$\\{?HOME\\b");
+  private static final Pattern MATCH_IN_AWK = Pattern.compile("(?<!['\"])~/");
+  private static final Pattern MATCH =
+      Pattern.compile("(\\$\\w+|[)\\]}])\\s*[!=]?~/[^/\\n]*/(?![\\w.]{3})");
   private static final Pattern SHELL_VARIABLE = Pattern.compile("\\$\\{?[#!]?([A-Za-z_]\\w*)");
   private static final Pattern WRITING =
       Pattern.compile(
@@ -121,7 +132,22 @@ final class LooseScan {
   /** Returns the places where a text seems to read a variable of the environment. */
   static List<VariableUse> variables(String text, boolean isShell) {
     List<VariableUse> uses = new ArrayList<>();
-    for (String line : text.lines().filter(LooseScan::mayHaveVariable).toList()) {
+    if (!mayHaveVariable(text)) {
+      return uses;
+    }
+    for (String line :
+        BROKEN_CALL
+            .matcher(text)
+            .replaceAll("(")
+            .lines()
+            .filter(LooseScan::mayHaveVariable)
+            .toList()) {
+      if (ENVIRONMENT.matcher(line).find()) {
+        IN_CAPITALS
+            .matcher(line)
+            .results()
+            .forEach(it -> uses.add(new VariableUse(it.group(), true, line.strip(), "")));
+      }
       for (Matcher found = (isShell ? SHELL_VARIABLE : VARIABLE).matcher(line); found.find(); ) {
         boolean hasDefault = !found.group().startsWith("$") || line.startsWith(":-", found.end());
         uses.add(new VariableUse(found.group(1), hasDefault, line.strip(), ""));
@@ -136,6 +162,13 @@ final class LooseScan {
         || line.contains("ENV")
         || line.contains("SLURM_")
         || line.contains("GLEANER_");
+  }
+
+  /** Returns whether a text refers to the home folder. In {@code $1 ~/chr/}, the tilde does not. */
+  static boolean mentionsHome(String text, Language language) {
+    Pattern operator = language == Language.AWK ? MATCH_IN_AWK : MATCH;
+    return (text.indexOf('~') >= 0 || text.contains("HOME"))
+        && HOME.matcher(operator.matcher(text).replaceAll(" ")).find();
   }
 
   /** Returns the parts of the lines of a text that seem to write something. */

@@ -40,6 +40,13 @@ final class ProjectSearch {
   private final Set<String> fileNames = new HashSet<>();
 
   private final Set<Language> languages = EnumSet.noneOf(Language.class);
+
+  /** The languages whose stems count: those in use, and those whose extensions a script has. */
+  private final Set<Language> loadable = EnumSet.noneOf(Language.class);
+
+  /** The sources in other languages whose stems a script has. */
+  private final Set<Path> foreign = new LinkedHashSet<>();
+
   private final Set<Path> folders = new HashSet<>();
   private final Deque<Path> unlisted = new ArrayDeque<>();
 
@@ -69,7 +76,14 @@ final class ProjectSearch {
   /** Adds the files that a language reads although no script names them. */
   void addLanguage(Language language) {
     if (languages.add(language)) {
+      allowStems(language);
       addNames(language.implicitFiles, /* mayBeData= */ true);
+    }
+  }
+
+  private void allowStems(Language language) {
+    if (loadable.add(language)) {
+      candidates.addAll(foreign);
     }
   }
 
@@ -81,6 +95,7 @@ final class ProjectSearch {
       }
       boolean isNewFile = (mayBeData || name.indexOf('.') >= 0) && fileNames.add(name);
       if (words.add(name) || isNewFile) {
+        Language.ofFile(name).ifPresent(this::allowStems);
         candidates.addAll(waiting.getOrDefault(name, List.of()));
       }
     }
@@ -115,9 +130,12 @@ final class ProjectSearch {
       }
       return false;
     }
-    return (fileNames.contains(name) || Language.ofFile(name).isPresent())
-        && Files.isRegularFile(entry)
-        && taken.add(entry);
+    boolean isMeant =
+        fileNames.contains(name) || Language.ofFile(name).filter(loadable::contains).isPresent();
+    if (!isMeant) {
+      foreign.add(entry);
+    }
+    return isMeant && Files.isRegularFile(entry) && taken.add(entry);
   }
 
   private void list(Path folder) {

@@ -18,10 +18,16 @@ final class Scope {
   static final Pattern PARAMETER =
       Pattern.compile("(?s)\\$\\{?[#!]?(\\w+|[@*])(?:\\[[^]]*])?(:?[-=?+]|[^}])?(.*?)}?");
 
+  /** Further arguments of a script are not followed. */
+  static final int MAX_ARGUMENTS = 20;
+
+  /** No variable can have this name. */
+  private static final String HAS_SOURCED = "sourced script";
+
+  private static final Pattern KEEPS_VALUE = Pattern.compile("(:?[-=?])?");
   private static final String UNKNOWN = String.valueOf(Names.UNKNOWN);
   private static final int MAX_VALUE_LENGTH = 1 << 16;
   private static final int MAX_FOLDERS = 8;
-  private static final int MAX_ARGUMENTS = 20;
   private static final int MAX_NESTING = 8;
 
   private final Project project;
@@ -32,6 +38,9 @@ final class Scope {
 
   /** The value of BASH_SOURCE. */
   private String script = "";
+
+  /** The values of {@code $0}, {@code $1} and so on. */
+  private List<String> arguments = List.of();
 
   private boolean sharesVariables;
   private int nesting;
@@ -48,33 +57,63 @@ final class Scope {
 
   /** Returns the scope of a subshell. It shares the variables, which only widens the guess. */
   Scope subshell() {
-    Scope inner = new Scope(project, variables, folders);
+    return with(variables);
+  }
+
+  private Scope with(Map<String, String> values) {
+    Scope inner = new Scope(project, values, folders);
     inner.nesting = nesting;
     inner.script = script;
+    inner.arguments = arguments;
     return inner;
   }
 
   /** Returns a scope whose {@linkplain #called called} script assigns this scope's variables. */
   Scope sourcing() {
+    variables.put(HAS_SOURCED, "");
     Scope inner = subshell();
     inner.sharesVariables = true;
     return inner;
   }
 
-  /** Returns the scope of a script or function, whose name is the first of these words. */
+  /** Returns whether a sourced script may have changed the variables. */
+  boolean hasSourced() {
+    return variables.containsKey(HAS_SOURCED);
+  }
+
+  /** Returns the scope of a script, whose name is the first of these words. */
   Scope called(List<String> words) {
-    if (sharesVariables) {
-      Scope inner = subshell();
-      inner.script = words.get(0);
-      return inner;
-    }
-    Scope inner = new Scope(project, new HashMap<>(variables), folders);
-    for (int at = 0; at < MAX_ARGUMENTS; at++) {
-      inner.assign(Integer.toString(at), at < words.size() ? words.get(at) : "");
-    }
+    Scope inner = with(sharesVariables ? variables : new HashMap<>(variables));
     inner.script = words.isEmpty() ? "" : words.get(0);
-    inner.assign("@", words.size() == 2 ? words.get(1) : UNKNOWN);
+    inner.arguments = sharesVariables ? arguments : words;
     return inner;
+  }
+
+  /** Returns the scope of a function that gets these arguments. */
+  Scope inFunction(List<String> given) {
+    Scope inner = with(new HashMap<>(variables));
+    inner.setArguments(given.stream());
+    return inner;
+  }
+
+  /** Follows a {@code shift}. */
+  void shift(int count) {
+    setArguments(arguments.stream().skip(1L + count));
+  }
+
+  private void setArguments(Stream<String> given) {
+    arguments = Stream.concat(Stream.of(argument(0)), given).toList();
+  }
+
+  private String argument(int at) {
+    return at < arguments.size() ? arguments.get(at) : "";
+  }
+
+  /** Returns a word, or one word for each argument if it is {@code "$@"}. */
+  Stream<ShellWord> split(ShellWord word) {
+    return word.expansions().equals(List.of("$@")) && word.pieces().size() == 1
+        ? arguments.stream().skip(1).map(ShellWord::literal)
+        : Stream.of(word);
   }
 
   /** Returns a variable's value, which is empty if it is not set. */
@@ -164,6 +203,7 @@ final class Scope {
         switch (name) {
           case "PWD" -> project.absolute(folder());
           case "BASH_SOURCE" -> script;
+          case "0", "1", "2", "3", "4", "5", "6", "7", "8", "9" -> argument(Integer.parseInt(name));
           default -> get(name);
         };
     if (value.isEmpty() && (operator.endsWith("-") || operator.endsWith("="))) {
@@ -174,7 +214,7 @@ final class Scope {
     if (operator.equals("%") && operand.equals("/*")) {
       return value.isEmpty() ? UNKNOWN : Names.folder(value);
     }
-    return !value.isEmpty() && operator.matches("(:?[-=?])?") ? value : UNKNOWN;
+    return !value.isEmpty() && KEEPS_VALUE.matcher(operator).matches() ? value : UNKNOWN;
   }
 
   /** Evaluates the substitutions with which scripts find their own folder. */

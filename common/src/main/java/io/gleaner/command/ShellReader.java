@@ -10,59 +10,26 @@ import io.gleaner.shell.ShellWord;
 import io.gleaner.shell.SimpleCommand;
 import io.gleaner.shell.SimpleCommand.Redirection;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /** Goes through the commands of one shell text, and takes each word for a possible name. */
 final class ShellReader {
   private static final Pattern THIS_FOLDER =
       Pattern.compile("\\$\\(pwd\\)|`pwd`|\\$PWD\\b|\\$\\{PWD}");
-  private static final Pattern OUTPUT_OPTION =
-      Pattern.compile("(?s)(-[oO]|--?(out|log|dest|cache)[\\w-]*|of)(=.*)?");
-  private static final Set<String> WRITING_ALL = Set.of("mkdir", "touch", "rm", "truncate");
-  private static final Set<String> WRITING_LAST = Set.of("cp", "mv", "ln", "rsync", "install");
-  private static final Set<String> SOURCING = Set.of(".", "source");
+  private static final Pattern VARIABLE = Pattern.compile("\\$\\{?\\w+}?");
 
   private final CommandReader reader;
   private final CodeDraft code;
   private final Map<String, Scope> scopes = new HashMap<>();
-
-  /**
-   * A simple command with its words expanded.
-   *
-   * @param start the index of the program behind any wrappers
-   */
-  private record Call(List<ShellWord> words, List<String> values, int start, Scope scope) {
-    String program() {
-      return start < values.size() ? Names.base(values.get(start)) : "";
-    }
-
-    List<String> from(int index) {
-      return values.subList(index, values.size());
-    }
-
-    /** Such a command runs its script in a job of its own, with that job's variables. */
-    boolean submitsJob() {
-      return values.stream().anyMatch(word -> Names.base(word).equals("sbatch"));
-    }
-
-    /** Returns the language of the last interpreter among the words before an index. */
-    Optional<Language> interpreterBefore(int index) {
-      for (int at = index - 1; at >= start; at--) {
-        Optional<Language> language = Language.ofProgram(values.get(at));
-        if (language.isPresent()) {
-          return language;
-        }
-      }
-      return Optional.empty();
-    }
-  }
 
   ShellReader(CommandReader reader, CodeDraft code) {
     this.reader = reader;
@@ -70,12 +37,26 @@ final class ShellReader {
   }
 
   void read(String text, Scope scope) {
-    scopes.put("0/", scope);
     Optional<List<SimpleCommand>> whole = ShellSyntax.parseWhole(text);
-    whole.orElseGet(() -> ShellSyntax.parse(text)).forEach(this::read);
+    Map<String, List<SimpleCommand>> parts = new LinkedHashMap<>();
+    for (SimpleCommand command : whole.orElseGet(() -> ShellSyntax.parse(text))) {
+      parts.computeIfAbsent(command.function(), first -> new ArrayList<>()).add(command);
+    }
+    List<SimpleCommand> main = Objects.requireNonNullElse(parts.remove(""), List.of());
+    reader.shellFunctions.putAll(parts);
+    read(main, scope);
+    // A function may be called in ways that cannot be seen.
+    parts
+        .values()
+        .forEach(body -> new ShellReader(reader, code).read(body, scope.inFunction(List.of())));
     if (whole.isEmpty()) {
       reader.readLoosely(text, Language.SHELL, scope, code);
     }
+  }
+
+  void read(List<SimpleCommand> commands, Scope scope) {
+    scopes.put("0/", scope);
+    commands.forEach(this::read);
   }
 
   private Scope scopeOf(String subshell) {
@@ -90,18 +71,22 @@ final class ShellReader {
 
   private void read(SimpleCommand command) {
     Scope scope = scopeOf(command.subshell());
-    List<String> values = command.words().stream().map(scope::value).toList();
-    Call call = new Call(command.words(), values, ShellCall.programIndex(values), scope);
+    Call call = new Call(command.words(), scope);
     for (ShellWord assignment : command.assignments()) {
       code.addVariables(assignment, "");
-      addName(call, -1, assignment.text(), scope.value(assignment), Use.INPUT);
+      addName(
+          call,
+          -1,
+          afterFirst('=', assignment.text()),
+          afterFirst('=', scope.value(assignment)),
+          Use.INPUT);
       assign(assignment, scope);
     }
-    command.words().subList(0, call.start).forEach(word -> assign(word, scope));
+    call.words.subList(0, call.start).forEach(word -> assign(word, scope));
     command.redirections().forEach(redirection -> redirect(call, redirection));
-    command.words().forEach(word -> code.addVariables(word, call.program()));
-    if (!values.isEmpty()) {
-      code.calls.add(values);
+    command.words().forEach(word -> code.addVariables(word, call.program));
+    if (!call.values.isEmpty()) {
+      code.calls.add(call.values);
     }
     Stream.of(
             command.assignments().stream(),
@@ -110,12 +95,15 @@ final class ShellReader {
         .flatMap(some -> some)
         .forEach(word -> addUnexpanded(word, scope));
     int script = readNestedScript(call);
-    for (int at = 0; at < values.size(); at++) {
+    for (int at = 0; at < call.values.size(); at++) {
       if (at != script) {
         addArgument(call, at);
       }
     }
-    followBuiltin(call);
+    if (call.start < call.values.size()) {
+      reader.callFunction(call.from(call.start), scope, code);
+      followBuiltin(call);
+    }
   }
 
   /** A variable may have another value than it seems to, so what comes before it counts too. */
@@ -132,7 +120,8 @@ final class ShellReader {
       String[] parts = scope.value(word).split("=", 2);
       scope.assign(parts[0], parts[parts.length - 1]);
       if (word.expansions().stream()
-          .noneMatch(it -> it.matches("(?s)\\$\\{?" + word.text().split("=", 2)[0] + "\\b.*"))) {
+          .map(Scope.PARAMETER::matcher)
+          .noneMatch(it -> it.matches() && it.group(1).equals(parts[0]))) {
         code.assigned.add(parts[0]);
       }
     }
@@ -141,26 +130,32 @@ final class ShellReader {
   private void redirect(Call call, Redirection redirection) {
     ShellWord target = redirection.target();
     String value = call.scope.value(target);
-    code.addVariables(target, redirection.isText() ? call.program() : "");
+    code.addVariables(target, redirection.isText() ? call.program : "");
     if (redirection.writes()) {
       boolean isOutput = redirection.operator().matches("[1&]?>[|&]?");
-      addTarget(target.text(), value, isOutput ? Use.OUTPUT : Use.LOG, call.scope);
+      addTarget(target.text(), value, isOutput, call.scope);
     } else if (!redirection.isText()) {
       addName(call, -1, target.text(), value, Use.INPUT);
-    } else if (ShellCall.isShell(call.program())) {
+    } else if (ShellCall.isShell(call.program)) {
       reader.readShell(value, call.scope.subshell(), code);
     } else {
       addText(call, call.values.size(), target.text(), value, Use.INPUT);
     }
   }
 
-  private void addTarget(String typed, String value, Use use, Scope scope) {
-    String name = code.addWord(typed, value, scope);
+  private void addTarget(String typed, String value, boolean isOutput, Scope scope) {
+    String name = code.addPart(typed, value, code.checkHome(typed, Language.SHELL), scope);
     String path = Names.join(scope.folder(), name);
     reader.addPath(name, scope, code);
     if (code.origin != Origin.INSTALLED) {
-      reader.finder.addWritten(path);
-      reader.addItemPath(path, use);
+      // A script that may never run must not hide the files that it would make.
+      if (code.origin.isCertain()) {
+        reader.finder.addWritten(path, code.isCommand());
+      }
+      reader.finder.addProbablyWritten(path);
+      if (isOutput) {
+        reader.addItemPath(path, Use.OUTPUT);
+      }
     }
   }
 
@@ -168,10 +163,10 @@ final class ShellReader {
    * Reads the script of {@code sh -c}, {@code eval} or {@code trap}, and returns its index or -1.
    */
   private int readNestedScript(Call call) {
-    int script = call.submitsJob() ? -1 : ShellCall.scriptIndex(call.values);
+    int script = call.submitsJob ? -1 : ShellCall.scriptIndex(call.values);
     if (script >= 0) {
       reader.readShell(call.values.get(script), call.scope.called(call.from(script + 1)), code);
-    } else if (call.program().equals("eval") || call.program().equals("trap")) {
+    } else if (call.program.equals("eval") || call.program.equals("trap")) {
       reader.readShell(String.join(" ", call.from(call.start + 1)), call.scope.subshell(), code);
     }
     return script;
@@ -179,18 +174,20 @@ final class ShellReader {
 
   private void followBuiltin(Call call) {
     List<String> operands =
-        call.values.stream().skip(call.start + 1L).filter(it -> !it.matches("-.+")).toList();
-    switch (operands.isEmpty() ? "" : call.program()) {
+        call.from(call.start + 1).stream()
+            .filter(it -> it.length() < 2 || !it.startsWith("-"))
+            .toList();
+    String first = operands.isEmpty() ? "" : operands.get(0);
+    switch (call.program) {
       case "cd", "pushd" -> {
-        code.usesHome |= operands.get(0).equals("~");
-        call.scope.enter(call.scope.withHome(operands.get(0)));
+        code.usesHome |= first.equals("~");
+        call.scope.enter(call.scope.withHome(first));
       }
-      case "for" -> forget(operands.subList(0, 1), call.scope);
+      case "popd" -> call.scope.enter("-");
+      case "shift" -> call.scope.shift(first.matches("[0-9]") ? Integer.parseInt(first) : 1);
+      case "for" -> forget(List.of(first), call.scope);
       case "read" -> forget(operands, call.scope);
       default -> {}
-    }
-    if (call.program().equals("popd")) {
-      call.scope.enter("-");
     }
   }
 
@@ -202,9 +199,9 @@ final class ShellReader {
   private void addArgument(Call call, int at) {
     String typed = call.words.get(at).text();
     String value = call.values.get(at);
-    if (call.program().equals("tee") && at > call.start && !value.startsWith("-")) {
+    if (call.program.equals("tee") && at > call.start && !value.startsWith("-")) {
       boolean appends = call.values.contains("-a") || call.values.contains("--append");
-      addTarget(typed, value, appends ? Use.LOG : Use.OUTPUT, call.scope);
+      addTarget(typed, value, !appends, call.scope);
       return;
     }
     reader.readFunction(call.from(at), call.scope, code);
@@ -220,63 +217,66 @@ final class ShellReader {
         reader.search.addLanguage(Language.MAKE);
       }
     }
-    boolean mayBeWritten =
-        OUTPUT_OPTION.matcher(value).matches()
-            || (at > 0
-                && OUTPUT_OPTION.matcher(call.values.get(at - 1)).matches()
-                && !call.values.get(at - 1).contains("="))
-            || WRITING_ALL.contains(call.program())
-            || (WRITING_LAST.contains(call.program()) && at == call.values.size() - 1);
-    addName(call, at, typed, value, mayBeWritten ? Use.PROBABLE_OUTPUT : Use.INPUT);
+    addName(call, at, typed, value, call.mayWrite(at) ? Use.PROBABLE_OUTPUT : Use.INPUT);
   }
 
   /** Adds a word, what follows its equals sign or at sign, and the names inside it. */
   private void addName(Call call, int at, String typed, String value, Use use) {
-    boolean isOption = value.startsWith("-") || at < 0;
-    if (!(isOption && value.contains("="))) {
-      lookUp(call, at, typed, code.addWord(typed, value, call.scope), use);
-    }
+    lookUp(call, at, typed, code.addWord(typed, value, call.scope), use);
     for (char sign : new char[] {'=', '@'}) {
-      if (sign == '=' ? value.indexOf(sign) > 0 : value.indexOf(sign) >= 0) {
-        String rest = typed.substring(typed.indexOf(sign) + 1);
-        String restOfValue = value.substring(value.indexOf(sign) + 1);
-        lookUp(call, at, rest, code.addWord(rest, restOfValue, call.scope), use);
+      if (value.indexOf(sign) >= 0) {
+        String rest = afterFirst(sign, typed);
+        boolean meansHome = code.checkHome(typed, call.languageOf(at).orElse(Language.SHELL));
+        lookUp(
+            call,
+            at,
+            rest,
+            code.addPart(rest, afterFirst(sign, value), meansHome, call.scope),
+            use);
       }
     }
     addText(call, at, typed, value, use);
   }
 
+  private static String afterFirst(char sign, String word) {
+    return word.substring(word.indexOf(sign) + 1);
+  }
+
   /** Adds the names inside a word, which may be a program in another language. */
   private void addText(Call call, int at, String typed, String value, Use use) {
     Set<String> parts = LooseScan.parts(value);
+    Optional<Language> language = call.languageOf(at);
+    boolean meansHome = code.checkHome(typed, language.orElse(Language.SHELL));
     if (!parts.contains(value)) {
       LooseScan.writtenNames(value).forEach(reader.finder::addProbablyWritten);
       for (String part : parts) {
-        String name = code.addLoosePart(part, typed, call.scope, reader.project);
+        // The other parts come from variables, and are not spelled out.
+        String name = code.addPart(typed.contains(part) ? part : "", part, meansHome, call.scope);
         lookUp(call, -1, part, name, use);
       }
     }
-    if (call.submitsJob() || code.origin == Origin.INSTALLED) {
+    if (call.submitsJob || code.origin == Origin.INSTALLED) {
       return;
     }
     code.uses.addAll(LooseScan.variables(value, /* isShell= */ false));
-    Optional<Language> language = call.interpreterBefore(at).filter(it -> it != Language.SHELL);
-    if (language.isPresent() && isCode(call, at, parts.contains(value))) {
+    if (language.isPresent() && (!parts.contains(value) || call.namesModule(at))) {
       reader.searchFrom(code.folder, call.scope);
       reader.readLoosely(value.replaceFirst("^-[Mm]", ""), language.get(), call.scope, code);
     } else if (!code.isCommand()) {
-      reader.search.addNames(LooseScan.words(value), /* mayBeData= */ true);
-      reader.search.addNames(List.of(value.split("/", -1)), /* mayBeData= */ true);
-      reader.searchUpwards(value, code);
+      addOwnWords(typed);
     }
   }
 
-  /** Returns whether an interpreter's argument may be a program or the name of a module. */
-  private static boolean isCode(Call call, int at, boolean isOnePart) {
-    return !isOnePart
-        || (at > 0
-            && at < call.values.size()
-            && (call.values.get(at).startsWith("-M") || call.values.get(at - 1).matches("-[mr]")));
+  /** Lets the search look for a script's words, except for variables and for absolute paths. */
+  private void addOwnWords(String typed) {
+    String text = VARIABLE.matcher(typed).replaceAll("./");
+    for (String part : Stream.concat(Stream.of(text), LooseScan.parts(text).stream()).toList()) {
+      // What follows a command substitution only seems to be absolute.
+      if (!part.startsWith("/") || text.contains(")" + part) || text.contains("`" + part)) {
+        reader.search.addNames(List.of(part.split("[/:@{}]", -1)), /* mayBeData= */ true);
+        reader.searchUpwards(part, code);
+      }
+    }
   }
 
   /**
@@ -308,11 +308,11 @@ final class ShellReader {
     if (code.isCommand()) {
       String key = THIS_FOLDER.matcher(typed).replaceAll(".");
       reader.finder.addWord(key, name, scope).forEach(file -> follow(call, at, file));
-    } else if (isProgram || name.contains("/") || name.contains(".") || runBy(call, at) != null) {
+    } else if (isProgram || name.contains("/") || name.contains(".") || call.runnerOf(at) != null) {
       boolean mayBeProgram = isProgram || Language.ofFile(name).isPresent();
       reader.finder.addMention(name, scope, mayBeProgram).ifPresent(file -> follow(call, at, file));
       if (at >= 0 && scope.folder().isEmpty()) {
-        reader.finder.addMissing(name, name);
+        reader.finder.addMissingMention(name);
       }
     }
     if (at >= 0 && !isProgram && (code.isCommand() || name.contains("/"))) {
@@ -338,27 +338,16 @@ final class ShellReader {
   }
 
   private void follow(Call call, int at, Found file) {
-    boolean isSourced = at == call.start + 1 && SOURCING.contains(call.program());
+    boolean isSourced = call.sources(at);
     Origin origin = code.isCommand() ? Origin.NAMED : Origin.CALLED;
     if (isSourced && !reader.project.contains(file.path().normalize())) {
       // Such a file sets up an environment, as ~/.bashrc does.
       origin = Origin.INSTALLED;
-    } else if (call.submitsJob() || code.origin == Origin.GUESSED) {
+    } else if (call.submitsJob || code.origin == Origin.GUESSED) {
       origin = Origin.GUESSED;
     }
     List<String> arguments = at < 0 ? List.of() : call.from(at + 1);
     Scope scope = isSourced ? call.scope.sourcing() : call.scope;
-    reader.follow(file, origin, scope, arguments, runBy(call, at));
-  }
-
-  /** Returns the language of the program that a word is the script of, whatever its name is. */
-  private static @Nullable Language runBy(Call call, int at) {
-    if (at == call.start + 1 && SOURCING.contains(call.program())) {
-      return Language.SHELL;
-    }
-    // The first operand of awk and jq is a program's text, which no file is named like.
-    boolean isScript =
-        at == call.start + 1 || (at > call.start + 1 && call.values.get(at - 1).equals("-f"));
-    return isScript ? Language.ofProgram(call.program()).orElse(null) : null;
+    reader.follow(file, origin, scope, arguments, call.runnerOf(at));
   }
 }

@@ -181,7 +181,7 @@ final class CommandParser {
       }
     } else if (atStart && (RESERVED.contains(word.source) || word.source.equals("[["))) {
       command.clear();
-      in.observer.endCommand();
+      in.observer.reserved(word.source);
       inDoubleBrackets = word.source.equals("[[");
       if (inDoubleBrackets) {
         command.add(word);

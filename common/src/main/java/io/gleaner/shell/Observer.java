@@ -35,6 +35,9 @@ interface Observer {
   /** A command in double parentheses has been read. */
   default void arithmetic(String typed) {}
 
+  /** A reserved word has been read, such as {@code then} or a brace. */
+  default void reserved(String word) {}
+
   /** The current simple command ends. It may be empty. */
   default void endCommand() {}
 

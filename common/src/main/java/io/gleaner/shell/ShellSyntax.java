@@ -40,17 +40,26 @@ public final class ShellSyntax {
     final SimpleCommand command;
     String operator = "";
 
-    Draft(String subshell) {
+    Draft(String subshell, String function) {
       command =
-          new SimpleCommand(subshell, new ArrayList<>(), new ArrayList<>(), new ArrayList<>());
+          new SimpleCommand(
+              subshell, function, new ArrayList<>(), new ArrayList<>(), new ArrayList<>());
     }
   }
 
   private static final class Collector implements Observer {
     private final List<SimpleCommand> commands = new ArrayList<>();
-    private final Deque<Draft> drafts = new ArrayDeque<>(List.of(new Draft("")));
+    private final Deque<Draft> drafts = new ArrayDeque<>(List.of(new Draft("", "")));
     private final Deque<SimpleCommand> awaitingBody = new ArrayDeque<>();
     private final IdentityHashMap<Token, List<Expansion>> expansions = new IdentityHashMap<>();
+
+    /** For each open brace, the function that it belongs to. The innermost comes first. */
+    private final Deque<String> groups = new ArrayDeque<>(List.of(""));
+
+    /** The name before {@code ()}, until its body begins. */
+    private String definedFunction = "";
+
+    private int commandsAtEnter;
     private int subshells;
     private boolean isWhole = true;
 
@@ -64,6 +73,7 @@ public final class ShellSyntax {
           it ->
               new SimpleCommand(
                   it.subshell(),
+                  it.function(),
                   List.copyOf(it.assignments()),
                   List.copyOf(it.words()),
                   List.copyOf(it.redirections())));
@@ -75,7 +85,8 @@ public final class ShellSyntax {
 
     @Override
     public void enter(boolean hasCommands) {
-      drafts.push(new Draft(current().subshell() + subshells++ + "/"));
+      drafts.push(new Draft(current().subshell() + subshells++ + "/", groups.getFirst()));
+      commandsAtEnter = commands.size();
       if (!hasCommands) {
         current().words().add(ShellWord.literal("("));
       }
@@ -87,11 +98,34 @@ public final class ShellSyntax {
       if (drafts.size() > 1) {
         drafts.pop();
       }
+      if (commandsAtEnter == commands.size() && !commands.isEmpty()) {
+        definedFunction = lastWord(commands.get(commands.size() - 1));
+      }
+    }
+
+    private static String lastWord(SimpleCommand command) {
+      List<ShellWord> words = command.words();
+      return words.isEmpty() ? "" : words.get(words.size() - 1).text();
+    }
+
+    @Override
+    public void reserved(String word) {
+      List<ShellWord> head = current().words();
+      if (word.equals("{")) {
+        boolean hasKeyword = head.size() == 2 && head.get(0).text().equals("function");
+        String name = hasKeyword ? lastWord(current()) : definedFunction;
+        groups.push(name.isEmpty() ? groups.getFirst() : name);
+      } else if (word.equals("}") && groups.size() > 1) {
+        groups.pop();
+      }
+      definedFunction = "";
+      endCommand();
     }
 
     @Override
     public void word(Token token, boolean isAssignment) {
       Draft draft = drafts.getFirst();
+      definedFunction = "";
       ShellWord word = toWord(token, token.source);
       if (!draft.operator.isEmpty()) {
         current().redirections().add(new Redirection(draft.operator, word));
@@ -153,7 +187,7 @@ public final class ShellSyntax {
     @Override
     public void endCommand() {
       SimpleCommand command = drafts.pop().command;
-      drafts.push(new Draft(command.subshell()));
+      drafts.push(new Draft(command.subshell(), groups.getFirst()));
       if (command.assignments().size() + command.words().size() + command.redirections().size() > 0
           || !awaitingBody.isEmpty()) {
         commands.add(command);

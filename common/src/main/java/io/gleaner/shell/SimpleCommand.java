@@ -8,11 +8,13 @@ import java.util.List;
  * words are {@code for}, {@code case}, {@code [[}, {@code ((} and {@code (}.
  *
  * @param subshell identifies the subshell that runs it. It begins with those of the outer ones.
+ * @param function the name of the function in whose braces it stands, or an empty text
  * @param assignments the words of the form {@code NAME=value} before the program, or after a
  *     builtin such as {@code export}
  */
 public record SimpleCommand(
     String subshell,
+    String function,
     List<ShellWord> assignments,
     List<ShellWord> words,
     List<Redirection> redirections) {

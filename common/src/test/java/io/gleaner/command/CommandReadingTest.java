@@ -78,7 +78,8 @@ class CommandReadingTest {
         List.of("pkg/__init__.py", "pkg/sub/rates.py", "conf/site.ini", "plot.py", "legacy.py")) {
       write(name, "");
     }
-    for (String name : List.of("out", "other/model.py", "conf/site.bak", "pkg/unused.py")) {
+    for (String name :
+        List.of("out", "model.js", "other/model.py", "conf/site.bak", "pkg/unused.py")) {
       write(name, "");
     }
 
@@ -147,8 +148,7 @@ class CommandReadingTest {
           ./run.sh --fast | cat has INPUT {}
           sort {} >{.}.out has OUTPUT {.}.out
           sort {} | tee {.}.out has OUTPUT {.}.out
-          sort {} 2>{.}.err has LOG {.}.err
-          sort {} >>{.}.all has LOG {.}.all
+          cat reads/{}_R{1,2}.fq has INPUT reads/{}_R*.fq
           sort {} -o {.}.out has PROBABLE_OUTPUT {.}.out
           """)
   void aPathWithAPlaceholderBelongsToTheItem(String line, String expected) throws IOException {
@@ -157,6 +157,42 @@ class CommandReadingTest {
     assertThat(read(line).itemPaths())
         .extracting(it -> it.use() + " " + it.template())
         .contains(expected);
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "ref=$1; shift; id=$1; shift; cat $ref in/$id.fq >$1",
+        "note() { date >>\"$1\"; }; note run.log; cat \"$1\" in/$2.fq",
+        "main() { cat in/$2.fq >$3; }\nmain \"$@\"",
+        "while true; do case $1 in -o) out=$1;; esac; done; cat in/$2.fq >$out"
+      })
+  void whatAScriptDoesWithItsArgumentsHidesNoFile(String text) throws IOException {
+    write("run.sh", "#!/bin/sh\n" + text);
+    write("ref.fa", "");
+
+    CommandReading reading = read("./run.sh ref.fa {} out/{} 2>{}.err");
+
+    assertThat(names(reading, Kind.DATA)).containsExactly("ref.fa");
+    assertThat(reading.itemPaths())
+        .contains(new ItemPath("in/{}.fq", ItemPath.Use.INPUT))
+        .noneMatch(it -> it.template().endsWith(".err"));
+  }
+
+  /** Release 0.4.0 has recorded other files under the short names. */
+  @Test
+  void aProgramThatIsFoundInANewWayHasANewName() throws IOException {
+    for (String name : List.of("bin/tool", "venv/bin/tool", "m.py", "sub/m.py")) {
+      write(name, "#!/bin/sh\n");
+    }
+    write("activate", "PATH=%s/venv/bin:$PATH".formatted(root));
+    env.put("PATH", root + "/bin");
+
+    assertThat(names(read(". ./activate && tool {}"), Kind.PROGRAM))
+        .contains(root + "/venv/bin/tool")
+        .doesNotContain("tool");
+    assertThat(names(read("cd sub && python3 -m m {}"), Kind.PROGRAM))
+        .containsExactly(root + "/sub/m.py");
   }
 
   @Test
@@ -178,6 +214,8 @@ class CommandReadingTest {
           echo $((SEED + 1)) in a.sh
           os.environ.get("SEED", 1) in a.py
           Sys.getenv('SEED') in a.R
+          Sys.getenv(c("SEED")) in a.R
+          const {SEED} = process.env in a.js
           print $ENV{SEED} in a.pl
           process.env.SEED in a.js
           BEGIN { print ENVIRON["SEED"] } in a.awk
@@ -199,7 +237,12 @@ class CommandReadingTest {
           cat "$HOME"/ref {} gives true
           cd ~; ls gives true
           python3 -c 'open(expanduser("~/ref"))' gives true
+          R=${REF:-~/ref}; cat $R/x gives true
+          export PATH=$PATH:~/bin; tool gives true
+          python3 -c 'os.system("cd ~ && ls")' gives true
           awk '$1 ~/chr/' {} gives false
+          awk 'name !~/chr/' {} gives false
+          perl -ne 'print if $_=~/chr/i' {} gives false
           """)
   void aTildeMayBeAnOperator(String line, boolean usesHome) {
     assertThat(read(line).code().get(0).usesHome()).isEqualTo(usesHome);

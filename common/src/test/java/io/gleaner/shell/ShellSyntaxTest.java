@@ -62,6 +62,16 @@ class ShellSyntaxTest {
     assertThat(ids).containsExactly("0/", "0/1/", "0/1/2/", "0/3/", "0/");
   }
 
+  @Test
+  void aCommandKnowsItsFunction() {
+    List<SimpleCommand> commands =
+        ShellSyntax.parse("f()\n{ a; { (b); }; c; }; { d; }; function g { e; }; h");
+
+    assertThat(commands)
+        .extracting(it -> it.function() + ":" + shown(it))
+        .containsExactly(":f", "f:a", "f:b", "f:c", ":d", ":function,g", "g:e", ":h");
+  }
+
   @ParameterizedTest
   @ValueSource(strings = {"echo 'a", "echo \"a", "echo $(a", "echo ${a", "(a", "a)"})
   void anUnclosedScriptIsNotWhole(String script) {

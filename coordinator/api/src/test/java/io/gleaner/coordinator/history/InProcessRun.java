@@ -84,7 +84,7 @@ final class InProcessRun implements Caller, ListInput, RunOwner {
 
   Driver.Outcome execute() {
     JobLocator locator = new JobLocator(this, Optional.of(UNUSED), Duration.ZERO);
-    JobDescription job = describe(locator.folder(JOB));
+    JobDescription job = describe(locator.folder(JOB)).read(env());
     int exitCode = 0;
     try {
       job.check(Naming.FLAG, SettingOptions::refuse);

@@ -5,6 +5,7 @@ import io.gleaner.coordinator.plan.Plan;
 import io.gleaner.coordinator.results.output.PlacedFiles;
 import io.gleaner.coordinator.store.StampJournal;
 import io.gleaner.coordinator.terminal.Texts;
+import io.gleaner.disk.FileStamp;
 import io.gleaner.disk.RawPath;
 import io.gleaner.failure.FrontEnd;
 import io.gleaner.failure.Remedy;
@@ -19,6 +20,7 @@ import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 
 /**
  * Finds the kept items of a refresh that have made a file which has gone: one behind {@code >}, or
@@ -59,6 +61,7 @@ final class GoneOutputs {
 
   /** Looks for the files of some kept items. */
   void check(List<WorkItem> kept, Plan plan) {
+    kept.forEach(item -> addUnrecorded(item, plan.recordOf((int) item.index())));
     List<List<Bytes>> expected =
         kept.stream().map(item -> filesOf(item, indexOf(item, plan))).toList();
     List<List<Bytes>> gone =
@@ -80,6 +83,25 @@ final class GoneOutputs {
         }
       }
     }
+  }
+
+  /** Records the outputs that an earlier release has not. */
+  private void addUnrecorded(WorkItem item, int record) {
+    int index = records.logIndexOf(record);
+    for (Bytes name : work.namedFiles().outputs(item)) {
+      if (!stamps.has(index, subjectOf(name)) && isMadeSince(name, records.startOf(record))) {
+        stamps.add(index, subjectOf(name), StampJournal.MADE);
+      }
+    }
+  }
+
+  /** Returns whether a regular file was written in or after an attempt that began at this time. */
+  static boolean isMadeSince(Bytes name, long startMillis) {
+    Path path = RawPath.of(name);
+    FileStamp stamp = Files.isRegularFile(path) ? FileStamp.of(path) : null;
+    return stamp != null
+        && TimeUnit.NANOSECONDS.toMillis(stamp.modifiedAt())
+            > startMillis - NamedFileCheck.CLOCK_SKEW_MILLIS;
   }
 
   private int indexOf(WorkItem item, Plan plan) {

@@ -33,7 +33,12 @@ final class NamedFileCheck {
   private static final long LOST_VERSION = 1;
 
   /** Allows for rounding, and for the clocks of a worker and a file server. */
-  private static final long CLOCK_TOLERANCE_MILLIS = 50;
+  static final long CLOCK_TOLERANCE_MILLIS = 50;
+
+  /**
+   * How long before its attempt a file may seem to be written, if a file server's clock is late.
+   */
+  static final long CLOCK_SKEW_MILLIS = 2_000;
 
   private final Work work;
   private final Stamps stamps;
@@ -51,10 +56,19 @@ final class NamedFileCheck {
   private final Map<String, Long> counts = new HashMap<>();
 
   private final Set<String> patternsOfCells = new HashSet<>();
+  private final boolean accepts;
+  private boolean hasOnlyGroups = true;
   private long checked;
   private String example = "";
 
-  NamedFileCheck(Work work, Stamps stamps, RecordTable records, FileSurvey survey) {
+  /**
+   * Creates a check that has found nothing yet.
+   *
+   * @param accepts whether the user accepts the changes in folders, so that no run names them again
+   */
+  NamedFileCheck(
+      Work work, Stamps stamps, RecordTable records, FileSurvey survey, boolean accepts) {
+    this.accepts = accepts;
     this.work = work;
     this.stamps = stamps;
     this.records = records;
@@ -69,14 +83,22 @@ final class NamedFileCheck {
 
   /** Compares the files of some kept items, and completes their stamps in memory. */
   void check(List<WorkItem> kept, Plan plan) {
-    List<List<Seen>> files = ParallelMap.apply(kept, named::inputs);
+    List<List<Seen>> files =
+        ParallelMap.apply(
+            kept, item -> named.inputs(item, records.startOf(plan.recordOf((int) item.index()))));
     for (int at = 0; at < kept.size(); at++) {
       WorkItem item = kept.get(at);
       int record = plan.recordOf((int) item.index());
       checked++;
       for (Seen seen : inputsAmong(files.get(at), record)) {
         counts.merge(seen.file().pattern(), 1L, Long::sum);
-        if (hasChanged(record, seen)) {
+        if (!hasChanged(record, seen)) {
+          continue;
+        }
+        if (accepts && seen.isGroup()) {
+          stamps.add(
+              records.logIndexOf(record), seen.subject(), seen.value(isWritten(record, seen)));
+        } else {
           add(item, record, seen);
         }
       }
@@ -93,6 +115,7 @@ final class NamedFileCheck {
                   Explanation.shown(seen.file().name()));
     }
     changed.set((int) item.index());
+    hasOnlyGroups &= seen.isGroup();
     String pattern = seen.file().pattern();
     boolean isCell = seen.file().origin() == Origin.CELL && !seen.isGroup();
     // An item would run at every refresh if it wrote into a declared input.
@@ -120,9 +143,8 @@ final class NamedFileCheck {
 
   private boolean isProduct(int record, Seen seen) {
     return (seen.isGroup() && stamps.anyHas(StampJournal.made(seen.subject()), StampJournal.MADE))
-        || (seen.file().use() == Use.PROBABLE_OUTPUT
-            && (isWritten(record, seen)
-                || !stamps.has(records.logIndexOf(record), seen.subject())));
+        || ((seen.file().use() == Use.PROBABLE_OUTPUT || seen.isShared())
+            && isWritten(record, seen));
   }
 
   private boolean isWritten(int record, Seen seen) {
@@ -131,7 +153,7 @@ final class NamedFileCheck {
 
   private boolean hasChanged(int record, Seen seen) {
     int index = records.logIndexOf(record);
-    long version = seen.version().value();
+    long version = seen.value(isWritten(record, seen));
     long recorded = stamps.get(index, seen.subject());
     if (recorded == version) {
       return false;
@@ -141,7 +163,7 @@ final class NamedFileCheck {
     }
     long written = StampJournal.written(seen.subject());
     // Several items may write one file, such as a log. It is then as the last of them has left it.
-    if (stamps.has(index, written) && stamps.anyHas(written, version)) {
+    if (!seen.isGroup() && stamps.has(index, written) && stamps.anyHas(written, version)) {
       stamps.add(index, seen.subject(), version);
       return false;
     }
@@ -157,13 +179,16 @@ final class NamedFileCheck {
     long end = seen.isGroup() ? records.latestEnd() : records.endOf(record);
     boolean newer =
         stamps.watchesNamedFiles()
+            && seen.file().use() != Use.PROBABLE_OUTPUT
             && isModifiedAfter(seen, end)
             && !survey.isOwn(RawPath.of(seen.file().name()));
-    stamps.add(index, seen.subject(), newer ? LOST_VERSION : seen.version().value());
-    long start = TimeUnit.MILLISECONDS.toNanos(records.startOf(record));
-    if (!newer && start > 0 && seen.version().newest() >= start) {
+    long start = records.startOf(record);
+    boolean written =
+        !newer && start > 0 && isModifiedAfter(seen, start - 2 * CLOCK_TOLERANCE_MILLIS);
+    stamps.add(index, seen.subject(), newer ? LOST_VERSION : seen.value(written));
+    if (written) {
       stamps.add(index, StampJournal.written(seen.subject()), seen.version().value());
-      if (seen.isGroup() && (seen.isShared() || seen.version().oldest() >= start)) {
+      if (seen.isShared()) {
         stamps.add(index, StampJournal.made(seen.subject()), StampJournal.MADE);
       }
     }
@@ -199,6 +224,9 @@ final class NamedFileCheck {
                 ? ""
                 : " To run an item again when its file changes, %s."
                     .formatted(frontEnd.word(Remedy.declareInputs(advised))))
-            + (others.isEmpty() ? "" : " " + Redo.advise(others, checked, frontEnd)));
+            + (others.isEmpty() ? "" : " " + Redo.advise(others, checked, frontEnd))
+            + (hasOnlyGroups
+                ? " If that is not needed, %s once.".formatted(frontEnd.word(Remedy.KEEP_RESULTS))
+                : ""));
   }
 }

@@ -6,12 +6,10 @@ import io.gleaner.coordinator.plan.ItemNumbering;
 import io.gleaner.coordinator.results.output.Results;
 import io.gleaner.coordinator.revision.NamedFileSurvey.Seen;
 import io.gleaner.coordinator.store.StampJournal;
-import io.gleaner.disk.RawPath;
 import io.gleaner.item.Bytes;
 import io.gleaner.item.WorkItem;
 import io.gleaner.ledger.ItemResult;
 import io.gleaner.settings.JobSettings;
-import java.nio.file.Files;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
@@ -23,14 +21,12 @@ import java.util.concurrent.TimeUnit;
  * them.
  */
 public final class NamedFileStamper implements AutoCloseable {
-  /** How far the clock of a file server may be behind a worker's. */
-  private static final long CLOCK_SKEW_MILLIS = 2_000;
-
   private final Work work;
   private final NamedFileSurvey survey;
   private final StampJournal.Appender journal;
   private final ItemNumbering numbering;
   private final boolean resumed;
+  private final boolean watchesInputs;
   private final long runStartNanos = ChronoUnit.NANOS.between(Instant.EPOCH, Instant.now());
 
   private NamedFileStamper(JobFiles files, Work work, boolean resumed) {
@@ -39,11 +35,12 @@ public final class NamedFileStamper implements AutoCloseable {
     this.journal = files.stamps().appender();
     this.numbering = files.earlier().numbering();
     this.resumed = resumed;
+    this.watchesInputs = work.watchesNamedFiles() && work.handler().get(JobSettings.PLANNED);
   }
 
   /**
    * Starts recording for a named Job whose lead this process holds. A Job that was never refreshed
-   * is spared the cost, and its first refresh judges the files by their times.
+   * is spared the cost for inputs, and its first refresh judges them by their times.
    */
   public static NamedFileStamper start(
       JobSession session, JobFiles files, Work work, Results results) {
@@ -51,7 +48,7 @@ public final class NamedFileStamper implements AutoCloseable {
     if (!stamper.resumed) {
       stamper.journal.add(0, StampJournal.WATCHES_NAMED_FILES, 1);
     }
-    if (work.handler().get(JobSettings.PLANNED)) {
+    if (stamper.watchesInputs || work.redirectsOutput()) {
       results.tell(stamper::record);
     }
     return stamper;
@@ -61,23 +58,24 @@ public final class NamedFileStamper implements AutoCloseable {
     int index = numbering.toLog(result.index());
     WorkItem item = new WorkItem(result.index(), result.item());
     for (Bytes name : result.done() ? work.namedFiles().outputs(item) : List.<Bytes>of()) {
-      if (Files.isRegularFile(RawPath.of(name))) {
+      if (GoneOutputs.isMadeSince(name, result.startedAt())) {
         journal.add(index, GoneOutputs.subjectOf(name), StampJournal.MADE);
       }
     }
-    if (work.watchesNamedFiles()) {
-      survey.inputs(item).forEach(seen -> record(result, index, seen));
+    if (watchesInputs) {
+      survey.inputs(item, result.startedAt()).forEach(seen -> record(result, index, seen));
     }
   }
 
   private void record(ItemResult result, int index, Seen seen) {
-    long itemStartNanos = TimeUnit.MILLISECONDS.toNanos(result.startedAt() - CLOCK_SKEW_MILLIS);
+    long itemStartNanos =
+        TimeUnit.MILLISECONDS.toNanos(result.startedAt() - NamedFileCheck.CLOCK_SKEW_MILLIS);
     long start = seen.isShared() ? runStartNanos : Math.max(runStartNanos, itemStartNanos);
     boolean written = seen.version().newest() > start;
     if (written) {
       journal.add(index, StampJournal.written(seen.subject()), seen.version().value());
-      // Such a folder has nothing but results, or is where several items put theirs.
-      if (seen.isGroup() && (seen.isShared() || seen.version().oldest() > start)) {
+      // Such a folder is where several items put their results.
+      if (seen.isShared()) {
         journal.add(index, StampJournal.made(seen.subject()), StampJournal.MADE);
       }
     }
@@ -87,7 +85,7 @@ public final class NamedFileStamper implements AutoCloseable {
             && !written
             && NamedFileCheck.isModifiedAfter(seen, result.startedAt() + result.durationMillis());
     if (result.done() && !late) {
-      journal.add(index, seen.subject(), seen.version().value());
+      journal.add(index, seen.subject(), seen.value(written));
     }
   }
 

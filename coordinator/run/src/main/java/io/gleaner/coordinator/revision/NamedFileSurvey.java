@@ -41,9 +41,10 @@ final class NamedFileSurvey {
   /**
    * The sizes and times of one or more files.
    *
-   * @param oldest the earliest modification time, in nanoseconds since the epoch
+   * @param ofEarlier the value for those of the files that are older than the item's attempt
+   * @param newest the latest modification time, in nanoseconds since the epoch
    */
-  record Version(long value, long oldest, long newest) {}
+  record Version(long value, long ofEarlier, long newest) {}
 
   /**
    * An input that exists.
@@ -52,6 +53,11 @@ final class NamedFileSurvey {
    * @param isShared whether it is a group that an earlier item has too
    */
   record Seen(Named file, Version version, boolean isGroup, boolean isShared) {
+    /** Returns the version to compare. What an item writes into its folder is left out. */
+    long value(boolean isWritten) {
+      return isWritten ? version.ofEarlier : version.value;
+    }
+
     /** Returns the subject of its stamp. That of a single file is the one of a declared input. */
     long subject() {
       return Fingerprint.of(isGroup ? Bytes.latin1(file.name().latin1() + "//") : file.name());
@@ -68,18 +74,22 @@ final class NamedFileSurvey {
     this.wildcards = new Wildcards(/* listsLargeFolders= */ !whileItemsRun);
   }
 
-  /** Returns those of an item's possible inputs that exist. */
-  List<Seen> inputs(WorkItem item) {
+  /**
+   * Returns those of an item's possible inputs that exist.
+   *
+   * @param startMillis when its attempt began
+   */
+  List<Seen> inputs(WorkItem item, long startMillis) {
     List<Seen> seen = new ArrayList<>(1);
     List<Named> folders = new ArrayList<>(0);
     for (Named file : work.namedFiles().inputs(item)) {
       Path path = RawPath.of(file.name());
       if (file.origin() == Origin.WILDCARD) {
-        ofGroup(file).ifPresent(seen::add);
+        ofGroup(file, startMillis).ifPresent(seen::add);
       } else if (Files.isRegularFile(path)) {
         FileStamp stamp = FileStamp.of(path);
         if (stamp != null) {
-          Version version = new Version(stamp.version(), stamp.modifiedAt(), stamp.modifiedAt());
+          Version version = new Version(stamp.version(), stamp.version(), stamp.modifiedAt());
           seen.add(new Seen(file, version, false, false));
         }
       } else if (Files.isDirectory(path) && mayBelongToItem(path.normalize())) {
@@ -91,7 +101,7 @@ final class NamedFileSurvey {
       Path path = RawPath.of(folder.name());
       // A folder in which a file is named after the item has the other items' files too.
       if (own.stream().noneMatch(name -> RawPath.of(name).startsWith(path))) {
-        ofGroup(folder).ifPresent(seen::add);
+        ofGroup(folder, startMillis).ifPresent(seen::add);
       }
     }
     return seen;
@@ -110,19 +120,20 @@ final class NamedFileSurvey {
         .toList();
   }
 
-  private Optional<Seen> ofGroup(Named group) {
+  private Optional<Seen> ofGroup(Named group, long startMillis) {
     if (groups.size() > MAX_REMEMBERED) {
       groups.clear();
     }
     Optional<Version> earlier = groups.get(group.name());
-    Optional<Version> version = earlier != null ? earlier : walk(group);
+    Optional<Version> version = earlier != null ? earlier : walk(group, startMillis);
     groups.put(group.name(), version);
     return version.map(it -> new Seen(group, it, true, earlier != null));
   }
 
-  private Optional<Version> walk(Named group) {
+  private Optional<Version> walk(Named group, long startMillis) {
     Path path = RawPath.of(group.name());
     Walk walk = new Walk();
+    walk.start = TimeUnit.MILLISECONDS.toNanos(startMillis - NamedFileCheck.CLOCK_TOLERANCE_MILLIS);
     try {
       for (Path root :
           group.origin() == Origin.WILDCARD
@@ -134,9 +145,9 @@ final class NamedFileSurvey {
     } catch (IOException e) {
       return Optional.empty();
     }
-    return walk.entries > MAX_ENTRIES || walk.oldest > walk.newest
+    return walk.entries > MAX_ENTRIES || walk.newest == Long.MIN_VALUE
         ? Optional.empty()
-        : Optional.of(new Version(walk.sum, walk.oldest, walk.newest));
+        : Optional.of(new Version(walk.sum, walk.sumOfEarlier, walk.newest));
   }
 
   /**
@@ -146,7 +157,8 @@ final class NamedFileSurvey {
     Path root = HERE;
     int entries;
     long sum = Fingerprint.EMPTY;
-    long oldest = Long.MAX_VALUE;
+    long sumOfEarlier = Fingerprint.EMPTY;
+    long start;
     long newest = Long.MIN_VALUE;
 
     @Override
@@ -160,10 +172,11 @@ final class NamedFileSurvey {
     public FileVisitResult visitFile(Path file, BasicFileAttributes facts) {
       long time = facts.lastModifiedTime().to(TimeUnit.NANOSECONDS);
       Path name = root.resolveSibling("").relativize(file);
-      sum +=
+      long version =
           Fingerprint.add(
               Fingerprint.add(Fingerprint.of(Bytes.utf8(name.toString())), facts.size()), time);
-      oldest = Math.min(oldest, time);
+      sum += version;
+      sumOfEarlier += time < start ? version : 0;
       newest = Math.max(newest, time);
       return count();
     }

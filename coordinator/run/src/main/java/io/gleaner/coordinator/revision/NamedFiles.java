@@ -63,7 +63,7 @@ final class NamedFiles {
     for (ItemPath path : paths) {
       String text = path.template();
       // The folder of an item's file has the other items' files too.
-      if (path.use() == Use.LOG || text.endsWith("//}") || isDeclared(text)) {
+      if (text.endsWith("//}") || isDeclared(text)) {
         continue;
       }
       if (path.use() == Use.OUTPUT) {

@@ -96,7 +96,11 @@ final class RecordTable extends AbstractList<ItemRecord> {
       noteOutput(index, result, output);
     }
     indexes.set(size(), index);
-    starts.set(size(), work.hasInputs() || work.watchesNamedFiles() ? result.startedAt() : 0);
+    starts.set(
+        size(),
+        work.hasInputs() || work.watchesNamedFiles() || work.redirectsOutput()
+            ? result.startedAt()
+            : 0);
     ends.set(size(), work.watchesNamedFiles() ? result.startedAt() + result.durationMillis() : 0);
     latestEnd = Math.max(latestEnd, result.startedAt() + result.durationMillis());
     failed.set(size(), !result.done());

@@ -79,14 +79,15 @@ public final class Revision {
    * Reads the records and looks at the files.
    *
    * @param refresh what to redo in a refresh, or null for an update
-   * @param acceptsGoneFiles whether the user accepts that files which items have made have gone
+   * @param acceptsChanges whether the user accepts that items' folders have changed, and that files
+   *     which they made have gone
    */
   public Revision(
       Past past,
       NewList list,
       Work work,
       @Nullable Redo refresh,
-      boolean acceptsGoneFiles,
+      boolean acceptsChanges,
       StopToken stop) {
     this.files = past.files;
     this.log = past.log;
@@ -116,9 +117,8 @@ public final class Revision {
               }
               return surveyed.remove();
             });
-    this.namedFiles = new NamedFileCheck(work, stamps, records, survey);
-    this.goneOutputs =
-        new GoneOutputs(work, stamps, records, files.placedFiles(), acceptsGoneFiles);
+    this.namedFiles = new NamedFileCheck(work, stamps, records, survey, acceptsChanges);
+    this.goneOutputs = new GoneOutputs(work, stamps, records, files.placedFiles(), acceptsChanges);
     if (refresh != null && finished() > 0) {
       checkKeptItems(stop);
     }

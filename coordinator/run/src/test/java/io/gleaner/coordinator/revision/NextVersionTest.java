@@ -215,7 +215,7 @@ class NextVersionTest {
               list,
               work,
               refresh,
-              /* acceptsGoneFiles= */ false,
+              /* acceptsChanges= */ false,
               pause -> true);
       said = new PlanReport(revision).sentences(/* interrupted= */ false, FrontEnd.RUN);
       job.leave(NextVersion.write(revision, draft));

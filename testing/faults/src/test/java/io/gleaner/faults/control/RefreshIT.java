@@ -131,17 +131,28 @@ class RefreshIT extends ShellLines {
     String command = "'cd {} && cat in >out' ::: a b";
     run(0, "mkdir a b; touch -t 202001010000 a/in b/in; " + REFRESH + command);
 
-    assertThat(run(0, "touch b/more; " + REFRESH + command))
+    assertThat(run(0, "touch b/in a/plot.png; " + REFRESH + command))
         .contains("its folder b has changed. To run that item again, add --redo 2.");
-    run(0, REFRESH + "--redo 2 " + command);
+    assertThat(run(0, "touch a/in; " + REFRESH + "--redo 2 " + command)).contains("add --redo 1.");
+    run(0, REFRESH + "--new-command " + command);
     assertThat(run(0, REFRESH + command)).contains("Job again: 2 up to date.");
+  }
+
+  @Test
+  void aFileThatAScriptNamesIsReportedWhenItGoesOrComes() {
+    write("step.awk", "BEGIN { getline <\"conf/a.txt\"; getline <\"b.txt\" }");
+    String line = REFRESH + "awk -f step.awk ::: /dev/null";
+    run(0, "mkdir conf; touch conf/a.txt; " + line);
+
+    assertThat(run(0, "rm -r conf; touch b.txt; " + line))
+        .contains("the file conf/a.txt", "the file b.txt");
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"'echo {} >{}.idx'", "--output {} 'echo | tee {output} >{output}.idx'"})
   void aFileThatAnItemMadeIsMissedUntilItIsRedoneOrAccepted(String command) {
     String rest = command + " ::: a b c";
-    run(0, REFRESH + rest);
+    run(0, "gleaner run --job again " + rest);
 
     assertThat(run(0, "rm a.idx c.idx; " + REFRESH + rest))
         .contains("files of 2 items have gone, such as a.idx of item 1", "add --redo 1,3.");

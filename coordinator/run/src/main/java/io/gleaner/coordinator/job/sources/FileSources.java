@@ -4,6 +4,7 @@ import io.gleaner.command.CommandReading;
 import io.gleaner.command.NamedFile;
 import io.gleaner.command.NamedFile.Kind;
 import io.gleaner.command.SystemFolder;
+import io.gleaner.item.Digests;
 import io.gleaner.settings.HandlerSettings;
 import io.gleaner.settings.PythonHandler;
 import java.nio.file.InvalidPathException;
@@ -52,7 +53,7 @@ final class FileSources {
   }
 
   private Optional<Source> of(NamedFile file) {
-    String name = file.name();
+    String name = file.isInCommand() ? file.name() : Source.FILE + file.name();
     Path path = file.path();
     return switch (file.kind()) {
       case PROGRAM -> Source.ofFile(Role.PROGRAM, name, path);
@@ -62,14 +63,21 @@ final class FileSources {
       case SOURCE ->
           isBelow(path, covered) ? Optional.empty() : Source.ofFile(Role.SOURCE_FILE, name, path);
       case DATA ->
-          isBelow(path, covered) || (!isLikeHere && isSystems(name))
+          isBelow(path, covered) || (!isLikeHere && isSystems(file.name()))
               ? Optional.empty()
               : Source.ofFile(Role.DATA_FILE, name, path, file.mayBeWritten());
       case MISSING ->
           isBelow(path, covered) || !isLikeHere
               ? Optional.empty()
-              : Optional.of(Source.ofMissingFile(name, path));
+              : Optional.of(ofMissing(file, name));
     };
+  }
+
+  /** A file that a script seems to write, and that has yet to be made, is not its input. */
+  private static Source ofMissing(NamedFile file, String name) {
+    return file.mayBeWritten() && !file.isInCommand()
+        ? new Source(Role.DATA_FILE, name, Digests.ANY, null)
+        : Source.ofMissingFile(name, file.path());
   }
 
   private static boolean isSystems(String name) {

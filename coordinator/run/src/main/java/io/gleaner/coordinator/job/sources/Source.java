@@ -24,6 +24,9 @@ public record Source(Role role, String name, String digest, @Nullable Watched fi
   /** Begins the name of a variable that {@code --env} gives. */
   public static final String VARIABLE = "--env ";
 
+  /** Begins the name of a file that only a script names. Its path follows. */
+  static final String FILE = "the file ";
+
   /** Begins the name of an image. */
   public static final String IMAGE = "the image ";
 

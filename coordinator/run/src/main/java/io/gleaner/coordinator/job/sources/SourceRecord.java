@@ -71,6 +71,8 @@ public final class SourceRecord {
       } else if (name.startsWith(Source.IMAGE) && digests(name).size() > 1) {
         // An image on another host cannot be examined now, but its workers have reported a change.
         changes.add(new SourceChange(Role.IMAGE, name));
+      } else if (!digests(name).stream().allMatch(it -> Digests.agree(it, Source.NO_FILE))) {
+        now.lossOf(name).ifPresent(changes::add);
       }
     }
     return changes;

@@ -5,6 +5,7 @@ import io.gleaner.container.Images;
 import io.gleaner.coordinator.job.description.JobDescription;
 import io.gleaner.item.Digests;
 import io.gleaner.process.CallerEnvironment;
+import io.gleaner.process.Scripts;
 import io.gleaner.settings.HandlerSettings;
 import io.gleaner.settings.JobSettings;
 import io.gleaner.settings.PythonHandler;
@@ -20,6 +21,7 @@ import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
@@ -189,6 +191,19 @@ public final class WorkSources {
     for (Surroundings.Setup option : Surroundings.Setup.values()) {
       add(Source.ofText(Role.OPTION, option.label, around.setups().getOrDefault(option, "")));
     }
+  }
+
+  /** Returns the change for a recorded name that these sources lack, if its file has gone. */
+  Optional<SourceChange> lossOf(String name) {
+    if (byName.isEmpty() || !name.startsWith(Source.FILE)) {
+      return Optional.empty();
+    }
+    return FileSources.path(name.substring(Source.FILE.length()))
+        .filter(Files::notExists)
+        .map(
+            path ->
+                new SourceChange(
+                    Scripts.hasScriptName(name) ? Role.SOURCE_FILE : Role.DATA_FILE, name));
   }
 
   /** Returns the sources, each of which has a name of its own. */
