@@ -1,5 +1,6 @@
 package io.gleaner.command;
 
+import io.gleaner.command.ItemPath.Use;
 import io.gleaner.shell.ShellCall;
 import io.gleaner.shell.ShellWord;
 import java.util.List;
@@ -13,6 +14,8 @@ import org.jspecify.annotations.Nullable;
 final class Call {
   private static final Pattern OUTPUT_OPTION =
       Pattern.compile("-[oO]|--?(out|log|dest|cache)[\\w-]*|of");
+  private static final Set<String> NOT_OPENING =
+      Set.of("echo", "printf", "test", "[", "[[", "dirname", "basename");
   private static final Set<String> WRITING_ALL = Set.of("mkdir", "touch", "rm", "truncate");
   private static final Set<String> WRITING_LAST = Set.of("cp", "mv", "ln", "rsync", "install");
 
@@ -82,8 +85,15 @@ final class Call {
         : isScript ? Language.ofProgram(program).orElse(null) : null;
   }
 
+  /** Returns what the program probably does with a word if that is a path. */
+  Use useOf(int at) {
+    return mayWrite(at)
+        ? Use.PROBABLE_OUTPUT
+        : NOT_OPENING.contains(program) ? Use.MENTIONED : Use.INPUT;
+  }
+
   /** Returns whether a word is in a place where programs usually take a file to write. */
-  boolean mayWrite(int at) {
+  private boolean mayWrite(int at) {
     return OUTPUT_OPTION.matcher(values.get(at).split("=", 2)[0]).matches()
         || (at > 0 && OUTPUT_OPTION.matcher(values.get(at - 1)).matches())
         || WRITING_ALL.contains(program)

@@ -43,6 +43,7 @@ final class CommandReader {
   final Placeholders placeholders;
   final FileFinder finder;
   final ProjectSearch search;
+  final ItemPaths itemPaths;
 
   /** The bodies of the functions that the shell code has defined so far. */
   final Map<String, List<SimpleCommand>> shellFunctions = new HashMap<>();
@@ -55,7 +56,6 @@ final class CommandReader {
   private final Set<List<Object>> calls = new HashSet<>();
   private final Set<Path> searched = new HashSet<>();
   private final Map<String, String> functions = new LinkedHashMap<>();
-  private final ItemPaths itemPaths;
   private int textBytes;
   private int shellTexts;
   private int functionCalls;
@@ -102,7 +102,7 @@ final class CommandReader {
     String workdir = handler.style().workdir();
     if (workdir != null) {
       start.enter(hide(Names.encode(workdir)));
-      addItemPath(start.folder(), ItemPath.Use.INPUT);
+      itemPaths.add("", start.folder(), ItemPath.Use.INPUT);
     }
     Scope top = start.subshell();
     readShell(line(words), start, command);
@@ -269,9 +269,16 @@ final class CommandReader {
       return;
     }
     search.addLanguage(language);
-    search.addNames(LooseScan.words(scan.code), /* mayBeData= */ language == Language.SHELL);
+    Set<String> written = scan.onlyWrittenNames();
+    Set<String> words = LooseScan.words(scan.code);
+    words.removeAll(scan.definedNames());
+    words.removeAll(written);
+    search.addNames(words, /* mayBeData= */ language == Language.SHELL);
     LooseScan.writtenNames(scan.code).forEach(finder::addProbablyWritten);
     for (String string : scan.strings) {
+      if (written.contains(Names.base(string))) {
+        continue;
+      }
       addString(string, language, scope, code);
       if (scope.folder().isEmpty()) {
         finder.addMissingMention(string);
@@ -322,10 +329,5 @@ final class CommandReader {
         && name.length() < Names.MAX_LENGTH
         && !name.contains("$$")
         && name.indexOf('\0') < 0;
-  }
-
-  /** Notes a path from the run's folder, if it has a placeholder. */
-  void addItemPath(String path, ItemPath.Use use) {
-    itemPaths.add(path, use);
   }
 }

@@ -248,12 +248,18 @@ final class FileFinder {
         .forEach(file -> all.putIfAbsent(Names.encode(file.name()), file));
     return all.values().stream()
         .filter(file -> !writtenByCommand.contains(file.path().normalize()))
-        .filter(file -> file.isInCommand() || !writtenByScripts.contains(file.path().normalize()))
+        .filter(file -> file.isInCommand() || !isWrittenByScript(file.path()))
         .map(
             file ->
                 new NamedFile(
                     file.kind(), file.name(), file.path(), file.isInCommand(), mayBeWritten(file)))
         .toList();
+  }
+
+  private boolean isWrittenByScript(Path file) {
+    String name = Names.of(file);
+    return writtenByScripts.contains(file.normalize())
+        || (name.endsWith(".log") && probablyWritten.contains(name));
   }
 
   private boolean mayBeWritten(NamedFile file) {

@@ -7,13 +7,15 @@ package io.gleaner.command;
  *     wildcards.
  */
 public record ItemPath(String template, Use use) {
-  /** What the command does with the path. If it does several things, the path occurs again. */
+  /** What the command does with the path. */
   public enum Use {
     /** It follows an option such as {@code -o}, or is created as a folder. */
     PROBABLE_OUTPUT,
-    /** Nothing shows that it is written. */
+    /** It is only assigned, tested or printed, and may be read in a way that cannot be seen. */
+    MENTIONED,
+    /** It may be read. */
     INPUT,
-    /** It follows {@code >} or {@code tee}, and is neither a log nor temporary. */
+    /** It follows {@code >} or {@code tee}, and is no log, not temporary, and not read again. */
     OUTPUT
   }
 }

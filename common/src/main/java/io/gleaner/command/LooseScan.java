@@ -3,6 +3,7 @@ package io.gleaner.command;
 import io.gleaner.command.Code.VariableUse;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -35,6 +36,14 @@ final class LooseScan {
   private static final Pattern WRITING =
       Pattern.compile(
           "(?i)write|save|dump|append|handler|(?<![a-z])(to_|log|out|cache|sink)|(?<![=-])>|['\"][wax]b?\\+?['\"]");
+  private static final Pattern CERTAIN_WRITING =
+      Pattern.compile(
+          "open\\b.*['\"]([wa]b?|>>?[^'\"]*)['\"]|\\.to_(csv|json|parquet|excel|pickle)\\(|\\bwrite[._](csv|tsv|table)"
+              + "|(write|append)File|savefig|ggsave|saveRDS|FileHandler|basicConfig");
+  private static final Pattern READING = Pattern.compile("(?i)read|load");
+  private static final Pattern DEFINITION =
+      Pattern.compile("\\b(?:def|class|sub|function) +(\\w+)");
+  private static final Pattern IMPORT = Pattern.compile("\\s*(import|from|use|require)\\b");
   private static final Pattern LONG_STRING = Pattern.compile("(['\"])[^'\">]{4,}+\\1");
 
   /** The text without its comments. */
@@ -129,6 +138,37 @@ final class LooseScan {
     return Math.min(text.length(), indexOrEnd(wanted, from) + wanted.length());
   }
 
+  /**
+   * Returns the names that the script defines and does not import, such as its own {@code main}.
+   */
+  Set<String> definedNames() {
+    Set<String> names = new HashSet<>();
+    DEFINITION.matcher(code).results().forEach(found -> names.add(found.group(1)));
+    code.lines()
+        .filter(line -> IMPORT.matcher(line).lookingAt())
+        .forEach(line -> names.removeAll(words(line)));
+    return names;
+  }
+
+  /** Returns the names of the files that occur only in lines which certainly write. */
+  Set<String> onlyWrittenNames() {
+    Set<String> written = new HashSet<>();
+    StringBuilder otherLines = new StringBuilder();
+    for (String line : code.lines().filter(LooseScan::mayHaveFileName).toList()) {
+      if (CERTAIN_WRITING.matcher(line).find() && !READING.matcher(line).find()) {
+        parts(line).stream().map(Names::base).forEach(written::add);
+      } else {
+        otherLines.append(line).append('\n');
+      }
+    }
+    written.removeIf(name -> name.indexOf('.') < 0 || otherLines.indexOf(name) >= 0);
+    return written;
+  }
+
+  private static boolean mayHaveFileName(String line) {
+    return line.indexOf('.') >= 0 && (line.indexOf('"') >= 0 || line.indexOf('\'') >= 0);
+  }
+
   /** Returns the places where a text seems to read a variable of the environment. */
   static List<VariableUse> variables(String text, boolean isShell) {
     List<VariableUse> uses = new ArrayList<>();
@@ -175,8 +215,7 @@ final class LooseScan {
   static Set<String> writtenNames(String text) {
     Set<String> names = new LinkedHashSet<>();
     text.lines()
-        .filter(
-            line -> line.indexOf('.') >= 0 && (line.indexOf('"') >= 0 || line.indexOf('\'') >= 0))
+        .filter(LooseScan::mayHaveFileName)
         .filter(line -> WRITING.matcher(LONG_STRING.matcher(line).replaceAll("")).find())
         .forEach(line -> names.addAll(parts(line)));
     return names;

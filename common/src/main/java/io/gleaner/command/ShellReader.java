@@ -79,7 +79,7 @@ final class ShellReader {
           -1,
           afterFirst('=', assignment.text()),
           afterFirst('=', scope.value(assignment)),
-          Use.INPUT);
+          Use.MENTIONED);
       assign(assignment, scope);
     }
     call.words.subList(0, call.start).forEach(word -> assign(word, scope));
@@ -154,7 +154,7 @@ final class ShellReader {
       }
       reader.finder.addProbablyWritten(path);
       if (isOutput) {
-        reader.addItemPath(path, Use.OUTPUT);
+        reader.itemPaths.add(scope.folder(), name, Use.OUTPUT);
       }
     }
   }
@@ -217,7 +217,7 @@ final class ShellReader {
         reader.search.addLanguage(Language.MAKE);
       }
     }
-    addName(call, at, typed, value, call.mayWrite(at) ? Use.PROBABLE_OUTPUT : Use.INPUT);
+    addName(call, at, typed, value, call.useOf(at));
   }
 
   /** Adds a word, what follows its equals sign or at sign, and the names inside it. */
@@ -297,7 +297,7 @@ final class ShellReader {
     }
     boolean isProgram = at >= 0 && at <= call.start;
     if (!name.startsWith("-") && (!isProgram || name.contains("/") || Placeholders.areIn(name))) {
-      reader.addItemPath(Names.join(scope.folder(), name), use);
+      reader.itemPaths.add(scope.folder(), name, use);
     }
     if (use == Use.PROBABLE_OUTPUT) {
       reader.finder.addProbablyWritten(name);

@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -70,6 +71,7 @@ class CommandReadingTest {
         \"""Writes what plot.py shows.\"""
         import model  # not legacy
         from pkg.sub import rates
+        def main(): pass
         out = open(os.path.join("conf", "site.ini"))
         """);
     write("model.py", "import units, numpy");
@@ -79,7 +81,8 @@ class CommandReadingTest {
       write(name, "");
     }
     for (String name :
-        List.of("out", "model.js", "other/model.py", "conf/site.bak", "pkg/unused.py")) {
+        List.of(
+            "out", "src/main.py", "model.js", "other/model.py", "conf/site.bak", "pkg/unused.py")) {
       write(name, "");
     }
 
@@ -123,8 +126,10 @@ class CommandReadingTest {
   void whatTheCodeWritesIsNoSource() throws IOException {
     write(
         "run.sh", "#!/bin/sh\nLOG=history.txt\nwc history.txt\necho $1 >>\"$LOG\"\npython3 a.py\n");
-    write("a.py", "open('seen.txt', 'a')\nopen('catalog.txt')\n");
-    for (String name : List.of("history.txt", "seen.txt", "catalog.txt")) {
+    write(
+        "a.py",
+        "CACHE = 'seen.txt'\nopen('catalog.txt')\nopen('report.csv', 'w')\nLOG = 'run.log'\n");
+    for (String name : List.of("history.txt", "seen.txt", "catalog.txt", "report.csv", "run.log")) {
       write(name, "");
     }
 
@@ -147,6 +152,7 @@ class CommandReadingTest {
           ./run.sh {} has INPUT reads/{}.fq
           ./run.sh --fast | cat has INPUT {}
           sort {} >{.}.out has OUTPUT {.}.out
+          out={.}.out; [ -e $out ] || sort {} >$out has OUTPUT {.}.out
           sort {} | tee {.}.out has OUTPUT {.}.out
           cat reads/{}_R{1,2}.fq has INPUT reads/{}_R*.fq
           sort {} -o {.}.out has PROBABLE_OUTPUT {.}.out
@@ -193,6 +199,23 @@ class CommandReadingTest {
         .doesNotContain("tool");
     assertThat(names(read("cd sub && python3 -m m {}"), Kind.PROGRAM))
         .containsExactly(root + "/sub/m.py");
+  }
+
+  @Test
+  void messagesInAnItemsFolderDoNotCrowdOutItsFiles() throws IOException {
+    String messages =
+        IntStream.range(0, 40)
+            .mapToObj("echo step%1$s \"$1 is at ./%1$s\"\n"::formatted)
+            .collect(Collectors.joining());
+    write(
+        "run.sh",
+        "#!/bin/sh\ncd work/$1\n" + messages + "sort ../../in/$1.fq >tmp.fq; wc tmp.fq >count.txt");
+
+    assertThat(read("./run.sh {} >{}.log").itemPaths())
+        .contains(new ItemPath("in/{}.fq", ItemPath.Use.INPUT))
+        .filteredOn(it -> it.use() == ItemPath.Use.OUTPUT)
+        .extracting(ItemPath::template)
+        .containsExactly("work/{}/count.txt");
   }
 
   @Test
