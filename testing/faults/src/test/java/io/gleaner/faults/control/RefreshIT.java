@@ -128,7 +128,7 @@ class RefreshIT extends ShellLines {
 
   @Test
   void anItemThatWritesIntoItsFolderIsRedoneAndNotDeclared() {
-    String command = "'cd {} && cat in >out' ::: a b";
+    String command = "'cd {} && cat $(echo i)n >out' ::: a b";
     run(0, "mkdir a b; touch -t 202001010000 a/in b/in; " + REFRESH + command);
 
     assertThat(run(0, "touch b/in a/plot.png; " + REFRESH + command))
@@ -156,8 +156,8 @@ class RefreshIT extends ShellLines {
 
     assertThat(run(0, "rm a.idx c.idx; " + REFRESH + rest))
         .contains("files of 2 items have gone, such as a.idx of item 1", "add --redo 1,3.");
-    assertThat(run(0, REFRESH + "--redo 1 " + rest + " && test -e a.idx"))
-        .contains("the file c.idx of item 3");
+    assertThat(run(0, REFRESH + "--redo 1 " + rest)).contains("the file c.idx of item 3");
+    assertThat(folder.resolve("a.idx")).exists();
     run(0, REFRESH + "--new-command " + rest);
     assertThat(run(0, REFRESH + rest)).contains("Job again: 3 up to date.").doesNotContain("gone");
   }
