@@ -126,7 +126,7 @@ cat >handler <<'END'
 n=0
 while read -r line; do
   echo "{\\"index\\":$(echo "$line" | sed 's/.*"index":\\([0-9]*\\).*/\\1/'),\\"ok\\":true}"
-  echo $((n += 1)) $(ls ../other 2>/dev/null) >>handled
+  echo $((n += 1)) $(ls "$(echo ..)/other" 2>/dev/null) >>handled
 done
 END
 run -p 1 --handler stream -- sh handler ::: a b ../other/c a
