@@ -55,11 +55,19 @@ final class NamedFiles {
   private final ItemFiles files;
   private final @Nullable Template workdir;
 
+  /** Whether a program gets the item as it is, and not only as a part of a path. */
+  private final boolean passesItem;
+
   /** Takes a command with valid settings. */
   NamedFiles(HandlerSettings handler, List<ItemPath> paths, UsedCells cells, ItemFiles files) {
     this.handler = handler;
     this.cells = cells;
     this.files = files;
+    this.passesItem =
+        handler.stdin()
+            || handler.isStream()
+            || handler.classpath() != null
+            || paths.stream().anyMatch(path -> CELL.matcher(path.template()).matches());
     for (ItemPath path : paths) {
       String text = path.template();
       // The folder of an item's file has the other items' files too.
@@ -89,7 +97,10 @@ final class NamedFiles {
 
   /** Returns false if the options declare everything that any item names. */
   boolean mayHaveInputs() {
-    return handler.columns() || workdir != null || !isDeclared("{}") || !templates.isEmpty();
+    return handler.columns()
+        || workdir != null
+        || !templates.isEmpty()
+        || (!isDeclared("{}") && (passesItem || !files.hasInputs()));
   }
 
   /** Returns whether the command redirects its output to a file of the item's. */
