@@ -32,7 +32,7 @@ def test_a_module_that_differs_from_its_file_gives_a_warning(action: str, warnin
     write("model.py", MODEL)
     source = f"""
         import pathlib, warnings, model
-        from gleaner._code._task import Task
+        from gleaner._state._task import Task
 
         file = pathlib.Path("model.py")
         {action}

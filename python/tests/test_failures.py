@@ -12,8 +12,7 @@ import pytest
 from support import command, kept_jobs, note, notes, script, write
 
 import gleaner
-from gleaner import _slot
-from gleaner._driver import _interpreter
+from gleaner import _interpreter, _slot
 from gleaner._wire import _failures
 
 

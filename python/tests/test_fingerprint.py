@@ -1,13 +1,13 @@
 import pytest
 from support import script
 
-from gleaner._code._task import Task
+from gleaner._state._task import Task
 
 pytestmark = [pytest.mark.quick, pytest.mark.versions]
 
 SOURCE = """
     import collections, dataclasses, enum, functools, logging, pathlib, re, typing
-    from gleaner._code._task import Task
+    from gleaner._state._task import Task
 
     class Mode(enum.Enum):
         FAST = "fast"

@@ -13,11 +13,11 @@ from pathlib import Path
 import pytest
 
 from gleaner import GleanerError
-from gleaner._executing._memory import Memory
+from gleaner._files import append_durably
 from gleaner._state import _folder_lock
-from gleaner._state._files import append_durably
 from gleaner._state._folder_lock import FolderLock, InUseError
 from gleaner._state._job import Job
+from gleaner._state._memory import Memory
 
 pytestmark = pytest.mark.quick
 

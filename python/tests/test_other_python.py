@@ -15,7 +15,8 @@ from support import output, until, write
 from test_wheel import hosts
 
 import gleaner
-from gleaner._driver import _interpreter, _program
+from gleaner import _interpreter
+from gleaner._driver import _program
 
 
 def install(folder: Path, name: str, version: str, source: str = "") -> None:

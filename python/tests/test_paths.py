@@ -8,9 +8,9 @@ from pathlib import Path
 
 import pytest
 
-from gleaner._code._task import Task
 from gleaner._mapping._item_list import ItemList
 from gleaner._state._job import Job
+from gleaner._state._task import Task
 from gleaner._wire import _items
 from gleaner._wire._item_needs import paths_in, split_paths, with_paths
 from gleaner._wire._paths import shortened

@@ -11,8 +11,9 @@ import pytest
 from support import note, notes, write
 
 import gleaner
-from gleaner._code import _libraries, _sources, _variables
+from gleaner._code import _sources
 from gleaner._code._scikit_learn import CallFingerprinter
+from gleaner._inspection import _libraries, _variables
 from gleaner._scope import Scope
 
 pytestmark = [pytest.mark.quick, pytest.mark.versions]

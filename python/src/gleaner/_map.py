@@ -7,7 +7,6 @@ from collections.abc import Callable, Iterable
 from typing import TYPE_CHECKING, Any, Literal, TypeVar, overload
 
 from . import _options
-from ._code._task import Task
 from ._driver import _program
 from ._driver._display import Counts, Display
 from ._driver._messages import Watcher
@@ -26,6 +25,7 @@ from ._scope import Scope
 from ._slot import Kind
 from ._state._job import Job, stop_earlier
 from ._state._tally import remembered
+from ._state._task import Task
 from ._wire._item_needs import ItemNeeds
 
 if TYPE_CHECKING:

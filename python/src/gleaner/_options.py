@@ -10,8 +10,10 @@ from collections.abc import Callable, Mapping, Sequence
 from pathlib import Path
 from typing import Any, TypedDict
 
-from ._driver import _interpreter
-from ._wire._failures import WAIT_EXIT_CODE
+from . import _interpreter
+
+WAIT_EXIT_CODE = 75
+"""The exit code of a call that has raised one of ``wait_on``."""
 
 
 class Options(TypedDict, total=False):

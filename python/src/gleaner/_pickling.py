@@ -16,7 +16,7 @@ from typing import Any
 import cloudpickle
 
 from . import _scope
-from ._code import _bytecode, _expectations, _variables
+from ._inspection import _bytecode, _expectations, _variables
 from ._scope import Scope
 
 PROTOCOL = 5

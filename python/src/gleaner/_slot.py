@@ -9,6 +9,7 @@ from collections.abc import Callable
 from pathlib import Path
 from typing import Any, Literal
 
+from ._options import WAIT_EXIT_CODE
 from ._pickling import PROTOCOL, SCALARS, Codec, globals_of
 from ._wire import _failures, _items
 from ._wire._items import Files
@@ -52,7 +53,7 @@ class Slot:
         return self._libraries.with_note(data), retry
 
     def exit_code(self, error: BaseException) -> int | None:
-        return _failures.WAIT_EXIT_CODE if isinstance(error, self._wait_on) else None
+        return WAIT_EXIT_CODE if isinstance(error, self._wait_on) else None
 
     def _call_with_note(self, item: bytes) -> bytes:
         return self._libraries.with_note(self._call(item))

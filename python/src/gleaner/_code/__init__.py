@@ -1,1 +1,1 @@
-"""Packs the user's code, and recognizes it later."""
+"""Recognizes the user's code in later runs."""

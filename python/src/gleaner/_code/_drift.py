@@ -13,11 +13,11 @@ from collections import Counter
 from collections.abc import Iterable, Iterator
 from types import CodeType, ModuleType
 
+from .._inspection import _bytecode
+from .._inspection._modules import name_of
 from .._scope import Scope
 from .._wire._items import describe
-from . import _bytecode
 from ._fingerprint import Fingerprinter
-from ._modules import name_of
 from ._snapshot import CodeFile
 
 

@@ -14,9 +14,9 @@ from types import CodeType, FunctionType, MappingProxyType, ModuleType
 from typing import Any
 
 from .. import _scope
+from .._inspection import _bytecode
 from .._pickling import SCALARS, is_copy, marker_name
 from .._scope import Scope
-from . import _bytecode
 from ._digest import Digester
 
 # Attributes of classes and copied modules that hold positions or caches.

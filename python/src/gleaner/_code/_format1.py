@@ -7,9 +7,10 @@ import os
 from types import CodeType, FunctionType, ModuleType
 from typing import Any
 
+from .._inspection import _bytecode, _modules
 from .._options import Options
 from .._pickling import is_copied_cache, is_importable
-from . import _bytecode, _modules, _sources
+from . import _sources
 from ._digest import Digester, sha256
 
 _INCIDENTAL = frozenset(

@@ -10,12 +10,12 @@ import sys
 from pathlib import Path
 from typing import NamedTuple
 
+from .._files import copy_file
+from .._inspection import _bytecode, _modules
+from .._inspection._modules import Module
 from .._pickling import Needs
-from .._state._files import copy_file
-from .._state._origin import Uses
-from . import _bytecode, _modules, _sources
+from . import _sources
 from ._digest import sha256
-from ._modules import Module
 from ._sources import Source
 
 # Code that mentions one of these may import any module.
@@ -74,6 +74,13 @@ class CodeFile:
         module = getattr(sys.modules.get(_modules.name_of(self.name)), "__dict__", {})
         spec = module.get("__spec__")
         return id(spec), spec, _bytecode.defined_in(module)
+
+
+class Uses(NamedTuple):
+    """The installed modules that some code imports, and the variables that it names."""
+
+    libraries: frozenset[str] = frozenset()
+    variables: frozenset[str] = frozenset()
 
 
 class Reach(NamedTuple):

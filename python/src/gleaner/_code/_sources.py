@@ -7,7 +7,7 @@ import warnings
 from collections.abc import Iterable, Iterator
 from typing import NamedTuple
 
-from . import _variables
+from .._inspection import _variables
 from ._digest import sha256
 
 

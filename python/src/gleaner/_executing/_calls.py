@@ -10,18 +10,18 @@ from collections.abc import Callable, Iterable, Mapping
 from types import BuiltinFunctionType, FunctionType, ModuleType
 from typing import TYPE_CHECKING, Any
 
-from .._code import _bytecode
 from .._code._digest import sha256
 from .._code._fingerprint import of_scalars
 from .._code._scikit_learn import CallFingerprinter
 from .._code._snapshot import Reach
-from .._code._task import Task
 from .._errors import GleanerError
+from .._inspection import _bytecode
 from .._pickling import SCALARS, Needs, is_importable
 from .._scope import is_script_global
 from .._slot import LOAD_FOR_EACH, LOAD_ONCE
 from .._state._named_files import files_in
 from .._state._tally import Tally
+from .._state._task import Task
 from .._wire import _items
 from .._wire._items import Arguments, Hold, Writer
 from .._wire._paths import PathFinder
@@ -29,7 +29,7 @@ from ._batch import Batch, Function, Known
 from ._held_parts import HeldParts
 
 if TYPE_CHECKING:
-    from ._memory import Memory
+    from .._state._memory import Memory
 
 Submitted = tuple[Callable[..., Any], Arguments, Mapping[str, Any]]
 

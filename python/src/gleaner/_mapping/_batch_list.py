@@ -7,7 +7,7 @@ import itertools
 from collections.abc import Iterator
 
 from .._driver._display import Counts
-from .._state._files import append_durably, read_whole_lines
+from .._files import append_durably, read_whole_lines
 from .._wire._item_needs import split_paths, with_paths
 from ._item_list import ItemList
 from ._pace import MAX_CALLS, ChunkSize, Pace

@@ -13,12 +13,12 @@ from collections.abc import Callable, Iterator
 
 from .._code import _format1
 from .._code._fingerprint import ItemFingerprinter
-from .._code._task import Task
 from .._errors import GleanerError
+from .._files import append_durably, read_whole_lines, write_durably
 from .._state import _origin
-from .._state._files import append_durably, read_whole_lines, write_durably
 from .._state._job import Job
 from .._state._named_files import files_in
+from .._state._task import Task
 from .._wire import _items
 from .._wire._item_needs import paths_in, with_paths
 from .._wire._items import Arguments

@@ -9,10 +9,10 @@ from collections.abc import Callable, Iterator
 from typing import IO, Literal, NamedTuple
 
 from .._code import _format1
-from .._code._task import Task
 from .._errors import JobChangedError, warn
 from .._slot import Kind
 from .._state._job import Job
+from .._state._task import Task
 from .._wire._items import Arguments
 from ._item_list import ItemList
 from ._iterables import Calls

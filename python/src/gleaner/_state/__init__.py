@@ -1,1 +1,1 @@
-"""Keeps a Job's files, and what its results were made from."""
+"""Keeps a Job's task, its finished calls, and what they were made from."""

@@ -19,7 +19,7 @@ from pathlib import Path
 from typing import Any
 
 from .._errors import GleanerError
-from ._files import fences, replace_with_copy
+from .._files import fences, replace_with_copy
 
 BEAT_SECONDS = 1.0
 _BEATS_UNTIL_REPLACED = 20

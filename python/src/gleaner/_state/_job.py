@@ -15,16 +15,16 @@ from pathlib import Path
 from typing import Any
 
 from .._code._digest import sha256
-from .._code._task import Task
 from .._driver import _program
 from .._errors import GleanerError, JobChangedError, warn
+from .._files import have_same_files, write_durably
 from .._options import command_line
 from .._slot import Kind
 from . import _origin
-from ._files import have_same_files, write_durably
 from ._folder_lock import FolderLock, InUseError
 from ._named_files import NamedFiles
 from ._record import Record
+from ._task import Task
 
 FORMAT = 2
 
@@ -99,7 +99,7 @@ class Job:
         status = self._status = None if self.is_new else _program.status(self.name, "--take-over")
         self._succeeded = base64.b64decode(status.get("succeeded", "")) if status else b""
         # On shared servers, someone else may have used this name.
-        is_taken = status and status["filled"] and not self._has_collected(status["uid"])
+        is_taken = status and status["filled"] and not status.get("collected", True)
         if is_taken or (kind == "executor") != (self.kind == "executor"):
             raise self._foreign(kind)
         if status and status["done"] and status.get("images"):
@@ -145,9 +145,8 @@ class Job:
         status = self._status
         if status is None:
             return not self._is_unused()
-        has_checkpoints = (self.folder.parent / "checkpoint-folders").exists()
         can_adopt = self._has_remote_workers() and not is_changed
-        return bool(status["done"] or status["leader"] or has_checkpoints or can_adopt)
+        return bool(status["done"] or status["leader"] or status.get("checkpoints") or can_adopt)
 
     def count_done(self) -> int:
         """Returns the number of items that had succeeded when the Job was opened."""
@@ -274,12 +273,7 @@ class Job:
 
     def _has_remote_workers(self) -> bool:
         """Returns whether a killed run may have left workers on SSH hosts or on Slurm."""
-        return any(
-            name.startswith(("ssh-", "slurm-run-")) for name in os.listdir(self.folder.parent)
-        )
-
-    def _has_collected(self, uid: str) -> bool:
-        return (self.folder.parent / f"results-{uid}").exists()
+        return bool(self._status and self._status.get("remoteWorkers"))
 
     def _is_unused(self) -> bool:
         return list(self.folder.parent.glob("*")) == [self.folder]

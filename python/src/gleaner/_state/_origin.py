@@ -8,23 +8,17 @@ from __future__ import annotations
 import json
 import os
 from collections.abc import Iterable
-from typing import Any, NamedTuple
+from typing import Any
 
-from .._code import _libraries
 from .._code._digest import sha256
-from .._code._incidental import differs_between_runs
+from .._code._snapshot import Uses
 from .._driver import _program
 from .._errors import warn
+from .._inspection import _libraries
+from .._inspection._incidental import differs_between_runs
 from .._options import Options, words
 from . import _work
 from ._work import Change, Work
-
-
-class Uses(NamedTuple):
-    """The installed modules that some code imports, and the variables that it names."""
-
-    libraries: frozenset[str] = frozenset()
-    variables: frozenset[str] = frozenset()
 
 
 class Surroundings:

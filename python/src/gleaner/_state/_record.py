@@ -6,7 +6,7 @@ import json
 import threading
 from pathlib import Path
 
-from ._files import append_durably, read_whole_lines
+from .._files import append_durably, read_whole_lines
 
 
 class Record:

@@ -11,8 +11,8 @@ from collections.abc import Collection
 from pathlib import Path
 from typing import NamedTuple
 
-from .. import _options
-from .._driver import _interpreter, _program
+from .. import _interpreter, _options
+from .._driver import _program
 from .._keywords import KEYWORDS, Role
 from .._options import Options
 

@@ -13,9 +13,6 @@ from .._errors import ItemError, RemoteTraceback
 from .._scope import Scope
 from . import _items
 
-WAIT_EXIT_CODE = 75
-"""The exit code of a call that has raised one of ``wait_on``."""
-
 
 class Failure(NamedTuple):
     """What the program reports about a failed item."""

@@ -12,9 +12,9 @@ from collections.abc import Callable
 from pathlib import Path
 from typing import Any
 
+from .._files import write_durably
 from .._pickling import PROTOCOL, SCALARS
 from .._scope import Scope
-from .._state._files import write_durably
 from ._payload import LARGE_BYTES, Payload
 
 Arguments = tuple[Any, ...]

@@ -10,7 +10,7 @@ from collections.abc import Collection
 from types import FunctionType, MethodType
 from typing import Any, NamedTuple
 
-from .._code import _bytecode
+from .._inspection import _bytecode
 from .._pickling import PROTOCOL, Codec, Pickler
 
 LARGE_BYTES = 16 << 10

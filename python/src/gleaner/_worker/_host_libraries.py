@@ -10,7 +10,7 @@ import time
 from collections.abc import Iterator
 from typing import Any
 
-from .._code import _expectations, _libraries, _modules
+from .._inspection import _expectations, _libraries, _modules
 from .._wire import _version_notes
 
 _REPEAT_SECONDS = 1

@@ -11,8 +11,8 @@ from importlib.util import spec_from_file_location
 from pathlib import Path
 from types import FrameType, ModuleType
 
-from .._code._modules import Module
 from .._errors import GleanerError
+from .._inspection._modules import Module
 
 started_runs: list[str] = []
 """In a worker, the modules whose import has started its run, or a run around that one."""

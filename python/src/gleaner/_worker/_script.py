@@ -15,8 +15,8 @@ from types import ModuleType
 from typing import IO
 
 from .. import _scope
-from .._code._modules import Module
 from .._errors import GleanerError
+from .._inspection._modules import Module
 from .._wire import _items
 from .._wire._items import Files
 from . import _imports

@@ -6,6 +6,8 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.gleaner.config.Endpoints;
 import io.gleaner.config.JobName;
+import io.gleaner.config.StateEntry;
+import io.gleaner.config.StateFolder;
 import io.gleaner.coordinator.backend.kubernetes.Cluster.ClusterJobState;
 import io.gleaner.coordinator.cli.backend.kubernetes.AppliedCluster;
 import io.gleaner.coordinator.cli.backend.kubernetes.ClusterOptions;
@@ -35,6 +37,7 @@ import io.gleaner.ledger.LedgerReading;
 import io.gleaner.ledger.Provenance;
 import io.gleaner.ledger.WorkerInfo;
 import io.gleaner.queue.QueueAdmin;
+import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.BitSet;
@@ -170,7 +173,7 @@ public final class StatusCommand extends CommonOptions implements Runnable {
         format == Format.JSON ? figures.toPrettyString() + "\n" : table(figures, counts, status));
   }
 
-  /** Adds the workers' images and a bit for each item that has succeeded, for a client's resume. */
+  /** Adds what a client needs in order to resume the Job; see docs/internals/python.md. */
   private static void addForClient(ObjectNode json, JobServers servers, JobSummary job) {
     SourceRecord images = new SourceRecord();
     images.addImages(ResultSources.read(new JobFiles(servers.folder(), job.uid())));
@@ -180,6 +183,12 @@ public final class StatusCommand extends CommonOptions implements Runnable {
       succeeded.andNot(attached.session().failedItems());
       json.put("succeeded", Base64.getEncoder().encodeToString(succeeded.toByteArray()));
     }
+    StateFolder folder = servers.folder();
+    json.put("collected", Files.exists(folder.file(StateEntry.RESULTS.fileName("", job.uid()))));
+    json.put("checkpoints", !folder.names(StateEntry.CHECKPOINT_FOLDERS::equals).isEmpty());
+    json.put(
+        "remoteWorkers",
+        !folder.names(it -> it == StateEntry.SSH_WORKERS || it == StateEntry.SLURM_RUN).isEmpty());
   }
 
   private static void addWorkers(ObjectNode json, JobSummary job) {

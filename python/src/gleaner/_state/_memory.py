@@ -16,11 +16,11 @@ from typing import NamedTuple
 from .._code._digest import sha256
 from .._driver._run import Run
 from .._errors import GleanerError
+from .._files import write_durably
 from .._pickling import PROTOCOL
-from .._state._files import write_durably
-from .._state._job import Job
 from .._wire import _outcomes
 from .._wire._outcomes import BatchResult
+from ._job import Job
 
 # SQLite limits a value to a gigabyte.
 _PIECE_BYTES = 256 << 20

@@ -15,25 +15,24 @@ from typing import Any
 
 import cloudpickle
 
-from .. import _pickling
-from .._driver import _interpreter
+from .. import _interpreter, _pickling
+from .._code._digest import sha256
+from .._code._drift import Drift
+from .._code._fingerprint import Fingerprinter
+from .._code._snapshot import Reach, Snapshot, Uses
 from .._errors import GleanerError, warn
+from .._files import copy_file
+from .._inspection import _bytecode, _expectations, _libraries
 from .._options import Options
 from .._pickling import Codec, Needs
 from .._scope import Scope
 from .._slot import Kind
-from .._state._files import copy_file
-from .._state._origin import Surroundings, Uses
 from .._wire._item_needs import ItemNeeds
 from .._wire._paths import PathFinder, shortened
 from .._wire._payload import Packer, Payload
 from .._worker import _imports
 from .._worker._script import python_version
-from . import _bytecode, _expectations, _libraries
-from ._digest import sha256
-from ._drift import Drift
-from ._fingerprint import Fingerprinter
-from ._snapshot import Reach, Snapshot
+from ._origin import Surroundings
 
 
 class Task:

@@ -1,0 +1,1 @@
+"""Reads what code mentions, and which modules and libraries there are."""
