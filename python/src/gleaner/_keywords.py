@@ -45,7 +45,9 @@ KEYWORDS: dict[str, Role | Excused] = {
     "slurm": Role.SURROUNDINGS,
     "container_args": Role.SURROUNDINGS,
     "args": Role.SURROUNDINGS,
-    **_excused("It chooses the Job, or how it resumes.", "job", "key", "if_changed", "extend"),
+    **_excused(
+        "It chooses the Job, or how it resumes.", "job", "key", "if_changed", "refresh", "extend"
+    ),
     **_excused("It only says where calls run.", "ssh", "container_engine"),
     **_excused(
         "It only says when calls run, and how many run together.",

@@ -2,8 +2,9 @@
 
 from __future__ import annotations
 
+import contextlib
 import itertools
-from collections.abc import Callable, Iterable
+from collections.abc import Callable, Iterable, Iterator
 from typing import TYPE_CHECKING, Any, Literal, TypeVar, overload
 
 from . import _options
@@ -16,7 +17,9 @@ from ._mapping import _iterables, _pace, _resume
 from ._mapping._batch_list import BatchList
 from ._mapping._feeder import Feeder
 from ._mapping._item_list import ItemList
+from ._mapping._known_calls import KnownCalls
 from ._mapping._pace import ChunkSize
+from ._mapping._refresh import Refresh
 from ._mapping._resume import IfChanged, Rules
 from ._mapping._session import Session
 from ._options import Options
@@ -42,6 +45,7 @@ def map(
     job: str | None = ...,
     key: Callable[..., object] | None = ...,
     if_changed: IfChanged = ...,
+    refresh: bool = ...,
     extend: bool = ...,
     chunksize: ChunkSize | None = ...,
     longest_first: Callable[..., float | str] | None = ...,
@@ -60,6 +64,7 @@ def map(
     job: str | None = ...,
     key: Callable[..., object] | None = ...,
     if_changed: IfChanged = ...,
+    refresh: bool = ...,
     extend: bool = ...,
     chunksize: ChunkSize | None = ...,
     longest_first: Callable[..., float | str] | None = ...,
@@ -78,6 +83,7 @@ def map(
     job: str | None = ...,
     key: Callable[..., object] | None = ...,
     if_changed: IfChanged = ...,
+    refresh: bool = ...,
     extend: bool = ...,
     chunksize: ChunkSize | None = ...,
     longest_first: Callable[..., float | str] | None = ...,
@@ -93,6 +99,7 @@ def map(
     job: str | None = None,
     key: Callable[..., object] | None = None,
     if_changed: IfChanged = "error",
+    refresh: bool = False,
     extend: bool = False,
     chunksize: ChunkSize | None = None,
     longest_first: Callable[..., float | str] | None = None,
@@ -115,6 +122,8 @@ def map(
             the Job resumes. By default, items are compared by their whole content.
         if_changed: What to do if the Job has results from other code: raise ``JobChangedError``,
             ``"keep"`` them, or ``"recompute"`` them.
+        refresh: If true, the list may change in any way. Only the calls that are new, that have
+            failed, or whose own file or folder has changed are computed. It needs ``job``.
         extend: If true, the Job's items may be followed by new ones, which are added to it.
         chunksize: How many calls travel and run together, or ``"auto"`` to adapt that to their
             duration. Attempts, timeouts and logs are then those of a batch.
@@ -135,29 +144,41 @@ def map(
     _pace.check(size, options, needs)
     if extend and needs.sorts:
         raise ValueError("longest_first sorts the whole list once, so leave out extend.")
+    if refresh and job is None:
+        raise ValueError("refresh=True needs job=, the name under which the results are kept.")
+    if refresh and detach:
+        raise ValueError("refresh=True looks at each call's files as it ends, so leave out detach.")
     stop_earlier(job)
     stored = Job(job)
     calls = _iterables.combine(iterables)
     task = Task(function, options, needs)
     kind: Kind = "map" if size == 1 else "batches"
-    try:
-        rules = Rules(key, if_changed, extend)
-        items, entries = _resume.open_list(stored, task, kind, calls, rules)
-        stored.describe_work(task)
+    rules = Rules(key, if_changed, extend)
+    entries: Iterator[bytes]
+    with contextlib.ExitStack() as on_error:
+        on_error.callback(stored.unlock)
+        on_error.callback(stored.discard_if_unused)
+        _resume.open_job(stored, task, kind, calls, rules)
+        known = on_error.enter_context(contextlib.closing(KnownCalls(stored))) if refresh else None
+        if known:
+            items, entries = Refresh(stored, task, kind, rules, known).prepare(calls), iter(())
+        else:
+            items, entries = _resume.open_list(stored, task, kind, calls, rules)
+            stored.describe_work(task)
         batches = BatchList(items, size) if stored.kind == "batches" else None
-        _recall(stored, items, batches, calls.count_if_known)
+        total = items.count if known else calls.count_if_known
+        if not known:
+            _recall(stored, items, batches, total)
         if detach:
             items.store_all(entries)
             return _detach(stored, task, items, batches)
-        arguments = [*_order(ordered), "--client-slots", *_run_arguments(stored, task)]
-        watcher = _Watcher(stored, task, batches, calls.count_if_known)
-        run = Run("run", ["--client-ends", *arguments] if batches else arguments, options, watcher)
-    except BaseException:
-        stored.discard_if_unused()
-        stored.unlock()
-        raise
+        arguments = [*_order(ordered and not known), "--client-slots"]
+        arguments += ["--client-ends"] if batches or known else []
+        watcher = _Watcher(stored, task, batches, total, known)
+        run = Run("run", arguments + _run_arguments(stored, task), options, watcher)
+        on_error.pop_all()
     feeder = Feeder(items, batches, run, sends_all=needs.sorts)
-    session = Session(stored, run, task.scope, feeder, ordered, return_exceptions)
+    session = Session(stored, run, task.scope, feeder, ordered, return_exceptions, known)
     session.may_suggest_batches = chunksize is None
     try:
         feeder.start(entries, calls.read_now)
@@ -192,8 +213,16 @@ def results(
             f"Job {job} belongs to an Executor or to joblib. To get its results, make the same"
             f" calls again with job={job!r}."
         )
-    run = Run("attach", [*_order(ordered), job], {"progress": progress, "show_output": show_output})
-    return Results(Session(stored, run, Scope(), None, ordered, return_exceptions))
+    with contextlib.ExitStack() as on_error:
+        known = None
+        if stored.is_refreshed():
+            on_error.callback(stored.unlock)
+            stored.open(stored.kind)
+            known = on_error.enter_context(contextlib.closing(KnownCalls(stored)))
+        options: Options = {"progress": progress, "show_output": show_output}
+        run = Run("attach", [*_order(ordered and not known), job], options)
+        on_error.pop_all()
+    return Results(Session(stored, run, Scope(), None, ordered, return_exceptions, known))
 
 
 def delete(job: str) -> None:
@@ -205,7 +234,15 @@ def delete(job: str) -> None:
 
 
 class _Watcher(Watcher):
-    def __init__(self, job: Job, task: Task, batches: BatchList | None, total: int | None) -> None:
+    def __init__(
+        self,
+        job: Job,
+        task: Task,
+        batches: BatchList | None,
+        total: int | None,
+        known: KnownCalls | None,
+    ) -> None:
+        self._known = known
         self._job = job
         self._task = task
         self._batches = batches
@@ -217,6 +254,8 @@ class _Watcher(Watcher):
     def on_finished(self, index: int, seconds: float) -> None:
         if self._batches is not None:
             self._batches.on_finished(index, seconds)
+        if self._known is not None:
+            self._known.on_ended(self._batches.calls_in(index) if self._batches else [index])
 
     def on_image_changed(self, image: str) -> str | None:
         return self._job.image_notice(self._task, image)

@@ -16,7 +16,7 @@ from typing import Any
 import cloudpickle
 
 from . import _scope
-from ._inspection import _bytecode, _expectations, _variables
+from ._inspection import _bytecode, _expectations, _generated, _variables
 from ._scope import Scope
 
 PROTOCOL = 5
@@ -70,6 +70,10 @@ def is_copied_cache(value: Any) -> bool:
     )
 
 
+class UncopyableClassError(pickle.PicklingError):
+    """Its message says what to do."""
+
+
 class CodePickler(cloudpickle.CloudPickler):  # type: ignore[misc]
     """Adds to cloudpickle what it cannot copy, or must not."""
 
@@ -85,7 +89,13 @@ class CodePickler(cloudpickle.CloudPickler):  # type: ignore[misc]
                 return module_global, (module, name)
         parts = super().reducer_override(value)
         if issubclass(kind, type) and is_copy(parts):
+            if hasattr(value, "_sa_registry"):
+                raise UncopyableClassError(
+                    f"SQLAlchemy's class {value.__name__} cannot be copied. Move it to a module,"
+                    " and import it from there"
+                )
             _complete_members(value, parts[2][0])
+            _generated.drop_caches(parts[2][0])
         return parts
 
 
@@ -124,6 +134,7 @@ class Needs:
         self.definitions: dict[str, Any] = {}
         self.item_code: dict[CodeType, None] = {}
         """The code of the lambdas and closures in items, which have no tokens."""
+        self._compiled: set[FunctionType] = set()
 
     def size(self) -> int:
         """Returns a number that grows with each new need."""
@@ -136,6 +147,11 @@ class Needs:
             with contextlib.suppress(Exception):  # An object may define __getattr__ in any way.
                 self.modules.add(str(value.__module__ or ""))
                 self.names.add(value.__name__)
+            if (function := _generated.compiled_function(value)) and function not in self._compiled:
+                self._compiled.add(function)
+                self.add_code(function)
+                for captured in _bytecode.captured(function).values():
+                    self.add_reference(captured)
 
     def add_code(self, function: FunctionType) -> None:
         code = function.__code__

@@ -4,15 +4,18 @@ from __future__ import annotations
 
 import contextlib
 import pickle
+import sys
 import time
 from collections.abc import Callable
 from pathlib import Path
+from types import CoroutineType
 from typing import Any, Literal
 
 from ._options import WAIT_EXIT_CODE
 from ._pickling import PROTOCOL, SCALARS, Codec, globals_of
 from ._wire import _failures, _items
 from ._wire._items import Files
+from ._worker._coroutines import awaited, lasting_loop, run_without_loop
 from ._worker._script import Script
 
 Kind = Literal["map", "batches", "executor"]
@@ -22,7 +25,9 @@ LOAD_ONCE, LOAD_FOR_EACH = b"!", b"*"
 
 
 class Slot:
-    """Calls the function for items."""
+    """Calls the function for items. The class ``Task`` in runner.py describes its methods."""
+
+    loop = staticmethod(lasting_loop)
 
     def __init__(self, path: str) -> None:
         script = self._script = Script(Path(path))
@@ -38,10 +43,21 @@ class Slot:
         self.call = self._call_with_note if self._libraries.may_note() else self._call
         with self._libraries.explaining():
             self._scope.initialize(
-                lambda: None if initializer is None else initializer(*initargs),
+                lambda: None if initializer is None else awaited(initializer(*initargs)),
                 globals_of(initializer),
                 set(script.manifest["assigned"]),
             )
+
+    def is_coroutine(self) -> bool:
+        return True  # The worker offers to share a process only if the task's folder says so.
+
+    async def call_async(self, item: bytes) -> bytes:
+        if self._script.manifest["kind"] == "map":
+            value = self._function(*self._decode(item, {}))
+            result = self._dumps(await value if type(value) is CoroutineType else value)
+        else:
+            result = self._end_batch(*await self._make_calls(item, is_shared=True))
+        return self._libraries.with_note(result)
 
     def failure(self, error: BaseException) -> tuple[bytes, bool]:
         batch, self._failed_batch = self._failed_batch, None
@@ -59,10 +75,24 @@ class Slot:
         return self._libraries.with_note(self._call(item))
 
     def _call_one(self, item: bytes) -> bytes:
-        return self._dumps(self._function(*self._decode(item, {})))
+        value = self._function(*self._decode(item, {}))
+        return self._dumps(awaited(value) if type(value) is CoroutineType else value)
 
     def _call_batch(self, item: bytes) -> bytes:
-        """Makes all calls. If one fails, so does the item, whose result still has every outcome."""
+        return self._end_batch(*run_without_loop(self._make_calls(item, is_shared=False)))
+
+    def _end_batch(self, result: bytes, first_error: BaseException | None, retry: bool) -> bytes:
+        """If a call has failed, so does the item, whose result still has every outcome."""
+        if first_error is not None:
+            self._failed_batch = result, retry
+            raise first_error
+        return result
+
+    async def _make_calls(
+        self, item: bytes, is_shared: bool
+    ) -> tuple[bytes, BaseException | None, bool]:
+        """Makes a batch's calls in turn. Only in a shared process does it wait on the loop."""
+        cancellation = (sys.modules["asyncio"].CancelledError,) if is_shared else ()
         began = time.perf_counter()
         (tag, context, *lines), files = _items.split_batch(item)
         outcomes: list[object] = []
@@ -78,19 +108,20 @@ class Slot:
                         continue
                     else:
                         value = function(*decode(line, files))
+                    if type(value) is CoroutineType:
+                        value = await value if is_shared else awaited(value)
                     outcomes.append(value if type(value) in SCALARS else (True, self._dumps(value)))
                 except self._wait_on:
                     raise  # The whole item runs again after the pause.
+                except cancellation:
+                    raise
                 except BaseException as error:
                     self.unfit = self.unfit or self._libraries.lack(error)
                     outcomes.append((False, _failures.encode(error, self._dumps)))
                     first_error = error if first_error is None else first_error
                     retry |= isinstance(error, self._retry_on)
         result = pickle.dumps((tag, time.perf_counter() - began, outcomes), PROTOCOL)
-        if first_error is not None:
-            self._failed_batch = result, retry
-            raise first_error
-        return result
+        return result, first_error, retry
 
     def _submitted(self, line: bytes, files: Files) -> Callable[..., object]:
         """Returns what calls a new copy of a function that was given to an Executor."""

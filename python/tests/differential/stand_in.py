@@ -32,30 +32,42 @@ def slot():
 
 
 def result_of(index: int, item: bytes) -> bytes:
-    with open(f"{RESULTS}/{index}", "a+b") as stored:
-        if not stored.tell():
-            stored.write(item + slot().call(item[:-1]))
-        stored.seek(0)
+    if not os.path.exists(f"{RESULTS}/{index}"):
+        with open(f"{FOLDER}/draft", "wb") as draft:
+            draft.write(item + slot().call(item[:-1]))
+        os.rename(draft.name, f"{RESULTS}/{index}")
+    with open(f"{RESULTS}/{index}", "rb") as stored:
         assert stored.readline() == item, "A resumed Job must get the same lines."
         return stored.read()
+
+
+def send(index: int, result: bytes) -> None:
+    sys.stdout.buffer.write(struct.pack(">qqii", index, len(result), -1, 0) + result)
+    sys.stdout.flush()
 
 
 def run() -> None:
     os.makedirs(RESULTS, exist_ok=True)
     report("slots", slots=1)
-    items, frames, index = sys.stdin.buffer, sys.stdout.buffer, 0
+    items, index = sys.stdin.buffer, 0
     while True:
         report("progress", total=None, done=index, failed=0, running=0, perSecond=0)
         if items.peek(1)[:1] in (END_OF_INPUT, b""):
             return
-        result = result_of(index, items.readline())
-        frames.write(struct.pack(">qqii", index, len(result), -1, 0) + result)
-        frames.flush()
+        send(index, result_of(index, items.readline()))
         report("finished", finished=index, millis=1)
         index += 1
 
 
+def attach() -> None:
+    for index in os.listdir(RESULTS):
+        with open(f"{RESULTS}/{index}", "rb") as stored:
+            send(int(index), stored.read().partition(b"\n")[2])
+
+
 def status() -> None:
+    if not os.path.exists(RESULTS):
+        sys.exit(2)
     fields = {"uid": "0", "filled": True, "phase": "Complete", "leader": None, "failed": 0}
     done = len(os.listdir(RESULTS))
     succeeded = base64.b64encode((2**done - 1).to_bytes(done, "little")).decode()
@@ -63,12 +75,13 @@ def status() -> None:
 
 
 def delete() -> None:
-    os.execvp("rm", ["rm", "-r", RESULTS if "--keep-client-files" in ARGUMENTS else FOLDER])
+    os.execvp("rm", ["rm", "-rf", RESULTS if "--keep-client-files" in ARGUMENTS else FOLDER])
 
 
 COMMAND, _, *ARGUMENTS = sys.argv[1:]
 if "--client-describe" in ARGUMENTS:
     os.execv(os.environ["REAL_PROGRAM"], [os.environ["REAL_PROGRAM"], *sys.argv[1:]])
-FOLDER = f"{os.environ['XDG_STATE_HOME']}/gleaner/jobs/{(values('--job') or ARGUMENTS)[0]}"
+JOB, *_ = values("--job") or [it for it in ARGUMENTS if not it.startswith("-")]
+FOLDER = f"{os.environ['XDG_STATE_HOME']}/gleaner/jobs/{JOB}"
 RESULTS = f"{FOLDER}/results-0"
-{"run": run, "status": status, "delete": delete}[COMMAND]()
+{"run": run, "attach": attach, "status": status, "delete": delete}[COMMAND]()

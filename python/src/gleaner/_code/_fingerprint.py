@@ -14,7 +14,7 @@ from types import CodeType, FunctionType, MappingProxyType, ModuleType
 from typing import Any
 
 from .. import _scope
-from .._inspection import _bytecode
+from .._inspection import _bytecode, _generated
 from .._pickling import SCALARS, is_copy, marker_name
 from .._scope import Scope
 from ._digest import Digester
@@ -37,8 +37,11 @@ _MARSHAL_VERSION = 2
 class Fingerprinter(Digester):
     """Fingerprints code and what it captures. The order of a dictionary counts."""
 
-    def __init__(self, scope: Scope) -> None:
+    def __init__(self, scope: Scope, skips_generated: bool = True) -> None:
+        """Without ``skips_generated``, the fingerprints are those of releases before 0.5.0."""
         super().__init__()
+        self.has_skipped_generated = False
+        self._skips_generated = skips_generated
         self.with_dictionaries: set[str] = set()
         """The named parts that hold a dictionary, whose order may have come from a set."""
         self._scope = scope
@@ -85,6 +88,9 @@ class Fingerprinter(Digester):
         if type(value) is ModuleType:
             _, (name, *copied) = self._pickler.dispatch_table[ModuleType](value)
             return name, [_members(it) for it in copied]
+        if self._skips_generated and (declared := _generated.declaration(value)):
+            self.has_skipped_generated = True
+            return declared
         parts = self._pickler.reducer_override(value)
         if is_copy(parts):
             return self._copied(value, parts)
@@ -101,6 +107,9 @@ class Fingerprinter(Digester):
         skeleton, members = parts[1][:-2], parts[2][0]
         if str(members.get("__doc__")).startswith(value.__name__ + "("):
             del members["__doc__"]  # A dataclass's generated text may have addresses and sets.
+        if self._skips_generated and (generated := _generated.generated_members(members)):
+            self.has_skipped_generated = True
+            members.update(dict.fromkeys(generated, "generated"))
         registered = set(members.pop("_abc_impl", ()))
         return skeleton, _members(members), registered, self._annotations(value)
 
@@ -123,7 +132,7 @@ class ItemFingerprinter(Fingerprinter):
 
     def _copied(self, value: Any, parts: Any) -> object:
         if isinstance(value, FunctionType):
-            return Fingerprinter(self._scope).of(value)
+            return Fingerprinter(self._scope, self._skips_generated).of(value)
         return _scope.label(value)
 
 

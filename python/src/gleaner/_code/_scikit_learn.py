@@ -26,9 +26,11 @@ _ABOUT_THE_SEARCH = ("caller", "candidate_progress", "split_progress")
 class CallFingerprinter(Fingerprinter):
     """Fingerprints a function with its arguments."""
 
-    def __init__(self, scope: Scope, skips_generators: bool = True) -> None:
+    def __init__(
+        self, scope: Scope, skips_generated: bool = True, skips_generators: bool = True
+    ) -> None:
         """Without ``skips_generators``, a random search has the key of earlier releases."""
-        super().__init__(scope)
+        super().__init__(scope, skips_generated)
         self._skips_generators = skips_generators
         self.has_skipped_generators = False
 

@@ -11,13 +11,13 @@ import threading
 import time
 from collections import deque
 from concurrent.futures import BrokenExecutor
-from typing import TYPE_CHECKING
 
 from .._driver._messages import Watcher
 from .._driver._run import Run
 from .._errors import GleanerError
 from .._options import Options
 from .._state._job import Job, stop_earlier
+from .._state._memory import Memory
 from .._state._tally import Tally
 from .._state._task import Task
 from .._wire import _outcomes
@@ -26,9 +26,6 @@ from .._wire._items import Writer
 from ._batch import Batch
 from ._calls import Encoder
 from ._held_parts import HeldParts
-
-if TYPE_CHECKING:
-    from .._state._memory import Memory
 
 _MAX_SENT = 10_000
 
@@ -133,8 +130,6 @@ class CallQueue(Watcher):
         return Tally(self.job.name, has_calls, self.run.display.say)
 
     def _recall(self) -> None:
-        from .._state._memory import Memory  # Some builds of Python lack sqlite3.
-
         self._memory = Memory(self.job)
         self._memory.take_over()
 

@@ -8,7 +8,7 @@ import threading
 from collections import Counter
 from collections.abc import Callable, Iterable, Mapping
 from types import BuiltinFunctionType, FunctionType, ModuleType
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from .._code._digest import sha256
 from .._code._fingerprint import of_scalars
@@ -19,6 +19,7 @@ from .._inspection import _bytecode
 from .._pickling import SCALARS, Needs, is_importable
 from .._scope import is_script_global
 from .._slot import LOAD_FOR_EACH, LOAD_ONCE
+from .._state._memory import Memory
 from .._state._named_files import files_in
 from .._state._tally import Tally
 from .._state._task import Task
@@ -27,9 +28,6 @@ from .._wire._items import Arguments, Hold, Writer
 from .._wire._paths import PathFinder
 from ._batch import Batch, Function, Known
 from ._held_parts import HeldParts
-
-if TYPE_CHECKING:
-    from .._state._memory import Memory
 
 Submitted = tuple[Callable[..., Any], Arguments, Mapping[str, Any]]
 
@@ -129,20 +127,30 @@ class Encoder:
                 )
         definitions, fingerprints, origin = codec.needs.definitions, [], ""
         if self._memory is not None:
-            origin, code = task.origin(reach), CallFingerprinter(task.scope)
-            fingerprints.append(self._fingerprint(code, function, definitions, reach))
-            if code.has_skipped_generators:
-                code = CallFingerprinter(task.scope, skips_generators=False)
-                fingerprints.append(self._fingerprint(code, function, definitions, reach))
+            origin = task.origin(reach)
+            fingerprints = self._fingerprints(function, definitions, reach)
         mark = LOAD_ONCE if _is_stateless(function) else LOAD_FOR_EACH
         return Function(mark + line, fingerprints, origin, definitions)
 
-    def _fingerprint(
-        self, code: CallFingerprinter, function: object, definitions: dict[str, Any], reach: Reach
-    ) -> bytes:
-        parts = [self._task.fingerprints, reach.fingerprints, {"": code.of(function)}]
-        parts += [code.of_parts(token, definitions[token]) for token in sorted(definitions)]
-        return sha256(ascii([sorted(it.items()) for it in parts]).encode())
+    def _fingerprints(
+        self, function: object, definitions: dict[str, Any], reach: Reach
+    ) -> list[bytes]:
+        """Returns a call's fingerprint, followed by any others that earlier releases gave it."""
+
+        def fingerprint(code: CallFingerprinter, of_task: dict[str, str]) -> bytes:
+            parts = [of_task, reach.fingerprints, {"": code.of(function)}]
+            parts += [code.of_parts(token, definitions[token]) for token in sorted(definitions)]
+            return sha256(ascii([sorted(it.items()) for it in parts]).encode())
+
+        task, code = self._task, CallFingerprinter(self._task.scope)
+        found = [fingerprint(code, task.fingerprints)]
+        released = task.fingerprints | task.released_fingerprints
+        earlier = functools.partial(CallFingerprinter, task.scope, skips_generated=False)
+        if code.has_skipped_generated or task.released_fingerprints:
+            found.append(fingerprint(earlier(), released))
+        if code.has_skipped_generators:
+            found.append(fingerprint(earlier(skips_generators=False), released))
+        return list(dict.fromkeys(found))
 
     def _recall(
         self, memory: Memory, function: Function, args: Arguments, line: bytes, files: list[str]
@@ -154,9 +162,11 @@ class Encoder:
             self._tally.count(is_remembered=found is not None)
             if found is None:
                 memory.files.begin(keys[0].decode(), files)
-                return function, line, memory.tag(keys[0], function.origin)
-            self._tally.name_changed(memory.files.changed(keys[0].decode(), files))
-            self._tally.warn_of(self._task.surroundings.differences(found.origin, function.origin))
+                return function, line, memory.tag(keys[0], [function.origin])
+            changed = memory.files.changed(keys[0].decode(), files)
+            self._tally.name_changed(memory.files.without_outputs(changed))
+            for origin in found.origins:
+                self._tally.warn_of(self._task.surroundings.differences(origin, function.origin))
         return Known(function, found.outcome)
 
     def _key(self, fingerprint: bytes, scalars: Arguments) -> bytes:

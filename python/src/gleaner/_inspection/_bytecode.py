@@ -5,6 +5,7 @@ from __future__ import annotations
 import contextlib
 import dis
 import functools
+import inspect
 from collections.abc import Iterator
 from types import CodeType, FunctionType
 from typing import Any
@@ -66,3 +67,11 @@ def captured(function: FunctionType) -> dict[str, Any]:
         with contextlib.suppress(ValueError):  # The variable has no value yet.
             values[name] = cell.cell_contents
     return values
+
+
+def returns_coroutine(function: object) -> bool:
+    """Recognizes an ``async def``, also as ``__call__``, in a partial, or called by a lambda."""
+    if isinstance(function, FunctionType) and function.__name__ == "<lambda>":
+        loaded = names(function.__code__, "LOAD_GLOBAL", "LOAD_DEREF")
+        function = captured(function).get(loaded[0]) if loaded else None
+    return any(map(inspect.iscoroutinefunction, (function, type(function).__call__)))

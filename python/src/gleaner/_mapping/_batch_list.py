@@ -42,6 +42,9 @@ class BatchList:
         """Returns the batch that has a call, or ``count`` if the call is in none yet."""
         return bisect.bisect_right(self._ends, call) - 1
 
+    def calls_in(self, index: int) -> range:
+        return range(self._ends[index], self._ends[index + 1])
+
     def plan(self, is_complete: bool, slots: int | None) -> bool:
         """Stores further batches, and returns whether more calls would have given another one.
 

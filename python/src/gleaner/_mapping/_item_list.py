@@ -7,14 +7,17 @@ A resumed Job therefore compares the new items with this list by value, and then
 from __future__ import annotations
 
 import contextlib
+import functools
 import itertools
 import os
 from collections.abc import Callable, Iterator
+from typing import NamedTuple
 
 from .._code import _format1
 from .._code._fingerprint import ItemFingerprinter
 from .._errors import GleanerError
 from .._files import append_durably, read_whole_lines, write_durably
+from .._slot import Kind
 from .._state import _origin
 from .._state._job import Job
 from .._state._named_files import files_in
@@ -24,6 +27,14 @@ from .._wire._item_needs import paths_in, with_paths
 from .._wire._items import Arguments
 
 _KEY_BYTES = 16
+
+
+class Identity(NamedTuple):
+    """The fingerprints by which a refresh knows a call."""
+
+    key: str
+    """Empty without a ``key`` function."""
+    content: str
 
 
 class ItemList:
@@ -48,11 +59,14 @@ class ItemList:
         self.file.touch()
         self._keys.touch()
 
-    def encode(self, calls: Iterator[Arguments]) -> Iterator[bytes]:
-        """Yields an entry for each call."""
-        key, plain, has_labels = self._key, _items.plain, self._job.kind == "map"
+    def encode(
+        self, calls: Iterator[Arguments], refreshed_as: Kind | None = None
+    ) -> Iterator[bytes]:
+        """Yields an entry for each call. A refresh may give the Job another kind."""
+        key, plain, has_labels = self._key, _items.plain, (refreshed_as or self._job.kind) == "map"
         needs, is_named = self._task.item_needs, not self._job.is_unnamed
-        bound = files_in([self._task.function]) if is_named else []
+        files_of = functools.partial(files_in, or_missing=refreshed_as is not None)
+        bound = files_of([self._task.function]) if is_named else []
         for number, arguments in enumerate(calls, 1):
             try:
                 line = plain(arguments) or self.writer.line(self._task.pack(arguments))
@@ -62,7 +76,7 @@ class ItemList:
                     f"Item {number} ({_items.describe(arguments)}) cannot be sent to the"
                     f" workers: {error}"
                 ) from error
-            if files := bound + (files_in(arguments) if is_named and not line.isdigit() else []):
+            if files := bound + (files_of(arguments) if is_named and not line.isdigit() else []):
                 self._named[number - 1] = files
             if self._task.paths and not line.isdigit():
                 stated = with_paths(stated, self._task.paths_of_item(arguments))
@@ -82,8 +96,7 @@ class ItemList:
                     return f"the new list ends after {self.count}, which is too early."
                 if not self._is_same(line, keys.read(_KEY_BYTES), entry):
                     return (
-                        f"item {self.count + 1} is now {self._describe(entry)}. Items must come in"
-                        " the same order, so sort a set or a folder's files. If the difference"
+                        f"item {self.count + 1} is now {self._describe(entry)}. If that difference"
                         " does not matter, identify the items with key=."
                     )
                 if needs.functions:
@@ -107,8 +120,47 @@ class ItemList:
             else:
                 self._named[index] = named
         self._begin(range(self.count))
-        _origin.warn_of(self._job.name, map(_origin.of_changed_file, changed[:1]))
+        _origin.warn_of(
+            self._job.name,
+            map(_origin.of_changed_file, files.without_outputs(changed)[:1]),
+            " With refresh=True, a call is computed again when its own file or folder has changed.",
+        )
         return count
+
+    def take_files(self, position: int) -> list[str]:
+        """Returns the files that an encoded call names, and leaves recording them to the caller."""
+        return self._named.pop(position, [])
+
+    def identity(self, entry: bytes) -> Identity:
+        key, line = entry[: self._key_digits], entry[self._key_digits :]
+        return self._identity(line, key.decode())
+
+    def stored_identities(self) -> Iterator[Identity]:
+        with open(self._keys, "rb") as keys:
+            for line in read_whole_lines(self.file):
+                key = keys.read(_KEY_BYTES)
+                yield self._identity(line, key.hex() if any(key) else "")
+
+    def _identity(self, line: bytes, key: str) -> Identity:
+        if line.isdigit() and self._key is None:
+            return Identity(key, line.decode())
+        of, content = ItemFingerprinter(self._task.scope).of, ""
+        with contextlib.suppress(Exception):  # A stored item's class may no longer exist.
+            arguments = _items.decode(line, self._task.scope)
+            number = _items.plain(arguments) or b""
+            content = number.decode() if number.isdigit() else of(arguments)
+            if self._key is not None and (not key or self._job.format == 1):
+                key = of(self._key(*arguments))
+        content = content or of(_items.without_label(line))
+        return Identity(key[: 2 * _KEY_BYTES], content[: 2 * _KEY_BYTES])
+
+    def keep_stored(self) -> None:
+        """Continues after the stored lines, without comparing them with new ones."""
+        for line in read_whole_lines(self.file):
+            self._task.item_needs.compare(line, line)
+            self.count += 1
+            self.size += len(line) + 1
+        self._task.item_needs.keep_stored(self._job.name, is_finished=False)
 
     def _begin(self, indexes: range) -> None:
         for index in indexes if self._named else ():

@@ -12,6 +12,7 @@ from .._code import _format1
 from .._errors import JobChangedError, warn
 from .._slot import Kind
 from .._state._job import Job
+from .._state._memory import Memory
 from .._state._task import Task
 from .._wire._items import Arguments
 from ._item_list import ItemList
@@ -28,17 +29,35 @@ class Rules(NamedTuple):
     extend: bool
 
 
+def open_job(job: Job, task: Task, kind: Kind, calls: Calls, rules: Rules) -> None:
+    """Locks the Job, and compares the code that does not come with the items."""
+    job.open(kind)
+    if job.is_new:
+        return
+    if job.format == 1:
+        job.format1_fingerprints = _format1.of_code(task.function, task.options, calls.first)
+    changes = job.changes(task)
+    has_work = job.has_work(is_changed=bool(changes)) or _has_remembered_calls(job)
+    if not has_work or recomputes(job, task, changes, rules):
+        job.start_anew(kind)
+
+
+def _has_remembered_calls(job: Job) -> bool:
+    if not job.is_refreshed():
+        return False
+    with contextlib.closing(Memory(job)) as memory:
+        return memory.has_calls
+
+
 def open_list(
     job: Job, task: Task, kind: Kind, calls: Calls, rules: Rules
 ) -> tuple[ItemList, Iterator[bytes]]:
-    """Locks the Job, and returns its list with the entries that the list still lacks."""
-    job.open(kind)
-    if not job.is_new:
-        if job.format == 1:
-            job.format1_fingerprints = _format1.of_code(task.function, task.options, calls.first)
-        changes = job.changes(task)
-        if not job.has_work(is_changed=bool(changes)) or _recomputes(job, task, changes, rules):
-            job.start_anew(kind)
+    """Returns the list of an open Job, with the entries that the list still lacks."""
+    if job.is_refreshed():
+        raise JobChangedError(
+            f"Job {job.name} has been run with refresh=True, so pass that again."
+            f" {job.alternatives()}"
+        )
     items = ItemList(job, task, rules.key)
     if job.is_new:
         # The task takes the first item's definitions, so that the items need not carry them.
@@ -64,7 +83,7 @@ def _resume(
         seen = cleanup.enter_context(tempfile.TemporaryFile(dir=job.folder))
         may_recompute = rules.if_changed == "recompute"
         difference = items.skip_stored(_copied(entries, seen) if may_recompute else entries)
-        if _recomputes(job, task, job.changes(task, known_only=bool(difference)), rules):
+        if recomputes(job, task, job.changes(task, known_only=bool(difference)), rules):
             job.discard_results()
             items.clear()
             cleanup.pop_all()
@@ -73,14 +92,17 @@ def _resume(
         job.allow_more_items()
         items.reopen()
     elif not difference and items.is_complete() and next(calls, None) is not None:
-        difference = f"it has only {items.count}, and now there are more. extend=True adds them."
+        difference = f"it has only {items.count}, and now there are more."
     if difference:
-        raise JobChangedError(f"Job {job.name} has other items: {difference} {job.alternatives()}")
+        raise JobChangedError(
+            f"Job {job.name} has other items: {difference} To keep the finished calls and compute"
+            " the others, pass refresh=True."
+        )
     task.item_needs.keep_stored(job.name, is_finished=job.count_done() == items.count)
     return entries
 
 
-def _recomputes(job: Job, task: Task, changes: list[str], rules: Rules) -> bool:
+def recomputes(job: Job, task: Task, changes: list[str], rules: Rules) -> bool:
     if changes and rules.if_changed == "error":
         hint = ""
         if task.with_dictionaries.intersection(changes):

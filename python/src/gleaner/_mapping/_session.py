@@ -18,6 +18,7 @@ from .._wire import _failures, _items, _outcomes
 from .._wire._failures import Failure
 from . import _pace
 from ._feeder import Feeder
+from ._known_calls import KnownCalls, Outcome
 
 _HINT_EVERY_CALLS = 20_000
 
@@ -33,7 +34,10 @@ class Session:
         feeder: Feeder | None,
         ordered: bool,
         return_exceptions: bool,
+        known: KnownCalls | None,
     ) -> None:
+        """With ``known``, the run has only the missing calls, and sends them in any order."""
+        self._known = known
         self.job = job
         self.may_suggest_batches = False
         self.index = -1
@@ -50,7 +54,7 @@ class Session:
         self._raised = False
         self._closed = False
         self._complete = False
-        if feeder is not None:
+        if feeder or known:
             job.stop = self.close
 
     def begin_reading(self) -> None:
@@ -78,7 +82,7 @@ class Session:
         self._closed = True
         feeder = self._feeder
         # zip() takes the last result, and then leaves without asking for another.
-        self._complete |= feeder is not None and feeder.total == self._received and not self._raised
+        self._complete |= self._total() == self._received and not self._raised
         try:
             if not self._complete:
                 self._run.terminate()
@@ -88,36 +92,35 @@ class Session:
                 if not self.job.is_replaced():
                     self._clean_up()
         finally:
-            if feeder is not None:
+            if self._known is not None:
+                self._known.close()
+            if feeder or self._known:
                 self.job.unlock()
 
+    def _total(self) -> int | None:
+        """Returns the number of calls, if this process knows it."""
+        if self._known is not None:
+            return len(self._known.listed)
+        return self._feeder.total if self._feeder else None
+
     def _values(self, ordered: bool, return_exceptions: bool) -> Iterator[Any]:
-        failed = set()
+        known = self._known
+        calls = known.merge(self._calls(ordered=False), ordered) if known else self._calls(ordered)
+        ends_files = self._feeder is not None and known is None and not self.job.is_unnamed
         try:
-            for index, result, failure in self._run.frames():
-                # `gleaner retry` gives a failed item a second result, and a failed Job has gaps.
-                expected = (index == self._items) if ordered else (index not in failed)
-                if not expected:
-                    continue
-                self._items += 1
-                if failure is not None:
-                    failed.add(index)
-                if self._items % _HINT_EVERY_CALLS == 0:
-                    self._consider_hint()
-                first, outcomes = self._outcomes(index, result, failure)
-                for self.index, outcome in enumerate(outcomes, first):
-                    self._received += 1
-                    if self._feeder is not None:
-                        self.job.files.end(str(self.index))
-                    if type(outcome) is tuple:
-                        yield self._scope.loads(outcome[1])
-                    elif failure is None or return_exceptions or not isinstance(outcome, Exception):
-                        yield outcome
-                    else:
-                        raise outcome
-                    if self._closed:
-                        self.begin_reading()
-                        return
+            for self.index, outcome in calls:
+                self._received += 1
+                if ends_files:
+                    self.job.files.end(str(self.index))
+                if type(outcome) is tuple:
+                    yield self._scope.loads(outcome[1])
+                elif return_exceptions or not isinstance(outcome, Exception):
+                    yield outcome
+                else:
+                    raise outcome
+                if self._closed:
+                    self.begin_reading()
+                    return
             self.begin_reading()
             self._check_end()
         except (Exception, KeyboardInterrupt):
@@ -125,6 +128,21 @@ class Session:
             raise
         finally:
             self.close()
+
+    def _calls(self, ordered: bool) -> Iterator[Outcome]:
+        failed = set()
+        for index, result, failure in self._run.frames():
+            # `gleaner retry` gives a failed item a second result, and a failed Job has gaps.
+            expected = (index == self._items) if ordered else (index not in failed)
+            if not expected:
+                continue
+            self._items += 1
+            if failure is not None:
+                failed.add(index)
+            if self._items % _HINT_EVERY_CALLS == 0:
+                self._consider_hint()
+            first, outcomes = self._outcomes(index, result, failure)
+            yield from enumerate(outcomes, first)
 
     def _outcomes(self, index: int, data: bytes, failure: Failure | None) -> tuple[int, list[Any]]:
         """Returns the position of an item's first call, and each call's outcome or exception."""
@@ -156,8 +174,10 @@ class Session:
 
     def _check_end(self) -> None:
         exit_code = self._run.wait()
-        feeder, counts = self._feeder, self._run.counts
-        has_all = feeder.total == self._received if feeder else counts.total == self._items
+        if self._feeder or self._known:
+            has_all = self._total() == self._received
+        else:
+            has_all = self._run.counts.total == self._items
         if exit_code not in (0, _program.JOB_FAILED) or not has_all:
             raise self._run.error()
         self._complete = True

@@ -27,6 +27,8 @@ from ._record import Record
 from ._task import Task
 
 FORMAT = 2
+REFRESHED_FORMAT = 3
+"""A Job of ``map`` gets it with ``refresh=True``. Its items are then only some of its calls."""
 
 _locked: dict[str, Job] = {}
 os.register_at_fork(after_in_child=_locked.clear)
@@ -77,7 +79,7 @@ class Job:
         """Reads the format and the kind of a Job that exists."""
         self._stored = json.loads((self.folder / "job.json").read_bytes())
         self.format, self.kind = self._stored["format"], self._stored.get("kind", "map")
-        if self.format > FORMAT:
+        if self.format > REFRESHED_FORMAT:
             raise GleanerError(f"Job {self.name} needs a newer version of the gleaner package.")
 
     def open(self, kind: Kind) -> None:
@@ -91,8 +93,10 @@ class Job:
             self._write({"format": FORMAT, "kind": kind})
         self.read()
         self._code = Record(self.folder / "code")
-        self.origins = Record(self.folder / f"{'call' if kind == 'executor' else 'run'}-origins")
-        """An Executor's origins by name, or each run's by the number of results it began with."""
+        self._run_origins = Record(self.folder / "run-origins")
+        """The origin of each run of ``map``, by the number of results with which it began."""
+        self.call_origins = Record(self.folder / "call-origins")
+        """The origins of remembered calls, by name."""
         self._images = self.folder / "worker-images"
         self.files = NamedFiles(self.folder)
         self._is_resumed = not self.is_new
@@ -110,7 +114,8 @@ class Job:
         """Finds out how the task's surroundings differ from those of the stored results."""
         if not self.is_unnamed:
             first = Record(self.folder / "first-sources")
-            task.surroundings.look((it for _, it in self.origins.items()), first.get("record"))
+            origins = self._run_origins.items() + self.call_origins.items()
+            task.surroundings.look((it for _, it in origins), first.get("record"))
             if not self.is_new and first.get("record") is None:
                 first.update({"record": task.surroundings.work.record})
 
@@ -128,13 +133,15 @@ class Job:
         if self.format == 1:
             differences = self._stored["fingerprints"].items() ^ self.format1_fingerprints.items()
             return sorted({name for name, _ in differences})
-        return self._code.changes(task.fingerprints, known_only)
+        released = task.released_fingerprints
+        as_released = released.keys() - self._code.changes(released)
+        return sorted(set(self._code.changes(task.fingerprints, known_only)) - as_released)
 
     def record(self, task: Task) -> None:
         """Stores the fingerprints and the origin of the code that gives results from now on."""
         if self.kind != "executor" and not self.is_unnamed:
             # This replaces the origin of an earlier run that has added no results.
-            self.origins.update({str(self.count_done()): task.origin()})
+            self._run_origins.update({str(self.count_done()): task.origin()})
         if self.format != 1:
             self._code.update(task.fingerprints)
         elif self.changes(task):
@@ -146,7 +153,31 @@ class Job:
         if status is None:
             return not self._is_unused()
         can_adopt = self._has_remote_workers() and not is_changed
-        return bool(status["done"] or status["leader"] or status.get("checkpoints") or can_adopt)
+        return bool(status["done"] or status["leader"] or self.has_checkpoints() or can_adopt)
+
+    def is_in_ledger(self) -> bool:
+        return self._status is not None
+
+    def has_checkpoints(self) -> bool:
+        return bool(self._status and self._status.get("checkpoints"))
+
+    def has_running_work(self) -> bool:
+        """Returns whether unfinished items may have checkpoints or surviving workers."""
+        return self.has_checkpoints() or self._has_remote_workers()
+
+    def is_refreshed(self) -> bool:
+        return self.format == REFRESHED_FORMAT
+
+    def mark_refreshed(self, kind: Kind, task: Task) -> None:
+        if self.format == 1:
+            self._code.update(task.fingerprints)
+        self._write(self._stored | {"format": REFRESHED_FORMAT, "kind": kind})
+        self.read()
+
+    def origins_of_results(self) -> set[str | None]:
+        """Returns those of the results that the program has. Early releases have stored none."""
+        runs = self._run_origins
+        return {runs.get("0"), *(it for at, it in runs.items() if int(at) < self.count_done())}
 
     def count_done(self) -> int:
         """Returns the number of items that had succeeded when the Job was opened."""
@@ -166,12 +197,17 @@ class Job:
         self._require_not_replaced()
         _program.call("delete", self.name, "--keep-client-files")
         self._status, self._succeeded, self._is_resumed = None, b"", False
-        if self.kind != "executor":  # An Executor has copies of its results.
-            self.origins.clear()
+        self._run_origins.clear()
+        if not self._has_copies():
             self._images.unlink(missing_ok=True)
             self.files.clear()
         for folder in self.folder.glob("task-*"):
             shutil.rmtree(folder)
+
+    def forget_circumstances(self) -> None:
+        """Prevents warnings about results that have all been discarded."""
+        (self.folder / "circumstances").unlink(missing_ok=True)
+        self._images.unlink(missing_ok=True)
 
     def allow_more_items(self) -> None:
         self._write(self._stored | {"extended": True})
@@ -263,7 +299,9 @@ class Job:
             self._lock = FolderLock(self.folder)
         except InUseError as error:
             advice = f"Follow it with gleaner.results({self.name!r})"
-            if kind == "executor":
+            if (self.folder / "call-lists").exists():
+                advice = "Wait until it has finished"
+            elif kind == "executor":
                 advice = "joblib keeps a Job for five minutes after a loop. Wait, end that process"
             holder = str(error)
             raise GleanerError(
@@ -274,6 +312,10 @@ class Job:
     def _has_remote_workers(self) -> bool:
         """Returns whether a killed run may have left workers on SSH hosts or on Slurm."""
         return bool(self._status and self._status.get("remoteWorkers"))
+
+    def _has_copies(self) -> bool:
+        """Returns whether finished calls are remembered beyond the program's Job."""
+        return self.kind == "executor" or self.is_refreshed()
 
     def _is_unused(self) -> bool:
         return list(self.folder.parent.glob("*")) == [self.folder]
@@ -289,12 +331,10 @@ class Job:
         self._stored = stored
 
     def _warn_of_origins(self, task: Task) -> None:
-        if self.kind == "executor" or not self.count_done():
+        if self._has_copies() or not self.count_done():
             return
-        # Early releases have stored no origin.
-        origins = {it for start, it in self.origins.items() if int(start) < self.count_done()}
         differences, now = task.surroundings.differences, task.origin()
-        stored = origins | {self.origins.get("0")}
+        stored = self.origins_of_results()
         _origin.warn_of(self.name, (phrase for it in stored for phrase in differences(it, now)))
 
     def _warn_of_circumstances(self, task: Task) -> None:
@@ -306,7 +346,7 @@ class Job:
             if released != sha256(ascii(variables).encode()).hex():
                 changes = [*changes, "env="]
             now["env="] = ""
-        if changes and (self._is_resumed or self.kind == "executor"):
+        if changes and (self._is_resumed or self._has_copies()):
             warn(
                 f"Job {self.name} keeps its results, although this has changed and may affect"
                 f" them: {', '.join(changes)}. To discard them, call gleaner.delete({self.name!r})."

@@ -1,17 +1,17 @@
-"""The finished calls of a named Executor, by their keys.
+"""The finished calls of a named Executor or of a refreshed ``map``, by their keys.
 
-Each Executor has a new Job, whose results are copied here as they arrive. They are durable in that
-Job, so the copies need no sync: after a crash, the next Executor copies them again.
+Each run has a new Job, whose results are copied here as they arrive. They are durable in that Job,
+so the copies need no sync: after a crash, the next run copies them again.
 """
 
 from __future__ import annotations
 
 import contextlib
+import functools
 import pickle
-import sqlite3
 import threading
-from collections.abc import Iterator
-from typing import NamedTuple
+from collections.abc import Callable, Iterable, Iterator
+from typing import TYPE_CHECKING, NamedTuple
 
 from .._code._digest import sha256
 from .._driver._run import Run
@@ -22,6 +22,9 @@ from .._wire import _outcomes
 from .._wire._outcomes import BatchResult
 from ._job import Job
 
+if TYPE_CHECKING:
+    import sqlite3
+
 # SQLite limits a value to a gigabyte.
 _PIECE_BYTES = 256 << 20
 
@@ -30,14 +33,16 @@ class Remembered(NamedTuple):
     """A finished call."""
 
     outcome: object
-    origin: str | None
-    """None if the version that stored the call did not record origins."""
+    origins: list[str | None]
+    """Those that it may have. None stands for a version that did not record origins."""
 
 
 class Memory:
     """An SQLite database in the folder of a locked Job. Thread-safe."""
 
     def __init__(self, job: Job) -> None:
+        import sqlite3  # Some builds of Python lack it.
+
         self.files = job.files
         self._job = job
         self._has_all = job.folder / "calls-copied"
@@ -51,14 +56,14 @@ class Memory:
                 "CREATE TABLE IF NOT EXISTS origins (key PRIMARY KEY, name) WITHOUT ROWID"
             )
             self.has_calls = bool(database.execute("SELECT 1 FROM outcomes LIMIT 1").fetchall())
-        self._origins = job.origins
-        self._origin_names: dict[str, bytes] = {}
+        self._origins = job.call_origins
+        self._origin_names: dict[str | None, bytes] = {None: b""}
 
     def take_over(self) -> None:
         """Copies what is missing from the previous Executor's Job, and removes that Job."""
         if not self._job.is_new:
             if not self._has_all.exists():
-                self._copy_results()
+                self.copy_results(lambda index, data, failed: _outcomes.parse(data))
                 self.sync()
             self._job.discard_results()
         self._has_all.unlink(missing_ok=True)
@@ -72,17 +77,36 @@ class Memory:
             ).fetchall()
         if not rows:
             return None
-        origin, data = self._origins.get(rows[0][1]), b"".join(piece for piece, _ in rows)
+        origins, data = self._named(rows[0][1]), b"".join(piece for piece, _ in rows)
         del rows
-        return Remembered(pickle.loads(data), origin)
+        return Remembered(pickle.loads(data), origins)
 
-    def tag(self, key: bytes, origin: str) -> bytes:
-        """Returns the word that travels with a call, and tells ``store`` its key and its origin."""
-        if origin not in self._origin_names:
+    def origins(self) -> dict[bytes, list[str | None]]:
+        """Returns the origins of all calls of a refreshed ``map``, by key."""
+        with self._transaction() as database:
+            rows = database.execute("SELECT key, name FROM origins").fetchall()
+        named = functools.cache(self._named)
+        return {key: named(names) for key, names in rows}
+
+    def forget(self, keys: Iterable[bytes]) -> None:
+        with self._transaction() as database:
+            for key in keys:
+                database.execute("DELETE FROM outcomes WHERE key=?", [key])
+                database.execute("DELETE FROM origins WHERE key=?", [key])
+
+    def tag(self, key: bytes, origins: Iterable[str | None]) -> bytes:
+        """Returns the word that travels with a call, and tells ``store`` its key and origins."""
+        return b".".join([key, *map(self._name, origins)])
+
+    def _name(self, origin: str | None) -> bytes:
+        if origin is not None and origin not in self._origin_names:
             name = sha256(origin.encode())[:6].hex()
             self._origins.update({name: origin})
             self._origin_names[origin] = name.encode()
-        return key + b"." + self._origin_names[origin]
+        return self._origin_names[origin]
+
+    def _named(self, names: str | None) -> list[str | None]:
+        return [self._origins.get(it) for it in (names or "").split(".")]
 
     def store(self, result: BatchResult) -> None:
         with self._transaction() as database:
@@ -107,14 +131,17 @@ class Memory:
         with self._lock:
             self._database.close()
 
-    def _copy_results(self) -> None:
-        """Raises an error unless it gets every result, because the Job has the only other copy."""
+    def copy_results(self, tagged: Callable[[int, bytes, bool], BatchResult | None]) -> None:
+        """Raises an error unless it gets every result, because the Job has the only other copy.
+
+        ``tagged`` gets an item's index, its result, and whether it has failed.
+        """
         missing = self._job.count_done()
         run = Run("attach", [self._job.name], {"progress": False})
         try:
-            for _, data, failure in run.frames():
+            for index, data, failure in run.frames():
                 missing -= failure is None
-                if result := _outcomes.parse(data):
+                if result := tagged(index, data, failure is not None):
                     self.store(result)
             if missing > 0:
                 raise GleanerError(
@@ -130,7 +157,7 @@ class Memory:
         try:
             with self._lock, self._database:
                 yield self._database
-        except sqlite3.Error as error:
+        except self._database.Error as error:
             raise GleanerError(
                 f"The finished calls in {self._job.folder} cannot be read or stored: {error}."
             ) from error

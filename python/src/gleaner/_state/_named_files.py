@@ -1,4 +1,4 @@
-"""Notices when a file that a finished call's argument names has changed."""
+"""Notices when a file or a folder that a finished call's argument names has changed."""
 
 from __future__ import annotations
 
@@ -7,14 +7,16 @@ import dataclasses
 import functools
 import json
 import os
-import stat
+import re
 import threading
+import time
 from collections import Counter
 from collections.abc import Iterable, Iterator
 from pathlib import Path
 from typing import Any, NamedTuple
 
 from .._code._digest import sha256
+from . import _stamps
 from ._record import Record
 
 _MAX_DEPTH = 3
@@ -23,11 +25,22 @@ _MAX_PATH_LENGTH = 4096
 # Beyond these limits, a file is judged by its size and time.
 _MAX_FILE_BYTES = 1 << 20
 _MAX_TOTAL_BYTES = 64 << 20
+# A folder that many calls name is listed for at most one such part of the time.
+_PARTS_OF_TIME = 20
+_LIKE_A_PATH = re.compile(r"(?!\w+://)(\S*/\S+|\S+\.[A-Za-z]\w*)")
 
 
-def files_in(arguments: Iterable[Any]) -> list[str]:
-    """Returns the regular files that arguments name, also in small containers and partials."""
-    return [it for it in _texts(arguments, _MAX_DEPTH) if _stamp(it)]
+def files_in(arguments: Iterable[Any], or_missing: bool = False) -> list[str]:
+    """Returns the files and folders that arguments name, also in small containers and partials.
+
+    With ``or_missing``, texts that look like paths count even if nothing has that name yet.
+    """
+    return [
+        it
+        for it in _texts(arguments, _MAX_DEPTH)
+        if _stamps.is_compared(it)
+        or (or_missing and _LIKE_A_PATH.fullmatch(it) and not os.path.exists(it))
+    ]
 
 
 def _texts(values: Iterable[Any], depth: int) -> Iterator[str]:
@@ -44,14 +57,6 @@ def _texts(values: Iterable[Any], depth: int) -> Iterator[str]:
             parts = getattr(value, "__dict__", ()) if dataclasses.is_dataclass(kind) else value
             if isinstance(parts, (tuple, list, set, dict)) and len(parts) <= _MAX_CHILDREN:
                 yield from _texts(parts.values() if isinstance(parts, dict) else parts, depth - 1)
-
-
-def _stamp(path: str) -> str:
-    """Returns a regular file's size and time, or an empty text if there is no such file."""
-    with contextlib.suppress(OSError, ValueError):
-        if stat.S_ISREG((status := os.stat(path)).st_mode):
-            return f"{status.st_size}-{status.st_mtime_ns}"
-    return ""
 
 
 class _State(NamedTuple):
@@ -73,6 +78,8 @@ class NamedFiles:
     def __init__(self, folder: Path) -> None:
         self._calls = Record(folder / "call-files", is_durable=False)
         self._states = Record(folder / "file-states", is_durable=False)
+        self._outputs = Record(folder / "output-folders", is_durable=False)
+        self._trusted_until: dict[str, float] = {}
         self._lock = threading.RLock()
         self._unfinished: dict[str, list[str]] = {}
         self._users: Counter[str] = Counter()
@@ -82,7 +89,7 @@ class NamedFiles:
         """Notes the files of a call that has yet to run."""
         if paths or self._calls.get(call):
             with self._lock:
-                self._record(call, paths)
+                self._record(call, paths, {})
                 self._unfinished[call] = paths
                 self._users.update(paths)
 
@@ -90,7 +97,7 @@ class NamedFiles:
         if call in self._unfinished:
             with self._lock:
                 for path in self._unfinished.pop(call, ()):
-                    self._edition(path)
+                    self._edition(path, looks_again=self._users[path] == 1)
                     self._users[path] -= 1
 
     def end_all(self) -> None:
@@ -100,26 +107,58 @@ class NamedFiles:
     def changed(self, call: str, paths: list[str]) -> list[str]:
         """Returns the changed files of a remembered call. Files without a record get one now."""
         with self._lock:
-            if (stored := self._calls.get(call)) is not None:
-                return [it for it, old in json.loads(stored).items() if self._edition(it) != old]
-            if paths:
-                self._record(call, paths)
-            return []
+            editions = self._editions(call)
+            # Releases before 0.5.0 have recorded no folders.
+            new = [it for it in paths if it not in editions and (not editions or os.path.isdir(it))]
+            if new:
+                self._record(call, new, editions)
+            return [it for it, old in editions.items() if self._edition(it) != old]
+
+    def has_other_input(self, call: str) -> bool:
+        """Returns whether a regular file has changed that was there when a call began."""
+        with self._lock:
+            editions = self._editions(call)
+            return any(editions[it] and os.path.isfile(it) for it in self.changed(call, []))
+
+    def without_outputs(self, paths: Iterable[str]) -> list[str]:
+        """Leaves out the folders that several calls have written to."""
+        return [it for it in paths if not self._outputs.get(it)]
+
+    def is_too_large(self, path: str) -> bool:
+        return _stamps.TOO_LARGE in (self._states.get(path) or "").split(" ")[1:]
+
+    def sync(self) -> None:
+        self._states.sync()
+        self._calls.sync()
 
     def clear(self) -> None:
         self._calls.clear()
 
-    def _record(self, call: str, paths: list[str]) -> None:
-        self._calls.update({call: json.dumps({it: self._edition(it) for it in paths})})
+    def _editions(self, call: str) -> dict[str, str]:
+        return json.loads(stored) if (stored := self._calls.get(call)) else {}
 
-    def _edition(self, path: str) -> str:
-        stored, stamp = self._states.get(path), _stamp(path)
+    def _record(self, call: str, paths: list[str], known: dict[str, str]) -> None:
+        self._calls.update({call: json.dumps(known | {it: self._edition(it) for it in paths})})
+
+    def _edition(self, path: str, looks_again: bool = False) -> str:
+        stored, began = self._states.get(path), time.monotonic()
         old = _State(*stored.split(" ")) if stored else None
+        if old and began < self._trusted_until.get(path, 0) and not looks_again:
+            return old.edition
+        stamp = _stamps.of_file(path)
+        if not stamp and os.path.isdir(path):
+            stamp = _stamps.of_folder(path)
+            self._trusted_until[path] = began + (time.monotonic() - began) * _PARTS_OF_TIME
+            if old and old.stamp != stamp and self._users[path] > 1:
+                self._outputs.update({path: "written"})
         if old and old.stamp == stamp:
             return old.edition
         digest = self._digest(path)
-        is_same = old and (self._users[path] or (digest and digest == old.digest))
-        edition = old.edition if old and is_same else digest or stamp
+        edition = digest or stamp or ("removed" if old else "")
+        if old and (self._users[path] or (digest and digest == old.digest)):
+            edition = old.edition
+        elif old and edition == old.edition:  # Someone has undone the work of a call.
+            edition += "-again"
         self._states.update({path: " ".join(_State(edition, stamp, digest))})
         return edition
 

@@ -103,10 +103,10 @@ def of_changed_file(path: str) -> str:
     return f"before a change of files that their arguments name, such as {path}"
 
 
-def warn_of(job: str, phrases: Iterable[str]) -> None:
+def warn_of(job: str, phrases: Iterable[str], advice: str = "") -> None:
     """Warns of the differences, if there are any."""
     if text := ", and ".join(sorted(set(phrases))):
         warn(
             f"Job {job} returns results that were made {text}. To compute them again, choose"
-            f" another job name, or call gleaner.delete({job!r})."
+            f" another job name, or call gleaner.delete({job!r}).{advice}"
         )

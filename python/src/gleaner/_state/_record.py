@@ -38,6 +38,10 @@ class Record:
                 append_durably(self._file, json.dumps(new).encode() + b"\n", self._is_durable)
                 self._values.update(new)
 
+    def sync(self) -> None:
+        with self._lock:
+            append_durably(self._file, b"")
+
     def clear(self) -> None:
         with self._lock:
             self._file.unlink(missing_ok=True)

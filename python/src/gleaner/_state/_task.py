@@ -34,6 +34,9 @@ from .._worker import _imports
 from .._worker._script import python_version
 from ._origin import Surroundings
 
+ITEM_CODE = "lambda or inner function"
+"""Begins the names of the fingerprints that depend on the order of the items."""
+
 
 class Task:
     """What each process loads once: the function of ``map``, the initializer and the modules."""
@@ -55,6 +58,8 @@ class Task:
         self._uses = Uses()
         self.fingerprints: dict[str, str] = {}
         """Those of the function, the initializer, and the code of the items so far."""
+        self.released_fingerprints: dict[str, str] = {}
+        """Those that a release before 0.5.0 has computed in another way."""
         self.with_dictionaries: set[str] = set()
         initializer, initargs = options.get("initializer"), tuple(options.get("initargs") or ())
         self._drift = Drift(has_initializer=initializer is not None)
@@ -69,6 +74,8 @@ class Task:
                 self._code.dumps((function, initializer, initargs)),
                 self.new_codec().dumps([options.get(it) or () for it in ("retry_on", "wait_on")]),
             ]
+        except _pickling.UncopyableClassError as error:
+            raise GleanerError(f"{error}.") from None
         except Exception as error:
             raise GleanerError(
                 f"{_unpicklable_part(function)} cannot be sent to the workers: {error}. Create"
@@ -156,6 +163,8 @@ class Task:
         with open(folder / "function.pickle", "wb") as file:
             file.writelines(self._pickles)
         self._pickles.clear()
+        if _bytecode.returns_coroutine(self.function) and not manifest["max_items"]:
+            (folder / "coroutine").touch()  # The slots of a worker may then share one process.
         if self._code_paths and (paths := self._common_paths | self._code_paths.take()):
             (folder / "paths").write_bytes(b"".join(it + b"\0" for it in shortened(paths)))
         for package in (Path(__file__).parents[1], Path(cloudpickle.__file__).parent):
@@ -176,18 +185,23 @@ class Task:
 
     def _describe(self, values: dict[str, object]) -> None:
         """Adds fingerprints for these values, and for the new definitions and modules."""
-        code = Fingerprinter(self.scope)
-        for name, value in values.items():
-            self.fingerprints.update(code.of_parts(name, self.scope.token(value) or value))
+        parts = {name: self.scope.token(value) or value for name, value in values.items()}
         definitions = self._needs.definitions
         for token in sorted(itertools.islice(definitions, self._described, None)):
             noun = "class" if isinstance(definitions[token], type) else "function"
-            self.fingerprints.update(code.of_parts(f"the {noun} {token}", definitions[token]))
+            parts[f"the {noun} {token}"] = definitions[token]
         self._described = len(definitions)
+        code = Fingerprinter(self.scope)
+        for name, part in parts.items():
+            self.fingerprints.update(code.of_parts(name, part))
+        if code.has_skipped_generated:
+            released = Fingerprinter(self.scope, skips_generated=False)
+            for name, part in parts.items():
+                self.released_fingerprints.update(released.of_parts(name, part))
         for body in itertools.islice(self._needs.item_code, self._described_code, None):
             fingerprint = code.of(body)
             number = self._code_numbers.setdefault(fingerprint, len(self._code_numbers) + 1)
-            self.fingerprints[f"lambda or inner function {number} of the items"] = fingerprint
+            self.fingerprints[f"{ITEM_CODE} {number} of the items"] = fingerprint
         self._described_code = len(self._needs.item_code)
         self.with_dictionaries |= code.with_dictionaries
         reach = self.reach(self._needs)

@@ -13,6 +13,8 @@ from .._errors import ItemError, RemoteTraceback
 from .._scope import Scope
 from . import _items
 
+_INTERNAL = ("gleaner.", "asyncio.base_events")
+
 
 class Failure(NamedTuple):
     """What the program reports about a failed item."""
@@ -33,7 +35,7 @@ def encode(error: BaseException, dumps: Callable[[object], bytes]) -> bytes:
     frames = error.__traceback__
     while frames and frames.tb_frame.f_code.co_filename == "<gleaner>":
         frames = frames.tb_next
-    while frames and str(frames.tb_frame.f_globals.get("__name__")).startswith("gleaner."):
+    while frames and str(frames.tb_frame.f_globals.get("__name__")).startswith(_INTERNAL):
         frames = frames.tb_next
     trace = "".join(traceback.format_exception(type(error), error, frames))
     return pickle.dumps((trace, _pickled(error, dumps)), _pickling.PROTOCOL)

@@ -161,6 +161,11 @@ def _mapped(path: Path) -> memoryview:
         return memoryview(mmap.mmap(file.fileno(), 0, access=mmap.ACCESS_COPY))
 
 
+def files_of(line: bytes) -> set[Path]:
+    """Returns the large parts that a line needs."""
+    return set(_split_files(line)[1].values())
+
+
 def _split_files(line: bytes) -> tuple[bytes, Files]:
     body, *names = line.split(b"\t")
     return body, {path.name: path for path in map(Path, map(os.fsdecode, names))}

@@ -150,7 +150,7 @@ public final class StatusCommand extends CommonOptions implements Runnable {
       LostHosts.describe(summary.get()).forEach(context::say);
       if (servers.folder().remembersCalls()) {
         context.say(
-            "these are the batches of the latest run. The Job also remembers the Python calls of earlier runs, until it is deleted.");
+            "these are the items of the latest run. The Job also remembers the Python calls of earlier runs, until it is deleted.");
       }
     }
   }
