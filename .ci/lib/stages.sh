@@ -47,6 +47,9 @@ stage_faults() {
   require haproxy
   start_servers
   check junit_named '*FaultIT' ''
+  use_python
+  check pytest 'faults and not hosts' --numprocesses=0
+  check pytest_on_rabbitmq 'faults and not hosts' --numprocesses=0
 }
 
 stage_examples() {
@@ -76,11 +79,11 @@ stage_runs() {
 }
 
 stage_python() {
-  local excluded='quick or wheel or joblib or software or examples'
+  local excluded='quick or wheel or joblib or software or examples or faults'
   [[ -n $soak ]] || excluded+=' or servers or soak'
   use_python
   check pytest "not ($excluded)"
-  check pytest_on_rabbitmq 'not (wheel or joblib or software or examples)'
+  check pytest_on_rabbitmq 'not (wheel or joblib or software or examples or faults)'
 }
 
 stage_python_versions() {
@@ -102,6 +105,8 @@ stage_joblib() {
 
 stage_ssh() {
   use_hosts
+  use_python
+  check pytest 'faults and hosts' --numprocesses=0
   start_servers
   check junit_tagged -DforkCount=1
 }

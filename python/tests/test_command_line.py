@@ -1,7 +1,8 @@
+import json
 import sys
 
 import pytest
-from support import command, write
+from support import command, notes, write
 
 TASKS = """
     print("loading")
@@ -58,3 +59,38 @@ def test_the_current_folder_is_importable_but_does_not_replace_the_runners_modul
 )
 def test_a_mistake_is_explained(function: str, code: int, message: str) -> None:
     assert message in run(function, "--max-attempts=1", code=code)
+
+
+def test_tables_and_records_keep_their_labels() -> None:
+    pytest.importorskip("pandas")
+    pytest.importorskip("pydantic")
+    source = """
+        import dataclasses, datetime, pandas, pydantic
+
+        sales = pandas.DataFrame({"shop": list("aab"), "day": [1, 2, 1], "amount": [1, 2, 4]})
+        shops = sales.groupby("shop")
+        Row = dataclasses.make_dataclass("Row", ["value"])
+        Answer = pydantic.create_model("Answer", day=(datetime.date, ...))
+
+        def evaluate(item):
+            return eval(item)
+    """
+    expected = {
+        "shops.amount.sum()": {"a": 3, "b": 4},
+        "sales.groupby('day').amount.sum()": {"1": 5, "2": 2},
+        "sales.groupby(['shop', 'day']).amount.sum()": {"a": {"1": 1, "2": 2}, "b": {"1": 4}},
+        "sales.set_index('shop').amount": {"a": [1, 2], "b": [4]},
+        "sales.amount[1:]": [2, 4],
+        "sales[2:]": [{"shop": "b", "day": 1, "amount": 4}],
+        "shops.agg({'day': ['min', 'max']})[:1]": [{"shop": "a", "day": {"min": 1, "max": 2}}],
+        "[pandas.NA, pandas.NaT, pandas.Timestamp('2020')]": [None, None, "2020-01-01 00:00:00"],
+        "Row(Answer(day='2020-01-02'))": {"value": {"day": "2020-01-02"}},
+    }
+    printed = run(write("sums.py", source) + ":evaluate", "-p1", stdin="\n".join(expected))
+    assert list(map(json.loads, printed.splitlines())) == list(expected.values())
+
+
+def test_a_value_that_cannot_be_written_is_not_computed_again() -> None:
+    source = "def ask(item): return print(item, file=open('calls', 'a')) or {1}"
+    assert "a set cannot be printed" in run(write("paid.py", source) + ":ask", code=3)
+    assert notes("calls") == [1]

@@ -8,4 +8,4 @@ def test_the_local_examples_work_as_printed() -> None:
     lines = script(source).splitlines()
     assert lines[:3] == ["10", "20", "30"]
     assert sorted(lines[3:6]) == [f"{{'rate': {n}, 'epochs': 10}} {n}0" for n in (1, 2, 3)]
-    assert lines[6:] == ["not a number: two", "[10, 20, 30]", "60"]
+    assert lines[6:] == ["[20, 30, 40]", "not a number: two", "[20, 30, 40]", "80"]

@@ -36,11 +36,13 @@ def service(monkeypatch: pytest.MonkeyPatch) -> Iterator[WebService]:
 
 
 def run_example(way: str) -> subprocess.CompletedProcess[str]:
-    function, script = examples(PAGE)
+    function, plain, asynchronous = examples(PAGE)
     write("lookup.py", function)
     write("lookup.sh", *examples(PAGE, "bash"))
-    if way == "map":
-        before, after = script.split("parallelism=8, args=[")
+    if way in ("map", "async"):
+        before, after = re.split(
+            r"parallelism=\d+, args=\[", plain if way == "map" else asynchronous
+        )
         words = [sys.executable, write("main.py", f'{before}parallelism=2, args=["-c2", {after}')]
     else:
         line = examples(PAGE, "sh")[["curl", "function"].index(way)]
@@ -49,20 +51,21 @@ def run_example(way: str) -> subprocess.CompletedProcess[str]:
     return subprocess.run(words, input="", capture_output=True, text=True, timeout=TIMEOUT)
 
 
-@pytest.mark.parametrize("way", ["curl", "function", "map"])
+@pytest.mark.parametrize("way", ["curl", "function", "map", "async"])
 def test_only_the_missing_items_fail(service: WebService, way: str) -> None:
     # Only Python reads Retry-After. If it did not, it would come back twice during these 11 s.
     service.busy_seconds = RULE_SECONDS if way == "curl" else 11
     ended = run_example(way)
 
-    assert ended.returncode == (0 if way == "map" else 3), ended.stderr
+    assert ended.returncode == (0 if way in ("map", "async") else 3), ended.stderr
     printed = sorted(map(int, re.findall(r"(?m)^answer (\d+)$", ended.stdout)))
     assert printed == [row for row in ROWS if not is_missing(row)]
     assert sorted(service.answered) == list(ROWS)
     # A slot knows of a pause at the latest when its own request has been refused.
     assert 1 <= service.refusals[429] <= SLOTS
     in_outage = service.refusals[NO_ANSWER] + service.refusals[503]
-    assert 1 <= in_outage <= SLOTS * OUTAGE_SECONDS / RULE_SECONDS
+    tries = 2 if way == "async" else 1  # aiohttp repeats a request whose connection is closed.
+    assert 1 <= in_outage <= tries * SLOTS * OUTAGE_SECONDS / RULE_SECONDS
     assert re.search(rf"has paused the Job for {service.busy_seconds} s: .*429", ended.stderr)
     assert KEY not in ended.stderr
     assert "Traceback" not in ended.stderr

@@ -1,6 +1,10 @@
 package io.gleaner.settings;
 
 import java.io.File;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.InvalidPathException;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -78,6 +82,24 @@ public final class PythonHandler {
     return handler != null && handler.startsWith(NAMED)
         ? Optional.of(handler.split(":", 3)[1])
         : Optional.empty();
+  }
+
+  /**
+   * Returns false if a handler's function is known not to be a coroutine function. For one that is
+   * given by name, only loading it can show that it is one.
+   */
+  public static boolean mayBeCoroutine(String handler) {
+    if (isPickled(handler)) {
+      return new File(handler.substring(PICKLED.length()), "coroutine").exists();
+    }
+    String[] parts = handler.split(":", 3);
+    String file = parts[1].endsWith(".py") ? parts[1] : parts[1].replace('.', '/') + ".py";
+    try {
+      String source = Files.readString(Path.of(file));
+      return !("\n" + source).contains("\ndef " + parts[parts.length - 1] + "(");
+    } catch (IOException | InvalidPathException notInThisFolder) {
+      return true;
+    }
   }
 
   /** Returns whether the Python package has stored a file beside a handler's function. */

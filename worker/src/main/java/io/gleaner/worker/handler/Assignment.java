@@ -104,6 +104,12 @@ public record Assignment(
         names);
   }
 
+  /** Returns this attempt as if its item had never run out of memory. */
+  public Assignment withUsualMemory() {
+    return new Assignment(
+        job, index, attempt, token, slot, item, ahead, 0, checkpoint, limits, names);
+  }
+
   /** Returns this attempt with only those items for pipelining that precede the first match. */
   public Assignment aheadUntil(Predicate<Bytes> match) {
     Supplier<List<Assignment>> fewer =

@@ -121,6 +121,11 @@ public abstract class ThreadedHandler<R extends RunningAttempt> implements Handl
     turns = given;
   }
 
+  /** Returns what paces the attempts that have been delayed. */
+  protected final Turns turns() {
+    return turns;
+  }
+
   /**
    * Waits until an attempt may start that has waited for its resources since this {@link
    * System#nanoTime}. It keeps them meanwhile. Returns false if it is stopped first.

@@ -5,6 +5,7 @@ import io.gleaner.worker.handler.Assignment;
 import io.gleaner.worker.handler.AttemptLogs;
 import io.gleaner.worker.handler.RunningAttempt;
 import io.gleaner.worker.handler.posix.Child;
+import io.gleaner.worker.handler.posix.SignalTarget;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
@@ -16,7 +17,7 @@ final class ProcessAttempt implements RunningAttempt {
   private final @Nullable WarnSignal warning;
   private final Assignment assignment;
   private final AttemptLogs logs;
-  private @Nullable Child child;
+  private @Nullable SignalTarget child;
   private int requested;
   private boolean warningDue;
   private volatile boolean warned;
@@ -80,7 +81,7 @@ final class ProcessAttempt implements RunningAttempt {
    * Attaches the process that runs this attempt. If a stop was already requested, the process is
    * signalled immediately.
    */
-  synchronized void attach(Child working) {
+  synchronized void attach(SignalTarget working) {
     child = working;
     if (requested != 0) {
       working.signalGroup(requested);

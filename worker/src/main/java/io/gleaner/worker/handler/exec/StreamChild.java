@@ -4,6 +4,7 @@ import static io.gleaner.worker.handler.exec.PipedProgram.STDERR;
 import static io.gleaner.worker.handler.exec.PipedProgram.STDIN;
 import static io.gleaner.worker.handler.exec.PipedProgram.STDOUT;
 
+import io.gleaner.item.Bytes;
 import io.gleaner.worker.handler.Assignment;
 import io.gleaner.worker.handler.output.OutputBuffer;
 import io.gleaner.worker.handler.output.Outputs;
@@ -84,11 +85,31 @@ final class StreamChild {
     this.worker = settings.worker();
     this.grace = settings.grace();
     this.outputs = settings.outputs();
-    // Allow a line long enough for the largest result, even if every byte is escaped.
-    long maxResult = Math.min(outputs.maxResult(), Long.MAX_VALUE / (MAX_ESCAPE_LENGTH + 1));
-    this.maxLineLength =
-        MAX_ESCAPE_LENGTH * maxResult + OTHER_FIELDS_BYTES + (isRunner ? Tracebacks.MAX_BYTES : 0);
+    this.maxLineLength = maxLineLength(outputs, isRunner);
     program.closeChildOutputEnds();
+  }
+
+  /** Returns the length of a reply with the largest result, even if every byte is escaped. */
+  static long maxLineLength(Outputs outputs, boolean isRunner) {
+    long maxResult = Math.min(outputs.maxResult(), Long.MAX_VALUE / (MAX_ESCAPE_LENGTH + 1));
+    return MAX_ESCAPE_LENGTH * maxResult
+        + OTHER_FIELDS_BYTES
+        + (isRunner ? Tracebacks.MAX_BYTES : 0);
+  }
+
+  /**
+   * Returns the line with which the Python runner answers {@link StreamProgram#offerOfSharing}, or
+   * an empty text if it exits or times out first.
+   */
+  String awaitGreeting(StreamAttempt attempt, ItemTimeout alarm) {
+    lastErrors = attempt.errors();
+    attempt.run().attach(program.process);
+    try {
+      byte[] line = awaitAnswer(attempt.assignment(), attempt.run(), attempt.errors(), alarm);
+      return line == null ? "" : Bytes.wrap(line).text();
+    } finally {
+      attempt.run().detach();
+    }
   }
 
   /**

@@ -1,24 +1,15 @@
 package io.gleaner.worker.handler.exec;
 
 import io.gleaner.item.Bytes;
-import io.gleaner.item.OneLine;
 import io.gleaner.ledger.AttemptOutcome;
-import io.gleaner.ledger.AttemptOutcome.Kind;
-import io.gleaner.ledger.ResourceUsage;
 import io.gleaner.worker.handler.Assignment;
 import io.gleaner.worker.handler.Stopwatch;
 import io.gleaner.worker.handler.ThreadedHandler;
 import io.gleaner.worker.handler.container.Container;
 import io.gleaner.worker.handler.container.Containers;
-import io.gleaner.worker.handler.posix.Child;
 import io.gleaner.worker.handler.posix.ExitStatus;
-import io.gleaner.worker.handler.posix.Pipes;
 import io.gleaner.worker.handler.posix.ProcessGuard;
 import io.gleaner.worker.handler.posix.SpawnException;
-import io.gleaner.worker.handler.posix.Spawner;
-import io.gleaner.worker.resources.Allocation;
-import io.gleaner.worker.resources.Allocation.MemoryFailure;
-import io.gleaner.worker.resources.Allocator;
 import io.gleaner.worker.scratch.LeftFiles;
 import io.gleaner.worker.transfer.InputFiles;
 import java.io.IOException;
@@ -34,31 +25,20 @@ import org.slf4j.LoggerFactory;
  * fails, the program's process group is killed, and the next item starts a new process. If no
  * process has ever replied and the program repeatedly exits without reading its input, the handler
  * reports a {@link #defect}.
+ *
+ * <p>The calls of a Python coroutine function run in {@link SharedPrograms} instead.
  */
 public final class StreamHandler extends ThreadedHandler<ProcessAttempt> {
   private static final Logger LOG = LoggerFactory.getLogger(StreamHandler.class);
 
-  private static final int MAX_QUOTE_LENGTH = 300;
-
-  /**
-   * How often a program that exits without reading is started before it counts as broken. A single
-   * start may fail by chance.
-   */
-  private static final int MAX_STARTS = 3;
-
   private final StreamProgram command;
   private final ExecSettings settings;
-  private final ProcessGuard guard;
   private final ItemStderr.Sink stderr;
-  private final Spawner spawner;
-  private final Shortage shortage = new Shortage();
-  private final Tracebacks tracebacks = new Tracebacks();
-
   private final Provisions provisions;
   private final IdlePrograms idle;
-
-  private volatile boolean everReplied;
-  private volatile @Nullable String defect;
+  private final StreamLauncher launcher;
+  private final StreamOutcomes outcomes;
+  private final SharedPrograms shared;
 
   /**
    * Creates the handler without starting any process. Placeholders in {@code words} are not
@@ -72,7 +52,7 @@ public final class StreamHandler extends ThreadedHandler<ProcessAttempt> {
       ProcessGuard guard,
       ItemStderr.Sink stderr) {
     this(
-        new StreamProgram(file, words, StreamProgram.Kind.OWN),
+        new StreamProgram(file, words, StreamProgram.Kind.OWN, /* mayBeShared= */ false),
         settings,
         provisions,
         guard,
@@ -89,13 +69,15 @@ public final class StreamHandler extends ThreadedHandler<ProcessAttempt> {
     super("stream", thread -> {});
     this.command = command;
     this.settings = settings;
-    this.guard = guard;
+
     this.stderr = stderr;
     this.provisions = provisions;
     this.idle = new IdlePrograms(provisions.allocator(), settings.grace());
-    this.spawner =
-        Spawner.forCommands(
-            provisions.variables().without(settings.environment()), /* onlyOldCalls= */ false);
+    this.launcher =
+        new StreamLauncher(command, settings, provisions, guard, stderr, idle, this::turns);
+    this.outcomes = new StreamOutcomes(command, settings);
+    this.shared =
+        new SharedPrograms(command.mayBeShared(), settings, launcher, outcomes, stderr, this::ask);
   }
 
   @Override
@@ -123,7 +105,7 @@ public final class StreamHandler extends ThreadedHandler<ProcessAttempt> {
 
   @Override
   public @Nullable String defect() {
-    return defect;
+    return outcomes.defect();
   }
 
   /**
@@ -134,6 +116,7 @@ public final class StreamHandler extends ThreadedHandler<ProcessAttempt> {
   public void close() {
     super.close();
     idle.close();
+    shared.close();
     provisions.allocator().close();
   }
 
@@ -142,117 +125,87 @@ public final class StreamHandler extends ThreadedHandler<ProcessAttempt> {
   protected AttemptOutcome run(ProcessAttempt run, Assignment assignment, Stopwatch watch) {
     InputFiles inputs = provisions.inputs();
     if (inputs == null) {
-      return provisions.observed(run(run, assignment, watch, 1));
+      return provisions.observed(runWithFiles(run, assignment, watch));
     }
     // An item with files must not be handed over before they have been fetched.
     return provisions.observed(
         command.hasInputFiles(assignment.item())
-            ? inputs.run(assignment, watch, run::stopRequested, here -> run(run, here, watch, 1))
-            : run(run, assignment.aheadUntil(command::hasInputFiles), watch, 1));
+            ? inputs.run(
+                assignment, watch, run::stopRequested, here -> runWithFiles(run, here, watch))
+            : runWithFiles(run, assignment.aheadUntil(command::hasInputFiles), watch));
   }
 
-  private AttemptOutcome run(
-      ProcessAttempt run, Assignment assignment, Stopwatch watch, int start) {
-    if (run.stopRequested() || defect != null) {
-      takeBack(assignment.slot());
-      return watch.failed("stopped before it was started");
-    }
-    StreamChild child = idleProgram(assignment);
+  private AttemptOutcome runWithFiles(ProcessAttempt run, Assignment assignment, Stopwatch watch) {
+    StreamAttempt attempt =
+        new StreamAttempt(run, assignment, watch, new ItemStderr(stderr, assignment, logs()));
     try {
-      if (child == null) {
-        child = start(run, assignment);
+      AttemptOutcome outcome = shared.run(attempt);
+      for (int starts = 1; outcome == null; starts++) {
+        outcome = runInSlot(attempt, starts);
       }
+      return outcome;
     } catch (SpawnException e) {
-      String error = "the program " + name() + " could not be started: " + e.getMessage();
-      return watch.failed(Kind.FAILED, e.exitCode(), error, "");
+      return outcomes.ofFailedStart(e, attempt);
     } catch (IOException e) {
       return watch.hostFailed(Containers.cannotCreate(e));
     }
-    if (child == null) {
-      return watch.failed("stopped before it was started");
+  }
+
+  /** Runs an attempt in its slot's own process. Returns null if another process should try. */
+  private @Nullable AttemptOutcome runInSlot(StreamAttempt attempt, int starts)
+      throws SpawnException, IOException {
+    Assignment assignment = attempt.assignment();
+    if (outcomes.prevents(attempt)) {
+      takeBack(assignment.slot());
+      return attempt.notStarted();
     }
-    ItemStderr errors = new ItemStderr(stderr, assignment, logs());
-    ItemTimeout alarm = new ItemTimeout(run, settings.forItem(assignment), child.program.clock);
-    StreamReply reply = new StreamReply(settings.outputs(), visibleTo(child, assignment), run);
+    StreamChild child = idleProgram(assignment);
+    if (child == null) {
+      child = launcher.start(attempt.run(), assignment, System.nanoTime(), List.of());
+    }
+    return child == null
+        ? attempt.notStarted()
+        : ask(child, attempt, attempt.startTimeout(settings, child.program.clock), starts);
+  }
+
+  private @Nullable AttemptOutcome ask(
+      StreamChild child, StreamAttempt attempt, ItemTimeout alarm, int starts) {
+    ProcessAttempt run = attempt.run();
+    StreamReply reply =
+        new StreamReply(settings.outputs(), visibleTo(child, attempt.assignment()), run);
     ExitStatus status = null;
     try {
       run.attach(child.program.process);
-      reply.await(child, errors, alarm);
-      tracebacks.write(reply.traceback(), errors);
-      String startError = reply.startError();
-      if (startError != null && !everReplied) {
-        defect = cannotStart(startError);
-      } else if (reply.lack() != null) {
-        defect = reply.lack();
-      } else if (reply.hasLine()) {
-        child.wantsAhead = reply.wantsAhead();
-        everReplied = true;
-      }
+      reply.await(child, attempt.errors(), alarm);
+      outcomes.observe(reply, attempt);
+      child.wantsAhead = reply.wantsAhead();
     } finally {
       run.detach();
       if (reply.isBroken() || run.stopRequested()) {
         status = child.end();
-      } else if (assignment.outOfMemory() > 0 || reply.isLast()) {
-        // Only this item was to get more memory, or the program has asked to be replaced.
-        idle.retire(List.of(child));
       } else {
-        if (!child.isAhead() && child.program.process.enclosure() instanceof Container container) {
-          container.lookForLeftFiles();
-        }
-        idle.put(assignment.slot(), child);
+        keepOrRetire(child, attempt.assignment(), reply);
       }
-      errors.end();
+      attempt.errors().end();
     }
-    AttemptOutcome outcome = reply.outcome(errors.tail(), watch);
-    if (outcome != null) {
-      return child.allocation.limitsMemory() ? outcome.using(peakOf(child)) : outcome;
+    AttemptOutcome outcome = reply.outcome(attempt.errors().tail(), attempt.watch());
+    if (outcome == null) {
+      // Without a reply, the program was ended above.
+      return outcomes.ofExit(child, Objects.requireNonNull(status), attempt, starts);
     }
-    // Without a reply, the program was ended above.
-    Objects.requireNonNull(status);
-    if (child.program.process.killedBeforeExec(status)) {
-      return run(run, assignment, watch, start);
+    return child.allocation.limitsMemory() ? outcome.using(StreamOutcomes.peakOf(child)) : outcome;
+  }
+
+  private void keepOrRetire(StreamChild child, Assignment assignment, StreamReply reply) {
+    if (assignment.outOfMemory() > 0 || reply.isLast()) {
+      // Only this item was to get more memory, or the program has asked to be replaced.
+      idle.retire(List.of(child));
+      return;
     }
-    MemoryFailure memory =
-        child.allocation.memoryFailure(status.exitCode(), child.timedOut || run.stopRequested());
-    if (memory != null) {
-      errors.failed(memory.error());
-      return watch
-          .failed(memory.kind(), memory.exitCode(), memory.error(), errors.tail())
-          .using(peakOf(child));
+    if (!child.isAhead() && child.program.process.enclosure() instanceof Container container) {
+      container.lookForLeftFiles();
     }
-    // An import can crash Python with a signal that nobody else has sent.
-    boolean crashed =
-        command.isRunner() && status.signal() != Child.KILL && status.signal() != Child.TERM;
-    boolean endedByItself =
-        (status.signal() == 0 || crashed) && !child.timedOut && !run.stopRequested();
-    // The program counts as broken only if it has never replied. Otherwise this is an ordinary
-    // failed attempt.
-    if (child.readNothing && endedByItself && !everReplied) {
-      if (start < MAX_STARTS) {
-        return run(run, assignment, watch, start + 1);
-      }
-      String line = String.join(" ", command.words().stream().map(Bytes::text).toList());
-      String lastStderrLine = OneLine.last(errors.tail(), MAX_QUOTE_LENGTH);
-      defect =
-          "%s ended before it had read an item: %s. Fix the program and run it again."
-              .formatted(
-                  command.isRunner()
-                      ? "Python"
-                      : "The stream handler (" + OneLine.of(line, MAX_QUOTE_LENGTH) + ")",
-                  status.text()
-                      + (lastStderrLine.isEmpty()
-                          ? ""
-                          : "; its last error line was: " + lastStderrLine));
-    }
-    String error =
-        child.timedOut
-            ? settings.forItem(assignment).timedOut()
-            : (command.isRunner()
-                    ? "its Python process died: "
-                    : "its program ended without an answer: ")
-                + status.text();
-    // Exiting without a reply is a failure, even with exit code 0.
-    return watch.failed(Kind.FAILED, Math.max(1, status.exitCode()), error, errors.tail());
+    idle.put(assignment.slot(), child);
   }
 
   /**
@@ -268,7 +221,7 @@ public final class StreamHandler extends ThreadedHandler<ProcessAttempt> {
       if (existing.wroteWhileIdle()) {
         LOG.warn(
             "{} wrote to standard output between items and is being restarted. Write log messages to standard error instead.",
-            name());
+            command.name());
       }
       ExitStatus unused = existing.end();
       return null;
@@ -300,77 +253,5 @@ public final class StreamHandler extends ThreadedHandler<ProcessAttempt> {
   private static boolean needsOtherResources(Assignment assignment, StreamChild child) {
     return assignment.limits() != null
         && !assignment.limits().size().equals(child.allocation.size());
-  }
-
-  /**
-   * Waits for an item's resources. If items differ, idle programs may have the room that the worker
-   * has counted as free, so they give way at once.
-   */
-  private @Nullable Allocation allocate(ProcessAttempt run, Assignment assignment) {
-    Allocator allocator = provisions.allocator();
-    if (assignment.limits() != null) {
-      do {
-        Allocation free = allocator.allocate(assignment, () -> true);
-        if (free != null) {
-          return free;
-        }
-      } while (!run.stopRequested() && idle.retireLast());
-    }
-    return allocator.allocate(assignment, run::stopRequested);
-  }
-
-  /** Waits for resources and starts a program. Returns null if the attempt is stopped first. */
-  private @Nullable StreamChild start(ProcessAttempt run, Assignment assignment)
-      throws SpawnException, IOException {
-    long waitingSince = System.nanoTime();
-    Allocation allocation = allocate(run, assignment);
-    if (allocation == null) {
-      return null;
-    }
-    if (!awaitTurn(waitingSince, run::stopRequested)) {
-      allocation.close();
-      return null;
-    }
-    try {
-      List<Bytes> variables = provisions.variables().of(assignment, null, allocation);
-      variables.addAll(settings.variables(assignment.job()));
-      variables.addAll(command.variables());
-      Pipes pipes = PipedProgram.newPipes();
-      Containers containers = provisions.containers();
-      Container container =
-          containers == null
-              ? null
-              : containers.create(assignment, command.words(), variables, null, allocation);
-      PipedProgram program =
-          shortage.retry(
-              run,
-              text -> stderr.line(assignment, text),
-              () ->
-                  container != null
-                      ? PipedProgram.start(container, guard, pipes, true)
-                      : PipedProgram.start(
-                          spawner, guard, pipes, command.file(), command.words(), variables, true));
-      allocation.watch(program.process);
-      return new StreamChild(program, allocation, settings, command.isRunner());
-    } catch (SpawnException | IOException | RuntimeException e) {
-      allocation.close();
-      throw e;
-    }
-  }
-
-  /** Begins with the exception, because backends quote only the first line of a worker's error. */
-  private static String cannotStart(String traceback) {
-    return "The Python function cannot be started: "
-        + OneLine.last(traceback, MAX_QUOTE_LENGTH)
-        + (traceback.contains("\n") ? "\n" + traceback : "");
-  }
-
-  /** Returns the program's peak memory so far. Its CPU time does not belong to a single item. */
-  private static ResourceUsage peakOf(StreamChild child) {
-    return new ResourceUsage(child.allocation.usage().peakMemoryBytes(), -1);
-  }
-
-  private String name() {
-    return command.words().get(0).text();
   }
 }

@@ -4,6 +4,7 @@ import io.gleaner.config.PackagedFile;
 import io.gleaner.item.Bytes;
 import io.gleaner.item.PickledItem;
 import io.gleaner.settings.HandlerSettings;
+import io.gleaner.settings.JobSettings;
 import io.gleaner.settings.PythonHandler;
 import java.util.List;
 import java.util.Objects;
@@ -14,8 +15,9 @@ import java.util.stream.Stream;
  *
  * @param file the executable
  * @param words the command line, in which placeholders are not expanded
+ * @param mayBeShared whether all slots use one process if its function is a coroutine function
  */
-public record StreamProgram(Bytes file, List<Bytes> words, Kind kind) {
+public record StreamProgram(Bytes file, List<Bytes> words, Kind kind, boolean mayBeShared) {
 
   /**
    * The variable that carries runner.py. Unlike a temporary file, it cannot be cleaned away during
@@ -45,7 +47,7 @@ public record StreamProgram(Bytes file, List<Bytes> words, Kind kind) {
   /** Returns the program for these settings. For Python, the command is only the interpreter. */
   public static StreamProgram of(Bytes file, List<Bytes> command, HandlerSettings settings) {
     if (!settings.isPython()) {
-      return new StreamProgram(file, command, Kind.OWN);
+      return new StreamProgram(file, command, Kind.OWN, /* mayBeShared= */ false);
     }
     String handler = Objects.requireNonNull(settings.handler());
     Stream<String> arguments =
@@ -53,7 +55,22 @@ public record StreamProgram(Bytes file, List<Bytes> words, Kind kind) {
     return new StreamProgram(
         file,
         Stream.concat(command.stream(), arguments.map(Bytes::utf8)).toList(),
-        PythonHandler.isPickled(handler) ? Kind.PICKLED : Kind.PYTHON);
+        PythonHandler.isPickled(handler) ? Kind.PICKLED : Kind.PYTHON,
+        !needsProcessPerSlot(settings) && PythonHandler.mayBeCoroutine(handler));
+  }
+
+  /** Returns whether a setting gives each item something that only a whole process can have. */
+  private static boolean needsProcessPerSlot(HandlerSettings settings) {
+    return settings.resources().isStated()
+        || settings.get(JobSettings.CHECKPOINTS)
+        || settings.usesContainer()
+        || settings.warnSignal() != null
+        || settings.setup().variables().stream().anyMatch(variable -> variable.contains("{%}"));
+  }
+
+  /** Returns the program's name for a message. */
+  String name() {
+    return words.get(0).text();
   }
 
   /** Returns whether the program is Gleaner's Python runner. */
@@ -66,6 +83,12 @@ public record StreamProgram(Bytes file, List<Bytes> words, Kind kind) {
     return isRunner()
         ? List.of(Bytes.utf8(RUNNER + "=" + PackagedFile.text(StreamProgram.class, "runner.py")))
         : List.of();
+  }
+
+  /** Returns the environment entry that asks the runner whether its process can be shared. */
+  static Bytes offerOfSharing() {
+    return Bytes.utf8(
+        "GLEANER_PYTHON_SHARING=" + PackagedFile.text(StreamProgram.class, "sharing.py"));
   }
 
   /** Returns whether {@code --send-input} applies to an item. Most pickled items have no files. */

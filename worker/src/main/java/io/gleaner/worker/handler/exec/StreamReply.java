@@ -38,9 +38,19 @@ final class StreamReply {
   /** Asks the program for the item, and parses its reply if one comes. */
   void await(StreamChild child, ItemStderr errors, ItemTimeout alarm) {
     byte[] line = child.ask(assignment, attempt, errors, alarm);
-    hasLine = line != null;
     tooLong = line == null && child.lineTooLong();
-    try (OutputBuffer beginning = child.takeLongLine()) {
+    parse(child.takeLongLine(), line);
+  }
+
+  /**
+   * Parses a reply.
+   *
+   * @param beginning the first part of a long line, which this method closes, or null
+   * @param line the rest of the line, or null if it has not ended
+   */
+  void parse(@Nullable OutputBuffer beginning, byte @Nullable [] line) {
+    hasLine = line != null;
+    try (beginning) {
       if (beginning == null) {
         answer = line == null ? MISSING : StreamLines.answer(line, assignment);
       } else if (line == null) {

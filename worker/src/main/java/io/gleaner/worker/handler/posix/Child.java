@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * the leader is unreaped or any member is alive. Once the group has been found empty, no more
  * signals are sent to it.
  */
-public final class Child {
+public final class Child implements SignalTarget {
   // Signal numbers.
   public static final int KILL = 9;
   public static final int TERM = 15;
@@ -104,6 +104,7 @@ public final class Child {
    * Sends a signal to every process in the child's group or enclosure, unless that is known to be
    * empty.
    */
+  @Override
   public void signalGroup(int signal) {
     Enclosure command = enclosure;
     if (command == null) {

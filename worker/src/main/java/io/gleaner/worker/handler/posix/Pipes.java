@@ -64,6 +64,14 @@ public final class Pipes {
     set(index, fd, POLLIN);
   }
 
+  /** Moves the write end at {@code index} to index 0 of a new table, for another thread. */
+  public Pipes moveWriteEnd(int index) {
+    Pipes other = new Pipes(1);
+    other.set(0, fds[index], POLLOUT);
+    toRead(index, NONE);
+    return other;
+  }
+
   /**
    * Enables or disables polling of the descriptor at {@code index}. Polling is enabled initially.
    */

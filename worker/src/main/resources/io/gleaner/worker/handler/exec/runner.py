@@ -7,8 +7,10 @@ describes the fields that its replies add to the stream protocol.
 
 from __future__ import annotations
 
+import atexit
 import contextlib
 import faulthandler
+import functools
 import importlib
 import json
 import os
@@ -17,9 +19,14 @@ import sys
 import time
 import traceback
 from binascii import a2b_base64, b2a_base64
+from collections.abc import Iterable, Iterator
 from fcntl import ioctl
 from termios import FIONREAD
-from typing import Any, BinaryIO, NoReturn, Protocol
+from types import CoroutineType
+from typing import TYPE_CHECKING, Any, BinaryIO, NoReturn, Protocol
+
+if TYPE_CHECKING:
+    from asyncio import AbstractEventLoop
 
 MAX_ERROR_LENGTH = 3000
 # The worker allows for this much in a reply; see Tracebacks.MAX_BYTES.
@@ -29,6 +36,8 @@ MIN_PAUSE_SECONDS = 1.0
 # A multiple of three, so that the pieces of a large result can be encoded one by one.
 PIECE_BYTES = 3 << 14
 LOG_TIMEOUT_SECONDS = 0.5
+WRITTEN_AS_TEXT = ("datetime.", "decimal.", "uuid.", "pandas.Period", "pandas.Interval")
+ITEM = b',"itemBase64":"'
 QUOTE = ord('"')
 RESULT = b',"resultBase64":"'
 
@@ -42,11 +51,24 @@ class Task(Protocol):
     def call(self, item: bytes) -> bytes:
         """Returns an item's result."""
 
+    def is_coroutine(self) -> bool:
+        """Returns whether calls can run at the same time, through ``call_async``."""
+
+    def loop(self) -> AbstractEventLoop:
+        """Returns the event loop that all calls of this process use."""
+
+    async def call_async(self, item: bytes) -> bytes:
+        """Returns an item's result, and lets other calls run meanwhile."""
+
     def failure(self, error: BaseException) -> tuple[bytes, bool]:
         """Returns the result of a failed item, and whether the item should be retried."""
 
     def exit_code(self, error: BaseException) -> int | None:
         """Returns the exit code that the user has chosen for an exception, if there is one."""
+
+
+class ResultError(Exception):
+    """The function has returned a value that cannot be written, so a retry would not help."""
 
 
 class NamedFunction:
@@ -68,22 +90,59 @@ class NamedFunction:
         self.parses_json = item_format == "json"
 
     def call(self, item: bytes) -> bytes:
+        result = self._begin(item)
+        if type(result) is CoroutineType:
+            result = self.loop().run_until_complete(result)
+        return to_bytes(result)
+
+    def is_coroutine(self) -> bool:
+        import inspect  # This import would slow every start.
+
+        return any(map(inspect.iscoroutinefunction, (self.function, type(self.function).__call__)))
+
+    def loop(self) -> AbstractEventLoop:
+        return lasting_loop()
+
+    async def call_async(self, item: bytes) -> bytes:
+        return to_bytes(await self._begin(item))
+
+    def _begin(self, item: bytes) -> Any:
         text = item.decode(errors="surrogateescape")
         value = json.loads(text) if self.parses_json else text
-        result = self.function(*value) if isinstance(value, list) else self.function(value)
-        if result is None or isinstance(result, bytes):
-            return result or b""
-        if not isinstance(result, str):
-            result = to_json(result)
-        line: str = result if result.endswith("\n") else result + "\n"
-        return line.encode(errors="surrogateescape")
+        return self.function(*value) if isinstance(value, list) else self.function(value)
 
     def failure(self, error: BaseException) -> tuple[bytes, bool]:
-        return b"", True
+        return b"", not isinstance(error, ResultError)
 
     def exit_code(self, error: BaseException) -> int | None:
         code = error.code if isinstance(error, SystemExit) else None
         return int(code) if isinstance(code, int) and 1 <= code <= 255 else None
+
+
+@functools.cache
+def lasting_loop() -> AbstractEventLoop:
+    """Returns the loop for all coroutines of this process, so that they can share connections."""
+    import asyncio  # This import would slow every start.
+
+    loop = None
+    if sys.version_info < (3, 10):
+        # A semaphore that a module has created belongs to this loop.
+        with contextlib.suppress(RuntimeError):
+            loop = asyncio.get_event_loop()
+    loop = loop or asyncio.new_event_loop()
+    # Nothing closes the clients that calls share, and they would complain of that.
+    atexit.register(loop.set_exception_handler, lambda *_: None)
+    return loop
+
+
+def to_bytes(result: object) -> bytes:
+    if result is None or isinstance(result, bytes):
+        return result or b""
+    try:
+        text = result if isinstance(result, str) else to_json(result)
+        return (text if text.endswith("\n") else text + "\n").encode(errors="surrogateescape")
+    except Exception as error:
+        raise ResultError(f"{error}: return text, bytes or JSON data") from None
 
 
 def to_json(value: object) -> str:
@@ -96,11 +155,60 @@ def to_json(value: object) -> str:
 
 def plain_value(value: Any) -> object:
     """Converts a value that JSON does not know, such as a NumPy array or a path."""
-    if hasattr(value, "tolist"):
-        return value.tolist()
-    if type(value).__module__ in ("datetime", "decimal", "uuid") or isinstance(value, os.PathLike):
+    kind = type(value)
+    bases = {f"{it.__module__.partition('.')[0]}.{it.__name__}" for it in kind.__mro__}
+    if "pandas.Series" in bases and has_labels(value.index):
+        return labelled(value.index, value.tolist())
+    if "pandas.DataFrame" in bases:
+        table = value.reset_index(allow_duplicates=True) if has_labels(value.index) else value
+        return [labelled(table.columns, row) for row in table.itertuples(index=False, name=None)]
+    if bases & {"pandas.NAType", "pandas.NaTType"}:
+        return None
+    if "pydantic.BaseModel" in bases:
+        return json.loads(getattr(value, "model_dump_json", value.json)())
+    if "enum.Enum" in bases:
+        return value.value
+    for method in ("tolist", "to_dicts", "to_pylist", "to_list"):  # NumPy, Polars and Arrow
+        if hasattr(value, method):
+            return getattr(value, method)()
+    if hasattr(kind, "__dataclass_fields__"):
+        return {it.name: getattr(value, it.name) for it in sys.modules["dataclasses"].fields(value)}
+    if isinstance(value, os.PathLike) or any(it.startswith(WRITTEN_AS_TEXT) for it in bases):
         return str(value)
-    raise TypeError(f"a {type(value).__name__} cannot be printed: return text, bytes or JSON data")
+    raise TypeError(f"a {kind.__name__} cannot be printed")
+
+
+def has_labels(index: Any) -> bool:
+    """Returns false for an index of pandas that only numbers the rows."""
+    return index.name is not None or index.dtype.kind not in "iu"
+
+
+def labelled(labels: Iterable[object], values: Iterable[object]) -> dict[str, object]:
+    """Returns an object, which is nested for labels of several levels.
+
+    If a label is repeated, each label has the list of its values.
+    """
+    by_path: dict[tuple[str, ...], list[object]] = {}
+    for label, value in zip(labels, values):
+        by_path.setdefault(levels_of(label), []).append(value)
+    has_repeats = any(len(it) > 1 for it in by_path.values())
+    parents = {path[:end] for path in by_path for end in range(1, len(path))}
+    result: dict[str, Any] = {}
+    for path, found in by_path.items():
+        while path in parents:
+            path = (*path, "")
+        place = result
+        for level in path[:-1]:
+            place = place.setdefault(level, {})
+        place[path[-1]] = found if has_repeats else found[0]
+    return result
+
+
+def levels_of(label: object) -> tuple[str, ...]:
+    levels = [str(it) for it in label] if isinstance(label, tuple) and label else [str(label)]
+    while len(levels) > 1 and not levels[-1]:  # pandas pads a short label with empty levels.
+        levels.pop()
+    return tuple(levels)
 
 
 def load(handler: str, item_format: str) -> Task:
@@ -113,7 +221,9 @@ def load(handler: str, item_format: str) -> Task:
 
 
 def is_internal(module: dict[str, Any]) -> bool:
-    return module is globals() or str(module.get("__name__")).startswith(("gleaner.", "importlib"))
+    return module is globals() or str(module.get("__name__")).startswith(
+        ("gleaner.", "importlib", "asyncio.base_events")
+    )
 
 
 def describe(error: BaseException) -> str:
@@ -206,7 +316,7 @@ def serve(task: Task, requests: BinaryIO, replies: BinaryIO, log: int) -> None:
     for count, request in enumerate(requests, 1):
         # RunnerLines writes {"index":N,"itemBase64":"ITEM"}, with any checkpoint folder in between,
         # and a reply begins the same way. A JSON parser would take longer than a short call.
-        start, _, item = request.partition(b',"itemBase64":"')
+        start, _, item = request.partition(ITEM)
         if start[-1] == QUOTE:
             start, _, folder = start.partition(b',"checkpointBase64":"')
             os.environb[b"GLEANER_CHECKPOINT"] = a2b_base64(folder[:-1])
@@ -224,12 +334,37 @@ def serve(task: Task, requests: BinaryIO, replies: BinaryIO, log: int) -> None:
         if len(result) <= PIECE_BYTES:
             write(b"".join((start, fields, RESULT, b2a_base64(result, newline=False), end)))
         else:
-            write(start + fields + RESULT)
-            for at in range(0, len(result), PIECE_BYTES):
-                write(b2a_base64(result[at : at + PIECE_BYTES], newline=False))
-            write(end)
+            replies.writelines(in_pieces(start + fields, result, end))
             del result
         replies.flush()
+
+
+def in_pieces(beginning: bytes, result: bytes, end: bytes) -> Iterator[bytes]:
+    yield beginning + RESULT
+    for at in range(0, len(result), PIECE_BYTES):
+        yield b2a_base64(result[at : at + PIECE_BYTES], newline=False)
+    yield end
+
+
+async def answer(task: Task, log: int, request: bytes) -> Iterator[bytes]:
+    """Returns the parts of a reply in a shared process. Neither line has a newline."""
+    start, _, item = request.partition(ITEM)
+    try:
+        result, fields = await task.call_async(a2b_base64(item[:-2])), b',"ok":true'
+    except BaseException as error:
+        result, fields = fail(task, error, log)
+        if reason := getattr(task, "unfit", None):
+            fields = failure_fields(reason[-MAX_ERROR_LENGTH:], b"unfit")
+    return in_pieces(start + fields, result, b'"}')
+
+
+def offered_server(requests: BinaryIO, replies: BinaryIO) -> Any:
+    """Returns the server of sharing.py if the worker has sent that module, and otherwise None."""
+    if source := os.environ.pop("GLEANER_PYTHON_SHARING", None):
+        module: dict[str, Any] = {"__name__": "gleaner.sharing"}
+        exec(compile(source, "<gleaner>", "exec"), module)
+        return module["Server"](requests.fileno(), replies.fileno())
+    return None
 
 
 def refuse(start: bytes, reason: str, kind: bytes, replies: BinaryIO) -> NoReturn:
@@ -251,14 +386,23 @@ def main() -> None:
         faulthandler.enable()
         handler, item_format = sys.argv[1:]
         del sys.argv[1:]
+        server = offered_server(requests, replies)
         try:
             task = load(handler, item_format)
         except BaseException as error:
             reason = describe(error).strip()
             if isinstance(error, ModuleNotFoundError) and handler.startswith("python:"):
                 reason += ". --software sends an environment with its libraries to other hosts."
+            if server:
+                os.write(replies.fileno(), b"failed\n")
             refuse(requests.readline().partition(b",")[0], reason, b"start", replies)
-        serve(task, requests, replies, log)
+        is_shared = server and task.is_coroutine()
+        if server:
+            os.write(replies.fileno(), b"shared\n" if is_shared else b"plain\n")
+        if is_shared:
+            server.serve(task.loop(), functools.partial(answer, task, log))
+        else:
+            serve(task, requests, replies, log)
 
 
 if __name__ == "__main__":

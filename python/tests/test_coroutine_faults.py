@@ -1,0 +1,74 @@
+"""4,000 calls of a second, 200 at once, give every result once whatever happens meanwhile."""
+
+import os
+import sys
+
+import pytest
+from support import notes, output, write
+from test_wheel import hosts
+
+from gleaner._driver import _program
+
+# These tests pause the server, so no other may run beside them.
+pytestmark = pytest.mark.faults
+
+SCRIPT = """
+    import asyncio, os, re, signal, subprocess, sys, threading, gleaner
+    job, marks, *ssh = sys.argv[1:]
+
+    def is_first_time(what):
+        try:
+            return os.makedirs(f"{marks}/{what}") is None
+        except FileExistsError:
+            return False
+
+    async def ask(number):
+        if number == 500 and is_first_time("kill"):
+            os.kill(os.getpid(), signal.SIGKILL)
+        if number == 1000 and is_first_time("block"):
+            threading.Event().wait()
+        return await asyncio.sleep(1, (number, os.getpid()))
+
+    def server(process):
+        if url := os.environ.get("GLEANER_LEDGER"):
+            info = subprocess.check_output(["redis-cli", "-u", url, "info"], text=True)
+            return int(re.search(r"process_id:(\\d+)", info)[1])
+        if "-server" in open(f"/proc/{process}/comm").read():
+            return process
+        children = subprocess.run(["pgrep", "-P", str(process)], capture_output=True).stdout
+        return next(filter(None, map(server, map(int, children.split()))), None)
+
+    place = {"ssh": ssh} if ssh else {"parallelism": 200}
+    is_resumed = os.path.exists("results")
+    processes = set()
+    with open("results", "w") as file:
+        for number, process in gleaner.map(ask, range(4000), job=job, item_timeout=8, **place):
+            print(number, file=file)
+            processes.add(process)
+            if number == 2000 and not is_resumed:
+                os.kill(os.getpid(), signal.SIGKILL)
+            if number == 3000:  # The pause is longer than a lease.
+                os.kill(redis := server(os.getpid()), signal.SIGSTOP)
+                threading.Timer(20, os.kill, [redis, signal.SIGCONT]).start()
+    assert len(processes) < 50
+"""
+
+
+def check(shell, arguments: str) -> None:
+    variables = f"PYTHONPATH={os.environ['PYTHONPATH']} GLEANER_PROGRAM={_program.locate()}"
+    line = f"{variables} {sys.executable} {write('main.py', SCRIPT)} {arguments} 2>&1"
+    told = shell(f"{line} || echo exit $?")
+    assert "exit 137" in told and "process died" in told and "a blocking call" in told, told
+    assert "remembered" in shell(line)
+    assert notes("results") == list(range(4000))
+
+
+@pytest.mark.servers
+def test_on_this_machine(job: str) -> None:
+    check(lambda line: output("bash", "-c", line), f"{job} marks")
+
+
+@pytest.mark.hosts
+def test_over_ssh(job: str) -> None:
+    with hosts("hosts") as shell:
+        check(shell, f"{job} /tmp/{job} 200/host2")

@@ -1,0 +1,122 @@
+package io.gleaner.worker.handler.exec;
+
+import io.gleaner.item.Bytes;
+import io.gleaner.worker.handler.Assignment;
+import io.gleaner.worker.handler.Turns;
+import io.gleaner.worker.handler.container.Container;
+import io.gleaner.worker.handler.container.Containers;
+import io.gleaner.worker.handler.posix.Pipes;
+import io.gleaner.worker.handler.posix.ProcessGuard;
+import io.gleaner.worker.handler.posix.SpawnException;
+import io.gleaner.worker.handler.posix.Spawner;
+import io.gleaner.worker.resources.Allocation;
+import io.gleaner.worker.resources.Allocator;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** Starts the processes of a stream handler. Thread-safe. */
+final class StreamLauncher {
+  private final StreamProgram command;
+  private final ExecSettings settings;
+  private final Provisions provisions;
+  private final ProcessGuard guard;
+  private final ItemStderr.Sink stderr;
+  private final IdlePrograms idle;
+  private final Supplier<Turns> turns;
+  private final Spawner spawner;
+  private final Shortage shortage = new Shortage();
+
+  StreamLauncher(
+      StreamProgram command,
+      ExecSettings settings,
+      Provisions provisions,
+      ProcessGuard guard,
+      ItemStderr.Sink stderr,
+      IdlePrograms idle,
+      Supplier<Turns> turns) {
+    this.command = command;
+    this.settings = settings;
+    this.provisions = provisions;
+    this.guard = guard;
+    this.stderr = stderr;
+    this.idle = idle;
+    this.turns = turns;
+    this.spawner =
+        Spawner.forCommands(
+            provisions.variables().without(settings.environment()), /* onlyOldCalls= */ false);
+  }
+
+  /**
+   * Waits until the Job's rate and pauses allow an attempt that has been delayed since this {@link
+   * System#nanoTime}. Returns false if it is stopped first.
+   */
+  boolean awaitTurn(ProcessAttempt run, long waitingSince) {
+    return turns
+        .get()
+        .await(Duration.ofNanos(System.nanoTime() - waitingSince), run::stopRequested);
+  }
+
+  /**
+   * Waits for resources and starts a program. Returns null if the attempt is stopped first.
+   *
+   * @param further additional entries for its environment
+   */
+  @Nullable StreamChild start(
+      ProcessAttempt run, Assignment assignment, long waitingSince, List<Bytes> further)
+      throws SpawnException, IOException {
+    Allocation allocation = allocate(run, assignment);
+    if (allocation == null) {
+      return null;
+    }
+    if (!awaitTurn(run, waitingSince)) {
+      allocation.close();
+      return null;
+    }
+    try {
+      List<Bytes> variables = provisions.variables().of(assignment, null, allocation);
+      variables.addAll(settings.variables(assignment.job()));
+      variables.addAll(command.variables());
+      variables.addAll(further);
+      Pipes pipes = PipedProgram.newPipes();
+      Containers containers = provisions.containers();
+      Container container =
+          containers == null
+              ? null
+              : containers.create(assignment, command.words(), variables, null, allocation);
+      PipedProgram program =
+          shortage.retry(
+              run,
+              text -> stderr.line(assignment, text),
+              () ->
+                  container != null
+                      ? PipedProgram.start(container, guard, pipes, true)
+                      : PipedProgram.start(
+                          spawner, guard, pipes, command.file(), command.words(), variables, true));
+      allocation.watch(program.process);
+      return new StreamChild(program, allocation, settings, command.isRunner());
+    } catch (SpawnException | IOException | RuntimeException e) {
+      allocation.close();
+      throw e;
+    }
+  }
+
+  /**
+   * Waits for an item's resources. If items differ, idle programs may have the room that the worker
+   * has counted as free, so they give way at once.
+   */
+  private @Nullable Allocation allocate(ProcessAttempt run, Assignment assignment) {
+    Allocator allocator = provisions.allocator();
+    if (assignment.limits() != null) {
+      do {
+        Allocation free = allocator.allocate(assignment, () -> true);
+        if (free != null) {
+          return free;
+        }
+      } while (!run.stopRequested() && idle.retireLast());
+    }
+    return allocator.allocate(assignment, run::stopRequested);
+  }
+}
