@@ -15,6 +15,7 @@ public final class Contenders {
       case WHOLE -> new WholeRuns(site).all();
       case PYTHON -> new PythonCalls(site).maps();
       case LATENCY -> new PythonCalls(site).latencies();
+      case ASYNC -> List.of(new WebCalls(site).workload());
       case JOBLIB -> new PythonCalls(site).againstJoblib();
       case RUN -> List.of(new WholeRuns(site).shortRun());
       case OUTPUT -> List.of(new LargeOutputs(site).workload());
@@ -38,6 +39,7 @@ public final class Contenders {
   public static Optional<String> note(Measure measure, Site site) throws IOException {
     return switch (measure) {
       case PYTHON, LATENCY, JOBLIB, CELERY -> new PythonCalls(site).versions();
+      case ASYNC -> new WebCalls(site).memory();
       case REFRESH -> Refreshes.versions();
       case SSH, SOFTWARE, DISTANCE, TRANSFER, UNEVEN -> site.sshNote();
       case KUBERNETES -> site.kubernetesImage().map(image -> "The image is " + image);

@@ -18,6 +18,11 @@ Dask runs once."""),
 """
 These figures leave out the start of the program. Each is the median time of `executor.submit(square, n).result()`, \
 on two processes that have already made 200 calls."""),
+  ASYNC(
+      "Asynchronous calls",
+"""
+An `async def` function asks a mock on loopback with aiohttp, through `gleaner.map` with `parallelism=200`. \
+Memory is the proportional set size of the script and all that it starts, except the mock, sampled each second."""),
   JOBLIB(
       "Batches and the joblib backend",
 """
