@@ -75,7 +75,7 @@ record JobScan(NodeFinder nodes) {
       return nodes
           .follow(
               node ->
-                  timed(open(node).thenCompose(Connection::info))
+                  open(node).thenCompose(connection -> timed(connection.info()))
                       .thenApply(info -> Map.entry(requireCurrent(node, info), info)))
           .join();
     } catch (CompletionException e) {
