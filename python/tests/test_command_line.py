@@ -81,6 +81,7 @@ def test_tables_and_records_keep_their_labels() -> None:
         "sales.groupby(['shop', 'day']).amount.sum()": {"a": {"1": 1, "2": 2}, "b": {"1": 4}},
         "sales.set_index('shop').amount": {"a": [1, 2], "b": [4]},
         "sales.amount[1:]": [2, 4],
+        "shops.agg({'shop': 'count'})[:1]": [{"shop_index": "a", "shop": 2}],
         "sales[2:]": [{"shop": "b", "day": 1, "amount": 4}],
         "shops.agg({'day': ['min', 'max']})[:1]": [{"shop": "a", "day": {"min": 1, "max": 2}}],
         "[pandas.NA, pandas.NaT, pandas.Timestamp('2020')]": [None, None, "2020-01-01 00:00:00"],

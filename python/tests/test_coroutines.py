@@ -9,7 +9,7 @@ import sys
 import threading
 
 import pytest
-from support import command, note, notes, write
+from support import command, note, notes, until, write
 
 import gleaner
 from gleaner._inspection._bytecode import returns_coroutine
@@ -131,8 +131,24 @@ def test_only_the_call_at_fault_loses_its_attempt(fault: str, reason: str) -> No
     assert notes("calls") == sorted([0, 1, 2] * (1 if is_cancelled else 2))
 
 
+def test_what_a_cancelled_call_returns_is_no_result(job: str) -> None:
+    async def scrape(number):
+        if os.path.exists("calls"):
+            return number
+        try:
+            note("calls", number)
+            await asyncio.Future()
+        except BaseException:
+            return None
+
+    with gleaner.map(scrape, [1], job=job):
+        until(lambda: notes("calls"))
+    assert list(gleaner.map(scrape, [1], job=job)) == [1]
+
+
 @pytest.mark.quick
 @pytest.mark.versions
 def test_a_function_that_runs_a_loop_itself_is_not_shared() -> None:
     assert returns_coroutine(lambda it: whereabouts(abs(it)))
+    assert returns_coroutine(lambda it: asyncio.wait_for(whereabouts(it), 1))
     assert not returns_coroutine(lambda it: asyncio.run(whereabouts(it)))

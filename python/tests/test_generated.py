@@ -12,6 +12,8 @@ from support import notes, output, script, write
 # Each defines use(). The numbers 11 and 12 are in a field, and in a method or a function.
 SOURCES = {
     "pydantic": """
+        class Early(pydantic.BaseModel):
+            later: typing.Optional["Pair"] = None
         class Part(pydantic.BaseModel, typing.Generic[T]):
             size: T = pydantic.Field(11, gt=0)
         @pydantic.dataclasses.dataclass
@@ -30,7 +32,7 @@ SOURCES = {
         def use():
             answer, = ANSWERS.validate_python([{"pairs": [{"left": {}}]}])
             answer.label = "b"
-            return inspect.signature(Answer), Answer.model_json_schema()
+            return inspect.signature(Answer), Answer.model_json_schema(), Early()
     """,
     "attrs": """
         @attrs.frozen

@@ -13,6 +13,7 @@ from support import note, notes, script, write
 from test_stored_format import SCRIPT, each_release, store_with
 
 import gleaner
+from gleaner._state._named_files import files_in
 
 pytestmark = pytest.mark.filterwarnings("error::RuntimeWarning")
 
@@ -128,6 +129,16 @@ class TestRules:
             assert take_calls() == expected
             os.remove("2.txt")
 
+    def test_a_result_outlasts_a_run_that_cannot_see_its_input(self, job) -> None:
+        rewrite(2, 1)
+        refresh(reader(), [row(2)], job=job)
+        os.rename("data", "archive")
+        with pytest.warns(RuntimeWarning, match="gone, such as data/2"):
+            assert refresh(reader(), [row(2)], job=job) == [(2, "x")]
+        os.rename("archive", "data")
+        assert refresh(reader(), [row(2)], job=job) == [(2, "x")]
+        assert notes("calls") == [2]
+
     def test_a_key_alone_decides(self, job) -> None:
         versions = {1: 0, 2: 0}
 
@@ -170,6 +181,16 @@ class TestRules:
         refresh(abs, [2], job=job)
         with pytest.warns(RuntimeWarning, match="in another folder"):
             refresh(abs, [1, 2], job=job)
+
+
+def test_paths_are_found_in_records_and_rows() -> None:
+    attrs, pandas, pydantic = map(pytest.importorskip, ["attrs", "pandas", "pydantic"])
+    items = [
+        attrs.make_class("Row", ["path"], slots=True)(write("a", "")),
+        pydantic.create_model("Row", path=(Path, ...))(path=write("b", "")),
+        *pandas.DataFrame({"path": [write("c", "")]}).iterrows(),
+    ]
+    assert files_in(items) == ["a", "b", "c"]
 
 
 def test_results_and_errors_have_the_positions_of_the_whole_list(job: str) -> None:

@@ -87,6 +87,8 @@ class CodePickler(cloudpickle.CloudPickler):  # type: ignore[misc]
         for name in _NEVER_COPIED.get(module, ()):
             if value is getattr(sys.modules.get(module), name, None):
                 return module_global, (module, name)
+        if issubclass(kind, type) and getattr(value, "__module__", "") == "__main__":
+            _generated.complete(value)
         parts = super().reducer_override(value)
         if issubclass(kind, type) and is_copy(parts):
             if hasattr(value, "_sa_registry"):

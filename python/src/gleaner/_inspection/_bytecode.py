@@ -6,6 +6,7 @@ import contextlib
 import dis
 import functools
 import inspect
+import itertools
 from collections.abc import Iterator
 from types import CodeType, FunctionType
 from typing import Any
@@ -72,6 +73,17 @@ def captured(function: FunctionType) -> dict[str, Any]:
 def returns_coroutine(function: object) -> bool:
     """Recognizes an ``async def``, also as ``__call__``, in a partial, or called by a lambda."""
     if isinstance(function, FunctionType) and function.__name__ == "<lambda>":
-        loaded = names(function.__code__, "LOAD_GLOBAL", "LOAD_DEREF")
-        function = captured(function).get(loaded[0]) if loaded else None
+        function = _first_named(function)
     return any(map(inspect.iscoroutinefunction, (function, type(function).__call__)))
+
+
+def _first_named(function: FunctionType) -> object:
+    """Returns the value of the dotted name with which a function begins, or None."""
+    steps = dis.get_instructions(function.__code__)
+    first = next((it for it in steps if it.opname.startswith("LOAD_")), None)
+    if first is None or first.opname not in ("LOAD_GLOBAL", "LOAD_DEREF"):
+        return None
+    value = captured(function).get(first.argval)
+    for step in itertools.takewhile(lambda it: it.opname in ("LOAD_ATTR", "LOAD_METHOD"), steps):
+        value = inspect.getattr_static(value, step.argval, None)
+    return value

@@ -20,6 +20,13 @@ _COMPILED = frozenset(
 )
 
 
+def complete(kind: Any) -> None:
+    """Has pydantic finish a model that names later classes, as its first use would."""
+    if vars(kind).get("__pydantic_complete__") is False:
+        with contextlib.suppress(Exception):
+            kind.model_rebuild(raise_errors=False, _parent_namespace_depth=0)
+
+
 def drop_caches(members: dict[str, Any]) -> None:
     """Empties what a copy of a class does not need, such as the locals around a pydantic model."""
     if members.get("__pydantic_complete__"):

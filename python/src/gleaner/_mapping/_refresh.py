@@ -125,15 +125,16 @@ class Refresh:
     def _outdated(self, found: dict[int, int]) -> Iterator[int]:
         """Yields the positions whose calls must begin anew, and warns of other changed paths."""
         known, files = self._known, self._job.files
-        changed = {}
+        changed, gone = {}, []
         for position, call in found.items():
-            if call in known.finished:
-                if paths := files.changed(str(call), self._files.get(position, [])):
-                    changed[position] = paths
-            elif known.identities[call] != self._wanted[position] or files.has_other_input(
-                str(call)
-            ):
-                yield position
+            if call not in known.finished:
+                is_edited = known.identities[call] != self._wanted[position]
+                if is_edited or files.has_other_input(str(call)):
+                    yield position
+            elif paths := files.gone_inputs(str(call)):
+                gone += paths  # The result could not be made again.
+            elif paths := files.changed(str(call), self._files.get(position, [])):
+                changed[position] = paths
         # A path that is gone may be only in the records.
         users: dict[str, set[Identity]] = defaultdict(set)
         for position, paths in [*self._files.items(), *changed.items()]:
@@ -146,6 +147,7 @@ class Refresh:
             else:
                 shared += files.without_outputs(paths)
         phrases = [f"before a change of {it}, which several calls name" for it in shared[:1]]
+        phrases += [f"from files that are gone, such as {it}" for it in gone[:1]]
         _origin.warn_of(self._job.name, phrases)
         self._warn_of_large_folders(users)
 

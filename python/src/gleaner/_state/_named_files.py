@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import contextlib
-import dataclasses
 import functools
 import json
 import os
@@ -27,6 +26,11 @@ _MAX_FILE_BYTES = 1 << 20
 _MAX_TOTAL_BYTES = 64 << 20
 # A folder that many calls name is listed for at most one such part of the time.
 _PARTS_OF_TIME = 20
+_MARKS_OF_RECORDS = ("__dataclass_fields__", "__attrs_attrs__", "__pydantic_complete__")
+_REMOVED = "removed"
+_AGAIN = "-again"
+# A path that a call has found in one of these editions is no input.
+_WITHOUT_CONTENT = {it + end for it in ("", _REMOVED, _stamps.EMPTY) for end in ("", _AGAIN)}
 _LIKE_A_PATH = re.compile(r"(?!\w+://)(\S*/\S+|\S+\.[A-Za-z]\w*)")
 
 
@@ -54,9 +58,24 @@ def _texts(values: Iterable[Any], depth: int) -> Iterator[str]:
         elif isinstance(value, functools.partial):
             yield from _texts([*value.args, *value.keywords.values()], depth)
         elif depth:
-            parts = getattr(value, "__dict__", ()) if dataclasses.is_dataclass(kind) else value
-            if isinstance(parts, (tuple, list, set, dict)) and len(parts) <= _MAX_CHILDREN:
-                yield from _texts(parts.values() if isinstance(parts, dict) else parts, depth - 1)
+            with contextlib.suppress(Exception):  # An object may define __getattr__ in any way.
+                yield from _texts(_parts(value), depth - 1)
+
+
+def _parts(value: Any) -> Iterable[Any]:
+    """Returns the values in a small container, a record, a row or an object of the script."""
+    kind, parts = type(value), value
+    module = str(getattr(kind, "__module__", ""))
+    is_row = kind.__name__ == "Series" and module.startswith("pandas")
+    if not is_row and not isinstance(value, (tuple, list, set, dict)):
+        if module != "__main__" and not any(hasattr(kind, it) for it in _MARKS_OF_RECORDS):
+            return ()
+        slots = (it for base in kind.__mro__ for it in vars(base).get("__slots__", ()))
+        parts = {it: getattr(value, it, None) for it in slots if not it.startswith("_")}
+        parts.update(getattr(value, "__dict__", ()))
+    if len(parts) > _MAX_CHILDREN:
+        return ()
+    return list(parts.values() if isinstance(parts, dict) else parts)
 
 
 class _State(NamedTuple):
@@ -117,15 +136,23 @@ class NamedFiles:
     def has_other_input(self, call: str) -> bool:
         """Returns whether a regular file has changed that was there when a call began."""
         with self._lock:
-            editions = self._editions(call)
-            return any(editions[it] and os.path.isfile(it) for it in self.changed(call, []))
+            inputs = self._inputs(call)
+            return any(it in inputs and os.path.isfile(it) for it in self.changed(call, []))
+
+    def gone_inputs(self, call: str) -> list[str]:
+        """Returns the paths that were there when a call began, and that others have removed."""
+        with self._lock:
+            missing = {it: self._state(it) for it in self._inputs(call) if not os.path.exists(it)}
+        return [
+            it for it, last in missing.items() if last and (last.stamp or last.edition == _REMOVED)
+        ]
 
     def without_outputs(self, paths: Iterable[str]) -> list[str]:
-        """Leaves out the folders that several calls have written to."""
+        """Leaves out the folders that were empty until several calls wrote to them."""
         return [it for it in paths if not self._outputs.get(it)]
 
     def is_too_large(self, path: str) -> bool:
-        return _stamps.TOO_LARGE in (self._states.get(path) or "").split(" ")[1:]
+        return (state := self._state(path)) is not None and state.stamp == _stamps.TOO_LARGE
 
     def sync(self) -> None:
         self._states.sync()
@@ -137,28 +164,34 @@ class NamedFiles:
     def _editions(self, call: str) -> dict[str, str]:
         return json.loads(stored) if (stored := self._calls.get(call)) else {}
 
+    def _inputs(self, call: str) -> list[str]:
+        return [it for it, old in self._editions(call).items() if old not in _WITHOUT_CONTENT]
+
+    def _state(self, path: str) -> _State | None:
+        return _State(*stored.split(" ")) if (stored := self._states.get(path)) else None
+
     def _record(self, call: str, paths: list[str], known: dict[str, str]) -> None:
         self._calls.update({call: json.dumps(known | {it: self._edition(it) for it in paths})})
 
     def _edition(self, path: str, looks_again: bool = False) -> str:
-        stored, began = self._states.get(path), time.monotonic()
-        old = _State(*stored.split(" ")) if stored else None
+        old, began = self._state(path), time.monotonic()
         if old and began < self._trusted_until.get(path, 0) and not looks_again:
             return old.edition
         stamp = _stamps.of_file(path)
         if not stamp and os.path.isdir(path):
             stamp = _stamps.of_folder(path)
             self._trusted_until[path] = began + (time.monotonic() - began) * _PARTS_OF_TIME
-            if old and old.stamp != stamp and self._users[path] > 1:
+            was_new = old and old.edition in _WITHOUT_CONTENT and old.stamp != stamp
+            if was_new and self._users[path] > 1:
                 self._outputs.update({path: "written"})
         if old and old.stamp == stamp:
             return old.edition
         digest = self._digest(path)
-        edition = digest or stamp or ("removed" if old else "")
+        edition = digest or stamp or (_REMOVED if old else "")
         if old and (self._users[path] or (digest and digest == old.digest)):
             edition = old.edition
         elif old and edition == old.edition:  # Someone has undone the work of a call.
-            edition += "-again"
+            edition += _AGAIN
         self._states.update({path: " ".join(_State(edition, stamp, digest))})
         return edition
 

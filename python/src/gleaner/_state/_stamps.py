@@ -11,6 +11,7 @@ from pathlib import Path
 
 MAX_FOLDER_ENTRIES = 100_000
 TOO_LARGE = "too-large"
+EMPTY = "empty"
 
 
 def is_compared(path: str) -> bool:
@@ -49,4 +50,4 @@ def of_folder(path: str) -> str:
         folders[:] = sorted(it for it in folders if it[0] != "." and it != "__pycache__")
         stamps = [(it, of_file(os.path.join(folder, it))) for it in sorted(files)]
         digest.update(ascii((folder, stamps)).encode())
-    return digest.hexdigest()[:16]
+    return digest.hexdigest()[:16] if entries else EMPTY

@@ -75,7 +75,8 @@ record JobScan(NodeFinder nodes) {
       return nodes
           .follow(
               node ->
-                  open(node).thenCompose(connection -> timed(connection.info()))
+                  open(node)
+                      .thenCompose(connection -> timed(connection.info()))
                       .thenApply(info -> Map.entry(requireCurrent(node, info), info)))
           .join();
     } catch (CompletionException e) {

@@ -13,8 +13,11 @@ final class Frames {
   /** A part of a long reply. */
   static final byte PIECE = 'P';
 
-  /** A reply, or the last part of a long one. */
+  /** A reply, or the last part of a long one. That of a cancelled call is empty. */
   static final byte REPLY = 'R';
+
+  /** Shows that the event loop has come round. */
+  static final byte BEAT = 'B';
 
   private static final int HEADER_BYTES = 1 + 2 * Integer.BYTES;
 

@@ -122,6 +122,9 @@ final class SharedCall implements SignalTarget {
     if (cancelledAtTimeout) {
       return attempt.failed(SIGNALLED + Child.TERM, settings.timedOut());
     }
+    if (beginning == null && Objects.requireNonNull(line).length == 0) {
+      return attempt.failed(SIGNALLED + Child.TERM, "stopped");
+    }
     StreamReply reply = new StreamReply(settings.outputs(), assignment(), attempt.run());
     reply.parse(beginning, line);
     outcomes.observe(reply, attempt);

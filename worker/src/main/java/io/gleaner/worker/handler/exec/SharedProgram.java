@@ -31,7 +31,7 @@ final class SharedProgram {
   private static final int POLL_MILLIS = 100;
 
   /**
-   * An event loop that has sent nothing for this long is blocked; see BEAT_SECONDS in sharing.py.
+   * An event loop that has sent no beat for this long is blocked; see BEAT_SECONDS in sharing.py.
    */
   private static final long MAX_SILENCE_NANOS = TimeUnit.MILLISECONDS.toNanos(400);
 
@@ -193,8 +193,8 @@ final class SharedProgram {
   private void dispatch(byte kind, int slot, byte[] data) {
     SharedCall call;
     synchronized (this) {
-      // Any thread can print, but only the event loop sends other frames.
-      if (kind != Frames.LOG) {
+      // Sending a large result holds the loop up too, but is no fault of the function.
+      if (kind == Frames.BEAT || kind == Frames.PIECE) {
         blockedNanos = blockedNanos();
         heardAt = clock.getAsLong();
       }

@@ -160,22 +160,28 @@ def plain_value(value: Any) -> object:
     if "pandas.Series" in bases and has_labels(value.index):
         return labelled(value.index, value.tolist())
     if "pandas.DataFrame" in bases:
-        table = value.reset_index(allow_duplicates=True) if has_labels(value.index) else value
-        return [labelled(table.columns, row) for row in table.itertuples(index=False, name=None)]
+        return rows_of(value)
     if bases & {"pandas.NAType", "pandas.NaTType"}:
         return None
     if "pydantic.BaseModel" in bases:
         return json.loads(getattr(value, "model_dump_json", value.json)())
     if "enum.Enum" in bases:
         return value.value
+    if hasattr(kind, "__dataclass_fields__") and not hasattr(kind, "tolist"):
+        return {it.name: getattr(value, it.name) for it in sys.modules["dataclasses"].fields(value)}
     for method in ("tolist", "to_dicts", "to_pylist", "to_list"):  # NumPy, Polars and Arrow
         if hasattr(value, method):
             return getattr(value, method)()
-    if hasattr(kind, "__dataclass_fields__"):
-        return {it.name: getattr(value, it.name) for it in sys.modules["dataclasses"].fields(value)}
     if isinstance(value, os.PathLike) or any(it.startswith(WRITTEN_AS_TEXT) for it in bases):
         return str(value)
     raise TypeError(f"a {kind.__name__} cannot be printed")
+
+
+def rows_of(table: Any) -> list[dict[str, object]]:
+    if has_labels(table.index):
+        names = [f"{it}_index" if it in table.columns else it for it in table.index.names]
+        table = table.rename_axis(names).reset_index(allow_duplicates=True)
+    return [labelled(table.columns, row) for row in table.itertuples(index=False, name=None)]
 
 
 def has_labels(index: Any) -> bool:

@@ -134,7 +134,8 @@ class Server:
         call.has_ended, call.task = True, None
         del self._calls[call.slot]
         rest = b""
-        for part in parts:
+        # A function may catch its cancellation and return a fallback, which is no result.
+        for part in () if call.is_cancelled else parts:
             rest += part
             if len(rest) > FRAME_BYTES:
                 self._send(b"P", call.slot, rest)
