@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import os
 import random
+import shutil
 import signal
 from collections import Counter
 from pathlib import Path
@@ -109,7 +110,7 @@ class TestRules:
             note(log, number)
             write(f"{folder}/{number}", Path(table).read_text())
 
-        os.mkdir("out")
+        write("out/.gitkeep", "")
         shared = [[it] * 3 for it in (write("table", "old"), write("calls", ""), "out")]
         refresh(work, [1, 2], *shared, job=job)
         write("out/summary", "")
@@ -138,6 +139,16 @@ class TestRules:
         os.rename("archive", "data")
         assert refresh(reader(), [row(2)], job=job) == [(2, "x")]
         assert notes("calls") == [2]
+
+    def test_outputs_from_before_the_first_refresh_are_watched(self, job) -> None:
+        paths = [write("a.in", "a"), write("b.in", "b")], ["a.out", write("b.out", "earlier")]
+        list(gleaner.map(shutil.copy, *paths, job=job))
+        refresh(shutil.copy, *paths, job=job)
+        for output in paths[1]:
+            os.remove(output)
+        write("b.in", "newer")
+        made = refresh(shutil.copy, *paths, job=job)
+        assert [Path(it).read_text() for it in made] == ["a", "newer"]
 
     def test_a_key_alone_decides(self, job) -> None:
         versions = {1: 0, 2: 0}

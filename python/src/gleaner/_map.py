@@ -27,6 +27,7 @@ from ._results import Results
 from ._scope import Scope
 from ._slot import Kind
 from ._state._job import Job, stop_earlier
+from ._state._named_files import files_in
 from ._state._tally import remembered
 from ._state._task import Task
 from ._wire._item_needs import ItemNeeds
@@ -173,7 +174,8 @@ def map(
             items.store_all(entries)
             return _detach(stored, task, items, batches)
         arguments = [*_order(ordered and not known), "--client-slots"]
-        arguments += ["--client-ends"] if batches or known else []
+        names_files = not stored.is_unnamed and any(map(files_in, calls.first))
+        arguments += ["--client-ends"] if batches or known or names_files else []
         watcher = _Watcher(stored, task, batches, total, known)
         run = Run("run", arguments + _run_arguments(stored, task), options, watcher)
         on_error.pop_all()
@@ -254,8 +256,9 @@ class _Watcher(Watcher):
     def on_finished(self, index: int, seconds: float) -> None:
         if self._batches is not None:
             self._batches.on_finished(index, seconds)
-        if self._known is not None:
-            self._known.on_ended(self._batches.calls_in(index) if self._batches else [index])
+        if not self._job.is_unnamed:
+            for call in self._batches.calls_in(index) if self._batches else [index]:
+                self._job.files.end(str(self._known.sent[call] if self._known else call))
 
     def on_image_changed(self, image: str) -> str | None:
         return self._job.image_notice(self._task, image)

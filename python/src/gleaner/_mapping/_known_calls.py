@@ -69,11 +69,6 @@ class KnownCalls:
             self._memory.copy_results(self._parse)
         self._memory.sync()
 
-    def on_ended(self, indexes: Iterable[int]) -> None:
-        """Notes how these calls of the program's Job have left their files."""
-        for index in indexes:
-            self._job.files.end(str(self.sent[index]))
-
     def merge(self, arriving: Iterator[Outcome], ordered: bool) -> Iterator[Outcome]:
         """Yields the outcomes of the list, given those of the program's Job in any order."""
         positions = {call: at for at, call in enumerate(self.listed)}
@@ -101,7 +96,7 @@ class KnownCalls:
         for index, outcome in arriving:
             call = self.sent[index]
             if call in positions and self._is_awaited(call):
-                self.on_ended([index])
+                self._job.files.end(str(call))
                 if isinstance(outcome, Exception):
                     vars(outcome)["gleaner_index"] = positions[call]
                     errors[call] = outcome

@@ -131,9 +131,11 @@ class Refresh:
                 is_edited = known.identities[call] != self._wanted[position]
                 if is_edited or files.has_other_input(str(call)):
                     yield position
-            elif paths := files.gone_inputs(str(call)):
-                gone += paths  # The result could not be made again.
-            elif paths := files.changed(str(call), self._files.get(position, [])):
+                continue
+            files.add_outputs(str(call), named := self._files.get(position, []))
+            # Without its input, a result could not be made again.
+            gone += (lacking := files.gone_inputs(str(call)))
+            if paths := files.changed(str(call), named, existing_only=bool(lacking)):
                 changed[position] = paths
         # A path that is gone may be only in the records.
         users: dict[str, set[Identity]] = defaultdict(set)

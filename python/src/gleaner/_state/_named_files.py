@@ -26,11 +26,9 @@ _MAX_FILE_BYTES = 1 << 20
 _MAX_TOTAL_BYTES = 64 << 20
 # A folder that many calls name is listed for at most one such part of the time.
 _PARTS_OF_TIME = 20
+_LONG_TRUST_SECONDS = 0.5
 _MARKS_OF_RECORDS = ("__dataclass_fields__", "__attrs_attrs__", "__pydantic_complete__")
 _REMOVED = "removed"
-_AGAIN = "-again"
-# A path that a call has found in one of these editions is no input.
-_WITHOUT_CONTENT = {it + end for it in ("", _REMOVED, _stamps.EMPTY) for end in ("", _AGAIN)}
 _LIKE_A_PATH = re.compile(r"(?!\w+://)(\S*/\S+|\S+\.[A-Za-z]\w*)")
 
 
@@ -78,6 +76,11 @@ def _parts(value: Any) -> Iterable[Any]:
     return list(parts.values() if isinstance(parts, dict) else parts)
 
 
+def _has_content(edition: str) -> bool:
+    """Returns false for a path that was missing or empty, and so was no input."""
+    return bool(edition) and not edition.startswith((_REMOVED, _stamps.EMPTY))
+
+
 class _State(NamedTuple):
     """A file as it was last seen."""
 
@@ -97,8 +100,11 @@ class NamedFiles:
     def __init__(self, folder: Path) -> None:
         self._calls = Record(folder / "call-files", is_durable=False)
         self._states = Record(folder / "file-states", is_durable=False)
-        self._outputs = Record(folder / "output-folders", is_durable=False)
+        self._outputs = Record(folder / "outputs", is_durable=False)
         self._trusted_until: dict[str, float] = {}
+        self._postponed: set[str] = set()
+        """The large folders that count as in use until ``end_all`` lists them once more."""
+        self._released: set[str] = set()
         self._lock = threading.RLock()
         self._unfinished: dict[str, list[str]] = {}
         self._users: Counter[str] = Counter()
@@ -116,14 +122,17 @@ class NamedFiles:
         if call in self._unfinished:
             with self._lock:
                 for path in self._unfinished.pop(call, ()):
-                    self._edition(path, looks_again=self._users[path] == 1)
-                    self._users[path] -= 1
+                    self._release(path)
 
     def end_all(self) -> None:
         for call in list(self._unfinished):
             self.end(call)
+        with self._lock:
+            self._released.clear()
+            while self._postponed:
+                self._release(self._postponed.pop())
 
-    def changed(self, call: str, paths: list[str]) -> list[str]:
+    def changed(self, call: str, paths: list[str], existing_only: bool = False) -> list[str]:
         """Returns the changed files of a remembered call. Files without a record get one now."""
         with self._lock:
             editions = self._editions(call)
@@ -131,7 +140,16 @@ class NamedFiles:
             new = [it for it in paths if it not in editions and (not editions or os.path.isdir(it))]
             if new:
                 self._record(call, new, editions)
-            return [it for it, old in editions.items() if self._edition(it) != old]
+            compared = filter(os.path.exists, editions) if existing_only else editions
+            return [it for it in compared if self._edition(it) != editions[it]]
+
+    def add_outputs(self, call: str, paths: list[str]) -> None:
+        """Records the paths that a finished call names, and that were missing when it began."""
+        with self._lock:
+            editions = self._editions(call)
+            if editions and (new := [it for it in paths if it not in editions]):
+                self._outputs.update({it: "file" for it in new if os.path.isfile(it)})
+                self._record(call, new, editions)
 
     def has_other_input(self, call: str) -> bool:
         """Returns whether a regular file has changed that was there when a call began."""
@@ -142,14 +160,17 @@ class NamedFiles:
     def gone_inputs(self, call: str) -> list[str]:
         """Returns the paths that were there when a call began, and that others have removed."""
         with self._lock:
-            missing = {it: self._state(it) for it in self._inputs(call) if not os.path.exists(it)}
+            inputs = self._inputs(call)
+            # A call that has written all its files may have edited them in place.
+            inputs = [it for it in inputs if not self._outputs.get(it)] or inputs
+            missing = {it: self._state(it) for it in inputs if not os.path.exists(it)}
         return [
             it for it, last in missing.items() if last and (last.stamp or last.edition == _REMOVED)
         ]
 
     def without_outputs(self, paths: Iterable[str]) -> list[str]:
         """Leaves out the folders that were empty until several calls wrote to them."""
-        return [it for it in paths if not self._outputs.get(it)]
+        return [it for it in paths if self._outputs.get(it) != "folder"]
 
     def is_too_large(self, path: str) -> bool:
         return (state := self._state(path)) is not None and state.stamp == _stamps.TOO_LARGE
@@ -161,11 +182,22 @@ class NamedFiles:
     def clear(self) -> None:
         self._calls.clear()
 
+    def _release(self, path: str) -> None:
+        """Notes how a call has left a path."""
+        is_last = self._users[path] == 1
+        if is_last and self._trusted_until.get(path, 0) > time.monotonic() + _LONG_TRUST_SECONDS:
+            if path in self._released:  # Calls that follow each other would each list the folder.
+                self._postponed.add(path)
+                return
+            self._released.add(path)
+        self._edition(path, looks_again=is_last)
+        self._users[path] -= 1
+
     def _editions(self, call: str) -> dict[str, str]:
         return json.loads(stored) if (stored := self._calls.get(call)) else {}
 
     def _inputs(self, call: str) -> list[str]:
-        return [it for it, old in self._editions(call).items() if old not in _WITHOUT_CONTENT]
+        return [it for it, old in self._editions(call).items() if _has_content(old)]
 
     def _state(self, path: str) -> _State | None:
         return _State(*stored.split(" ")) if (stored := self._states.get(path)) else None
@@ -181,17 +213,19 @@ class NamedFiles:
         if not stamp and os.path.isdir(path):
             stamp = _stamps.of_folder(path)
             self._trusted_until[path] = began + (time.monotonic() - began) * _PARTS_OF_TIME
-            was_new = old and old.edition in _WITHOUT_CONTENT and old.stamp != stamp
+            was_new = old and not _has_content(old.edition) and old.stamp != stamp
             if was_new and self._users[path] > 1:
-                self._outputs.update({path: "written"})
+                self._outputs.update({path: "folder"})
         if old and old.stamp == stamp:
             return old.edition
         digest = self._digest(path)
+        if old and self._users[path] and _has_content(old.edition) and os.path.isfile(path):
+            self._outputs.update({path: "file"})
         edition = digest or stamp or (_REMOVED if old else "")
         if old and (self._users[path] or (digest and digest == old.digest)):
             edition = old.edition
         elif old and edition == old.edition:  # Someone has undone the work of a call.
-            edition += _AGAIN
+            edition += "-again"
         self._states.update({path: " ".join(_State(edition, stamp, digest))})
         return edition
 

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import contextlib
+import functools
 import hashlib
 import os
 import stat
@@ -11,7 +12,8 @@ from pathlib import Path
 
 MAX_FOLDER_ENTRIES = 100_000
 TOO_LARGE = "too-large"
-EMPTY = "empty"
+EMPTY = "empty-"
+"""Begins the stamp of a folder that has no files, or only hidden ones."""
 
 
 def is_compared(path: str) -> bool:
@@ -25,8 +27,14 @@ def is_compared(path: str) -> bool:
         return False
     if not stat.S_ISDIR(mode):
         return stat.S_ISREG(mode)
-    folder, busy = Path(path).resolve(), (os.curdir, os.path.expanduser("~"), tempfile.gettempdir())
-    return not any(Path(it).resolve().is_relative_to(folder) for it in busy)
+    return not _is_busy(path, os.getcwd())
+
+
+@functools.lru_cache(maxsize=1024)
+def _is_busy(path: str, working_folder: str) -> bool:
+    folder = Path(path).resolve()
+    busy = working_folder, os.path.expanduser("~"), tempfile.gettempdir()
+    return any(Path(it).resolve().is_relative_to(folder) for it in busy)
 
 
 def of_file(path: str) -> str:
@@ -39,7 +47,7 @@ def of_file(path: str) -> str:
 
 def of_folder(path: str) -> str:
     """Covers all files below a folder, except those in hidden folders and Python's caches."""
-    digest, entries, seen = hashlib.sha256(), 0, set()
+    digest, entries, seen, has_files = hashlib.sha256(), 0, set(), False
     for folder, folders, files in os.walk(path, followlinks=True):
         if (real := os.path.realpath(folder)) in seen:
             folders.clear()
@@ -49,5 +57,6 @@ def of_folder(path: str) -> str:
             return TOO_LARGE
         folders[:] = sorted(it for it in folders if it[0] != "." and it != "__pycache__")
         stamps = [(it, of_file(os.path.join(folder, it))) for it in sorted(files)]
+        has_files |= any(it[0] != "." for it in files)
         digest.update(ascii((folder, stamps)).encode())
-    return digest.hexdigest()[:16] if entries else EMPTY
+    return ("" if has_files else EMPTY) + digest.hexdigest()[:16]

@@ -18,6 +18,7 @@ import re
 import sys
 import time
 import traceback
+import warnings
 from binascii import a2b_base64, b2a_base64
 from collections.abc import Iterable, Iterator
 from fcntl import ioctl
@@ -125,11 +126,11 @@ def lasting_loop() -> AbstractEventLoop:
     import asyncio  # This import would slow every start.
 
     loop = None
-    if sys.version_info < (3, 10):
-        # A semaphore that a module has created belongs to this loop.
-        with contextlib.suppress(RuntimeError):
-            loop = asyncio.get_event_loop()
-    loop = loop or asyncio.new_event_loop()
+    with contextlib.suppress(RuntimeError), warnings.catch_warnings():
+        warnings.simplefilter("ignore")
+        loop = asyncio.get_event_loop()  # A module may have opened a connection on this one.
+    if loop is None or loop.is_closed():
+        loop = asyncio.new_event_loop()
     # Nothing closes the clients that calls share, and they would complain of that.
     atexit.register(loop.set_exception_handler, lambda *_: None)
     return loop
