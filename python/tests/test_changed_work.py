@@ -137,7 +137,7 @@ EXCUSED: Keywords = {
     **dict.fromkeys(["parallelism", "max_workers", "n_jobs", "max_attempts", "buffersize"], 2),
     **dict.fromkeys(["item_cpus", "item_gpus", "max_items_per_process", "nesting_level"], 1),
     **dict.fromkeys(["item_timeout", "timeout", "idle_worker_timeout"], 100),
-    **dict.fromkeys(["checkpoints", "show_output", "extend", "return_exceptions"], True),
+    **dict.fromkeys(["checkpoints", "show_output", "refresh", "extend", "return_exceptions"], True),
     **dict.fromkeys(["ordered", "progress", "detach", "verbose"], False),
     **dict.fromkeys(["context", "require", "max_nbytes", "mmap_mode"]),
     **{"ssh": "lab", "item_memory": "1G", "warn_signal": "USR1@60s", "retry_on": OSError},

@@ -11,7 +11,7 @@ from pathlib import Path
 
 import pytest
 from support import note, notes, script, write
-from test_stored_format import SCRIPT, each_release, store_with
+from test_stored_format import SCRIPT, store_with
 
 import gleaner
 from gleaner._state._named_files import files_in
@@ -248,7 +248,7 @@ def test_results_that_a_killed_caller_has_not_read_are_kept(job: str) -> None:
     assert [it for it in notes("calls") if it != 3] == [1, 2, 4]
 
 
-@each_release
+@pytest.mark.parametrize("release", ["018647d0", "0.4.0"])
 def test_a_job_of_a_release_is_taken_over(release: str, job: str) -> None:
     source = SCRIPT.replace("key=None", "key=lambda it: it.number")
     store_with(release, source, job)
