@@ -86,7 +86,7 @@ def check_history(seed: int, job: str) -> None:
 
 @pytest.mark.usefixtures("stand_in")
 @pytest.mark.parametrize(
-    "seed", [pytest.param(it, marks=[pytest.mark.soak] * (it >= 10)) for it in range(100)]
+    "seed", [pytest.param(it, marks=[pytest.mark.soak] * (it % 9 > 0)) for it in range(100)]
 )
 def test_histories(seed: int, job: str) -> None:
     check_history(seed, job)

@@ -26,9 +26,8 @@ from ._known_calls import KnownCalls
 from ._resume import Rules
 
 
-def match(known: dict[int, Identity], wanted: list[Identity]) -> dict[int, int]:
-    """Returns the known call for each position that has one. Equal calls are taken in order."""
-    found: dict[int, int] = {}
+def match(known: dict[int, Identity], wanted: list[Identity], found: dict[int, int]) -> None:
+    """Adds the known call for each further position that has one. Equal calls go in order."""
 
     def pair(of_known: Callable[[Identity], object], of_new: Callable[[Identity], object]) -> None:
         free: dict[object, deque[int]] = defaultdict(deque)
@@ -45,7 +44,6 @@ def match(known: dict[int, Identity], wanted: list[Identity]) -> dict[int, int]:
     # A key function may have been added or removed. But different keys mean different calls.
     pair(lambda it: not it.key and it.content, lambda it: it.content)
     pair(lambda it: it.content, lambda it: not it.key and it.content)
-    return found
 
 
 class Refresh:
@@ -110,8 +108,9 @@ class Refresh:
     def _number(self) -> list[int]:
         """Returns the call for each position, which is a new one unless a known one still holds."""
         known, wanted = self._known, self._wanted
-        finished_first = sorted(known.identities, key=lambda call: call not in known.finished)
-        found = match({call: known.identities[call] for call in finished_first}, wanted)
+        found: dict[int, int] = {}
+        for calls in (sorted(known.finished), known.identities):
+            match({call: known.identities[call] for call in calls}, wanted, found)
         known.forget(found.pop(position) for position in list(self._outdated(found)))
         numbers = itertools.count(known.next_number())
         listed = [found[at] if at in found else next(numbers) for at in range(len(wanted))]
