@@ -4,7 +4,7 @@
 . .ci/lib/tools.sh
 
 default_stages=(lint unit integration servers python)
-other_stages=(faults examples runs python-versions joblib ssh slurm software release containers compose kubernetes)
+other_stages=(faults examples site runs python-versions joblib ssh slurm software release containers compose kubernetes)
 
 # A JUnit test that is tagged with one of these stages belongs to it. Any other test belongs to a stage by the name of its class.
 tagged_stages=examples,ssh,slurm,software,release,compose,kubernetes
@@ -62,6 +62,12 @@ stage_examples() {
   use_python
   check pytest examples
   check pytest_on_rabbitmq examples
+}
+
+stage_site() {
+  # The hooks' types are checked here, because the Python of the stage lint has no MkDocs.
+  check "$(.ci/python site)" -m mypy --strict packaging/site/hooks.py
+  check packaging/site/build
 }
 
 stage_runs() {

@@ -1,0 +1,50 @@
+# The manual as a site; see ./build. hooks.py takes the navigation from docs/README.md.
+site_name: Gleaner
+docs_dir: ../../docs
+site_dir: target
+use_directory_urls: false
+exclude_docs: target/
+not_in_nav: /examples/*/
+hooks: [hooks.py]
+
+validation:
+  omitted_files: warn
+  absolute_links: warn
+  unrecognized_links: warn
+  anchors: warn
+
+theme:
+  name: material
+  font: false # The site loads nothing from other hosts.
+  features: [content.code.copy, navigation.footer, navigation.sections, navigation.tabs]
+  palette:
+    - {media: "(prefers-color-scheme: light)", scheme: default}
+    - {media: "(prefers-color-scheme: dark)", scheme: slate}
+
+markdown_extensions:
+  - pymdownx.highlight
+  - pymdownx.superfences
+  - toc:
+      permalink: true
+      # The same anchors as on GitHub.
+      slugify: !!python/object/apply:pymdownx.slugs.slugify {kwds: {case: lower}}
+
+plugins:
+  - search:
+      # Without the default filter of stop words, which would drop most of "at least once".
+      pipeline: [trimmer]
+  - mkdocstrings:
+      handlers:
+        python:
+          paths: [../../python/src]
+          options:
+            docstring_section_style: list
+            filters: ["!^_"]
+            merge_init_into_class: true
+            separate_signature: true
+            show_if_no_docstring: true
+            show_labels: false
+            show_overloads: false
+            show_root_toc_entry: false
+            show_signature_annotations: true
+            show_source: false
