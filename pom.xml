@@ -7,7 +7,7 @@
   <version>0.5.0</version>
   <packaging>pom</packaging>
   <name>Gleaner</name>
-  <description>A distributed work-queue runner that knows, provably, when all of its work is done.</description>
+  <description>A distributed work-queue runner that retries failed items and resumes interrupted Jobs.</description>
 
   <licenses>
     <license>

@@ -53,7 +53,7 @@ final class ShortRunHelp {
         gleaner run --on slurm -p 200 --slurm '-p long' -a ids.txt -- ./process {}
 
       Exit codes: 0 complete, 1 error, 2 usage, 3 the Job failed, 130 interrupted.
-      Run gleaner run --help for all options.
+      Run gleaner run --help for more options. docs/reference/commands.md lists all.
       """;
 
   private ShortRunHelp() {}
