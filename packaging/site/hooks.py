@@ -12,6 +12,7 @@ import re
 import subprocess
 from pathlib import Path
 
+from markdown import Extension, Markdown  # type: ignore[import-untyped]
 from mkdocs.config.defaults import MkDocsConfig
 from mkdocs.exceptions import PluginError
 from mkdocs.structure.files import File, Files, InclusionLevel
@@ -32,7 +33,19 @@ CODE_SPAN = re.compile(r"`[^`\n]+`")
 Navigation = list[dict[str, "str | Navigation"]]
 
 
+class NoHtmlBlocks(Extension):  # type: ignore[misc]
+    """Turns off the parser of HTML blocks, which takes ``</dev/null`` in code for a tag."""
+
+    def extendMarkdown(self, md: Markdown) -> None:
+        md.preprocessors.deregister("html_block")
+
+
 def on_config(config: MkDocsConfig) -> None:
+    config["markdown_extensions"].append(NoHtmlBlocks())
+    config["nav"] = navigation()
+
+
+def navigation() -> Navigation:
     """Makes a tab of each section of the manual's index, and a group of each row of its tables."""
     tabs: Navigation = [{"Contents": "README.md"}]
     for section in (DOCS / "README.md").read_text().split("\n## ")[1:]:
@@ -46,7 +59,7 @@ def on_config(config: MkDocsConfig) -> None:
                 pages = [{line.split("|")[1].strip(): pages}]
             entries += pages
         tabs.append({title: entries})
-    config["nav"] = tabs
+    return tabs
 
 
 def on_files(files: Files, config: MkDocsConfig) -> None:
