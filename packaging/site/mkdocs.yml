@@ -6,6 +6,7 @@ use_directory_urls: false
 exclude_docs: target/
 not_in_nav: /examples/*/
 hooks: [hooks.py]
+extra_javascript: [search-options.js]
 
 validation:
   omitted_files: warn
@@ -15,6 +16,7 @@ validation:
 
 theme:
   name: material
+  custom_dir: theme
   font: false # The site loads nothing from other hosts.
   features: [content.code.copy, navigation.footer, navigation.sections, navigation.tabs]
   palette:
