@@ -34,7 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
 class ComposeE2E {
   private static final Path ROOT = Path.of("../..").toAbsolutePath().normalize();
   private static final String GIVEN = System.getenv().getOrDefault("GLEANER_TEST_IMAGE_TAG", "");
-  private static final String TAG = GIVEN.isEmpty() ? "e2e" : GIVEN;
+  static final String TAG = GIVEN.isEmpty() ? "e2e" : GIVEN;
   private static final int ITEMS = 240;
   private static final Pattern LINK = Pattern.compile("(http://\\S+/)#key=(\\w+)");
 

@@ -79,8 +79,7 @@ final class ExampleFolder implements AutoCloseable {
     write("rates.txt", "0.1\n0.5\n");
     write("seeds.txt", "1\n2\n");
     write("sims.csv", "rate,seed\n0.1,1\n0.5,2\n");
-    write("samples.csv", Example.file(ROOT.resolve("docs/guides/resources.md"), "csv", "threads"));
-    program("align", "echo \"aligned $1\"");
+    ExampleProject.SAMPLE_SHEET.copyFilesTo(folder);
     write("sims.txt", "0.1 1\n0.5 2\n");
     write("tasks.jsonl", "{\"task\":1}\n{\"task\":2}\n");
     Path docs = ROOT.resolve("docs");
@@ -140,7 +139,7 @@ final class ExampleFolder implements AutoCloseable {
   }
 
   /** Runs a script, and returns its standard output and standard error. */
-  private String run(String script) throws IOException, InterruptedException {
+  String run(String script) throws IOException, InterruptedException {
     Path said = folder.resolve("said." + scripts++);
     ProcessBuilder shell =
         new ProcessBuilder("sh", "-c", script)

@@ -25,7 +25,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  *
  * <p>A page is named by its path, such as {@code docs/guides/run.md}, and a command's help is the
  * page {@code help/COMMAND}. The regular expression in GLEANER_TEST_PAGES selects pages by a part
- * of their names.
+ * of their names. The projects in docs/examples have their own tests.
  */
 @Tag("examples")
 class ExamplesE2E {
@@ -49,6 +49,7 @@ class ExamplesE2E {
         String page = ROOT.relativize(file).toString();
         if (page.endsWith(".md")
             && !page.startsWith("docs/internals/")
+            && !page.startsWith("docs/examples/")
             && !blocks(page).isEmpty()) {
           pages.add(page);
         }

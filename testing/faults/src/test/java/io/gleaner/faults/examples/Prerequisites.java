@@ -26,6 +26,7 @@ final class Prerequisites {
   /** Each row has a page, a part of an example, and commands. The first matching row applies. */
   private static final String TABLE =
       """
+      resources.md :: count-kmers :: ./make-reads
       watching.md :: top thumbs :: completed thumbs
       reference/kubernetes.md :: wait thumbs :: completed thumbs
       help/attach :: train :: completed train

@@ -1,5 +1,6 @@
 package io.gleaner.faults.slurm;
 
+import static io.gleaner.faults.examples.ExampleProject.SAMPLE_SHEET;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -99,6 +100,16 @@ class SlurmE2E {
 
   private static String withoutSeconds(String table) {
     return table.replaceAll(",\\d+\\.\\d+,", ",,");
+  }
+
+  @Test
+  void theSampleSheetExampleGivesTheSameTotalsAsOnOneMachine() throws IOException {
+    cluster.copy(SAMPLE_SHEET);
+
+    String printed = cluster.sh(SAMPLE_SHEET.setup() + SAMPLE_SHEET.block("sh", "--on slurm"));
+
+    assertThat(printed).contains(SAMPLE_SHEET.block("text", "distinct").strip());
+    assertThat(cluster.lines("docs/examples/sample-sheet/slurm-counts/phage.txt")).hasSize(964);
   }
 
   @Test

@@ -3,6 +3,7 @@ package io.gleaner.faults.slurm;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.gleaner.faults.examples.ExampleProject;
 import io.gleaner.faults.process.Command;
 import io.gleaner.faults.servers.Rigs;
 import io.gleaner.servers.Promised;
@@ -59,6 +60,12 @@ final class TestCluster {
   /** Runs the script that crashes and heals hosts, and runs commands on them as root. */
   static void hosts(String... arguments) {
     String unused = here("\"${0%/*}/hosts\" \"$@\"", arguments);
+  }
+
+  /** Copies an example project below the folder, where the cluster's user may write to it. */
+  void copy(ExampleProject project) throws IOException {
+    project.copyBelow(folder);
+    String unused = here("chmod -R a+rwX \"$1/docs\"", folder.toString());
   }
 
   /** Runs a bash script that must succeed, and returns all that it printed. */

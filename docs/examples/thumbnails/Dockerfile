@@ -1,0 +1,3 @@
+FROM debian:trixie-slim
+COPY thumbnail /usr/local/bin/
+COPY pictures /pictures
