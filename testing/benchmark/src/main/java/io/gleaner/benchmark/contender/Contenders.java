@@ -28,7 +28,7 @@ public final class Contenders {
       case MEMORY -> List.of(new WholeRuns(site).withMemory());
       case CONTAINER -> new ContainerRuns(site).all();
       case KUBERNETES -> List.of(new KubernetesRuns(site).workload());
-      case CELERY -> List.of(new PythonCalls(site).againstCelery());
+      case CELERY -> new PythonCalls(site).againstCelery();
       case FILL -> List.of(new QueueRates(site).fill());
       case DRAIN -> List.of(new QueueRates(site).drain());
       case WORKERS, QUIET -> throw new IllegalArgumentException(measure + " has no peers");

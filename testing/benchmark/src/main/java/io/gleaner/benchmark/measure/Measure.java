@@ -86,6 +86,7 @@ Each item runs `echo` in a new container of BusyBox, two at a time, as in `cat i
       """
       `gleaner.map` and Celery use the same two servers and two worker processes, and return their results in order. A tiny call squares a number. \
       Celery acknowledges late (`task_acks_late`) and stores its results in Redis, and otherwise has its defaults. \
+      The first row has the default message sizes of both. Gleaner always records each call, whereas Celery's `chunks` record only each batch. \
       Both are timed from the start, which includes that of their workers, to the last result."""),
   FILL(
       "Filling a RabbitMQ queue",

@@ -21,6 +21,8 @@ from pathlib import Path
 from typing import Any
 
 PROCESSES = 2
+# As many items as Gleaner puts into one message.
+CHUNK_SIZE = 512
 FOLDS = 4
 WARM_UP_CALLS = 200
 Function = Callable[[int], int]
@@ -47,14 +49,9 @@ def start_executor(library: str) -> Any:
     return (module.Executor if library == "gleaner" else module.ProcessPoolExecutor)(PROCESSES)
 
 
-def with_gleaner(function: Function, items: range) -> Iterator[int]:
+def with_gleaner(function: Function, items: range, **options: object) -> Iterator[int]:
     gleaner = import_module("gleaner")
-    yield from gleaner.map(function, items, parallelism=PROCESSES, progress=False)
-
-
-def with_batches(function: Function, items: range) -> Iterator[int]:
-    gleaner = import_module("gleaner")
-    yield from gleaner.map(function, items, parallelism=PROCESSES, progress=False, chunksize="auto")
+    yield from gleaner.map(function, items, parallelism=PROCESSES, progress=False, **options)
 
 
 def with_joblib(function: Function, items: range) -> Iterator[int]:
@@ -68,9 +65,9 @@ def with_pool(function: Function, items: range) -> Iterator[int]:
         yield from pool.map(function, items)
 
 
-def with_executor(function: Function, items: range) -> Iterator[int]:
+def with_executor(function: Function, items: range, chunksize: int = 1) -> Iterator[int]:
     with start_executor("concurrent.futures") as executor:
-        yield from executor.map(function, items)
+        yield from executor.map(function, items, chunksize=chunksize)
 
 
 def with_dask(function: Function, items: range) -> Iterator[int]:
@@ -88,27 +85,33 @@ def celery_app() -> Any:
     return app
 
 
-def with_celery(function: Function, items: range) -> Iterator[int]:
+def with_celery(function: Function, items: range, in_chunks: bool = False) -> Iterator[int]:
     command = [sys.executable, __file__, "celery-worker"]
     with import_module("subprocess").Popen(command, stdout=sys.stderr) as worker:
         try:
             task = celery_app().tasks[function.__name__]
-            results = [task.delay(item) for item in items]
+            if in_chunks:
+                results = task.chunks(zip(items), CHUNK_SIZE).apply_async().results
+            else:
+                results = [task.delay(item) for item in items]
             for result in results:
-                yield result.get()
+                yield from result.get() if in_chunks else [result.get()]
             for result in results:
                 result.forget()
         finally:
             worker.terminate()
 
 
-LIBRARIES = {
+LIBRARIES: dict[str, Callable[[Function, range], Iterator[int]]] = {
     "celery": with_celery,
+    "celery-chunks": partial(with_celery, in_chunks=True),
     "gleaner": with_gleaner,
-    "gleaner-batches": with_batches,
+    "gleaner-batches": partial(with_gleaner, chunksize="auto"),
+    "gleaner-single": partial(with_gleaner, args=["--chunk=0"]),
     "joblib": with_joblib,
     "multiprocessing": with_pool,
     "concurrent.futures": with_executor,
+    "executor-chunks": partial(with_executor, chunksize=CHUNK_SIZE),
     "distributed": with_dask,
 }
 FUNCTIONS = {"square": square, "slow_square": slow_square}
