@@ -40,7 +40,11 @@ final class PythonCalls {
             "tiny Python calls",
             gleaners(TINY, fewer),
             peer("`ProcessPoolExecutor.map`", "concurrent.futures", TINY, fewer),
-            site.peer("the same with `chunksize=512`", missing("concurrent.futures"), script("map", fewer, "executor-chunks", TINY)), dask(fewer)),
+            site.peer(
+                "the same with `chunksize=512`",
+                missing("concurrent.futures"),
+                script("map", fewer, "executor-chunks", TINY)),
+            dask(fewer)),
         Workload.of(
             slow,
             "Python calls of 20 ms",
@@ -74,22 +78,34 @@ final class PythonCalls {
   }
 
   List<Workload> againstCelery() {
-int calls = site.size(20_000);
-Contender celery = celery("Celery, one call in each message", "celery", calls);
-return List.of(
-Workload.of(calls, "tiny Python calls, up to 512 in each message", gleanersOnServers("gleaner", calls), celery, celery("Celery's `chunks` of 512", "celery-chunks", calls)),
-Workload.of(calls, "tiny Python calls, one in each message (`--chunk 0`)", gleanersOnServers("gleaner-single", calls), celery));
-}
+    int calls = site.size(20_000);
+    Contender celery = celery("Celery, one call in each message", "celery", calls);
+    return List.of(
+        Workload.of(
+            calls,
+            "tiny Python calls, up to 512 in each message",
+            gleanersOnServers("gleaner", calls),
+            celery,
+            celery("Celery's `chunks` of 512", "celery-chunks", calls)),
+        Workload.of(
+            calls,
+            "tiny Python calls, one in each message (`--chunk 0`)",
+            gleanersOnServers("gleaner-single", calls),
+            celery));
+  }
 
-private Stream<Contender> gleanersOnServers(String library, int calls) {
-return site.gleaners(missing("cloudpickle"), each -> timeOnServers(each, library, calls));
-}
+  private Stream<Contender> gleanersOnServers(String library, int calls) {
+    return site.gleaners(missing("cloudpickle"), each -> timeOnServers(each, library, calls));
+  }
 
-private Contender celery(String name, String library, int calls) {
-return new Contender(name, missing("celery").or(() -> missing("redis")), () -> timeOnServers(site.current(), library, calls));
-}
+  private Contender celery(String name, String library, int calls) {
+    return new Contender(
+        name,
+        missing("celery").or(() -> missing("redis")),
+        () -> timeOnServers(site.current(), library, calls));
+  }
 
-private Timing timeOnServers(Checkout checkout, String library, int calls)
+  private Timing timeOnServers(Checkout checkout, String library, int calls)
       throws IOException, InterruptedException {
     Script script = script("announced-map", calls, library, TINY);
     List<String> expected = List.of("last result", calls + " correct results");
