@@ -18,6 +18,9 @@ from gleaner._state._named_files import files_in
 
 pytestmark = pytest.mark.filterwarnings("error::RuntimeWarning")
 
+# The last two have doubled rows whose key function or file changes.
+QUICK_SEEDS = [*range(8), 54, 91]
+
 
 def take_calls() -> list[int]:
     calls = notes("calls")
@@ -86,7 +89,8 @@ def check_history(seed: int, job: str) -> None:
 
 @pytest.mark.usefixtures("stand_in")
 @pytest.mark.parametrize(
-    "seed", [pytest.param(it, marks=[pytest.mark.soak] * (it % 9 > 0)) for it in range(100)]
+    "seed",
+    [pytest.param(it, marks=[pytest.mark.soak] * (it not in QUICK_SEEDS)) for it in range(100)],
 )
 def test_histories(seed: int, job: str) -> None:
     check_history(seed, job)

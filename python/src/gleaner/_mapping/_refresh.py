@@ -111,7 +111,8 @@ class Refresh:
         found: dict[int, int] = {}
         for calls in (sorted(known.finished), known.identities):
             match({call: known.identities[call] for call in calls}, wanted, found)
-        known.forget(found.pop(position) for position in list(self._outdated(found)))
+        outdated = [found.pop(position) for position in list(self._outdated(found))]
+        known.forget([*outdated, *self._outdated_twins(outdated, set(found.values()))])
         numbers = itertools.count(known.next_number())
         listed = [found[at] if at in found else next(numbers) for at in range(len(wanted))]
         identities = {}
@@ -151,6 +152,14 @@ class Refresh:
         phrases += [f"from files that are gone, such as {it}" for it in gone[:1]]
         _origin.warn_of(self._job.name, phrases)
         self._warn_of_large_folders(users)
+
+    def _outdated_twins(self, outdated: list[int], listed: set[int]) -> Iterator[int]:
+        """Yields the further results of rows that were doubled, which would hide the new ones."""
+        identities = self._known.identities
+        contents = {identities[call].content for call in outdated}
+        for call in self._known.finished.keys() - listed:
+            if identities[call].content in contents and self._job.files.changed(str(call), []):
+                yield call
 
     def _warn_of_large_folders(self, users: dict[str, set[Identity]]) -> None:
         for path in itertools.chain.from_iterable(self._files.values()):
