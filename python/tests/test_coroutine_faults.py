@@ -1,6 +1,7 @@
 """4,000 calls of a second, 200 at once, give every result once whatever happens meanwhile."""
 
 import os
+import re
 import sys
 
 import pytest
@@ -14,6 +15,7 @@ pytestmark = pytest.mark.faults
 
 SCRIPT = """
     import asyncio, os, re, signal, subprocess, sys, threading, gleaner
+    from urllib.parse import urlsplit
     job, marks, *ssh = sys.argv[1:]
 
     def is_first_time(what):
@@ -30,8 +32,9 @@ SCRIPT = """
         return await asyncio.sleep(1, (number, os.getpid()))
 
     def server(process):
-        if url := os.environ.get("GLEANER_LEDGER"):
-            info = subprocess.check_output(["redis-cli", "-u", url, "info"], text=True)
+        if (url := urlsplit(os.environ.get("GLEANER_LEDGER", ""))).port:
+            words, key = ["redis-cli", "-p", str(url.port), "info"], {"REDISCLI_AUTH": url.password}
+            info = subprocess.check_output(words, text=True, env=os.environ | key)
             return int(re.search(r"process_id:(\\d+)", info)[1])
         if "-server" in open(f"/proc/{process}/comm").read():
             return process
@@ -42,12 +45,13 @@ SCRIPT = """
     is_resumed = os.path.exists("results")
     processes = set()
     with open("results", "w") as file:
-        for number, process in gleaner.map(ask, range(4000), job=job, item_timeout=8, **place):
+        results = gleaner.map(ask, range(4000), job=job, item_timeout=8, ordered=False, **place)
+        for count, (number, process) in enumerate(results):
             print(number, file=file)
             processes.add(process)
-            if number == 2000 and not is_resumed:
+            if count == 2000 and not is_resumed:
                 os.kill(os.getpid(), signal.SIGKILL)
-            if number == 3000:  # The pause is longer than a lease.
+            if count == 3000:  # The pause is longer than a lease.
                 os.kill(redis := server(os.getpid()), signal.SIGSTOP)
                 threading.Timer(20, os.kill, [redis, signal.SIGCONT]).start()
     assert len(processes) < 50
@@ -59,7 +63,8 @@ def check(shell, arguments: str) -> None:
     line = f"{variables} {sys.executable} {write('main.py', SCRIPT)} {arguments} 2>&1"
     told = shell(f"{line} || echo exit $?")
     assert "exit 137" in told and "process died" in told and "a blocking call" in told, told
-    assert "remembered" in shell(line)
+    told = shell(line)
+    assert re.search(r"remembered 2\d{3} of 4000", told), told
     assert notes("results") == list(range(4000))
 
 

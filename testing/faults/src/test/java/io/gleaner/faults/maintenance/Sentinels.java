@@ -36,8 +36,16 @@ final class Sentinels {
   void failOver() {
     int leader = ports.get(2);
     int old = primary(leader);
-    await("the failover starts", () -> send(leader, "SENTINEL FAILOVER main").equals("OK"));
-    await("another primary is named", () -> primary(leader) != old);
+    // A busy sentinel may abort the failover. It refuses the order while one is in progress.
+    await(
+        "another primary is named",
+        () -> {
+          if (primary(leader) != old) {
+            return true;
+          }
+          String unused = send(leader, "SENTINEL FAILOVER main");
+          return false;
+        });
     RedisNodes.awaitReplicas(primary(leader), replicas);
     await(
         "the sentinel has seen all replicas in sync",
