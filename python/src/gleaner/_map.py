@@ -148,7 +148,10 @@ def map(
     if refresh and job is None:
         raise ValueError("refresh=True needs job=, the name under which the results are kept.")
     if refresh and detach:
-        raise ValueError("refresh=True looks at each call's files as it ends, so leave out detach.")
+        raise ValueError(
+            "refresh=True cannot be combined with detach=True, because this process must check"
+            " each call's files when the call ends. Leave out one of them."
+        )
     stop_earlier(job)
     stored = Job(job)
     calls = _iterables.combine(iterables)

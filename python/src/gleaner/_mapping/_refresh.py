@@ -27,7 +27,7 @@ from ._resume import Rules
 
 
 def match(known: dict[int, Identity], wanted: list[Identity], found: dict[int, int]) -> None:
-    """Adds the known call for each further position that has one. Equal calls go in order."""
+    """Pairs unmatched positions of the list with known calls, and adds them to ``found``."""
 
     def pair(of_known: Callable[[Identity], object], of_new: Callable[[Identity], object]) -> None:
         free: dict[object, deque[int]] = defaultdict(deque)
@@ -76,6 +76,7 @@ class Refresh:
             known.copy_results()
             unfinished = set(known.sent) - known.finished.keys()
             listed = self._number()
+            self._job.describe_work(self._task)
             self._warn_of_origins(listed)
             self._fill(listed, unfinished, entries)
         known.origins = [self._task.origin()]
@@ -154,7 +155,7 @@ class Refresh:
         self._warn_of_large_folders(users)
 
     def _outdated_twins(self, outdated: list[int], listed: set[int]) -> Iterator[int]:
-        """Yields the further results of rows that were doubled, which would hide the new ones."""
+        """Yields the unlisted duplicates of outdated calls, which a later run would match."""
         identities = self._known.identities
         contents = {identities[call].content for call in outdated}
         for call in self._known.finished.keys() - listed:
@@ -170,7 +171,6 @@ class Refresh:
                 )
 
     def _warn_of_origins(self, listed: list[int]) -> None:
-        self._job.describe_work(self._task)
         origins = {it for call in listed for it in self._known.finished.get(call, ())}
         differences, now = self._task.surroundings.differences, self._task.origin()
         _origin.warn_of(self._job.name, (text for it in origins for text in differences(it, now)))
@@ -210,8 +210,8 @@ class Refresh:
         job = self._job
         if has_unfinished and job.has_checkpoints():
             warn(
-                f"The unfinished calls of job {job.name} have changed, so all of them start without"
-                " their checkpoints."
+                f"The unfinished items of job {job.name} differ from those of its last run, so all"
+                " of them start again without their checkpoints."
             )
         if not job.is_new:
             job.discard_results()

@@ -24,8 +24,9 @@ _MAX_PATH_LENGTH = 4096
 # Beyond these limits, a file is judged by its size and time.
 _MAX_FILE_BYTES = 1 << 20
 _MAX_TOTAL_BYTES = 64 << 20
-# A folder that many calls name is listed for at most one such part of the time.
-_PARTS_OF_TIME = 20
+# A folder's listing is reused for this many times as long as it took to make.
+_TRUST_FACTOR = 20
+# A folder counts as large if its listing will be reused for longer than this.
 _LONG_TRUST_SECONDS = 0.5
 _MARKS_OF_RECORDS = ("__dataclass_fields__", "__attrs_attrs__", "__pydantic_complete__")
 _REMOVED = "removed"
@@ -212,7 +213,7 @@ class NamedFiles:
         stamp = _stamps.of_file(path)
         if not stamp and os.path.isdir(path):
             stamp = _stamps.of_folder(path)
-            self._trusted_until[path] = began + (time.monotonic() - began) * _PARTS_OF_TIME
+            self._trusted_until[path] = began + (time.monotonic() - began) * _TRUST_FACTOR
             was_new = old and not _has_content(old.edition) and old.stamp != stamp
             if was_new and self._users[path] > 1:
                 self._outputs.update({path: "folder"})

@@ -21,7 +21,10 @@ final class SharedCall implements SignalTarget {
   /** Bounds the memory for a call that prints or replies faster than that can be stored. */
   private static final int MAX_WAITING_FRAMES = 8;
 
-  /** A timeout is not the call's own if the event loop was blocked for one such part of it. */
+  /**
+   * If the event loop was blocked for more than a quarter of a timeout, another call may be at
+   * fault.
+   */
   private static final int PARTS_OF_TIMEOUT = 4;
 
   private static final int SIGNALLED = 128;
@@ -109,7 +112,7 @@ final class SharedCall implements SignalTarget {
     } finally {
       attempt.run().detach();
       // After an exception, the call must neither go on nor hold up the others.
-      program.kill(this, "a call could not be followed");
+      program.kill(this, "the worker had an error while it waited for a call");
       room.release(Integer.MAX_VALUE / 2);
       if (beginning != null && (line == null || cancelledAtTimeout)) {
         beginning.close();

@@ -158,7 +158,8 @@ final class SharedPrograms implements AutoCloseable {
       if (!isPossible || outcomes.prevents(attempt)) {
         return () -> null;
       }
-      // An item that has run out of memory would wait for the usual process to end.
+      // The allocator makes an item that has run out of memory wait until no other process runs,
+      // which would never happen beside the shared one.
       StreamChild child =
           launcher.start(
               attempt.run(),
