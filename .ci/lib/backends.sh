@@ -70,6 +70,13 @@ start_engines() {
   require software
 }
 
+# The test of the AOT cache needs Java 25. Without an installed one, it is skipped.
+use_java_25() {
+  local release
+  release=$(grep -ls '^JAVA_VERSION="25' /usr/lib/jvm/*/release | head -n 1) || true
+  export GLEANER_TEST_JAVA_25=${GLEANER_TEST_JAVA_25:-${release%/release}}
+}
+
 # The bucket example needs rclone. Without micromamba, its test is skipped.
 use_rclone() {
   local folder=$PWD/.gleaner/rclone

@@ -79,6 +79,7 @@ stage_runs() {
   command -v make >/dev/null || .ci/install make
   command -v jq >/dev/null || .ci/install jq
   require browser
+  use_java_25
   check testing/smoke "$GLEANER_PROGRAM"
   start_servers
   check junit_named '*E2E' ''

@@ -3,6 +3,7 @@ package io.gleaner.worker.cli;
 import io.gleaner.config.PackagedFile;
 import io.gleaner.failure.ExitCode;
 import io.gleaner.process.CallerEnvironment;
+import io.gleaner.process.ClassPreloader;
 import io.gleaner.process.ProgramLogging;
 import io.gleaner.process.Signals;
 import io.gleaner.process.UncaughtErrors;
@@ -23,6 +24,7 @@ public final class WorkerMain {
   /** Runs a worker and exits with its exit code. */
   public static void main(String[] args) {
     CallerEnvironment.applyMachineProperties();
+    ClassPreloader.loadIfRequested();
     Signals.stopOnSchedulerWarnings();
     if (!Boolean.getBoolean(KEEP_LOGGING_PROPERTY)) {
       ProgramLogging.install();

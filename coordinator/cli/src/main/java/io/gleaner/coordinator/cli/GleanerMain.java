@@ -35,6 +35,7 @@ import io.gleaner.coordinator.watch.progress.ClientEvents;
 import io.gleaner.failure.ExitCode;
 import io.gleaner.failure.Spelling;
 import io.gleaner.process.CallerEnvironment;
+import io.gleaner.process.ClassPreloader;
 import io.gleaner.process.ProgramLogging;
 import io.gleaner.process.Signals;
 import io.gleaner.process.UncaughtErrors;
@@ -66,6 +67,7 @@ public final class GleanerMain {
   /** Runs the command and exits with its code. */
   public static void main(String[] args) {
     CallerEnvironment.applyMachineProperties();
+    ClassPreloader.loadIfRequested();
     Signals.stopOnSchedulerWarnings();
     ProgramLogging.install();
     CliContext context = CliContext.ofProcess();

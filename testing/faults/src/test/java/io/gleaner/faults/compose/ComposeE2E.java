@@ -298,6 +298,17 @@ class ComposeE2E {
   }
 
   @Test
+  void bothImagesStartFromAnAotCache() throws IOException {
+    try (ComposeProject project = new ComposeProject(folder, TAG)) {
+      for (String program : List.of("worker", "coordinator")) {
+        String image = "gleaner-" + program + ":" + TAG;
+        assertThat(project.docker("run", "--rm", "--network=none", "-e=_JAVA_OPTIONS=-Xlog:aot", image, "--version"))
+            .contains("Using AOT-linked classes: true");
+      }
+    }
+  }
+
+@Test
   void anAppliedJobRunsInTheCoordinatorsContainer() throws IOException {
     Path job = folder.resolve("job.yaml");
     Files.writeString(

@@ -218,7 +218,7 @@ archive_classes() {
   touch "$_archive"
 }
 
-# Merges the lists of the agent and of a worker (see ClassArchive.java), and filters them as lib/archive-classes.sh does.
+# Merges the lists of the agent and of a worker (see ClassArchive.java), and filters them as lib/archive-functions.sh does.
 keep_class_list() {
   [ -f "$_folder/worker.classes" ] && [ ! -e "$_classes/archive" ] && mkdir -p "$_classes" || return 0
   sed -e '/^#/d' -e '/ source: /d' -e '/^@lambda-proxy.*picocli/d' -e '/^[^@]/s/ .*//' "$_folder/agent.classes" "$_folder/worker.classes" |
