@@ -62,6 +62,16 @@ public interface ByteStreams {
    */
   CompletionStage<Portion> consume(String name, long dropThrough, long from, int count);
 
+  /** Replaces the note of a stream that carries no bytes, and creates the stream if necessary. */
+  default CompletionStage<State> writeNote(String name, String note) {
+    return append(name, 0, Bytes.EMPTY, note, Integer.MAX_VALUE);
+  }
+
+  /** Returns the note of a stream, or an empty text if it has none. */
+  default CompletionStage<String> readNote(String name) {
+    return drop(name, 0).thenApply(State::note);
+  }
+
   /** Removes a stream with all its pieces, and returns the state that it had. */
   CompletionStage<State> remove(String name);
 

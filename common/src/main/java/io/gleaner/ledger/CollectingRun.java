@@ -1,6 +1,5 @@
 package io.gleaner.ledger;
 
-import io.gleaner.item.Bytes;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
@@ -20,12 +19,12 @@ public record CollectingRun(String holder, boolean hasOpenFiles) {
   /** Stores the note. The caller must lead the Job. */
   public CompletionStage<ByteStreams.State> storeIn(ByteStreams streams) {
     String note = (hasOpenFiles ? OPEN : "closed") + " " + holder;
-    return streams.append(STREAM, 0, Bytes.EMPTY, note, Integer.MAX_VALUE);
+    return streams.writeNote(STREAM, note);
   }
 
   /** Returns the note of the Job's latest run, if it has left one. */
   public static CompletionStage<Optional<CollectingRun>> read(ByteStreams streams) {
-    return streams.drop(STREAM, 0).thenApply(state -> parse(state.note()));
+    return streams.readNote(STREAM).thenApply(CollectingRun::parse);
   }
 
   private static Optional<CollectingRun> parse(String note) {

@@ -47,12 +47,12 @@ public record ColumnRecord(Kind kind, @Nullable Bytes sample) {
   /** Replaces the Job's record with this one. */
   public CompletionStage<ByteStreams.State> storeIn(ByteStreams streams) {
     String note = sample == null ? kind.name() : kind + " " + sample.text();
-    return streams.append(STREAM, 0, Bytes.EMPTY, note, Integer.MAX_VALUE);
+    return streams.writeNote(STREAM, note);
   }
 
   /** Reads the Job's record, which is empty if there is none or its kind is unknown. */
   public static CompletionStage<Optional<ColumnRecord>> read(ByteStreams streams) {
-    return streams.drop(STREAM, 0).thenApply(state -> parse(state.note()));
+    return streams.readNote(STREAM).thenApply(ColumnRecord::parse);
   }
 
   private static Optional<ColumnRecord> parse(String note) {

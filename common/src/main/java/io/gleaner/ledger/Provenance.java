@@ -2,7 +2,6 @@ package io.gleaner.ledger;
 
 import io.gleaner.failure.FrontEnd;
 import io.gleaner.failure.Remedy;
-import io.gleaner.item.Bytes;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -62,28 +61,28 @@ public record Provenance(
 
     /** Records that a separate worker with this work has joined the Job, or is still there. */
     public CompletionStage<ByteStreams.State> recordPresence(ByteStreams streams) {
-      return write(streams, LATEST, text());
+      return streams.writeNote(LATEST, text());
     }
 
     /** Records that this work makes results. */
     public CompletionStage<ByteStreams.State> recordSuccess(ByteStreams streams) {
-      return write(streams, MAKER + digest, text());
+      return streams.writeNote(MAKER + digest, text());
     }
 
     /** Records that this is the work of the Job's run, which reports its own changes itself. */
     public CompletionStage<ByteStreams.State> recordRun(ByteStreams streams) {
-      return write(streams, RUN, text());
+      return streams.writeNote(RUN, text());
     }
 
     /** Lets this work count for the results that the user has accepted. */
     public CompletionStage<ByteStreams.State> recordAcceptance(ByteStreams streams) {
-      return write(streams, ACCEPTED, text());
+      return streams.writeNote(ACCEPTED, text());
     }
   }
 
   /** Records that a separate worker uses the numbers of the items, which an update would change. */
   public static CompletionStage<ByteStreams.State> recordUseOfNumbers(ByteStreams streams) {
-    return write(streams, NUMBERS, "");
+    return streams.writeNote(NUMBERS, "");
   }
 
   /** Reads the record of the Job with this spec. */
@@ -162,7 +161,7 @@ public record Provenance(
 
   /** Forgets the work of all separate workers so far. It may be repeated. */
   public static CompletionStage<ByteStreams.State> forgetWorkers(ByteStreams streams) {
-    return forgetMakers(streams, write(streams, ACCEPTED, ""))
+    return forgetMakers(streams, streams.writeNote(ACCEPTED, ""))
         .thenCompose(done -> streams.remove(LATEST));
   }
 
@@ -224,10 +223,5 @@ public record Provenance(
             latest.orElseThrow().host(),
             run.isPresent() ? "the run" : "the one that made the results",
             job);
-  }
-
-  private static CompletionStage<ByteStreams.State> write(
-      ByteStreams streams, String name, String note) {
-    return streams.append(name, 0, Bytes.EMPTY, note, Integer.MAX_VALUE);
   }
 }

@@ -8,7 +8,6 @@ import io.gleaner.failure.ErrorKind;
 import io.gleaner.failure.FrontEnd;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.failure.Notices;
-import io.gleaner.item.Bytes;
 import io.gleaner.itemlog.LogFeed;
 import io.gleaner.itemlog.StreamFeed;
 import io.gleaner.ledger.Backlog;
@@ -301,13 +300,12 @@ public record JobSession(
    * Returns the note of one of the Job's streams in the ledger, or an empty text if it has none.
    */
   public String readNote(String stream) {
-    return calls().streams(streams -> streams.drop(stream, 0)).note();
+    return calls().streams(streams -> streams.readNote(stream));
   }
 
   /** Replaces the note of one of the Job's streams in the ledger. */
   public void writeNote(String stream, String note) {
-    var unused =
-        calls().streams(streams -> streams.append(stream, 0, Bytes.EMPTY, note, Integer.MAX_VALUE));
+    var unused = calls().streams(streams -> streams.writeNote(stream, note));
   }
 
   /** Notes that this process, which must lead the Job, collects its results. */
