@@ -18,7 +18,6 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -124,14 +123,6 @@ public abstract class ThreadedHandler<R extends RunningAttempt> implements Handl
   /** Returns what paces the attempts that have been delayed. */
   protected final Turns turns() {
     return turns;
-  }
-
-  /**
-   * Waits until an attempt may start that has waited for its resources since this {@link
-   * System#nanoTime}. It keeps them meanwhile. Returns false if it is stopped first.
-   */
-  protected final boolean awaitTurn(long waitingSince, BooleanSupplier stopped) {
-    return turns.await(Duration.ofNanos(System.nanoTime() - waitingSince), stopped);
   }
 
   @Override

@@ -3,7 +3,10 @@ package io.gleaner.worker.handler;
 import java.time.Duration;
 import java.util.function.BooleanSupplier;
 
-/** Keeps a Job's rate limit and its pauses for the attempts that cannot start when granted. */
+/**
+ * Keeps a Job's rate limit and its pauses for the attempts that cannot start when granted. A turn
+ * is the ledger's permission to start one attempt now.
+ */
 @FunctionalInterface
 public interface Turns {
   /** Lets every attempt start at once. */
@@ -14,4 +17,11 @@ public interface Turns {
    * stopped} becomes true first.
    */
   boolean await(Duration delay, BooleanSupplier stopped);
+
+  /**
+   * Calls {@link #await} for an attempt that has been delayed since this {@link System#nanoTime}.
+   */
+  default boolean awaitSince(long waitingSince, BooleanSupplier stopped) {
+    return await(Duration.ofNanos(System.nanoTime() - waitingSince), stopped);
+  }
 }

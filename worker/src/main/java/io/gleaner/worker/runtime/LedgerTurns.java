@@ -13,9 +13,9 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
 
 /**
- * Asks the ledger for a new turn when an attempt has missed the one of its grant. Otherwise all
- * items that have waited for a large one would start together. It runs on the attempt's thread,
- * while the worker renews the lease.
+ * Asks the ledger again for permission to start an attempt that could not start when it was
+ * granted. Otherwise all items that have waited for a large one would start together. It runs on
+ * the attempt's thread, while the worker renews the lease.
  */
 final class LedgerTurns implements Turns {
   /** How often a waiting attempt checks whether to stop, and retries after an outage. */
@@ -50,7 +50,10 @@ final class LedgerTurns implements Turns {
     return false;
   }
 
-  /** Returns 0 for a turn, and otherwise how long to wait. The worker itself handles any error. */
+  /**
+   * Returns 0 if the attempt may start, and otherwise how long to wait. The worker itself handles
+   * any error.
+   */
   private long ask(BooleanSupplier stopped) throws InterruptedException {
     CompletableFuture<LedgerReply> reply =
         ledger.send(new LedgerRequest.TakeTurn()).toCompletableFuture();

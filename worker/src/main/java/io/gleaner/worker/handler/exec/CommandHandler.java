@@ -118,7 +118,7 @@ public final class CommandHandler extends ThreadedHandler<ProcessAttempt> {
       return watch.failed("stopped before it was started");
     }
     try (allocation) {
-      if (!awaitTurn(waitingSince, attempt::stopRequested)) {
+      if (!turns().awaitSince(waitingSince, attempt::stopRequested)) {
         return watch.failed("stopped before it was started");
       }
       // The wait for resources is not part of the attempt's duration.

@@ -194,7 +194,7 @@ final class SharedPrograms implements AutoCloseable {
     }
 
     private @Nullable AttemptOutcome join(SharedProgram program, List<Group> successors) {
-      if (!launcher.awaitTurn(attempt.run(), attempt.watch().startedNanos())
+      if (!launcher.turns().awaitSince(attempt.watch().startedNanos(), attempt.run()::stopRequested)
           || outcomes.prevents(attempt)) {
         return attempt.notStarted();
       }

@@ -12,7 +12,6 @@ import io.gleaner.worker.handler.posix.Spawner;
 import io.gleaner.worker.resources.Allocation;
 import io.gleaner.worker.resources.Allocator;
 import java.io.IOException;
-import java.time.Duration;
 import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -49,14 +48,9 @@ final class StreamLauncher {
             provisions.variables().without(settings.environment()), /* onlyOldCalls= */ false);
   }
 
-  /**
-   * Waits until the Job's rate and pauses allow an attempt that has been delayed since this {@link
-   * System#nanoTime}. Returns false if it is stopped first.
-   */
-  boolean awaitTurn(ProcessAttempt run, long waitingSince) {
-    return turns
-        .get()
-        .await(Duration.ofNanos(System.nanoTime() - waitingSince), run::stopRequested);
+  /** Returns what paces the attempts that have been delayed. */
+  Turns turns() {
+    return turns.get();
   }
 
   /**
@@ -71,7 +65,7 @@ final class StreamLauncher {
     if (allocation == null) {
       return null;
     }
-    if (!awaitTurn(run, waitingSince)) {
+    if (!turns().awaitSince(waitingSince, run::stopRequested)) {
       allocation.close();
       return null;
     }

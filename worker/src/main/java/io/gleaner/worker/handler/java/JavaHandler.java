@@ -140,7 +140,7 @@ public final class JavaHandler extends ThreadedHandler<JavaAttempt> {
     }
     long waitingSince = System.nanoTime();
     try (Allocation room = machine.allocate(assignment, run::cancelled)) {
-      return room == null || !awaitTurn(waitingSince, run::cancelled)
+      return room == null || !turns().awaitSince(waitingSince, run::cancelled)
           ? watch.failed("stopped before it was started")
           : runWithInput(run, assignment, Stopwatch.start());
     }
