@@ -167,12 +167,15 @@ public final class ResultTable {
     }
   }
 
+  private CsvReader<CsvRecord> openTable() throws IOException {
+    return CsvReader.builder()
+        .fieldSeparator(separator)
+        .ofCsvRecord(file, StandardCharsets.ISO_8859_1);
+  }
+
   /** Returns false only if the file is a sound table in which every item has failed. */
   private boolean hasSuccessfulRow() {
-    try (CsvReader<CsvRecord> table =
-        CsvReader.builder()
-            .fieldSeparator(separator)
-            .ofCsvRecord(file, StandardCharsets.ISO_8859_1)) {
+    try (CsvReader<CsvRecord> table = openTable()) {
       return table.stream().skip(1).anyMatch(row -> !row.getField(1).equals("failed"));
     } catch (IOException | RuntimeException e) {
       return true;
@@ -236,10 +239,7 @@ public final class ResultTable {
   private boolean hasRowsBeyond(ResultLog log) {
     BitSet rows = new BitSet();
     BitSet failed = new BitSet();
-    try (CsvReader<CsvRecord> table =
-        CsvReader.builder()
-            .fieldSeparator(separator)
-            .ofCsvRecord(file, StandardCharsets.ISO_8859_1)) {
+    try (CsvReader<CsvRecord> table = openTable()) {
       table.stream()
           .skip(1)
           .forEach(
