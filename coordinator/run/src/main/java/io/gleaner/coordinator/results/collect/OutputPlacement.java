@@ -154,7 +154,7 @@ final class OutputPlacement {
     long fingerprint = Fingerprint.of(item.body());
     // Only a refreshed Job is sure to have one item for each output, whatever cells have changed.
     Optional<PlacedFiles.Placement> earlier =
-        record.latest(target).filter(it -> rules.hidesCopies() || it.item() == fingerprint);
+        record.latest(target).filter(it -> rules.refreshed() || it.item() == fingerprint);
     if (earlier.isPresent()) {
       removeNoLongerMade(earlier.get(), files, record);
     }
@@ -231,26 +231,13 @@ final class OutputPlacement {
       return;
     }
     boolean unedited = OwnPath.ifUnchanged(to, recorded).isPresent();
+    boolean editsInPlace = rules.editsInPlace() && to.equals(temporary.target());
     Reason reason =
-        reasonToKeep(
-            from,
-            to,
-            recorded != TreeVersion.NONE
-                && !unedited
-                && !(rules.editsInPlace() && to.equals(temporary.target())));
+        reasonToKeep(from, to, recorded != TreeVersion.NONE && !unedited && !editsInPlace);
     if (reason != Reason.EDITED && wasWrittenDuringJob(from, to)) {
       overwritten.add(to);
-      if (reason == null
-          && !(rules.editsInPlace() && to.equals(temporary.target()))
-          && !TreeVersion.haveEqualContent(from, to)) {
-        Copies copies = new Copies(to);
-        // The first copy stays for good, so the usual single collision needs no list beside it.
-        Path copy =
-            Files.exists(copies.first(), NOFOLLOW_LINKS)
-                ? copies.moveAsideAmongLatest(MAX_DISPLACED - 1)
-                : copies.moveAsideHidden(/* forGood= */ true);
-        displaced.add(copy);
-        beside.addAll(List.of(copy, copies.list()));
+      if (reason == null && !editsInPlace && !TreeVersion.haveEqualContent(from, to)) {
+        keepDisplaced(to);
       }
     }
     if (reason == null || TreeVersion.haveEqualContent(from, to)) {
@@ -259,11 +246,22 @@ final class OutputPlacement {
       }
     } else {
       Copies copies = new Copies(to);
-      boolean forGood = !rules.hidesCopies() || !unedited;
-      Path copy = rules.hidesCopies() ? copies.moveAsideHidden(forGood) : copies.moveAsideVisibly();
+      boolean forGood = !rules.refreshed() || !unedited;
+      Path copy = rules.refreshed() ? copies.moveAsideHidden(forGood) : copies.moveAsideVisibly();
       setAside.add(new SetAside(to, copy, reason, forGood, unedited));
       beside.addAll(List.of(copy, copies.list()));
     }
+  }
+
+  private void keepDisplaced(Path file) throws IOException {
+    Copies copies = new Copies(file);
+    // The first copy stays for good, so the usual single collision needs no list beside it.
+    Path copy =
+        Files.exists(copies.first(), NOFOLLOW_LINKS)
+            ? copies.moveAsideAmongLatest(MAX_DISPLACED - 1)
+            : copies.moveAsideHidden(/* forGood= */ true);
+    displaced.add(copy);
+    beside.addAll(List.of(copy, copies.list()));
   }
 
   private @Nullable Reason reasonToKeep(Path from, Path to, boolean edited) throws IOException {

@@ -64,7 +64,7 @@ public final class OutputRecords {
     OutputRules old = rules;
     rules =
         new OutputRules(
-            old.placed(), old.hidesCopies(), inputs::of, inputs.editsInPlace(), old.folders());
+            old.placed(), old.refreshed(), inputs::of, inputs.editsInPlace(), old.folders());
   }
 
   /** Lets the collector go on without an output that was deleted before it was put into place. */

@@ -12,8 +12,8 @@ import org.jspecify.annotations.Nullable;
  * files.
  *
  * @param placed is null for a Job that keeps no records
- * @param hidesCopies whether the Job is refreshed, so that a wildcard must find only what a fresh
- *     run makes
+ * @param refreshed whether the Job is refreshed. Its copies of replaced files are then hidden, so
+ *     that a wildcard finds only what a fresh run makes.
  * @param inputs finds the inputs of an item, as far as this process knows them
  * @param editsInPlace whether each output is meant to replace the item's input, which the user may
  *     have edited
@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record OutputRules(
     @Nullable PlacedFiles placed,
-    boolean hidesCopies,
+    boolean refreshed,
     Function<WorkItem, List<Path>> inputs,
     boolean editsInPlace,
     @Nullable OutputFolders folders) {
