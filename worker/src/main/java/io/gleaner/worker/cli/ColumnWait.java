@@ -21,7 +21,6 @@ import java.util.concurrent.TimeUnit;
 final class ColumnWait {
   private static final long POLL_MILLIS = 250;
 
-  private final RedisLedger ledger;
   private final boolean columnsGiven;
   private final WorkerLog log;
   private final TerminationLog terminationLog;
@@ -30,23 +29,22 @@ final class ColumnWait {
   private boolean cutOff;
   private boolean newJob;
 
-  ColumnWait(
-      RedisLedger ledger, boolean columnsGiven, WorkerLog log, TerminationLog terminationLog) {
+  ColumnWait(boolean columnsGiven, WorkerLog log, TerminationLog terminationLog) {
     this.columnsGiven = columnsGiven;
-    this.ledger = ledger;
     this.log = log;
     this.terminationLog = terminationLog;
   }
 
   /** Returns the Job's columns, or empty if the detector finds that the run is gone. */
-  Optional<ColumnRecord> await(Optional<OrphanDetector> detector) throws InterruptedException {
+  Optional<ColumnRecord> await(RedisLedger ledger, Optional<OrphanDetector> detector)
+      throws InterruptedException {
     Runtime.getRuntime().addShutdownHook(new Thread(this::terminated, "stop-waiting"));
     BlockingQueue<String> runGone = new LinkedBlockingQueue<>();
     Optional<Thread> watcher =
-        detector.map(it -> DaemonThreads.start("watch-run", () -> watch(it, runGone)));
+        detector.map(it -> DaemonThreads.start("watch-run", () -> watch(ledger, it, runGone)));
     try {
       while (true) {
-        Optional<ColumnRecord> columns = poll();
+        Optional<ColumnRecord> columns = poll(ledger);
         if (columns.isPresent()) {
           return columns;
         }
@@ -72,7 +70,8 @@ final class ColumnWait {
     return newJob;
   }
 
-  private void watch(OrphanDetector detector, BlockingQueue<String> runGone) {
+  private static void watch(
+      RedisLedger ledger, OrphanDetector detector, BlockingQueue<String> runGone) {
     try {
       runGone.add(detector.awaitEnd(ledger, () -> Duration.ZERO, away -> {}));
     } catch (InterruptedException e) {
@@ -80,7 +79,7 @@ final class ColumnWait {
     }
   }
 
-  private Optional<ColumnRecord> poll() {
+  private Optional<ColumnRecord> poll(RedisLedger ledger) {
     try {
       Optional<JobSummary> job = ledger.summary();
       if (cutOff) {
@@ -90,7 +89,7 @@ final class ColumnWait {
       if (job.isEmpty()) {
         log.waiting();
       }
-      return job.flatMap(this::columnsOf);
+      return job.flatMap(it -> columnsOf(ledger, it));
     } catch (GleanerException | CompletionException e) {
       GleanerException known = GleanerException.behind(e, GleanerException.class);
       if (known == null || known.kind() != ErrorKind.TRANSIENT) {
@@ -106,7 +105,7 @@ final class ColumnWait {
     }
   }
 
-  private Optional<ColumnRecord> columnsOf(JobSummary job) {
+  private Optional<ColumnRecord> columnsOf(RedisLedger ledger, JobSummary job) {
     newJob = job.done() + job.failed() == 0 && !job.spec().hasLineage();
     Optional<ColumnRecord> stored =
         ColumnRecord.read(ledger.streams()).toCompletableFuture().join();

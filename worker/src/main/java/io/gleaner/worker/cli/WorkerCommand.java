@@ -132,11 +132,7 @@ final class WorkerCommand implements Callable<Integer> {
     JobName name = new JobName(job);
     List<Bytes> command = launch.command().orElseGet(this::givenCommand);
     handlerOptions.checkCommand(texts(command), "Give a command after --, or --handler-classpath.");
-    if (compose.hasTable()
-        && launch.isSeparate()
-        && ColumnUse.hasPlaceholders(handlerOptions.settings())) {
-      handlerOptions.setIfAbsent(JobSettings.COLUMNS, true);
-    }
+    applyDefaultColumns();
     Settings typed = handlerOptions.values();
     boolean needsColumns =
         launch.isSeparate() && ColumnUse.dependsOnJob(handlerOptions.settings(), command);
@@ -150,22 +146,16 @@ final class WorkerCommand implements Callable<Integer> {
         choose(needsColumns ? columnUse.withColumns() : handling, command, name, worker);
 
     WorkerIdentity who = new WorkerIdentity(name, launch.uid, worker, endpoints(name));
-    if (compose.fillsWith("--update") && launch.isSeparate()) {
-      new JobContact(who.endpoints().ledgerUri(), name, servers.awaitServers())
-          .awaitUpdate(startNanos, this::say);
-    }
+    awaitUpdateOfList(who);
     WorkerLog log =
         new WorkerLog(name, worker, who.endpoints(), launch.isSeparate() ? this::say : line -> {});
     if (needsColumns) {
-      try (MetricsServer answering = metrics.serve(() -> "");
-          RedisLedger ledger = serverWait().connect(() -> who.connect("worker"))) {
-        ColumnWait wait = new ColumnWait(ledger, handling.columns(), log, terminationLog);
-        Optional<ColumnRecord> columns = wait.await(orphanDetector(who));
-        if (columns.isEmpty()) {
-          return (wait.isCutOff() ? ExitCode.ERROR : ExitCode.STOPPED).code();
-        }
-        handling = columnUse.settingsFor(columns.get(), wait::foundNewJob);
+      ColumnWait wait = new ColumnWait(handling.columns(), log, terminationLog);
+      Optional<ColumnRecord> columns = awaitColumns(wait, who);
+      if (columns.isEmpty()) {
+        return (wait.isCutOff() ? ExitCode.ERROR : ExitCode.STOPPED).code();
       }
+      handling = columnUse.settingsFor(columns.get(), wait::foundNewJob);
       check(typed.with(JobSettings.COLUMNS, handling.columns()), command);
       choice = choose(handling, command, name, worker);
     }
@@ -174,6 +164,30 @@ final class WorkerCommand implements Callable<Integer> {
         new WorkerRun(
             who, place, handling, command, choice, share.maxItems(), launch.batchMillis());
     return start(run, log).code();
+  }
+
+  private void applyDefaultColumns() {
+    if (compose.hasTable()
+        && launch.isSeparate()
+        && ColumnUse.hasPlaceholders(handlerOptions.settings())) {
+      handlerOptions.setIfAbsent(JobSettings.COLUMNS, true);
+    }
+  }
+
+  private void awaitUpdateOfList(WorkerIdentity who) {
+    if (compose.fillsWith("--update") && launch.isSeparate()) {
+      new JobContact(who.endpoints().ledgerUri(), who.job(), servers.awaitServers())
+          .awaitUpdate(startNanos, this::say);
+    }
+  }
+
+  /** Returns the Job's columns, or empty if the run is gone. The metrics port answers meanwhile. */
+  private Optional<ColumnRecord> awaitColumns(ColumnWait wait, WorkerIdentity who)
+      throws InterruptedException {
+    try (MetricsServer answering = metrics.serve(() -> "");
+        RedisLedger ledger = serverWait().connect(() -> who.connect("worker"))) {
+      return wait.await(ledger, orphanDetector(who));
+    }
   }
 
   private List<Bytes> givenCommand() {
