@@ -77,7 +77,8 @@ class Refresh:
             unfinished = set(known.sent) - known.finished.keys()
             listed = self._number()
             self._job.describe_work(self._task)
-            self._warn_of_origins(listed)
+            origins = {it for call in listed for it in known.finished.get(call, ())}
+            self._job.warn_of_origins(self._task, origins)
             self._fill(listed, unfinished, entries)
         known.origins = [self._task.origin()]
         if count := len(known.finished.keys() & listed):
@@ -169,11 +170,6 @@ class Refresh:
                     f"Job {self._job.name} cannot tell whether {path} has changed, because it has"
                     f" more than {_stamps.MAX_FOLDER_ENTRIES:,} files. Put its version into key=."
                 )
-
-    def _warn_of_origins(self, listed: list[int]) -> None:
-        origins = {it for call in listed for it in self._known.finished.get(call, ())}
-        differences, now = self._task.surroundings.differences, self._task.origin()
-        _origin.warn_of(self._job.name, (text for it in origins for text in differences(it, now)))
 
     def _fill(self, listed: list[int], unfinished: set[int], entries: IO[bytes]) -> None:
         job, known, items = self._job, self._known, self._items

@@ -10,7 +10,7 @@ import re
 import shutil
 import tempfile
 import threading
-from collections.abc import Callable
+from collections.abc import Callable, Iterable
 from pathlib import Path
 from typing import Any
 
@@ -216,7 +216,8 @@ class Job:
         """Stores the task, puts failed items back, and returns the arguments of ``gleaner run``."""
         self._require_not_replaced()
         self._warn_of_circumstances(task)
-        self._warn_of_origins(task)
+        if not self._has_copies() and self.count_done():
+            self.warn_of_origins(task, self.origins_of_results())
         if not self._is_resumed:
             self.record(task)
         if self._status and (self._status["failed"] or self._status["phase"] == "Failed"):
@@ -330,11 +331,9 @@ class Job:
         write_durably(self.folder / "job.json", json.dumps(stored).encode())
         self._stored = stored
 
-    def _warn_of_origins(self, task: Task) -> None:
-        if self._has_copies() or not self.count_done():
-            return
+    def warn_of_origins(self, task: Task, stored: Iterable[str | None]) -> None:
+        """Warns if the stored origins of results differ from the origin of the task."""
         differences, now = task.surroundings.differences, task.origin()
-        stored = self.origins_of_results()
         _origin.warn_of(self.name, (phrase for it in stored for phrase in differences(it, now)))
 
     def _warn_of_circumstances(self, task: Task) -> None:
