@@ -157,7 +157,7 @@ def run(job: str, stand_in: None, monkeypatch, capsys) -> Iterator[Callable[...,
             api(**{"function": counted, "iterables": [1], "job": job, **keywords})
         lines = capsys.readouterr().err.splitlines()
         told = [str(it.message) for it in caught if it.category is RuntimeWarning]
-        return told + [it for it in lines if not re.search(r"remembered \d+ of", it)]
+        return told + [it for it in lines if not re.search(r"cached results for \d+ of", it)]
 
     yield run
     for workers in list(_kept_workers._kept):

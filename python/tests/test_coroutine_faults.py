@@ -64,7 +64,7 @@ def check(shell, arguments: str) -> None:
     told = shell(f"{line} || echo exit $?")
     assert "exit 137" in told and "process died" in told and "a blocking call" in told, told
     told = shell(line)
-    assert re.search(r"remembered 2\d{3} of 4000", told), told
+    assert re.search(r"cached results for 2\d{3} of 4000", told), told
     assert notes("results") == list(range(4000))
 
 

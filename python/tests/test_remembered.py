@@ -125,7 +125,7 @@ def test_variables_are_found_in_modules_and_functions(expression: str, variables
 
 
 def counts(capsys: pytest.CaptureFixture[str]) -> list[str]:
-    return re.findall(r"remembered (.*)\.", capsys.readouterr().err)
+    return re.findall(r"cached results for (.*)\.", capsys.readouterr().err)
 
 
 @pytest.mark.usefixtures("stand_in")

@@ -169,7 +169,7 @@ def test_correcting_the_file_of_a_failed_call_gets_no_warning(job: str, capsys) 
     assert type(run()[1]) is ValueError
     write("b", "2")
     assert run() == [1, 2, 3]
-    assert capsys.readouterr().err == f"gleaner: job {job} remembered 2 of 3 calls.\n"
+    assert capsys.readouterr().err == f"gleaner: job {job} has cached results for 2 of 3 calls.\n"
 
 
 @pytest.mark.soak

@@ -33,7 +33,7 @@ class Executor(concurrent.futures.Executor):
 
     It takes the ``Options`` of ``map``; ``max_workers`` is another name for ``parallelism``. Each
     call runs on its own copy of its function and arguments. With ``job``, finished calls are
-    remembered under that name, and a later Executor answers the same calls without running them.
+    cached under that name, and a later Executor answers the same calls without running them.
     """
 
     __module__ = "gleaner"
@@ -68,7 +68,7 @@ class Executor(concurrent.futures.Executor):
             self._queue.add(batch)
         else:
             batch.complete(self._queue.task.scope)
-        self._report_remembered()
+        self._report_cached()
         return batch.future
 
     def map(
@@ -93,7 +93,7 @@ class Executor(concurrent.futures.Executor):
         )
         batches = self._submit_batches(calls, chunksize, is_buffered=buffersize is not None)
         pending = deque(itertools.islice(batches, buffersize))
-        self._report_remembered()
+        self._report_cached()
         return self._results(pending, batches, deadline)
 
     def shutdown(self, wait: bool = True, *, cancel_futures: bool = False) -> None:
@@ -112,7 +112,7 @@ class Executor(concurrent.futures.Executor):
         self.shutdown()
         return False
 
-    def _report_remembered(self) -> None:
+    def _report_cached(self) -> None:
         # The total comes at shutdown, which in a notebook may never happen.
         if not self._is_in_with:
             self._queue.tally.report_so_far()

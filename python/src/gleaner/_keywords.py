@@ -56,7 +56,7 @@ KEYWORDS: dict[str, Role | Excused] = {
     ),
     **_excused("It only reserves resources.", "item_cpus", "item_gpus", "item_memory"),
     **_excused(
-        "It only concerns calls that fail or are interrupted, and those are not remembered.",
+        "It only concerns calls that fail or are interrupted, and those are not cached.",
         *("item_timeout", "max_attempts", "retry_on", "wait_on", "checkpoints", "warn_signal"),
     ),
     **_excused(

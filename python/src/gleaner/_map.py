@@ -28,7 +28,7 @@ from ._scope import Scope
 from ._slot import Kind
 from ._state._job import Job, stop_earlier
 from ._state._named_files import files_in
-from ._state._tally import remembered
+from ._state._tally import cache_notice
 from ._state._task import Task
 from ._wire._item_needs import ItemNeeds
 
@@ -277,7 +277,7 @@ def _recall(job: Job, items: ItemList, batches: BatchList | None, total: int | N
     index_of = batches.index_of if batches else int
     if count := items.recall(lambda call: job.has_succeeded(index_of(call))):
         ending = "" if total or items.is_complete() else " so far"
-        Display().say(remembered(job.name, count, total or items.count, ending))
+        Display().say(cache_notice(job.name, count, total or items.count, ending))
 
 
 def _run_arguments(job: Job, task: Task) -> list[str]:

@@ -136,7 +136,7 @@ class GleanerBackend(AutoBatchingMixin, ParallelBackendBase):  # type: ignore[mi
     def batch_completed(self, batch_size: int, duration: float) -> None:
         """Submits more batches if hosts have joined, because joblib counts the slots only once.
 
-        The duration is ignored: by it, remembered calls would seem to be quick ones.
+        The duration is ignored: by it, cached calls would seem to be quick ones.
         """
         loop, workers = self.parallel, self._workers
         if workers is not None and loop.n_jobs == -1 and "n_jobs" in str(loop.pre_dispatch):

@@ -30,7 +30,7 @@ class Function(NamedTuple):
 
 
 class Known(NamedTuple):
-    """A call that is not sent: it is remembered, or its outcome is the error from pickling it."""
+    """A call that is not sent: it is cached, or its outcome is the error from pickling it."""
 
     function: Function | None
     outcome: Any
@@ -79,7 +79,7 @@ class Batch:
         return sum(type(call) is not Known for call in self.calls)
 
     def sent_keys(self) -> list[str]:
-        """Returns the keys under which the calls that are sent will be remembered."""
+        """Returns the keys under which the calls that are sent will be cached."""
         return [it[2].partition(b".")[0].decode() for it in self.calls if type(it) is not Known]
 
     def line(self, writer: Writer) -> bytes:

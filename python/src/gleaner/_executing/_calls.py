@@ -155,11 +155,11 @@ class Encoder:
     def _recall(
         self, memory: Memory, function: Function, args: Arguments, line: bytes, files: list[str]
     ) -> object:
-        """Returns a call for ``Batch.calls``, with its outcome if that is remembered."""
+        """Returns a call for ``Batch.calls``, with its outcome if that is cached."""
         keys = [self._key(it, args) for it in function.fingerprints]
         found = next(filter(None, map(memory.find, keys)), None)
         with self._lock:
-            self._tally.count(is_remembered=found is not None)
+            self._tally.count(is_cached=found is not None)
             if found is None:
                 memory.files.begin(keys[0].decode(), files)
                 return function, line, memory.tag(keys[0], [function.origin])

@@ -55,7 +55,7 @@ class ItemList:
         self._keys = job.folder / "keys"
         self._end_mark = job.folder / "items-complete"
         self._named: dict[int, list[str]] = {}
-        """The files that each call names, until the call is stored or found to be remembered."""
+        """The files that each call names, until the call is stored or found to be cached."""
         self.file.touch()
         self._keys.touch()
 
@@ -109,12 +109,12 @@ class ItemList:
         os.truncate(self._keys, self.count * _KEY_BYTES)  # Items without a key get zeros.
         return None
 
-    def recall(self, is_remembered: Callable[[int], bool]) -> int:
-        """Returns how many of the stored calls are remembered, and warns if their files differ."""
+    def recall(self, is_cached: Callable[[int], bool]) -> int:
+        """Returns how many of the stored calls are cached, and warns if their files differ."""
         files, count, changed = self._job.files, 0, []
         for index in range(self.count):
             named = self._named.pop(index, [])
-            if is_remembered(index):
+            if is_cached(index):
                 count += 1
                 changed += files.changed(str(index), named)
             else:

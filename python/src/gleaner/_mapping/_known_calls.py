@@ -1,7 +1,7 @@
 """The calls of a refreshed ``map``, over all versions of its list.
 
 Each call has a number that is never used again, under which its result and its files are
-remembered. The program's Job has only the calls that were missing when it was filled.
+cached. The program's Job has only the calls that were missing when it was filled.
 """
 
 from __future__ import annotations

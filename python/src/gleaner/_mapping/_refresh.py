@@ -16,7 +16,7 @@ from .._files import read_whole_lines
 from .._slot import Kind
 from .._state import _origin, _stamps
 from .._state._job import Job
-from .._state._tally import remembered
+from .._state._tally import cache_notice
 from .._state._task import ITEM_CODE, Task
 from .._wire import _items
 from . import _resume
@@ -82,7 +82,7 @@ class Refresh:
             self._fill(listed, unfinished, entries)
         known.origins = [self._task.origin()]
         if count := len(known.finished.keys() & listed):
-            Display().say(remembered(self._job.name, count, len(listed), ""))
+            Display().say(cache_notice(self._job.name, count, len(listed), ""))
         return self._items
 
     def _read(self, calls: Calls, entries: IO[bytes]) -> None:

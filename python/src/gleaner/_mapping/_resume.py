@@ -37,12 +37,12 @@ def open_job(job: Job, task: Task, kind: Kind, calls: Calls, rules: Rules) -> No
     if job.format == 1:
         job.format1_fingerprints = _format1.of_code(task.function, task.options, calls.first)
     changes = job.changes(task)
-    has_work = job.has_work(is_changed=bool(changes)) or _has_remembered_calls(job)
+    has_work = job.has_work(is_changed=bool(changes)) or _has_cached_calls(job)
     if not has_work or recomputes(job, task, changes, rules):
         job.start_anew(kind)
 
 
-def _has_remembered_calls(job: Job) -> bool:
+def _has_cached_calls(job: Job) -> bool:
     if not job.is_refreshed():
         return False
     with contextlib.closing(Memory(job)) as memory:

@@ -96,7 +96,7 @@ class Job:
         self._run_origins = Record(self.folder / "run-origins")
         """The origin of each run of ``map``, by the number of results with which it began."""
         self.call_origins = Record(self.folder / "call-origins")
-        """The origins of remembered calls, by name."""
+        """The origins of cached calls, by name."""
         self._images = self.folder / "worker-images"
         self.files = NamedFiles(self.folder)
         self._is_resumed = not self.is_new
@@ -315,7 +315,7 @@ class Job:
         return bool(self._status and self._status.get("remoteWorkers"))
 
     def _has_copies(self) -> bool:
-        """Returns whether finished calls are remembered beyond the program's Job."""
+        """Returns whether finished calls are cached beyond the program's Job."""
         return self.kind == "executor" or self.is_refreshed()
 
     def _is_unused(self) -> bool:

@@ -29,7 +29,7 @@ if TYPE_CHECKING:
 _PIECE_BYTES = 256 << 20
 
 
-class Remembered(NamedTuple):
+class CachedResult(NamedTuple):
     """A finished call."""
 
     outcome: object
@@ -68,7 +68,7 @@ class Memory:
             self._job.discard_results()
         self._has_all.unlink(missing_ok=True)
 
-    def find(self, key: bytes) -> Remembered | None:
+    def find(self, key: bytes) -> CachedResult | None:
         with self._transaction() as database:
             rows = database.execute(
                 "SELECT piece, name FROM outcomes LEFT JOIN origins USING (key)"
@@ -79,7 +79,7 @@ class Memory:
             return None
         origins, data = self._named(rows[0][1]), b"".join(piece for piece, _ in rows)
         del rows
-        return Remembered(pickle.loads(data), origins)
+        return CachedResult(pickle.loads(data), origins)
 
     def origins(self) -> dict[bytes, list[str | None]]:
         """Returns the origins of all calls of a refreshed ``map``, by key."""

@@ -134,7 +134,7 @@ class NamedFiles:
                 self._release(self._postponed.pop())
 
     def changed(self, call: str, paths: list[str], existing_only: bool = False) -> list[str]:
-        """Returns the changed files of a remembered call. Files without a record get one now."""
+        """Returns the changed files of a cached call. Files without a record get one now."""
         with self._lock:
             editions = self._editions(call)
             # Releases before 0.5.0 have recorded no folders.

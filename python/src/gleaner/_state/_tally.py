@@ -1,4 +1,4 @@
-"""Tells the user about the remembered results of one Executor or one joblib block."""
+"""Tells the user about the cached results of one Executor or one joblib block."""
 
 from __future__ import annotations
 
@@ -11,8 +11,8 @@ from . import _origin
 _QUIET_SECONDS = 5
 
 
-def remembered(job: str, found: int, asked: int, ending: str) -> str:
-    return f"gleaner: job {job} remembered {found} of {asked} calls{ending}."
+def cache_notice(job: str, found: int, asked: int, ending: str) -> str:
+    return f"gleaner: job {job} has cached results for {found} of {asked} calls{ending}."
 
 
 class Tally:
@@ -28,24 +28,24 @@ class Tally:
         self._differences: set[str] = set()
         self._has_named_file = False
 
-    def count(self, is_remembered: bool) -> None:
+    def count(self, is_cached: bool) -> None:
         self._asked += 1
-        self._found += is_remembered
+        self._found += is_cached
 
     def warn_of(self, differences: list[str]) -> None:
-        """Warns once of each way in which a remembered result's origin differs."""
+        """Warns once of each way in which a cached result's origin differs."""
         if differences and (new := set(differences) - self._differences):
             _origin.warn_of(self._job, new)
             self._differences |= new
 
     def name_changed(self, files: list[str]) -> None:
-        """Warns of the first file that has changed since a remembered call named it."""
+        """Warns of the first file that has changed since a cached call named it."""
         if files and not self._has_named_file:
             _origin.warn_of(self._job, [_origin.of_changed_file(files[0])])
             self._has_named_file = True
 
     def report_so_far(self) -> None:
-        """Reports further remembered calls, but not after each of many short loops."""
+        """Reports further cached calls, but not after each of many short loops."""
         if self._found > self._said[0] and time.monotonic() > self._said_at + _QUIET_SECONDS:
             self._report(" so far")
 
@@ -56,4 +56,4 @@ class Tally:
     def _report(self, ending: str) -> None:
         found, asked = self._said = self._found, self._asked
         self._said_at = time.monotonic()
-        self._say(remembered(self._job, found, asked, ending))
+        self._say(cache_notice(self._job, found, asked, ending))
