@@ -36,6 +36,9 @@ public record Source(Role role, String name, String digest, @Nullable Watched fi
   /** Begins the name of an {@link Role#EDIT}. */
   public static final String EDIT = "an edit of ";
 
+  static final String HANDLER_CLASS_PATH = "the handler's class path";
+  static final String PROGRAM_CLASS_PATH = "the program's class path";
+
   /** The digest of a data file that does not exist. */
   static final String NO_FILE = "none";
 
@@ -111,6 +114,11 @@ public record Source(Role role, String name, String digest, @Nullable Watched fi
     return Optional.ofNullable(file)
         .flatMap(it -> ofFile(role, name, it.path, it.mayBeWritten))
         .filter(now -> now.file != null);
+  }
+
+  /** Returns whether this source stands for all entries of a class path together. */
+  boolean isWholeClassPath() {
+    return name.equals(HANDLER_CLASS_PATH) || name.equals(PROGRAM_CLASS_PATH);
   }
 
   /** Returns the digest that depends on nothing but the content. */

@@ -22,7 +22,8 @@ import java.util.stream.Stream;
  * found, because an earlier release or another machine did not see it. Not thread-safe.
  */
 public final class SourceRecord {
-  private static final String ABSENT = "-";
+  /** The digest of an option that was not given. */
+  private static final String NO_OPTION = "-";
 
   private final Map<String, Set<String>> seen = new TreeMap<>();
 
@@ -55,9 +56,8 @@ public final class SourceRecord {
     Set<String> named = new HashSet<>();
     Set<Role> roles = EnumSet.noneOf(Role.class);
     for (Source source : withRemovedOptions(now)) {
-      boolean isWhole = source.file() == null && source.name().endsWith("class path");
       if (!digestsOf(source).stream().allMatch(digest -> Digests.agree(digest, source.digest()))
-          && !(isWhole && roles.contains(source.role()))
+          && !(source.isWholeClassPath() && roles.contains(source.role()))
           && (source.file() == null
               || source.digest().equals(Source.NO_FILE)
               || named.add(source.digest()))) {
@@ -107,7 +107,7 @@ public final class SourceRecord {
           .filter(it -> !it.equals(Source.NO_FILE))
           .collect(Collectors.toSet());
     }
-    return seen.getOrDefault(source.name(), isOption(source.name()) ? Set.of(ABSENT) : Set.of());
+    return seen.getOrDefault(source.name(), isOption(source.name()) ? Set.of(NO_OPTION) : Set.of());
   }
 
   private void forgetAbsenceOfCode(Source source) {
@@ -126,7 +126,7 @@ public final class SourceRecord {
                     new Source(
                         name.equals(Source.SOFTWARE) ? Role.SOFTWARE : Role.VARIABLE,
                         name,
-                        ABSENT,
+                        NO_OPTION,
                         null)));
     return all;
   }
@@ -154,7 +154,7 @@ public final class SourceRecord {
     for (Source source : withRemovedOptions(now)) {
       forgetAbsenceOfCode(source);
       digestsOf(source).stream()
-          .filter(ABSENT::equals)
+          .filter(NO_OPTION::equals)
           .toList()
           .forEach(it -> add(source.name(), it));
       add(source.name(), source.digest());

@@ -147,7 +147,7 @@ public final class WorkSources {
   private void addClassPath(String handlers, List<Path> libraries) {
     List<String> entries = List.of(handlers.split(File.pathSeparator, -1));
     entries.forEach(entry -> addFile(Role.CLASS_PATH, entry));
-    addWhole(Role.CLASS_PATH, "the handler's class path", entries);
+    addWhole(Role.CLASS_PATH, Source.HANDLER_CLASS_PATH, entries);
     List<String> others = new ArrayList<>();
     for (Path library : libraries) {
       // A folder may be the working folder, with all of the Job's data in it.
@@ -160,7 +160,7 @@ public final class WorkSources {
       }
     }
     if (!libraries.isEmpty()) {
-      addWhole(Role.LIBRARY, "the program's class path", others);
+      addWhole(Role.LIBRARY, Source.PROGRAM_CLASS_PATH, others);
     }
   }
 
