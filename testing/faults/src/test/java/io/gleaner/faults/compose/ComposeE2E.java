@@ -302,13 +302,20 @@ class ComposeE2E {
     try (ComposeProject project = new ComposeProject(folder, TAG)) {
       for (String program : List.of("worker", "coordinator")) {
         String image = "gleaner-" + program + ":" + TAG;
-        assertThat(project.docker("run", "--rm", "--network=none", "-e=_JAVA_OPTIONS=-Xlog:aot", image, "--version"))
+        assertThat(
+                project.docker(
+                    "run",
+                    "--rm",
+                    "--network=none",
+                    "-e=_JAVA_OPTIONS=-Xlog:aot",
+                    image,
+                    "--version"))
             .contains("Using AOT-linked classes: true");
       }
     }
   }
 
-@Test
+  @Test
   void anAppliedJobRunsInTheCoordinatorsContainer() throws IOException {
     Path job = folder.resolve("job.yaml");
     Files.writeString(
