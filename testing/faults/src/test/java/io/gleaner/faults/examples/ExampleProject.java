@@ -28,7 +28,7 @@ public enum ExampleProject {
   }
 
   /** Copies the project's files, except those that running it has made. */
-  void copyFilesTo(Path folder) throws IOException {
+  public void copyFilesTo(Path folder) throws IOException {
     List<String> generated = Files.readAllLines(source().resolve(".gitignore"));
     try (Stream<Path> files = Files.list(source())) {
       for (Path file : files.toList()) {

@@ -72,8 +72,7 @@ class PagesE2E {
 
   private void ownImage(Page page) throws IOException {
     Files.writeString(folder.resolve("Dockerfile"), page.block("# Dockerfile"));
-    Files.writeString(
-        folder.resolve("process"), "#!/bin/sh\necho \"busy with $1\" >&2; echo \"hello $1\"\n");
+    Files.writeString(folder.resolve("process"), page.block("busy with"));
     paste(
         "chmod 755 process\n"
             + page.block("docker push").replace("docker push", ClusterImages.loadCommand()));
@@ -83,11 +82,11 @@ class PagesE2E {
     Page production = Page.read("guides/production.md");
     String deadline = production.block("activeDeadlineSeconds").replace("patches:\n", "");
     writeOverlay(
-        "thumbs", page.block("# thumbs/kustomization") + page.block("component=worker") + deadline);
-    paste(page.block("run-job thumbs") + page.block("--redo-all") + page.block("dead-letters"));
+        "greetings", page.block("# greetings/kustomization") + page.block("component=worker") + deadline);
+    paste(page.block("run-job greetings") + page.block("--redo-all") + page.block("dead-letters"));
     assertThat(Files.readAllLines(folder.resolve("fetched/results.jsonl"))).hasSameSizeAs(NAMES);
-    assertThat(folder.resolve("fetched/out/ada.txt")).hasContent("hello ada");
-    assertThat(paste(production.block("gleaner delete thumbs"))).contains("factor", "thumbs");
+    assertThat(folder.resolve("fetched/out/ada.txt")).hasContent("HELLO ADA");
+    assertThat(paste(production.block("gleaner delete greetings"))).contains("factor", "greetings");
 
     writeOverlay("gleaner", page.block("# gleaner/kustomization"));
     writeOverlay("reports", page.block("# reports/kustomization"));

@@ -70,13 +70,6 @@ class SlurmE2E {
             .results()
             .map(it -> it.group(1))
             .toList();
-    cluster.sh(
-        """
-        seq 3 >files.txt; seq 3 >configs.txt
-        printf '#!/bin/sh\\necho $1 $SLURM_JOB_PARTITION >>processed\\n' >process
-        printf '#!/bin/sh\\necho $SLURMD_NODENAME $CUDA_VISIBLE_DEVICES >>trained\\n' >train
-        chmod +x process train
-        """);
 
     cluster.sh(
         "cat >sort.sh <<'END'\n%sEND\nchmod +x sort.sh"
@@ -89,10 +82,13 @@ class SlurmE2E {
     assertThat(cluster.lines("counts.csv"))
         .hasSize(4)
         .allSatisfy(row -> assertThat(withoutSeconds(page)).contains(withoutSeconds(row)));
-    assertThat(cluster.lines("processed")).containsExactlyInAnyOrder("1 long", "2 long", "3 long");
+    assertThat(cluster.lines("batch.txt"))
+        .containsExactlyInAnyOrder("S1 ran in long", "S2 ran in long", "S3 ran in long");
     assertThat(cluster.lines("s2.txt.sorted")).hasSize(200);
     assertThat(printed).doesNotContain("SLURM_", "#SBATCH");
-    assertThat(cluster.lines("trained")).hasSize(3).isSubsetOf("node3 0", "node3 1");
+    assertThat(cluster.lines("gpus.txt"))
+        .hasSize(3)
+        .allMatch(line -> line.matches("item [123] has GPU [01] on node3"));
     assertThat(cluster.sh("cat slurm-*.out"))
         .contains("using the 2 nodes of Slurm job", "3 items done")
         .doesNotContain("allocation.sh");

@@ -1,5 +1,7 @@
 package io.gleaner.faults.ssh;
 
+import static io.gleaner.faults.examples.ExampleProject.THUMBNAILS;
+import static io.gleaner.faults.examples.ExampleProject.assertThumbnails;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -59,14 +61,12 @@ class SshE2E {
       makeDifficult(hosts);
       hosts.asRoot("host1", "mount -t tmpfs -o size=5m,uid=2000 none /home/tester");
       hosts.asRoot("host2", "echo 'module() { :; }' >/home/tester/.bashrc");
-      here.write("process", "#!/bin/sh\necho processed $1\n");
-      here.write("photos/a b.png", "a");
-      here.write("files.txt", "photos/a b.png\n");
-      here.write("ids.txt", "1\n2\n3\n");
+      THUMBNAILS.copyFilesTo(here.folder);
+      here.sh("./make-pictures 1 2");
+      here.sh("cp pictures/rings-1.pgm 'pictures/a b.pgm' && ls pictures >names.txt");
       here.write("hosts.txt", "host2\n");
       here.write("texts/1.txt", "one line\n");
       here.write("texts.list", "texts/1.txt\n");
-      here.write("thumbnail", "#!/bin/sh\ncat \"$1\" >\"$2\"\n");
 
       List<String> examples = examples();
       for (String line : examples) {
@@ -79,7 +79,8 @@ class SshE2E {
       here.sh(here.text("err").replaceFirst("(?s).*files on that host: ([^\n]*).*", "$1"));
       assertThat(here.sh("ls from-host2")).isEqualTo("unnamed-file");
       assertThat(examples).hasSizeGreaterThan(2);
-      assertThat(here.text("photos/a b.jpg")).isEqualTo("a");
+      assertThumbnails(here.folder.resolve("small"), 2);
+      assertThat(here.text("small/a b.pgm")).isEqualTo(here.text("small/rings-1.pgm"));
       assertThat(here.sh("gzip -dc texts/1.txt.gz")).isEqualTo("one line");
       assertNothingIsLeft(hosts, THREE);
     }
