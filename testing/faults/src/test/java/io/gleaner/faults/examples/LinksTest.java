@@ -114,6 +114,12 @@ class LinksTest {
     assertThat(Example.file(page, "java", "class Checksums"))
         .isEqualTo(
             Files.readString(docs.resolve("examples/java/src/main/java/example/Checksums.java")));
+    assertThat(Files.readString(docs.resolve("examples/java/src/main/java/example/Total.java")))
+        .endsWith(Example.file(page, "java", "class Total"));
+    assertThat(Files.readString(docs.resolve("examples/java/src/test/java/example/TotalTest.java")))
+        .containsIgnoringWhitespaces(
+            Example.file(page, "java", "handler(Total.class)"),
+            Example.file(page, "java", "new Total()"));
     assertThat(Files.readString(docs.resolve("examples/java/pom.xml")))
         .containsIgnoringWhitespaces(Example.file(page, "xml", "gleaner-api"));
   }
