@@ -82,7 +82,8 @@ class PagesE2E {
     Page production = Page.read("guides/production.md");
     String deadline = production.block("activeDeadlineSeconds").replace("patches:\n", "");
     writeOverlay(
-        "greetings", page.block("# greetings/kustomization") + page.block("component=worker") + deadline);
+        "greetings",
+        page.block("# greetings/kustomization") + page.block("component=worker") + deadline);
     paste(page.block("run-job greetings") + page.block("--redo-all") + page.block("dead-letters"));
     assertThat(Files.readAllLines(folder.resolve("fetched/results.jsonl"))).hasSameSizeAs(NAMES);
     assertThat(folder.resolve("fetched/out/ada.txt")).hasContent("HELLO ADA");
