@@ -16,7 +16,7 @@ public final class Contenders {
       case PYTHON -> new PythonCalls(site).maps();
       case LATENCY -> new PythonCalls(site).latencies();
       case ASYNC -> List.of(new WebCalls(site).workload());
-      case JOBLIB -> new PythonCalls(site).againstJoblib();
+      case JOBLIB -> List.of(new PythonCalls(site).gridSearch());
       case RUN -> List.of(new WholeRuns(site).shortRun());
       case OUTPUT -> List.of(new LargeOutputs(site).workload());
       case REFRESH -> List.of(new Refreshes(site).workload());
@@ -29,8 +29,8 @@ public final class Contenders {
       case CONTAINER -> new ContainerRuns(site).all();
       case KUBERNETES -> List.of(new KubernetesRuns(site).workload());
       case CELERY -> new PythonCalls(site).againstCelery();
-      case FILL -> List.of(new QueueRates(site).fill());
-      case DRAIN -> List.of(new QueueRates(site).drain());
+      case FILL -> new QueueRates(site).fill();
+      case DRAIN -> new QueueRates(site).drain();
       case WORKERS, QUIET -> throw new IllegalArgumentException(measure + " has no peers");
     };
   }
@@ -42,7 +42,7 @@ public final class Contenders {
       case ASYNC -> new WebCalls(site).memory();
       case REFRESH -> Refreshes.versions();
       case SSH, SOFTWARE, DISTANCE, TRANSFER, UNEVEN -> site.sshNote();
-      case KUBERNETES -> site.kubernetesImage().map(image -> "The image is " + image);
+      case KUBERNETES -> new KubernetesRuns(site).images();
       case WHOLE, RUN, OUTPUT, MEMORY, CONTAINER, FILL, DRAIN, WORKERS, QUIET -> Optional.empty();
     };
   }

@@ -1,5 +1,6 @@
 package io.gleaner.benchmark.contender;
 
+import io.gleaner.benchmark.measure.Timing;
 import io.gleaner.benchmark.process.InstalledPrograms;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -7,10 +8,11 @@ import java.nio.file.Path;
 import java.util.Optional;
 import java.util.stream.IntStream;
 
-/** Runs short items in a cluster, beside an Indexed Job that starts a pod for each item. */
+/** Runs short items in a cluster, beside Indexed Jobs. */
 record KubernetesRuns(Site site) {
   private static final int PODS = 4;
 
+  /** With n pods, each pod starts a process for every nth item, beginning at its own index. */
   private static final String INDEXED_JOB =
       """
       apiVersion: batch/v1
@@ -28,7 +30,7 @@ record KubernetesRuns(Site site) {
             - name: item
               image: '%s'
               imagePullPolicy: IfNotPresent
-              command: [sh, -c, 'echo "$JOB_COMPLETION_INDEX"']
+              command: [sh, -c, 'seq "$JOB_COMPLETION_INDEX" %s %s | xargs -n 1 echo']
       """;
 
   /** The braces let the caller redirect the output of all commands. */
@@ -46,23 +48,45 @@ record KubernetesRuns(Site site) {
 
   Workload workload() throws IOException {
     int items = site.size(100);
-    String image = site.kubernetesImage().orElse("");
-    Path manifest = site.folder().resolve("indexed-job.yaml");
-    Files.writeString(manifest, INDEXED_JOB.formatted(items, PODS, image));
-    String gleaner =
-        "seq 0 %s | \"$GLEANER_PROGRAM\" run --on kubernetes --image '%s' -p %s -- echo"
-            .formatted(items - 1, image, PODS);
-    Optional<String> missing = missingCluster();
     return Workload.of(
         items,
-        "× `echo`, %s pods at once".formatted(PODS),
-        site.gleaners(missing, each -> script(items, gleaner).timeToLine(items, site, each)),
+        "× `echo` in an image without Gleaner, %s pods at once".formatted(PODS),
+        site.gleaners(
+            missingCluster(), each -> timeGleaner(each, site.kubernetesPlainImage(), items)),
+        indexedJob("an Indexed Job with one pod for each item", items, items),
+        indexedJob(
+            "an Indexed Job that splits the list among %s pods".formatted(PODS), items, PODS),
         new Contender(
-            "Indexed Job",
-            missing.or(() -> InstalledPrograms.missing("kubectl")),
-            () ->
-                script(items, RUN_INDEXED_JOB.formatted(manifest.getFileName()))
-                    .timeToLine(items, site, site.current())));
+            "Gleaner in its own worker image",
+            missingCluster(),
+            () -> timeGleaner(site.current(), site.kubernetesImage().orElseThrow(), items)));
+  }
+
+  /** Returns a sentence that names the images, or nothing if they are not given. */
+  Optional<String> images() {
+    return site.kubernetesImage()
+        .map(image -> "The images are %s and %s".formatted(site.kubernetesPlainImage(), image));
+  }
+
+  private Timing timeGleaner(Checkout checkout, String image, int items)
+      throws IOException, InterruptedException {
+    String line =
+        "seq 0 %s | \"$GLEANER_PROGRAM\" run --on kubernetes --image '%s' -p %s -- echo"
+            .formatted(items - 1, image, PODS);
+    return script(items, line).timeToLine(items, site, checkout);
+  }
+
+  private Contender indexedJob(String name, int items, int completions) throws IOException {
+    Path manifest = site.folder().resolve("indexed-job-" + completions + ".yaml");
+    Files.writeString(
+        manifest,
+        INDEXED_JOB.formatted(
+            completions, PODS, site.kubernetesPlainImage(), completions, items - 1));
+    Script script = script(items, RUN_INDEXED_JOB.formatted(manifest.getFileName()));
+    return new Contender(
+        name,
+        missingCluster().or(() -> InstalledPrograms.missing("kubectl")),
+        () -> script.timeToLine(items, site, site.current()));
   }
 
   /** Requires KUBECONFIG, so that no benchmark runs in the user's default cluster by accident. */

@@ -23,7 +23,7 @@ final class LargeOutputs {
     Script gleaner = piped("\"$GLEANER_PROGRAM\" run -p 1 -- " + print + " :::" + items);
     Script plain =
         piped(
-            "for i in%s; do %s $i | cat >output; sync output; cat output; rm output; done"
+            "for i in%s; do %s $i >output; sync output; cat output; rm output; done"
                 .formatted(items, print));
     Script parallel = piped("parallel -j1 --tmpdir . " + print + " :::" + items);
     return Workload.of(

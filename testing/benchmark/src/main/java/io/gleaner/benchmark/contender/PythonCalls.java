@@ -26,7 +26,6 @@ final class PythonCalls {
 
   List<Workload> maps() {
     int many = site.size(1_000_000);
-    int fewer = site.size(100_000);
     int slow = site.size(2_000);
     return List.of(
         Workload.of(
@@ -34,17 +33,14 @@ final class PythonCalls {
             "tiny Python calls",
             gleaners(TINY, many),
             peer("joblib", "joblib", TINY, many),
-            peer(POOL, "multiprocessing", TINY, many)),
-        Workload.of(
-            fewer,
-            "tiny Python calls",
-            gleaners(TINY, fewer),
-            peer("`ProcessPoolExecutor.map`", "concurrent.futures", TINY, fewer),
+            peer(POOL, "multiprocessing", TINY, many),
+            peer(
+                "`ProcessPoolExecutor.map` with `chunksize=512`", "concurrent.futures", TINY, many),
+            peer(DASK + " with batches of 512", "distributed", TINY, many),
             site.peer(
-                "the same with `chunksize=512`",
-                missing("concurrent.futures"),
-                script("map", fewer, "executor-chunks", TINY)),
-            dask(fewer)),
+                "Gleaner with `chunksize=\"auto\"`",
+                missing("cloudpickle"),
+                script("map", many, "gleaner-batches", TINY))),
         Workload.of(
             slow,
             "Python calls of 20 ms",
@@ -59,22 +55,14 @@ final class PythonCalls {
         latency(3, "calls, each after " + quietSeconds + " s of quiet", quietSeconds));
   }
 
-  List<Workload> againstJoblib() {
-    int calls = site.size(1_000_000);
+  Workload gridSearch() {
     int fits = site.size(120);
     Optional<String> noScikitLearn = missing("sklearn");
-    return List.of(
-        Workload.of(
-            calls,
-            "tiny Python calls in batches",
-            gleaners(script("map", calls, "gleaner-batches", TINY)),
-            peer("joblib", "joblib", TINY, calls)),
-        Workload.of(
-            fits,
-            "fits of a `GridSearchCV`",
-            site.gleaners(
-                noScikitLearn, each -> script("search", fits, "gleaner").time(site, each)),
-            site.peer("joblib's loky", noScikitLearn, script("search", fits, "loky"))));
+    return Workload.of(
+        fits,
+        "fits of a `GridSearchCV`",
+        site.gleaners(noScikitLearn, each -> script("search", fits, "gleaner").time(site, each)),
+        site.peer("joblib's loky", noScikitLearn, script("search", fits, "loky")));
   }
 
   List<Workload> againstCelery() {
@@ -145,24 +133,12 @@ final class PythonCalls {
   }
 
   private Stream<Contender> gleaners(String function, int items) {
-    return gleaners(script("map", items, "gleaner", function));
-  }
-
-  private Stream<Contender> gleaners(Script script) {
+    Script script = script("map", items, "gleaner", function);
     return site.gleaners(missing("cloudpickle"), each -> script.time(site, each));
   }
 
   private Contender peer(String name, String library, String function, int items) {
     return site.peer(name, missing(library), script("map", items, library, function));
-  }
-
-  private Contender dask(int items) {
-    Script script = script("map", items, "distributed", TINY);
-    return new Contender(
-        DASK,
-        missing("distributed"),
-        () -> script.timeUpTo(site.daskLimit(), site, site.current()),
-        /* once= */ true);
   }
 
   private Script script(String run, int items, String... arguments) {

@@ -9,13 +9,14 @@ import io.gleaner.benchmark.servers.RedisServer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Collections;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 
 /** Fills and drains a queue in RabbitMQ, beside RabbitMQ's own load generator PerfTest. */
 final class QueueRates {
-  private static final int GLEANER_ITEMS = 5_000_000;
-  private static final int PERF_TEST_ITEMS = 300_000;
+  private static final int CHUNKED_ITEMS = 5_000_000;
+  private static final int SINGLE_ITEMS = 200_000;
   private static final int REPORTED_ITEMS = 1_000_000;
   private static final int ITEM_BYTES = 64;
   private static final String QUEUE = "benchmark.perftest";
@@ -26,36 +27,48 @@ final class QueueRates {
     this.site = site;
   }
 
-  Workload fill() {
-    return workload("items published", "PerfTest, at most 4,000 unconfirmed", /* drain= */ false);
+  List<Workload> fill() {
+    return workloads("items published", "PerfTest, at most 4,000 unconfirmed", /* drain= */ false);
   }
 
-  Workload drain() {
-    return workload(
+  List<Workload> drain() {
+    return workloads(
         "items consumed", "PerfTest, prefetch 500, one acknowledgement for 100", /* drain= */ true);
   }
 
-  private Workload workload(String what, String peer, boolean drain) {
+  private List<Workload> workloads(String what, String peer, boolean drain) {
     Optional<String> missing =
         Files.isDirectory(site.built("perftest"))
             ? site.missingServers()
             : Optional.of("PerfTest has not been fetched");
-    return Workload.of(
-        REPORTED_ITEMS,
-        what,
-        site.gleaners(site.missingServers(), each -> gleaner(each, drain)),
-        new Contender(peer, missing, () -> perfTest(drain)));
+    return List.of(
+        Workload.of(
+            REPORTED_ITEMS,
+            what + ", one in each message (`--chunk 0`)",
+            site.gleaners(
+                site.missingServers(),
+                each -> gleaner(each, site.size(SINGLE_ITEMS), "--chunk 0", drain)),
+            new Contender(peer, missing, () -> perfTest(drain))),
+        Workload.of(
+            REPORTED_ITEMS,
+            what + ", 512 in each message",
+            site.gleaners(
+                site.missingServers(),
+                each -> gleaner(each, site.size(CHUNKED_ITEMS), "--chunk 512", drain))));
   }
 
-  private Timing gleaner(Checkout checkout, boolean drain) throws Exception {
-    int items = site.size(GLEANER_ITEMS);
-    Path list = site.folder().resolve("equal-items");
+  private Timing gleaner(Checkout checkout, int items, String options, boolean drain)
+      throws Exception {
+    Path list = site.folder().resolve("equal-items-" + items);
     if (!Files.exists(list)) {
       Files.write(list, Collections.nCopies(items, "x".repeat(ITEM_BYTES)));
     }
     try (ServerPrograms programs = new ServerPrograms(site, checkout);
         RedisServer redis = new RedisServer(site.ledger())) {
-      Running fill = programs.gleaner("fill", "-a equal-items --max-waiting-results 16GiB");
+      Running fill =
+          programs.gleaner(
+              "fill",
+              "-a %s --max-waiting-results 16GiB %s".formatted(list.getFileName(), options));
       if (!drain) {
         return secondHalf(programs, () -> redis.published(JOB), items);
       }
@@ -68,7 +81,7 @@ final class QueueRates {
   }
 
   private Timing perfTest(boolean drain) throws Exception {
-    int items = site.size(PERF_TEST_ITEMS);
+    int items = site.size(SINGLE_ITEMS);
     String perfTest =
         "java -cp '%s/*' com.rabbitmq.perf.PerfTest -h \"$GLEANER_BROKER\" -p -u %s "
             .formatted(site.built("perftest"), QUEUE);

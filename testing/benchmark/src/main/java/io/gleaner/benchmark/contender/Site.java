@@ -66,8 +66,16 @@ public final class Site {
       names = "--kubernetes-image",
       paramLabel = "IMAGE",
       description =
-          "The image of the measure kubernetes, which needs glibc and a shell. The measure uses the cluster and namespace of KUBECONFIG.")
+          "Gleaner's worker image, for the measure kubernetes. The measure uses the cluster and namespace of KUBECONFIG.")
   private @Nullable String kubernetesImage;
+
+  @Option(
+      names = "--kubernetes-plain-image",
+      defaultValue = "perl",
+      paramLabel = "IMAGE",
+      description =
+          "An image without Gleaner and Java, for the measure kubernetes. It needs glibc, a shell and the standard tools (${DEFAULT-VALUE}).")
+  private String kubernetesPlainImage = "";
 
   @Option(
       names = "--ssh-note",
@@ -81,13 +89,6 @@ public final class Site {
       description =
           "A conda environment with Python and conda-pack, for the measure software. Its copies stay in ~/gleaner-bench-software on the second host.")
   private @Nullable Path condaEnvironment;
-
-  @Option(
-      names = "--dask-limit",
-      defaultValue = "60",
-      paramLabel = "SECONDS",
-      description = "Stop Dask after this time, and report a lower bound (${DEFAULT-VALUE}).")
-  private int daskLimit;
 
   @Option(
       names = "--snakemake-limit",
@@ -186,6 +187,10 @@ public final class Site {
     return Optional.ofNullable(kubernetesImage);
   }
 
+  String kubernetesPlainImage() {
+    return kubernetesPlainImage;
+  }
+
   List<String> sshHosts() {
     return sshHosts;
   }
@@ -196,10 +201,6 @@ public final class Site {
 
   Optional<Path> condaEnvironment() {
     return Optional.ofNullable(condaEnvironment).map(Path::toAbsolutePath);
-  }
-
-  Duration daskLimit() {
-    return Duration.ofSeconds(daskLimit);
   }
 
   Duration snakemakeLimit() {

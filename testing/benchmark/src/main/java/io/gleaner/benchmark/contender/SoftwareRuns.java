@@ -31,7 +31,7 @@ final class SoftwareRuns {
     this.withSoftware = RUN + " --software '" + environment + "'" + ITEM;
     this.byHand =
         """
-        '%1$s/bin/conda-pack' -q -f -p '%1$s' -o env.tar.gz && scp -q env.tar.gz "$2:%2$s/" &&
+        '%1$s/bin/conda-pack' -q -f --n-threads=-1 -p '%1$s' -o env.tar.gz && scp -q env.tar.gz "$2:%2$s/" &&
         ssh "$2" 'mkdir %2$s/env && cd %2$s/env && tar -xzf ../env.tar.gz && bin/python bin/conda-unpack' &&
         """
                 .formatted(environment, FOLDER)

@@ -23,6 +23,8 @@ final class UnevenRuns {
       "--item-cpus {cpus} --item-memory {memory} --longest-first {seconds}";
   private static final String LARGEST_NEEDS =
       "--item-cpus %s --item-memory %sG".formatted(UnevenList.MAX_CPUS, UnevenList.MAX_GIB);
+  private static final String SORT_LONGEST_FIRST =
+      "{ read -r header; echo \"$header\"; LC_ALL=C sort -rn; }";
 
   private final Site site;
   private final SshRuns ssh;
@@ -66,7 +68,9 @@ final class UnevenRuns {
     boolean isRemote = hosts.size() > 1;
     Optional<String> missing = isRemote ? ssh.noHosts() : Optional.empty();
     String gleaner = "\"$GLEANER_PROGRAM\" run --csv - " + options + " %s -- sleep {seconds}";
-    String parallel = "parallel --header : --colsep , " + parallelOptions + " sleep {seconds}";
+    String parallel =
+        "%s | parallel --header : --colsep , %s sleep {seconds}"
+            .formatted(SORT_LONGEST_FIRST, parallelOptions);
     Iterator<UnevenList> simulated = lists.iterator();
     OverlappingRuns peers = new OverlappingRuns();
     return Workload.of(
@@ -96,7 +100,7 @@ final class UnevenRuns {
             missing,
             runs(gleaner.formatted(LARGEST_NEEDS), site.current(), peers)),
         new Contender(
-            "GNU parallel, likewise",
+            "GNU parallel, longest first, sized for the largest",
             missing.or(() -> InstalledPrograms.missing("parallel")),
             runs(parallel, site.current(), peers)));
   }

@@ -6,13 +6,15 @@ public enum Measure {
       "Whole runs",
 """
 Commands get their items through a pipe, as in `cat items | gleaner run -p 2 -- true` and `cat items | xargs -P 2 -n 1 true`. \
+Every program starts one process for each item. \
 A run counts only if it exits with 0, every checksum is correct, and the other commands print nothing."""),
   PYTHON(
       "Python calls",
 """
 Each program uses two processes and returns its results in order, as in `gleaner.map(f, range(n), parallelism=2, progress=False)`. \
 A tiny call squares a number, and a call of 20 ms also keeps a core busy for that long. A run counts only if every square is correct. \
-Dask runs once."""),
+By default, Gleaner records the result of each call on disk. The other libraries send calls in batches and keep the results in memory. \
+With `chunksize="auto"`, Gleaner also uses batches, and records each batch."""),
   LATENCY(
       "The latency of a Python call",
 """
@@ -24,9 +26,9 @@ on two processes that have already made 200 calls."""),
 An `async def` function asks a mock on loopback with aiohttp, through `gleaner.map` with `parallelism=200`. \
 Memory is the proportional set size of the script and all that it starts, except the mock, sampled each second."""),
   JOBLIB(
-      "Batches and the joblib backend",
+      "The joblib backend",
 """
-Each program uses two processes. The tiny calls use `gleaner.map` with `chunksize="auto"`. \
+Each program uses two processes. \
 The search fits random forests through Gleaner's joblib backend, with `job=`, so that it could resume. It counts only if every run gives the same scores."""),
   RUN(
       "A short run",
@@ -46,7 +48,7 @@ Gleaner's first run is not timed. The peers' outputs are created directly, so Sn
       "Bringing software along",
       """
       One item starts the Python of a conda environment on one SSH host that already has Gleaner's files. \
-      In the first run, `--software` sends the environment. Its peer packs, copies and unpacks it by hand, with the programs' defaults, and then runs the same item. \
+      In the first run, `--software` sends the environment. Its peer packs, copies and unpacks it by hand, and then runs the same item. Both compress in parallel. \
       In the second run, the host has the environment in its cache, and the peer uses the copy that was made by hand."""),
   DISTANCE(
       "Idle slots on a distant host",
@@ -63,6 +65,7 @@ Gleaner's is the time between two commands in one slot, and that of `scp` is wha
 """
 Each item sleeps for 1 to 25 s, drawn from a Pareto distribution, and needs 1 to 4 CPUs and 1 to 16 GiB. Gleaner gets those needs and `--longest-first`. \
 The capacities are stated: 16 CPUs and 64 GiB on one machine, or hosts with 12 CPUs and 48 GiB and with 4 CPUs and 8 GiB. The small host cannot hold the largest item. \
+GNU parallel cannot reserve resources for each item, so it gets as many slots as are safe for the largest item, and a sorted list. \
 The simulation starts the longest item that fits anywhere, at no cost. \
 The five repetitions are the lists of the seeds 1 to 5. Their runs overlap, because the items only sleep."""),
   MEMORY(
@@ -79,8 +82,11 @@ Each item runs `echo` in a new container of BusyBox, two at a time, as in `cat i
       "Short items on Kubernetes",
       """
       Gleaner runs `gleaner run --on kubernetes -p 4 -- echo`, which first starts its own Redis in the namespace. \
-      The Indexed Job has a pod for each item and the same parallelism and image, and its results are read with `kubectl logs`. \
-      Both are timed from the start to the last result, which leaves out cleaning up."""),
+      With an image that lacks Gleaner, it also sends its worker and Java to the pods. \
+      The Indexed Jobs use that same image, and their results are read with `kubectl logs`. \
+      One pod for each item lets Kubernetes track and retry each item, as Gleaner does. \
+      Splitting the list is the usual choice for short items, but a pod that fails repeats its whole share. \
+      All runs are timed from the start to the last result, which leaves out cleaning up."""),
   CELERY(
       "Python calls on RabbitMQ and Redis",
       """
@@ -91,14 +97,14 @@ Each item runs `echo` in a new container of BusyBox, two at a time, as in `cat i
   FILL(
       "Filling a RabbitMQ queue",
 """
-`gleaner fill` publishes 5,000,000 items of 64 bytes to a quorum queue, with confirms. RabbitMQ's load generator PerfTest publishes 300,000. \
-Only the second half is timed, which leaves out the start of the JVM, and that time is scaled to a million items. \
-[Chunks](scaling.md#short-items) are the reason for the ratio: Gleaner puts 512 items into a message, and PerfTest sends a message for each."""),
+`gleaner fill` and RabbitMQ's load generator PerfTest each publish 200,000 items of 64 bytes to a quorum queue, with confirms. \
+The second row publishes 5,000,000 items in [chunks](scaling.md#short-items), which is Gleaner's default. \
+Only the second half of a run is timed, which leaves out the start of the JVM, and that time is scaled to a million items."""),
   DRAIN(
       "Draining a RabbitMQ queue",
 """
 Two workers with an empty Java handler, or two consumers of PerfTest, drain the queues of the previous section, and are timed in the same way. \
-Gleaner also commits each result to Redis, but again gets 512 items in a message."""),
+Gleaner also commits each result to Redis, whereas PerfTest records nothing."""),
   WORKERS(
       "Many workers on RabbitMQ",
 """

@@ -65,14 +65,20 @@ def with_pool(function: Function, items: range) -> Iterator[int]:
         yield from pool.map(function, items)
 
 
-def with_executor(function: Function, items: range, chunksize: int = 1) -> Iterator[int]:
+def with_executor(function: Function, items: range) -> Iterator[int]:
     with start_executor("concurrent.futures") as executor:
-        yield from executor.map(function, items, chunksize=chunksize)
+        yield from executor.map(function, items, chunksize=CHUNK_SIZE)
+
+
+def call_each(function: Function, batch: range) -> list[int]:
+    return [function(item) for item in batch]
 
 
 def with_dask(function: Function, items: range) -> Iterator[int]:
+    batches = [items[start : start + CHUNK_SIZE] for start in range(0, len(items), CHUNK_SIZE)]
     with start_executor("distributed") as client:
-        yield from client.gather(client.map(function, items))
+        for results in client.gather(client.map(partial(call_each, function), batches)):
+            yield from results
 
 
 def celery_app() -> Any:
@@ -111,7 +117,6 @@ LIBRARIES: dict[str, Callable[[Function, range], Iterator[int]]] = {
     "joblib": with_joblib,
     "multiprocessing": with_pool,
     "concurrent.futures": with_executor,
-    "executor-chunks": partial(with_executor, chunksize=CHUNK_SIZE),
     "distributed": with_dask,
 }
 FUNCTIONS = {"square": square, "slow_square": slow_square}
