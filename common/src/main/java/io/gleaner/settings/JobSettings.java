@@ -106,7 +106,6 @@ public final class JobSettings {
               .label("FOLDER")
               .method("workdir")
               .resuming(NEW_COMMAND)
-              .visibility(REFERENCE)
               .require(
                   folder -> !folder.equals("..."),
                   "... (a temporary folder) is not supported: name a folder, such as 'work/{#}'.")
@@ -178,7 +177,6 @@ public final class JobSettings {
               .field("handler.checkpointDir")
               .method("checkpoints")
               .byDefault("")
-              .visibility(REFERENCE)
               .require(
                   folder -> !folder.isEmpty() && folder.indexOf('\0') < 0, "must name a folder.")
               .help(
