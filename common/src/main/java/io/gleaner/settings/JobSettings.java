@@ -418,7 +418,7 @@ public final class JobSettings {
               .method("env")
               .section(RESOURCES)
               .help(
-                  "Set an environment variable for the command. VALUE may contain placeholders. Can be repeated."));
+                  "Set an environment variable for the command. VALUE may contain placeholders. A NAME alone passes on your own value. Can be repeated."));
 
   public static final Setting<String> CONTAINER =
       declare(

@@ -96,7 +96,7 @@ final class Installation implements AutoCloseable {
     cluster.tried(TEAM.formatted(workerImage()), "create", "-f", "-").orThrow();
     cluster.kubectl("rollout", "status", "deployment/team", "--timeout=5m");
     teamBefore = contents();
-    overlay("gleaner", Overlay.MANIFESTS.resolve("setup/with-servers"), "");
+    overlay("installation", Overlay.MANIFESTS.resolve("setup/with-servers"), "");
     paste(guide.block("new-secrets"));
   }
 
@@ -107,7 +107,7 @@ final class Installation implements AutoCloseable {
         "jobs,cronjobs,configmaps,serviceaccounts,roles,rolebindings",
         "-l",
         "gleaner.io/job");
-    paste(guide.block("delete -k gleaner"));
+    paste(guide.block("delete -k installation"));
     Awaitility.await()
         .atMost(Duration.ofMinutes(3))
         .pollInterval(Duration.ofSeconds(2))
@@ -129,7 +129,7 @@ final class Installation implements AutoCloseable {
         block
             .replace("team", cluster.namespace())
             .replace("k8s-manifests", Overlay.MANIFESTS.toString())
-            .replace("-k gleaner", "-k " + folder.resolve("gleaner-here"));
+            .replace("-k installation", "-k " + folder.resolve("installation-here"));
     Programs.run("", cluster.asUser(List.of("bash", "-eo", "pipefail", "-c", lines))).orThrow();
   }
 

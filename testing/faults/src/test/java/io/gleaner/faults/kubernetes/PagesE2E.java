@@ -89,9 +89,9 @@ class PagesE2E {
     assertThat(folder.resolve("fetched/out/ada.txt")).hasContent("HELLO ADA");
     assertThat(paste(production.block("gleaner delete greetings"))).contains("factor", "greetings");
 
-    writeOverlay("gleaner", page.block("# gleaner/kustomization"));
+    writeOverlay("installation", page.block("# installation/kustomization"));
     writeOverlay("reports", page.block("# reports/kustomization"));
-    paste(page.block("apply -k gleaner") + page.block("run-job reports"));
+    paste(page.block("apply -k installation") + page.block("run-job reports"));
     assertGreetsEveryName("last-night/results.jsonl");
   }
 
