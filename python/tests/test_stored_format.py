@@ -51,7 +51,11 @@ SCRIPT = """
     print(*[it.number if type(it) is Sample else "failed" for it in results])
 """
 
-each_release = pytest.mark.parametrize("release", ["018647d0", "feed6a64", "88cdfe12", "0.4.0"])
+# Without --soak, CI takes the last release of each format.
+EARLIER_OF_FORMAT_2 = [pytest.param(it, marks=pytest.mark.soak) for it in ("feed6a64", "88cdfe12")]
+each_release = pytest.mark.parametrize(
+    "release", ["018647d0", *EARLIER_OF_FORMAT_2, "0.4.0", "0.5.0"]
+)
 
 
 def store_with(release: str, source: str, job: str) -> str:
@@ -96,6 +100,27 @@ def test_a_named_executor_of_format_2_remembers_its_calls(job: str) -> None:
     assert store_with("feed6a64", source, job) == "10 20\n"
     assert "20 30 10\n" in script(source.replace("[1, 2]", "[2, 3, 1]"), job)
     assert notes("calls") == [1, 2, 3]
+
+
+def test_a_refreshed_job_of_format_3_keeps_its_calls_and_their_files(job: str) -> None:
+    source = """
+        import pathlib, sys, gleaner
+
+        def work(path):
+            with open("calls", "a") as file:
+                print(path.read_text(), file=file)
+            return path.read_text()
+
+        files = sorted(pathlib.Path("data").iterdir())
+        print(*gleaner.map(work, files, job=sys.argv[1], refresh=True, parallelism=1))
+    """
+    write("data/b", "1")
+    write("data/c", "2")
+    assert store_with("0.5.0", source, job) == "1 2\n"
+    write("data/a", "3")
+    write("data/c", "44")
+    assert script(source, job) == "3 1 44\n"
+    assert notes("calls") == [1, 2, 3, 44]
 
 
 def test_software_is_taken_as_it_is_found_and_then_compared(job: str) -> None:
