@@ -32,13 +32,14 @@ stage_integration() {
 }
 
 stage_servers() {
-  local not_repeated=queue-independent
-  [[ -z $soak ]] || not_repeated=
+  # The stage integration opens the stored Jobs of every release. This one repeats that for the oldest and the two latest.
+  local not_repeated=queue-independent releases='c732534|0.4.0|0.5.0'
+  [[ -z $soak ]] || not_repeated='' releases='.*'
   # These runs damage their ledger, so they get servers of their own.
   start_servers
   start_beside .ci/e2e
   start_servers
-  check junit_named '*ServersIT' "$not_repeated"
+  check junit_named '*ServersIT' "$not_repeated" -Dgleaner.releases="$releases"
   check finish_beside
 }
 

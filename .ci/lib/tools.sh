@@ -44,7 +44,8 @@ build_program() {
 junit() {
   local output=$logs/$stage-maven.log
   rm -rf {*,*/*}/target/failsafe-reports/"$stage"
-  maven verify -Pprebuilt -Dmaven.test.failure.ignore -Dgleaner.stage="$stage" -Dgleaner.test.path="$PATH" "$@" | tee "$output" &&
+  maven verify -Pprebuilt -Dmaven.test.failure.ignore -Dgleaner.stage="$stage" -Dgleaner.test.path="$PATH" \
+    -Dgleaner.prebuilt="$GLEANER_PROGRAM" "$@" | tee "$output" &&
     ! grep -aq '^\[ERROR\]' "$output" &&
     grep -aq 'Tests run: [1-9]' "$output"
 }
@@ -69,7 +70,8 @@ junit_tagged() {
 # pytest MARKERS OPTION...
 # Some tests send SIGINT, which Python would ignore if .ci/run was started in the background.
 pytest() {
-  (cd python && env --default-signal=INT "$GLEANER_TEST_PYTHON" -m pytest -q -ra --tb=short --durations=10 --numprocesses=3 -m "$@")
+  (cd python && env --default-signal=INT "$GLEANER_TEST_PYTHON" -m pytest -q -ra --tb=short --durations=10 \
+    --numprocesses="${GLEANER_TEST_PYTEST_PROCESSES:-3}" -m "$@")
 }
 
 pytest_on_rabbitmq() {

@@ -98,7 +98,12 @@ class FillIT {
         new ProcessBuilder(Path.of(System.getProperty("java.home"), "bin", "java").toString());
     builder
         .command()
-        .addAll(List.of("-cp", System.getProperty("java.class.path"), WorkerMain.class.getName()));
+        .addAll(
+            List.of(
+                "-XX:TieredStopAtLevel=1",
+                "-cp",
+                System.getProperty("java.class.path"),
+                WorkerMain.class.getName()));
     builder.command().addAll(List.of("--job", "orders", "--shell", "--", line));
     builder.environment().put("GLEANER_BROKER", redis.uri().toString());
     builder.environment().put("GLEANER_LEDGER", redis.uri().toString());

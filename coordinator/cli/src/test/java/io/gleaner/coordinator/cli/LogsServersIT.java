@@ -85,6 +85,7 @@ class LogsServersIT extends LogsIT {
     ProcessBuilder builder =
         new ProcessBuilder(
             Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+            "-XX:TieredStopAtLevel=1",
             "-cp",
             System.getProperty("java.class.path"),
             "io.gleaner.worker.cli.WorkerMain",

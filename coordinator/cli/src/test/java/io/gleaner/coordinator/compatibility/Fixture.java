@@ -43,6 +43,9 @@ final class Fixture implements AutoCloseable {
 
   private static final String NOTE_TITLE = "gleaner-note ";
 
+  /** The launcher of a finished build, if there is one. Its class archives halve each start. */
+  private static final String PROGRAM = System.getProperty("gleaner.prebuilt", "");
+
   private final String suffix = UUID.randomUUID().toString().substring(0, 8);
   final Path root = Path.of("/tmp/glean-u-" + suffix.substring(1));
   final Map<String, String> env = new HashMap<>(System.getenv());
@@ -52,8 +55,9 @@ final class Fixture implements AutoCloseable {
     env.keySet().removeIf(name -> name.startsWith("GLEANER_"));
     env.put("XDG_STATE_HOME", root.resolve("state").toString());
     Files.createDirectory(root);
-    env.put("GLEANER_HOME", distribution().toString());
-    env.put("GLEANER_JAVA_FLAGS", "-XX:TieredStopAtLevel=1");
+    Path home = PROGRAM.isEmpty() ? distribution() : Path.of(PROGRAM, "../..").normalize();
+    env.put("GLEANER_HOME", home.toString());
+    env.put("GLEANER_JAVA_FLAGS", "-XX:TieredStopAtLevel=1 -XX:+UseSerialGC");
     Path archive = archive(release, backend);
     try (ZipInputStream zip = new ZipInputStream(Files.newInputStream(archive))) {
       for (ZipEntry entry = zip.getNextEntry(); entry != null; entry = zip.getNextEntry()) {
@@ -80,13 +84,16 @@ final class Fixture implements AutoCloseable {
     return RECORDINGS.resolve(release + "-" + backend + ".zip");
   }
 
-  /** Returns the names of all releases that were recorded. */
+  /**
+   * Returns the names of the recorded releases that match {@code -Dgleaner.releases}, or of all.
+   */
   static List<String> releases() throws IOException {
     try (Stream<Path> files = Files.list(RECORDINGS)) {
       return files
           .map(file -> String.valueOf(file.getFileName()))
           .filter(name -> name.endsWith("-embedded.zip"))
           .map(name -> name.replace("-embedded.zip", ""))
+          .filter(name -> name.matches(System.getProperty("gleaner.releases", ".*")))
           .sorted()
           .toList();
     }
@@ -158,20 +165,24 @@ final class Fixture implements AutoCloseable {
 
   /** Starts a command line as a process, whose output goes to the file {@code log}. */
   Process start(String line, Path log) throws IOException {
-    List<String> command = new ArrayList<>();
-    command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-    command.add("-XX:TieredStopAtLevel=1");
-    command.addAll(List.of("-cp", System.getProperty("java.class.path")));
-    command.add(
-        line.startsWith("worker")
-            ? "io.gleaner.worker.cli.WorkerMain"
-            : GleanerMain.class.getName());
+    List<String> command = new ArrayList<>(PROGRAM.isEmpty() ? java(line) : List.of(PROGRAM));
     command.addAll(words(line));
     ProcessBuilder builder =
         new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(log.toFile());
     builder.environment().clear();
     builder.environment().putAll(env);
     return builder.start();
+  }
+
+  private static List<String> java(String line) {
+    return List.of(
+        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+        "-XX:TieredStopAtLevel=1",
+        "-cp",
+        System.getProperty("java.class.path"),
+        line.startsWith("worker")
+            ? "io.gleaner.worker.cli.WorkerMain"
+            : GleanerMain.class.getName());
   }
 
   /** Makes a folder in which a coordinator finds the worker of this build. */

@@ -263,6 +263,7 @@ class HandlerGuardTest extends GuardCase {
     Process worker =
         new ProcessBuilder(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "-XX:TieredStopAtLevel=1",
                 "-cp",
                 System.getProperty("java.class.path"),
                 GuardedWorker.class.getName(),
