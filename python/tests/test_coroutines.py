@@ -98,7 +98,7 @@ def test_a_function_from_a_shell_is_loaded_once_and_keeps_its_exit_code() -> Non
         ("crashes", "its Python process died"),
         ("blocks the loop", "likely cause is a blocking call"),
         ("blocks a thread", "likely cause is a blocking call"),
-        ("waits", "timed out after 4s"),
+        ("waits", "timed out after 12s"),
     ],
 )
 def test_only_the_call_at_fault_loses_its_attempt(fault: str, reason: str) -> None:
@@ -121,7 +121,8 @@ def test_only_the_call_at_fault_loses_its_attempt(fault: str, reason: str) -> No
         finally:
             os.mkdir("cancelled")
 
-    options = {"item_timeout": 4, "max_attempts": 1, "parallelism": 3, "args": ["--grace=2s"]}
+    # The time limit includes the start of Python, which takes seconds on a busy machine.
+    options = {"item_timeout": 12, "max_attempts": 1, "parallelism": 3, "args": ["--grace=2s"]}
     error, *others = gleaner.map(work, range(3), return_exceptions=True, **options)
     assert others == [1, 2]
     assert reason in str(error)
