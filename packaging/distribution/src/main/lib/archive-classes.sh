@@ -33,6 +33,7 @@ record() {
   if [ "$1" = coordinator ]; then
     run 20 -p 2 --job again --refresh
   else
+    # Both processes write a recording. The worker's is the one without the coordinator's main class.
     GLEANER_JAVA_OPTS=$GLEANER_JAVA_OPTS.%p
     run 20 -p 1 -c 1 && mv "$(grep -L io/gleaner/coordinator/cli/GleanerMain "$work/$1.recording".*)" "$work/$1.recording"
   fi
@@ -55,7 +56,8 @@ train >"$work/log" 2>&1 || { cat "$work/log" >&2; fail "the run that shows which
 archive worker io/gleaner/worker/cli/WorkerMain >&2 &
 archive coordinator io/gleaner/coordinator/cli/GleanerMain >&2 || fail "the coordinator's archive of classes could not be made; see above."
 wait $! || fail "the worker's archive of classes could not be made; see above."
-# Java refuses to record a run that is given an archive, so neither is installed earlier. A run must never see half of one.
+# Java refuses to record a run that is given an archive, so the archives are installed only after both recordings.
+# The first move may copy between file systems. The second is atomic, so no run reads a partial archive.
 for program in worker coordinator; do
   mv -f "$work/$program.jsa" "$lib/$program.$$.new" && mv -f "$lib/$program.$$.new" "$lib/$program.jsa" && continue
   rm -f "$lib/$program.$$.new"

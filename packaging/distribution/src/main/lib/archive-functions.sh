@@ -12,7 +12,8 @@ amqp_classes() {
 class_list() (
   # From JDK 24 on, a name is followed by a number, which is valid for one process only.
   lists=$(grep -l "^$1\( \|\$\)" "$2"/classes.*) || exit
-  # picocli is compiled for Java 5. A lambda that implements one of its interfaces would exclude all that implements that interface.
+  # picocli is compiled for Java 5. If the list had a lambda for one of its interfaces, Java would archive neither that
+  # interface nor the classes that implement it.
   # shellcheck disable=SC2086 # a list of files
   { sed -e '/^#/d' -e '/ source: /d' -e '/^@lambda-proxy.*picocli/d' -e '/^[^@]/s/ .*//' $lists; amqp_classes "$3"; } | LC_ALL=C sort -u
 )
