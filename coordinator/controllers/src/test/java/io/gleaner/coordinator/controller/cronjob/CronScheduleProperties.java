@@ -34,7 +34,7 @@ class CronScheduleProperties {
   @ValueSource(
       strings = {"UTC", "Europe/Berlin", "America/New_York", "Asia/Kolkata", "Asia/Kathmandu"})
   void theNextTimeIsTheFirstMinuteThatMatches(String zone) {
-    long seed = System.nanoTime();
+    long seed = Long.getLong("seed", zone.hashCode());
     Random random = new Random(seed);
     for (int round = 0; round < ROUNDS; round++) {
       Fields fields = Fields.random(random);
