@@ -6,7 +6,6 @@ import java.io.IOException;
 import java.net.URL;
 import java.net.URLClassLoader;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
@@ -32,12 +31,7 @@ class UncaughtErrorsTest {
   }
 
   private static Process start(Class<?> program) throws IOException {
-    return new ProcessBuilder(
-            Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-            "-Xmx32m",
-            "-cp",
-            System.getProperty("java.class.path"),
-            program.getName())
+    return new ProcessBuilder(TestJvm.command("-Xmx32m", program.getName()))
         .redirectErrorStream(true)
         .start();
   }

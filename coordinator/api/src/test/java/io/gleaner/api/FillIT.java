@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.gleaner.ledger.redis.InstalledRedis;
+import io.gleaner.process.TestJvm;
 import io.gleaner.worker.cli.WorkerMain;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -95,16 +96,8 @@ class FillIT {
   private void work(String line) throws IOException, InterruptedException {
     Path log = home.resolve("worker.log");
     ProcessBuilder builder =
-        new ProcessBuilder(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-    builder
-        .command()
-        .addAll(
-            List.of(
-                "-XX:TieredStopAtLevel=1",
-                "-cp",
-                System.getProperty("java.class.path"),
-                WorkerMain.class.getName()));
-    builder.command().addAll(List.of("--job", "orders", "--shell", "--", line));
+        new ProcessBuilder(
+            TestJvm.command(WorkerMain.class.getName(), "--job", "orders", "--shell", "--", line));
     builder.environment().put("GLEANER_BROKER", redis.uri().toString());
     builder.environment().put("GLEANER_LEDGER", redis.uri().toString());
     builder.environment().put("XDG_STATE_HOME", home.resolve("worker").toString());

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import io.gleaner.ledger.JobSummary;
 import io.gleaner.ledger.redis.InstalledRedis;
 import io.gleaner.process.LeftoverProcesses;
+import io.gleaner.process.TestJvm;
 import io.gleaner.servers.InstalledRabbit;
 import io.gleaner.worker.runtime.RealJob;
 import java.io.File;
@@ -151,22 +152,19 @@ class HandlerEndsFirstFaultIT {
     ids.add(id);
     ProcessBuilder start =
         new ProcessBuilder(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-XX:TieredStopAtLevel=1",
-                "-cp",
-                System.getProperty("java.class.path"),
-                WorkerMain.class.getName(),
-                "--job",
-                name,
-                "--id",
-                id,
-                "--",
-                "sh",
-                "-c",
-                SCRIPT,
-                "sh",
-                folder.toString(),
-                "{}")
+                TestJvm.command(
+                    WorkerMain.class.getName(),
+                    "--job",
+                    name,
+                    "--id",
+                    id,
+                    "--",
+                    "sh",
+                    "-c",
+                    SCRIPT,
+                    "sh",
+                    folder.toString(),
+                    "{}"))
             .redirectInput(new File("/dev/null"))
             .redirectOutput(ProcessBuilder.Redirect.DISCARD)
             .redirectError(ProcessBuilder.Redirect.INHERIT)

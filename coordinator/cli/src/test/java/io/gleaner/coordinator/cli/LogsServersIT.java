@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.gleaner.process.TestJvm;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -84,17 +85,14 @@ class LogsServersIT extends LogsIT {
   private Process worker(String command) throws IOException {
     ProcessBuilder builder =
         new ProcessBuilder(
-            Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-            "-XX:TieredStopAtLevel=1",
-            "-cp",
-            System.getProperty("java.class.path"),
-            "io.gleaner.worker.cli.WorkerMain",
-            "worker",
-            "--job",
-            job,
-            "--shell",
-            "--",
-            command);
+            TestJvm.command(
+                "io.gleaner.worker.cli.WorkerMain",
+                "worker",
+                "--job",
+                job,
+                "--shell",
+                "--",
+                command));
     builder.environment().putAll(servers());
     builder.environment().put("XDG_STATE_HOME", home.resolve("elsewhere").toString());
     builder.redirectErrorStream(true).redirectOutput(ProcessBuilder.Redirect.DISCARD);

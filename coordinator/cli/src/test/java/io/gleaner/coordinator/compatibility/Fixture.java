@@ -8,6 +8,7 @@ import io.gleaner.coordinator.cli.GleanerMain;
 import io.gleaner.coordinator.cli.context.CliContext;
 import io.gleaner.item.Bytes;
 import io.gleaner.item.Fingerprint;
+import io.gleaner.process.TestJvm;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.File;
@@ -175,11 +176,7 @@ final class Fixture implements AutoCloseable {
   }
 
   private static List<String> java(String line) {
-    return List.of(
-        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-        "-XX:TieredStopAtLevel=1",
-        "-cp",
-        System.getProperty("java.class.path"),
+    return TestJvm.command(
         line.startsWith("worker")
             ? "io.gleaner.worker.cli.WorkerMain"
             : GleanerMain.class.getName());

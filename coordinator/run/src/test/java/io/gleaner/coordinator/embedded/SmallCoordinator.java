@@ -3,11 +3,11 @@ package io.gleaner.coordinator.embedded;
 import static org.awaitility.Awaitility.await;
 
 import io.gleaner.config.Endpoints;
+import io.gleaner.process.TestJvm;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -26,10 +26,7 @@ final class SmallCoordinator implements AutoCloseable {
 
   /** Starts one, and waits until its servers are up. */
   static SmallCoordinator start(Path home, String job) throws IOException {
-    List<String> command = new ArrayList<>();
-    command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-    command.addAll(List.of("-cp", System.getProperty("java.class.path")));
-    command.addAll(List.of(SmallCoordinator.class.getName(), home.toString(), job));
+    List<String> command = TestJvm.command(SmallCoordinator.class.getName(), home.toString(), job);
     SmallCoordinator started =
         new SmallCoordinator(
             new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.INHERIT).start());

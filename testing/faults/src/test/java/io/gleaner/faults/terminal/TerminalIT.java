@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.gleaner.faults.process.Command;
 import io.gleaner.faults.process.Polling;
 import io.gleaner.faults.process.ProcFs;
+import io.gleaner.process.TestJvm;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -25,17 +26,9 @@ class TerminalIT {
     Assumptions.assumeTrue(
         Command.quietly(List.of("sh", "-c", "command -v script && command -v bash")),
         "skipped: there is no script or no bash to have a terminal with");
-    String said =
-        Command.output(
-            List.of(
-                "env",
-                "--ignore-signal=INT",
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-cp",
-                System.getProperty("java.class.path"),
-                Program.class.getName(),
-                folder.toString()));
-    assertThat(said.strip()).isEqualTo("[130]");
+    List<String> command = TestJvm.command(Program.class.getName(), folder.toString());
+    command.addAll(0, List.of("env", "--ignore-signal=INT"));
+    assertThat(Command.output(command).strip()).isEqualTo("[130]");
   }
 
   /** Interrupts a command in a terminal, and prints its exit code. */

@@ -3,6 +3,7 @@ package io.gleaner.worker.handler.exec;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gleaner.item.Bytes;
+import io.gleaner.process.TestJvm;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -26,10 +27,8 @@ class StreamStartTest {
   /** SIGHUP stands for Ctrl-C: the worker ignores it, and so outlives any number of them. */
   @Test
   void aSignalToTheWorkersGroupFailsNoProgramThatIsJustBeingStarted() throws Exception {
-    String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
-    List<String> words = new ArrayList<>(List.of("setsid", "nohup", java));
-    words.addAll(List.of("-cp", System.getProperty("java.class.path")));
-    words.add(SignalledWorker.class.getName());
+    List<String> words = TestJvm.command(SignalledWorker.class.getName());
+    words.addAll(0, List.of("setsid", "nohup"));
     Path errors = folder.resolve("errors");
     Path said = folder.resolve("said");
     Process worker =

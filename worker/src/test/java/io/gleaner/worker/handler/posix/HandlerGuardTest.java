@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.gleaner.process.TestJvm;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -262,15 +263,12 @@ class HandlerGuardTest extends GuardCase {
   private Process worker(String deadline, String told, String command) throws IOException {
     Process worker =
         new ProcessBuilder(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-XX:TieredStopAtLevel=1",
-                "-cp",
-                System.getProperty("java.class.path"),
-                GuardedWorker.class.getName(),
-                id,
-                deadline,
-                told,
-                String.format(command, folder.resolve("pids")))
+                TestJvm.command(
+                    GuardedWorker.class.getName(),
+                    id,
+                    deadline,
+                    told,
+                    String.format(command, folder.resolve("pids"))))
             .redirectError(ProcessBuilder.Redirect.INHERIT)
             .start();
     workers.add(worker);

@@ -5,14 +5,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.gleaner.coordinator.concurrent.StoppedException;
 import io.gleaner.failure.ExitCode;
 import io.gleaner.failure.GleanerException;
+import io.gleaner.process.TestJvm;
 import java.io.BufferedReader;
 import java.io.ByteArrayOutputStream;
 import java.io.InputStream;
 import java.io.InputStreamReader;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
@@ -27,17 +28,10 @@ class InterruptionTest {
   @ParameterizedTest
   @CsvSource({"TERM, 75", "INT, 130"})
   void theExitCodeSaysWhoHasStoppedIt(String signal, int code) throws Exception {
+    List<String> command = TestJvm.command(Program.class.getName(), signal);
+    command.addAll(0, List.of("env", "--default-signal=INT"));
     Process program =
-        new ProcessBuilder(
-                "env",
-                "--default-signal=INT",
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-cp",
-                System.getProperty("java.class.path"),
-                Program.class.getName(),
-                signal)
-            .redirectError(ProcessBuilder.Redirect.INHERIT)
-            .start();
+        new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.INHERIT).start();
     try (BufferedReader said =
         new BufferedReader(
             new InputStreamReader(program.getInputStream(), StandardCharsets.UTF_8))) {

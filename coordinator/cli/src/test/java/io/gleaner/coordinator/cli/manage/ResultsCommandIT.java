@@ -15,6 +15,7 @@ import io.gleaner.ledger.Specs;
 import io.gleaner.ledger.redis.InstalledRedis;
 import io.gleaner.ledger.redis.RedisLedger;
 import io.gleaner.ledger.redis.RedisLedgers;
+import io.gleaner.process.TestJvm;
 import io.gleaner.worker.cli.WorkerMain;
 import java.io.ByteArrayOutputStream;
 import java.io.InputStream;
@@ -124,17 +125,14 @@ class ResultsCommandIT {
   private Process follow(String job, String ledger) throws Exception {
     ProcessBuilder program =
         new ProcessBuilder(
-            Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-            "-XX:TieredStopAtLevel=1",
-            "-cp",
-            System.getProperty("java.class.path"),
-            GleanerMain.class.getName(),
-            "results",
-            job,
-            "--follow",
-            "--take-over",
-            "--broker=amqp://127.0.0.1:1",
-            "--ledger=" + ledger);
+            TestJvm.command(
+                GleanerMain.class.getName(),
+                "results",
+                job,
+                "--follow",
+                "--take-over",
+                "--broker=amqp://127.0.0.1:1",
+                "--ledger=" + ledger));
     program.environment().put("XDG_STATE_HOME", home.toString());
     return program
         .redirectOutput(ProcessBuilder.Redirect.DISCARD)

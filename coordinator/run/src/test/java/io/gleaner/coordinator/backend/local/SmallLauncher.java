@@ -1,5 +1,6 @@
 package io.gleaner.coordinator.backend.local;
 
+import io.gleaner.process.TestJvm;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -11,12 +12,7 @@ final class SmallLauncher {
 
   static Process start(Path logs, String script) throws Exception {
     return new ProcessBuilder(
-            Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-            "-cp",
-            System.getProperty("java.class.path"),
-            SmallLauncher.class.getName(),
-            logs.toString(),
-            script)
+            TestJvm.command(SmallLauncher.class.getName(), logs.toString(), script))
         .redirectError(ProcessBuilder.Redirect.INHERIT)
         .start();
   }
