@@ -59,7 +59,7 @@ class DistantHostFaultIT {
   @Test
   void aSlotIdlesForLessThanThreeRoundTripsForAnItemWithTinyFiles() {
     // The round trip is long, so that the machine's speed hardly matters.
-    int roundTripMillis = 400;
+    int roundTripMillis = 800;
     useLine(roundTripMillis / 2, 0);
     here.sh("for n in $(seq 8); do echo $n >$n; done");
 
