@@ -36,7 +36,7 @@ final class PythonCalls {
             peer(POOL, "multiprocessing", TINY, many),
             peer(
                 "`ProcessPoolExecutor.map` with `chunksize=512`", "concurrent.futures", TINY, many),
-            peer(DASK + " with batches of 512", "distributed", TINY, many),
+            peer(DASK + " with arrays of 512", "distributed", TINY, many),
             site.peer(
                 "Gleaner with `chunksize=\"auto\"`",
                 missing("cloudpickle"),

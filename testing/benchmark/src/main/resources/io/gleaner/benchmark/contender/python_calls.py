@@ -13,7 +13,8 @@ Each library is imported only by the run that uses it, because its import is tim
 import os
 import sys
 import time
-from collections.abc import Callable, Iterator
+from array import array
+from collections.abc import Callable, Iterator, Sequence
 from functools import partial
 from importlib import import_module
 from itertools import zip_longest
@@ -70,8 +71,9 @@ def with_executor(function: Function, items: range) -> Iterator[int]:
         yield from executor.map(function, items, chunksize=CHUNK_SIZE)
 
 
-def call_each(function: Function, batch: range) -> list[int]:
-    return [function(item) for item in batch]
+def call_each(function: Function, batch: range) -> Sequence[int]:
+    """Returns an array, because Dask would serialize each element of a list separately."""
+    return array("q", map(function, batch))
 
 
 def with_dask(function: Function, items: range) -> Iterator[int]:
