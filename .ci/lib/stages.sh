@@ -9,11 +9,6 @@ other_stages=(faults examples site runs python-versions joblib ssh slurm softwar
 # A JUnit test that is tagged with one of these stages belongs to it. Any other test belongs to a stage by the name of its class.
 tagged_stages=examples,ssh,slurm,software,release,compose,kubernetes
 
-# Sets the number of a test's generated histories, unless --soak is given or the variable is set.
-limit_seeds() { # variable, count
-  [[ -n $soak || -n ${!1:-} ]] || export "$1=$2"
-}
-
 stage_lint() {
   .ci/install
   start_beside .ci/lint-scripts
@@ -32,9 +27,6 @@ stage_unit() {
 stage_integration() {
   command -v strace >/dev/null || .ci/install strace
   use_fetched_server
-  limit_seeds GLEANER_TEST_HISTORIES 10
-  limit_seeds GLEANER_TEST_RESULT_HISTORIES 8
-  limit_seeds GLEANER_TEST_FILE_HISTORIES 4
   check junit_named '*IT' quick -Dfailsafe.excludes='*ServersIT,*FaultIT,*ContainersIT' "${in_one_jvm[@]}" \
     -Dgleaner.unit.skip=false -Dgleaner.unit.tags=slow
 }
@@ -43,7 +35,6 @@ stage_servers() {
   # The stage integration opens the stored Jobs of every release. This one repeats that for the oldest and the two latest.
   local not_repeated=queue-independent releases='c732534|0.4.0|0.5.0'
   [[ -z $soak ]] || not_repeated='' releases='.*'
-  limit_seeds GLEANER_TEST_REAL_RESULT_HISTORIES 1
   # These runs damage their ledger, so they get servers of their own.
   start_servers
   start_beside .ci/e2e

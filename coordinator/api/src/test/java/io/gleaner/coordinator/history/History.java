@@ -54,9 +54,14 @@ public record History(int seed, Shape shape, List<Step> steps) {
 
   private static final List<Run> RELEASED = List.of(Run.UPDATE, Run.UPDATE_BY_KEY, Run.REPEAT);
 
-  /** Returns the seeds that a variable selects: a count such as 50, or a range such as 7-7. */
-  public static IntStream seeds(String variable, int defaultCount) {
-    String[] ends = System.getenv().getOrDefault(variable, "" + defaultCount).split("-", -1);
+  /**
+   * Returns the seeds that a variable selects: a count such as 50, or a range such as 7-7. Without
+   * the variable, {@code .ci/run --soak} gets {@code soakCount} seeds, and other runs a third.
+   */
+  public static IntStream seeds(String variable, int soakCount) {
+    boolean soak = !System.getenv().getOrDefault("GLEANER_TEST_SOAK", "").isEmpty();
+    int count = soak ? soakCount : (soakCount + 2) / 3;
+    String[] ends = System.getenv().getOrDefault(variable, "" + count).split("-", -1);
     return IntStream.rangeClosed(
         ends.length == 1 ? 1 : Integer.parseInt(ends[0]), Integer.parseInt(ends[ends.length - 1]));
   }

@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(value = 30, unit = TimeUnit.MINUTES)
 class FileHistoriesFaultIT extends InProcessHistories {
   @Override
-  int defaultCount() {
+  int soakCount() {
     return 500;
   }
 }

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(value = 30, unit = TimeUnit.MINUTES)
 class FileHistoriesTest extends InProcessHistories {
   @Override
-  int defaultCount() {
+  int soakCount() {
     return 12;
   }
 }

@@ -22,8 +22,8 @@ abstract class InProcessHistories {
   /** Histories often wait for a command or for the next poll, so several are played at once. */
   private final ExecutorService players = Executors.newFixedThreadPool(4);
 
-  /** Returns how many seeds are played unless the variable selects others. */
-  abstract int defaultCount();
+  /** Returns the number of seeds under {@code .ci/run --soak}. */
+  abstract int soakCount();
 
   @AfterEach
   void stopPlaying() {
@@ -32,7 +32,7 @@ abstract class InProcessHistories {
 
   @TestFactory
   List<DynamicTest> everyFileStaysUnlessTheRulesLetItGo() {
-    return History.seeds("GLEANER_TEST_FILE_HISTORIES", defaultCount())
+    return History.seeds("GLEANER_TEST_FILE_HISTORIES", soakCount())
         .mapToObj(this::begin)
         .toList();
   }
