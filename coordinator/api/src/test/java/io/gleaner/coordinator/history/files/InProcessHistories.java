@@ -32,9 +32,7 @@ abstract class InProcessHistories {
 
   @TestFactory
   List<DynamicTest> everyFileStaysUnlessTheRulesLetItGo() {
-    return History.seeds("GLEANER_TEST_FILE_HISTORIES", soakCount())
-        .mapToObj(this::begin)
-        .toList();
+    return History.seeds("GLEANER_TEST_FILE_HISTORIES", soakCount()).mapToObj(this::begin).toList();
   }
 
   private DynamicTest begin(int seed) {
