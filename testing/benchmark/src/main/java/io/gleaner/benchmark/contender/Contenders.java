@@ -27,7 +27,7 @@ public final class Contenders {
       case UNEVEN -> new UnevenRuns(site).all();
       case MEMORY -> List.of(new WholeRuns(site).withMemory());
       case CONTAINER -> new ContainerRuns(site).all();
-      case KUBERNETES -> List.of(new KubernetesRuns(site).workload());
+      case KUBERNETES -> new KubernetesRuns(site).all();
       case CELERY -> new PythonCalls(site).againstCelery();
       case FILL -> new QueueRates(site).fill();
       case DRAIN -> new QueueRates(site).drain();

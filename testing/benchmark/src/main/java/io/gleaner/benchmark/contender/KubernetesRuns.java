@@ -5,6 +5,7 @@ import io.gleaner.benchmark.process.InstalledPrograms;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
 
@@ -46,20 +47,26 @@ record KubernetesRuns(Site site) {
       }\
       """;
 
-  Workload workload() throws IOException {
+  List<Workload> all() throws IOException {
     int items = site.size(100);
-    return Workload.of(
-        items,
-        "× `echo` in an image without Gleaner, %s pods at once".formatted(PODS),
-        site.gleaners(
-            missingCluster(), each -> timeGleaner(each, site.kubernetesPlainImage(), items)),
-        indexedJob("an Indexed Job with one pod for each item", items, items),
+    Contender split =
         indexedJob(
-            "an Indexed Job that splits the list among %s pods".formatted(PODS), items, PODS),
-        new Contender(
-            "Gleaner in its own worker image",
-            missingCluster(),
-            () -> timeGleaner(site.current(), site.kubernetesImage().orElseThrow(), items)));
+            "an Indexed Job that splits the list among %s pods".formatted(PODS), items, PODS);
+    return List.of(
+        Workload.of(
+            items,
+            "× `echo` in an image without Gleaner, %s pods at once".formatted(PODS),
+            site.gleaners(
+                missingCluster(), each -> timeGleaner(each, site.kubernetesPlainImage(), items)),
+            indexedJob("an Indexed Job with one pod for each item", items, items),
+            split),
+        Workload.of(
+            items,
+            "× `echo` in Gleaner's worker image, %s pods at once".formatted(PODS),
+            site.gleaners(
+                missingCluster(),
+                each -> timeGleaner(each, site.kubernetesImage().orElseThrow(), items)),
+            split));
   }
 
   /** Returns a sentence that names the images, or nothing if they are not given. */

@@ -27,24 +27,28 @@ final class PythonCalls {
   List<Workload> maps() {
     int many = site.size(1_000_000);
     int slow = site.size(2_000);
+    Contender joblib = peer("joblib", "joblib", TINY, many);
+    Contender pool = peer(POOL, "multiprocessing", TINY, many);
     return List.of(
         Workload.of(
             many,
             "tiny Python calls",
-            gleaners(TINY, many),
-            peer("joblib", "joblib", TINY, many),
-            peer(POOL, "multiprocessing", TINY, many),
+            gleaners("gleaner", TINY, many),
+            joblib,
+            pool,
             peer(
                 "`ProcessPoolExecutor.map` with `chunksize=512`", "concurrent.futures", TINY, many),
-            peer(DASK + " with arrays of 512", "distributed", TINY, many),
-            site.peer(
-                "Gleaner with `chunksize=\"auto\"`",
-                missing("cloudpickle"),
-                script("map", many, "gleaner-batches", TINY))),
+            peer(DASK + " with arrays of 512", "distributed", TINY, many)),
+        Workload.of(
+            many,
+            "tiny Python calls with `chunksize=\"auto\"`",
+            gleaners("gleaner-batches", TINY, many),
+            joblib,
+            pool),
         Workload.of(
             slow,
             "Python calls of 20 ms",
-            gleaners(SLOW, slow),
+            gleaners("gleaner", SLOW, slow),
             peer(POOL, "multiprocessing", SLOW, slow)));
   }
 
@@ -132,8 +136,8 @@ final class PythonCalls {
     return new Timing(Double.parseDouble(seconds), /* stopped= */ false);
   }
 
-  private Stream<Contender> gleaners(String function, int items) {
-    Script script = script("map", items, "gleaner", function);
+  private Stream<Contender> gleaners(String library, String function, int items) {
+    Script script = script("map", items, library, function);
     return site.gleaners(missing("cloudpickle"), each -> script.time(site, each));
   }
 

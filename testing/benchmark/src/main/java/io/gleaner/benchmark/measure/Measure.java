@@ -83,7 +83,7 @@ Each item runs `echo` in a new container of BusyBox, two at a time, as in `cat i
       """
       Gleaner runs `gleaner run --on kubernetes -p 4 -- echo`, which first starts its own Redis in the namespace. \
       With an image that lacks Gleaner, it also sends its worker and Java to the pods. \
-      The Indexed Jobs use that same image, and their results are read with `kubectl logs`. \
+      The Indexed Jobs always use the image without Gleaner, and their results are read with `kubectl logs`. \
       One pod for each item lets Kubernetes track and retry each item, as Gleaner does. \
       Splitting the list is the usual choice for short items, but a pod that fails repeats its whole share. \
       All runs are timed from the start to the last result, which leaves out cleaning up."""),
