@@ -20,7 +20,12 @@ import java.util.Set;
 /** Runs long items on many workers, and measures how busy they are and what they cost Redis. */
 public final class ManyWorkers {
   private static final int ITEM_MILLIS = CrowdFigures.ITEM_SECONDS * 1_000;
-  private static final int MEASURED_MILLIS = 30_000;
+
+  /** The shorter first items end within this time, even if they start a few seconds late. */
+  private static final int SETTLING_MILLIS = ITEM_MILLIS + 10_000;
+
+  /** In the time of one item, each busy slot finishes exactly one, whenever its items start. */
+  private static final int MEASURED_MILLIS = ITEM_MILLIS;
 
   /** With this many, some items still wait at the end of the measured time. */
   private static final int ITEMS_PER_WORKER = 4;
@@ -65,7 +70,7 @@ public final class ManyWorkers {
       programs.await(() -> redis.workers(JOB), workers);
       programs.gleaner("fill", "--follow -a long-items >long-results");
       programs.await(() -> redis.done(JOB), 1);
-      programs.letRun(ITEM_MILLIS);
+      programs.letRun(SETTLING_MILLIS);
 
       long doneBefore = redis.done(JOB);
       double cpuBefore = redis.cpuSeconds();

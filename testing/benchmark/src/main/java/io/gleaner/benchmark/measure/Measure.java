@@ -114,7 +114,7 @@ Once all have joined, `gleaner fill --follow` publishes four items for each work
 An item takes 20 s, except that the first ones are shorter so that the workers do not run in step. \
 With sizes, an item needs 1 to 16 CPUs and 0.5 to 64 GiB, and any worker can hold it.
 
-Each row is one run, measured from 20 to 50 s after its first result. In the largest runs, a tenth of the workers then gets SIGKILL, and the others finish the Job."""),
+Each row is one run, measured from 30 to 50 s after its first result. In the largest runs, a tenth of the workers then gets SIGKILL, and the others finish the Job."""),
   QUIET(
       "A quiet run",
 """
