@@ -55,8 +55,9 @@ public record History(int seed, Shape shape, List<Step> steps) {
   private static final List<Run> RELEASED = List.of(Run.UPDATE, Run.UPDATE_BY_KEY, Run.REPEAT);
 
   /**
-   * Returns the seeds that a variable selects: a count such as 50, or a range such as 7-7. Without
-   * the variable, {@code .ci/run --soak} gets {@code soakCount} seeds, and other runs a third.
+   * Returns the seeds that a variable selects: a count such as 50, or a range such as 7-7. If the
+   * variable is not set, the count is {@code soakCount} under {@code .ci/run --soak}, and otherwise
+   * a third of that, rounded up.
    */
   public static IntStream seeds(String variable, int soakCount) {
     boolean soak = !System.getenv().getOrDefault("GLEANER_TEST_SOAK", "").isEmpty();

@@ -21,10 +21,10 @@ import java.util.Set;
 public final class ManyWorkers {
   private static final int ITEM_MILLIS = CrowdFigures.ITEM_SECONDS * 1_000;
 
-  /** The shorter first items end within this time, even if they start a few seconds late. */
+  /** The wait before measuring, so that even a short first item that started late has ended. */
   private static final int SETTLING_MILLIS = ITEM_MILLIS + 10_000;
 
-  /** In the time of one item, each busy slot finishes exactly one, whenever its items start. */
+  /** The measurement lasts as long as one item, so that each busy slot finishes exactly one. */
   private static final int MEASURED_MILLIS = ITEM_MILLIS;
 
   /** With this many, some items still wait at the end of the measured time. */

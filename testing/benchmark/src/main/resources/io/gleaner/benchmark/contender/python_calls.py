@@ -72,7 +72,7 @@ def with_executor(function: Function, items: range) -> Iterator[int]:
 
 
 def call_each(function: Function, batch: range) -> Sequence[int]:
-    """Returns an array, because Dask would serialize each element of a list separately."""
+    """Returns the results as an array, because Dask serializes a list one element at a time."""
     return array("q", map(function, batch))
 
 
