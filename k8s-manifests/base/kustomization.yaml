@@ -26,6 +26,6 @@ configMapGenerator:
   - items.txt
 images:
 - name: gleaner-coordinator
-  newTag: 0.5.0
+  newTag: 0.6.0
 - name: gleaner-worker
-  newTag: 0.5.0
+  newTag: 0.6.0

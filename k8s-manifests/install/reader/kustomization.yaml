@@ -6,4 +6,4 @@ resources:
 - pod-template.yaml
 images:
 - name: gleaner-coordinator
-  newTag: 0.5.0
+  newTag: 0.6.0

@@ -17,11 +17,11 @@ labels:
   includeTemplates: true
 images:
 - name: gleaner-coordinator
-  newTag: 0.5.0
+  newTag: 0.6.0
 configMapGenerator:
 - name: gleaner-nightly
   literals:
-  - worker-image=gleaner-worker:0.5.0
+  - worker-image=gleaner-worker:0.6.0
   - parallelism=4
 patches:
 - patch: |-

@@ -659,7 +659,7 @@ metadata:
 apiVersion: v1
 data:
   parallelism: "4"
-  worker-image: gleaner-worker:0.5.0
+  worker-image: gleaner-worker:0.6.0
 kind: ConfigMap
 metadata:
   labels:
@@ -776,7 +776,7 @@ spec:
               value: /run/secrets/gleaner/ledger
             - name: XDG_STATE_HOME
               value: /tmp/state
-            image: gleaner-coordinator:0.5.0
+            image: gleaner-coordinator:0.6.0
             imagePullPolicy: IfNotPresent
             name: run
             ports:
