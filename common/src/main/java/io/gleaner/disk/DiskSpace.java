@@ -4,6 +4,7 @@ import static java.nio.file.StandardOpenOption.CREATE;
 import static java.nio.file.StandardOpenOption.READ;
 import static java.nio.file.StandardOpenOption.WRITE;
 
+import io.gleaner.failure.Notices;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.nio.channels.FileChannel;
@@ -48,8 +49,8 @@ public final class DiskSpace {
       List.of("No space left on device", "Disk quota exceeded");
 
   private static volatile Consumer<Duration> pause = DiskSpace::sleep;
-  private static volatile Consumer<String> notices =
-      sentence -> LoggerFactory.getLogger(DiskSpace.class).warn("{}", sentence);
+  private static volatile Notices notices =
+      Notices.to(sentence -> LoggerFactory.getLogger(DiskSpace.class).warn("{}", sentence));
   private static int waiters;
 
   private DiskSpace() {}
@@ -62,7 +63,7 @@ public final class DiskSpace {
    * @param listener receives one message when waiting begins and another when space is available
    *     again
    */
-  public static void waitBy(Consumer<Duration> sleeper, Consumer<String> listener) {
+  public static void waitBy(Consumer<Duration> sleeper, Notices listener) {
     pause = sleeper;
     notices = listener;
   }
@@ -159,7 +160,7 @@ public final class DiskSpace {
   private static synchronized void beginWaiting(Object target, IOException cause) {
     waiters++;
     if (waiters == 1) {
-      notices.accept(
+      notices.say(
           "disk full: there is no room for %s (%s). Waiting for free space."
               .formatted(target, reason(cause)));
     }
@@ -168,7 +169,7 @@ public final class DiskSpace {
   private static synchronized void endWaiting(boolean written) {
     waiters--;
     if (waiters == 0 && written) {
-      notices.accept("disk space is available again; continuing.");
+      notices.say("disk space is available again; continuing.");
     }
   }
 

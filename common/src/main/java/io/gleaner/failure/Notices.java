@@ -3,21 +3,36 @@ package io.gleaner.failure;
 import java.util.function.Consumer;
 
 /**
- * Receives sentences for the user, and tells routine remarks from those that need attention. Code
- * that has only a plain consumer treats all alike, so no sentence is lost by mistake.
- *
- * @param routine receives what {@code --quiet} leaves out
+ * Receives sentences for the user, at two levels. Both methods may be called from any thread. This
+ * is deliberately not a functional interface, because a lambda would merge the levels unnoticed.
  */
-public record Notices(Consumer<String> important, Consumer<String> routine)
-    implements Consumer<String> {
+public interface Notices {
+  /** Discards every sentence. */
+  Notices NONE = to(sentence -> {});
 
-  @Override
-  public void accept(String sentence) {
-    important.accept(sentence);
+  /** Reports something that needs attention. */
+  void say(String sentence);
+
+  /** Reports something that a correct run prints too. {@code --quiet} leaves it out. */
+  void remark(String sentence);
+
+  /** Returns notices that go to one receiver, whatever their level. */
+  static Notices to(Consumer<String> receiver) {
+    return to(receiver, receiver);
   }
 
-  /** Passes on a sentence that a correct run prints too, and that needs no attention. */
-  public static void remark(Consumer<String> receiver, String sentence) {
-    (receiver instanceof Notices notices ? notices.routine : receiver).accept(sentence);
+  /** Returns notices that go to a separate receiver for each level. */
+  static Notices to(Consumer<String> important, Consumer<String> routine) {
+    return new Notices() {
+      @Override
+      public void say(String sentence) {
+        important.accept(sentence);
+      }
+
+      @Override
+      public void remark(String sentence) {
+        routine.accept(sentence);
+      }
+    };
   }
 }

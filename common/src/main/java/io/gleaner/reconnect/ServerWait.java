@@ -2,11 +2,11 @@ package io.gleaner.reconnect;
 
 import io.gleaner.failure.ErrorKind;
 import io.gleaner.failure.GleanerException;
+import io.gleaner.failure.Notices;
 import java.time.Duration;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.LockSupport;
-import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
@@ -19,18 +19,18 @@ public final class ServerWait {
 
   private final long deadlineNanos;
   private final ExponentialBackoff pauses;
-  private final Consumer<String> notices;
+  private final Notices notices;
   private boolean notified;
 
   /**
    * Creates a wait whose time limit starts now and is shared by all calls of {@link #connect}.
    * {@code notices} receives one message when the first retry happens.
    */
-  public ServerWait(Duration limit, Consumer<String> notices) {
+  public ServerWait(Duration limit, Notices notices) {
     this(limit, Duration.ofSeconds(1), notices);
   }
 
-  ServerWait(Duration limit, Duration retryInterval, Consumer<String> notices) {
+  ServerWait(Duration limit, Duration retryInterval, Notices notices) {
     this.deadlineNanos = System.nanoTime() + limit.toNanos();
     this.pauses = new ExponentialBackoff(retryInterval, retryInterval.multipliedBy(MAX_INTERVALS));
     this.notices = notices;
@@ -70,7 +70,7 @@ public final class ServerWait {
         if (!notified) {
           notified = true;
           String problem = String.valueOf(e.getMessage());
-          notices.accept(problem + (problem.endsWith(".") ? "" : ".") + " Waiting for it.");
+          notices.say(problem + (problem.endsWith(".") ? "" : ".") + " Waiting for it.");
         }
       }
     }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.gleaner.failure.GleanerException;
+import io.gleaner.failure.Notices;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -90,7 +91,7 @@ class ServerWaitTest {
   }
 
   private ServerWait limited(Duration limit) {
-    return new ServerWait(limit, Duration.ofMillis(1), said::add);
+    return new ServerWait(limit, Duration.ofMillis(1), Notices.to(said::add));
   }
 
   private String answerAt(int answered) {

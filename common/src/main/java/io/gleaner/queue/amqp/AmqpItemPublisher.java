@@ -3,6 +3,7 @@ package io.gleaner.queue.amqp;
 import com.rabbitmq.client.Channel;
 import com.rabbitmq.client.ShutdownSignalException;
 import io.gleaner.failure.GleanerException;
+import io.gleaner.failure.Notices;
 import io.gleaner.item.Chunk;
 import io.gleaner.item.WorkItem;
 import io.gleaner.process.DaemonThreads;
@@ -17,7 +18,6 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.concurrent.TimeoutException;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -38,7 +38,7 @@ public final class AmqpItemPublisher implements ItemPublisher {
   private final BrokerAddress broker;
   private final String queue;
   private final String uid;
-  private final Consumer<String> notices;
+  private final Notices notices;
   private final PublishingChannel publishing;
   private final ConfirmWindow window;
 
@@ -67,12 +67,11 @@ public final class AmqpItemPublisher implements ItemPublisher {
    * @throws GleanerException a transient error if the broker does not answer, or a configuration
    *     error if it refuses access
    */
-  public AmqpItemPublisher(AmqpConnections connections, String uid, Consumer<String> notices) {
+  public AmqpItemPublisher(AmqpConnections connections, String uid, Notices notices) {
     this(connections, uid, notices, WINDOW);
   }
 
-  AmqpItemPublisher(
-      AmqpConnections connections, String uid, Consumer<String> notices, int unconfirmed) {
+  AmqpItemPublisher(AmqpConnections connections, String uid, Notices notices, int unconfirmed) {
     this.connections = connections;
     this.broker = connections.address();
     this.queue = connections.queues().items();

@@ -7,11 +7,11 @@ import com.rabbitmq.client.Connection;
 import com.rabbitmq.client.GetResponse;
 import com.rabbitmq.client.ShutdownSignalException;
 import io.gleaner.failure.GleanerException;
+import io.gleaner.failure.Notices;
 import io.gleaner.queue.QueueAdmin;
 import java.io.IOException;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,7 +24,7 @@ public final class AmqpQueueAdmin implements QueueAdmin {
 
   private final AmqpConnections connections;
   private final QueueType type;
-  private final Consumer<String> notices;
+  private final Notices notices;
   private final QueueNames names;
   private final String place;
   private @Nullable Connection connection;
@@ -42,7 +42,7 @@ public final class AmqpQueueAdmin implements QueueAdmin {
    * @param notices receives messages for the user, for example when the broker blocks or unblocks
    *     publishers
    */
-  public AmqpQueueAdmin(AmqpConnections connections, QueueType type, Consumer<String> notices) {
+  public AmqpQueueAdmin(AmqpConnections connections, QueueType type, Notices notices) {
     this.connections = connections;
     this.type = type;
     this.notices = notices;
@@ -101,7 +101,7 @@ public final class AmqpQueueAdmin implements QueueAdmin {
     // may then still recover.
     verifyRedelivery();
     if (ready(names.items()) == UNRESPONSIVE) {
-      notices.accept(
+      notices.say(
           "The queue %s stays silent, a new one works: deleting it.".formatted(names.items()));
       delete(names.items());
     }
@@ -141,7 +141,7 @@ public final class AmqpQueueAdmin implements QueueAdmin {
   }
 
   private void reportKeptForeign(String reason) {
-    notices.accept(
+    notices.say(
         "The queue %1$s is kept, because %2$s. When it is no longer needed, run: rabbitmqctl delete_queue -p '%3$s' %1$s"
             .formatted(names.foreign(), reason, connections.address().virtualHost()));
   }

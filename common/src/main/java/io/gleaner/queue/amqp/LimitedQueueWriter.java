@@ -1,13 +1,13 @@
 package io.gleaner.queue.amqp;
 
 import com.rabbitmq.client.ShutdownSignalException;
+import io.gleaner.failure.Notices;
 import io.gleaner.queue.amqp.PublishingChannel.Copy;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.TimeoutException;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,7 +32,7 @@ final class LimitedQueueWriter implements AutoCloseable {
   private final AmqpConnections connections;
   private final String queue;
   private final String role;
-  private final Consumer<String> notices;
+  private final Notices notices;
 
   private @Nullable PublishingChannel channel;
   private int batchSize = MAX_BATCH;
@@ -40,8 +40,7 @@ final class LimitedQueueWriter implements AutoCloseable {
   /** The {@link System#nanoTime} of the last connection or accepted message. */
   private long lastProgress;
 
-  LimitedQueueWriter(
-      AmqpConnections connections, String queue, String role, Consumer<String> notices) {
+  LimitedQueueWriter(AmqpConnections connections, String queue, String role, Notices notices) {
     this.connections = connections;
     this.queue = queue;
     this.role = role;

@@ -3,6 +3,7 @@ package io.gleaner.queue.amqp;
 import com.rabbitmq.client.ShutdownSignalException;
 import io.gleaner.failure.ErrorKind;
 import io.gleaner.failure.GleanerException;
+import io.gleaner.failure.Notices;
 import io.gleaner.process.DaemonThreads;
 import io.gleaner.queue.amqp.PublishingChannel.Copy;
 import io.gleaner.reconnect.ExponentialBackoff;
@@ -67,7 +68,7 @@ final class MessageMover implements AutoCloseable {
     this.backoff = backoff;
     this.refused = refused;
     this.full = full;
-    this.writer = new LimitedQueueWriter(connections, queue, "mover", LOG::warn);
+    this.writer = new LimitedQueueWriter(connections, queue, "mover", Notices.to(LOG::warn));
     // The thread starts with the first message. Tasks that arrive after close() are discarded.
     ThreadFactory named = DaemonThreads.named("gleaner-mover-" + connections.id());
     this.thread =

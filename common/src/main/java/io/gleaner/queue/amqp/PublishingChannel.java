@@ -5,6 +5,7 @@ import com.rabbitmq.client.Channel;
 import com.rabbitmq.client.Connection;
 import com.rabbitmq.client.ShutdownSignalException;
 import io.gleaner.failure.GleanerException;
+import io.gleaner.failure.Notices;
 import io.gleaner.item.WorkItem;
 import java.io.IOException;
 import java.util.List;
@@ -12,7 +13,6 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.concurrent.TimeoutException;
-import java.util.function.Consumer;
 
 /**
  * A channel with publisher confirms on its own connection. During a memory or disk alarm, RabbitMQ
@@ -21,7 +21,7 @@ import java.util.function.Consumer;
  */
 final class PublishingChannel implements AutoCloseable {
   private final String broker;
-  private final Consumer<String> notices;
+  private final Notices notices;
   private final Channel channel;
   private volatile boolean blocked;
   private volatile boolean returned;
@@ -34,7 +34,7 @@ final class PublishingChannel implements AutoCloseable {
    * Connects to the broker. {@code notices} receives a message for the user whenever the broker
    * blocks or unblocks publishers.
    */
-  PublishingChannel(AmqpConnections connections, String role, Consumer<String> notices) {
+  PublishingChannel(AmqpConnections connections, String role, Notices notices) {
     this.broker = "The broker at " + connections.address().place();
     this.notices = notices;
     Connection connection = connections.open(role);
@@ -116,7 +116,7 @@ final class PublishingChannel implements AutoCloseable {
   private void changed(boolean now, String what) {
     blocked = now;
     changes++;
-    notices.accept(broker + what);
+    notices.say(broker + what);
   }
 
   /**

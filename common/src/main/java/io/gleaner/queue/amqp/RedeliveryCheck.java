@@ -5,6 +5,7 @@ import com.rabbitmq.client.GetResponse;
 import com.rabbitmq.client.MessageProperties;
 import com.rabbitmq.client.ShutdownSignalException;
 import io.gleaner.failure.GleanerException;
+import io.gleaner.failure.Notices;
 import io.gleaner.queue.amqp.PublishingChannel.Copy;
 import java.io.IOException;
 import java.util.HashMap;
@@ -14,7 +15,6 @@ import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.LockSupport;
-import java.util.function.Consumer;
 
 /**
  * Verifies on a scratch queue that the broker keeps a message that is requeued twice. A delivery
@@ -33,7 +33,7 @@ record RedeliveryCheck(AmqpConnections connections, Map<String, Object> argument
    * Runs the check, waiting while the broker blocks publishers. Throws a configuration error if the
    * test message is lost.
    */
-  void run(Consumer<String> notices) {
+  void run(Notices notices) {
     // The scratch queue's name starts with the item queue's name, so that the same policies apply.
     String scratch = connections.queues().items() + ".scratch-" + UUID.randomUUID();
     Map<String, Object> expiring = new HashMap<>(arguments);

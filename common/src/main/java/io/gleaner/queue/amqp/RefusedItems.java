@@ -4,6 +4,7 @@ import com.rabbitmq.client.Channel;
 import com.rabbitmq.client.Connection;
 import com.rabbitmq.client.ShutdownSignalException;
 import io.gleaner.failure.GleanerException;
+import io.gleaner.failure.Notices;
 import io.gleaner.queue.FullQueuePolicy;
 import io.gleaner.queue.amqp.PublishingChannel.Copy;
 import io.gleaner.reconnect.ExponentialBackoff;
@@ -16,7 +17,6 @@ import java.util.HashSet;
 import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeoutException;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -38,18 +38,18 @@ final class RefusedItems implements AutoCloseable {
 
   private final AmqpConnections connections;
   private final String queue;
-  private final Consumer<String> notices;
+  private final Notices notices;
   private final LimitedQueueWriter writer;
   private final Set<FullQueuePolicy.Action> announced = new HashSet<>();
 
   /** Inspects the queue, and holds the messages that were taken to make room. */
   private @Nullable Channel reader;
 
-  RefusedItems(AmqpConnections connections, Consumer<String> notices) {
+  RefusedItems(AmqpConnections connections, Notices notices) {
     this.connections = connections;
     this.queue = connections.queues().items();
     this.notices = notices;
-    this.writer = new LimitedQueueWriter(connections, queue, "publisher", notice -> {});
+    this.writer = new LimitedQueueWriter(connections, queue, "publisher", Notices.NONE);
   }
 
   /** Returns when the broker has confirmed all the messages. */
@@ -95,7 +95,7 @@ final class RefusedItems implements AutoCloseable {
                 "These items cannot wait for workers to make room, so the queue will be longer"
                     + " than its limit for a while.";
           };
-      notices.accept(
+      notices.say(
           "The queue %s refuses items, probably because a policy limits its length. %s"
               .formatted(queue, next));
     }

@@ -5,6 +5,7 @@ import com.rabbitmq.client.Channel;
 import com.rabbitmq.client.Connection;
 import com.rabbitmq.client.GetResponse;
 import io.gleaner.config.ServerUri;
+import io.gleaner.failure.Notices;
 import io.gleaner.item.Bytes;
 import io.gleaner.queue.ItemConsumer;
 import io.gleaner.queue.ItemPublisher;
@@ -62,12 +63,12 @@ final class AmqpBackend implements QueueBackend {
   @Override
   public QueueAdmin admin() {
     // Not cut: the test asks it what became of the others.
-    return new AmqpQueueAdmin(uncut().of(job, "test"), type, notice -> {});
+    return new AmqpQueueAdmin(uncut().of(job, "test"), type, Notices.NONE);
   }
 
   @Override
   public ItemPublisher publisher(String uid, int window) {
-    return new AmqpItemPublisher(connections().of(job, "test"), uid, notice -> {}, window);
+    return new AmqpItemPublisher(connections().of(job, "test"), uid, Notices.NONE, window);
   }
 
   @Override

@@ -12,6 +12,7 @@ import com.rabbitmq.client.GetResponse;
 import io.gleaner.config.ServerUri;
 import io.gleaner.failure.ErrorKind;
 import io.gleaner.failure.GleanerException;
+import io.gleaner.failure.Notices;
 import io.gleaner.item.Bytes;
 import io.gleaner.process.DaemonThreads;
 import io.gleaner.queue.QueueAdmin;
@@ -89,7 +90,9 @@ abstract class AmqpContract extends QueueContract {
     QueueAdmin next =
         closedAtEnd(
             new AmqpQueueAdmin(
-                raw.connections().of(raw.job(), "test"), QueueType.CLASSIC, notices::add));
+                raw.connections().of(raw.job(), "test"),
+                QueueType.CLASSIC,
+                Notices.to(notices::add)));
 
     next.delete();
 

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.gleaner.failure.ErrorKind;
 import io.gleaner.failure.GleanerException;
+import io.gleaner.failure.Notices;
 import io.gleaner.queue.DeliveryId;
 import io.gleaner.queue.QueueAdmin;
 import io.gleaner.queue.TestConsumer;
@@ -31,7 +32,7 @@ abstract class RabbitContract extends AmqpContract {
     Map<String, Object> limited = Map.of("x-queue-type", "quorum", "x-delivery-limit", 1);
     RedeliveryCheck proof =
         new RedeliveryCheck(amqp().connections().of(amqp().job(), "proof"), limited);
-    assertThatThrownBy(() -> proof.run(notice -> {}))
+    assertThatThrownBy(() -> proof.run(Notices.NONE))
         .isInstanceOfSatisfying(
             GleanerException.class, e -> assertThat(e.kind()).isEqualTo(ErrorKind.CONFIGURATION))
         .hasMessageContaining("returned 2 time(s)")

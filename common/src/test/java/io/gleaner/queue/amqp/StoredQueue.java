@@ -5,6 +5,7 @@ import com.rabbitmq.client.Channel;
 import com.rabbitmq.client.Connection;
 import io.gleaner.config.ServerUri;
 import io.gleaner.failure.GleanerException;
+import io.gleaner.failure.Notices;
 import java.io.IOException;
 import java.net.URI;
 import java.time.Duration;
@@ -82,6 +83,6 @@ public final class StoredQueue {
     return new AmqpQueueAdmin(
         AmqpConnections.to(ServerUri.fixed(broker)).of(job, "test"),
         QueueType.QUORUM,
-        notice -> {});
+        Notices.NONE);
   }
 }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.gleaner.config.ServerUri;
 import io.gleaner.failure.GleanerException;
+import io.gleaner.failure.Notices;
 import io.gleaner.item.Bytes;
 import io.gleaner.item.WorkItem;
 import io.gleaner.queue.ItemConsumer;
@@ -40,7 +41,8 @@ class StuckQueueServersIT {
   private static InstalledRabbit broker;
 
   private final String job = "stuck-" + UUID.randomUUID();
-  private final QueueAdmin admin = new AmqpQueueAdmin(to(job), QueueType.QUORUM, notices::add);
+  private final QueueAdmin admin =
+      new AmqpQueueAdmin(to(job), QueueType.QUORUM, Notices.to(notices::add));
 
   @BeforeAll
   static void start() {
@@ -71,7 +73,8 @@ class StuckQueueServersIT {
   void oneThatNeverElectsALeaderIsDeletedAndOnlyItsConsumersLoseTheirLanes() throws IOException {
     RecordingListener ofStuck = new RecordingListener();
     RecordingListener ofSound = new RecordingListener();
-    try (QueueAdmin sound = new AmqpQueueAdmin(to("sound"), QueueType.QUORUM, notices::add)) {
+    try (QueueAdmin sound =
+        new AmqpQueueAdmin(to("sound"), QueueType.QUORUM, Notices.to(notices::add))) {
       sound.create();
       try (ItemConsumer bystander = consuming("sound", ofSound);
           ItemConsumer cutOff = consuming(job, ofStuck)) {
@@ -114,7 +117,7 @@ class StuckQueueServersIT {
     consumer.start(heard);
     heard.awaitUp(1);
     consumer.open(1, 1);
-    try (ItemPublisher publisher = new AmqpItemPublisher(to(job), "uid", notice -> {})) {
+    try (ItemPublisher publisher = new AmqpItemPublisher(to(job), "uid", Notices.NONE)) {
       publisher.publish(new WorkItem(0, Bytes.EMPTY));
       publisher.flush();
     }

@@ -233,7 +233,7 @@ final class AttachedJob implements Job {
   }
 
   private WorkerPool workers() {
-    return new WorkersElsewhere(job -> Optional.empty(), locator.caller()::say, () -> {});
+    return new WorkersElsewhere(job -> Optional.empty(), locator.caller(), () -> {});
   }
 
   private void control(Consumer<JobAttachment> action) {

@@ -3,15 +3,15 @@ package io.gleaner.api;
 import io.gleaner.coordinator.control.ListInput;
 import io.gleaner.coordinator.input.InputRule;
 import io.gleaner.coordinator.input.ItemCursor;
-import java.util.function.Consumer;
+import io.gleaner.failure.Notices;
 
 /** The items of a builder, as the list that is compared with a Job's earlier results. */
 final class GivenItems implements ListInput {
   private final Items items;
-  private final Consumer<String> notices;
+  private final Notices notices;
   private InputRule rule = new InputRule(true, 0, false);
 
-  GivenItems(Items items, Consumer<String> notices) {
+  GivenItems(Items items, Notices notices) {
     this.items = items;
     this.notices = notices;
   }

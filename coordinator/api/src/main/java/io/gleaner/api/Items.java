@@ -12,6 +12,7 @@ import io.gleaner.coordinator.input.ItemSource;
 import io.gleaner.coordinator.input.Spool;
 import io.gleaner.coordinator.job.session.JobFiles;
 import io.gleaner.failure.GleanerException;
+import io.gleaner.failure.Notices;
 import io.gleaner.item.Bytes;
 import io.gleaner.item.WorkItem;
 import java.nio.file.Path;
@@ -22,7 +23,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -67,10 +67,10 @@ sealed interface Items {
   }
 
   /** Opens the items for filling. The caller closes the source. */
-  ItemSource open(JobFiles files, InputRule rule, Consumer<String> notices);
+  ItemSource open(JobFiles files, InputRule rule, Notices notices);
 
   /** Opens the items for a single pass. */
-  ItemCursor read(InputRule rule, Consumer<String> notices);
+  ItemCursor read(InputRule rule, Notices notices);
 
   private static Bytes convert(@Nullable Object value, long index) {
     if (value == null) {
@@ -122,12 +122,12 @@ sealed interface Items {
     }
 
     @Override
-    public ItemSource open(JobFiles files, InputRule rule, Consumer<String> notices) {
+    public ItemSource open(JobFiles files, InputRule rule, Notices notices) {
       return this;
     }
 
     @Override
-    public ItemCursor read(InputRule rule, Consumer<String> notices) {
+    public ItemCursor read(InputRule rule, Notices notices) {
       return items();
     }
 
@@ -145,12 +145,12 @@ sealed interface Items {
   /** Items that can be read only once, and are therefore copied to the Job's folder. */
   record Streamed(Stream<?> values) implements Items {
     @Override
-    public ItemSource open(JobFiles files, InputRule rule, Consumer<String> notices) {
+    public ItemSource open(JobFiles files, InputRule rule, Notices notices) {
       return new Spool(files.items()).record(read(rule, notices));
     }
 
     @Override
-    public ItemCursor read(InputRule rule, Consumer<String> notices) {
+    public ItemCursor read(InputRule rule, Notices notices) {
       return cursor(values.iterator(), values::close);
     }
   }
@@ -169,20 +169,20 @@ sealed interface Items {
     }
 
     @Override
-    public ItemSource open(JobFiles files, InputRule rule, Consumer<String> notices) {
+    public ItemSource open(JobFiles files, InputRule rule, Notices notices) {
       return FileItemSource.canReadAgain(file)
           ? FileItemSource.open(file, cutBy(rule, notices))
           : new Spool(files.items()).record(read(rule, notices));
     }
 
     @Override
-    public ItemCursor read(InputRule rule, Consumer<String> notices) {
+    public ItemCursor read(InputRule rule, Notices notices) {
       return cutBy(rule, notices).read(FileItemSource.stream(file), file.toString(), first -> {});
     }
 
-    private ItemCut cutBy(InputRule rule, Consumer<String> notices) {
+    private ItemCut cutBy(InputRule rule, Notices notices) {
       InputNotices cleaned = new InputNotices("items(Collection)");
-      cleaned.deliverTo(notices);
+      cleaned.deliverTo(notices::say);
       return cut(rule.cleaned(), cleaned);
     }
   }

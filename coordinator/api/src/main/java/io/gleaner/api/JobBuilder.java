@@ -24,6 +24,7 @@ import io.gleaner.coordinator.revision.Redo;
 import io.gleaner.coordinator.revision.Work;
 import io.gleaner.failure.FrontEnd;
 import io.gleaner.failure.GleanerException;
+import io.gleaner.failure.Notices;
 import io.gleaner.item.Bytes;
 import io.gleaner.retry.FailureRule;
 import io.gleaner.settings.JobSettings;
@@ -1036,7 +1037,13 @@ public final class JobBuilder {
       Optional<Endpoints> configured = JobException.translating(this::locator).configured();
       return place.backend(
           new Workers.Request(
-              description, count, !countsItems, jvm, configured, Map.copyOf(env), onNotice));
+              description,
+              count,
+              !countsItems,
+              jvm,
+              configured,
+              Map.copyOf(env),
+              Notices.to(onNotice)));
     }
     SlotPlan wanted =
         countsItems
@@ -1111,7 +1118,7 @@ public final class JobBuilder {
     Map<String, String> copy = Map.copyOf(env);
     Optional<Endpoints> configured =
         Optional.ofNullable(servers).or(() -> Endpoints.find(Map.of(), copy));
-    return new JobLocator(new Program(copy, onNotice), configured, Duration.ZERO);
+    return new JobLocator(new Program(copy, Notices.to(onNotice)), configured, Duration.ZERO);
   }
 
   private static void require(boolean valid, String message) {
@@ -1120,7 +1127,7 @@ public final class JobBuilder {
     }
   }
 
-  private record Program(Map<String, String> env, Consumer<String> notices) implements Caller {
+  private record Program(Map<String, String> env, Notices notices) implements Caller {
     @Override
     public FrontEnd frontEnd() {
       return FrontEnd.JAVA;
@@ -1128,7 +1135,7 @@ public final class JobBuilder {
 
     @Override
     public void say(String sentence) {
-      notices.accept(sentence);
+      notices.say(sentence);
     }
   }
 }

@@ -20,6 +20,7 @@ import io.gleaner.coordinator.lifecycle.RunOwner;
 import io.gleaner.coordinator.results.output.Results;
 import io.gleaner.failure.FrontEnd;
 import io.gleaner.failure.GleanerException;
+import io.gleaner.failure.Notices;
 import io.gleaner.item.Chunk;
 import io.gleaner.ledger.ColumnRecord;
 import io.gleaner.ledger.LedgerSpec;
@@ -44,7 +45,7 @@ final class JobFill implements RunOwner {
     this.items = items;
     this.policy = new JobPolicy(settings.appliedBy(Setting.Applier.LEDGER));
     this.columns = items.format() == ItemFormat.CSV || settings.get(JobSettings.COLUMNS);
-    this.list = new GivenItems(items, locator.caller()::say);
+    this.list = new GivenItems(items, locator.caller());
   }
 
   /** Creates or resumes the Job, and returns when it is sealed. */
@@ -86,7 +87,7 @@ final class JobFill implements RunOwner {
 
   @Override
   public ItemSource openInput(JobFiles files) {
-    return items.open(files, list.wantedRule(), this::notice);
+    return items.open(files, list.wantedRule(), Notices.to(this::notice));
   }
 
   @Override

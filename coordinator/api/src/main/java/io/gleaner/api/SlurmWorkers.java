@@ -133,6 +133,6 @@ public final class SlurmWorkers extends Workers {
                 program),
             settings,
             request.env())
-        .reportingTo(request.notices());
+        .reportingTo(request.notices()::remark);
   }
 }

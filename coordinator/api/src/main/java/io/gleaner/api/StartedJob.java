@@ -143,7 +143,7 @@ final class StartedJob implements Job, ResultIterator.Source {
     try {
       StopSignal stop = new StopSignal();
       boolean isNew = !folder.exists();
-      Rerun rerun = new Rerun(options, new GivenItems(items, caller::say), null, stop);
+      Rerun rerun = new Rerun(options, new GivenItems(items, caller), null, stop);
       JobHome home =
           new NamedJobHome(
               locator, name, isNew, servers -> rerun.request(servers, ROLE, QueueType.QUORUM));
@@ -401,7 +401,7 @@ final class StartedJob implements Job, ResultIterator.Source {
     public ItemSource openInput(JobFiles files) {
       return planned
           ? new Spool(files.items())
-          : items.open(files, JobParameters.inputRule(spec.parameters()), caller::say);
+          : items.open(files, JobParameters.inputRule(spec.parameters()), caller);
     }
 
     @Override

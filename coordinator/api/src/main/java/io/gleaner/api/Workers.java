@@ -3,10 +3,10 @@ package io.gleaner.api;
 import io.gleaner.config.Endpoints;
 import io.gleaner.coordinator.backend.WorkerBackend;
 import io.gleaner.coordinator.job.description.JobDescription;
+import io.gleaner.failure.Notices;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
-import java.util.function.Consumer;
 
 /** A place other than this machine where a Job's workers run. See {@link JobBuilder#on}. */
 public abstract class Workers {
@@ -29,5 +29,5 @@ public abstract class Workers {
       WorkerJvm jvm,
       Optional<Endpoints> servers,
       Map<String, String> env,
-      Consumer<String> notices) {}
+      Notices notices) {}
 }

@@ -2,6 +2,7 @@ package io.gleaner.worker.checkpoint;
 
 import io.gleaner.config.CheckpointFolder;
 import io.gleaner.disk.OwnPath;
+import io.gleaner.failure.Notices;
 import io.gleaner.item.Bytes;
 import io.gleaner.item.WorkItem;
 import io.gleaner.worker.handler.Checkpoints;
@@ -14,7 +15,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
-import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -70,8 +70,7 @@ public final class CheckpointStore implements Checkpoints.Places {
   }
 
   @Override
-  public Path open(WorkItem item, BooleanSupplier stopped, Consumer<String> notices)
-      throws IOException {
+  public Path open(WorkItem item, BooleanSupplier stopped, Notices notices) throws IOException {
     Path wanted = own.item(item.index()).resolve(names.of(item, outputs(), stopped));
     Files.createDirectories(own.item(item.index()));
     job.own().below(finishedMark(own, item.index())).deleteFile();
@@ -83,7 +82,7 @@ public final class CheckpointStore implements Checkpoints.Places {
     if (!Files.isDirectory(wanted)) {
       own.checkpoints(item.index()).forEach(OwnPath::deleteIfEmptyFolder);
       if (!own.checkpoints(item.index()).isEmpty()) {
-        notices.accept(
+        notices.say(
             "starts from the beginning, because its checkpoint was saved by another command, in another folder or for an older input");
       }
     }

@@ -4,6 +4,7 @@ import io.gleaner.config.CheckpointFolder;
 import io.gleaner.disk.DiskSpace;
 import io.gleaner.disk.RawPath;
 import io.gleaner.failure.GleanerException;
+import io.gleaner.failure.Notices;
 import io.gleaner.item.Bytes;
 import io.gleaner.ledger.ByteStreams;
 import io.gleaner.ledger.LedgerSpec;
@@ -19,7 +20,6 @@ import io.gleaner.worker.transfer.SentVersions;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -28,11 +28,10 @@ final class CheckpointSetup implements JobListener {
   private final WorkerRun run;
   private final Handler handler;
   private final Supplier<ByteStreams> streams;
-  private final Consumer<String> notices;
+  private final Notices notices;
   private @Nullable CheckpointSweeper sweeper;
 
-  CheckpointSetup(
-      WorkerRun run, Handler handler, Supplier<ByteStreams> streams, Consumer<String> notices) {
+  CheckpointSetup(WorkerRun run, Handler handler, Supplier<ByteStreams> streams, Notices notices) {
     this.run = run;
     this.handler = handler;
     this.streams = streams;

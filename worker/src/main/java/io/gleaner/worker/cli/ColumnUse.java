@@ -1,5 +1,6 @@
 package io.gleaner.worker.cli;
 
+import io.gleaner.failure.Notices;
 import io.gleaner.item.Bytes;
 import io.gleaner.item.OneLine;
 import io.gleaner.ledger.ByteStreams;
@@ -12,14 +13,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
-import java.util.function.Consumer;
 
 /**
  * Decides whether a worker without {@code --columns} reads its items as columns. It does if its
  * command names one of those that the Job has recorded, unless the command asks for the whole item
  * as well. With or without that option, the command's braces are checked against those columns.
  */
-record ColumnUse(HandlerSettings settings, List<Bytes> command, Consumer<String> notices) {
+record ColumnUse(HandlerSettings settings, List<Bytes> command, Notices notices) {
   private static final int MAX_LIST_LENGTH = 200;
 
   /** Returns whether the worker must know the Job's columns before it can open its handler. */
@@ -49,20 +49,20 @@ record ColumnUse(HandlerSettings settings, List<Bytes> command, Consumer<String>
       return columns.awaitsFirstItem() ? withColumns() : settings;
     }
     if (settings.columns()) {
-      settings.words(command).checkBraces(sample, isNewJob).forEach(notices);
+      settings.words(command).checkBraces(sample, isNewJob).forEach(notices::say);
       return settings;
     }
     if (namesColumn(settings.textsWithPlaceholders(command), sample)) {
       if (readsJson() && !namesColumn(settings.textsWithPlaceholders(List.of()), sample)) {
-        notices.accept(
+        notices.say(
             "The command has a column's name in braces, but it also reads the whole item. The braces are therefore left unchanged, and the item is passed as JSON. To replace each name with its column's value, add --columns.");
         return settings;
       }
-      withColumns().checkFirst(command, sample, isNewJob).forEach(notices);
+      withColumns().checkFirst(command, sample, isNewJob).forEach(notices::say);
 
       if (!readsJson()
           && namesColumn(command.stream().filter(this::mayBeProgram).toList(), sample)) {
-        notices.accept(
+        notices.say(
             "The command names columns of this Job, so they are filled in. If it reads the item as JSON instead, add {} where it expects the item.");
       }
       return withColumns();
@@ -72,7 +72,7 @@ record ColumnUse(HandlerSettings settings, List<Bytes> command, Consumer<String>
         words(settings.textsWithPlaceholders(List.of())).checkNames(sample, () -> false));
     // Braces in a command that has {} too are usually meant for its program.
     if (!unknown.isEmpty() && withColumns().words(command).addsItem()) {
-      notices.accept(
+      notices.say(
           "No column matches %s, so the command gets that text as it is, and each item as JSON."
               .formatted(OneLine.of(String.join(", ", unknown), MAX_LIST_LENGTH)));
     }
@@ -118,7 +118,7 @@ record ColumnUse(HandlerSettings settings, List<Bytes> command, Consumer<String>
 
   private void noteBatches(ColumnRecord columns) {
     if (columns.kind() == ColumnRecord.Kind.BATCHES) {
-      notices.accept(
+      notices.say(
           "Each item is a batch of lines, which the command gets as one JSON array. Add --columns to pass each line as an argument.");
     }
   }

@@ -2,6 +2,7 @@ package io.gleaner.worker.cli;
 
 import io.gleaner.config.JobName;
 import io.gleaner.config.ServerUri;
+import io.gleaner.failure.Notices;
 import io.gleaner.ledger.CollectingRun;
 import io.gleaner.ledger.JobSummary;
 import io.gleaner.ledger.WorkerReport;
@@ -12,7 +13,6 @@ import io.gleaner.reconnect.ServerWait;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.locks.LockSupport;
-import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
@@ -44,7 +44,7 @@ record JobContact(ServerUri ledger, JobName job, Duration timeout) {
    *
    * @param startNanos when this worker was started
    */
-  void awaitUpdate(long startNanos, Consumer<String> notices) {
+  void awaitUpdate(long startNanos, Notices notices) {
     boolean unused =
         new ServerWait(timeout, notices)
             .connect(
@@ -53,7 +53,7 @@ record JobContact(ServerUri ledger, JobName job, Duration timeout) {
                     Predicate<Optional<JobSummary>> updated =
                         state -> state.isEmpty() || isCurrent(state.get(), connected, startNanos);
                     if (!updated.test(connected.summary())) {
-                      notices.accept(
+                      notices.say(
                           "Waiting for the coordinator to update the list of Job %s."
                               .formatted(job));
                       await(connected, updated);

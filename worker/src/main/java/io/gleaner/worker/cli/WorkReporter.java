@@ -4,6 +4,7 @@ import io.gleaner.command.CommandReading;
 import io.gleaner.command.WorkFingerprint;
 import io.gleaner.config.ComposeEnvironment;
 import io.gleaner.failure.GleanerException;
+import io.gleaner.failure.Notices;
 import io.gleaner.ledger.ByteStreams;
 import io.gleaner.ledger.Ledger;
 import io.gleaner.ledger.LedgerSpec;
@@ -13,7 +14,6 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,7 +31,7 @@ final class WorkReporter implements JobListener, Ledger.Hints {
   private final WorkerRun run;
   private final ByteStreams streams;
   private final ComposeEnvironment compose;
-  private final Consumer<String> notices;
+  private final Notices notices;
   private final AtomicBoolean silenced;
   private volatile @Nullable Membership membership;
   private volatile boolean hasSucceeded;
@@ -40,8 +40,7 @@ final class WorkReporter implements JobListener, Ledger.Hints {
 
   private record Membership(LedgerSpec spec, WorkFingerprint fingerprint, Provenance.Work work) {}
 
-  WorkReporter(
-      WorkerRun run, ByteStreams streams, ComposeEnvironment compose, Consumer<String> notices) {
+  WorkReporter(WorkerRun run, ByteStreams streams, ComposeEnvironment compose, Notices notices) {
     this.run = run;
     this.streams = streams;
     this.compose = compose;
@@ -122,7 +121,7 @@ final class WorkReporter implements JobListener, Ledger.Hints {
                   record
                       .notice(run.who().job().value(), compose.frontEnd())
                       .filter(notice -> !silenced.getAndSet(true))
-                      .ifPresent(notices);
+                      .ifPresent(notices::say);
                   return record.awaitsNewWork()
                       ? work.recordAcceptance(streams)
                       : CompletableFuture.completedFuture(null);

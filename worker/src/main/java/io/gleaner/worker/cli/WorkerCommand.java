@@ -9,6 +9,7 @@ import io.gleaner.config.StateFolder;
 import io.gleaner.failure.ExitCause;
 import io.gleaner.failure.ExitCode;
 import io.gleaner.failure.GleanerException;
+import io.gleaner.failure.Notices;
 import io.gleaner.item.Bytes;
 import io.gleaner.ledger.ColumnRecord;
 import io.gleaner.ledger.redis.RedisLedger;
@@ -141,7 +142,7 @@ final class WorkerCommand implements Callable<Integer> {
     checkOwnOptions();
     String worker = launch.idOrRandom();
     HandlerSettings handling = fittedSettings(worker);
-    ColumnUse columnUse = new ColumnUse(handling, command, this::say);
+    ColumnUse columnUse = new ColumnUse(handling, command, Notices.to(this::say));
     HandlerChoice choice =
         choose(needsColumns ? columnUse.withColumns() : handling, command, name, worker);
 
@@ -177,7 +178,7 @@ final class WorkerCommand implements Callable<Integer> {
   private void awaitUpdateOfList(WorkerIdentity who) {
     if (compose.fillsWith("--update") && launch.isSeparate()) {
       new JobContact(who.endpoints().ledgerUri(), who.job(), servers.awaitServers())
-          .awaitUpdate(startNanos, this::say);
+          .awaitUpdate(startNanos, Notices.to(this::say));
     }
   }
 
@@ -254,9 +255,10 @@ final class WorkerCommand implements Callable<Integer> {
             (running, handler, ledger) -> {
               if (launch.isSeparate()) {
                 running.tell(
-                    new ColumnUse(handling, run.command(), this::say)
+                    new ColumnUse(handling, run.command(), Notices.to(this::say))
                         .batchNotice(ledger.streams()));
-                WorkReporter reporter = new WorkReporter(run, ledger.streams(), compose, this::say);
+                WorkReporter reporter =
+                    new WorkReporter(run, ledger.streams(), compose, Notices.to(this::say));
                 running.tell(reporter);
                 ledger.subscribe(reporter);
               }
@@ -282,7 +284,7 @@ final class WorkerCommand implements Callable<Integer> {
   }
 
   private ServerWait serverWait() {
-    return new ServerWait(servers.awaitServers(), this::say);
+    return new ServerWait(servers.awaitServers(), Notices.to(this::say));
   }
 
   private RedisLedger connect(JobName name, String clientName) {

@@ -7,6 +7,7 @@ import io.gleaner.config.SizeLimits;
 import io.gleaner.disk.AttemptFolder;
 import io.gleaner.failure.ExitCode;
 import io.gleaner.failure.GleanerException;
+import io.gleaner.failure.Notices;
 import io.gleaner.item.Bytes;
 import io.gleaner.item.ItemNames;
 import io.gleaner.item.Needs;
@@ -185,7 +186,7 @@ public record WorkerRun(
         inlineFileBytes,
         streams,
         memory,
-        err::println);
+        Notices.to(err::println));
   }
 
   private void applyLimits(Worker worker, Handler opened, PrintStream err) {
@@ -223,7 +224,7 @@ public record WorkerRun(
       worker.reportDiscardsTo(reporter::discarded);
     }
     if (handling.get(JobSettings.CHECKPOINTS)) {
-      worker.tell(new CheckpointSetup(this, opened, ledger::streams, err::println));
+      worker.tell(new CheckpointSetup(this, opened, ledger::streams, Notices.to(err::println)));
     }
   }
 

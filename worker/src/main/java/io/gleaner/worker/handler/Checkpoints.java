@@ -2,6 +2,7 @@ package io.gleaner.worker.handler;
 
 import io.gleaner.disk.DiskSpace;
 import io.gleaner.failure.GleanerException;
+import io.gleaner.failure.Notices;
 import io.gleaner.item.WorkItem;
 import io.gleaner.ledger.AttemptOutcome;
 import io.gleaner.ledger.AttemptOutcome.Checkpoint;
@@ -17,7 +18,6 @@ import java.nio.file.attribute.BasicFileAttributes;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
-import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongConsumer;
 
@@ -28,14 +28,14 @@ import java.util.function.LongConsumer;
  * @param attempted receives an item's index after each attempt
  * @param notices receives lines for the user
  */
-public record Checkpoints(Places places, LongConsumer attempted, Consumer<String> notices) {
+public record Checkpoints(Places places, LongConsumer attempted, Notices notices) {
   /** Knows where each item's checkpoint is. */
   public interface Places {
     /**
      * Returns the existing or new folder for an item's work as it is now. Throws a configuration
      * error if that work cannot be identified.
      */
-    Path open(WorkItem item, BooleanSupplier stopped, Consumer<String> notices) throws IOException;
+    Path open(WorkItem item, BooleanSupplier stopped, Notices notices) throws IOException;
 
     /** Notes that an attempt has succeeded, so that no later list continues from its state. */
     void finished(long index);
@@ -55,7 +55,7 @@ public record Checkpoints(Places places, LongConsumer attempted, Consumer<String
             places.open(
                 assignment.workItem(),
                 attempt::stopRequested,
-                text -> notices.accept("[" + assignment.describe() + "] " + text));
+                Notices.to(text -> notices.say("[" + assignment.describe() + "] " + text)));
       } catch (GleanerException e) {
         return watch.failed(String.valueOf(e.getMessage()));
       }
@@ -72,7 +72,7 @@ public record Checkpoints(Places places, LongConsumer attempted, Consumer<String
         return outcome.leaving(attempt.ranOutOfTime() ? Checkpoint.STUCK : Checkpoint.UNCHANGED);
       }
       if (attempt.addedItems()) {
-        notices.accept(
+        notices.say(
             "[%s] the items that this attempt added were dropped, because it did not finish. Keep their list in the checkpoint, and add them all in the attempt that finishes."
                 .formatted(assignment.describe()));
       }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.gleaner.config.CheckpointFolder;
 import io.gleaner.config.JobName;
+import io.gleaner.failure.Notices;
 import io.gleaner.item.Bytes;
 import io.gleaner.item.WorkItem;
 import io.gleaner.settings.HandlerSettings;
@@ -127,7 +128,7 @@ class CheckpointStoreTest {
   }
 
   private Path open(CheckpointStore store, long index, String item) throws IOException {
-    return store.open(new WorkItem(index, Bytes.utf8(item)), () -> false, notices::add);
+    return store.open(new WorkItem(index, Bytes.utf8(item)), () -> false, Notices.to(notices::add));
   }
 
   private void save(CheckpointStore store, long index, String item) throws IOException {

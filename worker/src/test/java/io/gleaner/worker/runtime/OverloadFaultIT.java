@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.gleaner.config.ServerUri;
 import io.gleaner.failure.ExitCode;
+import io.gleaner.failure.Notices;
 import io.gleaner.item.Bytes;
 import io.gleaner.item.Chunk;
 import io.gleaner.item.WorkItem;
@@ -105,10 +106,10 @@ class OverloadFaultIT {
   void theJobCompletesWithRabbitMq() throws Exception {
     AmqpConnections broker = AmqpConnections.to(ServerUri.fixed(URI.create(RealBroker.uri())));
     try (QueueAdmin queue =
-        new AmqpQueueAdmin(broker.of(job, "test"), QueueType.QUORUM, notice -> {})) {
+        new AmqpQueueAdmin(broker.of(job, "test"), QueueType.QUORUM, Notices.NONE)) {
       queue.create();
       try (ItemPublisher publisher =
-          new AmqpItemPublisher(broker.of(job, "test"), UID, notice -> {})) {
+          new AmqpItemPublisher(broker.of(job, "test"), UID, Notices.NONE)) {
         assertCompletes(publisher, id -> new AmqpItemConsumer(broker.of(job, id)));
       } finally {
         queue.delete();

@@ -2,6 +2,7 @@ package io.gleaner.worker.runtime;
 
 import io.gleaner.config.ServerUri;
 import io.gleaner.failure.ExitCode;
+import io.gleaner.failure.Notices;
 import io.gleaner.item.Bytes;
 import io.gleaner.item.WorkItem;
 import io.gleaner.ledger.ItemResult;
@@ -73,8 +74,8 @@ public final class RealJob implements AutoCloseable {
     } else {
       AmqpConnections connections =
           AmqpConnections.to(ServerUri.fixed(URI.create(broker)), AmqpConnections.heartbeat(LEASE));
-      admin = new AmqpQueueAdmin(connections.of(name, "test"), QueueType.QUORUM, notice -> {});
-      publishers = uid -> new AmqpItemPublisher(connections.of(name, "test"), uid, notice -> {});
+      admin = new AmqpQueueAdmin(connections.of(name, "test"), QueueType.QUORUM, Notices.NONE);
+      publishers = uid -> new AmqpItemPublisher(connections.of(name, "test"), uid, Notices.NONE);
       consumers = worker -> new AmqpItemConsumer(connections.of(name, worker));
     }
     admin.create();

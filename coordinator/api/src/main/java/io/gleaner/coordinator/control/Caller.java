@@ -10,7 +10,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** The program on whose behalf a Job is opened: the command line, or a user's Java program. */
-public interface Caller {
+public interface Caller extends Notices {
   /** Returns the environment variables, which locate the state folder and the Redis program. */
   Map<String, String> env();
 
@@ -19,17 +19,9 @@ public interface Caller {
     return FrontEnd.RUN;
   }
 
-  /** Shows a sentence to the user. May be called from several threads. */
-  void say(String sentence);
-
-  /** Reports something routine, which a quiet command leaves out. */
+  @Override
   default void remark(String sentence) {
     say(sentence);
-  }
-
-  /** Returns the receiver of both kinds of sentences. */
-  default Notices asNotices() {
-    return new Notices(this::say, this::remark);
   }
 
   /** Shows a sentence about files that were thrown away. */

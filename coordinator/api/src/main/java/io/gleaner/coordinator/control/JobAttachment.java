@@ -13,6 +13,7 @@ import io.gleaner.coordinator.lifecycle.leftovers.Leftovers;
 import io.gleaner.coordinator.results.place.ResultPlace;
 import io.gleaner.coordinator.service.objects.ObjectKey;
 import io.gleaner.failure.GleanerException;
+import io.gleaner.failure.Notices;
 import io.gleaner.ledger.JobSummary;
 import io.gleaner.queue.amqp.QueueType;
 import java.util.List;
@@ -35,13 +36,13 @@ public record JobAttachment(JobServers servers, JobSession session) implements A
    */
   public JobSummary watch(
       WorkerPool workers, StopSignal stop, BiConsumer<JobSummary, OptionalLong> progress) {
-    return new PollingLoop(session, stop, progress, line -> {}).watch(workers);
+    return new PollingLoop(session, stop, progress, Notices.NONE).watch(workers);
   }
 
   /** Like {@link #watch}, but throws {@link StoppedException} if {@code stop} fires first. */
   public JobSummary awaitEnd(
       WorkerPool workers, StopSignal stop, BiConsumer<JobSummary, OptionalLong> progress) {
-    return new PollingLoop(session, stop, progress, line -> {}).awaitEnd(workers);
+    return new PollingLoop(session, stop, progress, Notices.NONE).awaitEnd(workers);
   }
 
   /**

@@ -287,7 +287,7 @@ public record JobLocator(
   private JobServers find(JobName job) {
     StateFolder folder = folder(job);
     if (configured.isPresent() && !onlyReads) {
-      StateLock.evictSilentOwner(folder, new StopSignal(), caller.asNotices());
+      StateLock.evictSilentOwner(folder, new StopSignal(), caller);
     }
     return configured
         .map(endpoints -> remote(job, endpoints))
@@ -331,7 +331,7 @@ public record JobLocator(
 
   private JobServers remote(JobName job, Endpoints endpoints) {
     if (!awaitServers.isZero()) {
-      ServerWait wait = new ServerWait(awaitServers, caller.asNotices());
+      ServerWait wait = new ServerWait(awaitServers, caller);
       AmqpConnections.await(endpoints, wait);
       var unused =
           wait.connect(() -> RedisLedgers.peek(endpoints.ledger(), job.value(), "gleaner-wait"));
@@ -362,12 +362,12 @@ public record JobLocator(
         return opened(job, readBeside(silent.get(), folder, stop));
       }
     } else {
-      StateLock.evictSilentOwner(folder, stop, caller.asNotices());
+      StateLock.evictSilentOwner(folder, stop, caller);
     }
     return opened(
         job,
         ClusterServers.areNotedIn(folder)
-            ? ClusterServers.reopen(folder, clusters(), stop, caller.asNotices())
+            ? ClusterServers.reopen(folder, clusters(), stop, caller)
             : EmbeddedServers.start(folder, caller.env()));
   }
 
@@ -376,7 +376,7 @@ public record JobLocator(
         "job %s belongs to %s, which is silent: it has died or is paused."
             .formatted(folder.job(), silent.describe()));
     return ClusterServers.areNotedIn(folder)
-        ? ClusterServers.visit(folder, clusters(), stop, caller.asNotices())
+        ? ClusterServers.visit(folder, clusters(), stop, caller)
         : CopiedServers.start(folder, caller.env());
   }
 
@@ -385,9 +385,8 @@ public record JobLocator(
         hasLocalData(folder(job)),
         "Job %s keeps its data on this machine, which pods cannot reach. Continue it without Kubernetes, or choose another name."
             .formatted(job));
-    StateLock.evictSilentOwner(folder(job), stop, caller.asNotices());
-    return opened(
-        job, ClusterServers.deploy(folder(job), backend, clusters(), stop, caller.asNotices()));
+    StateLock.evictSilentOwner(folder(job), stop, caller);
+    return opened(job, ClusterServers.deploy(folder(job), backend, clusters(), stop, caller));
   }
 
   private JobServers opened(JobName job, PrivateServers own) {
@@ -395,7 +394,7 @@ public record JobLocator(
   }
 
   private ClusterServers.Connector clusters() {
-    return ClusterServers.connector(caller.env(), caller.asNotices());
+    return ClusterServers.connector(caller.env(), caller);
   }
 
   /** The servers of a Job belonged to another process, and have ended with it. */

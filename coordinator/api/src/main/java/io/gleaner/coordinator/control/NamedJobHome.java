@@ -84,7 +84,7 @@ public record NamedJobHome(
     public OpenJob locate(JobSession session) {
       JobFiles files =
           EarlierRecord.adopt(session, servers.files(session.uid()).takeOver())
-              .prepare(servers.caller()::say);
+              .prepare(servers.caller());
       boolean afterCrash = !session.opened().created() && LastSeen.read(files.folder()).isEmpty();
       return new OpenJob(servers.job(), session.uid(), servers.endpoints(), files, afterCrash);
     }

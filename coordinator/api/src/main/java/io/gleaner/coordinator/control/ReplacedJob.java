@@ -69,7 +69,7 @@ final class ReplacedJob implements AutoCloseable {
       session.lead(servers.files(session.uid()));
       JobFiles files =
           EarlierRecord.adopt(session, servers.files(session.uid()).takeOver())
-              .prepare(servers.caller()::say);
+              .prepare(servers.caller());
       JobNotes notes = files.notes();
       options
           .workingFolder()
@@ -129,7 +129,7 @@ final class ReplacedJob implements AutoCloseable {
    */
   boolean end(@Nullable EndListener listener, boolean foreignWorkers) {
     if (listener != null && session.summary().ended()) {
-      var unused = new EndNotice(listener, stop, servers.caller()::say).tell(session);
+      var unused = new EndNotice(listener, stop, servers.caller()).tell(session);
     }
     stopItems(foreignWorkers);
     long before = results.next();

@@ -134,7 +134,7 @@ public final class Rerun {
       try (NewList list = comparison.readList(listIn(draft))) {
         Revision revision = comparison.revise(list);
         leave(revision, NextVersion.write(revision, draft), nothing, draft, rule);
-        tell(comparison.report(revision), servers.caller().asNotices());
+        tell(comparison.report(revision), servers.caller());
       }
     }
     planned = true;
@@ -145,7 +145,7 @@ public final class Rerun {
       ReplacedJob existing, QueueAccess queue, InputRule rule, boolean foreignWorkers) {
     JobSession session = existing.session();
     JobFiles files = existing.files();
-    Notices notices = new Notices(session::tell, session::remark);
+    Notices notices = session.notices();
     existing.requireNoneFound();
     existing.collect(input.resultFile());
     Comparison comparison =
@@ -250,8 +250,8 @@ public final class Rerun {
 
   /** A report begins with the plan, and the rest of it needs attention. */
   private static void tell(List<String> report, Notices notices) {
-    notices.routine().accept(report.get(0));
-    report.stream().skip(1).forEach(notices);
+    notices.remark(report.get(0));
+    report.stream().skip(1).forEach(notices::say);
   }
 
   private static Path listIn(JobFiles draft) {

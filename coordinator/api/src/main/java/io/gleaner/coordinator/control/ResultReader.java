@@ -19,6 +19,7 @@ import io.gleaner.coordinator.service.objects.StoredObject;
 import io.gleaner.coordinator.store.ResultLog;
 import io.gleaner.failure.ExitCode;
 import io.gleaner.failure.GleanerException;
+import io.gleaner.failure.Notices;
 import io.gleaner.itemlog.LogFeed;
 import io.gleaner.ledger.JobSummary;
 import java.nio.file.Files;
@@ -252,7 +253,8 @@ public final class ResultReader implements AutoCloseable {
       whenRead.accept(session, summary);
       session.otherWorkNotice(locator.caller().frontEnd()).ifPresent(locator.caller()::say);
       DoubtfulResults.recall(session, locator.caller().frontEnd()).forEach(locator.caller()::say);
-      LeftFileNotices.recall(session, locator.caller().frontEnd(), locator.caller()::sayLoss);
+      LeftFileNotices.recall(
+          session, locator.caller().frontEnd(), Notices.to(locator.caller()::sayLoss));
       if (gap().filter(it -> !it.waiting().isEmpty()).isPresent() && hasSilentOwner(attached)) {
         throw GleanerException.permanent(
             "The last results of job %1$s are missing, because its run on another machine has stopped answering, and has not put their files in place. To take the Job over, run: gleaner resume %1$s"

@@ -23,13 +23,12 @@ public interface ServerConnector {
                   name,
                   servers.own(),
                   listener);
-          return new LedgerCalls(ledger, servers.own(), stop, servers.caller().asNotices());
+          return new LedgerCalls(ledger, servers.own(), stop, servers.caller());
         }
 
         @Override
         public QueueAccess queue(JobServers servers, QueueType type, String role) {
-          return QueueAccess.to(
-              servers.endpoints(), servers.job(), type, role, servers.caller()::say);
+          return QueueAccess.to(servers.endpoints(), servers.job(), type, role, servers.caller());
         }
 
         @Override

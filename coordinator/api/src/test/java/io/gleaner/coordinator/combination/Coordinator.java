@@ -29,6 +29,7 @@ import io.gleaner.coordinator.results.output.Results;
 import io.gleaner.coordinator.revision.Redo;
 import io.gleaner.coordinator.revision.Work;
 import io.gleaner.failure.FrontEnd;
+import io.gleaner.failure.Notices;
 import io.gleaner.ledger.ItemResult;
 import io.gleaner.ledger.JobSummary;
 import io.gleaner.process.DaemonThreads;
@@ -105,7 +106,9 @@ final class Coordinator implements Caller, ListInput, RunOwner, AutoCloseable {
     WorkerBackend backend =
         (open, listener) ->
             new UnequalPool(
-                options.draw(), new ThreadLauncher(options, job, open, listener, seen), this::say);
+                options.draw(),
+                new ThreadLauncher(options, job, open, listener, seen),
+                Notices.to(this::say));
     try (JobRun run = JobRun.open(home, backend, stop)) {
       planned = rerun.isPlanned();
       run.adopt(this, job, env(), WorkSources.of(job, env()), false);

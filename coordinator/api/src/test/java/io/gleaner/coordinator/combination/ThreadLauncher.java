@@ -9,6 +9,7 @@ import io.gleaner.coordinator.backend.WorkerOrder;
 import io.gleaner.coordinator.concurrent.Background;
 import io.gleaner.coordinator.job.description.JobDescription;
 import io.gleaner.failure.ExitCode;
+import io.gleaner.failure.Notices;
 import io.gleaner.process.DaemonThreads;
 import io.gleaner.reconnect.ServerWait;
 import io.gleaner.resources.ControlGroups;
@@ -181,7 +182,7 @@ final class ThreadLauncher implements WorkerLauncher {
     try {
       code =
           run.run(
-              new ServerWait(Duration.ZERO, seen::note),
+              new ServerWait(Duration.ZERO, Notices.to(seen::note)),
               System.err,
               (worker, handler, ledger) -> {
                 ready.complete(worker);

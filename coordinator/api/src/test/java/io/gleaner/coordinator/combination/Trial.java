@@ -4,6 +4,7 @@ import io.gleaner.config.Endpoints;
 import io.gleaner.config.JobName;
 import io.gleaner.coordinator.concurrent.CloseStack;
 import io.gleaner.coordinator.job.session.QueueAccess;
+import io.gleaner.failure.Notices;
 import io.gleaner.queue.amqp.QueueType;
 import java.io.IOException;
 import java.io.InputStream;
@@ -93,7 +94,7 @@ final class Trial {
   private void deleteQueue(Endpoints endpoints) {
     if (draw.has(Feature.RABBITMQ)) {
       try (QueueAccess queue =
-          QueueAccess.to(endpoints, name, QueueType.QUORUM, "soak", log::add)) {
+          QueueAccess.to(endpoints, name, QueueType.QUORUM, "soak", Notices.to(log::add))) {
         queue.admin().delete();
       }
     }

@@ -4,10 +4,10 @@ import io.gleaner.coordinator.backend.ReconciledPool;
 import io.gleaner.coordinator.backend.SlotPlan;
 import io.gleaner.coordinator.backend.WorkerEnd;
 import io.gleaner.coordinator.backend.WorkerPool;
+import io.gleaner.failure.Notices;
 import io.gleaner.ledger.JobSummary;
 import java.time.Instant;
 import java.util.Map;
-import java.util.function.Consumer;
 
 /** The pool of a local run, without its assumption that all workers are on one machine. */
 final class UnequalPool implements WorkerPool {
@@ -15,7 +15,7 @@ final class UnequalPool implements WorkerPool {
   private final ThreadLauncher launcher;
   private final ReconciledPool pool;
 
-  UnequalPool(Draw draw, ThreadLauncher launcher, Consumer<String> notices) {
+  UnequalPool(Draw draw, ThreadLauncher launcher, Notices notices) {
     this.launcher = launcher;
     SlotPlan plan = new SlotPlan(Host.values().length, draw.allSlots(), false, draw.slots());
     this.pool = new ReconciledPool(launcher, launcher::order, plan, 0, notices);

@@ -43,6 +43,7 @@ import io.gleaner.coordinator.revision.Work;
 import io.gleaner.failure.ExitCode;
 import io.gleaner.failure.FrontEnd;
 import io.gleaner.failure.GleanerException;
+import io.gleaner.failure.Notices;
 import io.gleaner.item.Bytes;
 import io.gleaner.item.WorkItem;
 import io.gleaner.ledger.JobSummary;
@@ -234,7 +235,8 @@ final class InProcessRun implements Caller, ListInput, RunOwner {
       results.deliverTo(
           new TableDestination(
               results,
-              new ResultTable(project.path(Project.TABLE), false, files::shown, this::say)));
+              new ResultTable(
+                  project.path(Project.TABLE), false, files::shown, Notices.to(this::say))));
     } else {
       results.deliverTo(
           new PrintedResults(

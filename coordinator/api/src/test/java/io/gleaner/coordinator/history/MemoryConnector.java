@@ -32,7 +32,7 @@ public record MemoryConnector(MemoryLedgerServer server, MemoryQueue items, Stop
   public LedgerCalls ledger(
       JobServers servers, String name, StopToken stop, UpgradeListener listener) {
     return new LedgerCalls(
-        stoppable(Connection.class, server.connect()), false, stop, servers.caller()::say);
+        stoppable(Connection.class, server.connect()), false, stop, servers.caller());
   }
 
   @Override

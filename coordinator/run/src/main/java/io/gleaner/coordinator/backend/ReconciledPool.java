@@ -12,6 +12,7 @@ import io.gleaner.coordinator.controller.job.ObservedWorker;
 import io.gleaner.coordinator.controller.job.WorkQueueFailures;
 import io.gleaner.failure.ExitCode;
 import io.gleaner.failure.GleanerException;
+import io.gleaner.failure.Notices;
 import io.gleaner.item.Size;
 import io.gleaner.ledger.Backlog;
 import io.gleaner.ledger.JobSummary;
@@ -25,7 +26,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
-import java.util.function.Consumer;
 import java.util.function.Function;
 
 /** A pool that starts and stops workers through a launcher, as {@link JobReconciler} decides. */
@@ -34,7 +34,7 @@ public final class ReconciledPool implements WorkerPool {
   private final ReportedSize size = new ReportedSize();
   private final Function<SlotRange, WorkerOrder> orders;
   private final SlotPlan plan;
-  private final Consumer<String> notices;
+  private final Notices notices;
 
   /**
    * For each live worker, its position in the {@link SlotPlan}, which selects the slot numbers it
@@ -76,7 +76,7 @@ public final class ReconciledPool implements WorkerPool {
       Function<SlotRange, WorkerOrder> orders,
       SlotPlan plan,
       int backoffLimit,
-      Consumer<String> notices) {
+      Notices notices) {
     this.launcher = launcher;
     this.orders = orders;
     this.plan = plan;
@@ -157,7 +157,7 @@ public final class ReconciledPool implements WorkerPool {
     ObservedWorker before = observed.get(id);
     if (exitCode == ExitCode.STOPPED.code() && before != null && before.isActive()) {
       // This does not count as a failure, and an item may have sent the signal.
-      notices.accept("worker %s was stopped by a signal from another process.".formatted(id));
+      notices.say("worker %s was stopped by a signal from another process.".formatted(id));
       excuse(id, now);
       return;
     }
@@ -177,7 +177,7 @@ public final class ReconciledPool implements WorkerPool {
 
   @Override
   public void countExcused(String id, Instant now) {
-    notices.accept(WorkerPool.countedSentence(id));
+    notices.say(WorkerPool.countedSentence(id));
     status = WorkQueueFailures.count(status, 1);
     reconcile(now);
   }
@@ -217,7 +217,7 @@ public final class ReconciledPool implements WorkerPool {
     spec = spec.withParallelism(wanted + surplus);
     JobDecision decision =
         JobReconciler.reconcile(spec, status, List.copyOf(observed.values()), now);
-    WorkQueueFailures.newWait(spec, status, decision.status(), now).ifPresent(notices);
+    WorkQueueFailures.newWait(spec, status, decision.status(), now).ifPresent(notices::say);
     status = decision.status();
     due = decision.requeueAfter().map(now::plus).orElse(Instant.MAX);
     Set<String> settled = status.settled();

@@ -69,6 +69,6 @@ public interface WorkerListener {
 
   /** Returns the receiver of the backend's own sentences. */
   default Notices notices() {
-    return new Notices(sentence -> line("", sentence), this::remark);
+    return Notices.to(sentence -> line("", sentence), this::remark);
   }
 }

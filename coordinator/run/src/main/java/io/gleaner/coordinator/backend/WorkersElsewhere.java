@@ -1,6 +1,7 @@
 package io.gleaner.coordinator.backend;
 
 import io.gleaner.coordinator.backend.WorkerPool.Status;
+import io.gleaner.failure.Notices;
 import io.gleaner.ledger.JobSummary;
 import java.time.Duration;
 import java.time.Instant;
@@ -17,7 +18,7 @@ public final class WorkersElsewhere implements WorkerPool {
   private static final Duration WARN_AFTER = Duration.ofSeconds(15);
 
   private final Function<JobSummary, Optional<String>> failureReason;
-  private final Consumer<String> notices;
+  private final Notices notices;
   private final Runnable closing;
   private Consumer<JobSummary> observer = job -> {};
 
@@ -37,9 +38,7 @@ public final class WorkersElsewhere implements WorkerPool {
    * @param closing releases the resources that {@code failureReason} uses
    */
   public WorkersElsewhere(
-      Function<JobSummary, Optional<String>> failureReason,
-      Consumer<String> notices,
-      Runnable closing) {
+      Function<JobSummary, Optional<String>> failureReason, Notices notices, Runnable closing) {
     this.failureReason = failureReason;
     this.notices = notices;
     this.closing = closing;
@@ -62,7 +61,7 @@ public final class WorkersElsewhere implements WorkerPool {
       unservedSince = served ? null : now;
     } else if (unservedSince.plus(WARN_AFTER).isBefore(now)) {
       unservedSince = Instant.MAX.minus(WARN_AFTER);
-      notices.accept(
+      notices.say(
           "no worker is running for job %s. If you started any, check their output to see why they exited."
               .formatted(job.job()));
     }

@@ -1,10 +1,10 @@
 package io.gleaner.coordinator.concurrent;
 
 import io.gleaner.failure.GleanerException;
+import io.gleaner.failure.Notices;
 import io.gleaner.failure.ServerUnavailableException;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.function.Consumer;
 
 /**
  * A time during which calls fail. All threads of the process that wait for the same server share
@@ -25,7 +25,7 @@ public final class Outage {
    * Reports a transient error, unless another thread is already waiting for the same server. The
    * caller must later call either {@link #end} or {@link #leave}.
    */
-  public static Outage join(GleanerException error, Consumer<String> notices) {
+  public static Outage join(GleanerException error, Notices notices) {
     Object server =
         error instanceof ServerUnavailableException known ? known.server() : new Object();
     Outage outage;
@@ -35,19 +35,19 @@ public final class Outage {
       first = outage.waiting++ == 0;
     }
     if (first) {
-      notices.accept(RetryLoop.sentence(error) + " Trying again until it works.");
+      notices.say(RetryLoop.sentence(error) + " Trying again until it works.");
     }
     return outage;
   }
 
   /** Reports that the server works again, unless another thread has already done so. */
-  public void end(Consumer<String> notices) {
+  public void end(Notices notices) {
     boolean first;
     synchronized (CURRENT) {
       first = CURRENT.remove(server, this);
     }
     if (first) {
-      notices.accept("It works again.");
+      notices.say("It works again.");
     }
   }
 

@@ -3,10 +3,10 @@ package io.gleaner.coordinator.concurrent;
 import io.gleaner.disk.DiskSpace;
 import io.gleaner.failure.ErrorKind;
 import io.gleaner.failure.GleanerException;
+import io.gleaner.failure.Notices;
 import io.gleaner.reconnect.ExponentialBackoff;
 import java.time.Duration;
 import java.util.concurrent.ThreadLocalRandom;
-import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
@@ -17,7 +17,7 @@ import java.util.function.Supplier;
  * no notice if a quick retry succeeds, or if the cause is a full disk, which has already been
  * reported.
  */
-public record RetryLoop(StopToken stopToken, Consumer<String> notices) {
+public record RetryLoop(StopToken stopToken, Notices notices) {
   private static final ExponentialBackoff DELAYS =
       new ExponentialBackoff(Duration.ofMillis(200), Duration.ofSeconds(2));
   private static final int MAX_SILENT_FAILURES = 2;

@@ -3,6 +3,7 @@ package io.gleaner.coordinator.lifecycle;
 import io.gleaner.coordinator.backend.WorkerPool;
 import io.gleaner.coordinator.job.session.JobSession;
 import io.gleaner.coordinator.terminal.Texts;
+import io.gleaner.failure.Notices;
 import io.gleaner.ledger.FailingHost;
 import io.gleaner.ledger.JobSummary;
 import io.gleaner.ledger.LedgerRequest;
@@ -10,7 +11,6 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
-import java.util.function.Consumer;
 
 /**
  * The run's side of keeping items away from bad hosts. It tells the ledger whether more hosts are
@@ -21,7 +21,7 @@ final class BadHosts {
   private static final long ANNOUNCE_PAUSE_MILLIS = 4_000;
 
   private final JobSession session;
-  private final Consumer<String> notices;
+  private final Notices notices;
   private final Map<String, Long> pausedSince = new HashMap<>();
   private final Set<String> announced = new HashSet<>();
   private final Set<String> leftOut = new HashSet<>();
@@ -31,7 +31,7 @@ final class BadHosts {
 
   private boolean expecting;
 
-  BadHosts(JobSession session, Consumer<String> notices) {
+  BadHosts(JobSession session, Notices notices) {
     this.session = session;
     this.notices = notices;
   }
@@ -64,7 +64,7 @@ final class BadHosts {
         .forEach(cleared::remove);
     for (String host : cleared) {
       leftOut.remove(host);
-      notices.accept("%s is no longer left out, and gets items again.".formatted(host));
+      notices.say("%s is no longer left out, and gets items again.".formatted(host));
       readmit(host, pool);
     }
   }
@@ -72,7 +72,7 @@ final class BadHosts {
   private void leaveOut(FailingHost host, WorkerPool pool) {
     String reason = "items fail there and succeed elsewhere. " + lastError(host);
     if (leftOut.add(host.name())) {
-      notices.accept("%s is left out of this run: %s".formatted(host.name(), reason));
+      notices.say("%s is left out of this run: %s".formatted(host.name(), reason));
     }
     if (host.onTrial()) {
       readmit(host.name(), pool);
@@ -89,7 +89,7 @@ final class BadHosts {
 
   private void announcePause(FailingHost host) {
     if (announced.add(host.name())) {
-      notices.accept(
+      notices.say(
           "items keep failing on %s, so it is paused while other hosts take over. %s"
               .formatted(host.name(), lastError(host)));
     }

@@ -7,6 +7,7 @@ import io.gleaner.coordinator.job.sources.Source;
 import io.gleaner.coordinator.job.sources.SourceChanges;
 import io.gleaner.coordinator.job.sources.SourceRecord;
 import io.gleaner.failure.GleanerException;
+import io.gleaner.failure.Notices;
 import io.gleaner.item.Digests;
 import io.gleaner.process.ThisHost;
 import io.gleaner.report.WorkerLine;
@@ -22,14 +23,13 @@ import java.util.function.Consumer;
 final class HostImages {
   private final String image;
   private final JobFiles files;
-  private final Consumer<String> notices;
+  private final Notices notices;
   private final Consumer<SourceChanges> changes;
   private final SourceRecord earlier;
   private final Set<WorkerLine.Image> reports = new LinkedHashSet<>();
   private boolean changeTold;
 
-  HostImages(
-      String image, JobFiles files, Consumer<String> notices, Consumer<SourceChanges> changes) {
+  HostImages(String image, JobFiles files, Notices notices, Consumer<SourceChanges> changes) {
     this.changes = changes;
     this.image = image;
     this.files = files;
@@ -53,7 +53,7 @@ final class HostImages {
             .map(name -> name.substring(prefix.length()))
             .toList();
     if (!hosts.isEmpty() && !image.contains("@sha256:")) {
-      notices.accept(
+      notices.say(
           "no worker had to start, so Gleaner cannot tell whether the image %s has changed on %s%s since the results were made. An image that is named by its digest cannot change."
               .formatted(image, hosts.get(0), hosts.size() > 1 ? " or the other hosts" : ""));
     }
@@ -66,7 +66,7 @@ final class HostImages {
     }
     WorkerLine.Image first = reports.iterator().next();
     if (!Digests.agree(first.digest(), report.digest())) {
-      notices.accept(
+      notices.say(
           "the image %s is %s on %s, but %s on %s, so results may differ. Pull it again on each host, or name it by its digest."
               .formatted(image, first.id(), first.host(), report.id(), report.host()));
     }
@@ -81,7 +81,7 @@ final class HostImages {
     try {
       ResultSources.add(files, name, report.digest());
     } catch (GleanerException e) {
-      notices.accept("the digest of %s cannot be recorded: %s".formatted(name, e.getMessage()));
+      notices.say("the digest of %s cannot be recorded: %s".formatted(name, e.getMessage()));
     }
   }
 

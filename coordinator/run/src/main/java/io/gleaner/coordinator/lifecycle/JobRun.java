@@ -45,6 +45,7 @@ import io.gleaner.coordinator.store.EarlierResults;
 import io.gleaner.coordinator.store.ResultSink;
 import io.gleaner.failure.ErrorKind;
 import io.gleaner.failure.GleanerException;
+import io.gleaner.failure.Notices;
 import io.gleaner.ledger.JobSummary;
 import io.gleaner.ledger.LedgerRequest;
 import io.gleaner.platform.OperatingSystem;
@@ -59,7 +60,6 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -185,7 +185,10 @@ public final class JobRun implements AutoCloseable {
     backend.workingFolder().ifPresent(here -> files().runIn(here.toString(), newCommand, notes));
     boolean checkpoints =
         CheckpointPlaces.record(
-            files(), session().spec().lineage(files().uid()), description.handler(), owner::notice);
+            files(),
+            session().spec().lineage(files().uid()),
+            description.handler(),
+            owner.notices());
     JobSummary job = session().summary();
     SlurmVariables script = new SlurmVariables(description, env);
     List<String> advice = backend.adviceOn(script, owner.naming());
@@ -316,7 +319,7 @@ public final class JobRun implements AutoCloseable {
   public Filler startFilling(RunOwner owner) {
     openInput(owner);
     lead();
-    Filler filler = pipeline.filler(input(), owner::notice);
+    Filler filler = pipeline.filler(input(), owner.notices());
     owner.itemKind().ifPresent(filler::recordColumns);
     return filler;
   }
@@ -325,7 +328,7 @@ public final class JobRun implements AutoCloseable {
    * Waits until this process leads the Job, and returns a filler, for a caller that only publishes
    * items and has nothing to do with the results.
    */
-  public Filler startFilling(ItemSource items, Consumer<String> notices) {
+  public Filler startFilling(ItemSource items, Notices notices) {
     session().lead();
     return pipeline.filler(items, notices);
   }
@@ -371,7 +374,7 @@ public final class JobRun implements AutoCloseable {
    * Completes the results of a Job that has ended, and then sends its end notification unless an
    * earlier run has done so. Returns false if it could not be delivered.
    */
-  public boolean tellEnd(EndListener listener, StopToken stop, Consumer<String> notices) {
+  public boolean tellEnd(EndListener listener, StopToken stop, Notices notices) {
     finish();
     files().folder().requireNotReplaced();
     session().announceCollecting(/* hasOpenFiles= */ false);
@@ -488,7 +491,7 @@ public final class JobRun implements AutoCloseable {
     if (work.hasInputs()) {
       pipeline.watchItems(
           () -> {
-            InputStamper stamper = new InputStamper(session(), files(), work, owner::notice);
+            InputStamper stamper = new InputStamper(session(), files(), work, owner.notices());
             results().tell(stamper::ended);
             return stamper;
           });
@@ -631,7 +634,7 @@ public final class JobRun implements AutoCloseable {
 
   private void compareInput(RunOwner owner) {
     if (owner.comparesInput()) {
-      pipeline.filler(input(), owner::notice).requireSameInput();
+      pipeline.filler(input(), owner.notices()).requireSameInput();
     }
   }
 

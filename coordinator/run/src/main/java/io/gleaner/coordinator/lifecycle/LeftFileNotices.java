@@ -3,6 +3,7 @@ package io.gleaner.coordinator.lifecycle;
 import io.gleaner.coordinator.job.session.JobSession;
 import io.gleaner.coordinator.terminal.Texts;
 import io.gleaner.failure.FrontEnd;
+import io.gleaner.failure.Notices;
 import io.gleaner.ledger.LeftFilesReport;
 import io.gleaner.ledger.WorkerReport;
 import io.gleaner.shell.ShellScript;
@@ -12,7 +13,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
@@ -21,7 +21,7 @@ import java.util.stream.Collectors;
  * place when the first is found, and with a count at the end. Not thread-safe.
  */
 public final class LeftFileNotices {
-  private final Consumer<String> notices;
+  private final Notices notices;
   private final FrontEnd frontEnd;
   private final Set<String> named = new HashSet<>();
 
@@ -30,13 +30,13 @@ public final class LeftFileNotices {
 
   private record Source(String worker, String place, String keptIn) {}
 
-  LeftFileNotices(FrontEnd frontEnd, Consumer<String> notices) {
+  LeftFileNotices(FrontEnd frontEnd, Notices notices) {
     this.frontEnd = frontEnd;
     this.notices = notices;
   }
 
   /** Repeats the counts for a reader of the results, who may not have seen the run's messages. */
-  public static void recall(JobSession session, FrontEnd frontEnd, Consumer<String> notices) {
+  public static void recall(JobSession session, FrontEnd frontEnd, Notices notices) {
     LeftFileNotices all = new LeftFileNotices(frontEnd, notices);
     for (WorkerReport report :
         WorkerReport.parse(session.calls().streams(streams -> WorkerReport.read(streams, 0)))) {
@@ -55,13 +55,13 @@ public final class LeftFileNotices {
                         .formatted(it.host(), it.keptIn(), it.fix().advice(frontEnd))
                     : it.fix().advice(frontEnd))
         .distinct()
-        .forEach(notices);
+        .forEach(notices::say);
   }
 
   void add(String worker, LeftFilesReport report) {
     latest.put(new Source(worker, report.place(), report.keptIn()), report);
     if (named.add(report.place())) {
-      notices.accept(report.notice(frontEnd));
+      notices.say(report.notice(frontEnd));
     }
   }
 
@@ -95,15 +95,15 @@ public final class LeftFileNotices {
       long total = reports.stream().mapToLong(it -> isCounted(it) ? it.count() : 1).sum();
       boolean isExact = reports.stream().allMatch(LeftFileNotices::isCounted);
       if (total > 0) {
-        notices.accept((isExact ? "" : "at least ") + reports.get(0).summary(total));
+        notices.say((isExact ? "" : "at least ") + reports.get(0).summary(total));
       }
     }
     if (latest.values().stream().anyMatch(it -> !it.keptIn().isEmpty() && it.kept() < it.count())) {
-      notices.accept("not all of them were kept, because a host keeps at most 1 GiB.");
+      notices.say("not all of them were kept, because a host keeps at most 1 GiB.");
     }
     keptByLine.forEach(
         (line, count) ->
-            notices.accept(
+            notices.say(
                 "%s can be fetched, until another Job leaves files on that host: %s"
                     .formatted(Texts.count(count, "file"), line)));
   }

@@ -4,6 +4,7 @@ import io.gleaner.coordinator.backend.SlotPlan;
 import io.gleaner.coordinator.backend.WorkerPool;
 import io.gleaner.coordinator.job.session.JobSession;
 import io.gleaner.failure.GleanerException;
+import io.gleaner.failure.Notices;
 import io.gleaner.ledger.JobSummary;
 import io.gleaner.ledger.Ledger;
 import io.gleaner.ledger.LedgerRequest;
@@ -15,7 +16,6 @@ import java.util.Map;
 import java.util.Queue;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -54,7 +54,7 @@ final class LiveScaling implements Ledger.Hints {
 
   /** Answers the requests that have arrived, and tells the workers whose slots must change. */
   void reconcile(
-      JobSession session, JobSummary job, WorkerPool pool, Instant now, Consumer<String> notices) {
+      JobSession session, JobSummary job, WorkerPool pool, Instant now, Notices notices) {
     for (Received next = requests.poll(); next != null; next = requests.poll()) {
       ScaleMessage.Request request = next.request();
       if (System.nanoTime() - next.atNanos() < MAX_REQUEST_AGE.toNanos()) {
@@ -66,12 +66,12 @@ final class LiveScaling implements Ledger.Hints {
   }
 
   private ScaleMessage.Answer apply(
-      ScaleMessage.Request request, WorkerPool pool, Consumer<String> notices) {
+      ScaleMessage.Request request, WorkerPool pool, Notices notices) {
     try {
       SlotPlan.checkParallelism(request.parallelism());
       String phrase = pool.scale(request.parallelism());
       parallelism = request.parallelism();
-      notices.accept("scaled to %s.".formatted(phrase));
+      notices.say("scaled to %s.".formatted(phrase));
       return new ScaleMessage.Answer(request.id(), true, phrase);
     } catch (GleanerException e) {
       return new ScaleMessage.Answer(request.id(), false, String.valueOf(e.getMessage()));

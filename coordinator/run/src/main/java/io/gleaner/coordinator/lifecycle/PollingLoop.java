@@ -58,7 +58,7 @@ public final class PollingLoop implements WorkerListener {
   private final JobSession session;
   private final StopSignal stop;
   private final BiConsumer<JobSummary, OptionalLong> progress;
-  private final Consumer<String> notices;
+  private final Notices notices;
 
   /** A monotonic clock, so that changing the system time does not lengthen a worker's back-off. */
   private final InstantSource time = SteadyClock.start();
@@ -108,7 +108,7 @@ public final class PollingLoop implements WorkerListener {
       JobSession session,
       StopSignal stop,
       BiConsumer<JobSummary, OptionalLong> progress,
-      Consumer<String> notices) {
+      Notices notices) {
     this.session = session;
     this.stop = stop;
     this.progress = progress;
@@ -142,7 +142,7 @@ public final class PollingLoop implements WorkerListener {
 
   @Override
   public void remark(String sentence) {
-    Notices.remark(notices, sentence);
+    notices.remark(sentence);
   }
 
   @Override
@@ -314,8 +314,8 @@ public final class PollingLoop implements WorkerListener {
           workers.tick(end, ready, time.instant());
         }
         if (stopping || workers.status().finished()) {
-          session.calls().discards().takeAll().forEach(notices);
-          LostHosts.leftRunning(end).forEach(notices);
+          session.calls().discards().takeAll().forEach(notices::say);
+          LostHosts.leftRunning(end).forEach(notices::say);
           return end;
         }
       }
@@ -351,8 +351,8 @@ public final class PollingLoop implements WorkerListener {
     seen = List.of(job);
     announceIsolation(job);
     explainPauses(job);
-    lostHosts.changes(job).forEach(notices);
-    session.calls().discards().takeDue().forEach(notices);
+    lostHosts.changes(job).forEach(notices::say);
+    session.calls().discards().takeDue().forEach(notices::say);
     OptionalLong total = job.total() >= 0 ? OptionalLong.of(job.total()) : inputTotal.get();
     progress.accept(job, total);
     return job;
@@ -373,7 +373,7 @@ public final class PollingLoop implements WorkerListener {
     if (!isolationAnnounced
         && job.workers().stream().anyMatch(w -> w.info().state().equals(WorkerInfo.ISOLATING))) {
       isolationAnnounced = true;
-      notices.accept(
+      notices.say(
           "some items were interrupted twice by the death of their worker or run. Each of them now runs alone in its worker, to find out whether it is the cause.");
     }
   }
@@ -429,7 +429,7 @@ public final class PollingLoop implements WorkerListener {
     } else {
       JobSummary job = pollJob();
       if (!job.ended() && !job.view().suspended()) {
-        notices.accept(
+        notices.say(
             "lost contact with worker %s: %s. It keeps its items until their leases expire."
                 .formatted(id, reason));
       }
@@ -445,10 +445,10 @@ public final class PollingLoop implements WorkerListener {
     } else if (parsed instanceof WorkerLine.Blocked blocked) {
       haltReasons.put(
           workerId, FailedAttempt.LOST + ", which exited because " + blocked.sentence());
-      notices.accept(blocked.sentence() + ", so its worker exits.");
+      notices.say(blocked.sentence() + ", so its worker exits.");
     } else if (!(parsed instanceof WorkerLine.Exit)) {
       lastMessages.add(workerId, parsed);
-      notices.accept(line.startsWith("gleaner: ") ? line.substring("gleaner: ".length()) : line);
+      notices.say(line.startsWith("gleaner: ") ? line.substring("gleaner: ".length()) : line);
     }
   }
 
@@ -473,7 +473,7 @@ public final class PollingLoop implements WorkerListener {
     }
     JobSummary job = pollJob();
     if (!death.isOrderly() && !(job.ended() && exitCode == ExitCode.JOB_FAILED.code())) {
-      notices.accept(outOfMemory ? death.outOfMemorySentence() : death.sentence());
+      notices.say(outOfMemory ? death.outOfMemorySentence() : death.sentence());
     }
     if (death.hasSuspects() && !job.ended()) {
       // Items that exhaust the memory together explain the death, even if each succeeds later.
@@ -495,7 +495,7 @@ public final class PollingLoop implements WorkerListener {
   void failed(RuntimeException error) {
     if (error instanceof OutputClosedException) {
       if (!stop.requested()) {
-        notices.accept("standard output was closed by its reader: stopping.");
+        notices.say("standard output was closed by its reader: stopping.");
       }
       stop.request();
     } else {

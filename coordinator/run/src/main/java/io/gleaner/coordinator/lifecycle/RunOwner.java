@@ -6,6 +6,7 @@ import io.gleaner.coordinator.job.sources.SourceChanges;
 import io.gleaner.coordinator.results.output.Results;
 import io.gleaner.failure.FrontEnd;
 import io.gleaner.failure.GleanerException;
+import io.gleaner.failure.Notices;
 import io.gleaner.ledger.ColumnRecord;
 import io.gleaner.ledger.JobSummary;
 import io.gleaner.settings.Naming;
@@ -89,6 +90,11 @@ public interface RunOwner {
 
   /** Reports a sentence about the queue, the input or the results. */
   void notice(String sentence);
+
+  /** Returns a receiver that passes every sentence to {@link #notice}. */
+  default Notices notices() {
+    return Notices.to(this::notice);
+  }
 
   /** Reports a sentence about files that items have left in a place that is thrown away. */
   default void filesLeft(String sentence) {

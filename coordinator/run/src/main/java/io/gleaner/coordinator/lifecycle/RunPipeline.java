@@ -155,7 +155,7 @@ final class RunPipeline {
   /** Says which hosts' images a run without workers cannot compare. */
   void reportUncomparedImage(RunOwner owner) {
     if (image != null) {
-      new HostImages(image, files(), owner::notice, owner::sourcesChanged).reportUncompared();
+      new HostImages(image, files(), owner.notices(), owner::sourcesChanged).reportUncompared();
     }
   }
 
@@ -180,7 +180,7 @@ final class RunPipeline {
   }
 
   /** Returns a filler for a caller that only publishes the items, or only compares them. */
-  Filler filler(ItemSource input, Consumer<String> notices) {
+  Filler filler(ItemSource input, Notices notices) {
     return new Filler(session, queue, input, job.files(), stop, notices);
   }
 
@@ -191,7 +191,7 @@ final class RunPipeline {
   RunEnd execute(ItemSource given, Results results, WorkerBackend backend, RunOwner owner) {
     if (!owner.isPlanned() && job.files().plannedList().isPresent()) {
       // Another list must be refused before the inputs of its items are recorded.
-      filler(given, owner::notice).requireSameInput();
+      filler(given, owner.notices()).requireSameInput();
     }
     inputs.ifPresent(results.outputs()::protectInputs);
     ItemSource input = watched(given);
@@ -202,7 +202,7 @@ final class RunPipeline {
     ItemSource source = sender == null ? input : sender.input();
     Optional<ItemNeeds> sized = backend.needs().or(() -> needs);
 
-    Filler items = new Filler(session, queue, source, job.files(), whileRunning, owner::notice);
+    Filler items = new Filler(session, queue, source, job.files(), whileRunning, owner.notices());
     filler = items;
     items.beforePublishing(publishing);
     owner.itemKind().ifPresent(items::recordColumns);
@@ -244,13 +244,13 @@ final class RunPipeline {
         };
 
     PollingLoop running =
-        new PollingLoop(
-                session, stop, polled, new Notices(owner::workerNotice, owner::workerRemark))
+        new PollingLoop(session, stop, polled, Notices.to(owner::workerNotice, owner::workerRemark))
             .scaledBy(scaling)
             .explainingTo(owner);
     if (image != null) {
       running.reportImagesTo(
-          new HostImages(image, job.files(), owner::workerNotice, owner::sourcesChanged)::compare);
+          new HostImages(image, job.files(), Notices.to(owner::workerNotice), owner::sourcesChanged)
+              ::compare);
     }
     loop = running;
     RuntimeException earlierError = fatalError;

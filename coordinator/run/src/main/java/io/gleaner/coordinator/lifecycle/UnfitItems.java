@@ -3,6 +3,7 @@ package io.gleaner.coordinator.lifecycle;
 import static io.gleaner.resources.ItemResources.count;
 
 import io.gleaner.coordinator.job.session.JobSession;
+import io.gleaner.failure.Notices;
 import io.gleaner.item.Size;
 import io.gleaner.ledger.Backlog;
 import io.gleaner.ledger.LedgerRequest;
@@ -15,7 +16,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,11 +31,11 @@ final class UnfitItems {
   private static final int MAX_ROUNDS = 20;
 
   private final JobSession session;
-  private final Consumer<String> notices;
+  private final Notices notices;
   private @Nullable Instant waitingSince;
   private boolean announced;
 
-  UnfitItems(JobSession session, Consumer<String> notices) {
+  UnfitItems(JobSession session, Notices notices) {
     this.session = session;
     this.notices = notices;
   }
@@ -58,7 +58,7 @@ final class UnfitItems {
       waitingSince = now;
     } else if (!announced && now.isAfter(waitingSince.plus(NOTICE_AFTER))) {
       announced = true;
-      notices.accept(
+      notices.say(
           "item %s %s. It waits for a larger worker, as does any other that is too large."
               .formatted(unfit.firstKey() + 1, unfit.get(unfit.firstKey())));
     }

@@ -4,13 +4,13 @@ import io.gleaner.coordinator.backend.WorkerPool;
 import io.gleaner.coordinator.concurrent.StopToken;
 import io.gleaner.coordinator.job.session.JobSession;
 import io.gleaner.failure.FrontEnd;
+import io.gleaner.failure.Notices;
 import io.gleaner.ledger.ByteStreams;
 import io.gleaner.ledger.JobSummary;
 import io.gleaner.ledger.LeftFilesReport;
 import io.gleaner.ledger.WorkerReport;
 import java.time.Duration;
 import java.util.List;
-import java.util.function.Consumer;
 
 /** Shows what workers report about their items during a run. Not thread-safe. */
 final class WorkerReports {
@@ -20,7 +20,7 @@ final class WorkerReports {
   private static final Duration COUNT_INTERVAL = Duration.ofMillis(50);
 
   private final JobSession session;
-  private final Consumer<String> notices;
+  private final Notices notices;
   private final LeftFileNotices leftFiles;
   private final DoubtfulResults doubtful;
   private final FrontEnd frontEnd;
@@ -31,8 +31,8 @@ final class WorkerReports {
   /** Skips the reports that workers made during earlier runs, unless they concern results. */
   WorkerReports(JobSession session, RunOwner owner) {
     this.session = session;
-    this.notices = owner::notice;
-    this.leftFiles = new LeftFileNotices(owner.frontEnd(), owner::filesLeft);
+    this.notices = owner.notices();
+    this.leftFiles = new LeftFileNotices(owner.frontEnd(), Notices.to(owner::filesLeft));
     this.frontEnd = owner.frontEnd();
     this.doubtful = new DoubtfulResults(session);
     newReports().forEach(doubtful::add);
@@ -55,7 +55,7 @@ final class WorkerReports {
         && System.nanoTime() - deadline < 0
         && stop.pause(COUNT_INTERVAL));
     leftFiles.summarize(workers::loginTo);
-    doubtful.notices(frontEnd).forEach(notices);
+    doubtful.notices(frontEnd).forEach(notices::say);
   }
 
   private void show() {
@@ -64,7 +64,7 @@ final class WorkerReports {
       LeftFilesReport.of(report).ifPresent(left -> leftFiles.add(report.worker(), left));
       if (report.kind() == WorkerReport.Kind.DONE_AFTER_WARNING && !namedWarnedItem) {
         namedWarnedItem = true;
-        notices.accept(report.sentence());
+        notices.say(report.sentence());
       }
     }
   }

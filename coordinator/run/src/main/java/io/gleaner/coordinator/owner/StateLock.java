@@ -10,6 +10,7 @@ import io.gleaner.coordinator.concurrent.StopToken;
 import io.gleaner.disk.DiskSpace;
 import io.gleaner.disk.FileErrors;
 import io.gleaner.failure.GleanerException;
+import io.gleaner.failure.Notices;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -67,22 +68,20 @@ public final class StateLock implements AutoCloseable {
    * Frees a folder whose owner is on another node, if that owner stays silent for twenty seconds.
    * Otherwise it does nothing, and returns at the first sign of life.
    */
-  public static void evictSilentOwner(
-      StateFolder folder, StopToken stop, Consumer<String> notices) {
+  public static void evictSilentOwner(StateFolder folder, StopToken stop, Notices notices) {
     if (folder.exists()) {
       evictSilentOwner(Node.THIS, folder, stop, notices);
     }
   }
 
-  static void evictSilentOwner(
-      Node node, StateFolder folder, StopToken stop, Consumer<String> notices) {
+  static void evictSilentOwner(Node node, StateFolder folder, StopToken stop, Notices notices) {
     try {
       Generation latest = Generation.latest(folder);
       Optional<String> beat = latest.heartbeat();
       if (node.isOwnedElsewhere(latest)
           && node.staysSilent(latest, beat, Node.BEATS_UNTIL_SILENT, stop)) {
         Duration wait = node.beatInterval().multipliedBy(Node.BEATS_UNTIL_REPLACED);
-        notices.accept(
+        notices.say(
             "job %s belongs to %s, which is silent. It is taken over in %s s, unless that process continues."
                 .formatted(folder.job(), latest.owner().describe(), wait.toSeconds()));
         if (node.staysSilent(latest, beat, Node.BEATS_UNTIL_REPLACED, stop)) {

@@ -5,6 +5,7 @@ import io.gleaner.coordinator.job.session.JobSession;
 import io.gleaner.coordinator.plan.FileState;
 import io.gleaner.coordinator.plan.ItemNumbering;
 import io.gleaner.coordinator.store.StampJournal;
+import io.gleaner.failure.Notices;
 import io.gleaner.item.Bytes;
 import io.gleaner.item.Chunk;
 import io.gleaner.item.WorkItem;
@@ -32,7 +33,7 @@ public final class InputStamper implements Consumer<WorkItem> {
   private final Stamps stamps;
   private final FileSurvey survey;
   private final ItemNumbering numbering;
-  private final Consumer<String> notices;
+  private final Notices notices;
 
   /** The items that have ended, may be running, or have been seen. */
   private final BitSet ignored;
@@ -44,7 +45,7 @@ public final class InputStamper implements Consumer<WorkItem> {
   private final Map<Bytes, WorkItem> folders = new LinkedHashMap<>();
 
   /** Creates a stamper for a Job whose lead this process holds. */
-  public InputStamper(JobSession session, JobFiles files, Work work, Consumer<String> notices) {
+  public InputStamper(JobSession session, JobFiles files, Work work, Notices notices) {
     this.notices = notices;
     this.session = session;
     this.work = work;
@@ -122,7 +123,7 @@ public final class InputStamper implements Consumer<WorkItem> {
       return false;
     }
     watched.clear();
-    notices.accept(
+    notices.say(
         "the input %s of %s has changed during the run, so the next refresh runs that item again. If the command edits it in place, every refresh repeats the edit: declare it as the item's output too, or do not declare it."
             .formatted(Explanation.shown(name), work.names().describe(item.index(), item.body())));
     return true;

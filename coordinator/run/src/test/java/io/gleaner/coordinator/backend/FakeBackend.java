@@ -47,11 +47,7 @@ public final class FakeBackend implements WorkerBackend {
         };
     WorkerOrder order = new WorkerOrder(job.name(), job.uid(), job.endpoints(), List.of(), null);
     return new ReconciledPool(
-        launcher,
-        slots -> order,
-        plan,
-        JobSpec.DEFAULT_BACKOFF_LIMIT,
-        notice -> listener.line("", notice));
+        launcher, slots -> order, plan, JobSpec.DEFAULT_BACKOFF_LIMIT, listener.notices());
   }
 
   public Set<String> running() {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gleaner.coordinator.job.session.JobSession;
 import io.gleaner.coordinator.job.session.MemoryServers;
+import io.gleaner.failure.Notices;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -14,7 +15,7 @@ class WorkersElsewhereTest {
   private final MemoryServers stage = new MemoryServers();
   private final List<String> said = new ArrayList<>();
   private final WorkersElsewhere workers =
-      new WorkersElsewhere(job -> Optional.empty(), said::add, () -> {});
+      new WorkersElsewhere(job -> Optional.empty(), Notices.to(said::add), () -> {});
 
   @Test
   void thatItemsWaitWithoutAnyWorkerIsSaidOnceAfterAWhile() {

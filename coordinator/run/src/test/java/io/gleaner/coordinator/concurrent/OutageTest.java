@@ -3,6 +3,7 @@ package io.gleaner.coordinator.concurrent;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.gleaner.failure.Notices;
 import io.gleaner.failure.ServerUnavailableException;
 import java.util.ArrayList;
 import java.util.List;
@@ -50,7 +51,7 @@ class OutageTest {
   /** Fails often enough to be reported, then runs {@code meanwhile} and succeeds. */
   private void waitFor(String name, Runnable meanwhile) {
     AtomicInteger attempts = new AtomicInteger();
-    new RetryLoop(pause -> true, notices::add)
+    new RetryLoop(pause -> true, Notices.to(notices::add))
         .insistOn(
             () -> {
               if (attempts.incrementAndGet() < 6) {

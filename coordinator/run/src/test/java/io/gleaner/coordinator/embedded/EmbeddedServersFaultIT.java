@@ -11,6 +11,7 @@ import io.gleaner.disk.DiskSpace;
 import io.gleaner.disk.SmallDisk;
 import io.gleaner.failure.ErrorKind;
 import io.gleaner.failure.GleanerException;
+import io.gleaner.failure.Notices;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.channels.FileChannel;
@@ -144,7 +145,7 @@ class EmbeddedServersFaultIT {
   @Test
   void redis_waits_for_room_on_a_full_disk_and_goes_on_with_its_data() throws Exception {
     BlockingQueue<String> said = new LinkedBlockingQueue<>();
-    DiskSpace.waitBy(new StopSignal()::goOnOrThrow, said::add);
+    DiskSpace.waitBy(new StopSignal()::goOnOrThrow, Notices.to(said::add));
     try (SmallDisk disk = SmallDisk.mount(home, 8);
         EmbeddedServers servers = new Sandbox(home).start("primes")) {
       URI ledger = servers.endpoints().ledger();

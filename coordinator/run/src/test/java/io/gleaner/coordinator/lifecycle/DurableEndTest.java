@@ -6,6 +6,7 @@ import io.gleaner.coordinator.backend.WorkersElsewhere;
 import io.gleaner.coordinator.concurrent.StopSignal;
 import io.gleaner.coordinator.job.session.JobSession;
 import io.gleaner.coordinator.job.session.MemoryServers;
+import io.gleaner.failure.Notices;
 import io.gleaner.ledger.JobSummary;
 import io.gleaner.ledger.LedgerRequest;
 import io.gleaner.ledger.Phase;
@@ -21,9 +22,9 @@ class DurableEndTest {
     JobSession session = stage.open("watcher");
     endsAndIsLost(session);
     JobSummary end =
-        new PollingLoop(session, new StopSignal(), (job, total) -> {}, line -> {})
+        new PollingLoop(session, new StopSignal(), (job, total) -> {}, Notices.NONE)
             .pacedBy(stage.stopToken())
-            .awaitEnd(new WorkersElsewhere(job -> Optional.empty(), said -> {}, () -> {}));
+            .awaitEnd(new WorkersElsewhere(job -> Optional.empty(), Notices.NONE, () -> {}));
     assertThat(end.view().reason()).isEqualTo("second");
   }
 

@@ -8,6 +8,7 @@ import io.gleaner.coordinator.job.session.JobFiles;
 import io.gleaner.coordinator.job.session.ResultSources;
 import io.gleaner.coordinator.job.sources.WorkSources;
 import io.gleaner.failure.FrontEnd;
+import io.gleaner.failure.Notices;
 import io.gleaner.report.WorkerLine;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -80,7 +81,7 @@ class HostImagesTest {
             new HostImages(
                     "tools:1",
                     files(),
-                    notices::add,
+                    Notices.to(notices::add),
                     changes -> notices.addAll(changes.notices(FrontEnd.RUN)))
                 ::compare);
     return notices;
@@ -91,7 +92,7 @@ class HostImagesTest {
     new HostImages(
             "tools:1",
             files(),
-            notices::add,
+            Notices.to(notices::add),
             changes -> notices.addAll(changes.notices(FrontEnd.RUN)))
         .reportUncompared();
     return notices;

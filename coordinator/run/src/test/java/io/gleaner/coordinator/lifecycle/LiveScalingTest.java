@@ -12,6 +12,7 @@ import io.gleaner.coordinator.concurrent.StopSignal;
 import io.gleaner.coordinator.job.session.JobSession;
 import io.gleaner.coordinator.job.session.MemoryServers;
 import io.gleaner.failure.ExitCode;
+import io.gleaner.failure.Notices;
 import io.gleaner.ledger.Ledger;
 import io.gleaner.ledger.LedgerRequest;
 import io.gleaner.ledger.ScaleMessage;
@@ -42,7 +43,7 @@ class LiveScalingTest {
   private final List<FakeWorker> workers = new CopyOnWriteArrayList<>();
   private final List<Map<String, Integer>> told = new CopyOnWriteArrayList<>();
   private final PollingLoop runner =
-      new PollingLoop(session, stop, (job, total) -> {}, notices::add);
+      new PollingLoop(session, stop, (job, total) -> {}, Notices.to(notices::add));
   private final FutureTask<Boolean> run = new FutureTask<>(this::run, true);
 
   @TempDir private Path logs;
@@ -136,7 +137,7 @@ class LiveScalingTest {
             FakeWorker::order,
             new SlotPlan(2, 4, false, 3),
             0,
-            notices::add)) {
+            Notices.to(notices::add))) {
       runner.watch(pool);
     }
   }

@@ -10,6 +10,7 @@ import io.gleaner.coordinator.concurrent.Background;
 import io.gleaner.coordinator.concurrent.StopSignal;
 import io.gleaner.coordinator.job.session.JobSession;
 import io.gleaner.coordinator.job.session.MemoryServers;
+import io.gleaner.failure.Notices;
 import io.gleaner.ledger.ClaimOutcome;
 import io.gleaner.ledger.JobSummary;
 import io.gleaner.ledger.LedgerReply;
@@ -32,7 +33,7 @@ class LostContactTest {
   private final List<String> notices = new CopyOnWriteArrayList<>();
   private final FakeBackend backend = new FakeBackend(1);
   private final PollingLoop runner =
-      new PollingLoop(servers.attach("run"), stop, (job, total) -> {}, notices::add);
+      new PollingLoop(servers.attach("run"), stop, (job, total) -> {}, Notices.to(notices::add));
   private Future<JobSummary> run;
 
   @BeforeEach

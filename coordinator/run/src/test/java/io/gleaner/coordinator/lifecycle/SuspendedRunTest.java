@@ -15,6 +15,7 @@ import io.gleaner.coordinator.job.session.MemoryServers;
 import io.gleaner.failure.ErrorKind;
 import io.gleaner.failure.ExitCode;
 import io.gleaner.failure.GleanerException;
+import io.gleaner.failure.Notices;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -41,7 +42,7 @@ class SuspendedRunTest {
   private final ExecutorService threads = Executors.newSingleThreadExecutor();
   private final JobSession person = stage.open("person");
   private final PollingLoop runner =
-      new PollingLoop(stage.attach("run"), stop, (job, total) -> {}, line -> {});
+      new PollingLoop(stage.attach("run"), stop, (job, total) -> {}, Notices.NONE);
   private Future<WorkerPool.Status> end;
 
   @BeforeEach
@@ -114,7 +115,7 @@ class SuspendedRunTest {
             FakeWorker::order,
             new SlotPlan(2, 2, false),
             0,
-            line -> {})) {
+            Notices.NONE)) {
       runner.watch(pool);
       return pool.status();
     }

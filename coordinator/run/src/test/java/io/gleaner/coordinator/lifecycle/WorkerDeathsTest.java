@@ -12,6 +12,7 @@ import io.gleaner.coordinator.concurrent.StopSignal;
 import io.gleaner.coordinator.job.session.JobSession;
 import io.gleaner.coordinator.job.session.MemoryServers;
 import io.gleaner.failure.ExitCode;
+import io.gleaner.failure.Notices;
 import io.gleaner.ledger.AttemptOutcome;
 import io.gleaner.ledger.ClaimOutcome;
 import io.gleaner.ledger.Commit;
@@ -43,7 +44,7 @@ class WorkerDeathsTest {
   private final List<String> notices = new CopyOnWriteArrayList<>();
   private final List<FakeWorker> workers = new CopyOnWriteArrayList<>();
   private final PollingLoop runner =
-      new PollingLoop(servers.attach("run"), stop, (job, total) -> {}, notices::add);
+      new PollingLoop(servers.attach("run"), stop, (job, total) -> {}, Notices.to(notices::add));
   private final FutureTask<Boolean> run = new FutureTask<>(this::run, true);
   @TempDir private Path logs;
 
@@ -178,7 +179,7 @@ class WorkerDeathsTest {
             FakeWorker::order,
             new SlotPlan(2, 4, false),
             1,
-            notices::add)) {
+            Notices.to(notices::add))) {
       runner.watch(pool);
     }
   }

@@ -8,6 +8,7 @@ import io.gleaner.config.JobName;
 import io.gleaner.config.StateFolder;
 import io.gleaner.coordinator.concurrent.Background;
 import io.gleaner.coordinator.concurrent.StopSignal;
+import io.gleaner.failure.Notices;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
@@ -123,13 +124,14 @@ class OwnershipTest {
           node("b", FAST),
           folder,
           new StopSignal(),
-          notice -> {
-            try {
-              generation.beat(1);
-            } catch (IOException e) {
-              throw new UncheckedIOException(e);
-            }
-          });
+          Notices.to(
+              notice -> {
+                try {
+                  generation.beat(1);
+                } catch (IOException e) {
+                  throw new UncheckedIOException(e);
+                }
+              }));
       assertThat(lock.isReplaced()).isFalse();
     }
   }
@@ -224,7 +226,7 @@ class OwnershipTest {
   }
 
   private void evict(Node node) {
-    StateLock.evictSilentOwner(node, folder, new StopSignal(), notices::add);
+    StateLock.evictSilentOwner(node, folder, new StopSignal(), Notices.to(notices::add));
   }
 
   private static Node node(String name, Duration beatInterval) {

@@ -8,6 +8,7 @@ import io.gleaner.coordinator.concurrent.StoppedException;
 import io.gleaner.disk.AppendChannel;
 import io.gleaner.disk.DiskSpace;
 import io.gleaner.disk.SmallDisk;
+import io.gleaner.failure.Notices;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -33,7 +34,7 @@ class FullDiskIT {
   @Test
   void what_is_written_to_a_full_disk_waits_for_room_and_is_whole(@TempDir Path folder)
       throws Exception {
-    DiskSpace.waitBy(stop::goOnOrThrow, said::add);
+    DiskSpace.waitBy(stop::goOnOrThrow, Notices.to(said::add));
     try (SmallDisk disk = SmallDisk.mount(folder, 4)) {
       Path file = folder.resolve("lines");
       try (AppendChannel lines = new AppendChannel(file)) {
@@ -55,7 +56,7 @@ class FullDiskIT {
 
   @Test
   void a_stop_ends_the_wait_and_leaves_only_whole_lines(@TempDir Path folder) throws Exception {
-    DiskSpace.waitBy(stop::goOnOrThrow, said::add);
+    DiskSpace.waitBy(stop::goOnOrThrow, Notices.to(said::add));
     try (SmallDisk disk = SmallDisk.mount(folder, 1)) {
       Path file = folder.resolve("lines");
       AppendChannel lines = new AppendChannel(file);
@@ -78,7 +79,7 @@ class FullDiskIT {
   @Test
   void after_a_stop_in_the_middle_of_a_line_the_next_one_is_sound(@TempDir Path folder)
       throws Exception {
-    DiskSpace.waitBy(stop::goOnOrThrow, said::add);
+    DiskSpace.waitBy(stop::goOnOrThrow, Notices.to(said::add));
     try (SmallDisk disk = SmallDisk.mount(folder, 1)) {
       Path file = folder.resolve("lines");
       try (AppendChannel lines = new AppendChannel(file)) {

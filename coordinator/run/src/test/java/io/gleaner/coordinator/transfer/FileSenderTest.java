@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.gleaner.coordinator.concurrent.StopSignal;
 import io.gleaner.coordinator.input.ItemSource;
 import io.gleaner.coordinator.job.session.LedgerCalls;
+import io.gleaner.failure.Notices;
 import io.gleaner.item.Bytes;
 import io.gleaner.ledger.MemoryLedgerServer;
 import io.gleaner.settings.SendSettings;
@@ -30,7 +31,7 @@ class FileSenderTest {
     Bytes request = new FileRequest(null, 0, "", false).encode();
     String name = FileRequest.requestStream("1");
     try (LedgerCalls calls =
-            new LedgerCalls(server.connect(), true, new StopSignal(), notice -> {});
+            new LedgerCalls(server.connect(), true, new StopSignal(), Notices.NONE);
         FileSender sender = new FileSender(settings, folder, calls, ItemSource.of(List.of()))) {
       calls.streams(streams -> streams.append(name, 0, request, "0", 1));
       assertThat(sender.serveOnce(0)).isTrue();

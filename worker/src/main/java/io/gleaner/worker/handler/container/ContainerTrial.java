@@ -8,6 +8,7 @@ import io.gleaner.disk.RawPath;
 import io.gleaner.failure.ExitCause;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.failure.HostException;
+import io.gleaner.failure.Notices;
 import io.gleaner.item.Bytes;
 import io.gleaner.platform.KernelFiles;
 import io.gleaner.prepare.Preparation;
@@ -102,7 +103,12 @@ public final class ContainerTrial {
     Container container =
         create(
             new Containers(
-                settings, reading, engine, gpus, TrialFindings.before(image.engine()), this::say),
+                settings,
+                reading,
+                engine,
+                gpus,
+                TrialFindings.before(image.engine()),
+                Notices.to(this::say)),
             ImageHome.declaredBy(image, preparation),
             tried);
     CompletableFuture<Boolean> seen = new CompletableFuture<>();
@@ -167,7 +173,7 @@ public final class ContainerTrial {
             PrivateFolders.among(
                 mounts, point -> container.mounts.covers(point) || engine.isMountedByUser(point)),
             ImageHome.parse(homes, container.mounts::touches)),
-        this::say);
+        Notices.to(this::say));
   }
 
   private HostException missingProgram(String image) {

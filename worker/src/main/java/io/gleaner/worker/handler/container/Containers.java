@@ -5,6 +5,7 @@ import io.gleaner.command.CommandReading;
 import io.gleaner.config.Endpoints;
 import io.gleaner.disk.DiskSpace;
 import io.gleaner.disk.RawPath;
+import io.gleaner.failure.Notices;
 import io.gleaner.item.Bytes;
 import io.gleaner.item.PickledItem;
 import io.gleaner.item.WorkItem;
@@ -32,7 +33,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -62,7 +62,7 @@ public final class Containers {
   private final ControlScript control;
   private final TrialFindings findings;
   private final HostGpus hostGpus;
-  private final Consumer<String> notices;
+  private final Notices notices;
   private final ItemFiles files;
   private final CommandPaths paths;
   private final List<Bytes> inherited;
@@ -80,7 +80,7 @@ public final class Containers {
       EngineLine engine,
       HostGpus hostGpus,
       TrialFindings findings,
-      Consumer<String> notices) {
+      Notices notices) {
     this.hostGpus = hostGpus;
     this.findings = findings;
     this.notices = notices;
@@ -133,9 +133,9 @@ public final class Containers {
       homeExplanation
           .or(() -> findings.home().explainWriteError(outcome.errorTail()))
           .filter(unused -> !hasExplainedHome.getAndSet(true))
-          .ifPresent(notices);
+          .ifPresent(notices::say);
       if (mayExplainTmpdir.getAndSet(false)) {
-        notices.accept(
+        notices.say(
             "each container has an empty TMPDIR of its own. If the failed command needs a file in yours, add --env TMPDIR.");
       }
     }

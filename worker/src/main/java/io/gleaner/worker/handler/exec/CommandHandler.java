@@ -1,6 +1,7 @@
 package io.gleaner.worker.handler.exec;
 
 import io.gleaner.failure.GleanerException;
+import io.gleaner.failure.Notices;
 import io.gleaner.item.Bytes;
 import io.gleaner.itemlog.LogStream;
 import io.gleaner.ledger.AttemptOutcome;
@@ -132,7 +133,7 @@ public final class CommandHandler extends ThreadedHandler<ProcessAttempt> {
                   running,
                   attempt::stopRequested,
                   input -> inputs != null && inputs.mayCopy(assignment.workItem(), input),
-                  text -> stderr.line(assignment, text),
+                  Notices.to(text -> stderr.line(assignment, text)),
                   output -> runWithInput(attempt, assignment, allocation, output, running));
       return provisions.observed(outcome.withPlainSuccess()).using(allocation.usage());
     }

@@ -7,6 +7,7 @@ import io.gleaner.disk.PrivateFile;
 import io.gleaner.disk.RawPath;
 import io.gleaner.disk.TreeVersion;
 import io.gleaner.failure.GleanerException;
+import io.gleaner.failure.Notices;
 import io.gleaner.item.Bytes;
 import io.gleaner.item.OutputFile;
 import io.gleaner.item.WorkItem;
@@ -30,7 +31,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
-import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -75,7 +75,7 @@ public final class OutputFiles {
       Stopwatch watch,
       BooleanSupplier stopped,
       Predicate<Bytes> isFetched,
-      Consumer<String> notices,
+      Notices notices,
       Function<Bytes, AttemptOutcome> command) {
     ReplacementValues values =
         new ReplacementValues(assignment.item(), assignment.index(), assignment.slot());
@@ -99,7 +99,7 @@ public final class OutputFiles {
       if (present.isEmpty() || OutputSettings.isUpToDate(target, present)) {
         gone.forEach(
             input ->
-                notices.accept(
+                notices.say(
                     "is skipped and keeps its output, because its input %s is gone"
                         .formatted(input.text())));
         return watch

@@ -4,6 +4,7 @@ import io.gleaner.disk.AttemptFolder;
 import io.gleaner.disk.BulkFile;
 import io.gleaner.disk.DiskSpace;
 import io.gleaner.disk.OwnPath;
+import io.gleaner.failure.Notices;
 import io.gleaner.item.AttemptId;
 import io.gleaner.item.Bytes;
 import io.gleaner.item.LargeOutput;
@@ -23,7 +24,6 @@ import java.time.Duration;
 import java.util.Locale;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -43,7 +43,7 @@ public final class Outputs {
   private final int inlineFileBytes;
   private final long maxResult;
   private final AttemptStreams streams;
-  private final Consumer<String> notices;
+  private final Notices notices;
   private final AtomicLong nextNoticeAt = new AtomicLong(System.nanoTime());
   private @Nullable StreamSender sender;
 
@@ -61,7 +61,7 @@ public final class Outputs {
       int inlineFileBytes,
       AttemptStreams streams,
       ResultMemory memory,
-      Consumer<String> notices) {
+      Notices notices) {
     this.maxResult = maxResult;
     this.inlineBytes = inlineBytes;
     this.inlineFileBytes = inlineFileBytes;
@@ -78,7 +78,7 @@ public final class Outputs {
             () -> {
               throw new IllegalStateException("no output is large enough for a stream");
             });
-    return new Outputs(maxResult, maxResult, maxResult, none, new ResultMemory(), notice -> {});
+    return new Outputs(maxResult, maxResult, maxResult, none, new ResultMemory(), Notices.NONE);
   }
 
   /** Returns the maximum size of a result in bytes. */
@@ -243,7 +243,7 @@ public final class Outputs {
     if (stalled.compareTo(NOTICE_DELAY) >= 0
         && now - due >= 0
         && nextNoticeAt.compareAndSet(due, now + NOTICE_INTERVAL_NANOS)) {
-      notices.accept(
+      notices.say(
           String.format(
               Locale.ROOT,
               "%s waits for a collector: its %,d bytes of output are too many to keep in Redis."

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gleaner.config.SizeLimits;
 import io.gleaner.disk.AttemptFolder;
+import io.gleaner.failure.Notices;
 import io.gleaner.item.Bytes;
 import io.gleaner.ledger.AttemptOutcome;
 import io.gleaner.ledger.AttemptOutcome.Kind;
@@ -108,7 +109,7 @@ class LongRepliesTest {
   private ExecSettings settings(long maxResult) {
     AttemptStreams streams = new AttemptStreams(new AttemptFolder(folder), MemoryByteStreams::new);
     Outputs outputs =
-        new Outputs(maxResult, INLINE, INLINE, streams, new ResultMemory(), notice -> {});
+        new Outputs(maxResult, INLINE, INLINE, streams, new ResultMemory(), Notices.NONE);
     return new ExecSettings(
         Streams.WORKER, null, Duration.ofMillis(500), outputs, Set.of(), Duration.ZERO, null);
   }

@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.gleaner.config.SizeLimits;
 import io.gleaner.disk.AttemptFolder;
+import io.gleaner.failure.Notices;
 import io.gleaner.item.Bytes;
 import io.gleaner.item.LargeOutput;
 import io.gleaner.ledger.AttemptOutcome;
@@ -127,7 +128,12 @@ class OutputsTest {
 
   private Outputs outputs(long limit, @Nullable AttemptFolder disk) {
     return new Outputs(
-        limit, INLINE, INLINE, new AttemptStreams(disk, () -> streams), memory, notices::add);
+        limit,
+        INLINE,
+        INLINE,
+        new AttemptStreams(disk, () -> streams),
+        memory,
+        Notices.to(notices::add));
   }
 
   private AttemptOutcome deliver(Outputs outputs, Bytes bytes) {

@@ -116,7 +116,7 @@ final class InProcessFileRun implements ListInput, RunOwner {
   }
 
   private void addDestination(Results results, Path file) {
-    ResultBackups backups = new ResultBackups(caller::say);
+    ResultBackups backups = new ResultBackups(caller);
     boolean skips = name.isGenerated() && !job.handler().get(JobSettings.WHEN_NEWER).isEmpty();
     if (ResultTable.isMeantBy(file)) {
       if (skips) {
@@ -124,8 +124,7 @@ final class InProcessFileRun implements ListInput, RunOwner {
       }
       results.deliverTo(
           new TableDestination(
-              results,
-              new ResultTable(file, false, Objects.requireNonNull(files)::shown, caller::say)));
+              results, new ResultTable(file, false, Objects.requireNonNull(files)::shown, caller)));
       return;
     }
     if (skips) {

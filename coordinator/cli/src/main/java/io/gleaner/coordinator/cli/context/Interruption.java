@@ -70,7 +70,7 @@ public final class Interruption {
       CliContext context, Duration patience, Supplier<String> exitMessage) {
     Interruption made = new Interruption(context, patience, exitMessage);
     List.of("INT", "TERM", "HUP").forEach(name -> onSignal(name, () -> made.hear(name)));
-    DiskSpace.waitBy(made.stop::goOnOrThrow, context::say);
+    DiskSpace.waitBy(made.stop::goOnOrThrow, context);
     return made;
   }
 

@@ -50,7 +50,7 @@ public final class CoordinatorCommand extends CommonOptions implements Runnable 
         configured.isPresent() || EmbeddedServers.find(folder).isEmpty(),
         "A coordinator runs on this machine already, and runs all that is applied.");
     if (configured.isEmpty()) {
-      StateLock.evictSilentOwner(folder, new StopSignal(), context::say);
+      StateLock.evictSilentOwner(folder, new StopSignal(), context);
     }
     try (EmbeddedServers own =
         configured.isPresent() ? null : EmbeddedServers.start(folder, context.env())) {
@@ -75,8 +75,7 @@ public final class CoordinatorCommand extends CommonOptions implements Runnable 
         ObjectsPage source = new ObjectsPage(open, servers, context, new HashMap<>());
         PageServer serving = page.wanted() ? page.serve(source, context) : null) {
       CoordinatorService service =
-          new CoordinatorService(
-              open.objects(), open.workers(), runner, queues, clock, context::say);
+          new CoordinatorService(open.objects(), open.workers(), runner, queues, clock, context);
       JobMetrics text = new JobMetrics();
       try (MetricsServer answering = metrics.serve(() -> text.text(service.seen()))) {
         context.say("the coordinator runs; Ctrl-C stops it, and leaves the workers running.");

@@ -115,7 +115,7 @@ public final class DeleteCommand extends CommonOptions implements Callable<Integ
   /** Refuses a Job that belongs to a process on another node, unless --force is given. */
   private void evictSilentOwner(StateFolder folder) {
     if (force) {
-      StateLock.evictSilentOwner(folder, new StopSignal(), context::say);
+      StateLock.evictSilentOwner(folder, new StopSignal(), context);
       return;
     }
     Ownership ownership = Ownership.of(folder);

@@ -92,7 +92,7 @@ final class Submission {
       List<Manifest> manifests, CommonOptions options, Function<Applier, List<Outcome>> change) {
     CliContext context = options.context;
     Consumer<List<Outcome>> printer = printer(context);
-    KeptItems items = new KeptItems(ControlPlane.items(context.env()).folder(), context::say);
+    KeptItems items = new KeptItems(ControlPlane.items(context.env()).folder(), context);
     try (ControlPlane plane = connect(options)) {
       if (plane == null) {
         printer.accept(Applier.checkOffline(manifests, items, Instant.now()));

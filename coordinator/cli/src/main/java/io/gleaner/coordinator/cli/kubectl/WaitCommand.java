@@ -23,6 +23,7 @@ import io.gleaner.coordinator.service.objects.ObjectKey;
 import io.gleaner.coordinator.watch.progress.Progress;
 import io.gleaner.failure.ExitCode;
 import io.gleaner.failure.GleanerException;
+import io.gleaner.failure.Notices;
 import io.gleaner.ledger.JobSummary;
 import io.gleaner.ledger.LedgerReading;
 import java.time.Duration;
@@ -157,8 +158,8 @@ public final class WaitCommand extends CommonOptions implements Callable<Integer
       servers.requireRun(session.summary());
       Optional<String> otherWork = session.otherWorkNotice(context.frontEnd());
       Progress progress = told.of(context);
-      LostItemsCheck lost = new LostItemsCheck(queue.admin(), progress::tell);
-      CollectorHint hint = new CollectorHint(session, progress::tell);
+      LostItemsCheck lost = new LostItemsCheck(queue.admin(), Notices.to(progress::tell));
+      CollectorHint hint = new CollectorHint(session, Notices.to(progress::tell));
       BiConsumer<JobSummary, OptionalLong> onPoll =
           (job, total) -> {
             progress.update(job, total);

@@ -28,6 +28,7 @@ import io.gleaner.coordinator.watch.progress.FailureTally;
 import io.gleaner.coordinator.watch.progress.Progress;
 import io.gleaner.failure.ExitCode;
 import io.gleaner.failure.GleanerException;
+import io.gleaner.failure.Notices;
 import io.gleaner.ledger.CollectingRun;
 import io.gleaner.ledger.JobSummary;
 import java.nio.file.Files;
@@ -200,7 +201,7 @@ public final class AttachCommand extends CommonOptions implements Callable<Integ
             requireRun(servers, current, state);
             return Optional.empty();
           },
-          progress::tell,
+          Notices.to(progress::tell),
           () -> {});
     }
 

@@ -21,6 +21,7 @@ import io.gleaner.coordinator.watch.progress.JobScreen;
 import io.gleaner.coordinator.watch.progress.Progress;
 import io.gleaner.coordinator.watch.statistics.JobOverview;
 import io.gleaner.failure.GleanerException;
+import io.gleaner.failure.Notices;
 import io.gleaner.ledger.JobSummary;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -164,7 +165,7 @@ public final class TopCommand extends CommonOptions implements Runnable {
         return "failed items are put back";
       }
       try (QueueAccess queue = servers.queue("top")) {
-        RetryLoop retry = new RetryLoop(session.calls().retry().stopToken(), sentence -> {});
+        RetryLoop retry = new RetryLoop(session.calls().retry().stopToken(), Notices.NONE);
         return new Republisher(session, queue, retry).retry(List.of());
       }
     }

@@ -122,7 +122,7 @@ public final class ResultDelivery {
   }
 
   private ResultBackups backups() {
-    return new ResultBackups(context::say);
+    return new ResultBackups(context);
   }
 
   /**
@@ -150,7 +150,7 @@ public final class ResultDelivery {
             results.deliverTo(
                 new TableDestination(
                     results,
-                    new ResultTable(target.path(), target.rawCells(), files::shown, context::say)));
+                    new ResultTable(target.path(), target.rawCells(), files::shown, context)));
       }
     }
     if (plan.jobLog() != null) {

@@ -14,6 +14,7 @@ import io.gleaner.coordinator.results.output.Results;
 import io.gleaner.coordinator.store.EarlierResults;
 import io.gleaner.coordinator.terminal.Terminal;
 import io.gleaner.failure.FrontEnd;
+import io.gleaner.failure.Notices;
 import io.gleaner.item.Bytes;
 import io.gleaner.item.WorkItem;
 import io.gleaner.ledger.ItemResult;
@@ -104,7 +105,7 @@ record ResultPrinting(
             ? item -> tagOf(new WorkItem(numbering.toLog(item.index()), item.body()))
             : null,
         isTerminal(),
-        job.context()::sayVerbatim,
+        Notices.to(job.context()::sayVerbatim),
         worker -> !again && new File(relayed.toFile(), worker + ".log").exists(),
         results.itemNames());
   }

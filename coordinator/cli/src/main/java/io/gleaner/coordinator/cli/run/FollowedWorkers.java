@@ -1,13 +1,13 @@
 package io.gleaner.coordinator.cli.run;
 
 import io.gleaner.coordinator.terminal.Texts;
+import io.gleaner.failure.Notices;
 import io.gleaner.ledger.WorkerReport;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Consumer;
 
 /**
  * Shows the reports of the workers that others have started for {@code fill --follow}, and decides
@@ -22,14 +22,14 @@ final class FollowedWorkers {
   private static final int CHECKS_WITHOUT_ERROR = 30;
   private static final int MAX_DISCARDS_SHOWN = 5;
 
-  private final Consumer<String> notices;
+  private final Notices notices;
   private final Set<String> shownErrors = new HashSet<>();
   private final Optional<WorkerReport> earlierError;
   private int checksWithoutWorker;
   private int checksSinceError = CHECKS_WITHOUT_ERROR;
 
   /** Takes the reports from before this command, whose causes may have been corrected since. */
-  FollowedWorkers(List<WorkerReport> earlier, Consumer<String> notices) {
+  FollowedWorkers(List<WorkerReport> earlier, Notices notices) {
     this.notices = notices;
     this.earlierError =
         earlier.stream()
@@ -44,15 +44,15 @@ final class FollowedWorkers {
       if (report.kind() == WorkerReport.Kind.MISCONFIGURED) {
         checksSinceError = 0;
         if (shownErrors.add(report.sentence())) {
-          notices.accept(
+          notices.say(
               "a worker on %s has given up: %s".formatted(report.worker(), report.sentence()));
         }
       } else if (report.kind() == WorkerReport.Kind.DISCARDED && ++discards <= MAX_DISCARDS_SHOWN) {
-        notices.accept("worker %s %s".formatted(report.worker(), report.sentence()));
+        notices.say("worker %s %s".formatted(report.worker(), report.sentence()));
       }
     }
     if (discards > MAX_DISCARDS_SHOWN) {
-      notices.accept(
+      notices.say(
           "workers discarded the work on %s for the same reason."
               .formatted(Texts.count(discards - MAX_DISCARDS_SHOWN, "more item")));
     }
@@ -65,7 +65,7 @@ final class FollowedWorkers {
     if (checksWithoutWorker == CHECKS_AFTER_ERROR && shownErrors.isEmpty()) {
       earlierError.ifPresent(
           report ->
-              notices.accept(
+              notices.say(
                   "before this command began, a worker on %s gave up: %s"
                       .formatted(report.worker(), report.sentence())));
     }

@@ -185,7 +185,7 @@ abstract class Foreground implements RunOwner {
     // notification.
     boolean left = interruption.stop.requested() && !interruption.signalled();
     StopSignal stop = left ? new StopSignal() : interruption.stop;
-    if (run.tellEnd(listener, stop, context::say)) {
+    if (run.tellEnd(listener, stop, context)) {
       return code;
     }
     if (interruption.signalled()) {

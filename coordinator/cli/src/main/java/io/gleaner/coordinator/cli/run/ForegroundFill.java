@@ -107,7 +107,7 @@ final class ForegroundFill extends Foreground {
   ExitCode follow(WorkerBackend workers) {
     boolean created = run.session().opened().created();
     JobSummary before = run.session().summary();
-    FollowedWorkers reports = new FollowedWorkers(created ? List.of() : newReports(), context::say);
+    FollowedWorkers reports = new FollowedWorkers(created ? List.of() : newReports(), context);
     followed = reports;
     Filler unused = start();
     RunEnd end = run.follow(this, workers);

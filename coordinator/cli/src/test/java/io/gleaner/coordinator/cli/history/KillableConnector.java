@@ -83,7 +83,7 @@ final class KillableConnector implements ServerConnector {
         (Connection)
             Proxy.newProxyInstance(
                 Connection.class.getClassLoader(), new Class<?>[] {Connection.class}, handler);
-    return new LedgerCalls(connection, false, stop, servers.caller()::say);
+    return new LedgerCalls(connection, false, stop, servers.caller());
   }
 
   private static void stepDown(Ledger ledger, long token) {

@@ -12,6 +12,7 @@ import io.gleaner.coordinator.job.session.JobFiles;
 import io.gleaner.coordinator.job.session.JobSession;
 import io.gleaner.coordinator.job.session.LedgerCalls;
 import io.gleaner.coordinator.results.output.Results;
+import io.gleaner.failure.Notices;
 import io.gleaner.ledger.LedgerRequest;
 import io.gleaner.ledger.redis.InstalledRedis;
 import io.gleaner.ledger.redis.RedisLedgers;
@@ -310,7 +311,7 @@ class ResultPlacesIT {
   private JobSession attach() {
     LedgerCalls calls =
         new LedgerCalls(
-            RedisLedgers.connect(redis.uri(), "j", "test"), false, new StopSignal(), notice -> {});
+            RedisLedgers.connect(redis.uri(), "j", "test"), false, new StopSignal(), Notices.NONE);
     return JobSession.attach(calls, new JobName("j"), "coordinator");
   }
 

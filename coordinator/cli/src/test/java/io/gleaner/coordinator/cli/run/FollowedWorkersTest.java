@@ -2,6 +2,7 @@ package io.gleaner.coordinator.cli.run;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.gleaner.failure.Notices;
 import io.gleaner.ledger.WorkerReport;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -13,7 +14,8 @@ class FollowedWorkersTest {
       new WorkerReport(WorkerReport.Kind.MISCONFIGURED, "box", "no such command");
 
   private final List<String> said = new ArrayList<>();
-  private final FollowedWorkers workers = new FollowedWorkers(List.of(ERROR), said::add);
+  private final FollowedWorkers workers =
+      new FollowedWorkers(List.of(ERROR), Notices.to(said::add));
 
   @Test
   void aNewErrorIsShownOnceAndShortensTheWait() {

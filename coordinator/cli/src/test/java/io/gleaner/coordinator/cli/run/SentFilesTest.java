@@ -13,6 +13,7 @@ import io.gleaner.disk.FileStamp;
 import io.gleaner.disk.RawPath;
 import io.gleaner.failure.ErrorKind;
 import io.gleaner.failure.GleanerException;
+import io.gleaner.failure.Notices;
 import io.gleaner.item.Bytes;
 import io.gleaner.item.Columns;
 import io.gleaner.item.WorkItem;
@@ -61,7 +62,7 @@ class SentFilesTest {
   private Path scratch;
   private final MemoryLedgerServer server = new MemoryLedgerServer();
   private final LedgerCalls calls =
-      new LedgerCalls(server.connect(), true, new StopSignal(), notice -> {});
+      new LedgerCalls(server.connect(), true, new StopSignal(), Notices.NONE);
   private final List<FileSender> senders = new ArrayList<>();
   private final List<Thread> threads = new ArrayList<>();
 

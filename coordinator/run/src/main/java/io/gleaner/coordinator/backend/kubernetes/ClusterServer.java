@@ -2,11 +2,11 @@ package io.gleaner.coordinator.backend.kubernetes;
 
 import io.gleaner.config.JobName;
 import io.gleaner.coordinator.backend.kubernetes.Cluster.WorkerProblem;
+import io.gleaner.failure.Notices;
 import java.security.SecureRandom;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Consumer;
 
 /**
  * A Redis in a cluster's namespace that holds the ledger and the queue of one Job. Failures are
@@ -24,7 +24,7 @@ public interface ClusterServer {
    *
    * @param notices is warned if the server gets no volume
    */
-  void deploy(ClusterJob workers, RunSettings settings, Consumer<String> notices);
+  void deploy(ClusterJob workers, RunSettings settings, Notices notices);
 
   /** Starts a server that exists but was stopped. */
   void start();

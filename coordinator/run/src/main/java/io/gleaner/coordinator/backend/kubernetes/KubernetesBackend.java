@@ -8,11 +8,11 @@ import io.gleaner.coordinator.backend.WorkerListener;
 import io.gleaner.coordinator.backend.WorkerPool;
 import io.gleaner.coordinator.concurrent.StopToken;
 import io.gleaner.coordinator.job.sources.Surroundings;
+import io.gleaner.failure.Notices;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.BiFunction;
-import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -54,7 +54,7 @@ public final class KubernetesBackend implements WorkerBackend {
   }
 
   /** Creates or updates the private server of a Job that is not open yet. */
-  public void deploy(ClusterServer server, JobName job, Consumer<String> notices) {
+  public void deploy(ClusterServer server, JobName job, Notices notices) {
     server.deploy(pending(job), settings, notices);
   }
 

@@ -3,6 +3,7 @@ package io.gleaner.coordinator.backend.shipment;
 import io.gleaner.agent.ShipmentProtocol.Offer;
 import io.gleaner.disk.OwnPath;
 import io.gleaner.failure.GleanerException;
+import io.gleaner.failure.Notices;
 import io.gleaner.item.OneLine;
 import io.gleaner.prepare.Preparation;
 import io.gleaner.process.Executables;
@@ -15,7 +16,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -30,20 +30,19 @@ final class CondaShipment extends FolderShipment {
 
   private final OwnPath scratch;
   private final Map<String, String> env;
-  private final Consumer<String> notices;
+  private final Notices notices;
   private final Preparation preparation;
   private final Optional<Path> program;
   private final List<String> uncached;
   private final Map<String, Path> archives = new HashMap<>();
   private @Nullable GleanerException failure;
 
-  CondaShipment(
-      SoftwareFiles files, OwnPath scratch, Map<String, String> env, Consumer<String> notices) {
+  CondaShipment(SoftwareFiles files, OwnPath scratch, Map<String, String> env, Notices notices) {
     super(files);
     this.scratch = scratch;
     this.env = env;
     this.notices = notices;
-    this.preparation = new Preparation(env, notices);
+    this.preparation = new Preparation(env, notices::say);
     this.program = findProgram(files.software().root(), env);
     this.uncached = PackageRecords.uncached(files);
   }
@@ -137,7 +136,7 @@ final class CondaShipment extends FolderShipment {
     String warning =
         preparation.run("packing %s with %s".formatted(folder(), PROGRAM), tool).strip();
     if (!warning.isEmpty() && archives.isEmpty()) {
-      notices.accept(
+      notices.say(
           PROGRAM + " warns: " + OneLine.of(warning.replaceAll("\\s+", " "), MAX_WARNING_LENGTH));
     }
     return archive;

@@ -4,6 +4,7 @@ import io.gleaner.agent.ShipmentProtocol.Offer;
 import io.gleaner.coordinator.job.description.JobDescription;
 import io.gleaner.coordinator.job.sources.WorkSources;
 import io.gleaner.disk.OwnPath;
+import io.gleaner.failure.Notices;
 import io.gleaner.item.Bytes;
 import io.gleaner.settings.HandlerSettings;
 import io.gleaner.settings.JobSettings;
@@ -14,7 +15,6 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Consumer;
 
 /** Files that a host needs in its cache before its workers start. It is thread-safe. */
 public interface Shipment extends AutoCloseable {
@@ -31,7 +31,7 @@ public interface Shipment extends AutoCloseable {
    * @param scratch a folder for temporary files, which is created if needed and removed on closing
    */
   static Optional<Shipment> of(
-      JobDescription job, OwnPath scratch, Map<String, String> env, Consumer<String> notices) {
+      JobDescription job, OwnPath scratch, Map<String, String> env, Notices notices) {
     if (job.handler().usesContainer()) {
       return ImageShipment.of(job.handler().get(JobSettings.CONTAINER));
     }
@@ -45,8 +45,11 @@ public interface Shipment extends AutoCloseable {
           case VIRTUAL_ENVIRONMENT -> new VirtualEnvironmentShipment(files);
           case RECIPE, PLAIN -> new FolderShipment(files);
         };
-    shipment.notice().ifPresent(notices);
-    shipment.editablePackages(job.handler()).flatMap(EditablePackages::notice).ifPresent(notices);
+    shipment.notice().ifPresent(notices::say);
+    shipment
+        .editablePackages(job.handler())
+        .flatMap(EditablePackages::notice)
+        .ifPresent(notices::say);
     return Optional.of(shipment);
   }
 

@@ -37,6 +37,7 @@ import io.gleaner.coordinator.job.description.JobDescription;
 import io.gleaner.coordinator.job.sources.SlurmVariables;
 import io.gleaner.coordinator.job.sources.Surroundings;
 import io.gleaner.failure.GleanerException;
+import io.gleaner.failure.Notices;
 import io.gleaner.prepare.Preparation;
 import io.gleaner.process.DaemonThreads;
 import io.gleaner.resources.ItemResources;
@@ -79,7 +80,7 @@ public final class SlurmBackend implements WorkerBackend {
   private @Nullable Requeue requeue;
   private @Nullable String work;
   private volatile @Nullable Path pulledImage;
-  private Consumer<String> notices = sentence -> {};
+  private Notices notices = Notices.NONE;
   private Partitions partitions = new Partitions(List.of(), false);
 
   /**
@@ -107,7 +108,7 @@ public final class SlurmBackend implements WorkerBackend {
 
   /** Makes {@link #prepare} report the progress of pulling an image, and returns this backend. */
   public SlurmBackend reportingTo(Consumer<String> progress) {
-    notices = progress;
+    notices = Notices.to(progress);
     return this;
   }
 
@@ -154,7 +155,7 @@ public final class SlurmBackend implements WorkerBackend {
   private void pullImage() {
     HandlerSettings handler = request.job().handler();
     if (handler.usesContainer()) {
-      Preparation usual = new Preparation(slurm.env(), notices);
+      Preparation usual = new Preparation(slurm.env(), notices::say);
       Path shared = settings.folder();
       Preparation preparation =
           shared == null ? usual : usual.in(shared.resolve(Preparation.CACHE_NAME));

@@ -4,6 +4,7 @@ import io.gleaner.coordinator.backend.ssh.HostFailure.Kind;
 import io.gleaner.coordinator.concurrent.Background;
 import io.gleaner.coordinator.concurrent.StopSignal;
 import io.gleaner.failure.GleanerException;
+import io.gleaner.failure.Notices;
 import io.gleaner.process.DaemonThreads;
 import io.gleaner.reconnect.ExponentialBackoff;
 import java.time.Duration;
@@ -55,7 +56,7 @@ final class HostConnector {
   private final SshHost host;
   private final Attempt attempt;
   private final BooleanSupplier holdsLeases;
-  private final Consumer<String> notices;
+  private final Notices notices;
   private final StopSignal closed = new StopSignal();
   private final Thread thread;
   private volatile State state = new Starting();
@@ -69,8 +70,7 @@ final class HostConnector {
   private int failures;
   private String lastReason = "";
 
-  HostConnector(
-      SshHost host, Attempt attempt, BooleanSupplier holdsLeases, Consumer<String> notices) {
+  HostConnector(SshHost host, Attempt attempt, BooleanSupplier holdsLeases, Notices notices) {
     this.host = host;
     this.attempt = attempt;
     this.holdsLeases = holdsLeases;
@@ -206,7 +206,7 @@ final class HostConnector {
 
   private void tell(String sentence) {
     if (!closed.requested()) {
-      notices.accept(sentence);
+      notices.say(sentence);
     }
   }
 }

@@ -2,11 +2,11 @@ package io.gleaner.coordinator.backend.ssh;
 
 import io.gleaner.coordinator.job.sources.Expectations;
 import io.gleaner.failure.FrontEnd;
+import io.gleaner.failure.Notices;
 import io.gleaner.failure.Remedy;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
@@ -18,7 +18,7 @@ final class HostGaps {
 
   private final List<String> expected;
   private final FrontEnd frontEnd;
-  private final Consumer<String> notices;
+  private final Notices notices;
   private final Set<String> named = ConcurrentHashMap.newKeySet();
 
   /**
@@ -26,8 +26,7 @@ final class HostGaps {
    *
    * @param inContainer whether it runs in containers, which do not get the host's variables
    */
-  HostGaps(
-      Expectations expectations, boolean inContainer, FrontEnd frontEnd, Consumer<String> notices) {
+  HostGaps(Expectations expectations, boolean inContainer, FrontEnd frontEnd, Notices notices) {
     Stream<String> variables =
         inContainer ? Stream.empty() : expectations.variables().stream().map(VARIABLE::concat);
     this.expected = Stream.concat(variables, expectations.files().stream()).toList();
@@ -48,10 +47,10 @@ final class HostGaps {
         missing.stream().filter(it -> it.startsWith(VARIABLE)).map(it -> it.substring(1)).toList();
     List<String> files = missing.stream().filter(it -> !it.startsWith(VARIABLE)).toList();
     if (!variables.isEmpty()) {
-      notices.accept(Expectations.aboutVariables(variables, host.name()).forUserOf(frontEnd));
+      notices.say(Expectations.aboutVariables(variables, host.name()).forUserOf(frontEnd));
     }
     if (!files.isEmpty()) {
-      notices.accept(
+      notices.say(
           "the command names %s, which %s does not have, because it does not share this machine's files. To copy a file there, keep it in this folder and %s."
               .formatted(
                   String.join(" and ", files), host.name(), frontEnd.word(Remedy.SEND_FILE)));

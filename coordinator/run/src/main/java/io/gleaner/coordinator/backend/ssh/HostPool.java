@@ -32,7 +32,6 @@ import java.util.OptionalInt;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -50,7 +49,7 @@ final class HostPool implements WorkerPool {
   private final SshSettings settings;
   private final List<HostWorkers> hosts;
   private final HostLauncher launcher;
-  private final Consumer<String> notices;
+  private final Notices notices;
 
   /** Without this hook, a Java program that exits would leave its workers as a killed one does. */
   private final Thread atExit = new Thread(() -> tieWorkers().join(), "tie-workers");
@@ -67,11 +66,7 @@ final class HostPool implements WorkerPool {
   /** When the run gives up because no host is up, or null while one is. */
   private @Nullable Instant deadline;
 
-  HostPool(
-      SshSettings settings,
-      List<HostWorkers> hosts,
-      HostLauncher launcher,
-      Consumer<String> notices) {
+  HostPool(SshSettings settings, List<HostWorkers> hosts, HostLauncher launcher, Notices notices) {
     this.settings = settings;
     this.hosts = hosts;
     this.launcher = launcher;
@@ -121,7 +116,7 @@ final class HostPool implements WorkerPool {
           .findFirst()
           .ifPresent(
               it ->
-                  notices.accept(
+                  notices.say(
                       "%s does not share this folder, so commands there find only that host's own files and those that are sent. If an item has failed for lack of a file, %s."
                           .formatted(it.host.name(), launcher.word(Remedy.SEND_FILE))));
     }
@@ -242,7 +237,7 @@ final class HostPool implements WorkerPool {
     if (deadline == null) {
       hosts.forEach(HostWorkers::announceIfLeftOut);
       deadline = now.plus(settings.maxWait());
-      notices.accept(
+      notices.say(
           "no host is available. The run ends unless one comes back within %s%s."
               .formatted(time, lostHostHoldsLeases() ? ", or before its leases end" : ""));
     } else if (!now.isBefore(deadline) && !lostHostHoldsLeases()) {
@@ -273,15 +268,14 @@ final class HostPool implements WorkerPool {
             .toList();
     hosts.forEach(HostWorkers::announceIfLeftOut);
     if (!silent.isEmpty()) {
-      notices.accept(
+      notices.say(
           "%s had not answered when the Job ended, and ran no items."
               .formatted(String.join(", ", silent)));
     }
     List<String> receiving =
         hosts.stream().filter(HostWorkers::isReceiving).map(it -> it.host.name()).toList();
     if (!receiving.isEmpty() && !launcher.usesInstalledPrograms()) {
-      Notices.remark(
-          notices,
+      notices.remark(
           "%s had not finished preparing when the Job ended, and ran no items. To prepare a host for later runs, run one item on it alone."
               .formatted(String.join(", ", receiving)));
     }
@@ -390,7 +384,7 @@ final class HostPool implements WorkerPool {
 
   @Override
   public void countExcused(String id, Instant now) {
-    notices.accept(WorkerPool.countedSentence(id));
+    notices.say(WorkerPool.countedSentence(id));
     workersOf(id).countFailure(now);
   }
 

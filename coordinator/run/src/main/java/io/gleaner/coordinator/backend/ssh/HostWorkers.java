@@ -12,6 +12,7 @@ import io.gleaner.failure.ErrorKind;
 import io.gleaner.failure.ExitCause;
 import io.gleaner.failure.ExitCode;
 import io.gleaner.failure.GleanerException;
+import io.gleaner.failure.Notices;
 import io.gleaner.failure.Remedy;
 import io.gleaner.ledger.Backlog;
 import io.gleaner.ledger.WorkerInfo;
@@ -23,7 +24,6 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -48,7 +48,7 @@ final class HostWorkers {
   private final int index;
   private final HostLauncher launcher;
   private final int backoffLimit;
-  private final Consumer<String> notices;
+  private final Notices notices;
   private final Map<String, Worker> workers = new HashMap<>();
   private int slots;
   private int failures;
@@ -91,7 +91,7 @@ final class HostWorkers {
       HostAgents agents,
       HostLauncher launcher,
       int backoffLimit,
-      Consumer<String> notices) {
+      Notices notices) {
     this.host = host;
     this.index = index;
     this.connector = connector;
@@ -110,7 +110,7 @@ final class HostWorkers {
   void announceIfLeftOut() {
     if (!announced && retired == null && state() instanceof LeftOut out) {
       announced = true;
-      notices.accept("%s is left out of this run: %s.".formatted(host.name(), out.reason()));
+      notices.say("%s is left out of this run: %s.".formatted(host.name(), out.reason()));
     }
   }
 
@@ -182,7 +182,7 @@ final class HostWorkers {
     }
     HostConnection connection = up.connection();
     if (current == null && !connection.earlierWorkers().isEmpty()) {
-      notices.accept("%s: continuing with the workers of the previous run.".formatted(host.name()));
+      notices.say("%s: continuing with the workers of the previous run.".formatted(host.name()));
     }
     current = connection;
     connection

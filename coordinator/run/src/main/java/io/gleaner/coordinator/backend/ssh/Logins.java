@@ -3,6 +3,7 @@ package io.gleaner.coordinator.backend.ssh;
 import io.gleaner.agent.HostAgent;
 import io.gleaner.coordinator.backend.ssh.HostFailure.Kind;
 import io.gleaner.coordinator.terminal.TerminalPrompt;
+import io.gleaner.failure.Notices;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -44,14 +45,14 @@ final class Logins {
   private final String remoteCommand;
   private final boolean hurried;
   private final Map<String, String> env;
-  private final Consumer<String> notices;
+  private final Notices notices;
 
   /**
    * Creates the logins of one run, each of which ends in a /bin/sh that reads its script.
    *
    * @param hurried whether a host that does not answer is given up within seconds
    */
-  Logins(String setup, boolean hurried, Map<String, String> env, Consumer<String> notices) {
+  Logins(String setup, boolean hurried, Map<String, String> env, Notices notices) {
     this.remoteCommand = LoginCommand.of(setup, LoginCommand.PROFILE_FOLDER);
     this.hurried = hurried;
     this.env = env;
@@ -141,10 +142,10 @@ final class Logins {
 
   private SshProcess withPrompts(SshHost host, List<String> command, Consumer<SshProcess> started)
       throws HostFailure {
-    notices.accept("logging in to %s.".formatted(host.name()));
+    notices.say("logging in to %s.".formatted(host.name()));
     // The instructions for a second factor, and the answer to a wrong password, are on standard
     // error.
-    SshProcess ssh = SshProcess.startAtTerminal(remote(command), notices);
+    SshProcess ssh = SshProcess.startAtTerminal(remote(command), notices::say);
     started.accept(ssh);
     return awaitLogin(ssh, Kind.REFUSED);
   }

@@ -96,7 +96,7 @@ public final class SshBackend implements WorkerBackend {
 
   @Override
   public WorkerPool start(OpenJob job, WorkerListener listener) {
-    Consumer<String> notices = listener.notices();
+    Notices notices = listener.notices();
     StartedWorker.Starter local = software.local().apply(job);
     HostLauncher launcher =
         new HostLauncher(description, settings.fixedConcurrency(), job, local, listener);
@@ -135,7 +135,7 @@ public final class SshBackend implements WorkerBackend {
   }
 
   private Connections connections(
-      OpenJob job, StartedWorker.Starter local, FrontEnd frontEnd, Consumer<String> notices) {
+      OpenJob job, StartedWorker.Starter local, FrontEnd frontEnd, Notices notices) {
     Optional<URI> privateRedis = privateRedis(job);
     if (privateRedis.isEmpty()) {
       warnOfLoopback(job.endpoints(), notices);
@@ -177,7 +177,7 @@ public final class SshBackend implements WorkerBackend {
           SshProcess ssh = logins.login(host, started);
           loggedIn.run();
           HostShell shell = HostShell.open(ssh, !settings.setup().isBlank());
-          Consumer<String> progress = step -> Notices.remark(notices, host.name() + ": " + step);
+          Consumer<String> progress = step -> notices.remark(host.name() + ": " + step);
           HostAgents.Start start =
               () ->
                   new AgentNote(
@@ -223,11 +223,11 @@ public final class SshBackend implements WorkerBackend {
     return digest;
   }
 
-  private static void warnOfLoopback(Endpoints servers, Consumer<String> notices) {
+  private static void warnOfLoopback(Endpoints servers, Notices notices) {
     if (Stream.of(servers.broker(), servers.ledger())
         .map(uri -> uri.getRawAuthority().replaceFirst(".*@", ""))
         .anyMatch(place -> place.matches("(localhost|127\\.[0-9.]+|\\[::1])(:.*)?"))) {
-      notices.accept(
+      notices.say(
           "workers connect to the configured servers directly (%s), and on another host a loopback address means that host. Use an address that the hosts can reach."
               .formatted(servers));
     }

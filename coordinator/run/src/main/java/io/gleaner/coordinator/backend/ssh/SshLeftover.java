@@ -4,6 +4,7 @@ import io.gleaner.config.StateFolder;
 import io.gleaner.coordinator.backend.Leftover;
 import io.gleaner.coordinator.backend.ssh.HostFailure.Kind;
 import io.gleaner.failure.GleanerException;
+import io.gleaner.failure.Notices;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -26,7 +27,7 @@ public final class SshLeftover implements Leftover {
     if (notes.isEmpty()) {
       return List.of();
     }
-    Logins logins = new Logins("", /* hurried= */ true, env, notice -> {});
+    Logins logins = new Logins("", /* hurried= */ true, env, Notices.NONE);
     return notes.stream().map(note -> new SshLeftover(note, logins)).toList();
   }
 

@@ -15,6 +15,7 @@ import io.gleaner.coordinator.job.session.JobFiles;
 import io.gleaner.coordinator.job.session.JobSession;
 import io.gleaner.coordinator.job.session.QueueAccess;
 import io.gleaner.failure.GleanerException;
+import io.gleaner.failure.Notices;
 import io.gleaner.item.WorkItem;
 import io.gleaner.ledger.ColumnRecord;
 import io.gleaner.ledger.JobSummary;
@@ -103,7 +104,7 @@ public final class Filler {
       ItemSource input,
       JobFiles files,
       StopToken stopToken,
-      Consumer<String> notices) {
+      Notices notices) {
     this.session = session;
     this.queue = queue;
     this.input =
@@ -312,7 +313,7 @@ public final class Filler {
         publishMarked(settled) + new Republisher(session, queue, retry).publishFound(settled);
     if (count > 0) {
       String items = "%s item%s published again.".formatted(count, count == 1 ? " was" : "s were");
-      retry.notices().accept(sentence.formatted(items));
+      retry.notices().say(sentence.formatted(items));
     }
     return count;
   }

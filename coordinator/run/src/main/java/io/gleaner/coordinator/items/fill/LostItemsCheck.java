@@ -3,6 +3,7 @@ package io.gleaner.coordinator.items.fill;
 import io.gleaner.coordinator.concurrent.RetryLoop;
 import io.gleaner.failure.ErrorKind;
 import io.gleaner.failure.GleanerException;
+import io.gleaner.failure.Notices;
 import io.gleaner.ledger.JobSummary;
 import io.gleaner.ledger.WorkerInfo;
 import io.gleaner.queue.QueueAdmin;
@@ -10,7 +11,6 @@ import java.util.BitSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.StringJoiner;
-import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
@@ -34,7 +34,7 @@ public final class LostItemsCheck implements Function<JobSummary, Optional<Strin
   private static final long CHECK_INTERVAL_MILLIS = 1_000;
   private static final int MAX_RANGES = 50;
 
-  private final Consumer<String> notices;
+  private final Notices notices;
   private final Audit audit;
   private long checkedAt;
   private String lastNotice = "";
@@ -43,7 +43,7 @@ public final class LostItemsCheck implements Function<JobSummary, Optional<Strin
    * Creates a check that reports to {@code notices} when items seem to be missing or the queue does
    * not answer.
    */
-  public LostItemsCheck(QueueAdmin admin, Consumer<String> notices) {
+  public LostItemsCheck(QueueAdmin admin, Notices notices) {
     this.audit = new Audit(admin);
     this.notices = notices;
   }
@@ -105,7 +105,7 @@ public final class LostItemsCheck implements Function<JobSummary, Optional<Strin
   private void reportOnce(String sentence) {
     if (!sentence.equals(lastNotice)) {
       lastNotice = sentence;
-      notices.accept(sentence);
+      notices.say(sentence);
     }
   }
 

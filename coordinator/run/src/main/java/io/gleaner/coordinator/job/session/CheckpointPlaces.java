@@ -7,6 +7,7 @@ import io.gleaner.coordinator.terminal.Texts;
 import io.gleaner.disk.DraftFile;
 import io.gleaner.disk.FileErrors;
 import io.gleaner.disk.OwnPath;
+import io.gleaner.failure.Notices;
 import io.gleaner.item.WorkItem;
 import io.gleaner.itemlog.LogFeed;
 import io.gleaner.itemlog.LogFolder;
@@ -20,7 +21,6 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.function.Consumer;
 
 /**
  * Keeps track of where a Job's runs have put checkpoints, so that they are deleted with the Job.
@@ -36,7 +36,7 @@ public final class CheckpointPlaces {
    * @return whether an earlier run of this Job may have left checkpoints for this one
    */
   public static boolean record(
-      JobFiles files, String lineage, HandlerSettings handler, Consumer<String> notices) {
+      JobFiles files, String lineage, HandlerSettings handler, Notices notices) {
     StateFolder state = files.folder();
     boolean wanted = handler.get(JobSettings.CHECKPOINTS);
     CheckpointFolder own =
@@ -57,7 +57,7 @@ public final class CheckpointPlaces {
         fate = "were discarded, because the Job has started anew.";
       }
       if (items > 0) {
-        notices.accept("the checkpoints of %s %s".formatted(Texts.count(items, "item"), fate));
+        notices.say("the checkpoints of %s %s".formatted(Texts.count(items, "item"), fate));
       }
     }
     CheckpointFolder.list(state, kept);

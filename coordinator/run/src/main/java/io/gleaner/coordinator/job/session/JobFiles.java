@@ -19,6 +19,7 @@ import io.gleaner.disk.OwnPath;
 import io.gleaner.failure.Advice;
 import io.gleaner.failure.ErrorKind;
 import io.gleaner.failure.GleanerException;
+import io.gleaner.failure.Notices;
 import io.gleaner.failure.Remedy;
 import io.gleaner.item.Bytes;
 import io.gleaner.item.ItemNames;
@@ -521,14 +522,14 @@ public record JobFiles(StateFolder folder, String uid, OptionalLong deliveredBef
 
   /** Does what {@link #prepare(Consumer)} does, in a folder that no other Job has ever used. */
   public JobFiles prepare() {
-    return prepare(notice -> {});
+    return prepare(Notices.NONE);
   }
 
   /**
    * Calls {@link #takeOver()}, and then clears the folder of other Jobs with this name. Those with
    * results are set aside, and the files of the rest are removed.
    */
-  public JobFiles prepare(Consumer<String> notices) {
+  public JobFiles prepare(Notices notices) {
     takeOver();
     new UnknownResults(folder).setAsideAllBut(entries(), notices);
     List<String> all = folder.names(StateEntry::hasUid);

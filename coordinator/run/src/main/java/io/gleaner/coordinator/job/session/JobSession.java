@@ -168,7 +168,7 @@ public record JobSession(
   public void lead(JobFiles files) {
     do {
       lead();
-      StateLock.evictSilentOwner(files.folder(), calls.retry().stopToken(), this::tell);
+      StateLock.evictSilentOwner(files.folder(), calls.retry().stopToken(), notices());
     } while ((!tryToReserve(files.folder()) || files.resultsAreInUse()) && leadership.giveWay());
     leadership.reserve(files.folder());
   }
@@ -366,13 +366,18 @@ public record JobSession(
     return !seen.leader().isEmpty() && !seen.leader().equals(leadership.holder);
   }
 
+  /** Returns the receiver of this session's sentences for the user. */
+  public Notices notices() {
+    return calls.retry().notices();
+  }
+
   public void tell(String sentence) {
-    calls.retry().notices().accept(sentence);
+    notices().say(sentence);
   }
 
   /** Reports something routine, which a quiet command leaves out. */
   public void remark(String sentence) {
-    Notices.remark(calls.retry().notices(), sentence);
+    notices().remark(sentence);
   }
 
   private static GleanerException gone(JobName job) {

@@ -77,7 +77,7 @@ final class Leadership implements AutoCloseable {
         if (!reported) {
           String why =
               "Job %s is in use by %s: waiting for that process to finish (or for %.0f s, if it has died).";
-          retry.notices().accept(why.formatted(job, other.holder(), other.waitMillis() / 1000.0));
+          retry.notices().say(why.formatted(job, other.holder(), other.waitMillis() / 1000.0));
           reported = true;
         }
         long wait = Math.min(other.waitMillis() + 1, MAX_WAIT_MILLIS);

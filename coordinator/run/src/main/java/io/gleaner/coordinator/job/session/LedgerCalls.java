@@ -6,6 +6,7 @@ import io.gleaner.coordinator.concurrent.StopToken;
 import io.gleaner.coordinator.concurrent.StoppedException;
 import io.gleaner.failure.ErrorKind;
 import io.gleaner.failure.GleanerException;
+import io.gleaner.failure.Notices;
 import io.gleaner.ledger.ByteStreams;
 import io.gleaner.ledger.JobSummary;
 import io.gleaner.ledger.Ledger;
@@ -15,7 +16,6 @@ import io.gleaner.ledger.LedgerRequest;
 import java.time.Duration;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -43,7 +43,7 @@ public final class LedgerCalls implements AutoCloseable {
    * @param notices receives messages for the user, from any thread
    */
   public <L extends Ledger & LedgerReading> LedgerCalls(
-      L ledger, boolean alone, StopToken stopToken, Consumer<String> notices) {
+      L ledger, boolean alone, StopToken stopToken, Notices notices) {
     this.ledger = ledger;
     this.reading = ledger;
     this.alone = alone;

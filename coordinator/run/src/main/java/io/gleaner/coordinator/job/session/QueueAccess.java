@@ -4,6 +4,7 @@ import io.gleaner.config.Endpoints;
 import io.gleaner.config.JobName;
 import io.gleaner.coordinator.concurrent.StopToken;
 import io.gleaner.failure.GleanerException;
+import io.gleaner.failure.Notices;
 import io.gleaner.ledger.LedgerReading;
 import io.gleaner.queue.FullQueuePolicy;
 import io.gleaner.queue.ItemPublisher;
@@ -13,7 +14,6 @@ import io.gleaner.queue.amqp.AmqpItemPublisher;
 import io.gleaner.queue.amqp.AmqpQueueAdmin;
 import io.gleaner.queue.amqp.QueueType;
 import io.gleaner.queue.redis.RedisQueue;
-import java.util.function.Consumer;
 
 /**
  * A coordinator's access to a Job's queue: its administration, for one thread at a time, and a
@@ -35,7 +35,7 @@ public record QueueAccess(QueueAdmin admin, Publishers publishers) implements Au
    * on the server.
    */
   public static QueueAccess to(
-      Endpoints servers, JobName job, QueueType type, String id, Consumer<String> notices) {
+      Endpoints servers, JobName job, QueueType type, String id, Notices notices) {
     if (servers.brokerIsRedis()) {
       RedisQueue queue = RedisQueue.connect(servers.brokerUri(), job.value(), "gleaner-" + id);
       return new QueueAccess(queue, queue::publisher);

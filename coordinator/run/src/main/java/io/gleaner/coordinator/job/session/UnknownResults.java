@@ -5,12 +5,12 @@ import io.gleaner.config.StateFolder;
 import io.gleaner.coordinator.store.OutputFolder;
 import io.gleaner.coordinator.terminal.Texts;
 import io.gleaner.disk.AppendChannel;
+import io.gleaner.failure.Notices;
 import java.io.File;
 import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
@@ -29,13 +29,13 @@ public record UnknownResults(StateFolder folder) {
   }
 
   /** Sets aside every Job with results but the given one, and tells the user of each. */
-  void setAsideAllBut(JobEntries own, Consumer<String> notices) {
+  void setAsideAllBut(JobEntries own, Notices notices) {
     for (JobEntries other : withResults(folder)) {
       if (!other.equals(own)) {
         JobEntries kept = new JobEntries(aside().create(), other.uid());
         move(other, kept, entry -> true);
         Path log = kept.file(StateEntry.RESULTS);
-        notices.accept(
+        notices.say(
             "the ledger does not know the stored results of an earlier job %s, which may have run on other servers. They are set aside in %s (%s), and are used again when a command finds their ledger. gleaner delete %1$s removes them too."
                 .formatted(folder.job(), log, Texts.size(sizeOf(log))));
       }

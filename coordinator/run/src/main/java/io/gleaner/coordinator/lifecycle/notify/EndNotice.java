@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.gleaner.coordinator.concurrent.Background;
 import io.gleaner.coordinator.concurrent.StopToken;
 import io.gleaner.coordinator.job.session.JobSession;
+import io.gleaner.failure.Notices;
 import io.gleaner.item.OneLine;
 import io.gleaner.ledger.DeadLetter;
 import io.gleaner.ledger.JobSummary;
@@ -24,7 +25,6 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  * repeat it. If the process is killed before that, the event is delivered twice, with the same uid
  * and generation.
  */
-public record EndNotice(EndListener listener, StopToken stopToken, Consumer<String> notices) {
+public record EndNotice(EndListener listener, StopToken stopToken, Notices notices) {
   /**
    * The maximum number of delivery attempts. With the pauses between them, they take about ten
    * minutes.
@@ -66,7 +66,7 @@ public record EndNotice(EndListener listener, StopToken stopToken, Consumer<Stri
         return true;
       }
       if (tries == 1) {
-        notices.accept(
+        notices.say(
             "could not deliver the notification that job %s has ended (%s): trying again for about ten minutes."
                 .formatted(session.job(), refused.get()));
       }

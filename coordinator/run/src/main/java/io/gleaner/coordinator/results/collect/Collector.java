@@ -73,7 +73,7 @@ public final class Collector {
             results.itemNames(),
             results.outputs().stamps(),
             results.outputs()::rules,
-            results.outputs().copyReport(session::tell));
+            results.outputs().copyReport(session.notices()));
     this.receiver = new StreamReceiver(session.calls(), results.attempts());
     this.outputs = new AttemptOutputs(session, results.attempts(), receiver, results.itemNames());
   }

@@ -1,6 +1,7 @@
 package io.gleaner.coordinator.results.collect;
 
 import io.gleaner.coordinator.job.session.JobSession;
+import io.gleaner.failure.Notices;
 import io.gleaner.item.LargeOutput;
 import io.gleaner.ledger.JobSummary;
 import java.util.function.Consumer;
@@ -13,10 +14,10 @@ public final class CollectorHint implements Consumer<JobSummary> {
   private static final long CHECK_INTERVAL_MILLIS = 2_000;
 
   private final JobSession session;
-  private final Consumer<String> notices;
+  private final Notices notices;
   private long nextCheckAt;
 
-  public CollectorHint(JobSession session, Consumer<String> notices) {
+  public CollectorHint(JobSession session, Notices notices) {
     this.session = session;
     this.notices = notices;
   }
@@ -38,7 +39,7 @@ public final class CollectorHint implements Consumer<JobSummary> {
     nextCheckAt = job.now() + CHECK_INTERVAL_MILLIS;
     if (isOutputWaiting(session)) {
       nextCheckAt = Long.MAX_VALUE;
-      notices.accept(
+      notices.say(
           "an output is too large to keep in Redis, and its item waits for a collector: run gleaner results %s --follow."
               .formatted(session.job()));
     }

@@ -1,11 +1,11 @@
 package io.gleaner.coordinator.results.collect;
 
 import io.gleaner.coordinator.concurrent.StopToken;
+import io.gleaner.failure.Notices;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.function.Consumer;
 import java.util.regex.Pattern;
 
 /**
@@ -36,10 +36,10 @@ final class LateFiles {
   }
 
   /** Waits until a folder exists or the time is over, and says so if that takes a while. */
-  static void await(Path folder, StopToken stop, Consumer<String> notices) {
+  static void await(Path folder, StopToken stop, Notices notices) {
     for (int seconds = 0; seconds < MAX_WAIT_SECONDS && !Files.exists(folder); seconds++) {
       if (seconds == 5) {
-        notices.accept(
+        notices.say(
             "waiting for %s, which a worker has written, to appear on this machine."
                 .formatted(folder));
       }

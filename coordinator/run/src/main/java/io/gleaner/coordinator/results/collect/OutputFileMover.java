@@ -139,7 +139,7 @@ final class OutputFileMover {
         receive(result.file(), temporary);
       } else if (!Files.exists(temporary.attemptFolder()) && LateFiles.isOnNetwork(target)) {
         LateFiles.await(
-            temporary.attemptFolder(), session.calls().retry().stopToken(), session::tell);
+            temporary.attemptFolder(), session.calls().retry().stopToken(), session.notices());
       }
       OutputPlacement placement =
           new OutputPlacement(

@@ -3,6 +3,7 @@ package io.gleaner.coordinator.results.output;
 import io.gleaner.coordinator.terminal.Texts;
 import io.gleaner.disk.RawPath;
 import io.gleaner.disk.TreeVersion;
+import io.gleaner.failure.Notices;
 import io.gleaner.item.Bytes;
 import io.gleaner.shell.ShellScript;
 import java.io.IOException;
@@ -13,7 +14,6 @@ import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
-import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 public final class CopyReport {
   private static final int MAX_COPIES_NAMED = 3;
 
-  private final Consumer<String> notices;
+  private final Notices notices;
   private final Set<SetAside.Reason> told = EnumSet.noneOf(SetAside.Reason.class);
   private final List<Path> unlisted = new ArrayList<>();
   private @Nullable Path list;
@@ -34,14 +34,14 @@ public final class CopyReport {
   private long bytes;
 
   /** Creates a report without any copies. */
-  public CopyReport(Consumer<String> notices) {
+  public CopyReport(Notices notices) {
     this.notices = notices;
   }
 
   /** Notes a copy that was made for the item with this name. */
   public void add(String item, SetAside kept) {
     if (told.add(kept.reason())) {
-      notices.accept(
+      notices.say(
           "%s has replaced %s, %s. The old one is kept as %s until %s."
               .formatted(
                   item,
@@ -90,7 +90,7 @@ public final class CopyReport {
                     .limit(MAX_COPIES_NAMED)
                     .map(CopyReport::quoted)
                     .collect(Collectors.joining(" "));
-    notices.accept(
+    notices.say(
         "%s kept, %s in all.%s To free that space, run: %s"
             .formatted(
                 count == 1

@@ -1,5 +1,6 @@
 package io.gleaner.coordinator.results.output;
 
+import io.gleaner.failure.Notices;
 import io.gleaner.item.Bytes;
 import io.gleaner.item.ItemNames;
 import io.gleaner.item.TerminalText;
@@ -25,7 +26,6 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongPredicate;
 import java.util.function.Predicate;
@@ -74,7 +74,7 @@ public final class LiveLines {
       OutputPrinter out,
       @Nullable Function<WorkItem, Bytes> tag,
       boolean terminal,
-      Consumer<String> notices,
+      Notices notices,
       Predicate<String> relaysErrors,
       ItemNames names) {}
 
@@ -185,7 +185,7 @@ public final class LiveLines {
         if (current && mayPrint.test(id.index())) {
           display
               .notices()
-              .accept(
+              .say(
                   display.names().describe(id.index(), id.item())
                       + " prints too much to follow. The rest of its output is printed when it ends.");
         }
@@ -264,7 +264,7 @@ public final class LiveLines {
     private void printError(Bytes line) {
       display
           .notices()
-          .accept(
+          .say(
               "["
                   + display.names().describe(id.index(), id.item())
                   + "] "

@@ -5,9 +5,9 @@ import io.gleaner.coordinator.job.session.JobFiles;
 import io.gleaner.coordinator.job.session.PlanNote;
 import io.gleaner.coordinator.plan.ItemNumbering;
 import io.gleaner.coordinator.store.ResultLog;
+import io.gleaner.failure.Notices;
 import io.gleaner.settings.ItemInputs;
 import java.util.Optional;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** What all collectors of one log share about the output files that they put into place. */
@@ -45,7 +45,7 @@ public final class OutputRecords {
   }
 
   /** Returns the report on replaced files, which is finished when the results are closed. */
-  public synchronized CopyReport copyReport(Consumer<String> notices) {
+  public synchronized CopyReport copyReport(Notices notices) {
     CopyReport report = copyReport == null ? new CopyReport(notices) : copyReport;
     copyReport = report;
     return report;

@@ -12,6 +12,7 @@ import io.gleaner.disk.FileErrors;
 import io.gleaner.disk.OwnPath;
 import io.gleaner.disk.RawPath;
 import io.gleaner.disk.TreeVersion;
+import io.gleaner.failure.Notices;
 import io.gleaner.item.Bytes;
 import io.gleaner.item.Fingerprint;
 import io.gleaner.shell.ShellScript;
@@ -27,7 +28,6 @@ import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -39,7 +39,7 @@ import org.jspecify.annotations.Nullable;
  * successful result are kept. An unnamed run with {@code --when-newer} has empty results for the
  * items that it skips, so what it replaces is kept for good.
  */
-public record ResultBackups(Consumer<String> notices) {
+public record ResultBackups(Notices notices) {
   private static final int KEPT_FILES = 5;
 
   /** Frees the name under which {@link ResultTable} will keep the table that it replaces. */
@@ -52,7 +52,7 @@ public record ResultBackups(Consumer<String> notices) {
       Path backup = copies.first();
       if (Files.isRegularFile(backup) && !differOnlyInTimes(file, backup)) {
         Path older = copies.freeFirstName(/* forGood= */ true).orElseThrow();
-        notices.accept(
+        notices.say(
             "the older table in %s is now kept as %s.".formatted(backup, older.getFileName()));
       }
     } catch (IOException e) {
@@ -135,7 +135,7 @@ public record ResultBackups(Consumer<String> notices) {
           copies.discard(copy);
         } else {
           copies.keepOnlyLatest(KEPT_FILES);
-          notices.accept(
+          notices.say(
               "%s was edited and has been written again. The edited file is kept as %s."
                   .formatted(file, copy.getFileName()));
         }
@@ -162,7 +162,7 @@ public record ResultBackups(Consumer<String> notices) {
     } catch (IOException e) {
       throw FileErrors.writing(backup, e);
     }
-    notices.accept(
+    notices.say(
         "%s/ is written again. It had %s, which %s kept in %s."
             .formatted(
                 folder,
@@ -180,7 +180,7 @@ public record ResultBackups(Consumer<String> notices) {
       }
       copies.keepOnlyLatest(KEPT_FILES);
       Path large = OutputFolder.beside(copy).path();
-      notices.accept(
+      notices.say(
           "%s held the results of another Job, which are kept as %s%s."
               .formatted(
                   file,
@@ -190,7 +190,7 @@ public record ResultBackups(Consumer<String> notices) {
                       : ""));
       tellSize(copies);
     } catch (IOException e) {
-      notices.accept(
+      notices.say(
           "the earlier results in %s cannot be compared with the new ones: %s"
               .formatted(copy, DiskSpace.reason(e)));
     }
@@ -214,7 +214,7 @@ public record ResultBackups(Consumer<String> notices) {
       Stream.of(copy, OutputFolder.beside(copy).path()).filter(Files::exists).forEach(kept::add);
     }
     if (kept.size() > 1) {
-      notices.accept(
+      notices.say(
           "the earlier versions of %s take %s; at most %s are kept. To free that space, run: rm -r %s"
               .formatted(
                   copies.original().getFileName(),
@@ -297,7 +297,7 @@ public record ResultBackups(Consumer<String> notices) {
   }
 
   private void tell(Path place, Path backup) {
-    notices.accept(
+    notices.say(
         "the earlier results in %s are kept as %s, because items that --when-newer skips have empty results. To get all results each time, add --job NAME --refresh."
             .formatted(place, backup));
   }

@@ -14,6 +14,7 @@ import io.gleaner.disk.DraftFile;
 import io.gleaner.disk.FileErrors;
 import io.gleaner.disk.OwnPath;
 import io.gleaner.failure.GleanerException;
+import io.gleaner.failure.Notices;
 import io.gleaner.item.Bytes;
 import io.gleaner.item.Columns;
 import io.gleaner.ledger.ItemResult;
@@ -66,7 +67,7 @@ public final class ResultTable {
   private final boolean rawCells;
   private final TableOwnership ownership;
   private final Function<String, Path> notes;
-  private final Consumer<String> notices;
+  private final Notices notices;
 
   /** Whether the file holds a table that this Job did not write. */
   private boolean foreign;
@@ -78,8 +79,7 @@ public final class ResultTable {
    * @param notes gives the path of a note in the Job's state folder, by the note's name
    * @param notices is told when cells are altered or another Job's table is replaced
    */
-  public ResultTable(
-      Path file, boolean rawCells, Function<String, Path> notes, Consumer<String> notices) {
+  public ResultTable(Path file, boolean rawCells, Function<String, Path> notes, Notices notices) {
     this.file = target(file);
     this.separator = separator(file);
     this.rawCells = rawCells;
@@ -161,7 +161,7 @@ public final class ResultTable {
         && !hasOnlyRowsOf(log)
         && hasSuccessfulRow()) {
       foreign = true;
-      notices.accept(
+      notices.say(
           "%s holds the results of another Job, or was edited: this Job's table replaces it, and the old one is kept as %s if it differs."
               .formatted(file, new Copies(file).first().getFileName()));
     }
@@ -216,7 +216,7 @@ public final class ResultTable {
           file.resolveSibling(
               name.substring(0, dot) + ".partial." + (separator == ',' ? "csv" : "tsv"));
       new ResultTable(beside, rawCells, notes, notices).write(log, /* whole= */ true);
-      notices.accept(
+      notices.say(
           "%s has rows that are missing here, so it stays as it is. The results that are here are in %s."
               .formatted(file, beside.getFileName()));
       return;
@@ -397,18 +397,18 @@ public final class ResultTable {
 
     void tellAlterations() {
       if (!largeOutputs.isEmpty()) {
-        notices.accept(
+        notices.say(
             "too large for a cell: %s. The table has the path of each, in %s."
                 .formatted(
                     Texts.count(largeOutputs.size(), "output"), OutputFolder.beside(file).path()));
       }
       if (binaryOutputs > 0) {
-        notices.accept(
+        notices.say(
             "not text, and so altered in the table: %s. A file of JSON Lines has every byte: --results FILE.jsonl."
                 .formatted(Texts.count(binaryOutputs, "output")));
       }
       if (escapedCells > 0) {
-        notices.accept(
+        notices.say(
             "added a leading ' to %s of %s that a spreadsheet would run as a formula. --raw-cells writes cells unchanged."
                 .formatted(Texts.count(escapedCells, "cell"), file.getFileName()));
       }

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.gleaner.coordinator.backend.bundle.JavaRuntime;
 import io.gleaner.disk.OwnPath;
+import io.gleaner.failure.Notices;
 import io.gleaner.platform.ShortProgram;
 import io.gleaner.process.Executables;
 import io.gleaner.process.StandInProgram;
@@ -87,7 +88,7 @@ class ShipmentTest {
             files(),
             OwnPath.ifAbsent(folder.resolve("packed")).orElseThrow(),
             Map.of(),
-            notice -> {});
+            Notices.NONE);
 
     assertThat(conda.notice().orElseThrow()).contains("conda install");
     assertThatThrownBy(() -> conda.requireFit(new HostPlatform(JavaRuntime.platform(), "musl")))
@@ -104,10 +105,10 @@ class ShipmentTest {
         write("sw/bin/conda-pack", "#!/bin/sh\nprintf 'No cache.\\n\\n- a\\n' >&2"));
     List<String> notices = new ArrayList<>();
     OwnPath scratch = OwnPath.ifAbsent(folder.resolve("packed")).orElseThrow();
-    CondaShipment flawed = new CondaShipment(files(), scratch, Map.of(), notices::add);
+    CondaShipment flawed = new CondaShipment(files(), scratch, Map.of(), Notices.to(notices::add));
     Shipment.Archive unused = flawed.pack("copy", "python3");
     write("pkgs/a/info", "");
-    Shipment sound = new CondaShipment(files(), scratch, Map.of(), notices::add);
+    Shipment sound = new CondaShipment(files(), scratch, Map.of(), Notices.to(notices::add));
 
     assertThat(flawed.notice()).isEmpty();
     assertThat(flawed.offer().flaw()).contains("package cache lacks a-1.");

@@ -3,6 +3,7 @@ package io.gleaner.coordinator.backend.ssh;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.gleaner.failure.Notices;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -67,7 +68,7 @@ class LoginsTest {
     Path login = Files.writeString(folder.resolve("login"), script + delivery);
     SshHost host = SshHost.parseAll(List.of("sh " + login + " lab")).get(0);
     SshProcess ssh =
-        new Logins(setup, /* hurried= */ false, Map.of(), line -> {}).login(host, started -> {});
+        new Logins(setup, /* hurried= */ false, Map.of(), Notices.NONE).login(host, started -> {});
     ssh.send(new byte[] {'\n'});
     assertThat(ssh.nextMessage()).isEmpty();
     return ssh.end().lastWords();

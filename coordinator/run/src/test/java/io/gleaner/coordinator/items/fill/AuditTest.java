@@ -10,6 +10,7 @@ import io.gleaner.coordinator.concurrent.StoppedException;
 import io.gleaner.coordinator.job.session.JobSession;
 import io.gleaner.coordinator.job.session.MemoryServers;
 import io.gleaner.coordinator.lifecycle.PollingLoop;
+import io.gleaner.failure.Notices;
 import io.gleaner.ledger.Claim;
 import io.gleaner.ledger.ClaimOutcome.Granted;
 import io.gleaner.ledger.Commit;
@@ -216,10 +217,10 @@ class AuditTest {
 
   /** As {@code gleaner wait} does it. */
   private JobSummary awaitEnd(StopToken stopToken) {
-    LostItemsCheck lost = new LostItemsCheck(stage.queue.admin(), stage.notices::add);
-    return new PollingLoop(stage.attach("wait"), new StopSignal(), (job, total) -> {}, line -> {})
+    LostItemsCheck lost = new LostItemsCheck(stage.queue.admin(), Notices.to(stage.notices::add));
+    return new PollingLoop(stage.attach("wait"), new StopSignal(), (job, total) -> {}, Notices.NONE)
         .pacedBy(stopToken)
-        .awaitEnd(new WorkersElsewhere(lost, said -> {}, () -> {}));
+        .awaitEnd(new WorkersElsewhere(lost, Notices.NONE, () -> {}));
   }
 
   private Filler filled(JobSession session, int items) {

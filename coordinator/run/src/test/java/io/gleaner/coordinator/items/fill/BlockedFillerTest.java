@@ -12,6 +12,7 @@ import io.gleaner.coordinator.lifecycle.PollingLoop;
 import io.gleaner.coordinator.lifecycle.RunEnd;
 import io.gleaner.coordinator.results.output.Results;
 import io.gleaner.failure.GleanerException;
+import io.gleaner.failure.Notices;
 import io.gleaner.item.WorkItem;
 import io.gleaner.ledger.Phase;
 import io.gleaner.queue.ItemPublisher;
@@ -43,15 +44,21 @@ class BlockedFillerTest {
         Results results = Results.open(stage.files, folder.resolve("results"))) {
       Filler filler =
           new Filler(
-              session, access, MemoryServers.input(5), stage.files, stop, stage.notices::add);
-      PollingLoop runner = new PollingLoop(session, stop, (job, total) -> {}, stage.notices::add);
+              session,
+              access,
+              MemoryServers.input(5),
+              stage.files,
+              stop,
+              Notices.to(stage.notices::add));
+      PollingLoop runner =
+          new PollingLoop(session, stop, (job, total) -> {}, Notices.to(stage.notices::add));
       CompletableFuture<RunEnd> end =
           CompletableFuture.supplyAsync(
               () ->
                   runner.run(
                       filler,
                       results,
-                      new WorkersElsewhere(job -> Optional.empty(), said -> {}, () -> {})));
+                      new WorkersElsewhere(job -> Optional.empty(), Notices.NONE, () -> {})));
       blocked.reached.await();
       stop.request();
       assertThat(end.get().job().view().phase()).isEqualTo(Phase.ACTIVE);
@@ -83,7 +90,12 @@ class BlockedFillerTest {
       session.lead();
       Filler filler =
           new Filler(
-              session, access, MemoryServers.input(5), stage.files, stop, stage.notices::add);
+              session,
+              access,
+              MemoryServers.input(5),
+              stage.files,
+              stop,
+              Notices.to(stage.notices::add));
       Thread filling = Background.run("filler", () -> filler.fill(true), error -> {});
       reached.await();
       filling.interrupt();

@@ -15,6 +15,7 @@ import io.gleaner.coordinator.job.session.MemoryServers;
 import io.gleaner.coordinator.job.session.QueueAccess;
 import io.gleaner.failure.ErrorKind;
 import io.gleaner.failure.GleanerException;
+import io.gleaner.failure.Notices;
 import io.gleaner.item.Bytes;
 import io.gleaner.item.WorkItem;
 import io.gleaner.ledger.Claim;
@@ -308,7 +309,12 @@ class FillerTest {
     try (JobSession session = stage.open("a")) {
       Filler filler =
           new Filler(
-              session, late, MemoryServers.input(4_500), stage.files, pacing, stage.notices::add);
+              session,
+              late,
+              MemoryServers.input(4_500),
+              stage.files,
+              pacing,
+              Notices.to(stage.notices::add));
       filler.whenMarked(marks::add);
       filler.fill(true);
     }

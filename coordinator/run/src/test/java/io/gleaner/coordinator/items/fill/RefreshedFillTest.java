@@ -12,6 +12,7 @@ import io.gleaner.coordinator.job.session.MemoryServers;
 import io.gleaner.coordinator.job.session.PlanNote;
 import io.gleaner.coordinator.job.session.QueueAccess;
 import io.gleaner.coordinator.store.EarlierResults;
+import io.gleaner.failure.Notices;
 import io.gleaner.item.Bytes;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -72,7 +73,7 @@ class RefreshedFillTest {
               input,
               files("new").takeOver(),
               servers.stopToken(),
-              servers.notices::add);
+              Notices.to(servers.notices::add));
       filler.whenDeclared(() -> filledAtStart.add(session.summary().filled()));
       filler.fill(true);
     }

@@ -13,6 +13,7 @@ import io.gleaner.coordinator.job.session.JobFiles;
 import io.gleaner.coordinator.job.session.JobSession;
 import io.gleaner.coordinator.job.session.MemoryServers;
 import io.gleaner.coordinator.job.session.QueueAccess;
+import io.gleaner.failure.Notices;
 import io.gleaner.item.Bytes;
 import io.gleaner.item.WorkItem;
 import io.gleaner.ledger.LedgerRequest;
@@ -169,7 +170,8 @@ class SortedFillTest {
       QueueAccess queue =
           new QueueAccess(servers.queue.admin(), (uid, awaitsRoom) -> new Recorder());
       ItemSource input = MemoryServers.input(Stream.of(items).map(Bytes::utf8).toList());
-      Filler filler = new Filler(session, queue, input, files(), stop, servers.notices::add);
+      Filler filler =
+          new Filler(session, queue, input, files(), stop, Notices.to(servers.notices::add));
       filler.whenDeclared(() -> declared.accept(filler));
       filler.fill(true);
     }

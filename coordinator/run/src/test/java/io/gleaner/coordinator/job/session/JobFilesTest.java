@@ -8,6 +8,7 @@ import io.gleaner.config.StateEntry;
 import io.gleaner.config.StateFolder;
 import io.gleaner.coordinator.job.sources.WorkSources;
 import io.gleaner.failure.GleanerException;
+import io.gleaner.failure.Notices;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -83,12 +84,12 @@ class JobFilesTest {
     Files.writeString(files("old").items(), "list");
     Files.writeString(files("idle").items(), "a Job without results");
 
-    JobFiles other = files("new").prepare(notices::add);
+    JobFiles other = files("new").prepare(Notices.to(notices::add));
 
     assertThat(other.folder().names()).containsExactly("set-aside");
     assertThat(notices).singleElement().asString().contains("set-aside/results-old", "9 bytes");
 
-    JobFiles back = files("old").prepare(notices::add);
+    JobFiles back = files("old").prepare(Notices.to(notices::add));
 
     assertThat(back.folder().names()).containsExactly("items-old", "results-old");
     assertThat(back.results()).hasContent("precious");

@@ -6,6 +6,7 @@ import io.gleaner.coordinator.concurrent.StopToken;
 import io.gleaner.coordinator.input.ItemCursor;
 import io.gleaner.coordinator.input.ItemSource;
 import io.gleaner.coordinator.items.fill.Filler;
+import io.gleaner.failure.Notices;
 import io.gleaner.item.Bytes;
 import io.gleaner.item.WorkItem;
 import io.gleaner.ledger.LedgerSpec;
@@ -65,7 +66,7 @@ public final class MemoryServers {
   }
 
   public LedgerCalls connect() {
-    return new LedgerCalls(server.connect(), false, stopToken(), notices::add);
+    return new LedgerCalls(server.connect(), false, stopToken(), Notices.to(notices::add));
   }
 
   QueueAccess access() {
@@ -78,7 +79,7 @@ public final class MemoryServers {
 
   /** One that goes on as long as that says. */
   public Filler filler(JobSession session, ItemSource input, StopToken stopToken) {
-    return new Filler(session, access(), input, files, stopToken, notices::add);
+    return new Filler(session, access(), input, files, stopToken, Notices.to(notices::add));
   }
 
   public static ItemSource input(int count) {

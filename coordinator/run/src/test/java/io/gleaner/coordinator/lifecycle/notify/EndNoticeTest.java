@@ -11,6 +11,7 @@ import io.gleaner.coordinator.job.session.JobSession;
 import io.gleaner.coordinator.job.session.MemoryServers;
 import io.gleaner.coordinator.lifecycle.notify.EndNotice.EndListener;
 import io.gleaner.failure.GleanerException;
+import io.gleaner.failure.Notices;
 import io.gleaner.ledger.LedgerRequest;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -120,7 +121,7 @@ class EndNoticeTest {
           pauses.add(pause);
           return true;
         },
-        stage.notices::add);
+        Notices.to(stage.notices::add));
   }
 
   private JobSession failed(String holder) {

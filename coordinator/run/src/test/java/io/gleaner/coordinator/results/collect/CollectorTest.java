@@ -14,6 +14,7 @@ import io.gleaner.coordinator.results.output.OutputPrinter;
 import io.gleaner.coordinator.results.output.OutputPrinter.Screen;
 import io.gleaner.coordinator.results.output.PrintedResults;
 import io.gleaner.coordinator.results.output.Results;
+import io.gleaner.failure.Notices;
 import io.gleaner.item.Bytes;
 import io.gleaner.item.OutputFile;
 import io.gleaner.ledger.AttemptOutcome;
@@ -55,7 +56,8 @@ class CollectorTest {
     run(List.of(Bytes.utf8("one")));
     StopSignal stop = new StopSignal();
     ByteArrayOutputStream out = new ByteArrayOutputStream();
-    LedgerCalls calls = new LedgerCalls(stage.server.connect(), false, stop, stage.notices::add);
+    LedgerCalls calls =
+        new LedgerCalls(stage.server.connect(), false, stop, Notices.to(stage.notices::add));
     try (JobSession session = JobSession.attach(calls, MemoryServers.JOB, "run");
         Results results = Results.open(stage.files, folder.resolve("results"))) {
       results.deliverTo(

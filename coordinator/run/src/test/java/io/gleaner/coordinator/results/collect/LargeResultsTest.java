@@ -26,6 +26,7 @@ import io.gleaner.coordinator.store.EarlierResults;
 import io.gleaner.coordinator.store.ItemResults;
 import io.gleaner.coordinator.store.ResultLog;
 import io.gleaner.coordinator.store.ResultOutput;
+import io.gleaner.failure.Notices;
 import io.gleaner.item.AttemptId;
 import io.gleaner.item.Bytes;
 import io.gleaner.item.LargeOutput;
@@ -153,7 +154,7 @@ class LargeResultsTest {
     Path mine = Files.writeString(outputs.resolve("2024.01.csv"), "mine");
 
     if (keepsCopy) {
-      new ResultBackups(notice -> {}).keepLines(lines);
+      new ResultBackups(Notices.NONE).keepLines(lines);
       assertThat(folder.resolve(".out.jsonl.replaced.files").resolve(large.getFileName())).exists();
     }
     try (Results results = Results.open(files, files.results())) {
@@ -197,7 +198,10 @@ class LargeResultsTest {
           new TableDestination(
               results,
               new ResultTable(
-                  folder.resolve("out.csv"), false, files::shown, servers.notices::add)));
+                  folder.resolve("out.csv"),
+                  false,
+                  files::shown,
+                  Notices.to(servers.notices::add))));
       assertThat(Collector.showAll(session, results)).isTrue();
     }
     files.folder().remove();
@@ -235,7 +239,7 @@ class LargeResultsTest {
   @Test
   void aWatcherIsToldOnceWhenAnOutputWaitsAndNobodyCollects() {
     List<String> told = new ArrayList<>();
-    CollectorHint hint = new CollectorHint(session, told::add);
+    CollectorHint hint = new CollectorHint(session, Notices.to(told::add));
     servers.server.advance(600_000);
     hint.accept(session.summary());
     assertThat(told).isEmpty();

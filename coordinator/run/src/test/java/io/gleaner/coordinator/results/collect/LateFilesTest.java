@@ -2,6 +2,7 @@ package io.gleaner.coordinator.results.collect;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.gleaner.failure.Notices;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,7 +22,9 @@ class LateFilesTest {
     Path late = folder.resolve("late");
 
     LateFiles.await(
-        late, pause -> seconds.incrementAndGet() < 10 || late.toFile().mkdir(), notices::add);
+        late,
+        pause -> seconds.incrementAndGet() < 10 || late.toFile().mkdir(),
+        Notices.to(notices::add));
 
     assertThat(seconds).hasValue(10);
     assertThat(notices).singleElement().asString().contains(late.toString());
@@ -29,7 +32,8 @@ class LateFilesTest {
 
   @Test
   void theWaitForAFolderThatNeverAppearsOutlastsTheCacheOfNfsAndEnds() {
-    LateFiles.await(folder.resolve("never"), pause -> seconds.incrementAndGet() > 0, notices::add);
+    LateFiles.await(
+        folder.resolve("never"), pause -> seconds.incrementAndGet() > 0, Notices.to(notices::add));
 
     assertThat(seconds.get()).isBetween(61, 120);
   }

@@ -173,7 +173,7 @@ class OutputFileMoverTest {
               results.itemNames(),
               results.outputs().stamps(),
               results.outputs()::rules,
-              results.outputs().copyReport(session::tell));
+              results.outputs().copyReport(session.notices()));
       assertThat(mover.place(Collector.read(session, 0).stream().toList())).hasSize(1);
       return mover;
     }

@@ -7,6 +7,7 @@ import io.gleaner.coordinator.results.output.OutputRules;
 import io.gleaner.coordinator.results.output.PlacedFiles;
 import io.gleaner.coordinator.results.output.SetAside;
 import io.gleaner.disk.PrivateFile;
+import io.gleaner.failure.Notices;
 import io.gleaner.item.Bytes;
 import io.gleaner.item.WorkItem;
 import java.io.IOException;
@@ -34,7 +35,7 @@ class OutputPlacementTest {
   private String item = "";
   private int attempts;
   private final List<String> notices = new ArrayList<>();
-  private final CopyReport report = new CopyReport(notices::add);
+  private final CopyReport report = new CopyReport(Notices.to(notices::add));
 
   @Test
   void anUneditedFileIsReplacedWithoutACopy() throws IOException {

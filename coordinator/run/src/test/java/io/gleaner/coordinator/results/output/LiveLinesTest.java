@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gleaner.coordinator.results.output.OutputPrinter.Screen;
 import io.gleaner.disk.AttemptFolder;
+import io.gleaner.failure.Notices;
 import io.gleaner.item.Bytes;
 import io.gleaner.item.ItemNames;
 import io.gleaner.item.OutputFile;
@@ -144,7 +145,7 @@ class LiveLinesTest {
             printer,
             WorkItem::body,
             terminal,
-            notices::add,
+            Notices.to(notices::add),
             worker -> false,
             ItemNames.WITHOUT_KEY),
         () -> Instant.ofEpochMilli(now));

@@ -7,6 +7,7 @@ import io.gleaner.coordinator.store.EarlierResults;
 import io.gleaner.coordinator.store.ItemResults;
 import io.gleaner.coordinator.store.ResultLog;
 import io.gleaner.disk.Copies;
+import io.gleaner.failure.Notices;
 import io.gleaner.item.Bytes;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -35,7 +36,7 @@ class ResultBackupsTest {
 
   private static void replaceResults(Path file, String output) throws IOException {
     String job = JobName.generate().value();
-    Runnable review = new ResultBackups(notice -> {}).keepReplacedLines(file, job);
+    Runnable review = new ResultBackups(Notices.NONE).keepReplacedLines(file, job);
     Files.deleteIfExists(file);
     try (ResultLog log = ResultLog.open(file, job, EarlierResults.none(job))) {
       ItemResults.add(log, ItemResults.done(0, Bytes.utf8("a"), Bytes.utf8(output)));

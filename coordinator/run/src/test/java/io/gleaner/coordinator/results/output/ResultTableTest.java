@@ -8,6 +8,7 @@ import io.gleaner.coordinator.store.ItemResults;
 import io.gleaner.coordinator.store.ResultLog;
 import io.gleaner.failure.ErrorKind;
 import io.gleaner.failure.GleanerException;
+import io.gleaner.failure.Notices;
 import io.gleaner.item.Bytes;
 import io.gleaner.ledger.ItemResult;
 import java.io.IOException;
@@ -323,7 +324,8 @@ class ResultTableTest {
     try (ResultLog log = ResultLog.open(log(), "pi", EarlierResults.none(uid))) {
       ItemResults.add(log, outcomes);
       ResultTable table =
-          new ResultTable(file, rawCells, name -> notes.resolve(name + uid), notices::add);
+          new ResultTable(
+              file, rawCells, name -> notes.resolve(name + uid), Notices.to(notices::add));
       table.announceReplacement(log);
       table.write(log, /* whole= */ true);
     }

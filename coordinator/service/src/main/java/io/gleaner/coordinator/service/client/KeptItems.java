@@ -13,6 +13,7 @@ import io.gleaner.coordinator.job.session.JobFiles;
 import io.gleaner.coordinator.service.manifest.WorkQueueSpec;
 import io.gleaner.disk.FileErrors;
 import io.gleaner.failure.GleanerException;
+import io.gleaner.failure.Notices;
 import io.gleaner.settings.HandlerSettings;
 import java.io.IOException;
 import java.io.InputStream;
@@ -20,7 +21,6 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Set;
-import java.util.function.Consumer;
 
 /**
  * Stores the items of applied WorkQueueJobs. An item file is copied when the Job is applied, so the
@@ -31,7 +31,7 @@ import java.util.function.Consumer;
  * @param notices receives warnings about the items, and notices about what was cleaned from the
  *     file
  */
-public record KeptItems(Path folder, Consumer<String> notices) {
+public record KeptItems(Path folder, Notices notices) {
   /**
    * The name of the file that lists, separated by NUL, the JSON keys that the command refers to and
    * at least one item has.
@@ -40,7 +40,7 @@ public record KeptItems(Path folder, Consumer<String> notices) {
 
   /** Creates an instance that discards notices. */
   public KeptItems(Path folder) {
-    this(folder, notice -> {});
+    this(folder, Notices.NONE);
   }
 
   /** Returns the folder of the Job with this uid. The folder may not exist. */
@@ -61,8 +61,8 @@ public record KeptItems(Path folder, Consumer<String> notices) {
         copy(file, own.create(), uid, spec);
       } else {
         ItemSource list = ItemSource.of(spec.items().list());
-        list.check(spec.handler().needs()).forEach(notices);
-        spec.withKeysOf(list).checkBraces(list).forEach(notices);
+        list.check(spec.handler().needs()).forEach(notices::say);
+        spec.withKeysOf(list).checkBraces(list).forEach(notices::say);
       }
       spec.description().order().ifPresent(order -> sort(order, own.create(), uid, spec));
     } catch (RuntimeException e) {
@@ -82,14 +82,14 @@ public record KeptItems(Path folder, Consumer<String> notices) {
   private void copy(String file, StateFolder own, String uid, WorkQueueSpec spec) {
     try (Spool spool = new Spool(new JobFiles(own, uid).items())) {
       InputStream in = FileItemSource.stream(Path.of(file));
-      spec.items().cut().cleaning().notices().deliverTo(notices);
+      spec.items().cut().cleaning().notices().deliverTo(notices::say);
       spool.record(spec.items().cut().read(in, file, first -> {}));
       ItemCursor items = spool.items();
       while (items.next() != null) {
         // The spool copies each item as it is read.
       }
       WorkQueueSpec known = spec.withKeysOf(spool);
-      known.check(spool, () -> true).forEach(notices);
+      known.check(spool, () -> true).forEach(notices::say);
       if (!known.handler().keys().isEmpty()) {
         own.write(KEYS, String.join("\0", known.handler().keys()));
       }

@@ -8,10 +8,10 @@ import io.gleaner.coordinator.job.session.JobSession;
 import io.gleaner.coordinator.job.session.LedgerCalls;
 import io.gleaner.coordinator.job.session.QueueAccess;
 import io.gleaner.coordinator.lifecycle.JobHome;
+import io.gleaner.failure.Notices;
 import io.gleaner.ledger.JobSummary;
 import io.gleaner.ledger.LedgerReading;
 import java.util.Optional;
-import java.util.function.Consumer;
 
 /**
  * The home of a WorkQueueJob: the coordinator's servers and folder, which outlive its runs. The Job
@@ -21,10 +21,9 @@ final class AppliedJobHome implements JobHome, JobHome.Servers {
   private final WorkQueueContext context;
   private final WorkQueueJob applied;
   private final StopToken stop;
-  private final Consumer<String> notices;
+  private final Notices notices;
 
-  AppliedJobHome(
-      WorkQueueContext context, WorkQueueJob applied, StopToken stop, Consumer<String> notices) {
+  AppliedJobHome(WorkQueueContext context, WorkQueueJob applied, StopToken stop, Notices notices) {
     this.context = context;
     this.applied = applied;
     this.stop = stop;
@@ -36,7 +35,7 @@ final class AppliedJobHome implements JobHome, JobHome.Servers {
    * does not know, and then its queue. It leaves both alone if the name now belongs to another Job.
    */
   static void delete(
-      WorkQueueContext context, JobName job, String uid, StopToken stop, Consumer<String> notices) {
+      WorkQueueContext context, JobName job, String uid, StopToken stop, Notices notices) {
     try (LedgerCalls calls = context.servers().ledger(job, stop, notices)) {
       Optional<String> found = calls.read(LedgerReading::summary).map(JobSummary::uid);
       if (!found.orElse(uid).equals(uid)) {

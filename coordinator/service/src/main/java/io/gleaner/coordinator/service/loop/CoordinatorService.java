@@ -9,11 +9,11 @@ import io.gleaner.coordinator.service.objects.WorkerStore;
 import io.gleaner.coordinator.service.objects.WorkerStore.LeadReply;
 import io.gleaner.failure.ErrorKind;
 import io.gleaner.failure.GleanerException;
+import io.gleaner.failure.Notices;
 import io.gleaner.ledger.JobSummary;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -54,7 +54,7 @@ public final class CoordinatorService {
       ProgramRunner runner,
       WorkQueueContext queues,
       Clock clock,
-      Consumer<String> notices) {
+      Notices notices) {
     this.leader = new Leader(objects, workers, runner, queues.node(), notices, 0);
     this.holder = queues.holder();
     this.queueJobs = new WorkQueueScheduler(queues, clock, WorkQueueScheduler.MAX_RUNNING);
@@ -87,7 +87,7 @@ public final class CoordinatorService {
       }
       failing = true;
       if (outage == null) {
-        outage = Outage.join(e, leader::say);
+        outage = Outage.join(e, Notices.to(leader::say));
       }
       return MAX_WAIT;
     }
@@ -132,7 +132,7 @@ public final class CoordinatorService {
   private void endOutage() {
     failing = false;
     if (outage != null) {
-      outage.end(leader::say);
+      outage.end(Notices.to(leader::say));
       outage = null;
     }
   }

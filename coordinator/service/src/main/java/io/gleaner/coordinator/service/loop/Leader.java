@@ -9,9 +9,9 @@ import io.gleaner.coordinator.service.objects.ProgramRunner;
 import io.gleaner.coordinator.service.objects.StoredObject;
 import io.gleaner.coordinator.service.objects.WorkerRecord;
 import io.gleaner.coordinator.service.objects.WorkerStore;
+import io.gleaner.failure.Notices;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Consumer;
 
 /**
  * The stores and the program runner that the leading coordinator works with, and the token that
@@ -22,10 +22,10 @@ record Leader(
     WorkerStore workers,
     ProgramRunner runner,
     String node,
-    Consumer<String> notices,
+    Notices notices,
     long token) {
   void say(String sentence) {
-    notices.accept(sentence);
+    notices.say(sentence);
   }
 
   Leader withToken(long lead) {

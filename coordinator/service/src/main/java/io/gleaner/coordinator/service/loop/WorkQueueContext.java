@@ -13,6 +13,7 @@ import io.gleaner.coordinator.service.client.KeptItems;
 import io.gleaner.coordinator.service.objects.Mount;
 import io.gleaner.coordinator.service.objects.ProgramRunner.Program;
 import io.gleaner.failure.GleanerException;
+import io.gleaner.failure.Notices;
 import io.gleaner.item.Bytes;
 import io.gleaner.ledger.redis.RedisLedger;
 import io.gleaner.ledger.redis.RedisLedgers;
@@ -31,7 +32,6 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -156,10 +156,10 @@ public record WorkQueueContext(
   /** Opens connections to the ledgers and queues of WorkQueueJobs. */
   public interface QueueServers {
     /** Returns access to a Job's queue. The connection is made on first use. */
-    QueueAccess queue(JobName job, Consumer<String> notices);
+    QueueAccess queue(JobName job, Notices notices);
 
     /** Connects to a Job's ledger. */
-    LedgerCalls ledger(JobName job, StopToken stopToken, Consumer<String> notices);
+    LedgerCalls ledger(JobName job, StopToken stopToken, Notices notices);
 
     /**
      * Returns the servers at these endpoints. {@code alone} is true if this coordinator has just
@@ -168,12 +168,12 @@ public record WorkQueueContext(
     static QueueServers at(Endpoints endpoints, boolean alone) {
       return new QueueServers() {
         @Override
-        public QueueAccess queue(JobName job, Consumer<String> notices) {
+        public QueueAccess queue(JobName job, Notices notices) {
           return QueueAccess.to(endpoints, job, QueueType.QUORUM, "coordinator", notices);
         }
 
         @Override
-        public LedgerCalls ledger(JobName job, StopToken stopToken, Consumer<String> notices) {
+        public LedgerCalls ledger(JobName job, StopToken stopToken, Notices notices) {
           String client = "gleaner-coordinator-" + job.value();
           RedisLedger ledger = RedisLedgers.connect(endpoints.ledgerUri(), job.value(), client);
           return new LedgerCalls(ledger, alone, stopToken, notices);

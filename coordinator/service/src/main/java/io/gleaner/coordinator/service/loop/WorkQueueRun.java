@@ -21,6 +21,7 @@ import io.gleaner.coordinator.service.objects.ObjectKey;
 import io.gleaner.coordinator.service.objects.StoredObject;
 import io.gleaner.coordinator.service.objects.StoredObject.Deletion;
 import io.gleaner.failure.GleanerException;
+import io.gleaner.failure.Notices;
 import io.gleaner.item.Bytes;
 import io.gleaner.ledger.JobSummary;
 import io.gleaner.ledger.LedgerReply;
@@ -30,7 +31,6 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.function.Consumer;
 import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -49,7 +49,7 @@ final class WorkQueueRun implements Runnable, RecordedWorkerPool.AppliedLedger {
   private final JobName name;
   private final String uid;
   private final WorkQueueContext context;
-  private final Consumer<String> notices;
+  private final Notices notices;
   private final InstantSource clock;
   private final RecordedWorkers workers;
   private final RecordedWorkerPool pool;
@@ -64,7 +64,7 @@ final class WorkQueueRun implements Runnable, RecordedWorkerPool.AppliedLedger {
     this.name = new JobName(object.name());
     this.uid = object.uid();
     this.context = context;
-    this.notices = sentence -> leader.say("workqueuejob " + name + ": " + sentence);
+    this.notices = Notices.to(sentence -> leader.say("workqueuejob " + name + ": " + sentence));
     this.clock = clock;
     this.workers = new RecordedWorkers(leader, new WorkerSupervisor(leader), uid, null);
     this.pool = new RecordedWorkerPool(leader, object, context, workers, this, clock);
@@ -110,7 +110,7 @@ final class WorkQueueRun implements Runnable, RecordedWorkerPool.AppliedLedger {
           boolean known = e instanceof GleanerException;
           String sentence = known ? String.valueOf(e.getMessage()) : "internal error: " + e;
           if (!sentence.equals(problem)) {
-            notices.accept(sentence);
+            notices.say(sentence);
           }
           problem = sentence;
         }
@@ -173,7 +173,7 @@ final class WorkQueueRun implements Runnable, RecordedWorkerPool.AppliedLedger {
   private void noteGap(ResultGap gap) {
     pool.lacks(gap.lost().cardinality());
     if (!gap.isEmpty()) {
-      notices.accept(gap.describe());
+      notices.say(gap.describe());
     }
   }
 
@@ -196,7 +196,7 @@ final class WorkQueueRun implements Runnable, RecordedWorkerPool.AppliedLedger {
     if (!run.tellEnd(listener, wanted, notices)) {
       stop.goOnOrThrow(Duration.ZERO);
       if (isWanted()) {
-        notices.accept("the onEnd notification could not be delivered.");
+        notices.say("the onEnd notification could not be delivered.");
       }
     }
   }
@@ -233,7 +233,7 @@ final class WorkQueueRun implements Runnable, RecordedWorkerPool.AppliedLedger {
   public String putBack(List<Long> indexes) {
     // A queue connection is not thread-safe, so this call opens its own.
     try (QueueAccess queue = context.servers().queue(name, notices)) {
-      return new Republisher(session(), queue, new RetryLoop(stop, sentence -> {})).retry(indexes);
+      return new Republisher(session(), queue, new RetryLoop(stop, Notices.NONE)).retry(indexes);
     }
   }
 
@@ -273,7 +273,7 @@ final class WorkQueueRun implements Runnable, RecordedWorkerPool.AppliedLedger {
 
     @Override
     public void notice(String sentence) {
-      notices.accept(sentence);
+      notices.say(sentence);
     }
   }
 }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gleaner.coordinator.concurrent.Outage;
 import io.gleaner.coordinator.service.objects.WorkerStore;
+import io.gleaner.failure.Notices;
 import io.gleaner.failure.ServerUnavailableException;
 import java.lang.reflect.Proxy;
 import java.time.Clock;
@@ -28,17 +29,17 @@ class CoordinatorOutageTest {
           town.runner,
           town.setting(null),
           Clock.fixed(town.now, ZoneOffset.UTC),
-          town.said::add);
+          Notices.to(town.said::add));
   private boolean down = true;
 
   @Test
   void anOutageThatAJobAlsoMeetsIsReportedOnce() {
     tick();
-    Outage ofJob = Outage.join(error, town.said::add);
+    Outage ofJob = Outage.join(error, Notices.to(town.said::add));
     tick();
     down = false;
     tick();
-    ofJob.end(town.said::add);
+    ofJob.end(Notices.to(town.said::add));
 
     assertThat(town.said).containsExactly(DOWN, UP);
   }

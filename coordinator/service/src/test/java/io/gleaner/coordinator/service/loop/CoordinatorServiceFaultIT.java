@@ -16,6 +16,7 @@ import io.gleaner.coordinator.service.objects.StoredObject;
 import io.gleaner.coordinator.service.objects.WorkerRecord;
 import io.gleaner.coordinator.service.process.ProcessRunner;
 import io.gleaner.coordinator.service.redis.RedisStore;
+import io.gleaner.failure.Notices;
 import io.gleaner.ledger.redis.InstalledRedis;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -240,6 +241,6 @@ class CoordinatorServiceFaultIT {
             List.of("gleaner"),
             holder,
             "host");
-    return new CoordinatorService(store, store, runner, queues, clock, said -> {});
+    return new CoordinatorService(store, store, runner, queues, clock, Notices.NONE);
   }
 }

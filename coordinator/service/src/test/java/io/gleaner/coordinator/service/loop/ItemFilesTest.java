@@ -11,6 +11,7 @@ import io.gleaner.coordinator.input.ItemSource;
 import io.gleaner.coordinator.service.client.KeptItems;
 import io.gleaner.coordinator.service.manifest.WorkQueueSpec;
 import io.gleaner.coordinator.service.objects.Json;
+import io.gleaner.failure.Notices;
 import io.gleaner.item.WorkItem;
 import io.gleaner.ledger.LedgerSpec;
 import java.io.IOException;
@@ -97,7 +98,7 @@ class ItemFilesTest {
   }
 
   private KeptItems kept() {
-    return new KeptItems(folder.resolve("kept"), said::add);
+    return new KeptItems(folder.resolve("kept"), Notices.to(said::add));
   }
 
   private List<String> keep(WorkQueueSpec spec) {

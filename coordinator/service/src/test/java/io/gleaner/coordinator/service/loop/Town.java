@@ -21,6 +21,7 @@ import io.gleaner.coordinator.service.objects.StoredObject;
 import io.gleaner.coordinator.service.objects.WorkerRecord;
 import io.gleaner.coordinator.service.objects.WorkerStore;
 import io.gleaner.coordinator.service.objects.WorkerStore.LeadReply;
+import io.gleaner.failure.Notices;
 import io.gleaner.ledger.MemoryLedgerServer;
 import io.gleaner.queue.MemoryQueue;
 import java.nio.file.Path;
@@ -31,7 +32,6 @@ import java.time.ZoneId;
 import java.time.ZoneOffset;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -65,7 +65,7 @@ final class Town {
         stores.over(runner),
         setting(null),
         clock(),
-        said::add);
+        Notices.to(said::add));
   }
 
   /** Returns a context with an in-memory ledger and queue, which can serve one WorkQueueJob. */
@@ -94,7 +94,7 @@ final class Town {
         crash.over((WorkerStore) store),
         crash.over(runner),
         "host",
-        said::add,
+        Notices.to(said::add),
         lead.token());
   }
 
@@ -241,12 +241,12 @@ final class Town {
 
   private final class MemoryServers implements QueueServers {
     @Override
-    public QueueAccess queue(JobName job, Consumer<String> notices) {
+    public QueueAccess queue(JobName job, Notices notices) {
       return new QueueAccess(queue.admin(), queue::publisher);
     }
 
     @Override
-    public LedgerCalls ledger(JobName job, StopToken stopToken, Consumer<String> notices) {
+    public LedgerCalls ledger(JobName job, StopToken stopToken, Notices notices) {
       return new LedgerCalls(ledger.connect(), false, stopToken, notices);
     }
   }

@@ -9,6 +9,7 @@ import io.gleaner.coordinator.backend.kubernetes.ProgressDeadline;
 import io.gleaner.coordinator.cli.context.CommonOptions;
 import io.gleaner.coordinator.job.session.JobSession;
 import io.gleaner.failure.GleanerException;
+import io.gleaner.failure.Notices;
 import io.gleaner.ledger.JobSummary;
 import java.time.Duration;
 import java.time.Instant;
@@ -16,7 +17,6 @@ import java.time.InstantSource;
 import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,7 +34,7 @@ public final class AppliedCluster implements AutoCloseable {
   private final Cluster cluster;
   private final JobName job;
   private final String uid;
-  private final Consumer<String> notices;
+  private final Notices notices;
   private final InstantSource clock;
   private final Set<String> told = new HashSet<>();
   private final ProgressDeadline absence = new ProgressDeadline(ABSENT);
@@ -43,8 +43,7 @@ public final class AppliedCluster implements AutoCloseable {
   private @Nullable DeadPods deadPods;
 
   /** Creates the view of one Job's workers. The clock must be monotonic. */
-  AppliedCluster(
-      Cluster cluster, JobName job, String uid, Consumer<String> notices, InstantSource clock) {
+  AppliedCluster(Cluster cluster, JobName job, String uid, Notices notices, InstantSource clock) {
     this.cluster = cluster;
     this.job = job;
     this.uid = uid;
@@ -71,7 +70,7 @@ public final class AppliedCluster implements AutoCloseable {
 
   public void suspend(boolean suspended) {
     if (!cluster.suspend(job, uid, suspended)) {
-      notices.accept(Cluster.NO_SUSPENSION);
+      notices.say(Cluster.NO_SUSPENSION);
     }
   }
 
@@ -113,7 +112,7 @@ public final class AppliedCluster implements AutoCloseable {
 
   private void tell(String key, String sentence) {
     if (told.add(key)) {
-      notices.accept(sentence);
+      notices.say(sentence);
     }
   }
 

@@ -51,8 +51,7 @@ final class ClusterAddressOptions {
   }
 
   static Cluster connect(Cluster.ClusterAddress address, Caller caller, StopToken stop) {
-    return ClusterConnector.find(caller.env())
-        .connect(address, new RetryLoop(stop, caller.asNotices()));
+    return ClusterConnector.find(caller.env()).connect(address, new RetryLoop(stop, caller));
   }
 
   /** Refuses cluster options that were given without {@code --on kubernetes}. */

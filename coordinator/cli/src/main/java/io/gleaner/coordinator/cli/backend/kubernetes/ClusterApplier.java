@@ -155,7 +155,7 @@ public final class ClusterApplier {
       WorkQueueSpec spec = wanted.spec().continuing(Optional.of(session.spec()));
       spec.items().cut().cleaning().notices().deliverTo(common.context::say);
       try {
-        run.startFilling(items(spec), common.context::say).fill(true);
+        run.startFilling(items(spec), common.context).fill(true);
       } catch (GleanerException e) {
         run.discardIfUnsortable(e);
         throw e;

@@ -70,8 +70,7 @@ public final class ClusterOptions {
                 .formatted(job, e.getMessage()));
       }
     }
-    return cluster.map(
-        there -> new AppliedCluster(there, job, uid, context::say, SteadyClock.start()));
+    return cluster.map(there -> new AppliedCluster(there, job, uid, context, SteadyClock.start()));
   }
 
   /**
@@ -88,7 +87,7 @@ public final class ClusterOptions {
                   ? reason
                   : applied.flatMap(AppliedCluster::givenUp);
             },
-            servers.caller()::say,
+            servers.caller(),
             () -> applied.ifPresent(AppliedCluster::close))
         .observedBy(
             job -> {

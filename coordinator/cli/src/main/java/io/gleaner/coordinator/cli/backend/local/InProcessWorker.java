@@ -6,6 +6,7 @@ import io.gleaner.coordinator.backend.local.StartedWorker;
 import io.gleaner.coordinator.cli.context.Preloading;
 import io.gleaner.coordinator.concurrent.Background;
 import io.gleaner.failure.ExitCode;
+import io.gleaner.failure.Notices;
 import io.gleaner.item.Bytes;
 import io.gleaner.ledger.redis.RedisLedger;
 import io.gleaner.process.DaemonThreads;
@@ -113,7 +114,7 @@ final class InProcessWorker implements StartedWorker {
     try (PrintStream err =
         new PrintStream(Channels.newOutputStream(said.sink()), true, StandardCharsets.UTF_8)) {
       try {
-        ServerWait wait = new ServerWait(Duration.ZERO, err::println);
+        ServerWait wait = new ServerWait(Duration.ZERO, Notices.to(err::println));
         code = run.run(wait, err, preparation, /* leavesHostOut= */ false, this::work).code();
       } catch (InterruptedException e) {
         code = KILLED;

@@ -15,6 +15,7 @@ import io.gleaner.coordinator.backend.kubernetes.TerminatedPod;
 import io.gleaner.coordinator.input.ItemCursor;
 import io.gleaner.failure.ErrorKind;
 import io.gleaner.failure.GleanerException;
+import io.gleaner.failure.Notices;
 import io.gleaner.settings.HandlerSettings;
 import java.time.Duration;
 import java.time.Instant;
@@ -33,7 +34,7 @@ class AppliedClusterTest {
   private ClusterJobState state = working();
   private Instant now = Instant.EPOCH;
   private final AppliedCluster workers =
-      new AppliedCluster(new Seen(), new JobName("thumbs"), "u1", said::add, () -> now);
+      new AppliedCluster(new Seen(), new JobName("thumbs"), "u1", Notices.to(said::add), () -> now);
 
   @Test
   void aJobThatTheClusterHasFailedIsGivenUpForItsReason() {

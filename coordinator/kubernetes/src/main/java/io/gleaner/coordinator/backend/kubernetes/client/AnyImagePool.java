@@ -64,7 +64,7 @@ final class AnyImagePool implements WorkerPool {
     this.cluster = cluster;
     this.pods = pods;
     this.listener = listener;
-    this.probe = new ImageProbe(cluster, pods, this::say);
+    this.probe = new ImageProbe(cluster, pods, listener.notices());
     // This starts before an earlier run's pods are replaced, which removes the proof of their end.
     this.terminations =
         cluster.watchTerminations(
@@ -136,7 +136,7 @@ final class AnyImagePool implements WorkerPool {
   private PodKeeper keeperOf(ClusterJob job) {
     HandlerSettings handler = pods.settings().handler();
     if (!handler.hasItemSizes()) {
-      return new UniformPods(cluster, job, this::say);
+      return new UniformPods(cluster, job, listener.notices());
     }
     Admission admission = cluster.admission();
     boolean hasServer = pods.settings().privateServer() || programServer != null;
@@ -149,8 +149,8 @@ final class AnyImagePool implements WorkerPool {
     largest = Optional.of(sizing.largest());
     return sizing
         .fixedPods()
-        .<PodKeeper>map(fixed -> new UniformPods(cluster, fixed, this::say))
-        .orElseGet(() -> new SizedPods(cluster, sizing, this::say));
+        .<PodKeeper>map(fixed -> new UniformPods(cluster, fixed, listener.notices()))
+        .orElseGet(() -> new SizedPods(cluster, sizing, listener.notices()));
   }
 
   private ClusterJob sendingProgram(ImageFacts facts) {
@@ -171,7 +171,7 @@ final class AnyImagePool implements WorkerPool {
     }
     programServer = shared ? null : server;
     Runnable requireServer = shared ? () -> {} : () -> server.deployFor(pods);
-    uploader = new ProgramUploader(server, delivery.files(), requireServer, this::say);
+    uploader = new ProgramUploader(server, delivery.files(), requireServer, listener.notices());
     uploader.start();
     return job;
   }

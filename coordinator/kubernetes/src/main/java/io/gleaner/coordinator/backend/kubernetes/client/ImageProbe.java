@@ -24,6 +24,7 @@ import io.gleaner.coordinator.backend.kubernetes.client.spec.RunPods;
 import io.gleaner.coordinator.backend.kubernetes.client.status.JobSnapshot;
 import io.gleaner.coordinator.backend.kubernetes.client.status.PodState;
 import io.gleaner.failure.GleanerException;
+import io.gleaner.failure.Notices;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashSet;
@@ -32,7 +33,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
-import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -60,7 +60,7 @@ final class ImageProbe implements AutoCloseable {
 
   private final KubernetesCluster cluster;
   private final RunPods pods;
-  private final Consumer<String> notices;
+  private final Notices notices;
   private final Set<String> reported = new HashSet<>();
   private final ProgressDeadline standstill = new ProgressDeadline(ProgressDeadline.STALLED);
   private volatile @Nullable String jobName;
@@ -71,7 +71,7 @@ final class ImageProbe implements AutoCloseable {
   private Instant nextPoll = Instant.MIN;
   private int failures;
 
-  ImageProbe(KubernetesCluster cluster, RunPods pods, Consumer<String> notices) {
+  ImageProbe(KubernetesCluster cluster, RunPods pods, Notices notices) {
     this.cluster = cluster;
     this.pods = pods;
     this.notices = notices;
@@ -119,7 +119,7 @@ final class ImageProbe implements AutoCloseable {
       WorkerProblem.throwIfFatal(snapshot.problems());
       snapshot.problems().stream()
           .filter(problem -> reported.add(problem.key()))
-          .forEach(problem -> notices.accept(problem.sentence()));
+          .forEach(problem -> notices.say(problem.sentence()));
       standstill.requireProgress(snapshot.stalled(), now);
     }
     return Optional.empty();

@@ -14,6 +14,7 @@ import io.gleaner.coordinator.backend.kubernetes.Cluster;
 import io.gleaner.coordinator.backend.kubernetes.ClusterJob;
 import io.gleaner.coordinator.backend.kubernetes.client.spec.Jobs;
 import io.gleaner.coordinator.backend.kubernetes.client.spec.PodSizing;
+import io.gleaner.failure.Notices;
 import io.gleaner.item.Size;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -46,7 +47,7 @@ class AnyImagePoolTest {
   @BeforeEach
   void connect() throws IOException {
     server = new FakeApiServer(null, true);
-    cluster = server.connect(folder, heard::add);
+    cluster = server.connect(folder, Notices.to(heard::add));
   }
 
   @AfterEach

@@ -9,6 +9,7 @@ import io.fabric8.kubernetes.client.utils.Serialization;
 import io.gleaner.coordinator.backend.kubernetes.Cluster;
 import io.gleaner.coordinator.backend.kubernetes.Cluster.ClusterAddress;
 import io.gleaner.coordinator.concurrent.RetryLoop;
+import io.gleaner.failure.Notices;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -20,7 +21,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -78,12 +78,12 @@ public final class FakeApiServer implements AutoCloseable {
   }
 
   /** Connects by a kubeconfig in a folder. What is tried again is so without a pause. */
-  public Cluster connect(Path folder, Consumer<String> notices) throws IOException {
+  public Cluster connect(Path folder, Notices notices) throws IOException {
     return connect(folder, "server: \"" + url() + "\"", "token: t", notices);
   }
 
   /** Connects by a kubeconfig whose cluster and user have these fields, in YAML's flow style. */
-  public Cluster connect(Path folder, String cluster, String user, Consumer<String> notices)
+  public Cluster connect(Path folder, String cluster, String user, Notices notices)
       throws IOException {
     Path kubeconfig =
         Files.writeString(

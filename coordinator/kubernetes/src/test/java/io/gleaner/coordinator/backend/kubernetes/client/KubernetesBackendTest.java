@@ -5,6 +5,7 @@ import io.gleaner.coordinator.backend.WorkerBackendContract;
 import io.gleaner.coordinator.backend.kubernetes.Cluster;
 import io.gleaner.coordinator.backend.kubernetes.KubernetesBackend;
 import io.gleaner.coordinator.backend.kubernetes.client.spec.Jobs;
+import io.gleaner.failure.Notices;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -32,7 +33,7 @@ class KubernetesBackendTest extends WorkerBackendContract {
   protected WorkerBackend backend() throws IOException {
     // A closing pool waits a whole grace period for pods that stay.
     server.deletePodsWithTheirJob();
-    Cluster cluster = server.connect(folder, notice -> {});
+    Cluster cluster = server.connect(folder, Notices.NONE);
     return new KubernetesBackend(
         stop -> cluster,
         Optional.empty(),

@@ -71,7 +71,7 @@ public final class ClusterServers implements PrivateServers {
   private final ClusterServerNote note;
   private final Cluster cluster;
   private final ClusterServer server;
-  private final Consumer<String> notices;
+  private final Notices notices;
   private final InstantSource clock;
   private final StopSignal closed = new StopSignal();
   private final ProgressDeadline lastingProblem = new ProgressDeadline(QUIET_PERIOD);
@@ -87,7 +87,7 @@ public final class ClusterServers implements PrivateServers {
       @Nullable StateLock lock,
       ClusterServerNote note,
       Cluster cluster,
-      Consumer<String> notices) {
+      Notices notices) {
     this.folder = folder;
     this.lock = lock;
     this.note = note;
@@ -105,7 +105,7 @@ public final class ClusterServers implements PrivateServers {
   }
 
   /** Returns a connector whose requests wait out an outage for a minute in all. */
-  public static Connector connector(Map<String, String> env, Consumer<String> notices) {
+  public static Connector connector(Map<String, String> env, Notices notices) {
     return address ->
         ClusterConnector.find(env)
             .connect(address, new RetryLoop(ClusterConnector.forAMinute(), notices));
@@ -143,7 +143,7 @@ public final class ClusterServers implements PrivateServers {
       WorkerBackend prepared,
       Connector connector,
       StopToken stop,
-      Consumer<String> notices) {
+      Notices notices) {
     KubernetesBackend backend = (KubernetesBackend) prepared;
     Cluster.ClusterAddress address = backend.address();
     return open(
@@ -153,7 +153,7 @@ public final class ClusterServers implements PrivateServers {
         notices,
         servers -> {
           if (ClusterServerNote.isIn(folder) && !servers.server.look().exists()) {
-            notices.accept(servers.goneSentence() + " The job starts from the beginning.");
+            notices.say(servers.goneSentence() + " The job starts from the beginning.");
           }
           boolean isNew = !ClusterServerNote.isIn(folder);
           // The note comes first, so that gleaner delete finds whatever is created.
@@ -161,7 +161,7 @@ public final class ClusterServers implements PrivateServers {
           servers.started = true;
           backend.deploy(servers.server, folder.job(), notices);
           if (isNew && folder.job().isGenerated()) {
-            notices.accept(UNNAMED_JOB_NOTICE.formatted(folder.job(), address.namespace()));
+            notices.say(UNNAMED_JOB_NOTICE.formatted(folder.job(), address.namespace()));
           }
           servers.awaitReady(stop);
         });
@@ -187,7 +187,7 @@ public final class ClusterServers implements PrivateServers {
    * @throws FolderInUseException if another process owns the folder
    */
   public static ClusterServers reopen(
-      StateFolder folder, Connector connector, StopToken stop, Consumer<String> notices) {
+      StateFolder folder, Connector connector, StopToken stop, Notices notices) {
     return open(
         folder,
         () -> ClusterServerNote.read(folder),
@@ -207,7 +207,7 @@ public final class ClusterServers implements PrivateServers {
    * state folder.
    */
   public static ClusterServers visit(
-      StateFolder folder, Connector connector, StopToken stop, Consumer<String> notices) {
+      StateFolder folder, Connector connector, StopToken stop, Notices notices) {
     ClusterServerNote note = ClusterServerNote.read(folder);
     ClusterServers servers =
         new ClusterServers(folder, null, note, connector.connect(note.address()), notices);
@@ -232,7 +232,7 @@ public final class ClusterServers implements PrivateServers {
       StateFolder folder,
       Supplier<ClusterServerNote> findNote,
       Connector connector,
-      Consumer<String> notices,
+      Notices notices,
       Consumer<ClusterServers> start) {
     StateLock lock = StateLock.take(folder.create());
     ClusterServers servers;
@@ -304,8 +304,7 @@ public final class ClusterServers implements PrivateServers {
         return;
       }
       if (slow.exceeded(true, clock.instant()) && reported.add("slow")) {
-        Notices.remark(
-            notices,
+        notices.remark(
             "waiting for the server of job %s to start in %s."
                 .formatted(folder.job(), note.place()));
       }
@@ -327,7 +326,7 @@ public final class ClusterServers implements PrivateServers {
     } catch (GleanerException e) {
       // The server's clients report an outage, but cannot tell that a login has expired.
       if (e.kind() != ErrorKind.TRANSIENT && !closed.requested() && reported.add("refused")) {
-        notices.accept(String.valueOf(e.getMessage()));
+        notices.say(String.valueOf(e.getMessage()));
       }
     }
   }
@@ -339,7 +338,7 @@ public final class ClusterServers implements PrivateServers {
           // While the server starts, a fatal problem becomes the error of the command.
           .filter(problem -> (ready || !problem.fatal()) && reported.add(problem.key()))
           .map(WorkerProblem::sentence)
-          .forEach(notices);
+          .forEach(notices::say);
     }
   }
 
@@ -386,7 +385,7 @@ public final class ClusterServers implements PrivateServers {
         server.stop();
       }
     } catch (GleanerException e) {
-      notices.accept(
+      notices.say(
           "the server of job %s could not be stopped: %s".formatted(folder.job(), e.getMessage()));
     }
   }

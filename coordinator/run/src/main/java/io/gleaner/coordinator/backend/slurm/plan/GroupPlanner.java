@@ -10,6 +10,7 @@ import io.gleaner.coordinator.backend.slurm.command.SlurmJob;
 import io.gleaner.coordinator.backend.slurm.request.AllocationSize;
 import io.gleaner.coordinator.backend.slurm.request.Shape;
 import io.gleaner.coordinator.backend.slurm.request.WorkerPlan;
+import io.gleaner.failure.Notices;
 import io.gleaner.item.Size;
 import io.gleaner.ledger.Backlog;
 import io.gleaner.ledger.JobSummary;
@@ -24,7 +25,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Consumer;
 
 /**
  * Plans batch jobs for items that differ in their needs. Each {@link SizeGroup} gets allocations of
@@ -42,7 +42,7 @@ public final class GroupPlanner implements Planner {
   private final AllocationSize sizes;
   private final Size common;
 
-  private final Consumer<String> notices;
+  private final Notices notices;
   private final SizeBounds bounds;
 
   private final WaitingTimes waiting = new WaitingTimes();
@@ -64,7 +64,7 @@ public final class GroupPlanner implements Planner {
   private long changesSeen;
 
   /** Creates a planner for items that all need at least the size {@code common}. */
-  public GroupPlanner(AllocationSize sizes, Size common, int maxPending, Consumer<String> notices) {
+  public GroupPlanner(AllocationSize sizes, Size common, int maxPending, Notices notices) {
     this.sizes = sizes;
     this.common = common;
 
@@ -253,7 +253,7 @@ public final class GroupPlanner implements Planner {
     if (limit == SizeLimit.NODE && awaitsNodes(shape, refusal, now)) {
       bounds.postpone(item, now.plus(OUTAGE_RETRY));
     } else {
-      notices.accept(refusal);
+      notices.say(refusal);
       bounds.refuse(item);
       // Without that item, the group's allocations may have room for several again.
       caps.remove(shape.least());
@@ -272,7 +272,7 @@ public final class GroupPlanner implements Planner {
     Outage outage =
         outages.putIfAbsent(shape.least(), new Outage(shape.largest(), now.plus(OUTAGE_PATIENCE)));
     if (outage == null) {
-      notices.accept(
+      notices.say(
           "%s The nodes that are large enough may be out of service, so the run keeps trying for %s minutes."
               .formatted(refusal, OUTAGE_PATIENCE.toMinutes()));
     }

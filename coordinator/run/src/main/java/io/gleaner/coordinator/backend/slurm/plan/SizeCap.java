@@ -3,13 +3,13 @@ package io.gleaner.coordinator.backend.slurm.plan;
 import io.gleaner.coordinator.backend.slurm.command.SizeLimit;
 import io.gleaner.coordinator.backend.slurm.command.SlurmJob;
 import io.gleaner.coordinator.backend.slurm.request.WorkerPlan;
+import io.gleaner.failure.Notices;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BiPredicate;
-import java.util.function.Consumer;
 
 /**
  * Keeps new allocations small enough for the site's limits, by halving those that exceed one.
@@ -23,7 +23,7 @@ public final class SizeCap {
   public static final Duration PATIENCE = Duration.ofMinutes(3);
 
   private final BiPredicate<SizeLimit, WorkerPlan> halvingEases;
-  private final Consumer<String> notices;
+  private final Notices notices;
 
   /** For each worker, since when a limit has held it back that a smaller one might fit within. */
   private final Map<String, Instant> tooLargeSince = new HashMap<>();
@@ -33,7 +33,7 @@ public final class SizeCap {
   private int runningSlots;
   private int largestStarted;
 
-  SizeCap(BiPredicate<SizeLimit, WorkerPlan> halvingEases, Consumer<String> notices) {
+  SizeCap(BiPredicate<SizeLimit, WorkerPlan> halvingEases, Notices notices) {
     this.halvingEases = halvingEases;
     this.notices = notices;
   }
@@ -97,7 +97,7 @@ public final class SizeCap {
   private void lower(int slots, String reason, boolean forGood) {
     int half = slots / 2;
     if (half < slots()) {
-      notices.accept(
+      notices.say(
           "Slurm does not admit an allocation that runs %s items at once (%s). The next ones run at most %s."
               .formatted(slots, reason, half));
     }

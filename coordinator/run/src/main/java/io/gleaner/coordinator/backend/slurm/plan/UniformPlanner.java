@@ -4,9 +4,9 @@ import io.gleaner.coordinator.backend.sharing.SharePlanner;
 import io.gleaner.coordinator.backend.slurm.command.SlurmJob;
 import io.gleaner.coordinator.backend.slurm.request.WorkerPlan;
 import io.gleaner.coordinator.backend.slurm.scheduler.Scheduler;
+import io.gleaner.failure.Notices;
 import java.time.Instant;
 import java.util.Optional;
-import java.util.function.Consumer;
 
 /** Plans the workers of a Job whose items all have the same needs. */
 public final class UniformPlanner implements Planner {
@@ -14,7 +14,7 @@ public final class UniformPlanner implements Planner {
   private final SizeCap cap;
   private final WaitingTimes waiting = new WaitingTimes();
 
-  public UniformPlanner(Scheduler scheduler, Consumer<String> notices) {
+  public UniformPlanner(Scheduler scheduler, Notices notices) {
     this.scheduler = scheduler;
     this.cap = new SizeCap((limit, plan) -> scheduler.halvingEases(limit, plan.items()), notices);
   }

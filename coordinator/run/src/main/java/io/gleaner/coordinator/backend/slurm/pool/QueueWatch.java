@@ -11,7 +11,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -20,7 +19,7 @@ final class QueueWatch {
   private static final Duration SHORTEST_INTERVAL = Duration.ofSeconds(3);
   private static final Duration LONGEST_INTERVAL = Duration.ofSeconds(30);
 
-  private final Consumer<String> notices;
+  private final Notices notices;
   private final Set<String> toldReasons = new HashSet<>();
   private Instant askedAt = Instant.MIN;
   private boolean failing;
@@ -31,7 +30,7 @@ final class QueueWatch {
    */
   private @Nullable Instant userIdleSince;
 
-  QueueWatch(Consumer<String> notices) {
+  QueueWatch(Notices notices) {
     this.notices = notices;
   }
 
@@ -82,8 +81,7 @@ final class QueueWatch {
 
   void failed(GleanerException error) {
     if (!failing) {
-      notices.accept(
-          "%s. The workers go on, and Slurm is asked again.".formatted(error.getMessage()));
+      notices.say("%s. The workers go on, and Slurm is asked again.".formatted(error.getMessage()));
     }
     failing = true;
   }
@@ -97,7 +95,7 @@ final class QueueWatch {
     if (job.isSuspended() && !allocation.wasSuspended) {
       // A cluster that slices time suspends a job again and again.
       allocation.wasSuspended = true;
-      notices.accept(
+      notices.say(
           "%s is suspended. When Slurm resumes it, it goes on with the items that no other allocation has taken over."
               .formatted(allocation.describe()));
     }
@@ -112,9 +110,9 @@ final class QueueWatch {
     if (job.isPending() && !job.reason().equals("None") && toldReasons.add(job.reason())) {
       String sentence = "%s is pending: %s.".formatted(allocation.describe(), job.reason());
       if (Set.of("Priority", "Resources").contains(job.reason())) {
-        Notices.remark(notices, sentence);
+        notices.remark(sentence);
       } else {
-        notices.accept(sentence);
+        notices.say(sentence);
       }
     }
   }

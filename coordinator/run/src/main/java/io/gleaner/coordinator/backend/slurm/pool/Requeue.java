@@ -12,7 +12,6 @@ import io.gleaner.ledger.JobSummary;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
-import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -157,17 +156,16 @@ public final class Requeue {
   }
 
   /** Requeues the job if that was decided. Slurm then kills this process, so it must come last. */
-  public void carryOut(Consumer<String> notices) {
+  public void carryOut(Notices notices) {
     try {
       // Slurm would also requeue a job that someone has just cancelled.
       if (decided && NOT_CANCELLED.matcher(show(slurm, id)).find()) {
-        Notices.remark(
-            notices,
+        notices.remark(
             "requeuing Slurm job %s, which resumes this Job when it starts again.".formatted(id));
         String unused = slurm.ask(List.of("scontrol", "requeue", id));
       }
     } catch (GleanerException e) {
-      notices.accept(
+      notices.say(
           "Slurm job %s could not be requeued (%s). Submit it again."
               .formatted(id, e.getMessage()));
     }

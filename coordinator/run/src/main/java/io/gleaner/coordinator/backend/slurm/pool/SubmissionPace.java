@@ -9,7 +9,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,7 +31,7 @@ final class SubmissionPace {
   private static final int MAX_REFUSALS_IN_MID_RUN = 5;
 
   private final int backoffLimit;
-  private final Consumer<String> notices;
+  private final Notices notices;
   private Instant retryAt = Instant.MIN;
   private Instant backoffUntil = Instant.MIN;
   private int refusals;
@@ -51,7 +50,7 @@ final class SubmissionPace {
   private String toldRejection = "";
   private @Nullable Instant inputAwaitedUntil;
 
-  SubmissionPace(int backoffLimit, Consumer<String> notices) {
+  SubmissionPace(int backoffLimit, Notices notices) {
     this.backoffLimit = backoffLimit;
     this.notices = notices;
   }
@@ -90,7 +89,7 @@ final class SubmissionPace {
       count(!hasAllocations, /* allowedAtStart= */ 1, rejected.message());
       if (!rejected.message().equals(toldRejection)) {
         toldRejection = rejected.message();
-        notices.accept(
+        notices.say(
             "Slurm rejected a further allocation, which will be tried again: " + toldRejection);
       }
     } else if (answer instanceof Submission.OverLimit limit) {
@@ -98,13 +97,12 @@ final class SubmissionPace {
       count(hopeless, MAX_REFUSALS_WITHOUT_JOBS, limit.message());
       if (!toldOfLimit) {
         toldOfLimit = true;
-        Notices.remark(
-            notices,
+        notices.remark(
             "Slurm's limit on submitted jobs is reached. More allocations follow as jobs end.");
       }
     } else if (answer instanceof Submission.Failed failed) {
       if (refusals == 0) {
-        notices.accept(
+        notices.say(
             "an allocation could not be submitted, and will be tried again: " + failed.message());
       }
     } else {
@@ -156,7 +154,7 @@ final class SubmissionPace {
     Duration delay = new ExponentialBackoff(FIRST_BACKOFF, LONGEST_BACKOFF).after(++recentFailures);
     backoffUntil = now.plus(delay);
     if (failures <= backoffLimit) {
-      notices.accept(
+      notices.say(
           "waiting %s s before starting another worker (failed workers: %s, back-off limit: %s)."
               .formatted(delay.toSeconds(), failures, backoffLimit));
     }

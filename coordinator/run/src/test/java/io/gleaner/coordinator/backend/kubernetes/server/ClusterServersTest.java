@@ -29,6 +29,7 @@ import io.gleaner.coordinator.embedded.RedisAnswer;
 import io.gleaner.coordinator.input.ItemCursor;
 import io.gleaner.coordinator.job.session.JobFiles;
 import io.gleaner.coordinator.owner.FolderInUseException;
+import io.gleaner.failure.Notices;
 import io.gleaner.process.DaemonThreads;
 import io.gleaner.settings.HandlerSettings;
 import io.gleaner.settings.JobSettings;
@@ -88,12 +89,15 @@ class ClusterServersTest {
   @Test
   void aVisitLeavesTheServerAndTheFolderToTheirOwner() {
     try (ClusterServers owner = deploy(ADDRESS)) {
-      ClusterServers.visit(folder(), FakeCluster::new, new StopSignal(), notices::add).close();
+      ClusterServers.visit(folder(), FakeCluster::new, new StopSignal(), Notices.to(notices::add))
+          .close();
       assertThat(server.running).isTrue();
       assertThat(Endpoints.embedded(folder())).contains(owner.endpoints());
     }
     assertThatThrownBy(
-            () -> ClusterServers.visit(folder(), FakeCluster::new, new StopSignal(), notices::add))
+            () ->
+                ClusterServers.visit(
+                    folder(), FakeCluster::new, new StopSignal(), Notices.to(notices::add)))
         .hasMessageContaining("is not running");
   }
 
@@ -189,11 +193,13 @@ class ClusterServersTest {
                 true,
                 PodProgram.ofInstallation(Map.of(), false)));
     backend.prepare(JOB, new StopSignal());
-    return ClusterServers.deploy(folder, backend, FakeCluster::new, new StopSignal(), notices::add);
+    return ClusterServers.deploy(
+        folder, backend, FakeCluster::new, new StopSignal(), Notices.to(notices::add));
   }
 
   private ClusterServers reopen() {
-    return ClusterServers.reopen(folder(), FakeCluster::new, new StopSignal(), notices::add);
+    return ClusterServers.reopen(
+        folder(), FakeCluster::new, new StopSignal(), Notices.to(notices::add));
   }
 
   private StateFolder folder() {
@@ -208,7 +214,7 @@ class ClusterServersTest {
     Workers workers = Workers.NONE;
 
     @Override
-    public void deploy(ClusterJob job, RunSettings settings, Consumer<String> notices) {
+    public void deploy(ClusterJob job, RunSettings settings, Notices notices) {
       exists = true;
       start();
     }

@@ -7,6 +7,7 @@ import io.gleaner.coordinator.backend.slurm.command.SlurmJob;
 import io.gleaner.coordinator.backend.slurm.plan.Planner;
 import io.gleaner.coordinator.backend.slurm.plan.UniformPlanner;
 import io.gleaner.coordinator.backend.slurm.pool.FakeScheduler.Job;
+import io.gleaner.failure.Notices;
 import io.gleaner.ledger.JobSummary;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -18,7 +19,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ChangingJobsTest extends PoolFixture {
   @Override
   Planner planner() {
-    return new UniformPlanner(slurm, said::add);
+    return new UniformPlanner(slurm, Notices.to(said::add));
   }
 
   @Test

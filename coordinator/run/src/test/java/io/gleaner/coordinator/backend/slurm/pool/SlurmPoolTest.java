@@ -13,6 +13,7 @@ import io.gleaner.coordinator.backend.slurm.plan.UniformPlanner;
 import io.gleaner.coordinator.backend.slurm.pool.FakeScheduler.Job;
 import io.gleaner.coordinator.backend.slurm.request.SbatchOptions;
 import io.gleaner.coordinator.backend.slurm.scheduler.Scheduler.Submission;
+import io.gleaner.failure.Notices;
 import io.gleaner.ledger.FailedAttempt;
 import io.gleaner.ledger.JobSummary;
 import java.io.IOException;
@@ -32,7 +33,7 @@ class SlurmPoolTest extends PoolFixture {
 
   @Override
   Planner planner() {
-    return new UniformPlanner(slurm, said::add);
+    return new UniformPlanner(slurm, Notices.to(said::add));
   }
 
   @Test
@@ -621,7 +622,7 @@ class SlurmPoolTest extends PoolFixture {
     open(4);
     assertPaused(1, "is up");
 
-    requeue.carryOut(said::add);
+    requeue.carryOut(Notices.to(said::add));
 
     assertThat(Files.readAllLines(state.resolve("calls")).contains("requeue 7_2"))
         .isEqualTo(requeued);

@@ -12,6 +12,7 @@ import io.gleaner.coordinator.backend.slurm.request.Partitions;
 import io.gleaner.coordinator.backend.slurm.request.Resources;
 import io.gleaner.coordinator.backend.slurm.scheduler.Scheduler.Submission;
 import io.gleaner.coordinator.backend.slurm.scheduler.UsableNodes;
+import io.gleaner.failure.Notices;
 import io.gleaner.item.Needs;
 import io.gleaner.item.Size;
 import io.gleaner.ledger.Backlog;
@@ -52,7 +53,7 @@ class UnevenItemsTest extends PoolFixture {
   @Override
   Planner planner() {
     if (onlyDurations) {
-      return new UniformPlanner(slurm, said::add);
+      return new UniformPlanner(slurm, Notices.to(said::add));
     }
     Resources item = Resources.of(Size.NONE);
     slurm.elastic = !insideJob;
@@ -62,7 +63,7 @@ class UnevenItemsTest extends PoolFixture {
             new AllocationSize(item, settings.options(), new Partitions(NODES, false)),
             Size.NONE,
             3,
-            said::add);
+            Notices.to(said::add));
   }
 
   @Test

@@ -28,6 +28,7 @@ import io.gleaner.coordinator.backend.kubernetes.client.status.JobSnapshot;
 import io.gleaner.coordinator.backend.kubernetes.client.status.PodState;
 import io.gleaner.coordinator.input.ItemCursor;
 import io.gleaner.failure.GleanerException;
+import io.gleaner.failure.Notices;
 import io.gleaner.settings.HandlerSettings;
 import java.time.Duration;
 import java.time.Instant;
@@ -93,11 +94,11 @@ public record KubernetesCluster(
 
   @Override
   public boolean submit(ClusterJob job) {
-    return submit(job, notice -> {});
+    return submit(job, Notices.NONE);
   }
 
   /** Like {@link #submit(ClusterJob)}, and says how new pods were adapted to the namespace. */
-  public boolean submit(ClusterJob job, Consumer<String> notices) {
+  public boolean submit(ClusterJob job, Notices notices) {
     Job existing = api.insist(() -> named(job).get());
     boolean same =
         existing != null

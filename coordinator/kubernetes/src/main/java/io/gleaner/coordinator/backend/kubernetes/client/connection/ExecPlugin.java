@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.fabric8.kubernetes.api.model.ExecConfig;
 import io.gleaner.failure.GleanerException;
+import io.gleaner.failure.Notices;
 import io.gleaner.platform.ShortProgram;
 import java.io.File;
 import java.io.IOException;
@@ -21,7 +22,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Consumer;
 
 /**
  * Runs the credential plugin that a kubeconfig names under {@code exec}.
@@ -49,7 +49,7 @@ final class ExecPlugin {
   private final ExecConfig exec;
   private final Path folder;
   private final JsonNode cluster;
-  private final Consumer<String> notices;
+  private final Notices notices;
   private final Set<String> shown = ConcurrentHashMap.newKeySet();
 
   /**
@@ -59,7 +59,7 @@ final class ExecPlugin {
    * @param cluster what a plugin with {@code provideClusterInfo} is told about the cluster
    * @param notices receives each distinct line of the plugin's standard error once
    */
-  ExecPlugin(ExecConfig exec, Path folder, JsonNode cluster, Consumer<String> notices) {
+  ExecPlugin(ExecConfig exec, Path folder, JsonNode cluster, Notices notices) {
     this.exec = exec;
     this.folder = folder;
     this.cluster = cluster;
@@ -116,7 +116,7 @@ final class ExecPlugin {
   /** Shows a line of the plugin's standard error, which may have the URL at which to log in. */
   private void relay(String line) {
     if (!line.isBlank() && shown.add(line)) {
-      notices.accept(exec.getCommand() + ": " + line.stripTrailing());
+      notices.say(exec.getCommand() + ": " + line.stripTrailing());
     }
   }
 

@@ -15,6 +15,7 @@ import io.fabric8.kubernetes.client.KubernetesClientException;
 import io.fabric8.kubernetes.client.utils.Utils;
 import io.gleaner.coordinator.backend.kubernetes.Cluster.ClusterAddress;
 import io.gleaner.failure.GleanerException;
+import io.gleaner.failure.Notices;
 import java.io.IOException;
 import java.net.URLEncoder;
 import java.nio.file.Files;
@@ -23,7 +24,6 @@ import java.util.Base64;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Consumer;
 
 /**
  * The settings for reaching a cluster and logging in to it. They come from a kubeconfig, read as
@@ -36,7 +36,7 @@ import java.util.function.Consumer;
  */
 public record Kubeconfig(Config config, Credentials credentials, String proxyUrl) {
   /** Reads the kubeconfig and runs its credential plugin, whose warnings become notices. */
-  public static Kubeconfig read(ClusterAddress address, Consumer<String> notices) {
+  public static Kubeconfig read(ClusterAddress address, Notices notices) {
     KubeconfigFiles files = KubeconfigFiles.find(address.kubeconfig());
     Config config = load(address, files);
     requireContext(address, config, files);
@@ -94,7 +94,7 @@ public record Kubeconfig(Config config, Credentials credentials, String proxyUrl
   }
 
   private static Credentials logIn(
-      Config config, KubeconfigFiles.User user, Cluster cluster, Consumer<String> notices) {
+      Config config, KubeconfigFiles.User user, Cluster cluster, Notices notices) {
     AuthInfo fields = user.fields();
     impersonate(config, fields);
     if (Utils.isNotNullOrEmpty(config.getOauthToken())) {

@@ -7,6 +7,7 @@ import io.gleaner.coordinator.backend.kubernetes.client.status.PodState;
 import io.gleaner.coordinator.concurrent.StoppedException;
 import io.gleaner.failure.ExitCode;
 import io.gleaner.failure.GleanerException;
+import io.gleaner.failure.Notices;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -14,7 +15,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /**
@@ -34,7 +34,7 @@ final class PodReplacements {
 
   private final Jobs jobs;
   private final String mainJob;
-  private final Consumer<String> notices;
+  private final Notices notices;
 
   /** Maps the name of each ended pod that has been classified to whether its failure is excused. */
   private final Map<String, Boolean> verdicts = new HashMap<>();
@@ -72,7 +72,7 @@ final class PodReplacements {
     boolean isQueued();
   }
 
-  PodReplacements(Jobs jobs, String mainJob, int parallelism, Consumer<String> notices) {
+  PodReplacements(Jobs jobs, String mainJob, int parallelism, Notices notices) {
     this.jobs = jobs;
     this.mainJob = mainJob;
     this.parallelism = parallelism;
@@ -114,7 +114,7 @@ final class PodReplacements {
       throw e;
     } catch (GleanerException e) {
       ownJobsRefused = true;
-      notices.accept("further pods may take some minutes to start: " + e.getMessage());
+      notices.say("further pods may take some minutes to start: " + e.getMessage());
     }
   }
 
@@ -175,7 +175,7 @@ final class PodReplacements {
   /** Makes a pod that was excused count towards the main Job's backoffLimit after all. */
   void countExcused(String pod) {
     if (!disrupted.contains(pod)) {
-      notices.accept(WorkerPool.countedSentence(pod));
+      notices.say(WorkerPool.countedSentence(pod));
       lowerLimit();
     }
   }
@@ -235,7 +235,7 @@ final class PodReplacements {
     try {
       replacements.add(jobs.createReplacement(main.get()));
     } catch (GleanerException e) {
-      notices.accept("pod %s cannot be replaced at once: %s".formatted(pod.name(), e.getMessage()));
+      notices.say("pod %s cannot be replaced at once: %s".formatted(pod.name(), e.getMessage()));
       jobs.resize(mainParallelism(), 0);
       reportWait(pod);
     }
@@ -271,7 +271,7 @@ final class PodReplacements {
   }
 
   private void reportWait(PodState pod) {
-    notices.accept(
+    notices.say(
         "waiting for the cluster to replace pod %s: its back-off starts at 10 s and doubles with each failed pod."
             .formatted(pod.name()));
   }

@@ -16,6 +16,7 @@ import io.gleaner.coordinator.concurrent.StoppedException;
 import io.gleaner.failure.ErrorKind;
 import io.gleaner.failure.ExitCode;
 import io.gleaner.failure.GleanerException;
+import io.gleaner.failure.Notices;
 import io.gleaner.ledger.Backlog;
 import io.gleaner.ledger.WorkerInfo;
 import io.gleaner.resources.ItemResources;
@@ -30,7 +31,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -52,7 +52,7 @@ public final class SizedPods implements PodKeeper {
   private final PodSizing sizing;
   private final PodPlanner planner;
   private final ReplacementJobs jobs;
-  private final Consumer<String> notices;
+  private final Notices notices;
   private final Set<String> told = new HashSet<>();
 
   /** Maps the name of each ended pod that has been classified to whether it is excused. */
@@ -69,7 +69,7 @@ public final class SizedPods implements PodKeeper {
   private int limit;
   private boolean finished;
 
-  public SizedPods(KubernetesCluster cluster, PodSizing sizing, Consumer<String> notices) {
+  public SizedPods(KubernetesCluster cluster, PodSizing sizing, Notices notices) {
     ClusterJob smallest = sizing.pods(sizing.smallestPod());
     this.cluster = cluster;
     this.sizing = sizing;
@@ -130,7 +130,7 @@ public final class SizedPods implements PodKeeper {
       }
       // The watcher reports an outage. A quota on Jobs must not stop the pods that exist.
       if (e.kind() != ErrorKind.TRANSIENT && told.add("refusal")) {
-        notices.accept("no more pods can be added for now: " + e.getMessage());
+        notices.say("no more pods can be added for now: " + e.getMessage());
       }
     }
     return true;
@@ -228,7 +228,7 @@ public final class SizedPods implements PodKeeper {
                 .once(() -> JobSnapshot.events(cluster.client(), job, "FailedCreate"))
                 .stream()
             : pods.stream().flatMap(pod -> pod.unschedulable().stream());
-    notices.accept(
+    notices.say(
         "item %s waits for a pod with %s, which the cluster has not started: %s Items that fit in other pods go on."
             .formatted(
                 largest.get().index() + 1,
@@ -269,7 +269,7 @@ public final class SizedPods implements PodKeeper {
   @Override
   public void countExcused(String pod) {
     if (!disrupted.contains(pod)) {
-      notices.accept(WorkerPool.countedSentence(pod));
+      notices.say(WorkerPool.countedSentence(pod));
       failed.add(pod);
     }
   }

@@ -5,13 +5,13 @@ import io.gleaner.coordinator.backend.kubernetes.client.cluster.KubernetesCluste
 import io.gleaner.coordinator.backend.kubernetes.client.spec.Labels;
 import io.gleaner.coordinator.backend.kubernetes.client.status.JobSnapshot;
 import io.gleaner.coordinator.backend.kubernetes.client.status.PodState;
+import io.gleaner.failure.Notices;
 import io.gleaner.ledger.JobSummary;
 import io.gleaner.ledger.WorkerInfo;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Consumer;
 
 /**
  * Keeps pods that are all alike, which the controller of the main Kubernetes Job creates, and
@@ -19,7 +19,7 @@ import java.util.function.Consumer;
  */
 public final class UniformPods implements PodKeeper {
   private final ReplacementJobs jobs;
-  private final Consumer<String> notices;
+  private final Notices notices;
   private final SurplusPods surplus = new SurplusPods();
   private final IdlePods idle = new IdlePods();
   private PodReplacements replacements;
@@ -33,7 +33,7 @@ public final class UniformPods implements PodKeeper {
   /** Whether pods were retired for being idle. The controller then delays new ones for minutes. */
   private boolean retired;
 
-  public UniformPods(KubernetesCluster cluster, ClusterJob job, Consumer<String> notices) {
+  public UniformPods(KubernetesCluster cluster, ClusterJob job, Notices notices) {
     this.jobs = new ReplacementJobs(cluster, job);
     this.notices = notices;
     this.limit = job.parallelism();

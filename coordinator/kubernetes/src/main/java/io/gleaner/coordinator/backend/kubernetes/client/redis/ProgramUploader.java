@@ -16,7 +16,6 @@ import java.time.InstantSource;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,7 +32,7 @@ public final class ProgramUploader implements AutoCloseable {
   private final RedisServer server;
   private final Bundle program;
   private final Runnable requireServer;
-  private final Consumer<String> notices;
+  private final Notices notices;
   private final StopSignal closed = new StopSignal();
   private final Set<String> reported = new HashSet<>();
   private final InstantSource clock = SteadyClock.start();
@@ -49,7 +48,7 @@ public final class ProgramUploader implements AutoCloseable {
    * @param requireServer is called whenever the server does not answer, and may create it
    */
   public ProgramUploader(
-      RedisServer server, Bundle program, Runnable requireServer, Consumer<String> notices) {
+      RedisServer server, Bundle program, Runnable requireServer, Notices notices) {
     this.server = server;
     this.program = program;
     this.requireServer = requireServer;
@@ -92,7 +91,7 @@ public final class ProgramUploader implements AutoCloseable {
       do {
         if (!store.has(program)) {
           if (reported.add("uploading")) {
-            Notices.remark(notices, "uploading the worker program to the cluster.");
+            notices.remark("uploading the worker program to the cluster.");
           }
           store.put(program);
         }
@@ -115,7 +114,7 @@ public final class ProgramUploader implements AutoCloseable {
                 : problems)
             .stream()
                 .filter(problem -> reported.add(problem.key()))
-                .forEach(problem -> notices.accept(problem.sentence()));
+                .forEach(problem -> notices.say(problem.sentence()));
       }
     } catch (GleanerException e) {
       // The watcher of the workers reports a cluster that cannot be reached.

@@ -30,13 +30,13 @@ import io.gleaner.coordinator.backend.kubernetes.client.status.PodState;
 import io.gleaner.coordinator.concurrent.StoppedException;
 import io.gleaner.coordinator.controller.cronjob.CronJob.ObservedJob.State;
 import io.gleaner.failure.GleanerException;
+import io.gleaner.failure.Notices;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
-import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -59,7 +59,7 @@ public record RedisServer(KubernetesCluster cluster, JobName job, String name, L
   }
 
   @Override
-  public void deploy(ClusterJob workers, RunSettings settings, Consumer<String> notices) {
+  public void deploy(ClusterJob workers, RunSettings settings, Notices notices) {
     ServerResources resources = resources(new RunPods(workers, settings), notices);
     StatefulSet server = insist(() -> named().get());
     if (server == null) {
@@ -89,7 +89,7 @@ public record RedisServer(KubernetesCluster cluster, JobName job, String name, L
     return server.getSpec().getTemplate().getMetadata().getAnnotations().keySet();
   }
 
-  private ServerResources resources(RunPods workers, Consumer<String> notices) {
+  private ServerResources resources(RunPods workers, Notices notices) {
     PodSpec pod = ServerResources.basePod(workers.settings().server());
     cluster.admission().fitServer(pod, notices);
     return new ServerResources(name, login, workers, pod);
@@ -99,7 +99,7 @@ public record RedisServer(KubernetesCluster cluster, JobName job, String name, L
    * Returns the name for a claim if the cluster offers a volume, and warns otherwise. A Role cannot
    * allow listing storage classes, but a dry run shows which one a claim would get.
    */
-  private Optional<String> offeredClaim(ServerResources resources, Consumer<String> notices) {
+  private Optional<String> offeredClaim(ServerResources resources, Notices notices) {
     // The claim of a deleted server may still exist, and must not be used again.
     String claim = name + "-" + UUID.randomUUID().toString().substring(0, 8);
     String reason = "The cluster has no default storage class; --server-storage-class names one.";
@@ -113,7 +113,7 @@ public record RedisServer(KubernetesCluster cluster, JobName job, String name, L
     } catch (GleanerException e) {
       reason = e.getMessage();
     }
-    notices.accept(
+    notices.say(
         "warning: the server of job %s gets no volume, so the job's progress is lost if its pod is deleted, and the pod keeps running until the job is deleted. %s"
             .formatted(job, reason));
     return Optional.empty();
@@ -130,7 +130,7 @@ public record RedisServer(KubernetesCluster cluster, JobName job, String name, L
         || !isOurs(server)
         || !server.hasOwnerReferenceFor(owner)
         || server.getSpec().getReplicas() == 0) {
-      ServerResources resources = resources(workers, notice -> {});
+      ServerResources resources = resources(workers, Notices.NONE);
       List<OwnerReference> job = List.of(ServerResources.reference(owner));
       // The pod starts last, or it might read the password of an earlier run.
       StatefulSet stopped = apply(resources.statefulSet(0, Optional.empty(), job));

@@ -9,6 +9,7 @@ import io.fabric8.kubernetes.api.model.batch.v1.Job;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import io.gleaner.coordinator.backend.kubernetes.ClusterJob;
+import io.gleaner.failure.Notices;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -53,7 +54,7 @@ public record Admission(Optional<NamespaceLimits> limits, boolean assignsUsers) 
    * admitted. The adaptations are not part of the Job's digest, so a run that reattaches keeps its
    * pods even if a quota has changed.
    */
-  public Job workers(ClusterJob wanted, Consumer<String> notices) {
+  public Job workers(ClusterJob wanted, Notices notices) {
     Job job = JobResources.of(wanted);
     PodSpec pod = job.getSpec().getTemplate().getSpec();
     ResourceRequirements worker = resourcesOf(pod);
@@ -74,11 +75,11 @@ public record Admission(Optional<NamespaceLimits> limits, boolean assignsUsers) 
 
   /** Like {@link #workers(ClusterJob, Consumer)}, without saying what was adapted. */
   public Job workers(ClusterJob wanted) {
-    return workers(wanted, notice -> {});
+    return workers(wanted, Notices.NONE);
   }
 
   /** Adapts the pod of a run's Redis, or throws a configuration error. */
-  public void fitServer(PodSpec pod, Consumer<String> notices) {
+  public void fitServer(PodSpec pod, Notices notices) {
     limits.ifPresent(it -> it.fitServer(resourcesOf(pod), notices));
     if (assignsUsers) {
       pod.getSecurityContext().setRunAsUser(null);
@@ -96,7 +97,7 @@ public record Admission(Optional<NamespaceLimits> limits, boolean assignsUsers) 
   /** Returns what a run's Redis takes from the quotas. */
   public ResourceRequirements serverResources(RunPods pods) {
     PodSpec server = ServerResources.basePod(pods.settings().server());
-    fitServer(server, notice -> {});
+    fitServer(server, Notices.NONE);
     return resourcesOf(server);
   }
 

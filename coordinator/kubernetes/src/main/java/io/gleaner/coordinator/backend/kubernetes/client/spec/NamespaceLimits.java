@@ -13,7 +13,6 @@ import io.gleaner.resources.Capacity;
 import io.gleaner.resources.ItemResources;
 import io.gleaner.resources.MemorySize;
 import java.util.List;
-import java.util.function.Consumer;
 
 /**
  * Fits the requests and limits of Gleaner's containers to the LimitRanges and ResourceQuotas of a
@@ -59,7 +58,7 @@ final class NamespaceLimits {
    * @param pods how many workers are to run at once
    * @param items how many items each of them runs at once
    */
-  void fitWorker(ResourceRequirements worker, int pods, int items, Consumer<String> notices) {
+  void fitWorker(ResourceRequirements worker, int pods, int items, Notices notices) {
     long share = (cpu.limitQuota() - serverCpuLimit()) / Math.max(1, pods);
     long cpuLimit = Math.min(items * ONE_CPU, Math.max(LEAST_CPU_LIMIT, share));
     cpuLimit = Math.min(cpuLimit, Math.min(cpu.max(), cpu.limitQuota() - serverCpuLimit()));
@@ -73,7 +72,7 @@ final class NamespaceLimits {
       ResourceBounds bounds,
       long smallRequest,
       long safeLimit,
-      Consumer<String> notices) {
+      Notices notices) {
     Resource resource = bounds.resource();
     long request = resource.in(worker.getRequests());
     long limit = resource.in(worker.getLimits());
@@ -87,8 +86,7 @@ final class NamespaceLimits {
     if (limit == 0) {
       limit = limitFor(request, bounds, safeLimit);
       if (limit != 0 && limit != bounds.defaultLimit()) {
-        Notices.remark(
-            notices,
+        notices.remark(
             "to fit namespace %s, each worker's pod gets a %s limit of %s."
                 .formatted(namespace, resource.key, resource.text(limit)));
       }
@@ -118,7 +116,7 @@ final class NamespaceLimits {
   }
 
   /** Lowers the server's limits where the namespace needs it, unless the user has chosen them. */
-  void fitServer(ResourceRequirements server, Consumer<String> notices) {
+  void fitServer(ResourceRequirements server, Notices notices) {
     long cpuRequest = Resource.CPU.in(server.getRequests());
     set(server, cpu, cpuRequest, serverCpuLimit(), SERVER, "Use configured servers instead.");
     long limit = Resource.MEMORY.in(server.getLimits());
@@ -126,8 +124,7 @@ final class NamespaceLimits {
       long allowed = Math.min(memory.max(), memory.limitQuota() / 2);
       if (allowed < limit) {
         limit = Math.max(allowed, LEAST_SERVER_MEMORY);
-        Notices.remark(
-            notices,
+        notices.remark(
             "to fit namespace %s, the server gets a memory limit of %s. --server-memory chooses another."
                 .formatted(namespace, Resource.MEMORY.text(limit)));
       }

@@ -11,6 +11,7 @@ import io.gleaner.coordinator.backend.kubernetes.Cluster;
 import io.gleaner.coordinator.backend.kubernetes.Cluster.ClusterJobState;
 import io.gleaner.coordinator.backend.kubernetes.client.FakeApiServer;
 import io.gleaner.coordinator.backend.kubernetes.client.spec.Labels;
+import io.gleaner.failure.Notices;
 import java.io.IOException;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
@@ -26,7 +27,7 @@ class KubernetesClusterTest {
   @Test
   void aJobIsSuspendedAndResumedByItsField() throws IOException {
     try (FakeApiServer server = new FakeApiServer(job(), true);
-        Cluster cluster = server.connect(folder, notice -> {})) {
+        Cluster cluster = server.connect(folder, Notices.NONE)) {
       assertThat(cluster.suspend(THUMBS, UID, true)).isTrue();
       assertThat(spec(server).getSuspend()).isTrue();
       assertThat(cluster.look(THUMBS, UID).suspended()).isTrue();
@@ -41,7 +42,7 @@ class KubernetesClusterTest {
   @Test
   void aServerThatDropsTheFieldIsAskedForNoPodsAndForThemAgain() throws IOException {
     try (FakeApiServer server = new FakeApiServer(job(), false);
-        Cluster cluster = server.connect(folder, notice -> {})) {
+        Cluster cluster = server.connect(folder, Notices.NONE)) {
       assertThat(cluster.suspend(THUMBS, UID, true)).as("the caller is told").isFalse();
       assertThat(spec(server).getParallelism()).isZero();
       assertThat(cluster.look(THUMBS, UID).suspended()).isTrue();
@@ -67,7 +68,7 @@ class KubernetesClusterTest {
             .endStatus()
             .build();
     try (FakeApiServer server = new FakeApiServer(failed, true);
-        Cluster cluster = server.connect(folder, notice -> {})) {
+        Cluster cluster = server.connect(folder, Notices.NONE)) {
       ClusterJobState seen = cluster.look(THUMBS, UID);
       assertThat(seen.there()).isTrue();
       assertThat(seen.failure()).contains("BackoffLimitExceeded");
@@ -77,7 +78,7 @@ class KubernetesClusterTest {
   @Test
   void theWorkersOfAManifestAreFoundByWhatTheirPodsWorkOn() throws IOException {
     try (FakeApiServer server = new FakeApiServer(ofManifest(), true);
-        Cluster cluster = server.connect(folder, notice -> {})) {
+        Cluster cluster = server.connect(folder, Notices.NONE)) {
       assertThat(cluster.look(THUMBS, UID).there()).isTrue();
       assertThat(cluster.look(new JobName("other"), UID).there()).isFalse();
     }
@@ -86,7 +87,7 @@ class KubernetesClusterTest {
   @Test
   void theJobOfThatNameComesBeforeOthersThatWorkOnTheSame() throws IOException {
     try (FakeApiServer server = new FakeApiServer(job(), true);
-        Cluster cluster = server.connect(folder, notice -> {})) {
+        Cluster cluster = server.connect(folder, Notices.NONE)) {
       server.showBefore(ofManifest());
       assertThat(cluster.suspend(THUMBS, UID, true)).isTrue();
       assertThat(spec(server).getSuspend()).isTrue();
@@ -96,7 +97,7 @@ class KubernetesClusterTest {
   @Test
   void aJobOfAnotherUidOrNameIsNotOurs() throws IOException {
     try (FakeApiServer server = new FakeApiServer(job(), true);
-        Cluster cluster = server.connect(folder, notice -> {})) {
+        Cluster cluster = server.connect(folder, Notices.NONE)) {
       assertThat(cluster.look(THUMBS, "u2")).isEqualTo(ClusterJobState.NONE);
       assertThat(cluster.look(new JobName("other"), UID)).isEqualTo(ClusterJobState.NONE);
       assertThat(cluster.suspend(THUMBS, "u2", true)).isTrue();

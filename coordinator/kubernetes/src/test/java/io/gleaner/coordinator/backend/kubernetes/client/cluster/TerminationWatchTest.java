@@ -7,6 +7,7 @@ import io.gleaner.config.JobName;
 import io.gleaner.coordinator.backend.kubernetes.Cluster;
 import io.gleaner.coordinator.backend.kubernetes.TerminatedPod;
 import io.gleaner.coordinator.backend.kubernetes.client.FakeApiServer;
+import io.gleaner.failure.Notices;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -31,7 +32,7 @@ class TerminationWatchTest {
   @BeforeEach
   void connect(@TempDir Path folder) throws IOException {
     server = new FakeApiServer(null, true);
-    cluster = (KubernetesCluster) server.connect(folder, notice -> {});
+    cluster = (KubernetesCluster) server.connect(folder, Notices.NONE);
   }
 
   @AfterEach

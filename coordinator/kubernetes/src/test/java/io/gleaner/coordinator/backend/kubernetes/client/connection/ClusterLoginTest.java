@@ -7,6 +7,7 @@ import io.gleaner.coordinator.backend.kubernetes.Cluster;
 import io.gleaner.coordinator.backend.kubernetes.client.FakeApiServer;
 import io.gleaner.coordinator.backend.kubernetes.client.spec.Jobs;
 import io.gleaner.failure.GleanerException;
+import io.gleaner.failure.Notices;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -85,7 +86,7 @@ class ClusterLoginTest {
   void requestsGoToTheProxyUrl() throws IOException {
     try (FakeApiServer proxy = new FakeApiServer(null, true)) {
       String fields = "server: \"%s\", proxy-url: \"%s\"".formatted(server.url(), proxy.url());
-      try (Cluster cluster = server.connect(folder, fields, "token: t", notices::add)) {
+      try (Cluster cluster = server.connect(folder, fields, "token: t", Notices.to(notices::add))) {
         assertThat(cluster.workers()).isEmpty();
       }
       assertThat(proxy.asked("GET pods")).isEqualTo(1);
@@ -103,7 +104,8 @@ class ClusterLoginTest {
   }
 
   private Cluster connect(String user) throws IOException {
-    return server.connect(folder, "server: \"" + server.url() + "\"", user, notices::add);
+    return server.connect(
+        folder, "server: \"" + server.url() + "\"", user, Notices.to(notices::add));
   }
 
   private String plugin(String script) throws IOException {

@@ -9,6 +9,7 @@ import com.sun.net.httpserver.HttpsServer;
 import io.gleaner.coordinator.backend.kubernetes.Cluster;
 import io.gleaner.coordinator.backend.kubernetes.client.FakeApiServer;
 import io.gleaner.failure.GleanerException;
+import io.gleaner.failure.Notices;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -105,7 +106,7 @@ class ClusterTlsTest {
   private void listWorkers(String moreFields) throws IOException {
     String fields =
         "server: \"%s\", certificate-authority: ca.pem, %s".formatted(server.url(), moreFields);
-    try (Cluster cluster = server.connect(folder, fields, "token: t", notice -> {})) {
+    try (Cluster cluster = server.connect(folder, fields, "token: t", Notices.NONE)) {
       assertThat(cluster.workers()).isEmpty();
     }
   }

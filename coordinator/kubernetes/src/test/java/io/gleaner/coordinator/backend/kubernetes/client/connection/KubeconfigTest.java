@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.fabric8.kubernetes.client.Config;
 import io.gleaner.coordinator.backend.kubernetes.Cluster.ClusterAddress;
 import io.gleaner.failure.GleanerException;
+import io.gleaner.failure.Notices;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -54,12 +55,12 @@ class KubeconfigTest {
   @Test
   void aMissingFileIsToldByItsName() {
     Path missing = folder.resolve("nothing");
-    assertThatThrownBy(() -> Kubeconfig.read(new ClusterAddress(missing, null, null), notice -> {}))
+    assertThatThrownBy(() -> Kubeconfig.read(new ClusterAddress(missing, null, null), Notices.NONE))
         .isInstanceOf(GleanerException.class)
         .hasMessageContaining(missing.toString());
   }
 
   private Config read(@Nullable String context, @Nullable String namespace) {
-    return Kubeconfig.read(new ClusterAddress(file, context, namespace), notice -> {}).config();
+    return Kubeconfig.read(new ClusterAddress(file, context, namespace), Notices.NONE).config();
   }
 }

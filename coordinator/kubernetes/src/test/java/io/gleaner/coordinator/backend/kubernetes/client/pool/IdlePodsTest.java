@@ -11,6 +11,7 @@ import io.gleaner.coordinator.backend.kubernetes.client.cluster.KubernetesCluste
 import io.gleaner.coordinator.backend.kubernetes.client.spec.Jobs;
 import io.gleaner.coordinator.backend.kubernetes.client.spec.Labels;
 import io.gleaner.coordinator.backend.kubernetes.client.status.JobSnapshot;
+import io.gleaner.failure.Notices;
 import io.gleaner.ledger.JobSummary;
 import io.gleaner.ledger.JobView;
 import io.gleaner.ledger.Phase;
@@ -55,8 +56,8 @@ class IdlePodsTest {
   @BeforeEach
   void submit() throws IOException {
     server = new FakeApiServer(null, true);
-    cluster = (KubernetesCluster) server.connect(folder, notices::add);
-    pods = new UniformPods(cluster, Jobs.of(List.of("true")), notices::add);
+    cluster = (KubernetesCluster) server.connect(folder, Notices.to(notices::add));
+    pods = new UniformPods(cluster, Jobs.of(List.of("true")), Notices.to(notices::add));
     assertThat(cluster.submit(pods.mainJob())).isTrue();
   }
 

@@ -14,6 +14,7 @@ import io.gleaner.coordinator.backend.kubernetes.client.cluster.KubernetesCluste
 import io.gleaner.coordinator.backend.kubernetes.client.spec.Jobs;
 import io.gleaner.failure.ErrorKind;
 import io.gleaner.failure.GleanerException;
+import io.gleaner.failure.Notices;
 import io.gleaner.ledger.JobSummary;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -43,7 +44,7 @@ class KubernetesWorkerPoolTest {
   @BeforeEach
   void connect() throws IOException {
     server = new FakeApiServer(null, true);
-    cluster = server.connect(folder, heard.lines::add);
+    cluster = server.connect(folder, Notices.to(heard.lines::add));
   }
 
   @AfterEach
@@ -264,7 +265,7 @@ class KubernetesWorkerPoolTest {
   }
 
   private PodKeeper uniform(ClusterJob job) {
-    return new UniformPods((KubernetesCluster) cluster, job, heard.lines::add);
+    return new UniformPods((KubernetesCluster) cluster, job, Notices.to(heard.lines::add));
   }
 
   private WorkerPool begun(ClusterJob job) {

@@ -7,6 +7,7 @@ import io.fabric8.kubernetes.api.model.batch.v1.Job;
 import io.fabric8.kubernetes.api.model.batch.v1.JobBuilder;
 import io.gleaner.coordinator.backend.kubernetes.client.status.PodState;
 import io.gleaner.failure.GleanerException;
+import io.gleaner.failure.Notices;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -19,7 +20,8 @@ class PodReplacementsTest {
   private final FakeJobs jobs = new FakeJobs();
   private final List<String> notices = new ArrayList<>();
   private final List<PodState> pods = new ArrayList<>();
-  private final PodReplacements replacements = new PodReplacements(jobs, "main", 2, notices::add);
+  private final PodReplacements replacements =
+      new PodReplacements(jobs, "main", 2, Notices.to(notices::add));
 
   @Test
   void anExcusedPodMovesToANewJobEachTimeAndUsesUpNoLimit() {
@@ -92,7 +94,7 @@ class PodReplacementsTest {
   @Test
   void theNextLauncherAdoptsReplacementsAndWithdrawsThemToSuspend() {
     end("main", KILLED, true);
-    PodReplacements next = new PodReplacements(jobs, "main", 2, notices::add);
+    PodReplacements next = new PodReplacements(jobs, "main", 2, Notices.to(notices::add));
 
     next.adopt();
     assertThat(jobs.parallelism).isEqualTo(1);

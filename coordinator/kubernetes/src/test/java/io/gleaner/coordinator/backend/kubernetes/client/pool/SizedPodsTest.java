@@ -13,6 +13,7 @@ import io.gleaner.coordinator.backend.kubernetes.client.spec.Jobs;
 import io.gleaner.coordinator.backend.kubernetes.client.spec.PodSizing;
 import io.gleaner.coordinator.backend.kubernetes.client.status.JobSnapshot;
 import io.gleaner.coordinator.backend.kubernetes.client.status.PodState;
+import io.gleaner.failure.Notices;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -38,7 +39,7 @@ class SizedPodsTest {
   @BeforeEach
   void startOneLargePod() throws IOException {
     server = new FakeApiServer(null, true);
-    cluster = (KubernetesCluster) server.connect(folder, heard::add);
+    cluster = (KubernetesCluster) server.connect(folder, Notices.to(heard::add));
     pods = newRun();
     cluster.submit(pods.mainJob());
     reconcile();
@@ -147,7 +148,8 @@ class SizedPodsTest {
   }
 
   private SizedPods newRun() {
-    SizedPods run = new SizedPods(cluster, Jobs.sizing(null, Jobs.perItem()), heard::add);
+    SizedPods run =
+        new SizedPods(cluster, Jobs.sizing(null, Jobs.perItem()), Notices.to(heard::add));
     run.scale(1);
     run.observe(Jobs.backlog(List.of(gib(60, 0))));
     return run;

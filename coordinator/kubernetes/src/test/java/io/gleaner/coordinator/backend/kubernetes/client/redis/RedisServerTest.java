@@ -12,6 +12,7 @@ import io.gleaner.coordinator.backend.kubernetes.ClusterServer;
 import io.gleaner.coordinator.backend.kubernetes.RunSettings;
 import io.gleaner.coordinator.backend.kubernetes.client.FakeApiServer;
 import io.gleaner.coordinator.backend.kubernetes.client.spec.Jobs;
+import io.gleaner.failure.Notices;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -40,7 +41,7 @@ class RedisServerTest {
   @BeforeEach
   void connect() throws IOException {
     api = new FakeApiServer(null, true);
-    cluster = api.connect(folder, notices::add);
+    cluster = api.connect(folder, Notices.to(notices::add));
     server = cluster.runs().server(JOB.name(), login);
   }
 
@@ -52,7 +53,7 @@ class RedisServerTest {
 
   @Test
   void theStatefulSetOwnsEverythingElseAndOnlyTheSecretHasThePassword() {
-    server.deploy(JOB, SETTINGS, notices::add);
+    server.deploy(JOB, SETTINGS, Notices.to(notices::add));
 
     JsonNode set = api.objects.get(SET);
     assertThat(api.objects.keys())
@@ -67,12 +68,12 @@ class RedisServerTest {
 
   @Test
   void aServerWithAVolumeStopsAndComesBackOnTheSameVolume() {
-    server.deploy(JOB, SETTINGS, notices::add);
+    server.deploy(JOB, SETTINGS, Notices.to(notices::add));
     Set<String> first = api.objects.keys();
 
     server.stop();
     assertThat(replicas()).isZero();
-    server.deploy(JOB, SETTINGS, notices::add);
+    server.deploy(JOB, SETTINGS, Notices.to(notices::add));
 
     assertThat(replicas()).isEqualTo(1);
     assertThat(api.objects.keys()).isEqualTo(first);
@@ -82,7 +83,7 @@ class RedisServerTest {
   void withoutAVolumeTheUserIsWarnedAndTheServerIsNeverStopped() {
     api.objects.offerNoVolumes();
 
-    server.deploy(JOB, SETTINGS, notices::add);
+    server.deploy(JOB, SETTINGS, Notices.to(notices::add));
     server.stop();
 
     assertThat(notices).singleElement().asString().contains("warning", "gets no volume");
@@ -92,7 +93,7 @@ class RedisServerTest {
 
   @Test
   void theServerOfAnEarlierReleaseKeepsItsPod() {
-    server.deploy(JOB, SETTINGS, notices::add);
+    server.deploy(JOB, SETTINGS, Notices.to(notices::add));
     JsonNode released = api.objects.get(SET);
     JsonNode template = released.at("/spec/template");
     JsonNode added =
@@ -100,18 +101,18 @@ class RedisServerTest {
     assertThat(added.asText()).isEqualTo("true");
     api.objects.put(SET, released);
 
-    server.deploy(JOB, SETTINGS, notices::add);
+    server.deploy(JOB, SETTINGS, Notices.to(notices::add));
 
     assertThat(api.objects.get(SET).at("/spec/template")).isEqualTo(template);
   }
 
   @Test
   void theServerOfSomebodyElseIsNeitherUsedNorStoppedNorDeleted() {
-    server.deploy(JOB, SETTINGS, notices::add);
+    server.deploy(JOB, SETTINGS, Notices.to(notices::add));
     assertThat(cluster.submit(JOB)).isTrue();
     ClusterServer other = cluster.runs().server(JOB.name(), ClusterServer.Login.random());
 
-    assertThatThrownBy(() -> other.deploy(JOB, SETTINGS, notices::add))
+    assertThatThrownBy(() -> other.deploy(JOB, SETTINGS, Notices.to(notices::add)))
         .hasMessageContaining("started from another machine")
         .hasMessageEndingWith("kubectl -n batch delete statefulset gleaner-server-thumbs");
     other.stop();
@@ -124,7 +125,7 @@ class RedisServerTest {
 
   @Test
   void deletingRemovesTheWorkersToo() {
-    server.deploy(JOB, SETTINGS, notices::add);
+    server.deploy(JOB, SETTINGS, Notices.to(notices::add));
     assertThat(server.workers()).isEqualTo(ClusterServer.Workers.NONE);
     assertThat(cluster.submit(JOB)).isTrue();
     assertThat(server.workers()).isEqualTo(ClusterServer.Workers.ACTIVE);

@@ -13,6 +13,7 @@ import io.gleaner.coordinator.backend.kubernetes.ClusterJob;
 import io.gleaner.coordinator.backend.kubernetes.ClusterServer;
 import io.gleaner.coordinator.backend.kubernetes.RunSettings;
 import io.gleaner.coordinator.backend.kubernetes.client.FakeApiServer;
+import io.gleaner.failure.Notices;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -35,7 +36,7 @@ class AdmissionTest {
   @BeforeEach
   void connect() throws IOException {
     api = new FakeApiServer(null, true);
-    cluster = api.connect(folder, notice -> {});
+    cluster = api.connect(folder, Notices.NONE);
   }
 
   @AfterEach
@@ -120,7 +121,7 @@ class AdmissionTest {
   /** Returns the server's pod as JSON. */
   private String deployServer() {
     ClusterServer.Login login = new ClusterServer.Login("id", "password");
-    cluster.runs().server(JOB.name(), login).deploy(JOB, SETTINGS, notice -> {});
+    cluster.runs().server(JOB.name(), login).deploy(JOB, SETTINGS, Notices.NONE);
     return api.objects.get("statefulsets/gleaner-server-thumbs").at("/spec/template").toString();
   }
 }

@@ -11,6 +11,7 @@ import io.fabric8.kubernetes.client.utils.Serialization;
 import io.gleaner.coordinator.backend.kubernetes.RunSettings.ServerSettings;
 import io.gleaner.failure.ErrorKind;
 import io.gleaner.failure.GleanerException;
+import io.gleaner.failure.Notices;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -133,7 +134,7 @@ class NamespaceLimitsTest {
   private ResourceRequirements worker(NamespaceLimits limits, String wanted) {
     String yaml = "---\n" + (wanted.equals("{}") ? wanted : "{" + wanted + "}");
     ResourceRequirements worker = Serialization.unmarshal(yaml, ResourceRequirements.class);
-    limits.fitWorker(worker, /* pods= */ 4, /* items= */ 2, notices::add);
+    limits.fitWorker(worker, /* pods= */ 4, /* items= */ 2, Notices.to(notices::add));
     return worker;
   }
 
@@ -141,7 +142,7 @@ class NamespaceLimitsTest {
     ServerSettings settings = new ServerSettings("redis", memory, "1Gi", null);
     ResourceRequirements server =
         ServerResources.basePod(settings).getContainers().get(0).getResources();
-    limits.fitServer(server, notices::add);
+    limits.fitServer(server, Notices.to(notices::add));
     return server;
   }
 
