@@ -52,6 +52,7 @@ public final class DiskSpace {
   private static volatile Notices notices =
       Notices.to(sentence -> LoggerFactory.getLogger(DiskSpace.class).warn("{}", sentence));
   private static int waiters;
+  private static String shortage = "";
 
   private DiskSpace() {}
 
@@ -144,6 +145,11 @@ public final class DiskSpace {
     return waiters > 0;
   }
 
+  /** Returns a sentence that names the write which waits for disk space, or an empty text. */
+  public static synchronized String error() {
+    return isAwaited() ? "The disk is full: " + shortage : "";
+  }
+
   /**
    * Checks that the folder has at least 1 MiB of free space by writing a temporary file, and throws
    * if that fails.
@@ -160,9 +166,8 @@ public final class DiskSpace {
   private static synchronized void beginWaiting(Object target, IOException cause) {
     waiters++;
     if (waiters == 1) {
-      notices.say(
-          "disk full: there is no room for %s (%s). Waiting for free space."
-              .formatted(target, reason(cause)));
+      shortage = "there is no room for %s (%s).".formatted(target, reason(cause));
+      notices.say("disk full: " + shortage + " Waiting for free space.");
     }
   }
 

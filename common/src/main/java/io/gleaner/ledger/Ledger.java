@@ -1,5 +1,6 @@
 package io.gleaner.ledger;
 
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
@@ -24,6 +25,12 @@ public interface Ledger extends AutoCloseable {
    * be lost, and the caller must ask the ledger again.
    */
   CompletionStage<@Nullable Void> barrier();
+
+  /**
+   * Reads the state of the server. This writes nothing and waits for no barrier, so it also works
+   * while the server refuses writes. It fails as {@link #send} does.
+   */
+  CompletableFuture<ServerState> serverState();
 
   /**
    * Registers a listener for notifications of changes to the Job. Notifications can be lost, so the

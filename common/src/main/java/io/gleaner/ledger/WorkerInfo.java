@@ -1,5 +1,6 @@
 package io.gleaner.ledger;
 
+import io.gleaner.item.OneLine;
 import java.util.SortedMap;
 
 /**
@@ -12,6 +13,8 @@ import java.util.SortedMap;
  * @param slots the maximum number of handlers that the worker runs at once
  * @param items the start of the text of each running item, by index. Items in a batch or chunk,
  *     which finish quickly, are left out.
+ * @param error a sentence with the lasting problem that keeps the worker from working now, such as
+ *     a broker that refuses it; empty if there is none, and for workers before version 0.6
  */
 public record WorkerInfo(
     String id,
@@ -21,7 +24,10 @@ public record WorkerInfo(
     long done,
     int running,
     int slots,
-    SortedMap<Long, String> items) {
+    SortedMap<Long, String> items,
+    String error) {
+  private static final int MAX_ERROR_LENGTH = 500;
+
   /** The state of a worker that holds nothing: no delivery and no grant. */
   public static final String IDLE = "idle";
 
@@ -30,4 +36,27 @@ public record WorkerInfo(
 
   /** The state of a worker that takes no more items, and exits before its Job has ended. */
   public static final String STOPPING = "stopping";
+
+  /** Describes a worker that has no error. */
+  public WorkerInfo(
+      String id,
+      String host,
+      long pid,
+      String state,
+      long done,
+      int running,
+      int slots,
+      SortedMap<Long, String> items) {
+    this(id, host, pid, state, done, running, slots, items, "");
+  }
+
+  /** Returns a copy whose error is the {@link #errorText} of a message. */
+  public WorkerInfo withError(String message) {
+    return new WorkerInfo(id, host, pid, state, done, running, slots, items, errorText(message));
+  }
+
+  /** Returns a message as one line of limited length, without the login of any URI in it. */
+  public static String errorText(String message) {
+    return OneLine.of(message.replaceAll("://\\S*@", "://"), MAX_ERROR_LENGTH);
+  }
 }

@@ -28,6 +28,14 @@ public interface ItemConsumer extends AutoCloseable {
   void withLanes(Consumer<Lanes> call);
 
   /**
+   * Returns a sentence that says why the consumer cannot receive or publish items now, or an empty
+   * text if it can. Any thread may call this.
+   */
+  default String error() {
+    return "";
+  }
+
+  /**
    * Closes all lanes and the connection after the pending calls have run, and waits a limited time
    * for that. The listener receives no further events. Do not call this from the listener.
    */

@@ -62,6 +62,13 @@ public final class MemoryLedger implements Ledger, LedgerReading {
   }
 
   @Override
+  public CompletableFuture<ServerState> serverState() {
+    return server.up()
+        ? CompletableFuture.completedFuture(server.serverState())
+        : CompletableFuture.failedFuture(GleanerException.unreachable("the ledger is down", null));
+  }
+
+  @Override
   public void subscribe(Hints listener) {
     listeners.add(listener);
     if (server.up()) {

@@ -23,6 +23,7 @@ public final class MemoryLedgerServer {
   private boolean up = true;
   private boolean repliesLost;
   private boolean barriersBroken;
+  private ServerState serverState = ServerState.HEALTHY;
 
   /** Opens a new connection, as another process would. */
   public synchronized MemoryLedger connect() {
@@ -34,6 +35,15 @@ public final class MemoryLedgerServer {
   /** Returns the Job's streams of bytes, which all connections share. */
   public MemoryByteStreams streams() {
     return streams;
+  }
+
+  /** Sets what {@link Ledger#serverState} reports. This has no effect on requests. */
+  public synchronized void report(ServerState reported) {
+    serverState = reported;
+  }
+
+  synchronized ServerState serverState() {
+    return serverState;
   }
 
   /** Advances the clock. */

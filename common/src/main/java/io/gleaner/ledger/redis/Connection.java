@@ -200,7 +200,12 @@ final class Connection {
    * Returns the server's append-only file settings, or an empty map if this user may not read them.
    */
   CompletableFuture<Map<String, String>> config() {
-    return command(redis -> redis.configGet("*append*")).exceptionally(refused -> Map.of());
+    return config("*append*");
+  }
+
+  /** Returns the settings that match a pattern, or an empty map if this user may not read them. */
+  CompletableFuture<Map<String, String>> config(String pattern) {
+    return command(redis -> redis.configGet(pattern)).exceptionally(refused -> Map.of());
   }
 
   /**

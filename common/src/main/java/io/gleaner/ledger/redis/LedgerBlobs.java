@@ -14,6 +14,7 @@ import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Function;
@@ -24,6 +25,12 @@ final class LedgerBlobs {
    * An upper bound on the bytes that the fixed-width numbers and length prefixes of one value take.
    */
   private static final int MAX_FIXED_BYTES = 128;
+
+  /**
+   * A worker's error is stored as the text of an item with this index, which no item has. Earlier
+   * releases read such a description, and ignore the entry because it matches no lease.
+   */
+  private static final long ERROR_INDEX = Long.MIN_VALUE;
 
   /**
    * Encodes a Job's spec. Equal specs must give equal bytes, because {@code open.lua} compares the
@@ -73,14 +80,16 @@ final class LedgerBlobs {
   static byte[] of(WorkerInfo info) {
     Bytes host = Bytes.utf8(info.host());
     Bytes state = Bytes.utf8(info.state());
+    SortedMap<Long, String> texts = new TreeMap<>(info.items());
+    if (!info.error().isEmpty()) {
+      texts.put(ERROR_INDEX, info.error());
+    }
     int items =
-        info.items().values().stream()
-            .mapToInt(it -> MAX_FIXED_BYTES + Bytes.utf8(it).size())
-            .sum();
+        texts.values().stream().mapToInt(it -> MAX_FIXED_BYTES + Bytes.utf8(it).size()).sum();
     ByteBuffer out = ByteBuffer.allocate(MAX_FIXED_BYTES + host.size() + state.size() + items);
     out.putLong(info.pid()).putLong(info.done()).putInt(info.running()).putInt(info.slots());
     put(put(out, host), state);
-    info.items().forEach((index, item) -> put(out.putLong(index), Bytes.utf8(item)));
+    texts.forEach((index, item) -> put(out.putLong(index), Bytes.utf8(item)));
     return written(out);
   }
 
@@ -104,7 +113,9 @@ final class LedgerBlobs {
           while (in.hasRemaining()) {
             items.put(in.getLong(), text(in));
           }
-          WorkerInfo info = new WorkerInfo(id, host, pid, state, done, running, slots, items);
+          String error = Objects.requireNonNullElse(items.remove(ERROR_INDEX), "");
+          WorkerInfo info =
+              new WorkerInfo(id, host, pid, state, done, running, slots, items, error);
           return new RegisteredWorker(info, Long.parseLong(parts[0]), Long.parseLong(parts[1]));
         });
   }

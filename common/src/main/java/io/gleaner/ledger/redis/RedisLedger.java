@@ -12,6 +12,7 @@ import io.gleaner.ledger.LedgerReading.LeasedItem;
 import io.gleaner.ledger.LedgerReply;
 import io.gleaner.ledger.LedgerRequest;
 import io.gleaner.ledger.ResultPage;
+import io.gleaner.ledger.ServerState;
 import io.gleaner.ledger.redis.ReplyDecoder.Answer;
 import io.lettuce.core.pubsub.api.async.RedisPubSubAsyncCommands;
 import java.util.ArrayList;
@@ -98,6 +99,11 @@ public final class RedisLedger implements Ledger, LedgerReading {
   @Override
   public CompletionStage<@Nullable Void> barrier() {
     return keeper.barrier();
+  }
+
+  @Override
+  public CompletableFuture<ServerState> serverState() {
+    return keeper.call(it -> ServerStates.read(it.connection(), keeper.options.durability()));
   }
 
   @Override

@@ -1,6 +1,7 @@
 package io.gleaner.ledger.redis;
 
 import io.gleaner.failure.GleanerException;
+import io.gleaner.item.Bytes;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -61,13 +62,14 @@ final class RedisSession {
 
   /**
    * Completes with this session after checking that the server has not lost writes that an earlier
-   * barrier confirmed. Fails if it has.
+   * barrier confirmed. Fails if it has. The check writes nothing, so that a server that refuses
+   * writes can still be read.
    */
   CompletableFuture<RedisSession> checked() {
     StartedBarrier seen = keeper.latestBarrier.get();
     return seen == null || seen.uid.isEmpty()
         ? CompletableFuture.completedFuture(this)
-        : begin().thenApply(begun -> this);
+        : begin(Bytes.utf8("dry").array()).thenApply(begun -> this);
   }
 
   Connection connection() {
@@ -140,10 +142,10 @@ final class RedisSession {
    * or the disk lost synced data. Items acknowledged since then are neither in the queue nor in the
    * ledger, so continuing would silently lose them.
    */
-  private CompletableFuture<StartedBarrier> begin() {
+  private CompletableFuture<StartedBarrier> begin(byte[]... arguments) {
     StartedBarrier before = keeper.latestBarrier.get();
     return barrierConnection
-        .script(LuaScript.BARRIER, keeper.keys.ofBarrier())
+        .script(LuaScript.BARRIER, keeper.keys.ofBarrier(), arguments)
         .thenApply(
             answer -> {
               ReplyFields in = new ReplyFields(answer);

@@ -26,6 +26,10 @@ record Replicas(long joins, long attached, int responsive) {
         countResponsive(replication));
   }
 
+  static int countOnline(Map<String, String> replication) {
+    return (int) replication.values().stream().filter(it -> it.contains("state=online")).count();
+  }
+
   static int countResponsive(Map<String, String> replication) {
     int responsive = 0;
     for (String value : replication.values()) {

@@ -53,7 +53,7 @@ record ServerFacts(
         Objects.equals(config.get("no-appendfsync-on-rewrite"), "yes"),
         Long.parseLong(info.getOrDefault("maxmemory", "0")),
         info.getOrDefault("maxmemory_policy", "noeviction"),
-        (int) info.values().stream().filter(value -> value.contains("state=online")).count());
+        Replicas.countOnline(info));
   }
 
   boolean atLeast(String oldest) {

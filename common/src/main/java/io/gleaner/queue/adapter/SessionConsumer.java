@@ -44,6 +44,9 @@ public abstract class SessionConsumer<S extends Lanes> implements ItemConsumer {
    */
   private volatile @Nullable S session;
 
+  /** Why there is no connection, or why no lane can be opened on it; otherwise empty. */
+  private volatile String error = "";
+
   private int failures;
   private int queueMisses;
   private boolean reportedDown;
@@ -110,6 +113,11 @@ public abstract class SessionConsumer<S extends Lanes> implements ItemConsumer {
   }
 
   @Override
+  public String error() {
+    return error;
+  }
+
+  @Override
   public final void close() {
     boolean worthWaiting = session != null;
     post(
@@ -136,6 +144,7 @@ public abstract class SessionConsumer<S extends Lanes> implements ItemConsumer {
   /** Makes a new session the current one and reports {@link QueueEvent.Up}. */
   protected final void up(S fresh) {
     session = fresh;
+    error = "";
     failures = 0;
     queueMisses = 0;
     reportedDown = false;
@@ -146,6 +155,7 @@ public abstract class SessionConsumer<S extends Lanes> implements ItemConsumer {
   /** Forgets the current session and reports {@link QueueEvent.Down}. */
   protected final void down(String why) {
     session = null;
+    error = why;
     reportedDown = true;
     report(new QueueEvent.Down(why));
   }
@@ -155,10 +165,11 @@ public abstract class SessionConsumer<S extends Lanes> implements ItemConsumer {
    * user must fix the cause.
    */
   protected final void failed(GleanerException why, boolean refused) {
+    error = String.valueOf(why.getMessage());
     if (refused) {
       refused(why);
     } else if (!reportedDown && !reportedRefused) {
-      down(String.valueOf(why.getMessage()));
+      down(error);
     }
     connectLater();
   }
@@ -185,6 +196,9 @@ public abstract class SessionConsumer<S extends Lanes> implements ItemConsumer {
    */
   public final void lost(List<Integer> lanes, String why) {
     S of = session;
+    if (of != null) {
+      error = why;
+    }
     later(
         queueMisses++,
         () -> {
@@ -196,6 +210,7 @@ public abstract class SessionConsumer<S extends Lanes> implements ItemConsumer {
 
   /** Records that the queue works, which resets the delay of {@link #lost}. */
   public final void found() {
+    error = "";
     queueMisses = 0;
   }
 

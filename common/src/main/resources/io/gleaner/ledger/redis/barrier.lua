@@ -2,7 +2,7 @@
 -- docs/internals/protocol.md). The Job's barriers are counted, so that a client can detect that Redis has lost writes.
 --
 -- KEYS  1 a dummy counter, written if there is no Job; 2 the Job's hash
--- ARGV  none
+-- ARGV  'dry' to return the same reply without writing, which also works while Redis refuses writes; otherwise none
 -- Returns: the server's run_id, the Job's uid (empty if there is no Job), the number of barriers begun for the Job, how
 --          many of those were begun before this Redis process started, and the number of replicas online
 local SECONDS = 60 -- the dummy counter expires, because nothing else would delete it
@@ -11,6 +11,10 @@ local runId = string.match(redis.call('INFO', 'server'), 'run_id:(%x+)')
 local _, replicas = string.gsub(redis.call('INFO', 'replication'), 'state=online', '')
 local uid, countedBy, count, inherited =
   unpack(redis.call('HMGET', KEYS[2], 'uid', 'barriersRun', 'barriers', 'barriersInherited'))
+if ARGV[1] == 'dry' then
+  count = tonumber(count or 0)
+  return {runId, uid or '', count + 1, countedBy == runId and tonumber(inherited) or count, replicas}
+end
 if uid then
   if countedBy ~= runId then
     inherited = count or 0

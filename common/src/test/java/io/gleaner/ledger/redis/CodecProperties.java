@@ -184,7 +184,8 @@ class CodecProperties {
         random.nextLong(),
         random.nextInt(),
         random.nextInt(),
-        new TreeMap<>(Map.of(random.nextLong(), text(random))));
+        new TreeMap<>(Map.of(random.nextLong(), text(random))),
+        text(random));
   }
 
   private static Bytes bytes(Random random) {

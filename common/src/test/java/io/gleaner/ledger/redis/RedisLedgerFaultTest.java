@@ -144,10 +144,10 @@ class RedisLedgerFaultTest extends OwnRedis {
         join(other.barrier());
       }
     }
-    // The restored server's count of barriers has caught up, and the next attempt to connect adds
-    // one.
-    long caughtUp = barriers();
-    await().until(() -> heard.heard().contains("connected") || barriers() > caughtUp);
+    // The restored server's count of barriers has caught up, and the next attempt to connect runs a
+    // script.
+    long caughtUp = scriptCalls();
+    await().until(() -> heard.heard().contains("connected") || scriptCalls() > caughtUp);
     GleanerException refused =
         await()
             .until(
@@ -159,12 +159,13 @@ class RedisLedgerFaultTest extends OwnRedis {
   }
 
   /**
-   * Reads the count of barriers on a new connection, because the usual one may still be
+   * Reads the count of script calls on a new connection, because the usual one may still be
    * reconnecting.
    */
-  private long barriers() {
+  private long scriptCalls() {
     try (var fresh = client.connect()) {
-      return Long.parseLong(fresh.sync().hget("gleaner:{" + JOB + "}:job", "barriers"));
+      String stats = fresh.sync().info("commandstats");
+      return Long.parseLong(stats.replaceFirst("(?s).*cmdstat_evalsha:calls=(\\d+).*", "$1"));
     }
   }
 

@@ -135,7 +135,7 @@ public record WorkerRun(
       LogLevels.set(Ledger.class.getName(), "ERROR");
     } else {
       // Only a standalone worker waits for the broker: a launcher has just connected to it.
-      AmqpConnections.await(who.endpoints(), wait);
+      new BrokerWait(who, place.host()).await(wait);
     }
     int slots = slotsThatFit(handling.concurrency(), err);
     CompletableFuture<ByteStreams> connected = new CompletableFuture<>();

@@ -36,6 +36,7 @@ final class LedgerSender {
   private final Mailbox mailbox;
   private final ArrayDeque<LedgerRequest> unanswered = new ArrayDeque<>();
   private final DistanceMeter distance = new DistanceMeter();
+  private final BarrierWatch barriers = new BarrierWatch();
   private int round;
   private boolean waiting;
   private int failures;
@@ -54,18 +55,28 @@ final class LedgerSender {
   }
 
   void barrier(long number) {
+    barriers.begun(Mailbox.now());
     ledger
         .barrier()
-        .whenComplete(
-            (nothing, error) -> {
-              if (error != null) {
-                LOG.debug("barrier {} failed", number, error);
-              }
-              mailbox.post(
-                  error == null
-                      ? new WorkerEvent.BarrierPassed(number)
-                      : new WorkerEvent.BarrierBroken(number));
-            });
+        .whenComplete((nothing, error) -> mailbox.run(() -> barrierEnded(number, error)));
+  }
+
+  /** Returns a sentence that says why no barrier passes, or an empty text. */
+  String error() {
+    return barriers.error(Mailbox.now());
+  }
+
+  private void barrierEnded(long number, @Nullable Throwable error) {
+    if (error == null) {
+      barriers.passed();
+      mailbox.deliver(new WorkerEvent.BarrierPassed(number));
+      return;
+    }
+    LOG.debug("barrier {} failed", number, error);
+    GleanerException known = GleanerException.behind(error, GleanerException.class);
+    String why = known == null ? error.toString() : known.getMessage();
+    barriers.failed("Finished items cannot be acknowledged: " + why + ".", Mailbox.now());
+    mailbox.deliver(new WorkerEvent.BarrierBroken(number));
   }
 
   private void call(LedgerRequest request) {

@@ -1,5 +1,6 @@
 package io.gleaner.worker.runtime;
 
+import io.gleaner.disk.DiskSpace;
 import io.gleaner.failure.ExitCode;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.ledger.AttemptOutcome;
@@ -27,6 +28,7 @@ import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.IntUnaryOperator;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -309,7 +311,7 @@ public final class Worker {
         listeners.forEach(JobListener::succeeding);
       }
       announcePauses(send.request());
-      sender.send(send.request());
+      sender.send(withError(send.request()));
     } else if (effect instanceof WorkerEffect.Barrier barrier) {
       sender.barrier(barrier.number());
     } else if (effect instanceof WorkerEffect.StartHandler start) {
@@ -342,6 +344,19 @@ public final class Worker {
     } else {
       Objects.requireNonNull(consumer, "no queue yet").withLanes(lanes -> carryOut(effect, lanes));
     }
+  }
+
+  /** Adds the worker's error to a heartbeat. No decision of the state machine depends on it. */
+  private LedgerRequest withError(LedgerRequest request) {
+    if (!(request instanceof LedgerRequest.Renew renew)) {
+      return request;
+    }
+    return Stream.of(consumer == null ? "" : consumer.error(), DiskSpace.error(), sender.error())
+        .filter(error -> !error.isEmpty())
+        .findFirst()
+        .map(renew.worker()::withError)
+        .map(info -> new LedgerRequest.Renew(info, renew.held(), renew.complete(), renew.epoch()))
+        .orElse(renew);
   }
 
   private void announcePauses(LedgerRequest request) {

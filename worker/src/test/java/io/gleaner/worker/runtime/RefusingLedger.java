@@ -5,6 +5,7 @@ import io.gleaner.ledger.Ledger;
 import io.gleaner.ledger.LedgerReply;
 import io.gleaner.ledger.LedgerRequest;
 import io.gleaner.ledger.MemoryByteStreams;
+import io.gleaner.ledger.ServerState;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
@@ -24,6 +25,11 @@ final class RefusingLedger implements Ledger {
 
   @Override
   public CompletionStage<@Nullable Void> barrier() {
+    return CompletableFuture.failedFuture(error);
+  }
+
+  @Override
+  public CompletableFuture<ServerState> serverState() {
     return CompletableFuture.failedFuture(error);
   }
 

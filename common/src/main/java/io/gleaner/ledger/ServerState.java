@@ -1,0 +1,29 @@
+package io.gleaner.ledger;
+
+/**
+ * The conditions of a Redis that keep it from accepting writes, or from making them durable.
+ *
+ * @param memoryFull true if Redis refuses writes, or most of them, because of its {@code maxmemory}
+ * @param usedBytes the memory that counts towards {@code maxmemory}
+ * @param maxBytes the setting {@code maxmemory}, or 0 if there is no limit
+ * @param diskError empty unless Redis refuses writes or cannot sync them because of its disk. It is
+ *     a clause about Redis, such as "it cannot write its append-only file".
+ * @param replicasWanted how many replicas a barrier of this connection needs, or the server's
+ *     {@code min-replicas-to-write} if that is more
+ * @param replicasOnline how many replicas are online and have recently confirmed writes
+ */
+public record ServerState(
+    boolean memoryFull,
+    long usedBytes,
+    long maxBytes,
+    String diskError,
+    int replicasWanted,
+    int replicasOnline) {
+  /** The state of a server that has no memory limit, no disk error and no need for replicas. */
+  public static final ServerState HEALTHY = new ServerState(false, 0, 0, "", 0, 0);
+
+  /** Returns true if writes are refused or stay unconfirmed until more replicas are online. */
+  public boolean lacksReplicas() {
+    return replicasOnline < replicasWanted;
+  }
+}
