@@ -9,7 +9,7 @@ import io.gleaner.item.Bytes;
  * @param jitter a random number from 0 to {@link io.gleaner.retry.RetryPolicy#JITTER_SCALE} that
  *     varies the retry delay
  * @param pauseMillis how long no item of the Job may start, as requested by a {@code Wait} failure
- *     rule; 0 for no pause
+ *     rule; 0 for no pause. One of the {@link SoloWaiters} delays only itself
  */
 public record Commit(
     Grant grant, int attempt, Bytes item, AttemptOutcome outcome, int jitter, long pauseMillis) {

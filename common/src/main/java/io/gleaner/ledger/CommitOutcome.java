@@ -25,6 +25,12 @@ public sealed interface CommitOutcome {
   record RetryAfter(long waitMillis) implements CommitOutcome {}
 
   /**
+   * The failure asked for a pause, but the item is one of the {@link SoloWaiters}. The Job goes on,
+   * and the item may be claimed again after the wait.
+   */
+  record WaitsAlone(long waitMillis) implements CommitOutcome {}
+
+  /**
    * The outcome was not recorded, because the token does not match the current lease or the Job has
    * ended. The worker no longer has the grant.
    */

@@ -26,6 +26,7 @@ import java.util.List;
  * @param failingHosts the hosts that are paused or left out, in the order of their names
  * @param estimatedMillis the time left, as the leader estimates it from the weights of a sorted
  *     Job; 0 if it cannot tell, and -1 if no leader makes such estimates
+ * @param soloWaiters the unfinished items that wait by themselves instead of pausing the Job
  */
 public record JobSummary(
     String job,
@@ -51,7 +52,8 @@ public record JobSummary(
     long cancelled,
     long continuations,
     List<FailingHost> failingHosts,
-    long estimatedMillis) {
+    long estimatedMillis,
+    SoloWaiters soloWaiters) {
   /** Returns true if the worker may still be running an item, because a lease may be valid. */
   public boolean isLive(RegisteredWorker worker) {
     return !isSilent(worker) || worker.heldItems() > 0;

@@ -55,7 +55,6 @@ final class Exchanging {
     Lease committing = second ? backup : lease;
     Lease other = second ? lease : backup;
     AttemptOutcome outcome = commit.outcome();
-    Pace.pause(draft, commit.pauseMillis());
     if (outcome.kind() == AttemptOutcome.Kind.DONE) {
       int found = outcome.found().size();
       if (found > 0 && draft.state.total < 0) {
@@ -67,6 +66,7 @@ final class Exchanging {
       draft.unlease(index);
       draft.state.done = draft.state.done.plus(index);
       new HostOutcomes(draft).success(grant, worker);
+      Waits.endGivingWay(draft);
       Cancelling.forget(draft, index);
       Speculating.letGo(draft, index, other);
       PVector<FailedAttempt> earlier = draft.history(index).failures();
@@ -87,6 +87,7 @@ final class Exchanging {
         && Continuations.take(draft, index, committing)) {
       return new RetryAfter(0);
     }
+    Waits.Wait asked = Waits.ask(draft, worker, commit);
     boolean cancelling = Cancelling.isAsked(draft, index);
     boolean stopped = outcome.kind() == AttemptOutcome.Kind.CANCELLED;
     boolean cancelled = cancelling && stopped;
@@ -112,7 +113,8 @@ final class Exchanging {
                     outcome.durationMillis(),
                     outcome.error()));
     if (!forGood && committing != null && other != null && draft.has(THE_OTHER_DECIDES)) {
-      return Speculating.leftToTheOther(draft, commit, committing, counts, failures);
+      return asked.answer(
+          Speculating.leftToTheOther(draft, commit, committing, counts, failures).waitMillis());
     }
     if (forGood || attempts >= draft.state.spec.retry().maxAttempts()) {
       if (failsTheJob) {
@@ -134,8 +136,8 @@ final class Exchanging {
     }
     draft.unlease(index);
     draft.state.retries++;
-    long wait =
-        cancelling ? 0 : delayMillis(draft.state.spec.retry(), commit.attempt(), commit.jitter());
+    long delay = delayMillis(draft.state.spec.retry(), commit.attempt(), commit.jitter());
+    long wait = cancelling ? 0 : Waits.delay(draft, index, asked, delay);
     draft.state.histories =
         draft.state.histories.plus(
             index,
@@ -147,7 +149,7 @@ final class Exchanging {
                 outcome.error(),
                 Math.max(grant.token(), draft.history(index).token()),
                 failures));
-    return new RetryAfter(wait);
+    return asked.answer(wait);
   }
 
   static void bury(LedgerDraft draft, long index, DeadLetter letter, ItemResult result) {

@@ -107,6 +107,9 @@ final class LedgerDraft {
     state.histories = state.histories.minus(index);
     state.refunds = state.refunds.minus(index);
     state.continued = state.continued.minus(index);
+    state.waited = state.waited.minus(index);
+    state.solo = state.solo.minus(index);
+    state.givingWay = state.givingWay.minus(index);
   }
 
   Placement placement(long index) {

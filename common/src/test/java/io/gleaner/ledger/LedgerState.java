@@ -134,6 +134,15 @@ public final class LedgerState implements Cloneable {
   /** How often each unfinished item has continued from a checkpoint. */
   public PSortedMap<Long, Integer> continued = TreePMap.empty();
 
+  /** How often each unfinished item has asked to wait. */
+  public PSortedMap<Long, Waits.Tally> waited = TreePMap.empty();
+
+  /** The items that wait by themselves. */
+  public PSortedSet<Long> solo = TreePSet.empty();
+
+  /** The items that have given way to others since the last success. */
+  public PSortedSet<Long> givingWay = TreePSet.empty();
+
   /** How often all items together have continued from a checkpoint. */
   public long continuations;
 

@@ -130,7 +130,8 @@ public final class MemoryLedger implements Ledger, LedgerReading {
             state.cancelled.size(),
             state.continuations,
             new Hosts(draft).failing(),
-            draft.now < state.leader.until() ? state.estimate : -1));
+            draft.now < state.leader.until() ? state.estimate : -1,
+            Waits.soloWaiters(state)));
   }
 
   @Override

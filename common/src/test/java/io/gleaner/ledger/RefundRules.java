@@ -13,7 +13,7 @@ import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 
 /** Attempts that end through no fault of their item are given back, up to a limit. */
-abstract class RefundRules extends PaceRules {
+abstract class RefundRules extends WaitRules {
   private static final String REASON = "its node was taken away";
 
   @Test

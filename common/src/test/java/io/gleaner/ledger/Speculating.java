@@ -159,7 +159,7 @@ final class Speculating {
   }
 
   /** Records a failure that allows a retry. The concurrent attempt serves as that retry. */
-  static CommitOutcome leftToTheOther(
+  static RetryAfter leftToTheOther(
       LedgerDraft draft,
       Commit commit,
       Lease committing,

@@ -13,6 +13,7 @@ import io.gleaner.ledger.LedgerReply;
 import io.gleaner.ledger.LedgerRequest;
 import io.gleaner.ledger.ResultPage;
 import io.gleaner.ledger.ServerState;
+import io.gleaner.ledger.SoloWaiters;
 import io.gleaner.ledger.redis.ReplyDecoder.Answer;
 import io.lettuce.core.pubsub.api.async.RedisPubSubAsyncCommands;
 import java.util.ArrayList;
@@ -176,7 +177,8 @@ public final class RedisLedger implements Ledger, LedgerReading {
                 .map(host -> FailingHost.of(host.text(), host.flag(), host.flag(), host.text()))
                 .sorted(Comparator.comparing(FailingHost::name))
                 .toList(),
-            in.number()));
+            in.number(),
+            new SoloWaiters(in.number(), in.array().all(ReplyFields::number))));
   }
 
   /** Reads one worker of a summary, or nothing if an older release wrote its record. */

@@ -66,6 +66,7 @@ final class ReplyDecoder {
       case "found" -> new CommitOutcome.Found(outcome.number());
       case "notSealed" -> new CommitOutcome.NotSealed();
       case "retryAfter" -> new CommitOutcome.RetryAfter(outcome.number());
+      case "waitsAlone" -> new CommitOutcome.WaitsAlone(outcome.number());
       case "refused" -> new CommitOutcome.Refused();
       default -> throw unknown("outcome of a commit", kind);
     };

@@ -271,6 +271,7 @@ function requests.Retry()
       redis.call('HDEL', Keys.DEAD, index)
       redis.call('HDEL', Keys.CANCELLED, index)
       redis.call('HSET', Keys.REPUBLISH, index, (struct.unpack('>I4c0', letter)))
+      Histories.forget(index) -- A worker of an earlier release leaves the item's waits behind.
       -- Record the Job's latest token, so that a holder of an older grant cannot regain the item after a Redis restart.
       Histories.put(index, Histories.NONE, {token = Decimal.of(Job.lastToken)})
       moved[#moved + 1] = tonumber(index)

@@ -6,15 +6,20 @@
 --          the --on-end notification was delivered, openedAt, mark, total, done, failed, leased, retries, the number of
 --          uncollected results, the position of the first one, their bytes, the milliseconds left of a pause, the
 --          leader, an array with each worker's id, record, number of extended leases and their end, the number of
---          cancelled dead letters, that of continuations, the hosts that are paused or left out, and the leader's
---          estimate of the time left (see JobSummary).
+--          cancelled dead letters, that of continuations, the hosts that are paused or left out, the leader's estimate
+--          of the time left, the number of items that wait by themselves, and their lowest indexes (see JobSummary).
+local Bulk = include('bulk')
 local Clock = include('clock')
+local EndedItems = include('ended-items')
 local Grants = include('grants')
 local Hosts = include('hosts')
 local Items = include('items')
 local Job = include('job')
 local Keys = include('keys')
 local Lifecycle = include('lifecycle')
+local Waits = include('waits')
+
+local MAX_INDEXES = 1000 -- SoloWaiters.MAX_INDEXES
 
 if not Job.uid then
   return {Clock.micros, 'none'}
@@ -37,6 +42,14 @@ Hosts.each(function(host)
     failing[#failing + 1] = {host.name, host.leftOut and 1 or 0, Hosts.isOnTrial(host) and 1 or 0, host.error}
   end
 end)
+local waiters, solo = Waits.soloIndexes(), {}
+local hasEnded, isCancelling = #waiters > 0 and EndedItems.among(waiters), Bulk.hmget(Keys.CANCELLING, waiters)
+for i, index in ipairs(waiters) do
+  if not hasEnded[i] and not isCancelling[i] then
+    solo[#solo + 1] = tonumber(index)
+  end
+end
+table.sort(solo)
 local hasLeader = Clock.now < Job.leaderUntil
 local spec = redis.call('HGET', Keys.JOB, 'spec')
 local told = Job.told == Job.generation and 1 or 0
@@ -48,4 +61,5 @@ local estimate = hasLeader and tonumber(redis.call('HGET', Keys.JOB, 'estimate')
 return {
   Clock.micros, 'summary', Job.uid, Job.generation, spec, Lifecycle.view(), told, Job.openedAt, Job.mark, Job.total,
   Job.doneCount, Items.deadCount(), leased, Job.retries, uncollected, Job.resultsFrom, Job.resultBytes, pauseMillis,
-  leader, workers, cancelled, Job.continuations, failing, estimate}
+  leader, workers, cancelled, Job.continuations, failing, estimate, #solo,
+  {unpack(solo, 1, math.min(#solo, MAX_INDEXES))}}

@@ -18,6 +18,7 @@ import io.gleaner.ledger.Lease;
 import io.gleaner.ledger.LedgerState;
 import io.gleaner.ledger.Phase;
 import io.gleaner.ledger.Placement;
+import io.gleaner.ledger.Waits;
 import io.lettuce.core.api.sync.RedisCommands;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -83,6 +84,7 @@ final class RedisDump {
     state.backups = byIndex("backups", RedisDump::backup);
     state.histories = byIndex("histories", RedisDump::history);
     refunds(state);
+    waiters(state);
     hosts(state);
     backlog(state);
     state.republish = byIndex("republish", Bytes::wrap);
@@ -221,10 +223,25 @@ final class RedisDump {
       String value = utf8(entry.getValue());
       if (field[0].equals("continued")) {
         state.continued = state.continued.plus(Long.valueOf(field[1]), Integer.valueOf(value));
+      } else if (field[0].equals("waited")) {
+        String[] parts = value.split(" ", -1);
+        Waits.Tally tally = new Waits.Tally(Integer.parseInt(parts[0]), Long.parseLong(parts[1]));
+        state.waited = state.waited.plus(Long.valueOf(field[1]), tally);
       } else if (field.length == 2) {
         state.excused = state.excused.plus(field[1], value);
       } else {
         state.refunds = state.refunds.plus(Long.valueOf(field[0]), Integer.valueOf(value));
+      }
+    }
+  }
+
+  private void waiters(LedgerState state) {
+    for (byte[] member : redis.zrange(keys.named("waiters"), 0, -1)) {
+      String[] parts = utf8(member).split(" ", -1);
+      if (parts[0].equals("solo")) {
+        state.solo = state.solo.plus(Long.valueOf(parts[1]));
+      } else {
+        state.givingWay = state.givingWay.plus(Long.valueOf(parts[1]));
       }
     }
   }

@@ -12,6 +12,7 @@ import io.gleaner.ledger.LedgerSpec;
 import io.gleaner.ledger.LedgerState;
 import io.gleaner.ledger.LedgerTraffic;
 import io.gleaner.ledger.RedisInstance;
+import io.gleaner.ledger.WaitTraffic;
 import io.gleaner.ledger.redis.ReplyDecoder.Answer;
 import io.lettuce.core.RedisClient;
 import io.lettuce.core.api.StatefulRedisConnection;
@@ -40,6 +41,9 @@ final class ScriptReplay implements AutoCloseable {
   /** How many further Jobs begin with items that an earlier version has done. */
   private static final int REFRESHED_JOBS = 4;
 
+  /** How many further Jobs have items that keep asking to wait. */
+  private static final int WAITING_JOBS = 4;
+
   /** The maximum number of extra seeds that are tried in order to cover every wanted kind. */
   private static final int MOST_MORE = 200;
 
@@ -65,6 +69,15 @@ final class ScriptReplay implements AutoCloseable {
     for (long seed = 0; seed < REFRESHED_JOBS; seed++) {
       replay(seed, /* refreshed= */ true);
     }
+    for (long seed = first; seed < first + WAITING_JOBS; seed++) {
+      Run run = new Run(seed);
+      try {
+        run.waits();
+      } finally {
+        run.close();
+      }
+    }
+    assertThat(seen).containsKey("WaitsAlone");
     Set<String> wanted = Set.of(kinds);
     for (long seed = first; seed < first + seeds || !seen.keySet().containsAll(wanted); seed++) {
       assertThat(seed)
@@ -190,12 +203,28 @@ final class ScriptReplay implements AutoCloseable {
           assertThat(RedisDump.read(redis, keys)).as("%s", trace).isEqualTo(state);
         }
         if (state.present()) {
-          long micros = 1_000_000L * (random.nextInt(6) == 0 ? random.nextInt(15) : 1);
-          state = state.copy();
-          state.clockAhead += micros;
-          redis.hincrby(keys.named("job"), utf8("clockAhead"), micros);
+          pass(1_000_000L * (random.nextInt(6) == 0 ? random.nextInt(15) : 1));
         }
       }
+    }
+
+    private void waits() {
+      WaitTraffic waits = new WaitTraffic(random);
+      waits.opening().forEach(request -> step(0, request));
+      for (int step = 1; step <= STEPS; step++) {
+        LedgerRequest request = waits.next();
+        waits.learn(request, step(0, request));
+        if (step % 4 == 0) {
+          assertThat(RedisDump.read(redis, keys)).as("%s", trace).isEqualTo(state);
+        }
+        pass(1_000_000);
+      }
+    }
+
+    private void pass(long micros) {
+      state = state.copy();
+      state.clockAhead += micros;
+      redis.hincrby(keys.named("job"), utf8("clockAhead"), micros);
     }
 
     private LedgerReply step(int i, LedgerRequest request) {

@@ -3,6 +3,7 @@ package io.gleaner.worker.cli;
 import io.gleaner.item.ItemNames;
 import io.gleaner.ledger.ByteStreams;
 import io.gleaner.ledger.Commit;
+import io.gleaner.ledger.CommitOutcome;
 import io.gleaner.ledger.Ledger;
 import io.gleaner.ledger.PauseReport;
 import io.gleaner.ledger.WorkerReport;
@@ -66,10 +67,10 @@ final class AttemptReporter implements Ledger.Hints, JobListener {
     var unused = send(new WorkerReport(kind, worker, sentence));
   }
 
-  /** Reports why the Job pauses. A lost report is not repeated, because it would be out of date. */
+  /** Reports why an item waits. A lost report is not repeated, because it would be out of date. */
   @Override
-  public void pausing(Commit commit) {
-    var unused = PauseReport.of(commit, names).sendTo(streams);
+  public void pausing(Commit commit, CommitOutcome answer) {
+    var unused = PauseReport.of(commit, answer, names).sendTo(streams);
   }
 
   @Override

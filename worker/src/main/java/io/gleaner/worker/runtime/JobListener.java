@@ -1,6 +1,7 @@
 package io.gleaner.worker.runtime;
 
 import io.gleaner.ledger.Commit;
+import io.gleaner.ledger.CommitOutcome;
 import io.gleaner.ledger.LedgerSpec;
 
 /** Follows the time for which a worker is part of a Job. It is called on the worker's thread. */
@@ -18,8 +19,8 @@ public interface JobListener {
   /** Called before each request that commits a success is sent. It must not block. */
   default void succeeding() {}
 
-  /** Called before a commit that pauses the Job is sent. It must not block. */
-  default void pausing(Commit commit) {}
+  /** Called when the ledger has accepted a commit that asks to wait. It must not block. */
+  default void pausing(Commit commit, CommitOutcome answer) {}
 
   /** Called when the worker is about to exit, even if it has never joined. */
   default void leaving() {}

@@ -5,6 +5,7 @@ import io.gleaner.failure.ExitCode;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.ledger.AttemptOutcome;
 import io.gleaner.ledger.Commit;
+import io.gleaner.ledger.CommitOutcome;
 import io.gleaner.ledger.Ledger;
 import io.gleaner.ledger.LedgerReply;
 import io.gleaner.ledger.LedgerRequest;
@@ -270,6 +271,7 @@ public final class Worker {
     } else if (events.stream().anyMatch(Worker::showsNoJob)) {
       listeners.forEach(JobListener::waiting);
     }
+    events.forEach(this::announcePauses);
     next.effects().forEach(this::carryOut);
     memory.recount(state::uncommittedBytes);
   }
@@ -310,7 +312,6 @@ public final class Worker {
       if (commitsSuccess(send.request())) {
         listeners.forEach(JobListener::succeeding);
       }
-      announcePauses(send.request());
       sender.send(withError(send.request()));
     } else if (effect instanceof WorkerEffect.Barrier barrier) {
       sender.barrier(barrier.number());
@@ -359,11 +360,15 @@ public final class Worker {
         .orElse(renew);
   }
 
-  private void announcePauses(LedgerRequest request) {
-    if (request instanceof LedgerRequest.Exchange exchange) {
-      for (Commit commit : exchange.commits()) {
-        if (commit.pauseMillis() > 0) {
-          listeners.forEach(listener -> listener.pausing(commit));
+  private void announcePauses(WorkerEvent event) {
+    if (event instanceof WorkerEvent.Answered answered
+        && answered.request() instanceof LedgerRequest.Exchange exchange
+        && answered.reply() instanceof LedgerReply.Exchanged reply) {
+      for (int i = 0; i < exchange.commits().size(); i++) {
+        Commit commit = exchange.commits().get(i);
+        CommitOutcome answer = reply.commits().get(i);
+        if (commit.pauseMillis() > 0 && !(answer instanceof CommitOutcome.Refused)) {
+          listeners.forEach(listener -> listener.pausing(commit, answer));
         }
       }
     }

@@ -215,13 +215,19 @@ final class Exchanges {
       // outcome is not lost.
       draft.items.put(item.moveTo(Step.PARKED, draft.now + draft.settings.pollMillis()));
     } else if (outcome instanceof CommitOutcome.RetryAfter retry) {
-      draft.assignments.expectRetry(draft.now + retry.waitMillis());
-      draft.putOrDrop(item.resetTo(Step.PARKED, draft.now + retry.waitMillis()));
+      retryAt(draft, item, draft.now + retry.waitMillis());
+    } else if (outcome instanceof CommitOutcome.WaitsAlone alone) {
+      retryAt(draft, item, draft.now + alone.waitMillis());
     } else {
       // The commit was refused. Claim the item again to learn who holds it now. If another worker
       // does, or the grant is a new one, this attempt's result is discarded.
       draft.putOrDrop(item.forAnotherClaim(Step.WAITING, false, true));
     }
+  }
+
+  private static void retryAt(WorkerDraft draft, InFlightItem item, long time) {
+    draft.assignments.expectRetry(time);
+    draft.putOrDrop(item.resetTo(Step.PARKED, time));
   }
 
   private static void terminal(WorkerDraft draft, InFlightItem item, AttemptOutcome.Kind kind) {

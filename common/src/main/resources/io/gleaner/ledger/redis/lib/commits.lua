@@ -15,6 +15,7 @@ local Leases = include('leases')
 local Lifecycle = include('lifecycle')
 local Refunds = include('refunds')
 local ResultList = include('result-list')
+local Waits = include('waits')
 
 local Commits = {}
 
@@ -49,6 +50,8 @@ local function recordFailure(commit, lease, backup)
   local _, _, item, _, _, exitCode, _, millis, _, error = struct.unpack('>I4c0i8I4c0i4Bi4i8i8I4c0I4c0', result, 9)
   local before = Histories.of(index)
   local failures = Failures.append(before.failures, attempt, worker, exitCode, Clock.now, millis, error)
+  local askedMillis, isSolo = Waits.ask(commit, millis)
+  local retry = isSolo and 'waitsAlone' or 'retryAfter'
   local cancelling = Cancellations.has(index)
   local cancelled = cancelling and kind == 'CANCELLED'
   -- An attempt that was stopped for a cancellation that has since been withdrawn does not count.
@@ -63,7 +66,7 @@ local function recordFailure(commit, lease, backup)
     Job.put('retries', Job.retries + 1)
     local given = {releases = 0, error = error, failures = failures}
     local left = Backups.goOn(index, lease, backup, mine == backup, counts, before, given)
-    return {'retryAfter', math.max(0, left.expiresAt - Clock.now)}
+    return {retry, math.max(0, left.expiresAt - Clock.now)}
   end
   if kind == 'FAILED_THE_JOB' then
     Lifecycle.fail('FailurePolicy')
@@ -75,11 +78,11 @@ local function recordFailure(commit, lease, backup)
   end
   Leases.remove(index)
   Job.put('retries', Job.retries + 1)
-  local wait = cancelling and 0 or Failures.retryDelay(attempt, commit.jitter)
+  local wait = cancelling and 0 or Waits.delay(index, askedMillis, isSolo, Failures.retryDelay(attempt, commit.jitter))
   Histories.put(index, before, {
     attempts = attempts, notBefore = Clock.now + wait, releases = 0, error = error,
     token = Decimal.max(token, before.token), failures = failures})
-  return {'retryAfter', wait}
+  return {retry, wait}
 end
 
 -- Marks an item as done, and stores its result and the items that it found.
@@ -92,6 +95,7 @@ local function recordSuccess(commit, lease, backup)
   Cancellations.forget(index)
   Leases.remove(index)
   HostOutcomes.success(index, token, worker)
+  Waits.endGivingWay()
   local before = Histories.of(index)
   local failures = before.failures
   if before ~= Histories.NONE then
@@ -116,9 +120,6 @@ function Commits.apply(commit)
   -- A finished item has no lease, so this check also refuses its commits.
   if Job.hasEnded() or not (lease and lease.token == token or backup and backup.token == token) then
     return {'refused'}
-  end
-  if commit.pauseMillis > 0 then
-    Job.put('pausedUntil', math.max(Job.pausedUntil, Clock.micros + commit.pauseMillis * 1000))
   end
   if commit.kind == 'CHECKPOINTED' and not backup and continue(index, lease) then
     return {'retryAfter', 0}

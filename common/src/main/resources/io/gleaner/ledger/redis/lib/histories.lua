@@ -39,7 +39,8 @@ end
 -- Deletes what is remembered about an item that has become terminal.
 function Histories.forget(index)
   redis.call('HDEL', Keys.HISTORIES, index)
-  redis.call('HDEL', Keys.REFUNDS, index, 'continued ' .. index)
+  redis.call('HDEL', Keys.REFUNDS, index, 'continued ' .. index, 'waited ' .. index)
+  redis.call('ZREM', Keys.WAITERS, 'solo ' .. index, 'away ' .. index)
 end
 
 return Histories

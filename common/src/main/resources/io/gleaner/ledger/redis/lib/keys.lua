@@ -41,7 +41,8 @@ Keys.CANCELLED = KEYS[16]
 -- Keys 17 and 18 belong to streams.lua. They are passed so that they are deleted with the Job.
 
 -- Hash: index -> how many attempts an unfinished item was given back; "continued INDEX" -> how often it has continued
--- from a checkpoint; and "worker ID" -> the reason with which a worker was excused (see LedgerRequest.Excuse).
+-- from a checkpoint; "waited INDEX" -> its requests to wait (see waits.lua); and "worker ID" -> the reason with which a
+-- worker was excused (see LedgerRequest.Excuse).
 Keys.REFUNDS = KEYS[19]
 -- Hash: name -> the record of a host on which an attempt has failed (see hosts.lua).
 Keys.HOSTS = KEYS[20]
@@ -51,5 +52,9 @@ Keys.PLACEMENTS = KEYS[21]
 Keys.OFFERS = KEYS[22]
 
 -- Keys 23 to 28 belong to backlog.lua, ready-items.lua and worker-sizes.lua.
+
+-- Sorted set with all scores 0: "solo INDEX" for each item that waits by itself, and "away INDEX" for each that has
+-- given way to others (see waits.lua). Releases up to 0.5.0 do not remove the items that they end.
+Keys.WAITERS = KEYS[29]
 
 return Keys

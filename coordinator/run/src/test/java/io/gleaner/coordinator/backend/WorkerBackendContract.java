@@ -12,6 +12,7 @@ import io.gleaner.coordinator.job.session.JobFiles;
 import io.gleaner.ledger.JobSummary;
 import io.gleaner.ledger.JobView;
 import io.gleaner.ledger.Phase;
+import io.gleaner.ledger.SoloWaiters;
 import io.gleaner.ledger.Specs;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -214,7 +215,8 @@ public abstract class WorkerBackendContract {
         0,
         0,
         List.of(),
-        -1);
+        -1,
+        SoloWaiters.NONE);
   }
 
   private record Report(String worker, WorkerEnd end) {}

@@ -6,6 +6,7 @@ import io.gleaner.ledger.JobSummary;
 import io.gleaner.ledger.JobView;
 import io.gleaner.ledger.PauseReport;
 import io.gleaner.ledger.Phase;
+import io.gleaner.ledger.SoloWaiters;
 import io.gleaner.ledger.Specs;
 import java.util.Arrays;
 import java.util.List;
@@ -89,7 +90,8 @@ class PauseNoticesTest {
             0,
             0,
             List.of(),
-            -1);
+            -1,
+            SoloWaiters.NONE);
     List<PauseReport> reports =
         Arrays.stream(indexes)
             .mapToObj(

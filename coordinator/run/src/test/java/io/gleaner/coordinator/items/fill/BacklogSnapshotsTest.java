@@ -6,6 +6,7 @@ import io.gleaner.ledger.Backlog;
 import io.gleaner.ledger.JobSummary;
 import io.gleaner.ledger.JobView;
 import io.gleaner.ledger.Phase;
+import io.gleaner.ledger.SoloWaiters;
 import io.gleaner.ledger.Specs;
 import java.util.ArrayList;
 import java.util.List;
@@ -75,7 +76,8 @@ class BacklogSnapshotsTest {
               0,
               0,
               List.of(),
-              -1));
+              -1,
+              SoloWaiters.NONE));
     }
   }
 }

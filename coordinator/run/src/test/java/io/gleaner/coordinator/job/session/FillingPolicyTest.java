@@ -11,6 +11,7 @@ import io.gleaner.ledger.JobSummary;
 import io.gleaner.ledger.JobSummary.RegisteredWorker;
 import io.gleaner.ledger.JobView;
 import io.gleaner.ledger.Phase;
+import io.gleaner.ledger.SoloWaiters;
 import io.gleaner.ledger.WorkerInfo;
 import io.gleaner.queue.FullQueuePolicy.Action;
 import java.util.ArrayList;
@@ -136,7 +137,8 @@ class FillingPolicyTest {
           0,
           0,
           List.of(),
-          -1);
+          -1,
+          SoloWaiters.NONE);
     }
 
     private static RegisteredWorker worker(int running, long seenAt) {

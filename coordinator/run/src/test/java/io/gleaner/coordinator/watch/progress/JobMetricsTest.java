@@ -7,6 +7,7 @@ import io.gleaner.ledger.JobSummary;
 import io.gleaner.ledger.JobSummary.RegisteredWorker;
 import io.gleaner.ledger.JobView;
 import io.gleaner.ledger.Phase;
+import io.gleaner.ledger.SoloWaiters;
 import io.gleaner.ledger.Specs;
 import io.gleaner.ledger.WorkerInfo;
 import io.gleaner.metrics.MetricsServer;
@@ -156,6 +157,7 @@ class JobMetricsTest {
         0,
         0,
         List.of(),
-        -1);
+        -1,
+        SoloWaiters.NONE);
   }
 }

@@ -14,6 +14,7 @@ import io.gleaner.ledger.JobSummary.RegisteredWorker;
 import io.gleaner.ledger.JobView;
 import io.gleaner.ledger.LedgerReading.LeasedItem;
 import io.gleaner.ledger.Phase;
+import io.gleaner.ledger.SoloWaiters;
 import io.gleaner.ledger.Specs;
 import io.gleaner.ledger.WorkerInfo;
 import java.util.List;
@@ -128,7 +129,8 @@ class JobScreenTest {
             0,
             0,
             List.of(),
-            -1);
+            -1,
+            SoloWaiters.NONE);
     FailedItem failed =
         new FailedItem(7, "x", 1, 1, "exited with 1", "a\nno such file\n", 0, List.of());
     return JobOverview.of(

@@ -12,6 +12,7 @@ import io.gleaner.ledger.JobSummary;
 import io.gleaner.ledger.JobSummary.RegisteredWorker;
 import io.gleaner.ledger.JobView;
 import io.gleaner.ledger.Phase;
+import io.gleaner.ledger.SoloWaiters;
 import io.gleaner.ledger.Specs;
 import io.gleaner.ledger.WorkerInfo;
 import java.io.ByteArrayOutputStream;
@@ -318,7 +319,8 @@ class ProgressTest {
         0,
         0,
         List.of(),
-        estimate);
+        estimate,
+        SoloWaiters.NONE);
   }
 
   private static void update(Progress progress, JobSummary job) {

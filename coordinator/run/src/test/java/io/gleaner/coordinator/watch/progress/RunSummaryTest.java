@@ -7,6 +7,7 @@ import io.gleaner.ledger.JobSummary;
 import io.gleaner.ledger.JobView;
 import io.gleaner.ledger.LedgerSpec;
 import io.gleaner.ledger.Phase;
+import io.gleaner.ledger.SoloWaiters;
 import io.gleaner.ledger.Specs;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
@@ -73,8 +74,31 @@ class RunSummaryTest {
     LedgerSpec spec = Specs.of("{}");
     JobSummary end =
         new JobSummary(
-            "x", "u", 1, spec, view, false, 0, total, total, done, failed, 0, retries, 0, 0, 0, 0,
-            "", 0, List.of(), 0, 0, List.of(), -1);
+            "x",
+            "u",
+            1,
+            spec,
+            view,
+            false,
+            0,
+            total,
+            total,
+            done,
+            failed,
+            0,
+            retries,
+            0,
+            0,
+            0,
+            0,
+            "",
+            0,
+            List.of(),
+            0,
+            0,
+            List.of(),
+            -1,
+            SoloWaiters.NONE);
     return RunSummary.of(end, before, millis);
   }
 }

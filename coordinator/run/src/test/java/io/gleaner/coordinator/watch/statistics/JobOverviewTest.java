@@ -17,6 +17,7 @@ import io.gleaner.ledger.JobView;
 import io.gleaner.ledger.LedgerReading.LeasedItem;
 import io.gleaner.ledger.LedgerSpec;
 import io.gleaner.ledger.Phase;
+import io.gleaner.ledger.SoloWaiters;
 import io.gleaner.ledger.Specs;
 import io.gleaner.ledger.WorkerInfo;
 import java.util.BitSet;
@@ -212,7 +213,8 @@ class JobOverviewTest {
             0,
             0,
             List.of(),
-            estimate);
+            estimate,
+            SoloWaiters.NONE);
     return JobOverview.of(
         job, OptionalLong.empty(), leasedItems, FailedItems.NONE, OptionalDouble.of(0), history);
   }

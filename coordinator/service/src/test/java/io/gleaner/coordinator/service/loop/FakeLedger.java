@@ -7,6 +7,7 @@ import io.gleaner.ledger.LedgerReply;
 import io.gleaner.ledger.LedgerRequest;
 import io.gleaner.ledger.LedgerSpec;
 import io.gleaner.ledger.Phase;
+import io.gleaner.ledger.SoloWaiters;
 import io.gleaner.ledger.Specs;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -46,8 +47,31 @@ final class FakeLedger implements RecordedWorkerPool.AppliedLedger, ExcusedDeath
     JobView view = new JobView(phase, reason, phase.terminal(), suspended, 1);
     LedgerSpec spec = Specs.of("{}");
     return new JobSummary(
-        "q", "u", 1, spec, view, false, 0, 10, 10, done, failed, 0, 0, 0, 0, 0, 0, "", 0, List.of(),
-        0, 0, List.of(), -1);
+        "q",
+        "u",
+        1,
+        spec,
+        view,
+        false,
+        0,
+        10,
+        10,
+        done,
+        failed,
+        0,
+        0,
+        0,
+        0,
+        0,
+        0,
+        "",
+        0,
+        List.of(),
+        0,
+        0,
+        List.of(),
+        -1,
+        SoloWaiters.NONE);
   }
 
   @Override

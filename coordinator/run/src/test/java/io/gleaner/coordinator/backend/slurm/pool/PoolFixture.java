@@ -23,6 +23,7 @@ import io.gleaner.failure.GleanerException;
 import io.gleaner.ledger.JobSummary;
 import io.gleaner.ledger.JobView;
 import io.gleaner.ledger.Phase;
+import io.gleaner.ledger.SoloWaiters;
 import io.gleaner.ledger.Specs;
 import io.gleaner.ledger.WorkerInfo;
 import java.io.IOException;
@@ -166,7 +167,8 @@ abstract class PoolFixture implements WorkerListener {
         0,
         0,
         List.of(),
-        -1);
+        -1,
+        SoloWaiters.NONE);
   }
 
   @Override

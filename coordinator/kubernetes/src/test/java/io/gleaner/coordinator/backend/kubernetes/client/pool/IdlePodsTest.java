@@ -15,6 +15,7 @@ import io.gleaner.failure.Notices;
 import io.gleaner.ledger.JobSummary;
 import io.gleaner.ledger.JobView;
 import io.gleaner.ledger.Phase;
+import io.gleaner.ledger.SoloWaiters;
 import io.gleaner.ledger.Specs;
 import io.gleaner.ledger.WorkerInfo;
 import java.io.IOException;
@@ -293,7 +294,8 @@ class IdlePodsTest {
         0,
         0,
         List.of(),
-        -1);
+        -1,
+        SoloWaiters.NONE);
   }
 
   private Job mainJob() {

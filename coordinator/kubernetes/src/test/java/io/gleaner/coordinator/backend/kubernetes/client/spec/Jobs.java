@@ -14,6 +14,7 @@ import io.gleaner.ledger.Backlog;
 import io.gleaner.ledger.JobSummary;
 import io.gleaner.ledger.JobView;
 import io.gleaner.ledger.Phase;
+import io.gleaner.ledger.SoloWaiters;
 import io.gleaner.ledger.Specs;
 import io.gleaner.settings.HandlerSettings;
 import io.gleaner.settings.JobSettings;
@@ -77,7 +78,8 @@ public final class Jobs {
         0,
         0,
         List.of(),
-        -1);
+        -1,
+        SoloWaiters.NONE);
   }
 
   public static HandlerSettings handler() {

@@ -1,0 +1,18 @@
+package io.gleaner.ledger;
+
+import java.util.List;
+
+/**
+ * The items that wait by themselves instead of pausing their Job, because they keep asking to wait
+ * while other items succeed. Such an item is listed during its further attempts too, until it ends
+ * or is cancelled.
+ *
+ * @param indexes the lowest {@link #MAX_INDEXES} of their indexes, in ascending order
+ */
+public record SoloWaiters(long count, List<Long> indexes) {
+  /** The most items that are listed by index. */
+  public static final int MAX_INDEXES = 1_000;
+
+  /** The value for a Job without such items. */
+  public static final SoloWaiters NONE = new SoloWaiters(0, List.of());
+}
