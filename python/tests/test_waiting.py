@@ -49,6 +49,13 @@ def busy_twice(item: int) -> int:
     return 10 // item
 
 
+def busy_until_the_others_are_done(item: int) -> int:
+    if item == 0 and len(notes("done")) < 19:
+        raise ConnectionError("too busy")
+    note("done", item)
+    return item
+
+
 @contextlib.contextmanager
 def started(*arguments: str) -> Iterator[subprocess.Popen[bytes]]:
     """Runs a command, whose standard error goes to a file that is named after it."""
@@ -96,6 +103,13 @@ def test_wait_on_uses_no_attempt_and_shows_the_first_pause(capsys) -> None:
     five, error = gleaner.map(busy_twice, [2, 0], return_exceptions=True, **options)
     assert (five, type(error), len(notes("calls"))) == (5, ZeroDivisionError, 4)
     assert "has paused the Job for 2 s: ConnectionError: too busy" in capsys.readouterr().err
+
+
+def test_a_call_that_keeps_waiting_lets_the_others_have_the_only_slot() -> None:
+    options = {"wait_on": ConnectionError, "max_attempts": 1, "parallelism": 1}
+    args = ["--on-exit=75=Wait:100ms", "--retry-delay=0s", f"--active-deadline={TIMEOUT}s"]
+    results = gleaner.map(busy_until_the_others_are_done, range(20), args=args, **options)
+    assert list(results) == list(range(20))
 
 
 def test_an_executor_waits_too(capsys) -> None:

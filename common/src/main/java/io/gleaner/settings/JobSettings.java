@@ -592,7 +592,7 @@ public final class JobSettings {
               .field("onExit")
               .method("onExit")
               .help(
-                  "Choose what happens when the command exits with one of these codes. ACTION is Count (retry; the default), FailIndex (fail the item without retrying), Ignore (retry without counting the attempt), Wait:D (like Ignore, and start no items for duration D), FailJob (fail the whole Job) or Succeed (count the item as done, as for grep's 1). Examples: 75=Wait:30s, 2,64-78=FailIndex, or !1,2=FailJob for all codes except 1 and 2. May be repeated; the first matching rule applies."));
+                  "Choose what happens when the command exits with one of these codes. ACTION is Count (retry; the default), FailIndex (fail the item without retrying), Ignore (retry without counting the attempt), Wait:D (like Ignore, and start no items for duration D; an item that keeps asking while others succeed waits by itself), FailJob (fail the whole Job) or Succeed (count the item as done, as for grep's 1). Examples: 75=Wait:30s, 2,64-78=FailIndex, or !1,2=FailJob for all codes except 1 and 2. May be repeated; the first matching rule applies."));
 
   /** The value is the minimum time between two starts in microseconds, or 0 for no limit. */
   public static final Setting<Long> RATE =

@@ -623,7 +623,8 @@ public final class JobBuilder {
    *   <li>{@code Count}: retry the item. This is the default.
    *   <li>{@code FailIndex}: fail the item without retrying it.
    *   <li>{@code Ignore}: retry the item without counting the attempt.
-   *   <li>{@code Wait:30s}: like {@code Ignore}, and start no items for that duration.
+   *   <li>{@code Wait:30s}: like {@code Ignore}, and start no items for that duration. An item that
+   *       keeps asking while others succeed waits by itself.
    *   <li>{@code FailJob}: fail the whole Job.
    *   <li>{@code Succeed}: count the item as done, if it is a command that has exited by itself.
    * </ul>

@@ -24,6 +24,12 @@ final class LaneCredit {
   /** Limits the bytes of the deliveries that a worker asks for in order to fill the backlog. */
   private static final int MAX_PARKED_BYTES = 16 << 20;
 
+  /**
+   * How many times more deliveries may be parked in a Job with a {@code Wait} rule, whose items can
+   * wait by themselves without end. Each may need a lane, so the limit cannot be much higher.
+   */
+  private static final int PARKED_FACTOR_UNDER_WAIT_RULE = 5;
+
   static void adjust(WorkerDraft draft) {
     // The unused credit of each lane. For a cancelled lane, the value is minus the number of
     // deliveries that it still holds.
@@ -89,7 +95,7 @@ final class LaneCredit {
     boolean taking =
         draft.working()
             && draft.due(draft.admission.claimsPausedUntil())
-            && items.count(Step.PARKED) + draft.lanes.aside().size() < draft.settings.maxParked();
+            && items.count(Step.PARKED) + draft.lanes.aside().size() < maxParked(draft);
     int mayAwaitBarrier =
         draft.lanes.credits().size() < MAX_LANES
             ? draft.workload.prefetch().maxAwaitingBarrier()
@@ -117,8 +123,13 @@ final class LaneCredit {
             .mapToInt(item -> item.work.body().size())
             .max()
             .orElse(MAX_PARKED_BYTES);
-    int parked = Math.min(draft.settings.maxParked(), MAX_PARKED_BYTES / Math.max(1, largest));
+    int parked = Math.min(maxParked(draft), MAX_PARKED_BYTES / Math.max(1, largest));
     return draft.working() ? free + Math.max(0, draft.slots() + parked - credit) : 0;
+  }
+
+  private static int maxParked(WorkerDraft draft) {
+    boolean mayWait = draft.working() && draft.spec().retry().failures().pauses();
+    return draft.settings.maxParked() * (mayWait ? PARKED_FACTOR_UNDER_WAIT_RULE : 1);
   }
 
   /**

@@ -10,7 +10,8 @@ import io.gleaner.item.ItemNames;
  * @param keepsItems true if items save checkpoints on this host's own disk, and so prefer it
  * @param slots how many items the worker runs at once
  * @param graceMillis the time between SIGTERM and SIGKILL when a handler is stopped
- * @param maxParked how many deliveries may be parked before the worker stops taking new ones
+ * @param maxParked how many deliveries may be parked before the worker stops taking new ones.
+ *     {@link LaneCredit} allows more in a Job with a {@code Wait} rule
  * @param maxItems how many items the worker finishes (as done or as dead letters) before it exits
  * @param pollMillis how often the worker polls the ledger for a change if no notification arrives
  * @param maxAhead the maximum number of items to prefetch in addition to the running ones

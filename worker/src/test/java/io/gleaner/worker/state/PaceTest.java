@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gleaner.item.Bytes;
 import io.gleaner.item.OutputFile;
+import io.gleaner.item.WorkItem;
 import io.gleaner.ledger.AttemptOutcome;
 import io.gleaner.ledger.Claim;
 import io.gleaner.ledger.ClaimOutcome;
@@ -14,6 +15,9 @@ import io.gleaner.ledger.LedgerReply;
 import io.gleaner.ledger.LedgerRequest;
 import io.gleaner.ledger.LedgerSpec;
 import io.gleaner.ledger.Specs;
+import io.gleaner.queue.Delivery;
+import io.gleaner.queue.DeliveryId;
+import io.gleaner.queue.QueueEvent;
 import io.gleaner.retry.FailurePolicy;
 import io.gleaner.retry.RetryPolicy;
 import java.util.List;
@@ -31,6 +35,13 @@ class PaceTest extends MachineCase {
 
   private void exchanged(ClaimOutcome... outcomes) {
     answer(exchange(), new LedgerReply.Exchanged(List.of(), List.of(outcomes), ACTIVE));
+  }
+
+  /** Delivers the first four items on the first lane, and each other on the next lane. */
+  private static WorkerEvent deliveredWithinCredit(int index) {
+    DeliveryId id = new DeliveryId(Math.max(1, index - 2), index + 1L);
+    WorkItem item = new WorkItem(index, Bytes.utf8("item"));
+    return new WorkerEvent.OfQueue(new QueueEvent.Delivered(new Delivery(id, "uid", item)));
   }
 
   private List<Long> claimed() {
@@ -99,6 +110,38 @@ class PaceTest extends MachineCase {
           new LedgerReply.Exchanged(List.of(new CommitOutcome.Committed()), List.of(), ACTIVE));
       assertThat(effects()).noneMatch(WorkerEffect.OpenLane.class::isInstance);
     }
+  }
+
+  @Test
+  void hundredsOfItemsThatWaitAloneLeaveTheSlotsToOthers() {
+    FailurePolicy policy = FailurePolicy.parse("75=Wait:30s");
+    register(Specs.of("{}", 15_000, new RetryPolicy(3, 0, 0, policy), -1, -1, -1, -1, false));
+    for (int i = 0; i < 500; i++) {
+      step(deliveredWithinCredit(i));
+      exchanged(new ClaimOutcome.NotYet(30_000));
+      assertThat(effects()).as("item %s", i).anyMatch(WorkerEffect.OpenLane.class::isInstance);
+    }
+    step(deliveredWithinCredit(500));
+    exchanged(new ClaimOutcome.Granted(10, 1));
+    AttemptOutcome busy =
+        new AttemptOutcome(
+            AttemptOutcome.Kind.FAILED,
+            75,
+            Bytes.EMPTY,
+            "busy",
+            "",
+            0,
+            5,
+            List.of(),
+            OutputFile.NONE);
+    step(new WorkerEvent.HandlerEnded(new Grant(500, 10), busy, 5_000));
+    answer(
+        exchange(),
+        new LedgerReply.Exchanged(List.of(new CommitOutcome.WaitsAlone(1_000)), List.of(), ACTIVE));
+    assertThat(claimed()).isEmpty();
+    now += 1_000;
+    step(new WorkerEvent.Tick());
+    assertThat(claimed()).containsExactly(500L);
   }
 
   @ParameterizedTest
