@@ -4,6 +4,7 @@ import io.gleaner.benchmark.measure.SizedItem;
 import io.gleaner.config.Endpoints;
 import io.gleaner.config.JobName;
 import io.gleaner.failure.ExitCode;
+import io.gleaner.failure.Notices;
 import io.gleaner.item.Needs;
 import io.gleaner.item.Size;
 import io.gleaner.item.WorkItem;
@@ -99,7 +100,7 @@ public final class Crowd {
   private RedisLedger connect(RedisLedgers ledgers) throws InterruptedException {
     connecting.acquire();
     try {
-      return new ServerWait(SERVER_WAIT, System.err::println)
+      return new ServerWait(SERVER_WAIT, Notices.to(System.err::println))
           .connect(() -> ledgers.connect(job.value()));
     } finally {
       connecting.release();
