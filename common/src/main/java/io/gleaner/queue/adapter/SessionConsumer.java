@@ -102,6 +102,10 @@ public abstract class SessionConsumer<S extends Lanes> implements ItemConsumer {
    * time.
    */
   public final synchronized void report(QueueEvent event) {
+    if (event instanceof QueueEvent.Delivered) {
+      // One lane is enough to work, even if another could not be opened.
+      error = "";
+    }
     if (listener != null) {
       listener.accept(event);
     }

@@ -5,6 +5,7 @@ import com.rabbitmq.client.Channel;
 import com.rabbitmq.client.Connection;
 import com.rabbitmq.client.ConnectionFactory;
 import com.rabbitmq.client.ShutdownSignalException;
+import com.rabbitmq.client.SocketConfigurator;
 import com.rabbitmq.client.impl.DefaultExceptionHandler;
 import io.gleaner.config.Authority;
 import io.gleaner.config.Endpoints;
@@ -35,6 +36,8 @@ import org.slf4j.LoggerFactory;
  */
 public record AmqpConnections(
     ServerUri server, BrokerAddress address, ConnectionFactory factory, String job, String id) {
+  private static final Logger LOG = LoggerFactory.getLogger(AmqpConnections.class);
+
   /** The default heartbeat interval. Two missed heartbeats close the connection. */
   static final Duration HEARTBEAT = Duration.ofSeconds(5);
 
@@ -153,11 +156,17 @@ public record AmqpConnections(
    * connections over them. The broker's tools show the connection as "gleaner ROLE JOB ID".
    */
   Connection open(String role) {
+    return open(role, socket -> {});
+  }
+
+  /** Connects like {@link #open(String)}, and shows each socket that it tries to the caller. */
+  Connection open(String role, SocketConfigurator onSocket) {
     List<Authority.Host> nodes = new ArrayList<>(address.nodes());
     Collections.shuffle(nodes);
     String name = String.join(" ", "gleaner", role, job, id);
     BrokerAddress current = BrokerAddress.parse(server.current());
     ConnectionFactory withLogin = factory.clone();
+    withLogin.setSocketConfigurator(factory.getSocketConfigurator().andThen(onSocket));
     withLogin.setUsername(current.user());
     withLogin.setPassword(current.password());
     @Nullable GleanerException why = null;
@@ -184,13 +193,20 @@ public record AmqpConnections(
         .orElseThrow(() -> new IOException("it allows no more channels on this connection"));
   }
 
+  /** Closes a channel, which may be closed already. */
+  static void abort(Channel channel) {
+    try {
+      channel.abort();
+    } catch (IOException | ShutdownSignalException e) {
+      LOG.debug("closing a channel", e);
+    }
+  }
+
   /**
    * Suppresses the client library's warning about a lost connection, which the adapter reports
    * itself.
    */
   private static final class QuietExceptionHandler extends DefaultExceptionHandler {
-    private static final Logger LOG = LoggerFactory.getLogger(QuietExceptionHandler.class);
-
     @Override
     public void handleUnexpectedConnectionDriverException(Connection connection, Throwable error) {
       if (error instanceof Error serious) {

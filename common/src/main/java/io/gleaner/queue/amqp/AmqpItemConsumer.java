@@ -1,14 +1,18 @@
 package io.gleaner.queue.amqp;
 
-import com.rabbitmq.client.Connection;
 import com.rabbitmq.client.ShutdownSignalException;
 import io.gleaner.failure.ErrorKind;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.queue.adapter.SessionConsumer;
 import io.gleaner.reconnect.ExponentialBackoff;
 import java.time.Duration;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
-/** Consumes a Job's items from RabbitMQ over one connection, with a channel for each lane. */
+/**
+ * Consumes a Job's items from RabbitMQ over one {@link SharedConnection}, with a channel for each
+ * lane.
+ */
 public final class AmqpItemConsumer extends SessionConsumer<BrokerSession> {
   private static final ExponentialBackoff RECONNECT =
       new ExponentialBackoff(Duration.ofMillis(200), Duration.ofSeconds(5));
@@ -26,6 +30,9 @@ public final class AmqpItemConsumer extends SessionConsumer<BrokerSession> {
   private final RefusalCount loginRefusals = new RefusalCount();
 
   final RefusalCount lanes = new RefusalCount();
+
+  /** The latest connection, even if it is lost. It is used only on the adapter's thread. */
+  private @Nullable SharedConnection latest;
 
   /**
    * Creates a consumer without connecting yet. The id of {@code connections} is part of every
@@ -51,18 +58,33 @@ public final class AmqpItemConsumer extends SessionConsumer<BrokerSession> {
         connections,
         queue,
         backoff,
+        this::publishingChannel,
         why -> post(() -> refused(why)),
         () -> inSession(BrokerSession::endWaitingLanes));
+  }
+
+  private PublishingChannel publishingChannel() {
+    BrokerSession current = session();
+    if (current == null) {
+      throw GleanerException.unreachable("The worker is not connected to the broker.", null);
+    }
+    return current.shared.publishingChannel();
+  }
+
+  @Override
+  public String error() {
+    String consuming = super.error();
+    return consuming.isEmpty() ? itemMover.error() : consuming;
   }
 
   @Override
   protected void connect() {
     try {
-      Connection connection = connections.open("worker");
-      BrokerSession fresh = new BrokerSession(this, connection);
+      latest = new SharedConnection(connections, latest);
+      BrokerSession fresh = new BrokerSession(this, latest);
       loginRefusals.recordSuccess();
       up(fresh);
-      connection.addShutdownListener(cause -> post(() -> ended(fresh, cause)));
+      fresh.connection.addShutdownListener(cause -> post(() -> ended(fresh, cause)));
     } catch (GleanerException e) {
       failed(e, e.kind() == ErrorKind.CONFIGURATION && loginRefusals.recordRefusal());
     }
@@ -76,7 +98,8 @@ public final class AmqpItemConsumer extends SessionConsumer<BrokerSession> {
               ? "the broker did not answer in time"
               : AmqpErrors.reason(cause);
       String place = connections.address().place();
-      down("The connection to the broker at %s was lost: %s.".formatted(place, why));
+      String lost = "The connection to the broker at %s was lost: %s.".formatted(place, why);
+      down(Objects.requireNonNullElse(broken.shared.whyCut(), lost));
       connectLater();
     }
   }

@@ -36,6 +36,7 @@ final class BrokerSession implements Lanes {
    */
   private static final DeliveryId HELD_FOR_ROOM = new DeliveryId(-1, 0);
 
+  final SharedConnection shared;
   final Connection connection;
   private final AmqpItemConsumer consumer;
   private final AmqpConnections connections;
@@ -44,10 +45,11 @@ final class BrokerSession implements Lanes {
   private final HoldingChannels holding = new HoldingChannels();
   private boolean reportedHolding;
 
-  BrokerSession(AmqpItemConsumer consumer, Connection connection) {
+  BrokerSession(AmqpItemConsumer consumer, SharedConnection shared) {
     this.consumer = consumer;
     this.connections = consumer.connections;
-    this.connection = connection;
+    this.shared = shared;
+    this.connection = shared.connection;
     this.queue = connections.queues().items();
   }
 
@@ -86,7 +88,7 @@ final class BrokerSession implements Lanes {
     if (reused != null) {
       return reused;
     }
-    Channel channel = AmqpConnections.channel(connection);
+    Channel channel = shared.laneChannel();
     channel.addShutdownListener(cause -> consumer.post(() -> channelClosed(channel, cause)));
     return channel;
   }
@@ -127,7 +129,7 @@ final class BrokerSession implements Lanes {
       List.copyOf(lane.held.keySet()).forEach(tag -> settle(lane, tag, false));
       holding.add(lane.getChannel(), 0);
     } else {
-      abort(lane.getChannel());
+      AmqpConnections.abort(lane.getChannel());
     }
   }
 
@@ -217,7 +219,7 @@ final class BrokerSession implements Lanes {
     consumer.report(new QueueEvent.Settled(delivery, sentence));
     if (lane.endedForRoom) {
       if (holding.release(lane.getChannel())) {
-        abort(lane.getChannel());
+        AmqpConnections.abort(lane.getChannel());
       }
       reportHolding();
     }
@@ -274,7 +276,7 @@ final class BrokerSession implements Lanes {
    */
   private void cancelledByBroker(Lane lane) {
     if (lanes.remove(lane.number, lane)) {
-      abort(lane.getChannel());
+      AmqpConnections.abort(lane.getChannel());
       String why =
           ("The broker cancelled the consumer of lane %s: the queue %s was deleted or moved, or a"
                   + " message was held for longer than the consumer timeout.")
@@ -321,14 +323,6 @@ final class BrokerSession implements Lanes {
       connection.abort(1_000);
     }
     return !connection.isOpen();
-  }
-
-  private static void abort(Channel channel) {
-    try {
-      channel.abort();
-    } catch (IOException | ShutdownSignalException e) {
-      LOG.debug("closing a channel", e);
-    }
   }
 
   private String tag(int lane) {

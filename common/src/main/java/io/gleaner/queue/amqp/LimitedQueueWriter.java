@@ -1,19 +1,19 @@
 package io.gleaner.queue.amqp;
 
 import com.rabbitmq.client.ShutdownSignalException;
-import io.gleaner.failure.Notices;
 import io.gleaner.queue.amqp.PublishingChannel.Copy;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Publishes to a queue that may be full, and keeps track of which messages the broker refused.
  * Repeating a whole batch instead would fill the queue with duplicates of its first messages and
- * never get to the last ones. Connects when needed; used by one thread.
+ * never get to the last ones. Opens a channel when needed; used by one thread.
  */
 final class LimitedQueueWriter implements AutoCloseable {
   /**
@@ -23,28 +23,24 @@ final class LimitedQueueWriter implements AutoCloseable {
   private static final int MAX_BATCH = 1_000;
 
   /**
-   * How long to accept refusals before reconnecting. A quorum queue tells each channel once that it
-   * is full, and does not always withdraw that, for example when its policy is removed. A new
-   * channel gets the current state.
+   * How long to accept refusals before opening a new channel. A quorum queue tells each channel
+   * once that it is full, and does not always withdraw that, for example when its policy is
+   * removed. A new channel gets the current state.
    */
   private static final Duration RECONNECT_AFTER = Duration.ofSeconds(10);
 
-  private final AmqpConnections connections;
   private final String queue;
-  private final String role;
-  private final Notices notices;
+  private final Supplier<PublishingChannel> opener;
 
   private @Nullable PublishingChannel channel;
   private int batchSize = MAX_BATCH;
 
-  /** The {@link System#nanoTime} of the last connection or accepted message. */
+  /** The {@link System#nanoTime} of the last new channel or accepted message. */
   private long lastProgress;
 
-  LimitedQueueWriter(AmqpConnections connections, String queue, String role, Notices notices) {
-    this.connections = connections;
+  LimitedQueueWriter(String queue, Supplier<PublishingChannel> opener) {
     this.queue = queue;
-    this.role = role;
-    this.notices = notices;
+    this.opener = opener;
   }
 
   /**
@@ -79,13 +75,13 @@ final class LimitedQueueWriter implements AutoCloseable {
   private PublishingChannel connected() {
     if (channel == null || !channel.channel().isOpen()) {
       close();
-      channel = new PublishingChannel(connections, role, notices);
+      channel = opener.get();
       lastProgress = System.nanoTime();
     }
     return channel;
   }
 
-  /** Closes the connection. The next {@link #offer} opens a new one. */
+  /** Closes the channel. The next {@link #offer} opens a new one. */
   @Override
   public void close() {
     if (channel != null) {

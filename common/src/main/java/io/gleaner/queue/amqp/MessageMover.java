@@ -3,7 +3,6 @@ package io.gleaner.queue.amqp;
 import com.rabbitmq.client.ShutdownSignalException;
 import io.gleaner.failure.ErrorKind;
 import io.gleaner.failure.GleanerException;
-import io.gleaner.failure.Notices;
 import io.gleaner.process.DaemonThreads;
 import io.gleaner.queue.amqp.PublishingChannel.Copy;
 import io.gleaner.reconnect.ExponentialBackoff;
@@ -30,8 +29,8 @@ import org.slf4j.LoggerFactory;
  * foreign message, the unfinished items of a chunk, or the items that a handler found.
  *
  * <p>It handles one delivery at a time, and retries until the broker has confirmed all its
- * replacements. It has its own thread because it blocks. It has its own connection because the
- * broker may block a connection that publishes, which must not delay acknowledgements.
+ * replacements. It has its own thread because it blocks. Its channel is on the consumer's {@link
+ * SharedConnection}.
  */
 final class MessageMover implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(MessageMover.class);
@@ -51,9 +50,12 @@ final class MessageMover implements AutoCloseable {
   /** Publishes the messages. It is used only on the mover's thread. */
   private final LimitedQueueWriter writer;
 
+  private volatile String error = "";
+
   /**
-   * Prepares to publish to one queue. Both callbacks are called from the mover's thread.
+   * Prepares to publish to one queue. The callbacks are called from the mover's thread.
    *
+   * @param channels opens a channel on the consumer's current connection
    * @param refused receives errors that the user must fix, such as a missing permission
    * @param full runs each time the queue refuses a message because it is full
    */
@@ -61,6 +63,7 @@ final class MessageMover implements AutoCloseable {
       AmqpConnections connections,
       String queue,
       ExponentialBackoff backoff,
+      Supplier<PublishingChannel> channels,
       Consumer<GleanerException> refused,
       Runnable full) {
     this.connections = connections;
@@ -68,16 +71,11 @@ final class MessageMover implements AutoCloseable {
     this.backoff = backoff;
     this.refused = refused;
     this.full = full;
-    this.writer = new LimitedQueueWriter(connections, queue, "mover", Notices.to(LOG::warn));
+    this.writer = new LimitedQueueWriter(queue, channels);
     // The thread starts with the first message. Tasks that arrive after close() are discarded.
     ThreadFactory named = DaemonThreads.named("gleaner-mover-" + connections.id());
     this.thread =
-        new ThreadPoolExecutor(1, 1, 0, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), named) {
-          @Override
-          protected void terminated() {
-            writer.close();
-          }
-        };
+        new ThreadPoolExecutor(1, 1, 0, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), named);
     thread.setRejectedExecutionHandler(new ThreadPoolExecutor.DiscardPolicy());
   }
 
@@ -87,12 +85,21 @@ final class MessageMover implements AutoCloseable {
    * been requeued and will be delivered again.
    */
   void move(Supplier<List<Copy>> copies, BooleanSupplier stillHeld, Runnable done) {
-    thread.execute(() -> moveUntilDone(new ArrayDeque<>(copies.get()), stillHeld, done));
+    thread.execute(
+        () -> {
+          moveUntilDone(new ArrayDeque<>(copies.get()), stillHeld, done);
+          error = "";
+        });
+  }
+
+  /** Returns why the messages that are due cannot be published, or an empty text. */
+  String error() {
+    return error;
   }
 
   @Override
   public void close() {
-    // Interrupt the thread, which may be waiting for a memory or disk alarm of the broker to end.
+    // The channel is closed with the consumer's connection.
     thread.shutdownNow();
   }
 
@@ -106,14 +113,20 @@ final class MessageMover implements AutoCloseable {
         return;
       }
       try {
-        if (offer(pending)) {
+        boolean accepted = offer(pending);
+        error = "";
+        if (accepted) {
           timesFull = 0;
         } else {
           full.run();
           pause(WHILE_FULL, ++timesFull);
         }
       } catch (GleanerException e) {
+        if (thread.isShutdown() || !stillHeld.getAsBoolean()) {
+          return;
+        }
         writer.close();
+        error = String.valueOf(e.getMessage());
         failures++;
         if (failures == 1) {
           LOG.warn(

@@ -15,14 +15,13 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeoutException;
 
 /**
- * A channel with publisher confirms on its own connection. During a memory or disk alarm, RabbitMQ
- * stops reading from connections that publish, and acknowledgements must not be stuck behind that.
- * Waits for confirms do not time out during such an alarm.
+ * A channel with publisher confirms. During a memory or disk alarm, RabbitMQ stops reading from
+ * connections that publish. On a connection of its own, the channel waits for the alarm to end,
+ * without a timeout. On a worker's connection, {@link SharedConnection} deals with alarms.
  */
 final class PublishingChannel implements AutoCloseable {
-  private final String broker;
-  private final Notices notices;
   private final Channel channel;
+  private final boolean ownsConnection;
   private volatile boolean blocked;
   private volatile boolean returned;
   private final Answers answers = new Answers();
@@ -35,19 +34,38 @@ final class PublishingChannel implements AutoCloseable {
    * blocks or unblocks publishers.
    */
   PublishingChannel(AmqpConnections connections, String role, Notices notices) {
-    this.broker = "The broker at " + connections.address().place();
-    this.notices = notices;
-    Connection connection = connections.open(role);
+    this(connections, connections.open(role), /* ownsConnection= */ true);
+    String broker = "The broker at " + connections.address().place();
+    channel
+        .getConnection()
+        .addBlockedListener(
+            reason -> {
+              changed(true);
+              notices.say(broker + " blocks publishers: " + reason + ". Publishing waits for it.");
+            },
+            () -> {
+              changed(false);
+              notices.say(broker + " takes items again.");
+            });
+  }
+
+  /** Opens a channel on a connection that stays open when the channel is closed. */
+  PublishingChannel(AmqpConnections connections, Connection shared) {
+    this(connections, shared, /* ownsConnection= */ false);
+  }
+
+  private PublishingChannel(
+      AmqpConnections connections, Connection connection, boolean ownsConnection) {
+    this.ownsConnection = ownsConnection;
     try {
-      channel = connection.createChannel();
-      connection.addBlockedListener(
-          reason -> changed(true, " blocks publishers: " + reason + ". Publishing waits for it."),
-          () -> changed(false, " takes items again."));
+      channel = AmqpConnections.channel(connection);
       channel.addReturnListener(message -> returned = true);
       channel.addConfirmListener(answers::onAck, answers::onNack);
       channel.confirmSelect();
     } catch (IOException | ShutdownSignalException e) {
-      connection.abort();
+      if (ownsConnection) {
+        connection.abort();
+      }
       throw AmqpErrors.requestFailed(connections.address(), "Opening a channel to publish", e);
     }
   }
@@ -104,19 +122,22 @@ final class PublishingChannel implements AutoCloseable {
   }
 
   /**
-   * Closes the connection. Waits a limited time for the broker's reply, or not at all if the broker
-   * has blocked the connection and would not read the request.
+   * Closes the channel, and a connection of its own. Waits a limited time for the broker's reply,
+   * or not at all if the broker has blocked the connection and would not read the request.
    */
   @Override
   public void close() {
-    channel.getConnection().abort(blocked ? 1 : AmqpConnections.REPLY_MILLIS);
+    if (ownsConnection) {
+      channel.getConnection().abort(blocked ? 1 : AmqpConnections.REPLY_MILLIS);
+    } else {
+      AmqpConnections.abort(channel);
+    }
   }
 
   @SuppressWarnings("NonAtomicVolatileUpdate") // one thread writes
-  private void changed(boolean now, String what) {
+  private void changed(boolean now) {
     blocked = now;
     changes++;
-    notices.say(broker + what);
   }
 
   /**

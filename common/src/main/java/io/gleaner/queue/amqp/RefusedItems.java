@@ -49,7 +49,9 @@ final class RefusedItems implements AutoCloseable {
     this.connections = connections;
     this.queue = connections.queues().items();
     this.notices = notices;
-    this.writer = new LimitedQueueWriter(connections, queue, "publisher", Notices.NONE);
+    this.writer =
+        new LimitedQueueWriter(
+            queue, () -> new PublishingChannel(connections, "publisher", Notices.NONE));
   }
 
   /** Returns when the broker has confirmed all the messages. */

@@ -330,10 +330,13 @@ abstract class AmqpContract extends QueueContract {
     String foreign = amqp().names().foreign();
     amqp().onChannel(channel -> channel.queueDelete(foreign));
     amqp().publishRaw(Map.of(), new byte[] {9});
-    TestConsumer consumer = started();
+    AmqpItemConsumer adapter = (AmqpItemConsumer) closedAtEnd(backend.consumer("worker"));
+    TestConsumer consumer = new TestConsumer(adapter);
+    consumer.start(heard);
+    heard.awaitUp(1);
     consumer.open(1, 1);
-    // The consumer's connection, one to set aside, and another after that has failed.
-    soon().until(() -> amqp().sockets().made() >= 3);
+    soon().until(() -> adapter.foreignMover.error().contains("no such queue"));
+    assertThat(amqp().sockets().made()).isEqualTo(1);
     // After a while the consumer also reports a placeholder, whose lane is negative.
     assertThat(heard.aside()).filteredOn(id -> id.lane() >= 0).hasSize(1);
     backend.cutConnections();

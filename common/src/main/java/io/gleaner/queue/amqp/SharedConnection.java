@@ -1,0 +1,127 @@
+package io.gleaner.queue.amqp;
+
+import com.rabbitmq.client.Channel;
+import com.rabbitmq.client.Connection;
+import io.gleaner.failure.GleanerException;
+import io.gleaner.reconnect.ExponentialBackoff;
+import java.io.IOException;
+import java.net.Socket;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A worker's one connection to RabbitMQ, on which it both consumes and publishes.
+ *
+ * <p>During a memory or disk alarm, RabbitMQ stops reading from a connection that publishes. That
+ * would hold back the acknowledgements which can end the alarm. A blocked connection is therefore
+ * cut, and its successor only consumes for a while. The broker reveals an alarm only to a client
+ * that publishes, so the successor then has to try again.
+ */
+final class SharedConnection {
+  private static final Logger LOG = LoggerFactory.getLogger(SharedConnection.class);
+
+  /** How long a connection only consumes, by the number of its predecessors that were blocked. */
+  private static final ExponentialBackoff AFTER_ALARM =
+      new ExponentialBackoff(Duration.ofSeconds(8), Duration.ofSeconds(30));
+
+  /** The channels that lanes leave free, one for each {@link MessageMover}. */
+  private static final int PUBLISHING_CHANNELS = 2;
+
+  final Connection connection;
+  private final AmqpConnections connections;
+  private final Socket socket;
+  private final long publishesFromNanos;
+  private final AtomicBoolean hasPublished = new AtomicBoolean();
+
+  /** Used only on the adapter's thread. */
+  private final Set<Channel> laneChannels = new HashSet<>();
+
+  /** The alarm that has cut this connection or its predecessor, until the broker confirms again. */
+  private volatile @Nullable Alarm alarm;
+
+  private volatile boolean cut;
+
+  /** Connects. {@code previous} is the connection that this one replaces, if there was one. */
+  SharedConnection(AmqpConnections connections, @Nullable SharedConnection previous) {
+    AtomicReference<Socket> opened = new AtomicReference<>();
+    this.connections = connections;
+    this.connection = connections.open("worker", opened::set);
+    this.socket = Objects.requireNonNull(opened.get());
+    Alarm known = previous != null && previous.cut ? previous.alarm : null;
+    this.alarm = known;
+    this.publishesFromNanos = System.nanoTime() + (known == null ? 0 : known.pause().toNanos());
+  }
+
+  /** Opens a channel for a lane. Throws if that would leave no channel for publishing. */
+  Channel laneChannel() throws IOException {
+    laneChannels.removeIf(channel -> !channel.isOpen());
+    int max = connection.getChannelMax();
+    if (max > 0 && laneChannels.size() >= Math.max(1, max - PUBLISHING_CHANNELS)) {
+      throw new IOException("it allows no more channels on this connection");
+    }
+    Channel channel = AmqpConnections.channel(connection);
+    laneChannels.add(channel);
+    return channel;
+  }
+
+  /** Opens a channel for publishing. Throws a transient error if it is too soon after an alarm. */
+  PublishingChannel publishingChannel() {
+    Alarm known = alarm;
+    if (known != null && System.nanoTime() - publishesFromNanos < 0) {
+      throw GleanerException.unreachable(describe(known) + ".", null);
+    }
+    if (!hasPublished.getAndSet(true)) {
+      connection.addBlockedListener(this::cut, () -> {});
+    }
+    PublishingChannel publishing = new PublishingChannel(connections, connection);
+    publishing.channel().addConfirmListener((tag, many) -> confirmed(), (tag, many) -> {});
+    return publishing;
+  }
+
+  /** Returns a sentence with the reason if this connection was cut because of an alarm. */
+  @Nullable String whyCut() {
+    Alarm known = alarm;
+    return cut && known != null
+        ? describe(known) + ". The worker reconnects, so that it can still acknowledge items."
+        : null;
+  }
+
+  private void confirmed() {
+    alarm = null;
+  }
+
+  /**
+   * Closes the socket, because the broker would not read a request to close the connection, and
+   * another thread may be stuck in a write.
+   */
+  private void cut(String reason) {
+    Alarm before = alarm;
+    alarm = new Alarm(reason, before == null ? 1 : before.cuts + 1);
+    cut = true;
+    try (socket) {
+      socket.setSoLinger(true, 0);
+    } catch (IOException e) {
+      LOG.debug("closing a blocked connection", e);
+    }
+  }
+
+  private String describe(Alarm known) {
+    return "The broker at %s blocks publishers: %s"
+        .formatted(connections.address().place(), known.reason);
+  }
+
+  /** The broker's reason for an alarm, and how many connections in a row it has cost. */
+  private record Alarm(String reason, int cuts) {
+    Duration pause() {
+      return AFTER_ALARM.after(cuts, ThreadLocalRandom.current().nextDouble());
+    }
+  }
+}
