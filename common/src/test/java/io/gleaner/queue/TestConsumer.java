@@ -23,6 +23,11 @@ public class TestConsumer implements ItemConsumer, Lanes {
   }
 
   @Override
+  public String error() {
+    return real.error();
+  }
+
+  @Override
   public void open(int lane, int credit) {
     real.withLanes(lanes -> lanes.open(lane, credit));
   }

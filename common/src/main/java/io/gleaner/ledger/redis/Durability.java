@@ -33,10 +33,6 @@ enum Durability {
   /** The barrier guarantees nothing, because the user has chosen {@code durability=none}. */
   VOLATILE;
 
-  private static final String OVERRIDE_ADVICE =
-      ". If its writes are made durable in another way, add ?durability=replicas:1 or"
-          + " ?durability=appendonly to its URI (docs/reference/servers.md)";
-
   /**
    * Chooses the barrier method for a server. Throws a configuration error if the server is not safe
    * for a ledger.
@@ -66,6 +62,18 @@ enum Durability {
         || (policy.by() == DurabilityPolicy.By.FILE
             && facts.appendOnly()
             && !facts.fsync().isEmpty());
+  }
+
+  /**
+   * Returns a sentence, without its final period, that offers the {@code durability} which fits a
+   * server whose append-only file cannot be relied on.
+   */
+  static String alternative(ServerFacts facts) {
+    return (facts.replicas() > 0
+            ? "It has a replica, so you can add ?durability=replicas:1 to its URI"
+            : "It has no replica. If you accept that a crash of Redis can lose the Job, add"
+                + " ?durability=none to its URI")
+        + " (docs/reference/servers.md)";
   }
 
   /** Returns how to change a setting so that it survives a restart, which CONFIG SET does not. */
@@ -99,28 +107,32 @@ enum Durability {
     if (!facts.appendOnly()) {
       found.add(
           new Finding(
-              "its append-only file is turned off, so a crash would lose the Job" + OVERRIDE_ADVICE,
+              "its append-only file is turned off, so a crash would lose the Job. "
+                  + alternative(facts),
               setting("appendonly yes")));
     }
     if (facts.fsync().equals("no")) {
       found.add(
           new Finding(
-              "its appendfsync is no, so Gleaner cannot tell when a write has reached the disk",
+              "its appendfsync is no, so Gleaner cannot tell when a write has reached the disk. "
+                  + alternative(facts),
               setting("appendfsync always")));
     }
     if (!facts.atLeast("7.2") && facts.pausesFsync()) {
       found.add(
           new Finding(
               "its no-appendfsync-on-rewrite is yes, so writes are not synced to disk"
-                  + " while it rewrites its append-only file",
+                  + " while it rewrites its append-only file. "
+                  + alternative(facts),
               setting("no-appendfsync-on-rewrite no")));
     }
     if (!facts.atLeast("7.2") && facts.appendOnly() && facts.fsync().isEmpty()) {
       found.add(
           new Finding(
               "it does not let this user read its configuration (CONFIG GET), so Gleaner"
-                  + " cannot tell when a write has reached the disk"
-                  + OVERRIDE_ADVICE,
+                  + " cannot tell when a write has reached the disk. If you know that its appendfsync is"
+                  + " always, add ?durability=appendonly to its URI. "
+                  + alternative(facts),
               "ACL SETUSER … +config|get, then ACL SAVE (or CONFIG REWRITE, without an ACL file)"));
     }
     return found;

@@ -2,6 +2,7 @@ package io.gleaner.ledger.redis;
 
 import io.gleaner.failure.Finding;
 import io.gleaner.item.Bytes;
+import io.gleaner.ledger.ServerState;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
@@ -22,12 +23,19 @@ final class Examination {
 
   private static final double NEARLY_FULL = 0.9;
 
+  /** The keys of no Job. In a cluster they lead to a primary, as a Job's keys do. */
+  private static final JobKeys KEYS = new JobKeys("doctor");
+
+  /** Examines the node on a connection. Fails with MOVED if a Job would use another node. */
   static CompletableFuture<List<Finding>> of(
       Connection connection, DurabilityPolicy policy, InstantSource clock) {
     CompletableFuture<Map<String, String>> info = connection.info();
     CompletableFuture<Map<String, String>> config = connection.config();
     CompletableFuture<List<byte[]>> time = connection.command(redis -> redis.time());
-    return CompletableFuture.allOf(info, config, time)
+    CompletableFuture<ServerState> state = ServerStates.read(connection, policy);
+    return connection
+        .checkHoldsKeys(KEYS)
+        .thenCompose(here -> CompletableFuture.allOf(info, config, time, state))
         .thenCompose(done -> RequiredCommands.checkScripts(connection))
         .thenCompose(
             done ->
@@ -37,35 +45,55 @@ final class Examination {
             done -> {
               ServerFacts facts = ServerFacts.of(info.join(), config.join());
               List<Finding> found = new ArrayList<>(Durability.problems(facts, policy));
-              found.addAll(state(info.join()));
+              if (!ServerStates.canEvict(info.join())) {
+                found.addAll(memory(state.join()));
+              }
+              found.addAll(disk(state.join()));
+              found.addAll(replicas(state.join(), policy.wanted(facts.replicas())));
               long seconds = Long.parseLong(Bytes.wrap(time.join().get(0)).text());
               found.addAll(clock(seconds - clock.instant().getEpochSecond()));
               return found;
             });
   }
 
-  /**
-   * Returns the problems that INFO shows in the server's current state: nearly full memory, or an
-   * append-only file that cannot be written.
-   */
-  static List<Finding> state(Map<String, String> info) {
-    List<Finding> found = new ArrayList<>();
-    long maxMemory = Long.parseLong(info.getOrDefault("maxmemory", "0"));
-    long used = Long.parseLong(info.getOrDefault("used_memory", "0"));
-    if (maxMemory > 0 && used > NEARLY_FULL * maxMemory) {
-      found.add(
-          new Finding(
-              "%s of the %s bytes of its maxmemory are used; Jobs stall when it is full"
-                  .formatted(used, maxMemory),
-              Durability.setting("maxmemory " + 2 * Math.max(maxMemory, used))));
+  static List<Finding> memory(ServerState state) {
+    long used = state.usedBytes();
+    long max = state.maxBytes();
+    if (max == 0 || used <= NEARLY_FULL * max) {
+      return List.of();
     }
-    if (!info.getOrDefault("aof_last_write_status", "ok").equals("ok")) {
-      found.add(
-          new Finding(
-              "it cannot write its append-only file, and refuses all writes until it can",
-              "free some space on its disk (CONFIG GET dir shows the directory)"));
+    String usage = "%s of the %s bytes of its maxmemory are used".formatted(used, max);
+    String remedy = Durability.setting("maxmemory " + 2 * Math.max(max, used));
+    return List.of(
+        state.memoryFull()
+            ? new Finding(usage + ", so it refuses writes", remedy)
+            : Finding.caution(usage + "; Jobs wait when it is full", remedy));
+  }
+
+  static List<Finding> disk(ServerState state) {
+    return state.diskError().isEmpty()
+        ? List.of()
+        : List.of(
+            new Finding(
+                state.diskError() + ", and refuses all writes until it can",
+                "free some space on its disk (CONFIG GET dir shows the directory)"));
+  }
+
+  private static List<Finding> replicas(ServerState state, int wantedByBarrier) {
+    if (!state.lacksReplicas()) {
+      return List.of();
     }
-    return found;
+    String online = "it has %s in sync, but ".formatted(Replicas.inWords(state.replicasOnline()));
+    return List.of(
+        state.replicasWanted() > wantedByBarrier
+            ? new Finding(
+                online + "refuses writes until it has its min-replicas-to-write",
+                "start the missing replicas, or "
+                    + Durability.setting("min-replicas-to-write " + state.replicasOnline()))
+            : new Finding(
+                online + "Jobs wait until each write has reached " + wantedByBarrier,
+                "start the missing replicas, or choose another durability in the ledger's URI"
+                    + " (docs/reference/servers.md)"));
   }
 
   /**
@@ -76,7 +104,7 @@ final class Examination {
     return Math.abs(ahead) <= MAX_CLOCK_SKEW.toSeconds()
         ? List.of()
         : List.of(
-            new Finding(
+            Finding.caution(
                 "its clock is %s s %s this machine's, so times and schedules are wrong"
                     .formatted(Math.abs(ahead), ahead > 0 ? "ahead of" : "behind"),
                 "timedatectl set-ntp true, on the machine whose clock is wrong"));

@@ -168,21 +168,8 @@ record RedisErrors(String where) {
   }
 
   private static String lacks(String command) {
-    String lack = "cannot keep a ledger: it has no command " + command;
-    return switch (command) {
-      case "WAIT" ->
-          lack
-              + ", so Gleaner cannot tell when a write has reached a replica. Use another"
-              + " server, or, if"
-              + " this one makes every write durable before it answers, end its URI with"
-              + " ?durability=appendonly (docs/reference/servers.md)";
-      case "WAITAOF" ->
-          lack
-              + ", so Gleaner cannot tell when a write has reached its disk. Use another"
-              + " server, or, if"
-              + " this one has replicas, end its URI with ?durability=replicas:1 (docs/reference/servers.md)";
-      default -> lack + ". Use a Redis or Valkey that has the commands in docs/guides/security.md";
-    };
+    return "cannot keep a ledger: it has no command %s. Use a Redis or Valkey that has the commands in docs/guides/security.md"
+        .formatted(command);
   }
 
   /** Returns true if the server lacks the command, or lets no script call it. */

@@ -186,14 +186,25 @@ final class RedisSession {
           case TWO_INTERVALS -> pollUntilSynced(null, 0, 0);
         };
     int wanted = keeper.options.durability().wanted(replicas);
-    String replicated = "copied the latest writes to " + wanted + " of its replicas";
     return local
         .thenCompose(
             done ->
                 guard == null
                     ? barrierConnection.waitForReplicas(wanted, timeoutMillis)
                     : guard.replicate(wanted, timeoutMillis))
-        .thenAccept(count -> requireInTime(count, wanted, replicated));
+        .thenAccept(count -> requireReplicated(count, wanted, replicas));
+  }
+
+  private static void requireReplicated(long count, int wanted, int online) {
+    if (count < wanted && online < wanted) {
+      throw GleanerException.unreachable(
+          ("the latest writes are not confirmed as durable: the ledger's URI has"
+                  + " durability=replicas:%s, but Redis has %s online. Start the missing replicas,"
+                  + " or choose another durability (docs/reference/servers.md)")
+              .formatted(wanted, Replicas.inWords(online)),
+          null);
+    }
+    requireInTime(count, wanted, "copied the latest writes to " + wanted + " of its replicas");
   }
 
   /**

@@ -26,6 +26,11 @@ record Replicas(long joins, long attached, int responsive) {
         countResponsive(replication));
   }
 
+  /** Returns "no replica", "1 replica", "2 replicas" and so on. */
+  static String inWords(int count) {
+    return count == 0 ? "no replica" : count == 1 ? "1 replica" : count + " replicas";
+  }
+
   static int countOnline(Map<String, String> replication) {
     return (int) replication.values().stream().filter(it -> it.contains("state=online")).count();
   }

@@ -7,6 +7,7 @@ import io.gleaner.failure.ErrorKind;
 import io.gleaner.failure.GleanerException;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
 /** Tests which kind of barrier is chosen for a server, and which servers support none. */
@@ -79,6 +80,25 @@ class DurabilityTest {
           .as(said)
           .isEqualTo(Durability.ANSWER);
     }
+  }
+
+  @Test
+  void theAdviceFollowsTheReplicasThatAreOnline() {
+    assertThat(advice(false, 0)).containsExactly("none");
+    assertThat(advice(false, 2)).containsExactly("replicas:1");
+    assertThat(advice(true, 0)).containsExactly("appendonly", "none");
+    assertThat(advice(true, 1)).containsExactly("appendonly", "replicas:1");
+  }
+
+  /** Returns the values of durability that are offered for a server that hides its settings. */
+  private static List<String> advice(boolean appendOnly, int replicas) {
+    ServerFacts facts =
+        new ServerFacts("id", "7.0.15", appendOnly, "", false, 0, "noeviction", replicas);
+    return Pattern.compile("durability=(\\S+)")
+        .matcher(Durability.problems(facts, DEFAULT).toString())
+        .results()
+        .map(found -> found.group(1))
+        .toList();
   }
 
   @Test

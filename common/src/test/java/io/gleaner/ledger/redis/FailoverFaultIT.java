@@ -28,6 +28,7 @@ import io.lettuce.core.api.sync.RedisCommands;
 import io.lettuce.core.resource.ClientResources;
 import java.net.URI;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -307,6 +308,8 @@ class FailoverFaultIT {
       assertThat(ask(ledger, OPEN)).as(job).isInstanceOf(Opened.class);
       join(ledger.barrier());
     }
+    await().until(() -> redis(replica).clusterInfo().contains("cluster_state:ok"));
+    assertThat(RedisLedgers.examine(replica.uri(), InstantSource.system())).isEmpty();
     RedisLedger moving = connect("redis://127.0.0.1:%d", "a", low);
     workThroughAFailover(moving, () -> promote(redis(replica)));
   }

@@ -3,6 +3,8 @@ package io.gleaner.ledger.redis;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.gleaner.failure.ErrorKind;
+import io.gleaner.failure.GleanerException;
 import io.gleaner.ledger.LedgerRequest;
 import io.gleaner.ledger.Samples;
 import io.gleaner.ledger.ServerState;
@@ -53,6 +55,23 @@ class ServerStateTest extends OwnRedis {
         .containsExactly(1, 0);
     redis.configSet("min-replicas-to-write", "2");
     assertThat(readAnew("").replicasWanted()).isEqualTo(2);
+  }
+
+  @Test
+  void aBarrierNamesTheMissingReplicaAndPassesOnceItIsThere() {
+    URI replicated = URI.create(server.uri() + "?durability=replicas:1");
+    redis.configSet("repl-diskless-sync-delay", "0");
+    try (RedisLedgers own = new RedisLedgers(options(replicated))) {
+      RedisLedger waiting = own.connect(JOB);
+      GleanerException missing = failure(waiting.barrier());
+      assertThat(missing).hasMessageContaining("replicas:1, but Redis has no replica online");
+      assertThat(missing.kind()).isEqualTo(ErrorKind.TRANSIENT);
+      try (InstalledRedis replica = InstalledRedis.start()) {
+        replica.tell("REPLICAOF 127.0.0.1 " + server.port());
+        await().ignoreExceptions().untilAsserted(() -> join(waiting.barrier()));
+        assertThat(join(waiting.serverState()).lacksReplicas()).isFalse();
+      }
+    }
   }
 
   @Test

@@ -29,6 +29,10 @@ import org.slf4j.LoggerFactory;
  */
 final class LedgerSender {
   private static final Logger LOG = LoggerFactory.getLogger(LedgerSender.class);
+
+  /** This logger is silenced in the workers of a run, which reports the ledger's problems once. */
+  private static final Logger LEDGER_LOG = LoggerFactory.getLogger(Ledger.class);
+
   private static final ExponentialBackoff PAUSES =
       new ExponentialBackoff(Duration.ofMillis(50), Duration.ofSeconds(2));
 
@@ -37,6 +41,7 @@ final class LedgerSender {
   private final ArrayDeque<LedgerRequest> unanswered = new ArrayDeque<>();
   private final DistanceMeter distance = new DistanceMeter();
   private final BarrierWatch barriers = new BarrierWatch();
+  private boolean warnedOfBarriers;
   private int round;
   private boolean waiting;
   private int failures;
@@ -69,6 +74,10 @@ final class LedgerSender {
   private void barrierEnded(long number, @Nullable Throwable error) {
     if (error == null) {
       barriers.passed();
+      if (warnedOfBarriers) {
+        warnedOfBarriers = false;
+        LEDGER_LOG.warn("Finished items are acknowledged again.");
+      }
       mailbox.deliver(new WorkerEvent.BarrierPassed(number));
       return;
     }
@@ -76,6 +85,10 @@ final class LedgerSender {
     GleanerException known = GleanerException.behind(error, GleanerException.class);
     String why = known == null ? error.toString() : known.getMessage();
     barriers.failed("Finished items cannot be acknowledged: " + why + ".", Mailbox.now());
+    if (!warnedOfBarriers && !error().isEmpty()) {
+      warnedOfBarriers = true;
+      LEDGER_LOG.warn("{}", error());
+    }
     mailbox.deliver(new WorkerEvent.BarrierBroken(number));
   }
 

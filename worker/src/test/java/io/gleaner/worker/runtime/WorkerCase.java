@@ -8,8 +8,10 @@ import io.gleaner.ledger.LedgerReply;
 import io.gleaner.ledger.LedgerRequest;
 import io.gleaner.ledger.LedgerSpec;
 import io.gleaner.ledger.MemoryLedgerServer;
+import io.gleaner.queue.ItemConsumer;
 import io.gleaner.queue.ItemPublisher;
 import io.gleaner.queue.MemoryQueue;
+import io.gleaner.queue.TestConsumer;
 import io.gleaner.worker.handler.Handler;
 import io.gleaner.worker.state.LeaseTerms;
 import io.gleaner.worker.state.WorkerSettings;
@@ -35,6 +37,9 @@ abstract class WorkerCase {
   private final Ledger coordinator = server.connect();
   final List<Duration> deadlines = new CopyOnWriteArrayList<>();
   final ExecutorService threads = Executors.newCachedThreadPool();
+
+  /** The error that the workers' consumers report. */
+  volatile String queueError = "";
 
   @AfterEach
   void end() {
@@ -65,8 +70,16 @@ abstract class WorkerCase {
             BATCH_MILLIS,
             LeaseTerms.FIXED,
             /* keepsItems= */ false);
-    return new Worker(
-        "job", settings, 1, ledger, spec -> queue.consumer(), handler, deadlines::add);
+    return new Worker("job", settings, 1, ledger, spec -> consumer(), handler, deadlines::add);
+  }
+
+  private ItemConsumer consumer() {
+    return new TestConsumer(queue.consumer()) {
+      @Override
+      public String error() {
+        return queueError;
+      }
+    };
   }
 
   final Future<ExitCode> run(Worker worker) {

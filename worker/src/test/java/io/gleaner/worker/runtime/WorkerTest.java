@@ -9,10 +9,13 @@ import io.gleaner.failure.ExitCode;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.ledger.LedgerSpec;
 import io.gleaner.ledger.LedgerState;
+import io.gleaner.ledger.MemoryLedger;
 import io.gleaner.ledger.Specs;
 import io.gleaner.retry.FailurePolicy;
 import io.gleaner.retry.RetryPolicy;
+import java.util.List;
 import java.util.concurrent.Future;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -36,6 +39,27 @@ class WorkerTest extends WorkerCase {
     assertThat(server.state().done).hasSize(20);
     assertThat(server.state().workers).isEmpty();
     assertThat(queue.size()).isZero();
+  }
+
+  @Test
+  void itsHeartbeatsCarryAnErrorUntilThatIsOver() {
+    open(Specs.of("p"), 1);
+    MemoryLedger ledger = server.connect();
+    Future<ExitCode> exit = run(worker(FakeHandler.patient(), 1, ledger));
+    for (String error : List.of("The broker refuses.", "")) {
+      queueError = error;
+      Awaitility.await()
+          .untilAsserted(
+              () -> {
+                // A reconnection makes the next heartbeat due at once.
+                server.cut("test");
+                server.mend();
+                assertThat(ledger.summary().orElseThrow().workers())
+                    .extracting(worker -> worker.info().error())
+                    .containsExactly(error);
+              });
+    }
+    assertThat(exit).isNotDone();
   }
 
   @Test

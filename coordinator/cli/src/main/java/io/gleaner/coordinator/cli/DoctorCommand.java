@@ -3,37 +3,25 @@ package io.gleaner.coordinator.cli;
 import io.gleaner.config.Endpoints;
 import io.gleaner.config.JobName;
 import io.gleaner.config.StateFolder;
-import io.gleaner.coordinator.backend.local.WorkerProgram;
 import io.gleaner.coordinator.cli.context.CliContext;
 import io.gleaner.coordinator.cli.context.CommonOptions;
+import io.gleaner.coordinator.doctor.Checks;
 import io.gleaner.coordinator.doctor.Machine;
 import io.gleaner.coordinator.doctor.QueuePolicies;
-import io.gleaner.coordinator.watch.progress.ClientEvents;
 import io.gleaner.failure.ExitCode;
 import io.gleaner.failure.Finding;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.ledger.redis.RedisLedgers;
 import io.gleaner.queue.amqp.AmqpConnections;
 import io.gleaner.queue.amqp.QueueNames;
-import io.gleaner.report.WorkerLine;
-import java.io.File;
 import java.io.IOException;
-import java.io.InputStream;
-import java.io.OutputStream;
-import java.io.PrintStream;
-import java.lang.ProcessBuilder.Redirect;
 import java.net.URI;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.time.Duration;
 import java.time.InstantSource;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.Callable;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -48,8 +36,8 @@ import picocli.CommandLine.Option;
     footer = "  gleaner doctor")
 final class DoctorCommand extends CommonOptions implements Callable<Integer> {
 
-  /** How long the trial run of one item may take. */
-  private static final Duration PATIENCE = Duration.ofSeconds(30);
+  /** How long each check may take. */
+  private static final Duration CHECK_LIMIT = Duration.ofSeconds(30);
 
   @Option(
       names = "--management",
@@ -80,23 +68,33 @@ final class DoctorCommand extends CommonOptions implements Callable<Integer> {
           }
         });
     if (wrong == before) {
-      look("a job of one item", () -> run(servers));
+      report(
+          "a job of one item",
+          () -> new TrialJob(folder(), context.env(), servers).run(CHECK_LIMIT));
     }
     folder().remove();
     return (wrong == 0 ? ExitCode.COMPLETE : ExitCode.USAGE).code();
   }
 
   private void look(String at, Supplier<List<Finding>> how) {
+    report(at, () -> Checks.within(CHECK_LIMIT, how));
+  }
+
+  private void report(String at, Supplier<List<Finding>> how) {
     List<Finding> found;
     try {
       found = how.get();
     } catch (GleanerException e) {
       found = List.of(new Finding(String.valueOf(e.getMessage()), ""));
     }
-    if (found.isEmpty()) {
+    if (found.stream().allMatch(Finding::harmless)) {
       context.println("ok     " + at);
     }
     for (Finding one : found) {
+      if (one.harmless()) {
+        context.say(at + ": " + one + ".");
+        continue;
+      }
       wrong++;
       context.println("WRONG  " + at + ": " + one.what());
       if (!one.remedy().isEmpty()) {
@@ -127,83 +125,5 @@ final class DoctorCommand extends CommonOptions implements Callable<Integer> {
               .formatted(e.getMessage()));
       return List.of();
     }
-  }
-
-  /**
-   * Runs a whole Job of one item, to find what no other check shows, such as a missing permission.
-   */
-  private List<Finding> run(Optional<Endpoints> servers) {
-    Map<String, String> env = new HashMap<>(context.env());
-    servers.ifPresent(
-        given -> {
-          env.keySet().removeAll(Endpoints.VARIABLES);
-          env.put(Endpoints.BROKER_VARIABLE, given.broker().toString());
-          env.put(Endpoints.LEDGER_VARIABLE, given.ledger().toString());
-        });
-    List<String> words = WorkerProgram.java(env, "coordinator");
-    words.addAll(List.of("-cp", System.getProperty("java.class.path", "")));
-    words.addAll(
-        List.of(
-            GleanerMain.class.getName(),
-            "run",
-            ClientEvents.OPTION,
-            "--job",
-            job.value(),
-            "-p",
-            "1"));
-    words.addAll(List.of("--progress=json", "--", "true"));
-    File said = folder().file("log").toFile();
-    ProcessBuilder builder =
-        new ProcessBuilder(words).redirectOutput(Redirect.DISCARD).redirectError(said);
-    builder.environment().clear();
-    builder.environment().putAll(env);
-    try {
-      Process run = builder.start();
-      try (OutputStream items = run.getOutputStream()) {
-        items.write(new byte[] {'1', '\n'});
-      }
-      String log;
-      boolean ended = run.waitFor(PATIENCE.toSeconds(), TimeUnit.SECONDS);
-      try {
-        // The log is read first, so that the notice about stopping is not taken for the cause.
-        log = Files.readString(said.toPath());
-      } finally {
-        run.destroy();
-        run.waitFor();
-      }
-      if (ended && run.exitValue() == 0) {
-        return List.of();
-      }
-      String why =
-          log.lines()
-              .flatMap(line -> ClientEvents.textOf(line).stream())
-              .findFirst()
-              .orElse(
-                  ended
-                      ? "it exited with " + run.exitValue()
-                      : "it did not end within %s s".formatted(PATIENCE.toSeconds()));
-      return List.of(
-          new Finding(
-              WorkerLine.parse(why) instanceof WorkerLine.Message message ? message.text() : why,
-              ""));
-    } catch (IOException e) {
-      throw GleanerException.configuration("it cannot be tried out: " + e.getMessage());
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw GleanerException.unreachable("it was interrupted", e);
-    } finally {
-      forget(env);
-    }
-  }
-
-  private void forget(Map<String, String> env) {
-    OutputStream nowhere = OutputStream.nullOutputStream();
-    CliContext quiet =
-        new CliContext(
-            env,
-            InputStream.nullInputStream(),
-            nowhere,
-            new PrintStream(nowhere, true, StandardCharsets.UTF_8));
-    GleanerMain.run(new String[] {"delete", job.value(), "--force"}, quiet);
   }
 }

@@ -13,13 +13,17 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import org.awaitility.Awaitility;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -88,12 +92,7 @@ class DoctorServersIT {
   }
 
   @ParameterizedTest(name = "{0}")
-  @CsvSource({
-    "message-ttl, 3600000",
-    "max-length, 1000000",
-    "expires, 900000",
-    "delivery-limit, 3"
-  })
+  @CsvSource({"message-ttl, 3600000", "expires, 900000", "delivery-limit, 3"})
   void aPolicyThatTakesItemsOutOfTheQueue(String setting, long value) {
     String policy = "policies/%2F/planted";
     broker()
@@ -108,6 +107,44 @@ class DoctorServersIT {
           .contains("-> rabbitmqctl clear_policy -p '/' 'planted'");
     } finally {
       broker().manage(policy, "");
+    }
+  }
+
+  @Test
+  void thePoliciesOfAHostedBrokerAreOnlyMentioned() {
+    String policy = "policies/%2F/hosted";
+    broker()
+        .manage(
+            policy,
+            "{\"pattern\":\".*\",\"definition\":{\"expires\":2419200000,\"max-length\":10000}}");
+    try {
+      assertThat(doctor(broker().uri(), ledger())).as("%s%s", said(), err).isZero();
+      assertThat(err.toString(StandardCharsets.UTF_8)).contains("expires of 2419200000");
+    } finally {
+      broker().manage(policy, "");
+    }
+  }
+
+  @Test
+  void aRedisWithoutTheReplicaThatItsUriNeeds() {
+    assertThat(doctor(broker().uri(), ledger() + "?durability=replicas:1")).isEqualTo(2);
+    assertThat(said()).contains("WRONG  Redis: it has no replica");
+  }
+
+  /** Redis passes its check, and then lets neither the trial run nor its deletion write. */
+  @Test
+  @Tag("soak")
+  @Timeout(90)
+  void aRedisThatStopsAcceptingWritesDoesNotHoldItUp() {
+    try (InstalledRedis own = InstalledRedis.start()) {
+      CompletableFuture<Integer> exit =
+          CompletableFuture.supplyAsync(() -> doctor(broker().uri(), own.uri().toString()));
+      Awaitility.await()
+          .pollInterval(Duration.ofMillis(10))
+          .until(() -> said().contains("ok     Redis"));
+      own.tell("CONFIG SET min-replicas-to-write 1");
+      assertThat(exit.join()).isEqualTo(2);
+      assertThat(said()).contains("WRONG  a job of one item: ", "NOREPLICAS");
     }
   }
 

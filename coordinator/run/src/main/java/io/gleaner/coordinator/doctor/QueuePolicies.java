@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.net.HttpURLConnection;
 import java.net.URI;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -24,8 +25,15 @@ import org.jspecify.annotations.Nullable;
  * user needs the tag policymaker or administrator.
  */
 public final class QueuePolicies {
-  /** The settings that always remove items from a queue. */
-  private static final List<String> LOSING = List.of("message-ttl", "expires", "delivery-limit");
+  private static final long WEEK_MILLIS = Duration.ofDays(7).toMillis();
+
+  /** The settings that remove items from a queue once their limit is reached. */
+  private static final List<Removal> REMOVALS =
+      List.of(
+          new Removal(
+              "message-ttl", WEEK_MILLIS, "an item waits in the queue for that many milliseconds"),
+          new Removal("expires", WEEK_MILLIS, "a Job has no worker for that many milliseconds"),
+          new Removal("delivery-limit", 1_000_000, "an item is redelivered that often"));
 
   /**
    * The settings that remove items from a queue, unless its overflow behavior is reject-publish.
@@ -67,7 +75,7 @@ public final class QueuePolicies {
    * What policies do to a Job's queue.
    *
    * @param problems the settings that take items out of it
-   * @param limits sentences about length limits that only make publishers wait
+   * @param limits sentences about limits under which a run is safe
    */
   public record Effects(List<Finding> problems, List<String> limits) {}
 
@@ -110,25 +118,37 @@ public final class QueuePolicies {
 
   private static void addEffects(Effects effects, JsonNode policy, String kind, String overflow) {
     String removal = "rabbitmqctl clear_%s '%s'".formatted(kind, policy.path("name").asText());
-    for (String given : given(policy, LOSING)) {
-      effects.problems().add(new Finding(given + ", which takes items out of them", removal));
+    for (Removal limit : REMOVALS) {
+      for (String given : given(policy, List.of(limit.setting))) {
+        if (setting(policy, limit.setting).asLong() >= limit.safeFrom) {
+          effects.limits().add("%s: that matters only if %s.".formatted(given, limit.reachedIf));
+        } else {
+          effects.problems().add(new Finding(given + ", which takes items out of them", removal));
+        }
+      }
     }
     for (String given : given(policy, LENGTH_LIMITS)) {
       if (overflow.equals("reject-publish")) {
         effects
             .limits()
             .add(given + " with reject-publish: jobs complete, but filling waits for workers.");
-        continue;
+      } else if (overflow.isEmpty()) {
+        // Gleaner declares its quorum queues with reject-publish, unless a policy overrides that.
+        effects
+            .limits()
+            .add(
+                given
+                    + ": jobs complete, but filling waits for workers. Do not use --queue-type classic, whose queues would drop items.");
+      } else {
+        String effect = " with overflow %s, which takes items out of them".formatted(overflow);
+        String remedy = removal + ", or give the queues' policy \"overflow\": \"reject-publish\"";
+        effects.problems().add(new Finding(given + effect, remedy));
       }
-      // Gleaner declares its quorum queues with reject-publish, but a policy overrides that.
-      String effect =
-          overflow.isEmpty()
-              ? ", which takes items out of them with --queue-type classic"
-              : " with overflow %s, which takes items out of them".formatted(overflow);
-      String remedy = removal + ", or give the queues' policy \"overflow\": \"reject-publish\"";
-      effects.problems().add(new Finding(given + effect, remedy));
     }
   }
+
+  /** A setting that removes items, with the value from which a run is not expected to reach it. */
+  private record Removal(String setting, long safeFrom, String reachedIf) {}
 
   /** Describes those of the settings that the policy has. A negative value means no limit. */
   private static List<String> given(JsonNode policy, List<String> settings) {

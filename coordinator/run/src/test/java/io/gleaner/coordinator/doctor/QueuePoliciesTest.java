@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Which of a broker's policies take items out of a queue. */
@@ -15,7 +16,7 @@ class QueuePoliciesTest {
   @Test
   void ofAllThatMatchTheOneWithTheHighestPriorityCounts() throws IOException {
     assertThat(
-            losing(policy("a", "queues", 0, "max-length", 5), policy("b", "all", 1, "expires", 9)))
+            losing(policy("a", "queues", 0, "message-ttl", 5), policy("b", "all", 1, "expires", 9)))
         .extracting(Finding::remedy)
         .containsExactly("rabbitmqctl clear_policy -p '/' 'b'");
   }
@@ -56,10 +57,24 @@ class QueuePoliciesTest {
   void anOperatorsLimitFollowsTheOverflowOfTheOrdinaryPolicy() throws IOException {
     String operators = policy("op", "queues", 0, "max-length-bytes", 9);
     assertThat(effects(limited("reject-publish"), operators).problems()).isEmpty();
-    assertThat(effects("", operators).problems())
-        .singleElement()
+    assertThat(effects(limited("drop-head"), operators).problems())
+        .last()
         .asString()
-        .contains("--queue-type classic", "clear_operator_policy -p '/' 'op'");
+        .contains("with overflow drop-head", "clear_operator_policy -p '/' 'op'");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "expires, 2419200000, has no worker",
+    "message-ttl, 1209600000, waits in the queue",
+    "delivery-limit, 1000000000, redelivered",
+    "max-length, 200, --queue-type classic"
+  })
+  void aLimitUnderWhichARunIsSafeIsReportedButNoProblem(String setting, long value, String note)
+      throws IOException {
+    QueuePolicies.Effects effects = effects(policy("hosted", "all", 0, setting, value), "");
+    assertThat(effects.problems()).isEmpty();
+    assertThat(effects.limits()).singleElement().asString().contains(setting, note);
   }
 
   private static List<Finding> losing(String... policies) throws IOException {
@@ -82,7 +97,7 @@ class QueuePoliciesTest {
         .formatted(overflow);
   }
 
-  private static String policy(String name, String to, int priority, String setting, int value) {
+  private static String policy(String name, String to, int priority, String setting, long value) {
     return """
         {"name":"%s","pattern":"^gleaner","apply-to":"%s","priority":%d,"definition":{"%s":%d}}"""
         .formatted(name, to, priority, setting, value);

@@ -1,9 +1,11 @@
 package io.gleaner.coordinator.job.session;
 
 import io.gleaner.coordinator.concurrent.Background;
+import io.gleaner.coordinator.concurrent.Outage;
 import io.gleaner.coordinator.concurrent.RetryLoop;
 import io.gleaner.coordinator.concurrent.StopToken;
 import io.gleaner.coordinator.concurrent.StoppedException;
+import io.gleaner.disk.DiskSpace;
 import io.gleaner.failure.ErrorKind;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.failure.Notices;
@@ -26,6 +28,12 @@ import org.jspecify.annotations.Nullable;
  * Thread-safe.
  */
 public final class LedgerCalls implements AutoCloseable {
+  private static final Duration AFTER_FAILED_BARRIER = Duration.ofMillis(200);
+  private static final Duration SLOW_BARRIER = Duration.ofSeconds(5);
+
+  /** Barriers also fail while a connection is being replaced, which takes a moment. */
+  private static final int MAX_SILENT_BARRIERS = 5;
+
   private final Ledger ledger;
   private final LedgerReading reading;
   private final RetryLoop retry;
@@ -128,17 +136,44 @@ public final class LedgerCalls implements AutoCloseable {
   /**
    * Returns an answer that a crash of Redis cannot undo. It calls {@code question} and then waits
    * for the ledger's durability barrier. Both are repeated if the barrier fails or the connection
-   * breaks in between.
+   * breaks in between. A barrier that fails slowly or repeatedly is reported as an outage.
    */
   public <T> T durably(Supplier<T> question) {
-    while (true) {
-      long before = breaks.get();
-      T answer = question.get();
-      boolean passed = retry.insist(() -> barrier(before));
-      if (passed) {
-        return answer;
+    Outage outage = null;
+    int failures = 0;
+    try {
+      while (true) {
+        long before = breaks.get();
+        T answer = question.get();
+        long askedAt = System.nanoTime();
+        Duration pause = Duration.ZERO;
+        try {
+          if (barrier(before)) {
+            if (outage != null) {
+              outage.end(retry.notices());
+            }
+            return answer;
+          }
+        } catch (GleanerException e) {
+          if (e.kind() != ErrorKind.TRANSIENT) {
+            throw e;
+          }
+          retry.stopToken().goOnOrThrow(Duration.ZERO);
+          failures++;
+          boolean slow = System.nanoTime() - askedAt > SLOW_BARRIER.toNanos();
+          if (outage == null
+              && (slow || failures > MAX_SILENT_BARRIERS)
+              && !DiskSpace.isAwaited()) {
+            outage = Outage.join(e, retry.notices());
+          }
+          pause = AFTER_FAILED_BARRIER;
+        }
+        retry.stopToken().goOnOrThrow(pause);
       }
-      retry.stopToken().goOnOrThrow(Duration.ZERO);
+    } finally {
+      if (outage != null) {
+        outage.leave();
+      }
     }
   }
 
@@ -148,7 +183,7 @@ public final class LedgerCalls implements AutoCloseable {
    * crashed.
    */
   private boolean barrier(long before) {
-    // Check first too, because retrying the barrier is pointless once the connection has broken.
+    // Check first too, because the barrier is pointless once the connection has broken.
     if (breaks.get() != before) {
       return false;
     }
