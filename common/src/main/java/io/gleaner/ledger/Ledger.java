@@ -1,6 +1,5 @@
 package io.gleaner.ledger;
 
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 
@@ -30,7 +29,7 @@ public interface Ledger extends AutoCloseable {
    * Reads the state of the server. This writes nothing and waits for no barrier, so it also works
    * while the server refuses writes. It fails as {@link #send} does.
    */
-  CompletableFuture<ServerState> serverState();
+  CompletionStage<ServerState> serverState();
 
   /**
    * Registers a listener for notifications of changes to the Job. Notifications can be lost, so the

@@ -62,7 +62,7 @@ public final class MemoryLedger implements Ledger, LedgerReading {
   }
 
   @Override
-  public CompletableFuture<ServerState> serverState() {
+  public CompletionStage<ServerState> serverState() {
     return server.up()
         ? CompletableFuture.completedFuture(server.serverState())
         : CompletableFuture.failedFuture(GleanerException.unreachable("the ledger is down", null));

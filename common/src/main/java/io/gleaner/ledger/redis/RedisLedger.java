@@ -103,7 +103,7 @@ public final class RedisLedger implements Ledger, LedgerReading {
   }
 
   @Override
-  public CompletableFuture<ServerState> serverState() {
+  public CompletionStage<ServerState> serverState() {
     return keeper.call(it -> ServerStates.read(it.connection(), keeper.options.durability()));
   }
 

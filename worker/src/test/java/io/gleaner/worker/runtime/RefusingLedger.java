@@ -29,7 +29,7 @@ final class RefusingLedger implements Ledger {
   }
 
   @Override
-  public CompletableFuture<ServerState> serverState() {
+  public CompletionStage<ServerState> serverState() {
     return CompletableFuture.failedFuture(error);
   }
 
