@@ -181,6 +181,23 @@ public record AttemptOutcome(
   }
 
   /**
+   * Returns the failure that replaces this success, because its attempt had been told to stop. The
+   * failure has no output and no found items.
+   */
+  public AttemptOutcome discarded() {
+    return new AttemptOutcome(
+        Kind.FAILED,
+        exitCode,
+        Bytes.EMPTY,
+        "reported success after it had been told to stop",
+        errorTail,
+        startedAt,
+        durationMillis,
+        List.of(),
+        OutputFile.NONE);
+  }
+
+  /**
    * Returns this outcome as that of a cancelled attempt. A handler that exits with code 0 when it
    * is stopped has not finished its item, so that code is not reported.
    */

@@ -26,6 +26,7 @@ final class AttemptReporter implements Ledger.Hints, JobListener {
   private final PrintStream err;
   private final BlockingQueue<WorkerReport> unsent = new LinkedBlockingQueue<>();
   private final AtomicBoolean reportedWarning = new AtomicBoolean();
+  private final AtomicBoolean reportedDiscardedSuccess = new AtomicBoolean();
 
   AttemptReporter(String worker, ItemNames names, ByteStreams streams, PrintStream err) {
     this.worker = worker;
@@ -41,6 +42,15 @@ final class AttemptReporter implements Ledger.Hints, JobListener {
           "%s succeeded after the warning of --warn-signal. Such items count as done, even if the warning has cut their work short. An item that stops early must fail, for example with exit code 1."
               .formatted(names.describe(attempt.index(), attempt.item()));
       var unused = send(new WorkerReport(WorkerReport.Kind.DONE_AFTER_WARNING, worker, sentence));
+    }
+  }
+
+  /** Prints the first item whose success was discarded because it had been told to stop. */
+  void successDiscarded(Assignment attempt) {
+    if (!reportedDiscardedSuccess.getAndSet(true)) {
+      err.printf(
+          "gleaner worker: %s reported success after it had been told to stop. Its work may be unfinished, so such results are discarded. To let running items finish, raise --drain, or use 'gleaner suspend --finish'.%n",
+          names.describe(attempt.index(), attempt.item()));
     }
   }
 

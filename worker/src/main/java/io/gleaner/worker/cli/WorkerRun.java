@@ -42,6 +42,7 @@ import io.gleaner.worker.handler.Stopwatch;
 import io.gleaner.worker.handler.output.Outputs;
 import io.gleaner.worker.handler.output.ResultMemory;
 import io.gleaner.worker.handler.posix.HandlerGuard;
+import io.gleaner.worker.handler.posix.SignalWitness;
 import io.gleaner.worker.handler.posix.SystemLimits;
 import io.gleaner.worker.itemlog.LogShipper;
 import io.gleaner.worker.runtime.Worker;
@@ -59,6 +60,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Sets up and runs one worker, from connecting to the servers to closing everything. The worker may
@@ -166,7 +168,7 @@ public record WorkerRun(
       worker.replenish(memory);
       applyLimits(worker, opened, err);
       addListeners(worker, opened, ledger, err);
-      try {
+      try (SignalWitness witness = watchSignals(worker, opened)) {
         return work.with(worker, opened, ledger);
       } catch (GleanerException e) {
         throw leavesHostOut ? e : localIfProven(e, opened, ledger);
@@ -174,6 +176,22 @@ public record WorkerRun(
     } catch (PreparationWatch.Abandoned e) {
       return e.code;
     }
+  }
+
+  /**
+   * Stops the worker, and discards the successes that follow, if another program signals its
+   * commands. Returns null for a Java handler, which no signal reaches.
+   */
+  private @Nullable SignalWitness watchSignals(Worker worker, Handler opened) {
+    if (handling.classpath() != null) {
+      return null;
+    }
+    SignalWitness witness =
+        SignalWitness.start(
+            System.getenv().containsKey("SLURM_JOB_ID"),
+            () -> worker.stop(handling.drain().toMillis()));
+    opened.heed(witness::mayHaveReached);
+    return witness;
   }
 
   private Outputs outputs(AttemptStreams streams, ResultMemory memory, PrintStream err) {
@@ -213,6 +231,7 @@ public record WorkerRun(
     ledger.subscribe(reporter);
     worker.tell(reporter);
     opened.whenDoneAfterWarning(reporter::doneAfterWarning);
+    opened.whenSuccessDiscarded(reporter::successDiscarded);
     opened.inspectWith(new SuccessCheck(handling, command, itemNames(), reporter::report));
     ScratchFolders scratch =
         place.local() != null ? ScratchFolders.NONE : ScratchFolders.ofThisProcess();

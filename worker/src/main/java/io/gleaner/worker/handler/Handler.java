@@ -58,6 +58,12 @@ public interface Handler extends AutoCloseable {
   /** Reports each later attempt that succeeds after a warning, before its outcome. */
   default void whenDoneAfterWarning(Consumer<Assignment> listener) {}
 
+  /** Reports each later attempt whose success is discarded after a stop, before its outcome. */
+  default void whenSuccessDiscarded(Consumer<Assignment> listener) {}
+
+  /** Makes later attempts treat another program's signal to their processes as a stop. */
+  default void heed(OutsideSignals signals) {}
+
   /**
    * Reports the files that later attempts leave behind. Call it before the first attempt starts.
    */

@@ -62,6 +62,8 @@ public abstract class ThreadedHandler<R extends RunningAttempt> implements Handl
   private volatile boolean refusesFoundItems;
   private volatile Turns turns = Turns.UNLIMITED;
   private volatile Consumer<Assignment> doneAfterWarning = assignment -> {};
+  private volatile Consumer<Assignment> successDiscarded = assignment -> {};
+  private volatile OutsideSignals outsideSignals = OutsideSignals.NONE;
 
   /**
    * Creates the handler without starting any thread.
@@ -98,6 +100,21 @@ public abstract class ThreadedHandler<R extends RunningAttempt> implements Handl
   @Override
   public final void whenDoneAfterWarning(Consumer<Assignment> listener) {
     doneAfterWarning = listener;
+  }
+
+  @Override
+  public final void whenSuccessDiscarded(Consumer<Assignment> listener) {
+    successDiscarded = listener;
+  }
+
+  @Override
+  public final void heed(OutsideSignals signals) {
+    outsideSignals = signals;
+  }
+
+  /** Returns what knows of the signals that other programs send to the attempts' processes. */
+  protected final OutsideSignals outsideSignals() {
+    return outsideSignals;
   }
 
   @Override
@@ -230,6 +247,8 @@ public abstract class ThreadedHandler<R extends RunningAttempt> implements Handl
     logs.ended(assignment, outcome, run);
     if (outcome.kind() == Kind.DONE && run.warned()) {
       doneAfterWarning.accept(assignment);
+    } else if (run.discardedSuccess()) {
+      successDiscarded.accept(assignment);
     }
     running.remove(run);
     HandlerThread current = (HandlerThread) Thread.currentThread();

@@ -35,7 +35,8 @@ public interface WorkContext {
 
   /**
    * Returns true once the handler must stop working on the item. Its thread is interrupted at the
-   * same time.
+   * same time. The attempt can then no longer succeed: whatever the handler returns is discarded,
+   * so it may simply leave its loop.
    */
   boolean cancelled();
 

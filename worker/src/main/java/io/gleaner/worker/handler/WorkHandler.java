@@ -8,9 +8,10 @@ import io.gleaner.item.Bytes;
  * java.util.ServiceLoader} finds it on the handler class path. Implementations must be thread-safe,
  * because all of a worker's slots call the same instance.
  *
- * <p>The thread is interrupted when the item must stop: its lease is lost, it has timed out, or the
- * worker is stopping. If the handler ignores the interrupt, the whole worker process is halted,
- * because a handler must not outlive its lease.
+ * <p>The thread is interrupted when the item must stop: its lease is lost, it has timed out or been
+ * cancelled, or the worker is stopping. A result that is returned after that is discarded. If the
+ * handler ignores the interrupt, the whole worker process is halted, because a handler must not
+ * outlive its lease.
  */
 public interface WorkHandler {
   /**

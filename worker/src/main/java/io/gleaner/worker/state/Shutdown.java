@@ -81,14 +81,15 @@ final class Shutdown {
 
   /**
    * Prepares a finished handler's outcome for the next commit. If the Job has ended, or the handler
-   * failed after it was asked to stop, the item is usually released instead. A cancelled item is
-   * committed as such, however its handler ended.
+   * failed after it was asked to stop, the item is usually released instead, and a cancelled item
+   * is committed as such. A success counts even then, because a handler reports one only for work
+   * that ended before the stop reached it.
    */
   static void handlerEnded(WorkerDraft draft, InFlightItem item, AttemptOutcome outcome) {
     boolean stopped = item.stop != Stop.NO && outcome.kind() != AttemptOutcome.Kind.DONE;
     AttemptOutcome toCommit =
         stopped ? AllocationRules.outcomeOfStopped(draft, item, outcome) : null;
-    if (item.stop == Stop.CANCELLED && !draft.ended()) {
+    if (stopped && item.stop == Stop.CANCELLED && !draft.ended()) {
       draft.items.put(item.ended(outcome.cancelled()));
     } else if (toCommit != null && !draft.ended()) {
       draft.items.put(item.ended(toCommit));

@@ -64,9 +64,16 @@ class GracePeriodTest extends MachineCase {
   @Test
   void aCancelledHandlerThatExitsWithZeroIsNotDone() {
     cancel();
-    step(ended(0, 7, 1));
+    step(new WorkerEvent.HandlerEnded(new Grant(0, 7), DONE.discarded(), 1));
     assertThat(exchange().commits().get(0).outcome().kind())
         .isEqualTo(AttemptOutcome.Kind.CANCELLED);
+  }
+
+  @Test
+  void anItemThatFinishedBeforeItsCancellationReachedItKeepsItsResult() {
+    cancel();
+    step(ended(0, 7, 1));
+    assertThat(exchange().commits().get(0).outcome()).isEqualTo(DONE);
   }
 
   private void cancel() {

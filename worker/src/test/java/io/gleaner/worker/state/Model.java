@@ -37,6 +37,9 @@ final class Model {
   /** Time moves in steps of a heartbeat interval. */
   static final long GRID = LEASE / 3;
 
+  /** Every handler of the model reports a success when it is told to stop. */
+  private static final AttemptOutcome STOPPED = outcome(AttemptOutcome.Kind.DONE).discarded();
+
   final Setup setup;
   final LedgerSpec spec;
   final Coordinators coordinators = new Coordinators(this);
@@ -288,6 +291,7 @@ final class Model {
   private void carryOut(World world, int w, WorkerEffect effect) {
     ModelWorker worker = world.workers[w];
     if (effect instanceof WorkerEffect.Send send) {
+      ProtocolInvariants.sent(world, send.request());
       world.workers[w] = worker.sending(new ModelWorker.Op(send.request(), 0, world.now));
     } else if (effect instanceof WorkerEffect.Barrier barrier) {
       world.workers[w] = worker.sending(new ModelWorker.Op(null, barrier.number(), world.now));
@@ -333,7 +337,16 @@ final class Model {
         return;
       }
     }
-    endHandler(world, w, grant, AttemptOutcome.Kind.FAILED);
+    endHandler(world, w, grant, STOPPED);
+  }
+
+  /** Returns true for the outcome of a handler that was stopped before it had finished. */
+  static boolean wasStopped(AttemptOutcome outcome) {
+    return outcome.error().equals(STOPPED.error());
+  }
+
+  private static AttemptOutcome outcome(AttemptOutcome.Kind kind) {
+    return new AttemptOutcome(kind, 0, Bytes.EMPTY, "", "", 0, 0, List.of(), OutputFile.NONE);
   }
 
   /** Splits a chunk: its first item keeps running, and the others are never started. */
@@ -379,14 +392,18 @@ final class Model {
   }
 
   void endHandler(World world, int w, Grant grant, AttemptOutcome.Kind kind) {
+    endHandler(world, w, grant, outcome(kind));
+  }
+
+  private void endHandler(World world, int w, Grant grant, AttemptOutcome bare) {
+    AttemptOutcome.Kind kind = bare.kind();
     ModelWorker worker = world.workers[w];
     if (worker.handlers().containsKey(grant)) {
       world.workers[w] = worker.handlers(worker.handlers().minus(grant));
       boolean finds = kind == AttemptOutcome.Kind.DONE && items(grant.index()).get(0) == 0;
       List<Bytes> found = Collections.nCopies(finds ? setup.finds() : 0, Bytes.EMPTY);
       AttemptOutcome outcome =
-          new AttemptOutcome(kind, 0, Bytes.EMPTY, "", "", 0, 0, List.of(), OutputFile.NONE)
-              .finding(found)
+          bare.finding(found)
               .leaving(
                   kind == AttemptOutcome.Kind.CHECKPOINTED ? Checkpoint.CHANGED : Checkpoint.NONE)
               .withOutput(
@@ -409,9 +426,8 @@ final class Model {
     while (outcomes.size() < setup.chunk()) {
       Grant own = new Grant(items(chunk.index()).get(outcomes.size()), chunk.token());
       outcomes.add(
-          first
-              .as(AttemptOutcome.Kind.DONE)
-              .finding(List.of())
+          outcome(AttemptOutcome.Kind.DONE)
+              .leaving(first.checkpoint())
               .withOutput(Bytes.EMPTY, output(own)));
     }
     return outcomes;

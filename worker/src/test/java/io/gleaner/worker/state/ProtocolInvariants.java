@@ -2,7 +2,9 @@ package io.gleaner.worker.state;
 
 import io.gleaner.failure.ExitCode;
 import io.gleaner.item.Chunk;
+import io.gleaner.ledger.AttemptOutcome;
 import io.gleaner.ledger.ClaimOutcome;
+import io.gleaner.ledger.Commit;
 import io.gleaner.ledger.CommitOutcome;
 import io.gleaner.ledger.FoundItem;
 import io.gleaner.ledger.Grant;
@@ -13,11 +15,12 @@ import io.gleaner.ledger.Phase;
 import io.gleaner.queue.DeliveryId;
 import io.gleaner.worker.state.InFlightItem.Step;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 
 /**
- * Checks the seven promises of docs/reference/guarantees.md and four further invariants. {@link
- * Explorer} checks that the Job can end, because that needs the whole graph of states.
+ * Checks promises 1 to 7 and 10 of docs/reference/guarantees.md, and four further invariants.
+ * {@link Explorer} checks that the Job can end, because that needs the whole graph of states.
  */
 final class ProtocolInvariants {
   static final String NO_LOSS = "1 No loss";
@@ -27,6 +30,7 @@ final class ProtocolInvariants {
   static final String LIVE_END = "5 Live end";
   static final String DOUBT_IS_NEVER_SUCCESS = "6 Doubt is never success";
   static final String ORDER = "7 Order";
+  static final String FINISHED_WORK = "10 Finished work only";
 
   /** Only one handler runs an item at a time, or two if it has a backup attempt. */
   static final String LEASE = "Lease";
@@ -41,6 +45,20 @@ final class ProtocolInvariants {
   static final String CONTROL = "Control";
 
   private ProtocolInvariants() {}
+
+  /** Checks that a worker never commits an attempt as done that it has stopped. */
+  static void sent(World world, LedgerRequest request) {
+    List<Commit> commits =
+        request instanceof LedgerRequest.Exchange exchange
+            ? exchange.commits()
+            : request instanceof LedgerRequest.CommitChunk chunk ? chunk.done() : List.of();
+    for (Commit commit : commits) {
+      AttemptOutcome outcome = commit.outcome();
+      if (outcome.kind() == AttemptOutcome.Kind.DONE && Model.wasStopped(outcome)) {
+        world.violated(FINISHED_WORK + ": stopped item " + commit.grant().index() + " is done");
+      }
+    }
+  }
 
   /** No new grant is made for a cancelled item, or while the Job drains. */
   static void startsNothingUnwanted(

@@ -21,6 +21,7 @@ import static io.gleaner.worker.state.ModelFault.RESUME;
 import static io.gleaner.worker.state.ModelFault.RETRY;
 import static io.gleaner.worker.state.ModelFault.ROLLBACK;
 import static io.gleaner.worker.state.ModelFault.SLOW_INPUT;
+import static io.gleaner.worker.state.ModelFault.STOP;
 import static io.gleaner.worker.state.ModelFault.SYNC;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -234,7 +235,11 @@ class ProtocolRulesFaultIT {
         Arguments.of(
             WorkerRule.A_TOKEN_IS_FOR_ONE_START,
             Setup.of(1, ROLLBACK, FAILURE, CUT).workers(1),
-            ProtocolInvariants.ONE_COMMIT));
+            ProtocolInvariants.ONE_COMMIT),
+        Arguments.of(
+            WorkerRule.STOPPED_WORK_IS_NOT_DONE,
+            Setup.of(1, STOP),
+            ProtocolInvariants.FINISHED_WORK));
   }
 
   @ParameterizedTest

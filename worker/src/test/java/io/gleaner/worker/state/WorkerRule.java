@@ -65,5 +65,10 @@ enum WorkerRule {
    * A worker starts a handler only under a fencing token that is higher than every token under
    * which it has started one before. A repeated grant therefore never runs an item twice.
    */
-  A_TOKEN_IS_FOR_ONE_START
+  A_TOKEN_IS_FOR_ONE_START,
+  /**
+   * A worker treats a success as a failure if it had told the handler to stop, because the handler
+   * may have ended without finishing its item.
+   */
+  STOPPED_WORK_IS_NOT_DONE
 }

@@ -1,5 +1,6 @@
 package io.gleaner.worker.state;
 
+import io.gleaner.ledger.AttemptOutcome;
 import io.gleaner.ledger.ClaimOutcome;
 import io.gleaner.ledger.JobView;
 import io.gleaner.ledger.LedgerReply;
@@ -121,6 +122,12 @@ final class WorkerWithout {
                   : new LedgerReply.Assigned(
                       reply.items(), List.of(), reply.unknown(), reply.workers());
           return new WorkerEvent.Answered(answered.request(), part, answered.sentAt());
+        }
+      }
+      case STOPPED_WORK_IS_NOT_DONE -> {
+        if (event instanceof WorkerEvent.HandlerEnded ended && Model.wasStopped(ended.outcome())) {
+          return new WorkerEvent.HandlerEnded(
+              ended.grant(), ended.outcome().as(AttemptOutcome.Kind.DONE), ended.tookMicros());
         }
       }
       case ACKNOWLEDGE_BEHIND_A_BARRIER,

@@ -94,7 +94,7 @@ public final class Container implements Enclosure {
   }
 
   synchronized Optional<ProcessHandle> firstProcess() {
-    if (first == null && hasStarted() && !Files.exists(folder.resolve("times"))) {
+    if (first == null && hasStarted() && !hasFinished()) {
       first = ContainerProcesses.first(name).orElse(null);
     }
     return Optional.ofNullable(first);
@@ -126,6 +126,11 @@ public final class Container implements Enclosure {
     }
     Child.signal((int) found.get().pid(), signal);
     ContainerProcesses.below(found.get()).forEach(pid -> Child.signal(pid, signal));
+  }
+
+  @Override
+  public boolean hasFinished() {
+    return Files.exists(folder.resolve("times"));
   }
 
   @Override

@@ -108,7 +108,7 @@ public final class CommandHandler extends ThreadedHandler<ProcessAttempt> {
 
   @Override
   protected ProcessAttempt attempt(Assignment assignment) {
-    return new ProcessAttempt(settings.warning(), assignment, logs());
+    return new ProcessAttempt(settings.warning(), assignment, logs(), outsideSignals());
   }
 
   @Override
@@ -217,7 +217,11 @@ public final class CommandHandler extends ThreadedHandler<ProcessAttempt> {
       AttemptOutcome outcome =
           new Run(program, assignment, printed).awaitOutcome(attempt, allocation, watch);
       if (outcome != null) {
-        outcome = settings.outputs().deliver(outcome, printed, assignment, watch);
+        attempt.endWork();
+        outcome = attempt.confirm(outcome);
+        if (!attempt.discardedSuccess()) {
+          outcome = settings.outputs().deliver(outcome, printed, assignment, watch);
+        }
         if (outcome.kind() == Kind.DONE) {
           successes.succeeded(assignment, outcome, output);
         } else if (MoreFiles.hasItems(found)) {
@@ -251,7 +255,6 @@ public final class CommandHandler extends ThreadedHandler<ProcessAttempt> {
     private final OutputBuffer output;
     private int written;
     private boolean timedOut;
-    private boolean cutShort;
 
     Run(PipedProgram program, Assignment assignment, OutputBuffer output) {
       this.output = output;
@@ -310,17 +313,14 @@ public final class CommandHandler extends ThreadedHandler<ProcessAttempt> {
       if (timedOut) {
         return settings.forItem(assignment).timedOut();
       }
-      if (status.exitCode() != 0 && !isAccepted(status, attempt)) {
-        return status.text();
-      }
-      return cutShort ? "stopped before its background processes had finished" : "";
+      return status.exitCode() == 0 || isAccepted(status, attempt) ? "" : status.text();
     }
 
     /** A command that was signalled may exit with any code, without having finished its work. */
     private boolean isAccepted(ExitStatus status, ProcessAttempt attempt) {
       return exitRules.of(status.exitCode()) == FailureAction.SUCCEED
           && !status.showsSignal()
-          && !attempt.stopRequested()
+          && !attempt.wasInterrupted()
           && !attempt.warned();
     }
 
@@ -336,10 +336,7 @@ public final class CommandHandler extends ThreadedHandler<ProcessAttempt> {
       program.pipes.close(PipedProgram.STDIN);
       boolean finished =
           program.awaitSurvivors(linger, settings.grace(), this::take, errors, output::isBroken);
-      // If the attempt was stopped, files written by background processes may be incomplete, so the
-      // item must run again.
-      cutShort = attempt.stopRequested();
-      if (!finished && !cutShort && !output.isBroken()) {
+      if (!finished && !attempt.stopRequested() && !output.isBroken()) {
         errors.warn(PipedProgram.killedSurvivors(timeoutFirst ? "--item-timeout" : "--linger"));
       }
     }

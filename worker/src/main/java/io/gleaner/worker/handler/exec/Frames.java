@@ -13,7 +13,7 @@ final class Frames {
   /** A part of a long reply. */
   static final byte PIECE = 'P';
 
-  /** A reply, or the last part of a long one. That of a cancelled call is empty. */
+  /** A reply, or the last part of a long one. */
   static final byte REPLY = 'R';
 
   /** Shows that the event loop has come round. */

@@ -1,8 +1,10 @@
 package io.gleaner.worker.handler.exec;
 
+import io.gleaner.ledger.AttemptOutcome;
 import io.gleaner.settings.WarnSignal;
 import io.gleaner.worker.handler.Assignment;
 import io.gleaner.worker.handler.AttemptLogs;
+import io.gleaner.worker.handler.OutsideSignals;
 import io.gleaner.worker.handler.RunningAttempt;
 import io.gleaner.worker.handler.posix.Child;
 import io.gleaner.worker.handler.posix.SignalTarget;
@@ -17,17 +19,31 @@ final class ProcessAttempt implements RunningAttempt {
   private final @Nullable WarnSignal warning;
   private final Assignment assignment;
   private final AttemptLogs logs;
+  private final OutsideSignals outside;
   private @Nullable SignalTarget child;
   private int requested;
+
+  /** True if a stop was sent to the process while it was still working. */
+  private boolean interrupted;
+
+  /** True once the work has ended uninterrupted, so that only its output remains to be stored. */
+  private boolean finished;
+
+  private volatile boolean discardedSuccess;
   private boolean warningDue;
   private volatile boolean warned;
   private volatile boolean addedItems;
   private volatile boolean ranOutOfTime;
 
-  ProcessAttempt(@Nullable WarnSignal warning, Assignment assignment, AttemptLogs logs) {
+  ProcessAttempt(
+      @Nullable WarnSignal warning,
+      Assignment assignment,
+      AttemptLogs logs,
+      OutsideSignals outside) {
     this.warning = warning;
     this.assignment = assignment;
     this.logs = logs;
+    this.outside = outside;
   }
 
   /**
@@ -84,7 +100,7 @@ final class ProcessAttempt implements RunningAttempt {
   synchronized void attach(SignalTarget working) {
     child = working;
     if (requested != 0) {
-      working.signalGroup(requested);
+      signal(requested);
     } else if (warningDue) {
       sendWarning();
     }
@@ -95,9 +111,45 @@ final class ProcessAttempt implements RunningAttempt {
     child = null;
   }
 
+  /** Returns true if a stop may have cut the work short. */
+  synchronized boolean wasInterrupted() {
+    return interrupted;
+  }
+
+  /**
+   * Notes that the process has ended its work on the item. Unless it was interrupted, only {@link
+   * #kill} keeps its output from being stored now.
+   */
+  synchronized void endWork() {
+    finished = !interrupted;
+    if (finished && requested == Child.TERM) {
+      requested = 0;
+    }
+  }
+
+  /**
+   * Returns what the process has reported, but a failure in place of a success that followed a
+   * stop. Call it after {@link #endWork}, and before any output is delivered.
+   */
+  AttemptOutcome confirm(AttemptOutcome reported) {
+    discardedSuccess =
+        reported.kind() == AttemptOutcome.Kind.DONE
+            && (wasInterrupted() || outside.mayHaveReached(reported.durationMillis()));
+    return discardedSuccess ? reported.discarded() : reported;
+  }
+
+  @Override
+  public boolean discardedSuccess() {
+    return discardedSuccess;
+  }
+
   private synchronized void signal(int signal) {
+    if (finished && signal == Child.TERM) {
+      return;
+    }
     requested = requested == Child.KILL ? Child.KILL : signal;
     if (child != null) {
+      interrupted |= !finished && !child.hasFinished();
       child.signalGroup(signal);
     }
   }

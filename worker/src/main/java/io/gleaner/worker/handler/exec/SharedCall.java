@@ -39,6 +39,7 @@ final class SharedCall implements SignalTarget {
   private @Nullable OutputBuffer beginning;
   private byte @Nullable [] line;
   private @Nullable Death death;
+  private volatile boolean replying;
   private boolean timedOut;
   private boolean cancelledAtTimeout;
 
@@ -77,8 +78,16 @@ final class SharedCall implements SignalTarget {
     }
   }
 
+  @Override
+  public boolean hasFinished() {
+    return replying;
+  }
+
   /** Posts a frame, and waits while too many are unhandled. */
   void receive(byte kind, byte[] data) {
+    if (kind == Frames.PIECE || kind == Frames.REPLY) {
+      replying = true;
+    }
     room.acquireUninterruptibly();
     events.add(
         () -> {
@@ -125,13 +134,17 @@ final class SharedCall implements SignalTarget {
     if (cancelledAtTimeout) {
       return attempt.failed(SIGNALLED + Child.TERM, settings.timedOut());
     }
-    if (beginning == null && Objects.requireNonNull(line).length == 0) {
-      return attempt.failed(SIGNALLED + Child.TERM, "stopped");
-    }
     StreamReply reply = new StreamReply(settings.outputs(), assignment(), attempt.run());
     reply.parse(beginning, line);
-    outcomes.observe(reply, attempt);
-    return Objects.requireNonNull(reply.outcome(attempt.errors().tail(), attempt.watch()));
+    // The exception with which a cancelled call ends says nothing about its item.
+    boolean cancelled = attempt.run().wasInterrupted();
+    if (!cancelled) {
+      outcomes.observe(reply, attempt);
+    }
+    AttemptOutcome replied = reply.outcome(attempt.errors().tail(), attempt.watch());
+    return cancelled
+        ? attempt.failed(SIGNALLED + Child.TERM, "stopped")
+        : Objects.requireNonNull(replied);
   }
 
   boolean hasTimedOut() {

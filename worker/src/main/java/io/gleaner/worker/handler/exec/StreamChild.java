@@ -64,6 +64,9 @@ final class StreamChild {
    */
   boolean readNothing;
 
+  /** True once a timer has signalled the program. A later reply may stand for unfinished work. */
+  private boolean signalled;
+
   private final String worker;
   private byte[] request = {};
   private int written;
@@ -173,7 +176,7 @@ final class StreamChild {
    */
   private byte @Nullable [] answer() {
     boolean early = written < request.length && !isAhead();
-    return timedOut || early || lineTooLong() ? null : lines.next();
+    return signalled || early || lineTooLong() ? null : lines.next();
   }
 
   private byte @Nullable [] awaitAnswer(
@@ -196,11 +199,11 @@ final class StreamChild {
           earlier(silence.millisLeft(), earlier(alarm.millisLeft(), exitTimeout.millisLeft())));
       written = program.pipes.write(STDIN, request, written);
       boolean ended = program.ended();
-      if (isRunner && !timedOut) {
+      if (isRunner && !signalled) {
         boolean gotReplies = readInOrder(errors, ended);
         ended &= !gotReplies;
       } else {
-        program.read(timedOut ? (bytes, count) -> {} : lines::add, errors);
+        program.read(signalled ? (bytes, count) -> {} : lines::add, errors);
       }
       if (ended) {
         program.readRest(lines::add, errors);
@@ -234,6 +237,7 @@ final class StreamChild {
       timedOut |= due != 0;
       due = Math.max(due, exitTimeout.dueSignal());
       if (due != 0) {
+        signalled = true;
         program.process.signalGroup(due);
       }
     }

@@ -88,7 +88,7 @@ public final class StreamHandler extends ThreadedHandler<ProcessAttempt> {
 
   @Override
   protected ProcessAttempt attempt(Assignment assignment) {
-    return new ProcessAttempt(settings.warning(), assignment, logs());
+    return new ProcessAttempt(settings.warning(), assignment, logs(), outsideSignals());
   }
 
   @Override

@@ -50,6 +50,9 @@ final class StreamReply {
    */
   void parse(@Nullable OutputBuffer beginning, byte @Nullable [] line) {
     hasLine = line != null;
+    if (hasLine) {
+      attempt.endWork();
+    }
     try (beginning) {
       if (beginning == null) {
         answer = line == null ? MISSING : StreamLines.answer(line, assignment);
@@ -126,11 +129,15 @@ final class StreamReply {
       }
       Kind failed = answer.failure() == RunnerFailure.FINAL ? Kind.FAILED_FOR_GOOD : Kind.FAILED;
       Kind kind = answer.exitCode() == 0 ? Kind.DONE : failed;
-      AttemptOutcome ran =
+      AttemptOutcome reported =
           watch
               .outcome(kind, answer.exitCode(), answer.result(), answer.error(), errorTail)
               .finding(kind == Kind.DONE ? answer.more() : List.of())
               .pausing(answer.pauseMillis());
+      AttemptOutcome ran = attempt.confirm(reported);
+      if (attempt.discardedSuccess()) {
+        return ran;
+      }
       if (result != null) {
         return outputs.deliver(ran, result, assignment, watch);
       }

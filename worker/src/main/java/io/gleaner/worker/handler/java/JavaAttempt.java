@@ -1,6 +1,7 @@
 package io.gleaner.worker.handler.java;
 
 import io.gleaner.item.Bytes;
+import io.gleaner.ledger.AttemptOutcome;
 import io.gleaner.worker.handler.Assignment;
 import io.gleaner.worker.handler.RunningAttempt;
 import io.gleaner.worker.handler.WorkContext;
@@ -21,6 +22,11 @@ final class JavaAttempt implements RunningAttempt, WorkContext {
   private @Nullable Thread thread;
   private boolean cancelled;
   private boolean killed;
+
+  /** True if the handler returned before it was cancelled. */
+  private volatile boolean finished;
+
+  private volatile boolean discardedSuccess;
   volatile boolean timedOut;
   volatile boolean ended;
   volatile @Nullable Path checkpoint;
@@ -34,7 +40,7 @@ final class JavaAttempt implements RunningAttempt, WorkContext {
 
   @Override
   public synchronized void terminate() {
-    cancelled = true;
+    cancelled |= !finished;
     if (thread != null) {
       thread.interrupt();
     }
@@ -43,6 +49,7 @@ final class JavaAttempt implements RunningAttempt, WorkContext {
   @Override
   public void kill() {
     synchronized (this) {
+      cancelled = true;
       terminate();
       if (killed || ended) {
         return;
@@ -103,7 +110,22 @@ final class JavaAttempt implements RunningAttempt, WorkContext {
   synchronized void end() {
     thread = null;
     ended = true;
+    finished = !cancelled;
     Thread.interrupted();
+  }
+
+  /**
+   * Returns the success that the handler has reported, or a failure if it had been cancelled by
+   * then. Call it after {@link #end}, and before any output is delivered.
+   */
+  AttemptOutcome confirm(AttemptOutcome success) {
+    discardedSuccess = !finished;
+    return finished ? success : success.discarded();
+  }
+
+  @Override
+  public boolean discardedSuccess() {
+    return discardedSuccess;
   }
 
   @Override

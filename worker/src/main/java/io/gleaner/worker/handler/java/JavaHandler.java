@@ -196,10 +196,11 @@ public final class JavaHandler extends ThreadedHandler<JavaAttempt> {
     if (result == null) {
       return failed(watch, Kind.FAILED, "the handler returned null instead of a result", null);
     }
-    AttemptOutcome done = watch.outcome(Kind.DONE, 0, result, "", "").finding(run.more());
-    return settings.outputs().isTrivial(result)
-        ? done
-        : settings.outputs().deliver(done, run.assignment, watch, run::cancelled);
+    AttemptOutcome ran =
+        run.confirm(watch.outcome(Kind.DONE, 0, result, "", "").finding(run.more()));
+    return settings.outputs().isTrivial(ran.output())
+        ? ran
+        : settings.outputs().deliver(ran, run.assignment, watch, run::cancelled);
   }
 
   private AttemptOutcome failed(

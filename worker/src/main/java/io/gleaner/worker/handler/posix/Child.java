@@ -119,6 +119,12 @@ public final class Child implements SignalTarget {
     }
   }
 
+  @Override
+  public boolean hasFinished() {
+    Enclosure command = enclosure;
+    return command == null ? ended() && !hasSurvivors() : command.hasFinished();
+  }
+
   private synchronized void signalOwnGroup(int signal) {
     if (!gone) {
       Libc.kill(-pid, signal);

@@ -10,6 +10,9 @@ public interface Enclosure {
   /** Sends a signal to the command's processes, without waiting for the engine. */
   void signal(int signal);
 
+  /** Returns true if the command and its background processes are known to have ended. */
+  boolean hasFinished();
+
   /** Returns those of the command's processes that this system shows. */
   List<Integer> processes();
 

@@ -52,7 +52,7 @@ final class GuardProcess {
     // Pass only PATH. The guard must not see secrets, nor have GLEANER_WORKER, by which it finds
     // the processes to kill.
     Environment environment = Environment.ofThisProcess().filter("PATH"::equals);
-    Spawner spawner = Spawner.forGuard(environment);
+    Spawner spawner = Spawner.forHelper(environment, List.of(3, 4));
     Pipes pipes = new Pipes(3);
     int timers = Pipes.NONE;
     int groups = Pipes.NONE;

@@ -76,14 +76,10 @@ public final class Spawner {
         environment, onlyOldCalls, descriptors, descriptors.open(), OpenFileLimit.launcher());
   }
 
-  /** Returns a spawner for the guard process, which gets descriptors 0 to 4. */
-  static Spawner forGuard(Environment environment) {
+  /** Returns a spawner for a process of the worker's own, which gets these descriptors beyond 2. */
+  static Spawner forHelper(Environment environment, List<Integer> descriptors) {
     return new Spawner(
-        environment,
-        /* onlyOldCalls= */ false,
-        InheritedDescriptors.NONE,
-        List.of(3, 4),
-        List.of());
+        environment, /* onlyOldCalls= */ false, InheritedDescriptors.NONE, descriptors, List.of());
   }
 
   /**

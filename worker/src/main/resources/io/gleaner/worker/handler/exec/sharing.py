@@ -134,8 +134,7 @@ class Server:
         call.has_ended, call.task = True, None
         del self._calls[call.slot]
         rest = b""
-        # A function may catch its cancellation and return a fallback, which is no result.
-        for part in () if call.is_cancelled else parts:
+        for part in parts:
             rest += part
             if len(rest) > FRAME_BYTES:
                 self._send(b"P", call.slot, rest)

@@ -7,6 +7,7 @@ import io.gleaner.ledger.AttemptOutcome;
 import io.gleaner.settings.WarnSignal;
 import io.gleaner.worker.handler.Assignment;
 import io.gleaner.worker.handler.AttemptLogs;
+import io.gleaner.worker.handler.OutsideSignals;
 import io.gleaner.worker.handler.output.Outputs;
 import io.gleaner.worker.handler.posix.Child;
 import io.gleaner.worker.handler.posix.ProcessGuard;
@@ -25,7 +26,10 @@ class ItemTimeoutTest {
     WarnSignal warning = WarnSignal.parse("sigusr1@3s");
     ProcessAttempt attempt =
         new ProcessAttempt(
-            warning, new Assignment("job", 0, 1, 1, 1, Bytes.EMPTY, List::of), AttemptLogs.NONE);
+            warning,
+            new Assignment("job", 0, 1, 1, 1, Bytes.EMPTY, List::of),
+            AttemptLogs.NONE,
+            OutsideSignals.NONE);
     ExecSettings settings =
         new ExecSettings(
             "w",

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.gleaner.item.Bytes;
 import io.gleaner.worker.handler.Assignment;
 import io.gleaner.worker.handler.AttemptLogs;
+import io.gleaner.worker.handler.OutsideSignals;
 import io.gleaner.worker.handler.posix.SpawnException;
 import io.gleaner.worker.handler.posix.SpawnFailures;
 import java.util.ArrayList;
@@ -21,7 +22,10 @@ class ShortageTest {
   private final Shortage shortage = new Shortage();
   private final ProcessAttempt attempt =
       new ProcessAttempt(
-          null, new Assignment("job", 0, 1, 1, 1, Bytes.EMPTY, List::of), AttemptLogs.NONE);
+          null,
+          new Assignment("job", 0, 1, 1, 1, Bytes.EMPTY, List::of),
+          AttemptLogs.NONE,
+          OutsideSignals.NONE);
   private final List<String> warnings = new ArrayList<>();
   private final AtomicInteger starts = new AtomicInteger();
 

@@ -191,9 +191,28 @@ class JavaHandlerTest {
       run.kill();
       await().until(() -> !unstoppable.isEmpty());
       System.setProperty(RELEASE, "now");
-      assertThat(ending.get(30, TimeUnit.SECONDS).kind()).isEqualTo(Kind.DONE);
+      assertThat(ending.get(30, TimeUnit.SECONDS).kind()).isEqualTo(Kind.FAILED);
     }
     assertThat(unstoppable).hasSize(1);
+  }
+
+  @Test
+  void whatACancelledHandlerReturnsIsDiscarded() throws Exception {
+    String body =
+        "System.setProperty(\"gleaner.test.running\", \"yes\"); context.more(item);"
+            + " while (!context.cancelled()) Thread.onSpinWait(); return item;";
+    try (JavaHandler handler = load(HandlerJar.folder(folder, body), null, null, 1000)) {
+      CompletableFuture<AttemptOutcome> ending = new CompletableFuture<>();
+      RunningAttempt run = handler.start(assignment("some rows"), ending::complete);
+      await().until(() -> System.getProperty(RUNNING) != null);
+
+      run.terminate();
+
+      AttemptOutcome outcome = ending.get(30, TimeUnit.SECONDS);
+      assertThat(outcome.kind()).isEqualTo(Kind.FAILED);
+      assertThat(outcome.size()).isZero();
+      assertThat(run.discardedSuccess()).isTrue();
+    }
   }
 
   @Test
