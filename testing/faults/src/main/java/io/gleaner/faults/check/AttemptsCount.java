@@ -99,7 +99,7 @@ final class AttemptsCount implements Invariant {
           near |= event.millis() >= from;
         }
         case SUICIDE, KILLED, ASKED, FROZEN, THAWED, GONE, EXIT -> near |= event.millis() >= from;
-        case START, TICK, LEFT, PAUSED, SAVED, END, BEGAN, CANCEL, CANCELLED, SCALE, OVER -> {
+        case START, TICK, LEFT, PAUSED, SAVED, END, QUIT, BEGAN, CANCEL, CANCELLED, SCALE, OVER -> {
           // These events stop no handler.
         }
       }

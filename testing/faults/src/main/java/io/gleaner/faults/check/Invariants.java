@@ -17,6 +17,7 @@ public final class Invariants {
           new Order(),
           new WholeResults(),
           new UserFilesStay(),
+          new FinishedWorkOnly(),
           new NoOverlap(),
           new NothingLeft(),
           new TakenOverInTime(),

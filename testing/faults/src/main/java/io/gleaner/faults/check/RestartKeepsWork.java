@@ -64,7 +64,8 @@ final class RestartKeepsWork implements Invariant {
                 switch (event.kind()) {
                   case FAULT, HEALED -> event.index() != restart.index();
                   case SUICIDE, KILLED, ASKED, FROZEN, THAWED, GONE, EXIT, SCALE, OVER -> true;
-                  case START, TICK, LEFT, PAUSED, SAVED, END, BEGAN, CANCEL, CANCELLED -> false;
+                  case START, TICK, LEFT, PAUSED, SAVED, END, QUIT, BEGAN, CANCEL, CANCELLED ->
+                      false;
                 });
   }
 }

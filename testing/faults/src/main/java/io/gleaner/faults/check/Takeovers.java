@@ -56,6 +56,7 @@ public final class Takeovers {
           PAUSED,
           SAVED,
           END,
+          QUIT,
           BEGAN,
           EXIT,
           GONE,

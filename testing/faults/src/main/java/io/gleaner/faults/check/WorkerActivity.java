@@ -32,8 +32,8 @@ final class WorkerActivity {
       case EXIT, GONE, KILLED, SUICIDE, ASKED -> gone(event.worker());
       case FROZEN -> frozen.add(event.worker());
       case THAWED -> frozen.remove(event.worker());
-      case TICK, LEFT, PAUSED, SAVED, FAULT, HEALED, OVER, CANCEL, CANCELLED, SCALE -> {
-        // These events start and end no item.
+      case TICK, LEFT, PAUSED, SAVED, QUIT, FAULT, HEALED, OVER, CANCEL, CANCELLED, SCALE -> {
+        // These events start no item, and a stopped handler may not be gone yet.
       }
     }
   }

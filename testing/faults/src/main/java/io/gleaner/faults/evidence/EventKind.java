@@ -16,6 +16,8 @@ public enum EventKind {
   SUICIDE,
   /** A handler is about to exit. The detail is its exit code. */
   END,
+  /** A handler has got SIGTERM, and is about to exit with 0 although it has not finished. */
+  QUIT,
   /** The harness has started a process, whose id is in the worker field. */
   BEGAN,
   /** A process that the harness started has exited. The detail is its exit code. */

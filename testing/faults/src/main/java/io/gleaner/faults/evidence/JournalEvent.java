@@ -82,7 +82,7 @@ public record JournalEvent(
   /** Returns true if a handler or its child process wrote this line. */
   public boolean byHandler() {
     return switch (kind) {
-      case START, TICK, LEFT, PAUSED, SAVED, SUICIDE, END -> true;
+      case START, TICK, LEFT, PAUSED, SAVED, SUICIDE, END, QUIT -> true;
       case BEGAN,
           EXIT,
           GONE,

@@ -189,6 +189,7 @@ public final class FaultedJob {
     all.put(
         "handler fails",
         (int) evidence.of(EventKind.END).stream().filter(e -> !e.detail().equals("0")).count());
+    all.put("handler exits with 0 on SIGTERM", evidence.of(EventKind.QUIT).size());
     all.put("handler has a backup", backups(evidence));
     all.put(
         "handler continues from a checkpoint",

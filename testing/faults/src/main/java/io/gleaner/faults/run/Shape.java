@@ -261,6 +261,7 @@ public record Shape(
       case 0 -> "flaky";
       case 1, 2 -> "stubborn";
       case 3, 4 -> "wordy";
+      case 5, 6, 7, 8, 9 -> "graceful";
       default -> "plain";
     };
   }

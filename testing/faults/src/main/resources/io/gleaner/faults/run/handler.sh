@@ -39,6 +39,18 @@ echo "$$ $token" >>"$known"
 # Half of the file that it is to write. Of a superseded attempt the place may be gone by now.
 echo "$token" 2>/dev/null >"$GLEANER_OUTPUT"
 
+# Ends early, with a result and a file that look whole.
+# shellcheck disable=SC2317,SC2329 # the trap calls it
+quit() {
+  echo "$token" 2>/dev/null >>"$GLEANER_OUTPUT"
+  tell QUIT
+  echo "$token"
+  exit 0
+}
+case $flavour in
+  graceful | brief | long) trap quit TERM ;;
+esac
+
 if [ "$flavour" = brief ]; then
   echo "$token" 2>/dev/null >>"$GLEANER_OUTPUT"
   tell END 0

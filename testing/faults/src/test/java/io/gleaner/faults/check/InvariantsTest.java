@@ -34,7 +34,17 @@ class InvariantsTest {
             "6 Doubt is never success",
             "7 Order",
             "8 Whole results",
-            "9 Your files stay");
+            "9 Your files stay",
+            "10 Finished work only");
+  }
+
+  @Test
+  void the_result_of_a_stopped_handler_is_seen() {
+    Plot plot = new Plot().start("a", 0, 1, 10).event(EventKind.QUIT, "a", 0, 1, 10, "-");
+    assertThat(seen(new FinishedWorkOnly(), plot.start("b", 0, 2, 20).end("b", 0, 2, 20)))
+        .isEmpty();
+    assertThat(seen(new FinishedWorkOnly(), plot.result("a", 0, 1, 10)))
+        .containsExactly("item 0 has the partial result of attempt 1, which was stopped");
   }
 
   @Test

@@ -199,6 +199,25 @@ verdict
 
   @ParameterizedTest
   @EnumSource
+  void aCommandThatExitsWith0WhenItIsStoppedIsNotDone(Site site) throws IOException {
+    List<String> out =
+        sh(
+            site,
+"""
+rows='trap "echo some rows; exit 0" TERM; touch began; until [ -e end ]; do sleep 0.2; done; echo all rows'
+gleaner run "${options[@]}" --job rows --drain 0s --grace 20s -- sh -c "$rows" {} ::: item &
+await '[ -e began ]'
+kill -INT $!
+wait $! || echo "exit $?"
+touch end
+run --job rows -- sh -c "$rows" {} ::: item
+""");
+
+    assertThat(out).as(errors).containsExactly("exit 130", "all rows");
+  }
+
+  @ParameterizedTest
+  @EnumSource
   void ctrlCRemovesTheContainerAndNoArgumentHasASecret(Site site) throws IOException {
     List<String> out =
         sh(

@@ -217,6 +217,25 @@ class SlurmE2E {
   }
 
   @Test
+  void commandsThatExitWith0WhenSlurmCancelsTheirJobRunAgain() {
+    cluster.sh(
+        """
+        cat >rows <<'END'
+        test -e go && exec echo all rows
+        trap 'echo some rows; exit 0' TERM
+        sleep 600 & echo $SLURM_JOB_ID >>started; wait
+        END
+        """);
+    cluster.begin(4, "-p 4 --slurm '-p long' --max-attempts 1 -- sh rows");
+    String job = cluster.awaitStarts(4)[0];
+
+    cluster.sh("touch go; scancel " + job);
+
+    cluster.awaitExit(0);
+    assertThat(cluster.lines("out")).hasSize(4).containsOnly("all rows");
+  }
+
+  @Test
   void anItemIsWarnedWhenTheGraceTimeOfAPreemptionBeginsAndContinuesFromItsCheckpoint() {
     cluster.sh(
         """
