@@ -57,7 +57,7 @@ class StoppedWorkIT extends ShellLines {
     run.destroy();
     lines("started").forEach(pid -> signal("TERM", "-" + pid));
 
-    assertThat(exit(run)).isEqualTo(143);
+    assertThat(exit(run)).isEqualTo(75);
     assertWholeAfterResume("");
   }
 
