@@ -8,7 +8,8 @@
 #
 #   JOB=mine FOLDER=$PWD ITEMS=names.txt FILL_OPTIONS=--update COMMAND='./process {}' docker compose run --rm coordinator
 #
-# Repeat that line after a failure or with a longer list. It runs the items that are new or have failed.
+# Repeat that line after a failure or with a longer list. It runs the items that are new or have failed. With
+# FILL_OPTIONS=--redo-all, it runs all items again.
 #
 # If the command writes files there, set RUN_AS=$(id -u):$(id -g) so that you own them. COMMAND_IMAGE=python:3.13 runs the command in that
 # image.

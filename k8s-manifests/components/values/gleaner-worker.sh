@@ -17,7 +17,7 @@ gleaner_has --handler --python || gleaner_add_defaults ${gleaner_columns:+"$glea
 gleaner_add_defaults "$@"
 # Only the coordinator has the volume.
 ! gleaner_has --output || gleaner_add_defaults --send-output
-# With --update among these options, a worker waits for the new list instead of ending with the old one, as under compose.
+# With --update or --redo-all among these options, a worker waits for the new Job instead of ending with the old one, as under compose.
 GLEANER_COMPOSE_FILL_OPTIONS="$(gleaner_value FILL_OPTIONS) ${GLEANER_START_OPTIONS-}"
 export GLEANER_COMPOSE_FILL_OPTIONS
 eval "set -- $gleaner_options"

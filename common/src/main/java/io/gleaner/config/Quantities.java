@@ -6,6 +6,7 @@ import io.gleaner.failure.GleanerException;
 import java.math.BigDecimal;
 import java.math.RoundingMode;
 import java.time.Duration;
+import java.util.List;
 import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -110,9 +111,27 @@ public final class Quantities {
         !rate.matches(),
         "'%s' is not a rate: write a number per second, minute or hour, as in 5/s, 100/m or 1000/h."
             .formatted(text));
-    long span = unit(rate.group(2)).toNanos() / 1_000;
     long number = Long.parseLong(rate.group(1));
-    return (span + span / 50 + number - 1) / number;
+    return (spanMicros(rate.group(2)) + number - 1) / number;
+  }
+
+  /**
+   * Returns the rate for which {@link #stepMicros} gives this interval, in the shortest unit that
+   * fits. An interval that no rate gives is rounded to a number per hour.
+   */
+  public static String rate(long stepMicros) {
+    for (String unit : List.of("s", "m")) {
+      long number = (spanMicros(unit) + stepMicros - 1) / stepMicros;
+      if ((spanMicros(unit) + number - 1) / number == stepMicros) {
+        return number + "/" + unit;
+      }
+    }
+    return (spanMicros("h") + stepMicros - 1) / stepMicros + "/h";
+  }
+
+  private static long spanMicros(String unit) {
+    long span = unit(unit).toNanos() / 1_000;
+    return span + span / 50;
   }
 
   /**

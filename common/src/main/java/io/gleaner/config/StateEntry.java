@@ -63,6 +63,7 @@ public enum StateEntry {
   CLUSTER("cluster-UID", NOTE, "the cluster to which the Job was applied"),
   REPUBLISH("republish-UID", NOTE, "a mark that the queue may lack items"),
   NEXT("next-UID", CHECKED_NOTE, "a mark that the next version of the Job inherits these files"),
+  REDONE("redone-UID", NOTE, "a mark that a redo replaces the Job, and saves its results"),
   NEXT_FILES("list-draft-UID", SYNCED, "the files that were prepared for the next version"),
   NEXT_PARAMETERS("list-parameters-UID", CHECKED_NOTE, "the parameters of the next version"),
   NEXT_LIST("list-UID", SYNCED, "the next version's list, as releases before 0.3.0 left it"),
@@ -103,6 +104,8 @@ public enum StateEntry {
   OLD_KNOWN("known-UID", UNSYNCED, "an index that releases before 0.3.0 made for an update"),
 
   SET_ASIDE("set-aside", SYNCED, "the files of Jobs with results that the ledger does not know"),
+  SAVED_RESULTS("saved-results", SYNCED, "the results of the last five Jobs that a redo replaced"),
+  SUSPENDED("suspended", NOTE, "the uid of a suspended Job, until its successor is suspended"),
   KEY_COLUMNS("key-columns", CHECKED_NOTE, "the columns that name the rows of a table"),
   STORED_RUN("run.json", HINT, "the command line of the last run"),
   CALL("call", HINT, "the digest of an unnamed run's command line"),

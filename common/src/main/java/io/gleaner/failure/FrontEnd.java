@@ -52,9 +52,9 @@ public enum FrontEnd {
       case ACCEPT_LIST -> "add --update";
       case ACCEPT_WORKERS ->
           each(remedy, "run `gleaner fill --job %s --new-command`"::formatted, "");
-      case START_ANEW ->
-          each(remedy, "run `gleaner delete %s` and fill the Job again"::formatted, "");
-      case REFRESH, REDO_ALL, REFRESH_AND_REDO_ALL, REDO_ITEM, ANOTHER_NAME -> "use another --job";
+      case START_ANEW -> "fill the Job again with --redo-all";
+      case REDO_ALL, REFRESH_AND_REDO_ALL -> "add --redo-all";
+      case REFRESH, REDO_ITEM, ANOTHER_NAME -> "use another --job";
       case DECLARE_OUTPUT -> "start the workers with --output PATH";
       case PASS_VARIABLES -> forRun(remedy) + " to the options of the workers";
       case KEEP_RESULTS, DECLARE_INPUTS, SEND_FILE, BRING_SOFTWARE ->
@@ -65,8 +65,9 @@ public enum FrontEnd {
   private static String forCompose(Remedy remedy) {
     return switch (remedy.kind()) {
       case ACCEPT_LIST -> "add --update to FILL_OPTIONS";
-      case REFRESH, REDO_ALL, REFRESH_AND_REDO_ALL, REDO_ITEM, ANOTHER_NAME, START_ANEW ->
-          "use another JOB";
+      case REDO_ALL, REFRESH_AND_REDO_ALL, START_ANEW ->
+          "start the Job once with --redo-all in FILL_OPTIONS";
+      case REFRESH, REDO_ITEM, ANOTHER_NAME -> "use another JOB";
       case ACCEPT_WORKERS -> "start the Job once with --new-command in FILL_OPTIONS";
       case DECLARE_OUTPUT -> "add --output PATH to WORKER_OPTIONS";
       case PASS_VARIABLES -> forRun(remedy) + " to WORKER_OPTIONS";

@@ -163,6 +163,12 @@ public final class Setting<T> {
             .toList();
   }
 
+  /** Returns the given value or the default as messages show it, or "none" if there is neither. */
+  public String describeIn(Settings values) {
+    T value = values.getOrNull(this);
+    return value == null ? "none" : type().describe(value);
+  }
+
   @Nullable T defaultValue() {
     return declared.defaultValue;
   }

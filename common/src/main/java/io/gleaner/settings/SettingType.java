@@ -12,6 +12,7 @@ import io.gleaner.retry.FailureRule;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -95,6 +96,11 @@ public abstract class SettingType<T> {
         @Override
         String format(Long value) {
           throw new UnsupportedOperationException("An interval cannot be written as a rate.");
+        }
+
+        @Override
+        String describe(Long value) {
+          return value == 0 ? "none" : Quantities.rate(value);
         }
       };
 
@@ -181,7 +187,7 @@ public abstract class SettingType<T> {
   /** Returns the arguments from which {@link #fromArguments} reads this value again. */
   abstract Stream<String> toArguments(String flag, T value);
 
-  /** Returns a default value as the help shows it. */
+  /** Returns a value as the help and messages show it. */
   String describe(T value) {
     return String.valueOf(value);
   }
@@ -256,6 +262,13 @@ public abstract class SettingType<T> {
     @Override
     Stream<String> toArguments(String flag, List<E> value) {
       return value.stream().map(entry -> flag + "=" + entry);
+    }
+
+    @Override
+    String describe(List<E> value) {
+      return value.isEmpty()
+          ? "none"
+          : value.stream().map(String::valueOf).collect(Collectors.joining(" "));
     }
 
     @Override

@@ -118,6 +118,12 @@ class QuantitiesTest {
   }
 
   @ParameterizedTest
+  @ValueSource(strings = {"1/s", "7/s", "1000/s", "1/m", "100/m", "1/h", "1000/h"})
+  void aRateIsShownAsItWasWritten(String text) {
+    assertThat(Quantities.rate(Quantities.stepMicros(text))).isEqualTo(text);
+  }
+
+  @ParameterizedTest
   @ValueSource(strings = {"", "0", "5", "/s", "0/s", "-5/s", "0.5/s", "5/d", "5 / s", "1000000/s"})
   void whatIsNoRateIsRefusedWithAnExample(String text) {
     assertRefused(() -> Quantities.stepMicros(text), "'" + text + "' is not a rate");

@@ -322,6 +322,10 @@ public final class JobBuilder {
    * Makes {@link #refresh} run all finished items again. If the last run has begun that and did not
    * complete, this one continues it.
    *
+   * <p>With {@link #fill}, which needs no {@code refresh()}, it starts the Job anew and saves the
+   * earlier results in the state folder. If the Job is such a redo of the same items and has not
+   * ended, the call continues it. Any other unfinished Job is refused while it has workers.
+   *
    * @return this builder
    */
   public JobBuilder redoAll() {
@@ -940,7 +944,8 @@ public final class JobBuilder {
     require(
         locator.configured().isPresent(),
         "fill() needs the servers that the workers use: call servers(broker, ledger), or set GLEANER_BROKER and GLEANER_LEDGER.");
-    JobException.translating(() -> new JobFill(locator, given, settings).run(known, newCommand));
+    JobException.translating(
+        () -> new JobFill(locator, given, settings).run(known, newCommand, redo.all()));
     return new AttachedJob(locator, known);
   }
 
@@ -972,8 +977,11 @@ public final class JobBuilder {
         "fill() starts no workers, so it cannot apply %s. Configure the workers where you run gleaner worker, or call start() instead."
             .formatted(String.join(", ", forWorkers)));
     require(
-        mode == RerunOptions.Mode.REPEAT && redo.equals(Redo.NOTHING),
-        "refresh(), redo() and redoAll() must know the command, and fill() does not. For a new list, use another name or gleaner fill --update.");
+        mode == RerunOptions.Mode.REPEAT && redo.numbers().isEmpty(),
+        "refresh() and redo() must know the command, and fill() does not. For a new list, use redoAll(), another name or gleaner fill --update.");
+    require(
+        !(newCommand && redo.all()),
+        "newCommand() keeps the finished items, and redoAll() runs them again: leave one out.");
     require(
         onProgress == null,
         "fill() does not follow the Job, so it cannot apply onProgress(): call summary() on the Job that it returns.");

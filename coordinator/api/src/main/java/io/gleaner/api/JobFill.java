@@ -3,33 +3,31 @@ package io.gleaner.api;
 import io.gleaner.config.JobName;
 import io.gleaner.coordinator.concurrent.CloseStack;
 import io.gleaner.coordinator.concurrent.StopSignal;
+import io.gleaner.coordinator.control.Fill;
+import io.gleaner.coordinator.control.FillRequest;
+import io.gleaner.coordinator.control.FillRequest.Flag;
 import io.gleaner.coordinator.control.JobLocator;
 import io.gleaner.coordinator.control.JobServers;
-import io.gleaner.coordinator.control.NamedJobHome;
-import io.gleaner.coordinator.control.Rerun;
-import io.gleaner.coordinator.control.RerunOptions;
-import io.gleaner.coordinator.control.RunRequest;
 import io.gleaner.coordinator.input.ItemFormat;
 import io.gleaner.coordinator.input.ItemSource;
 import io.gleaner.coordinator.input.OtherInputException;
-import io.gleaner.coordinator.job.description.JobParameters;
 import io.gleaner.coordinator.job.description.JobPolicy;
 import io.gleaner.coordinator.job.session.JobFiles;
-import io.gleaner.coordinator.lifecycle.JobRun;
 import io.gleaner.coordinator.lifecycle.RunOwner;
 import io.gleaner.coordinator.results.output.Results;
 import io.gleaner.failure.FrontEnd;
 import io.gleaner.failure.GleanerException;
-import io.gleaner.failure.Notices;
 import io.gleaner.item.Chunk;
 import io.gleaner.ledger.ColumnRecord;
-import io.gleaner.ledger.LedgerSpec;
 import io.gleaner.queue.amqp.QueueType;
 import io.gleaner.settings.JobSettings;
 import io.gleaner.settings.Setting;
 import io.gleaner.settings.Settings;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /** Publishes a builder's items and seals the Job, with the same steps as {@code gleaner fill}. */
 final class JobFill implements RunOwner {
@@ -38,6 +36,7 @@ final class JobFill implements RunOwner {
   private final JobPolicy policy;
   private final boolean columns;
   private final GivenItems list;
+  private @Nullable Fill fill;
 
   /** Prepares to fill a Job with these valid settings. */
   JobFill(JobLocator locator, Items items, Settings settings) {
@@ -48,36 +47,35 @@ final class JobFill implements RunOwner {
     this.list = new GivenItems(items, locator.caller());
   }
 
-  /** Creates or resumes the Job, and returns when it is sealed. */
-  void run(JobName name, boolean newCommand) {
+  /** Creates, resumes or redoes the Job, and returns when it is sealed. */
+  void run(JobName name, boolean newCommand, boolean redoAll) {
     // A file that cannot be read must not leave an empty Job behind.
     var unused = items.first();
-    LedgerSpec spec = policy.ledgerSpec(JobParameters.text(items.format()), Chunk.SIZE, columns);
-    RerunOptions options =
-        RerunOptions.forFill(RerunOptions.Mode.REPEAT, spec, List.of(), frontEnd());
-    StopSignal stop = new StopSignal();
+    Set<Flag> flags =
+        redoAll ? Set.of(Flag.REDO_ALL) : newCommand ? Set.of(Flag.NEW_COMMAND) : Set.of();
+    FillRequest request =
+        new FillRequest(policy, items.format(), Chunk.SIZE, columns, List.of(), flags, frontEnd());
     JobServers servers = locator.shared(name);
-    RunRequest request =
-        new Rerun(options, list, null, stop).request(servers, "fill", QueueType.QUORUM);
     try (CloseStack claim = StartedJob.claim(servers.folder());
-        JobRun run = JobRun.openToFill(NamedJobHome.on(servers, request), stop)) {
-      run.workWatch().beginFill(newCommand);
-      publish(run, name);
+        Fill opened = Fill.open(servers, request, QueueType.QUORUM, list, null, new StopSignal())) {
+      fill = opened;
+      publish(opened, name);
+      opened.nothingRan().ifPresent(this::notice);
     }
   }
 
-  private void publish(JobRun run, JobName name) {
+  private void publish(Fill opened, JobName name) {
     try {
-      if (!run.startFilling(this).fill(/* seal= */ true).complete()) {
+      if (!opened.start(this).fill(/* seal= */ true).complete()) {
         throw GleanerException.permanent(
             "Filling Job %s was interrupted: call fill() again with the same items."
                 .formatted(name));
       }
     } catch (OtherInputException e) {
       throw e.advising(
-          "Give the same items to resume the Job, use another name for a new Job, or change its list with gleaner fill --update.");
+          "Give the same items to resume the Job, call redoAll() to start it anew, use another name for a new Job, or change its list with gleaner fill --update.");
     } catch (GleanerException e) {
-      run.discardIfUnsortable(e);
+      opened.run().discardIfUnsortable(e);
       throw e;
     } catch (RuntimeException e) {
       // A stream of items is the caller's code, and may throw anything.
@@ -87,7 +85,9 @@ final class JobFill implements RunOwner {
 
   @Override
   public ItemSource openInput(JobFiles files) {
-    return items.open(files, list.wantedRule(), Notices.to(this::notice));
+    return Objects.requireNonNull(fill)
+        .openInput(files)
+        .orElseGet(() -> items.open(files, list.wantedRule(), notices()));
   }
 
   @Override

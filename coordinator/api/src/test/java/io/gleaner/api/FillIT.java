@@ -59,6 +59,29 @@ class FillIT {
   }
 
   @Test
+  void aJobThatHasEndedRunsAgainOnlyWithRedoAll() throws Exception {
+    orders().items(Stream.of(1, 2)).rate("100/s").fill().close();
+    work("echo first {}");
+
+    orders().items(List.of(1, 2)).fill().close();
+    assertThat(notices)
+        .satisfiesExactly(
+            notice -> assertThat(notice).contains("rate from 100/s to none"),
+            notice -> assertThat(notice).contains("nothing ran", "call redoAll()"));
+
+    orders().items(Stream.of(1, 2)).redoAll().fill().close();
+    try (Job job = orders().items(Stream.of(1, 2)).redoAll().fill()) {
+      assertThat(notices).last().asString().contains("continues the redo");
+      work("echo second {}");
+      assertThat(job.resultsInOrder().map(Result::output))
+          .containsExactly("second 1\n", "second 2\n");
+    }
+    assertThat(home.resolve("gleaner/jobs/orders/saved-results/1.jsonl"))
+        .content()
+        .contains("first 1", "first 2");
+  }
+
+  @Test
   void otherItemsAreRefusedWithAdviceThatSuitsFill() {
     orders().items(List.of(1)).fill().close();
 

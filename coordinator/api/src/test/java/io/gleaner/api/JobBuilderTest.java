@@ -141,7 +141,8 @@ class JobBuilderTest {
         mistake("itemTimeout() (--item-timeout)", it -> it.itemTimeout(Duration.ofSeconds(1))),
         mistake("itemMemory() (--item-memory)", it -> it.itemMemory("{memory}")),
         mistake("gleaner fill --update", JobBuilder::refresh),
-        mistake("gleaner fill --update", JobBuilder::redoAll),
+        mistake("gleaner fill --update", it -> it.redo(0)),
+        mistake("leave one out", it -> it.redoAll().newCommand()),
         mistake("call summary()", it -> it.onProgress(summary -> {})),
         mistake("maxAttempts must be at least 1, not 0.", it -> it.maxAttempts(0)));
   }

@@ -39,7 +39,7 @@ record JobContact(ServerUri ledger, JobName job, Duration timeout) {
   }
 
   /**
-   * Waits until the coordinator has updated the Job's list. Joining the old Job would end the
+   * Waits until the coordinator has updated or redone the Job. Joining the old Job would end the
    * worker, or keep the coordinator from replacing it. The wait outlasts outages of the ledger.
    *
    * @param startNanos when this worker was started

@@ -176,7 +176,7 @@ final class WorkerCommand implements Callable<Integer> {
   }
 
   private void awaitUpdateOfList(WorkerIdentity who) {
-    if (compose.fillsWith("--update") && launch.isSeparate()) {
+    if ((compose.fillsWith("--update") || compose.fillsWith("--redo-all")) && launch.isSeparate()) {
       new JobContact(who.endpoints().ledgerUri(), who.job(), servers.awaitServers())
           .awaitUpdate(startNanos, Notices.to(this::say));
     }

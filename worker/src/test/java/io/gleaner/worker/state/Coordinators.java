@@ -29,10 +29,13 @@ final class Coordinators {
           filler = filler.broken();
         } else {
           model.sync(world);
-          filler = filler.passed(items);
+          boolean leadsFirst =
+              filler.step() == ModelFiller.Step.OPEN_BARRIER
+                  && model.setup.times(ModelFault.OTHER_INPUT) > 0;
+          filler = leadsFirst ? filler.to(ModelFiller.Step.READ_AGAIN) : filler.passed(items);
         }
       }
-      case OPEN, MARK, SEAL -> {
+      case OPEN, READ_AGAIN, MARK, SEAL -> {
         LedgerReply reply = ask(world, filler.request(model.spec, items));
         filler = filler.answered(reply, items);
       }
@@ -51,6 +54,10 @@ final class Coordinators {
   }
 
   private static ModelFiller publish(World world, ModelFiller filler, int chunk) {
+    if (world.published > 0 && !world.input.equals(filler.input())) {
+      world.violated(ProtocolInvariants.ONE_INPUT);
+    }
+    world.input = filler.input();
     long next = filler.at() + Math.max(1, chunk);
     world.ready = world.ready.plus(chunk > 0 ? Chunk.of(filler.at(), chunk) : filler.at());
     world.published = Math.max(world.published, next);

@@ -62,6 +62,7 @@ final class Fingerprint {
       print.add(fault);
     }
     print.add(world.published);
+    print.add(world.input.isEmpty());
     for (int index : names.items()) {
       print.token(world.newestToken.getOrDefault((long) index, 0L));
       print.add(world.retried.contains((long) index));
@@ -96,6 +97,7 @@ final class Fingerprint {
       one.add(filler.at());
       one.token(filler.leader());
       one.add(filler.fresh());
+      one.add(filler.input().isEmpty());
       one.add(leader.holder().equals(filler.name()));
       sum += one.hash();
     }

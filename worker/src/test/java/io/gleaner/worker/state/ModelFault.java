@@ -34,6 +34,12 @@ enum ModelFault {
   SYNC,
   /** A filler, or a coordinator that retries, dies and another starts. */
   FILLER_CRASH,
+  /**
+   * A second filler has another input. In a case with this fault, fillers lead before publishing.
+   */
+  OTHER_INPUT,
+  /** A filler goes on with the mark that it has read before it took the lead. */
+  STALE_MARK,
   /** A lease expires in the ledger while its holder still relies on it. */
   EARLY_EXPIRY,
   /** A coordinator loses the lead without noticing, because it was frozen or cut off. */

@@ -13,11 +13,13 @@ import io.gleaner.ledger.LedgerSpec;
  * @param at the next item to publish; more than the total if the Job was already sealed
  * @param leader its leader token, or 0 while it does not lead
  * @param fresh true if it has reconnected since the last barrier, so that the next one fails
+ * @param input the name of its input, which stands for the digest of any beginning of it
  */
-record ModelFiller(String name, Step step, long at, long leader, boolean fresh) {
+record ModelFiller(String name, Step step, long at, long leader, boolean fresh, String input) {
   enum Step {
     OPEN,
     OPEN_BARRIER,
+    READ_AGAIN,
     PUBLISH,
     MARK,
     SEAL,
@@ -26,38 +28,42 @@ record ModelFiller(String name, Step step, long at, long leader, boolean fresh) 
   }
 
   static ModelFiller named(String name) {
-    return new ModelFiller(name, Step.OPEN, 0, 0, false);
+    return new ModelFiller(name, Step.OPEN, 0, 0, false, "");
   }
 
   ModelFiller to(Step next) {
-    return new ModelFiller(name, next, at, leader, fresh);
+    return new ModelFiller(name, next, at, leader, fresh, input);
   }
 
   ModelFiller at(Step next, long item) {
-    return new ModelFiller(name, next, item, leader, fresh);
+    return new ModelFiller(name, next, item, leader, fresh, input);
   }
 
   ModelFiller leader(long token) {
-    return new ModelFiller(name, step, at, token, fresh);
+    return new ModelFiller(name, step, at, token, fresh, input);
   }
 
   ModelFiller fresh(boolean next) {
-    return new ModelFiller(name, step, at, leader, next);
+    return new ModelFiller(name, step, at, leader, next, input);
+  }
+
+  ModelFiller input(String other) {
+    return new ModelFiller(name, step, at, leader, fresh, other);
   }
 
   /** Returns true if the filler must take the lead before its next step. */
   boolean wantsLead() {
-    return leader == 0 && (step == Step.MARK || step == Step.SEAL);
+    return leader == 0 && (step == Step.READ_AGAIN || step == Step.MARK || step == Step.SEAL);
   }
 
-  /** Returns the filler's next request. Its step must be OPEN, MARK or SEAL. */
+  /** Returns the filler's next request. Its step must be OPEN, READ_AGAIN, MARK or SEAL. */
   LedgerRequest request(LedgerSpec spec, long total) {
     if (wantsLead()) {
       return new LedgerRequest.Lead(name, Model.LEASE);
     }
     return switch (step) {
-      case OPEN -> new LedgerRequest.Open("u", spec);
-      case MARK -> new LedgerRequest.Filled(leader, at, "");
+      case OPEN, READ_AGAIN -> new LedgerRequest.Open("u", spec);
+      case MARK -> new LedgerRequest.Filled(leader, at, input);
       case SEAL -> new LedgerRequest.Seal(leader, total);
       case OPEN_BARRIER, PUBLISH, SEAL_BARRIER, FINISHED ->
           throw new IllegalStateException("nothing to send at " + step);
@@ -66,7 +72,11 @@ record ModelFiller(String name, Step step, long at, long leader, boolean fresh) 
 
   ModelFiller answered(LedgerReply reply, long total) {
     if (reply instanceof LedgerReply.Opened opened) {
-      return at(Step.OPEN_BARRIER, opened.total() < 0 ? opened.mark() : total + 1);
+      if (opened.mark() > 0 && !opened.digest().equals(input)) {
+        return to(Step.FINISHED);
+      }
+      ModelFiller next = at(Step.OPEN_BARRIER, opened.total() < 0 ? opened.mark() : total + 1);
+      return step == Step.READ_AGAIN ? next.passed(total) : next;
     } else if (reply instanceof LedgerReply.Leading leading) {
       return leader(leading.token());
     } else if (reply instanceof LedgerReply.NotLeader) {
@@ -76,7 +86,7 @@ record ModelFiller(String name, Step step, long at, long leader, boolean fresh) 
     } else if (reply instanceof LedgerReply.Accepted) {
       return step == Step.MARK ? to(at == total ? Step.SEAL : Step.PUBLISH) : to(Step.SEAL_BARRIER);
     } else if (reply instanceof LedgerReply.Absent) {
-      return named(name);
+      return named(name).input(input);
     }
     return this;
   }

@@ -258,6 +258,18 @@ final class Moves {
             () -> "filler " + filler.name() + " publishes an item alone",
             world -> model.coordinators.fillSlowly(world, f));
       }
+      if (filler.step() == ModelFiller.Step.OPEN) {
+        fault(
+            ModelFault.OTHER_INPUT,
+            () -> "filler " + filler.name() + " has another input",
+            world -> world.fillers[f] = filler.input("other"));
+      }
+      if (filler.step() == ModelFiller.Step.READ_AGAIN && !filler.wantsLead()) {
+        fault(
+            ModelFault.STALE_MARK,
+            () -> "filler " + filler.name() + " does not read the Job again",
+            world -> world.fillers[f] = filler.passed(model.setup.items()));
+      }
       if (filler.step() != ModelFiller.Step.OPEN && filler.step() != ModelFiller.Step.FINISHED) {
         fault(
             ModelFault.FILLER_CRASH,

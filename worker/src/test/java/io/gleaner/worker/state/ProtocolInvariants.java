@@ -44,6 +44,9 @@ final class ProtocolInvariants {
   /** A cancelled item does not start, and draining starts nothing and interrupts nothing. */
   static final String CONTROL = "Control";
 
+  /** All items of a Job come from one input. */
+  static final String ONE_INPUT = "One input";
+
   private ProtocolInvariants() {}
 
   /** Checks that a worker never commits an attempt as done that it has stopped. */

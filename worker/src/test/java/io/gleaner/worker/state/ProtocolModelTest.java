@@ -21,6 +21,7 @@ import static io.gleaner.worker.state.ModelFault.HOST_FAILURE;
 import static io.gleaner.worker.state.ModelFault.LEAD_LOST;
 import static io.gleaner.worker.state.ModelFault.MISJUDGE;
 import static io.gleaner.worker.state.ModelFault.OLD_COPY;
+import static io.gleaner.worker.state.ModelFault.OTHER_INPUT;
 import static io.gleaner.worker.state.ModelFault.PARTITION;
 import static io.gleaner.worker.state.ModelFault.PAUSE;
 import static io.gleaner.worker.state.ModelFault.REDELIVERY;
@@ -32,6 +33,7 @@ import static io.gleaner.worker.state.ModelFault.REVOKE;
 import static io.gleaner.worker.state.ModelFault.ROLLBACK;
 import static io.gleaner.worker.state.ModelFault.RUN_KILLED;
 import static io.gleaner.worker.state.ModelFault.SCALE;
+import static io.gleaner.worker.state.ModelFault.STALE_MARK;
 import static io.gleaner.worker.state.ModelFault.STOP;
 import static io.gleaner.worker.state.ModelFault.SUSPEND;
 import static io.gleaner.worker.state.ModelFault.UNNOTICED_FAILOVER;
@@ -179,6 +181,15 @@ class ProtocolModelTest {
   void skippingTheSettlingPeriodWhileWorkersLiveRunsAnItemTwice() {
     Explorer.Report report = Explorer.explore(Model.whole(Setup.of(1, WRONGLY_ALONE, REDELIVERY)));
     assertThat(report.violation()).as("%s", report).startsWith(ProtocolInvariants.LEASE);
+  }
+
+  @Test
+  void aFillerMustReadTheJobAgainAfterTakingTheLead() {
+    Setup stale = Setup.of(2, OTHER_INPUT, STALE_MARK).workers(1).fillers(2).overlapping();
+    Explorer.Report report = Explorer.explore(Model.whole(stale));
+
+    assertThat(report.violation()).as("%s", report).startsWith(ProtocolInvariants.ONE_INPUT);
+    explore(Setup.of(2, OTHER_INPUT).workers(1).fillers(2).overlapping());
   }
 
   @Test

@@ -49,6 +49,9 @@ final class World {
 
   long published;
 
+  /** The input from which the published items come. */
+  String input = "";
+
   /** The newest token of each item's lease. A backup attempt counts once it has that lease. */
   PMap<Long, Long> newestToken = HashTreePMap.empty();
 
@@ -117,6 +120,7 @@ final class World {
     copy.retrier = retrier;
     copy.started = started;
     copy.published = published;
+    copy.input = input;
     copy.newestToken = newestToken;
     copy.startedToken = startedToken;
     copy.sought = sought;

@@ -40,6 +40,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.FutureTask;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -69,13 +70,20 @@ record Comparison(
         results.log().numbering().equals(ItemNumbering.SAME));
   }
 
+  /** Copies the given list, or else the stored one, to a file. */
+  NewList readList(Path copy) {
+    return copyList(this::openList, copy, options, stop);
+  }
+
   /**
-   * Copies the list to a file. That takes a thread of its own, because a read from a terminal or a
+   * Copies a list to a file. That takes a thread of its own, because a read from a terminal or a
    * pipe cannot be interrupted.
    */
-  NewList readList(Path copy) {
+  static NewList copyList(
+      Supplier<ItemCursor> list, Path copy, RerunOptions options, StopToken stop) {
+    boolean refreshes = options.mode() == Mode.REFRESH;
     FutureTask<NewList> reading =
-        new FutureTask<>(() -> NewList.read(openList(), copy, options.work(), refreshes()));
+        new FutureTask<>(() -> NewList.read(list.get(), copy, options.work(), refreshes));
     Thread reader = Background.run("list", reading, failure -> {});
     while (!reading.isDone()) {
       Background.join(reader, POLL_INTERVAL);

@@ -45,9 +45,12 @@ public record EarlierJob(
     return new EarlierJob(Optional.empty(), JobFiles.left(servers.folder()), queue);
   }
 
-  /**
-   * Creates and returns the Job that a run was about to create when it was killed, if there is one.
-   */
+  /** Returns the stored Job, or else that of {@link #completeReplacement}. */
+  Optional<JobSummary> storedOrCompleted(JobServers servers, LedgerSpec asked, StopToken stop) {
+    return stored.or(() -> completeReplacement(servers, asked, stop));
+  }
+
+  /** Creates and returns the Job that a killed run was about to create, if there is one. */
   Optional<JobSummary> completeReplacement(JobServers servers, LedgerSpec asked, StopToken stop) {
     return leftByUpdate.map(
         left -> {

@@ -4,30 +4,42 @@ import io.gleaner.coordinator.concurrent.StopToken;
 import io.gleaner.coordinator.job.session.JobFiles;
 import io.gleaner.coordinator.job.session.JobNotes;
 import io.gleaner.coordinator.job.session.JobSession;
+import io.gleaner.coordinator.job.session.KeptSuspension;
+import io.gleaner.coordinator.job.session.QueueAccess;
+import io.gleaner.coordinator.job.session.SavedResults;
 import io.gleaner.coordinator.job.session.SpecDifference;
 import io.gleaner.coordinator.lifecycle.leftovers.Leftovers;
 import io.gleaner.coordinator.lifecycle.notify.EndNotice;
 import io.gleaner.coordinator.lifecycle.notify.EndNotice.EndListener;
 import io.gleaner.coordinator.results.collect.Collector;
+import io.gleaner.coordinator.results.collect.OtherLogs;
 import io.gleaner.coordinator.results.output.Results;
 import io.gleaner.coordinator.results.place.EarlierRecord;
 import io.gleaner.coordinator.results.place.PrintedRecord;
+import io.gleaner.coordinator.results.place.ResultPlace;
 import io.gleaner.coordinator.revision.RepeatedJob;
 import io.gleaner.failure.FrontEnd;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.failure.Remedy;
 import io.gleaner.ledger.JobSummary;
+import io.gleaner.ledger.JobView;
 import io.gleaner.ledger.LedgerRequest;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An existing Job that a run may replace with the next one of its name. This process leads it until
- * it is closed.
+ * An existing Job that a run or a fill may replace with the next one of its name. This process
+ * leads it until its session is closed.
  */
 final class ReplacedJob implements AutoCloseable {
+  /** The reasons with which an unfinished Job fails just before it is replaced. */
+  static final String LIST_UPDATED = "ListUpdated";
+
+  static final String REDONE = "Redone";
+
   private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
 
   private final JobServers servers;
@@ -35,7 +47,9 @@ final class ReplacedJob implements AutoCloseable {
   private final JobFiles files;
   private final StopToken stop;
   private final RerunOptions options;
-  private final Results results;
+
+  /** The log, which is opened only when it is needed, because opening creates its file. */
+  private @Nullable Results results;
 
   private ReplacedJob(
       JobServers servers,
@@ -44,7 +58,6 @@ final class ReplacedJob implements AutoCloseable {
       RerunOptions options,
       StopToken stop) {
     this.options = options;
-    this.results = Results.open(files, files.results());
     this.servers = servers;
     this.session = session;
     this.files = files;
@@ -55,33 +68,65 @@ final class ReplacedJob implements AutoCloseable {
    * Takes the lead of the existing Job, unless an update has another command or folder. A refresh
    * checks those later, when it knows whether anything has finished.
    */
-  static ReplacedJob lead(JobServers servers, String role, RerunOptions options, StopToken stop) {
+  static ReplacedJob lead(
+      JobServers servers, JobSession session, RerunOptions options, StopToken stop) {
     boolean checks = options.mode() != RerunOptions.Mode.REFRESH;
-    JobSession session = servers.session(role, stop);
-    try {
-      GleanerException.refuseIf(
-          !servers.own() && servers.haveApplied(),
-          "Job %s was applied, and its list with it: %s."
-              .formatted(servers.job(), options.frontEnd().word(Remedy.ANOTHER_NAME)));
-      if (checks && !options.newCommand()) {
-        SpecDifference.checkCommand(servers.job(), session.spec(), options.asked());
-      }
-      session.lead(servers.files(session.uid()));
-      JobFiles files =
-          EarlierRecord.adopt(session, servers.files(session.uid()).takeOver())
-              .prepare(servers.caller());
-      JobNotes notes = files.notes();
-      options
-          .workingFolder()
-          .filter(here -> checks)
-          .ifPresent(here -> files.runIn(here.toString(), options.newCommand(), notes));
-      notes.write();
-      return new ReplacedJob(servers, session, files, options, stop);
-    } catch (RuntimeException e) {
-      try (session) {
-        throw e;
-      }
+    Runnable checkCommand =
+        () -> {
+          if (checks && !options.newCommand()) {
+            SpecDifference.checkCommand(servers.job(), session.spec(), options.asked());
+          }
+        };
+    requireNotApplied(servers, options);
+    checkCommand.run();
+    session.lead(servers.files(session.uid()));
+    // The previous leader may have changed the command.
+    checkCommand.run();
+    JobFiles files =
+        EarlierRecord.adopt(session, servers.files(session.uid()).takeOver())
+            .prepare(servers.caller());
+    new KeptSuspension(files.folder()).applyTo(session);
+    JobNotes notes = files.notes();
+    options
+        .workingFolder()
+        .filter(here -> checks)
+        .ifPresent(here -> files.runIn(here.toString(), options.newCommand(), notes));
+    notes.write();
+    return new ReplacedJob(servers, session, files, options, stop);
+  }
+
+  static void requireNotApplied(JobServers servers, RerunOptions options) {
+    GleanerException.refuseIf(
+        !servers.own() && servers.haveApplied(),
+        "Job %s was applied, and its list with it: %s."
+            .formatted(servers.job(), options.frontEnd().word(Remedy.ANOTHER_NAME)));
+  }
+
+  /** Refuses to replace an unfinished Job under workers that someone else has started. */
+  static void requireNoWorkers(JobSummary job) {
+    if (!job.ended() && job.hasLiveWorkers()) {
+      throw hasWorkers(job);
     }
+  }
+
+  /** Returns the refusal of an unfinished Job with workers, with advice that leads to its end. */
+  static GleanerException hasWorkers(JobSummary job) {
+    String sentences;
+    if (job.view().suspended() || job.view().draining()) {
+      sentences =
+          "Job %1$s is suspended, but still has workers. Repeat this command when they have exited.";
+    } else if (job.total() < 0) {
+      sentences =
+          "Job %1$s is not sealed, and its workers are waiting for the rest of the list that it was begun with. Fill it with that list, or end it with gleaner cancel %1$s, and then repeat this command.";
+    } else {
+      sentences =
+          "Workers are still running job %1$s: use gleaner wait %1$s to wait for its end, or gleaner cancel %1$s to end it now.";
+    }
+    return GleanerException.configuration(sentences.formatted(job.job()));
+  }
+
+  RerunOptions options() {
+    return options;
   }
 
   JobFiles files() {
@@ -93,6 +138,9 @@ final class ReplacedJob implements AutoCloseable {
   }
 
   Results results() {
+    if (results == null) {
+      results = Results.open(files, files.results());
+    }
     return results;
   }
 
@@ -101,8 +149,8 @@ final class ReplacedJob implements AutoCloseable {
    * again.
    */
   boolean hasItemsToRemake() {
-    Collector.showNow(session, results);
-    return RepeatedJob.check(files, results.log(), options.work()).hasItemsToRun();
+    Collector.showNow(session, results());
+    return RepeatedJob.check(files, results().log(), options.work()).hasItemsToRun();
   }
 
   /**
@@ -112,12 +160,12 @@ final class ReplacedJob implements AutoCloseable {
    */
   void collect(Optional<Path> resultFile) {
     if (options.mode() == RerunOptions.Mode.REFRESH) {
-      results.outputs().acceptLostOutputs();
+      results().outputs().acceptLostOutputs();
     }
-    Comparison.requireResults(options, session, results, resultFile);
-    Collector.showNow(session, results);
+    Comparison.requireResults(options, session, results(), resultFile);
+    Collector.showNow(session, results());
     if (!servers.own() && PrintedRecord.coversAllResults(session)) {
-      files.noteShown(results.bytes());
+      files.noteShown(results().bytes());
     }
   }
 
@@ -128,13 +176,51 @@ final class ReplacedJob implements AutoCloseable {
    * @param foreignWorkers whether someone else starts the workers, which must have stopped already
    */
   boolean end(@Nullable EndListener listener, boolean foreignWorkers) {
+    return end(listener, foreignWorkers, LIST_UPDATED);
+  }
+
+  private boolean end(@Nullable EndListener listener, boolean foreignWorkers, String reason) {
     if (listener != null && session.summary().ended()) {
       var unused = new EndNotice(listener, stop, servers.caller()).tell(session);
     }
-    stopItems(foreignWorkers);
-    long before = results.next();
-    Collector.showNow(session, results);
-    return results.next() > before;
+    stopItems(foreignWorkers, reason);
+    long before = results().next();
+    Collector.showNow(session, results());
+    return results().next() > before;
+  }
+
+  /**
+   * Ends the Job, collects its results and deletes it, for {@code fill --redo-all}. The next Job of
+   * the name moves the log to the {@link SavedResults}.
+   *
+   * @param hasItems whether the next Job has anything to run
+   */
+  void replaceWithRedo(@Nullable EndListener listener, QueueAccess queue, boolean hasItems) {
+    boolean unused = end(listener, /* foreignWorkers= */ true, REDONE);
+    // A log that is hidden beside a table belongs to this Job alone, and would stay for ever.
+    List<ResultPlace> hidden =
+        ResultPlace.of(session).stream()
+            .filter(place -> place.log().endsWith(files.hiddenLogName()))
+            .toList();
+    try (OtherLogs others = new OtherLogs(results())) {
+      others.addNew(hidden);
+    }
+    if (hasItems) {
+      handOnSuspension();
+    }
+    SavedResults.mark(files);
+    queue.admin().delete();
+    session.delete();
+    hidden.forEach(place -> files.deleteHiddenFilesAt(place.log()));
+  }
+
+  /** Makes the next Job begin suspended, if this one was until it was ended to be replaced. */
+  void handOnSuspension() {
+    JobView view = session.summary().view();
+    if ((view.suspended() || view.draining())
+        && (view.reason().equals(LIST_UPDATED) || view.reason().equals(REDONE))) {
+      new KeptSuspension(files.folder()).handOnFrom(session.uid());
+    }
   }
 
   /**
@@ -160,7 +246,7 @@ final class ReplacedJob implements AutoCloseable {
   }
 
   /** Ends the Job and waits until no item runs. */
-  private void stopItems(boolean foreignWorkers) {
+  private void stopItems(boolean foreignWorkers, String reason) {
     Leftovers left = Leftovers.in(files.folder(), servers.caller().env());
     Leftovers unused = left.stop(session, "the list was updated");
     if (servers.own()) {
@@ -172,11 +258,10 @@ final class ReplacedJob implements AutoCloseable {
     }
     JobSummary seen = session.summary();
     if (!seen.ended()) {
-      GleanerException.refuseIf(
-          foreignWorkers && seen.hasLiveWorkers(),
-          "Workers are still running job %s: use gleaner wait %s to wait for its end."
-              .formatted(servers.job(), servers.job()));
-      session.asLeader(token -> new LedgerRequest.Fail(token, "ListUpdated"));
+      if (foreignWorkers) {
+        requireNoWorkers(seen);
+      }
+      session.asLeader(token -> new LedgerRequest.Fail(token, reason));
     }
     while (!session.durably(session::summary).view().isOver()) {
       stop.goOnOrThrow(POLL_INTERVAL);
@@ -185,7 +270,7 @@ final class ReplacedJob implements AutoCloseable {
 
   @Override
   public void close() {
-    try (session) {
+    if (results != null) {
       results.close();
     }
   }

@@ -46,7 +46,7 @@ public final class Rerun {
   private volatile boolean planned;
 
   /**
-   * Creates the decision of one run or fill.
+   * Creates the decision of one run, or of one update by a fill.
    *
    * @param listener receives the end notification of a replaced Job, if a killed run has not sent
    *     it
@@ -75,8 +75,7 @@ public final class Rerun {
 
   /** Returns the input rule of the Job to open. Every version reads its list as the first did. */
   private InputRule prepare(JobServers servers, String role, EarlierJob earlier) {
-    Optional<JobSummary> stored =
-        earlier.stored().or(() -> earlier.completeReplacement(servers, options.asked(), stop));
+    Optional<JobSummary> stored = earlier.storedOrCompleted(servers, options.asked(), stop);
     InputRule rule =
         stored
             .map(job -> JobParameters.inputRule(job.spec().parameters()))
@@ -102,7 +101,8 @@ public final class Rerun {
     if (options.mode() == Mode.REPEAT && !mayRemake) {
       return rule;
     }
-    try (ReplacedJob existing = ReplacedJob.lead(servers, role, options, stop)) {
+    try (JobSession session = servers.session(role, stop);
+        ReplacedJob existing = ReplacedJob.lead(servers, session, options, stop)) {
       if (options.mode() == Mode.REPEAT && !rule.updated() && !existing.hasItemsToRemake()) {
         return rule;
       }
@@ -114,8 +114,18 @@ public final class Rerun {
         // The list was piped in and is stored, so this is the printed command for resuming.
         return rule;
       }
-      return revise(existing, earlier.queue(), rule, /* foreignWorkers= */ role.equals("fill"));
+      return revise(
+          existing, earlier.queue(), rule, /* foreignWorkers= */ false, /* isRedo= */ false);
     }
+  }
+
+  /**
+   * Updates a Job whose workers someone else starts, and returns the input rule of the Job to open.
+   *
+   * @param isRedo whether the next version continues a {@code fill --redo-all}
+   */
+  InputRule updateForFill(ReplacedJob existing, QueueAccess queue, InputRule rule, boolean isRedo) {
+    return revise(existing, queue, rule, /* foreignWorkers= */ true, isRedo);
   }
 
   /** Plans the first Job of a name. */
@@ -142,7 +152,11 @@ public final class Rerun {
   }
 
   private InputRule revise(
-      ReplacedJob existing, QueueAccess queue, InputRule rule, boolean foreignWorkers) {
+      ReplacedJob existing,
+      QueueAccess queue,
+      InputRule rule,
+      boolean foreignWorkers,
+      boolean isRedo) {
     JobSession session = existing.session();
     JobFiles files = existing.files();
     Notices notices = session.notices();
@@ -178,7 +192,11 @@ public final class Rerun {
                 options.mode() != Mode.REFRESH,
                 startsAnew ? "" : session.spec().lineage(session.uid()),
                 kept.doneOutsideLedger(),
-                startsAnew ? "" : session.provenance().inheritance());
+                startsAnew ? "" : session.provenance().inheritance(),
+                isRedo);
+        if (foreignWorkers && revision.plan().count(it -> !it.keeps()) > 0) {
+          existing.handOnSuspension();
+        }
         leave(revision, kept, files, draft, next);
         queue.admin().delete();
         session.delete();
@@ -190,7 +208,7 @@ public final class Rerun {
     return rule;
   }
 
-  private static void retryFailed(JobSession session, QueueAccess queue, boolean foreignWorkers) {
+  static void retryFailed(JobSession session, QueueAccess queue, boolean foreignWorkers) {
     JobSummary job = session.summary();
     if (foreignWorkers && (job.failed() > 0 || job.view().phase() == Phase.FAILED)) {
       // A fill may exit without ever looking for items to put back.
@@ -254,13 +272,11 @@ public final class Rerun {
     report.stream().skip(1).forEach(notices::say);
   }
 
-  private static Path listIn(JobFiles draft) {
+  static Path listIn(JobFiles draft) {
     return draft.folder().file("whole-list");
   }
 
   private LedgerSpec spec(InputRule rule) {
-    return options
-        .asked()
-        .withParameters(JobParameters.withInputRule(options.asked().parameters(), rule));
+    return options.specFor(rule);
   }
 }

@@ -1,7 +1,9 @@
 package io.gleaner.coordinator.control;
 
 import io.gleaner.command.CommandReading;
+import io.gleaner.coordinator.input.InputRule;
 import io.gleaner.coordinator.input.KeyColumn;
+import io.gleaner.coordinator.job.description.JobParameters;
 import io.gleaner.coordinator.job.session.JobFiles;
 import io.gleaner.coordinator.job.session.ResultSources;
 import io.gleaner.coordinator.job.session.SpecDifference;
@@ -54,8 +56,7 @@ public record RerunOptions(
    *
    * @param key the columns that identify an item; empty if the whole item does
    */
-  public static RerunOptions forFill(
-      Mode mode, LedgerSpec asked, List<KeyColumn> key, FrontEnd frontEnd) {
+  static RerunOptions forFill(Mode mode, LedgerSpec asked, List<KeyColumn> key, FrontEnd frontEnd) {
     Work unknown =
         new Work(HandlerSettings.DEFAULT, List.of(), CommandReading.NONE, key, List.of());
     return new RerunOptions(
@@ -79,10 +80,7 @@ public record RerunOptions(
         mode != Mode.REFRESH && !redo.equals(Redo.NOTHING),
         "%s works only with %s."
             .formatted(redo.all() ? redoAll : redoOne, spell(frontEnd, "--refresh", "refresh()")));
-    GleanerException.refuseIf(
-        redo.all() && newCommand,
-        "%s keeps the finished items, and %s runs them again: leave one out."
-            .formatted(spell(frontEnd, "--new-command", "newCommand()"), redoAll));
+    checkChoice(newCommand, redo.all(), frontEnd);
     GleanerException.refuseIf(
         redo.all() && !redo.numbers().isEmpty(),
         "%s covers every item: leave %s out.".formatted(redoAll, redoOne));
@@ -97,6 +95,16 @@ public record RerunOptions(
         mode == Mode.REFRESH && work.isNumbered(),
         "%s cannot be used with {#}, because an item's number changes when the list does: use the item itself, or a column with an id."
             .formatted(option));
+  }
+
+  /** Throws a configuration error if the finished items are both to be kept and to be redone. */
+  public static void checkChoice(boolean newCommand, boolean redoAll, FrontEnd frontEnd) {
+    GleanerException.refuseIf(
+        redoAll && newCommand,
+        "%s keeps the finished items, and %s runs them again: leave one out."
+            .formatted(
+                spell(frontEnd, "--new-command", "newCommand()"),
+                spell(frontEnd, "--redo-all", "redoAll()")));
   }
 
   /**
@@ -127,6 +135,11 @@ public record RerunOptions(
                     "its input %s is no longer declared with %s"
                         .formatted(input, spell(frontEnd, "--when-newer", "whenNewer()"))));
     return changes;
+  }
+
+  /** Returns the settings of a Job that reads its input by this rule. */
+  LedgerSpec specFor(InputRule rule) {
+    return asked.withParameters(JobParameters.withInputRule(asked.parameters(), rule));
   }
 
   /** Returns whether the user has to choose what becomes of the finished items. */

@@ -154,6 +154,7 @@ public final class ResultReader implements AutoCloseable {
 
   /** Opens the place of the results if it is visible, or else this machine's own log. */
   private Results openLog(JobSession session, JobFiles files) {
+    destinations.namedFile().ifPresent(file -> new RedoRecord(session).makeRoomIn(file, files));
     Path own = destinations.ownLog(files);
     boolean isPrivate = locator.configured().isEmpty();
     Optional<ResultPlace> place =

@@ -27,6 +27,17 @@ public final class StopPoints {
     remaining = stop.isEmpty() ? -1 : point / 2 % (counting ? BEFORE_ITEMS : AMONG_ITEMS);
   }
 
+  /** Returns points that kill the run at the one with this number, counted from 0. */
+  public static StopPoints killingAt(int point) {
+    return new StopPoints(point);
+  }
+
+  private StopPoints(int point) {
+    kills = true;
+    counting = true;
+    remaining = point;
+  }
+
   public synchronized void itemsBegin() {
     counting = true;
   }

@@ -10,12 +10,19 @@ package io.gleaner.coordinator.input;
  * @param lineage the uid of the first Job whose checkpoints this one may use, or empty for its own
  * @param kept how many done items of the list an update has left out of the Job
  * @param work the {@link io.gleaner.ledger.Provenance#inheritance} from the earlier Job
+ * @param redo whether {@code fill --redo-all} has made the Job
  */
 public record InputRule(
-    boolean cleaned, int slots, boolean updated, String lineage, long kept, String work) {
+    boolean cleaned,
+    int slots,
+    boolean updated,
+    String lineage,
+    long kept,
+    String work,
+    boolean redo) {
   /** Creates the rule of a Job that begins a lineage. */
   public InputRule(boolean cleaned, int slots, boolean updated) {
-    this(cleaned, slots, updated, "", 0, "");
+    this(cleaned, slots, updated, "", 0, "", false);
   }
 
   /** The rule of a Job that has none stored: every byte is kept. */
@@ -23,6 +30,11 @@ public record InputRule(
 
   /** Returns the rule for the Job that replaces this one in an update. */
   public InputRule forUpdate() {
-    return new InputRule(cleaned, slots, true, lineage, kept, work);
+    return new InputRule(cleaned, slots, true, lineage, kept, work, redo);
+  }
+
+  /** Returns this rule for a Job that is a redo, or is none. */
+  public InputRule withRedo(boolean isRedo) {
+    return new InputRule(cleaned, slots, updated, lineage, kept, work, isRedo);
   }
 }

@@ -17,6 +17,7 @@ import io.gleaner.coordinator.job.session.CheckpointPlaces;
 import io.gleaner.coordinator.job.session.JobFiles;
 import io.gleaner.coordinator.job.session.JobNotes;
 import io.gleaner.coordinator.job.session.JobSession;
+import io.gleaner.coordinator.job.session.KeptSuspension;
 import io.gleaner.coordinator.job.session.LastSeen;
 import io.gleaner.coordinator.job.session.QueueAccess;
 import io.gleaner.coordinator.job.session.ResultSources;
@@ -315,10 +316,10 @@ public final class JobRun implements AutoCloseable {
     found = session().summary();
   }
 
-  /** Opens the input, waits until this process leads the Job, and returns the input's filler. */
+  /** Waits until this process leads the Job, opens the input, and returns the input's filler. */
   public Filler startFilling(RunOwner owner) {
-    openInput(owner);
     lead();
+    openInput(owner);
     Filler filler = pipeline.filler(input(), owner.notices());
     owner.itemKind().ifPresent(filler::recordColumns);
     return filler;
@@ -506,6 +507,7 @@ public final class JobRun implements AutoCloseable {
       session().lead();
     } else {
       session().lead(files());
+      new KeptSuspension(files().folder()).applyTo(session());
       keepEarlierResults();
     }
   }

@@ -43,8 +43,13 @@ record ResultLine(String uid, long index, long number, String status) {
 
   /** Returns whether the line belongs to a Job with a generated name. */
   static boolean isUnnamed(byte[] line) {
+    return new JobName(jobOf(line)).isGenerated();
+  }
+
+  /** Returns the name of the Job that a whole line belongs to. */
+  static String jobOf(byte[] line) {
     try {
-      return new JobName(Trees.JSON.readTree(line).path("job").asText()).isGenerated();
+      return Trees.JSON.readTree(line).path("job").asText();
     } catch (IOException e) {
       throw new UncheckedIOException("reading from memory", e);
     }

@@ -10,6 +10,7 @@ import io.gleaner.failure.GleanerException;
 import io.gleaner.item.Bytes;
 import io.gleaner.ledger.ItemResult;
 import java.io.IOException;
+import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -148,6 +149,22 @@ public final class ResultLog implements ResultSink {
       }
     }
     return false;
+  }
+
+  /**
+   * Returns whether a file begins with a result of another Job that had this name. Call it before
+   * this process locks the file, because it would release that lock.
+   */
+  public static boolean isOfNamesake(Path file, String job, EarlierResults current)
+      throws IOException {
+    try (FileChannel channel = FileChannel.open(file)) {
+      LineReader first = new LineReader(file, channel, 0);
+      ResultLine line = first.next() ? ResultLine.parse(first.line()) : null;
+      return line != null
+          && !current.isVersionOf(line.uid())
+          && ResultLine.isWhole(first.line())
+          && ResultLine.jobOf(first.line()).equals(job);
+    }
   }
 
   /** Returns whether {@link #copy} would empty a file in which some result has output. */

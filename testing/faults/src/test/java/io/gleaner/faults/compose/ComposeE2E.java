@@ -123,7 +123,7 @@ class ComposeE2E {
           .doesNotContain("run again")
           .endsWith("exit 0");
       assertThat(project.set("COMMAND", "echo second").runJob())
-          .contains("another command", "another JOB", "complete: 1 done")
+          .contains("another command", "--redo-all in FILL_OPTIONS", "complete: 1 done")
           .endsWith("exit 0");
 
       project.prepareSample(2, "set -o pipefail; echo second {} | tr a-z A-Z && echo größer");
@@ -137,6 +137,14 @@ class ComposeE2E {
           .contains("SECOND ITEM-1\ngrößer")
           .doesNotContain("run again")
           .endsWith("exit 0");
+
+      project.set("FILL_OPTIONS", "--redo-all");
+      for (String night : List.of("monday", "tuesday")) {
+        assertThat(project.set("COMMAND", "echo " + night).runJob())
+            .contains("starts anew", night + " item-0", night + " item-1")
+            .doesNotContain("another command")
+            .endsWith("exit 0");
+      }
     }
   }
 

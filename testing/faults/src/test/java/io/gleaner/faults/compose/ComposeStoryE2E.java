@@ -37,12 +37,11 @@ class ComposeStoryE2E extends StoryContract {
 
   @Override
   protected Outcome start(Choice choice) throws IOException {
-    String accept = choice == Choice.ACCEPT ? choice.option() : "";
     String output =
         compose
-            .set("JOB", choice == Choice.START_ANEW ? "anew" : "story")
+            .set("JOB", "story")
             .set("COMMAND", command("."))
-            .set("FILL_OPTIONS", "--csv table.csv --update --max-attempts 1 " + accept)
+            .set("FILL_OPTIONS", "--csv table.csv --update --max-attempts 1 " + choice.option())
             .runJob();
     int code = Integer.parseInt(output.substring(output.lastIndexOf(' ') + 1));
     return new Outcome(code, output, output, project());

@@ -143,6 +143,21 @@ class ProductionE2E {
             "FILL_OPTIONS=--csv /job/ITEMS --max-attempts 1 --update");
     fetch("two", 0);
     assertThat(Files.readString(fetched.resolve("results.jsonl"))).contains("new too", "bad again");
+
+    cluster().kubectl("delete", "-k", two);
+    site()
+        .apply(
+            "job",
+            "two",
+            site().workerImage(),
+            List.of("name,code", "good,0", "bad,1", "new,0"),
+            "COMMAND=echo {name} anew",
+            "PARALLELISM=1",
+            "FILL_OPTIONS=--csv /job/ITEMS --max-attempts 1 --redo-all");
+    fetch("two", 0);
+    assertThat(Files.readAllLines(fetched.resolve("results.jsonl")))
+        .hasSize(3)
+        .allMatch(line -> line.contains(" anew"));
   }
 
   @Test

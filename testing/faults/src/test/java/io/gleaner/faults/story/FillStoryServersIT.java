@@ -24,7 +24,7 @@ class FillStoryServersIT extends StoryContract {
 
   @AfterEach
   void deleteJobs() throws Exception {
-    shell("gleaner delete --force %s %1$s-anew".formatted(job), SERVERS);
+    shell("gleaner delete --force %s".formatted(job), SERVERS);
   }
 
   @Override
@@ -40,11 +40,7 @@ class FillStoryServersIT extends StoryContract {
         wait
         gleaner results $job --follow
         """
-            .formatted(
-                choice == Choice.START_ANEW ? job + "-anew" : job,
-                choice == Choice.ACCEPT ? choice.option() : "",
-                OUTPUT,
-                command(".")),
+            .formatted(job, choice.option(), OUTPUT, command(".")),
         SERVERS);
   }
 

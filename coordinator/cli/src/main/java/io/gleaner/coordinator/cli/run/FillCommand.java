@@ -8,26 +8,28 @@ import io.gleaner.coordinator.cli.context.Interruption;
 import io.gleaner.coordinator.cli.options.FillOptions;
 import io.gleaner.coordinator.cli.options.ItemOptions;
 import io.gleaner.coordinator.cli.options.SweepSigns;
+import io.gleaner.coordinator.control.Fill;
+import io.gleaner.coordinator.control.FillRequest;
+import io.gleaner.coordinator.control.FillRequest.Flag;
 import io.gleaner.coordinator.control.JobAttachment;
 import io.gleaner.coordinator.control.JobServers;
-import io.gleaner.coordinator.control.NamedJobHome;
 import io.gleaner.coordinator.control.RerunOptions;
-import io.gleaner.coordinator.control.RunRequest;
 import io.gleaner.coordinator.input.OtherInputException;
-import io.gleaner.coordinator.job.description.JobParameters;
 import io.gleaner.coordinator.lifecycle.JobRun;
 import io.gleaner.failure.ExitCode;
 import io.gleaner.failure.FrontEnd;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.failure.Remedy;
 import io.gleaner.item.Chunk;
-import io.gleaner.ledger.LedgerSpec;
 import io.gleaner.ledger.Provenance;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.Callable;
+import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -60,7 +62,7 @@ public final class FillCommand extends CommonOptions implements Callable<Integer
   @Option(
       names = "--missing",
       description =
-          "Publish all unfinished items again, for example after the queue was purged. Duplicate messages are harmless.")
+          "Publish all unfinished items again, for example after the queue was purged. Duplicate messages are harmless. The Job keeps the settings that are not given.")
   private boolean missing;
 
   @Option(
@@ -74,6 +76,12 @@ public final class FillCommand extends CommonOptions implements Callable<Integer
       description =
           "Keep the results of finished items although the workers' command, a script or their image has changed. Without a list, do only this.")
   private boolean newCommand;
+
+  @Option(
+      names = "--redo-all",
+      description =
+          "Start the Job anew, so that all items run again. The earlier results are saved first, and the last five sets are kept. Repeating the command continues a redo that has not ended.")
+  private boolean redoAll;
 
   @Mixin private final FillOptions options = new FillOptions();
   @Mixin private final ClusterOptions cluster = new ClusterOptions();
@@ -117,6 +125,7 @@ public final class FillCommand extends CommonOptions implements Callable<Integer
     ItemOptions items = options.items;
     options.check();
     options.job.check();
+    RerunOptions.checkChoice(newCommand, redoAll, context.frontEndOfFill());
     require(
         !items.refresh,
         "--refresh must know the command and its files, and fill does not. To go on with a new list, %s instead.%s"
@@ -175,27 +184,34 @@ public final class FillCommand extends CommonOptions implements Callable<Integer
                 : "");
   }
 
+  private Set<Flag> flags() {
+    Map<Flag, Boolean> given =
+        Map.of(
+            Flag.UPDATE, options.items.update,
+            Flag.REDO_ALL, redoAll,
+            Flag.MISSING, missing,
+            Flag.FOLLOW, follow,
+            Flag.NEW_COMMAND, newCommand);
+    return given.keySet().stream().filter(given::get).collect(Collectors.toSet());
+  }
+
   private ExitCode run(Interruption interruption) {
     boolean compose = new ComposeEnvironment(context.env()).isPresent();
-    LedgerSpec spec =
-        options
-            .job
-            .policy()
-            .ledgerSpec(
-                JobParameters.text(options.items.format()),
-                compose ? COMPOSE_CHUNK : Chunk.SIZE,
-                options.items.haveColumns());
+    FillRequest request =
+        new FillRequest(
+            options.job.policy(),
+            options.items.format(),
+            compose ? COMPOSE_CHUNK : Chunk.SIZE,
+            options.items.haveColumns(),
+            options.items.key,
+            flags(),
+            context.frontEndOfFill());
     JobServers servers = locator().shared(job);
-    RerunOptions wanted =
-        RerunOptions.forFill(
-            options.items.mode(), spec, options.items.key, context.frontEndOfFill());
-
-    RunRequest request =
+    try (Fill fill =
         new GivenList(options, job, context, interruption::checkEnd)
-            .request(servers, "fill", wanted, interruption.stop);
-    try (JobRun run = JobRun.openToFill(NamedJobHome.on(servers, request), interruption.stop)) {
-      ForegroundFill shown = new ForegroundFill(options, context, run, interruption);
-      run.workWatch().beginFill(newCommand);
+            .openFill(servers, request, interruption.stop)) {
+      JobRun run = fill.run();
+      ForegroundFill shown = new ForegroundFill(options, context, fill, interruption);
       try {
         return follow
             ? shown.follow(

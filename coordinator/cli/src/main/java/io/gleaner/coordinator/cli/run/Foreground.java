@@ -66,9 +66,14 @@ abstract class Foreground implements RunOwner {
         new FailureTally(run.files().itemNames(), progress::tell, run.session()::errorTail);
   }
 
-  /** Returns whether a pipe may have further items after all those that an earlier one had. */
-  boolean takesMoreItems() {
-    return false;
+  /** Opens the items that the options name. */
+  ItemSource openItems(JobFiles files) {
+    return openItems(files, /* mayGrow= */ false);
+  }
+
+  /** With {@code mayGrow}, a pipe may have further items after all those of an earlier one. */
+  final ItemSource openItems(JobFiles files, boolean mayGrow) {
+    return options.items.open(files, mayGrow, context, bytes -> interruption.checkEnd());
   }
 
   @Override
@@ -78,10 +83,10 @@ abstract class Foreground implements RunOwner {
 
   @Override
   public final ItemSource openInput(JobFiles files) {
-    ItemSource input =
-        options.items.open(files, takesMoreItems(), context, bytes -> interruption.checkEnd());
+    ItemSource input = openItems(files);
     if (options.sortsItems()
         && !options.results.hasClient()
+        && !options.items.canReadAgain()
         && input instanceof Spool pipe
         && !pipe.complete()) {
       context.remark("sorting needs the whole list, so no item starts before the input has ended.");

@@ -6,11 +6,13 @@ import io.gleaner.coordinator.cli.context.CliContext;
 import io.gleaner.coordinator.cli.context.ComposeAdvice;
 import io.gleaner.coordinator.cli.context.Interruption;
 import io.gleaner.coordinator.cli.options.FillOptions;
+import io.gleaner.coordinator.control.Fill;
+import io.gleaner.coordinator.control.RedoRecord;
 import io.gleaner.coordinator.control.Verdict;
+import io.gleaner.coordinator.input.ItemSource;
 import io.gleaner.coordinator.input.OtherInputException;
 import io.gleaner.coordinator.items.fill.Filler;
 import io.gleaner.coordinator.job.session.JobFiles;
-import io.gleaner.coordinator.lifecycle.JobRun;
 import io.gleaner.coordinator.lifecycle.RunEnd;
 import io.gleaner.coordinator.results.output.Results;
 import io.gleaner.coordinator.terminal.Texts;
@@ -33,13 +35,15 @@ final class ForegroundFill extends Foreground {
   /** How long to wait for the first report of the workers that were started with this command. */
   private static final Duration REPORT_TIMEOUT = Duration.ofSeconds(30);
 
+  private final Fill fill;
   private final ComposeEnvironment compose;
   private @Nullable FollowedWorkers followed;
   private long reportsReadTo;
   private long nextCheckNanos = System.nanoTime();
 
-  ForegroundFill(FillOptions options, CliContext context, JobRun run, Interruption interruption) {
-    super(options, context, run, interruption, ItemResult::item);
+  ForegroundFill(FillOptions options, CliContext context, Fill fill, Interruption interruption) {
+    super(options, context, fill.run(), interruption, ItemResult::item);
+    this.fill = fill;
     this.compose = new ComposeEnvironment(context.env());
   }
 
@@ -67,6 +71,7 @@ final class ForegroundFill extends Foreground {
     context.remark(
         "job %s has %s and is %ssealed."
             .formatted(run.session().job(), items, seal || wasSealed() ? "" : "not "));
+    fill.nothingRan().ifPresent(context::say);
     return ExitCode.COMPLETE;
   }
 
@@ -75,8 +80,8 @@ final class ForegroundFill extends Foreground {
   }
 
   @Override
-  boolean takesMoreItems() {
-    return !wasSealed();
+  ItemSource openItems(JobFiles files) {
+    return fill.openInput(files).orElseGet(() -> openItems(files, /* mayGrow= */ !wasSealed()));
   }
 
   @Override
@@ -105,48 +110,59 @@ final class ForegroundFill extends Foreground {
 
   /** Publishes the items, and shows the results until the Job has ended. */
   ExitCode follow(WorkerBackend workers) {
+    Filler unused = start();
     boolean created = run.session().opened().created();
-    JobSummary before = run.session().summary();
     FollowedWorkers reports = new FollowedWorkers(created ? List.of() : newReports(), context);
     followed = reports;
-    Filler unused = start();
     RunEnd end = run.follow(this, workers);
     if (end.job().view().isOver() && !interruption.stop.requested()) {
       // Only with --update do those workers wait for this command, and so report after it has
       // begun.
-      boolean awaitsWorkers =
-          options.items.update && (compose.startsWorkers() || frontEnd() == FrontEnd.OVERLAY);
+      boolean awaitsWorkers = options.items.update && startsWithWorkers();
       boolean compared =
           run.workWatch()
               .awaitComparison(
                   this, awaitsWorkers ? REPORT_TIMEOUT : Duration.ZERO, interruption.stop);
       reports.show(newReports());
-      if (!compared && (!created || awaitsWorkers || end.job().done() > 0)) {
-        earlierResults(before, created).ifPresent(context::say);
+      // Uncollected results may be those of workers that were started together with this command.
+      Optional<String> nothingRan =
+          fill.nothingRan()
+              .filter(it -> !startsWithWorkers() || fill.found().waitingResults() == 0);
+      if (nothingRan.isPresent()) {
+        context.say(nothingRan.get());
+      } else if (!compared && (!created || awaitsWorkers || end.job().done() > 0)) {
+        earlierResults().ifPresent(context::say);
       }
     }
     ExitCode code = end(verdict(end), end.shown(), () -> "the same command.");
+    if (isDelivered(end)) {
+      new RedoRecord(run.session()).finishFollowing();
+    }
     if (compose.isPresent() && code == ExitCode.JOB_FAILED) {
       context.say(ComposeAdvice.retry(options.items.update));
     }
     return code;
   }
 
+  private boolean startsWithWorkers() {
+    return compose.startsWorkers() || frontEnd() == FrontEnd.OVERLAY;
+  }
+
+  /** Returns whether repeating this command could deliver no more of the Job's end. */
+  private boolean isDelivered(RunEnd end) {
+    return end.job().view().isOver()
+        && !interruption.signalled()
+        && (options.endListener() == null || run.session().summary().told());
+  }
+
   /** Says that results are older than this command, which does not know what has made them. */
-  private Optional<String> earlierResults(JobSummary job, boolean created) {
-    // Uncollected results may be those of workers that were started together with this command.
-    boolean nothingRuns = !created && job.ended() && job.waitingResults() == 0;
-    if (job.doneOfList() == 0 && (!nothingRuns || job.total() == 0)) {
-      return Optional.empty();
-    }
-    String fact =
-        nothingRuns
-            ? "nothing ran, because job %s had already ended.".formatted(job.job())
-            : "job %s was begun earlier, so only its unfinished items ran.".formatted(job.job());
-    return Optional.of(
-        fact
-            + " Finished items do not run again, even if the workers' command has changed. To run them all again, %s."
-                .formatted(frontEnd().word(Remedy.REDO_ALL)));
+  private Optional<String> earlierResults() {
+    return Optional.of(fill.found())
+        .filter(job -> job.doneOfList() > 0 && !fill.continuesRedo())
+        .map(
+            job ->
+                "job %s was begun earlier, so only its unfinished items ran. %s"
+                    .formatted(job.job(), fill.howToRedo()));
   }
 
   @Override
@@ -172,7 +188,7 @@ final class ForegroundFill extends Foreground {
   }
 
   private Filler start() {
-    Filler filler = run.startFilling(this);
+    Filler filler = fill.start(this);
     interruption.during(progress, () -> {});
     return filler;
   }
@@ -189,6 +205,10 @@ final class ForegroundFill extends Foreground {
 
   @Override
   public Results openResults(JobFiles files) {
+    options
+        .results
+        .jsonLines()
+        .ifPresent(file -> new RedoRecord(run.session()).makeRoomIn(file, files));
     // The next --update needs this machine's own log of what was done.
     return options.items.update ? delivery.openForRun() : delivery.openForFill();
   }

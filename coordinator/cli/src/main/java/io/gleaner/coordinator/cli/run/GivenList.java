@@ -4,7 +4,10 @@ import io.gleaner.config.JobName;
 import io.gleaner.coordinator.cli.context.CliContext;
 import io.gleaner.coordinator.cli.context.CommonOptions;
 import io.gleaner.coordinator.cli.options.FillOptions;
+import io.gleaner.coordinator.concurrent.StopSignal;
 import io.gleaner.coordinator.concurrent.StopToken;
+import io.gleaner.coordinator.control.Fill;
+import io.gleaner.coordinator.control.FillRequest;
 import io.gleaner.coordinator.control.JobServers;
 import io.gleaner.coordinator.control.ListInput;
 import io.gleaner.coordinator.control.Rerun;
@@ -28,12 +31,25 @@ record GivenList(FillOptions options, JobName job, CliContext context, Runnable 
    * list.
    */
   RunRequest request(JobServers servers, String role, RerunOptions wanted, StopToken stop) {
-    if (!options.items.keyColumns().isEmpty()) {
-      JobFiles.keepKey(servers.folder(), options.items.keyColumns());
-    }
+    keepKey(servers);
     Rerun rerun = new Rerun(wanted, this, options.endListener(), stop);
     options.items.planned = rerun::isPlanned;
     return rerun.request(servers, role, options.job.queueType);
+  }
+
+  /** Opens the Job of a fill, and lets the item options know what has become of the list. */
+  Fill openFill(JobServers servers, FillRequest request, StopSignal stop) {
+    keepKey(servers);
+    Fill fill =
+        Fill.open(servers, request, options.job.queueType, this, options.endListener(), stop);
+    options.items.planned = fill::isPlanned;
+    return fill;
+  }
+
+  private void keepKey(JobServers servers) {
+    if (!options.items.keyColumns().isEmpty()) {
+      JobFiles.keepKey(servers.folder(), options.items.keyColumns());
+    }
   }
 
   @Override

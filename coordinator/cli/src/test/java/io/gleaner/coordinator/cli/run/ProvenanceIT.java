@@ -46,7 +46,7 @@ class ProvenanceIT {
     for (String line : List.of("results j", "wait j", "status j", "fill --job=j --follow ::: a")) {
       Outcome outcome = job.gleaner(line);
       reported(outcome);
-      assertThat(outcome.err()).contains("gleaner fill --job j --new-command", "gleaner delete j");
+      assertThat(outcome.err()).contains("gleaner fill --job j --new-command", "with --redo-all");
     }
 
     quiet(job.gleaner("fill --job=j --new-command ::: a"));
@@ -126,7 +126,9 @@ class ProvenanceIT {
 
     Outcome changed = startTogether("--update", "two");
     reported(changed);
-    assertThat(changed.err()).contains("FILL_OPTIONS", "another JOB").doesNotContain("--job");
+    assertThat(changed.err())
+        .contains("--new-command in FILL_OPTIONS", "--redo-all in FILL_OPTIONS")
+        .doesNotContain("--job");
 
     quiet(startTogether("--update --new-command", "three"));
     quiet(startTogether("--update", "three"));

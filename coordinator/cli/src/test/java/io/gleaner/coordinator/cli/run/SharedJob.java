@@ -50,21 +50,24 @@ record SharedJob(Map<String, String> env) {
 
   /** Runs a command line whose words have no spaces. */
   Outcome gleaner(String line) {
+    return gleaner(line, InputStream.nullInputStream());
+  }
+
+  Outcome gleaner(String line, InputStream in) {
     ByteArrayOutputStream out = new ByteArrayOutputStream();
     ByteArrayOutputStream err = new ByteArrayOutputStream();
     CliContext context =
-        new CliContext(
-            env,
-            InputStream.nullInputStream(),
-            out,
-            new PrintStream(err, true, StandardCharsets.UTF_8));
+        new CliContext(env, in, out, new PrintStream(err, true, StandardCharsets.UTF_8));
     int code = GleanerMain.run(line.split(" ", -1), context);
     return new Outcome(
         code, out.toString(StandardCharsets.UTF_8), err.toString(StandardCharsets.UTF_8));
   }
 
   Outcome worker(String... words) {
-    StringWriter err = new StringWriter();
+    return worker(new StringWriter(), words);
+  }
+
+  Outcome worker(StringWriter err, String... words) {
     int code =
         WorkerMain.commandLine(env, new PrintWriter(err, true))
             .execute(

@@ -65,6 +65,11 @@ public final class Filler {
   private final ColumnRecorder columns;
   private final Optional<HighWaterMark> planned;
   private HighWaterMark mark;
+  private boolean sealed;
+
+  /** The leader token under which the ledger's mark was last compared with {@link #mark}. */
+  private long comparedUnder;
+
   private final Deque<HighWaterMark> unconfirmed = new ArrayDeque<>();
   private long passes;
   private long markedNanos = System.nanoTime();
@@ -95,8 +100,8 @@ public final class Filler {
   private LongConsumer marked = items -> {};
 
   /**
-   * Creates a filler without starting it. The stop token does not interrupt a read that is blocked
-   * on the input.
+   * Creates a filler without starting it. The session should lead the Job already. The stop token
+   * does not interrupt a read that is blocked on the input.
    */
   public Filler(
       JobSession session,
@@ -120,6 +125,7 @@ public final class Filler {
     this.returnCheck =
         new FutureTask<>(() -> retry.insistOn(queue.admin()::verifyRedelivery), true);
     this.mark = new HighWaterMark(session.opened().mark(), session.opened().digest());
+    this.sealed = session.opened().total() >= 0;
     this.checked = mark.items() > 0 ? 0 : -1;
   }
 
@@ -190,20 +196,30 @@ public final class Filler {
     declare();
     Thread unused = Background.run("proof", returnCheck, error -> {});
     try {
-      boolean sealed = session.opened().total() >= 0;
-      FillResult all = sealed ? new FillResult(mark.items(), true) : retry.insist(this::pass);
-      if (all.complete()) {
-        Background.result(returnCheck);
-        if (seal && !sealed) {
-          seal(all.items());
+      while (true) {
+        try {
+          return publishRest(seal);
+        } catch (OvertakenException e) {
+          requireSameInput();
         }
       }
-      return all;
     } finally {
       // If the broker is blocking publishers, the check would otherwise wait on after filling has
       // ended.
       returnCheck.cancel(true);
     }
+  }
+
+  private FillResult publishRest(boolean seal) {
+    FillResult all = sealed ? new FillResult(mark.items(), true) : retry.insist(this::pass);
+    if (all.complete()) {
+      Background.result(returnCheck);
+      // A seal that this filler has come upon since it began may not be durable yet.
+      if (seal && session.opened().total() < 0) {
+        seal(all.items());
+      }
+    }
+    return all;
   }
 
   /**
@@ -214,7 +230,7 @@ public final class Filler {
     HighWaterMark known = planned.orElse(mark);
     try (ItemCursor cursor = input.items()) {
       ItemDigest unused = known.check(mark.items() == 0 ? cursor : cursor.watchedBy(this::count));
-      if ((planned.isPresent() || session.opened().total() >= 0) && cursor.next() != null) {
+      if ((planned.isPresent() || sealed) && cursor.next() != null) {
         throw new OtherInputException(
             "it has more than the " + known.items() + " items of before.");
       }
@@ -243,7 +259,8 @@ public final class Filler {
   private void markWholeList(HighWaterMark all) {
     itemsRead = all.items();
     if (all.items() > mark.items()) {
-      advance(all);
+      // Sealing finds out whether another filler has been here since.
+      advance(all, token -> {});
     }
   }
 
@@ -452,7 +469,12 @@ public final class Filler {
 
   private void seal(long total) {
     while (true) {
-      LedgerReply reply = session.asLeaderDurably(token -> new LedgerRequest.Seal(token, total));
+      LedgerReply reply =
+          session.asLeaderDurably(
+              token -> {
+                requireNotOvertaken(token, mark);
+                return new LedgerRequest.Seal(token, total);
+              });
       if (!(reply instanceof LedgerReply.SealRefused refused)) {
         return;
       }
@@ -469,12 +491,47 @@ public final class Filler {
   }
 
   private void advance(HighWaterMark to) {
+    advance(to, token -> requireNotOvertaken(token, to));
+  }
+
+  private void advance(HighWaterMark to, LongConsumer checkUnderToken) {
     // The items below the mark must be readable again in case the queue is lost.
     input.sync();
     columns.restore();
-    session.asLeader(token -> new LedgerRequest.Filled(token, to.items(), to.digest()));
+    session.asLeader(
+        token -> {
+          checkUnderToken.accept(token);
+          return new LedgerRequest.Filled(token, to.items(), to.digest());
+        });
     mark = to;
     marked.accept(to.items());
+  }
+
+  /**
+   * Reads the Job again if the lead has been taken anew. If another filler has moved the mark or
+   * sealed the Job meanwhile, this takes over its state and throws an {@link OvertakenException}.
+   *
+   * @param next the mark that is being recorded, which an earlier try may have stored already
+   */
+  private void requireNotOvertaken(long token, HighWaterMark next) {
+    if (token == comparedUnder) {
+      return;
+    }
+    LedgerReply.Opened now = session.refreshed().opened();
+    comparedUnder = token;
+    HighWaterMark stored = new HighWaterMark(now.mark(), now.digest());
+    // A restart of Redis may have lost the latest marks.
+    boolean isOwn = stored.items() < mark.items() || stored.equals(mark) || stored.equals(next);
+    if (!isOwn || now.total() >= 0) {
+      mark = stored;
+      sealed = now.total() >= 0;
+      throw new OvertakenException();
+    }
+  }
+
+  /** Ends a pass over the input, which must be compared with the Job again. */
+  private static final class OvertakenException extends RuntimeException {
+    private static final long serialVersionUID = 1L;
   }
 
   /**

@@ -104,7 +104,8 @@ public final class JobParameters {
     String lineage = rule.lineage().isEmpty() ? "" : "," + field("lineage", rule.lineage());
     String kept = rule.kept() == 0 ? "" : ",\"kept\":" + rule.kept();
     String work = rule.work().isEmpty() ? "" : "," + field("work", rule.work());
-    return withObject(parameters, "input", members + lineage + kept + work);
+    String redo = rule.redo() ? ",\"redo\":true" : "";
+    return withObject(parameters, "input", members + lineage + kept + work + redo);
   }
 
   /** Returns the input rule in a Job's parameters, which is the raw one if they have none. */
@@ -116,7 +117,8 @@ public final class JobParameters {
         rule.path("updated").asBoolean(),
         rule.path("lineage").asText(),
         rule.path("kept").asLong(),
-        rule.path("work").asText());
+        rule.path("work").asText(),
+        rule.path("redo").asBoolean());
   }
 
   /** Adds the rule by which a Job sorts its items to its parameters. */

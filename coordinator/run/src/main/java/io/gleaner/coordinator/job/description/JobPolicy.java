@@ -17,6 +17,7 @@ import io.gleaner.ledger.LedgerSpec;
 import io.gleaner.retry.FailurePolicy;
 import io.gleaner.retry.FailureRule;
 import io.gleaner.retry.RetryPolicy;
+import io.gleaner.settings.JobSettings;
 import io.gleaner.settings.Settings;
 import java.time.Duration;
 import java.util.Collections;
@@ -29,6 +30,42 @@ import org.jspecify.annotations.Nullable;
 public record JobPolicy(Settings values) {
   /** The policy of a Job that was given no options. */
   public static final JobPolicy DEFAULT = new JobPolicy(Settings.NONE);
+
+  /** Returns the policy from which {@link #ledgerSpec} makes these stored settings. */
+  public static JobPolicy storedIn(LedgerSpec spec) {
+    RetryPolicy retry = spec.retry();
+    Settings values =
+        Settings.NONE
+            .with(LEASE, Duration.ofMillis(spec.leaseMillis()))
+            .with(MAX_ATTEMPTS, retry.maxAttempts())
+            .with(RETRY_DELAY, Duration.ofMillis(retry.initialDelayMillis()))
+            .with(MAX_RETRY_DELAY, Duration.ofMillis(retry.maxDelayMillis()))
+            .with(ON_EXIT, retry.failures().rules())
+            .with(RATE, spec.stepMicros())
+            .with(MAX_WAITING_RESULTS, spec.maxWaitingResultBytes())
+            .with(SPECULATE, spec.speculate())
+            .with(CHUNK, spec.chunk());
+    if (spec.maxFailedItems() != LedgerSpec.UNSET) {
+      values = values.with(MAX_FAILED_ITEMS, spec.maxFailedItems());
+    }
+    if (spec.tolerateFailedItems() != LedgerSpec.UNSET) {
+      values = values.with(TOLERATE_FAILED_ITEMS, spec.tolerateFailedItems());
+    }
+    if (spec.activeDeadlineMillis() != LedgerSpec.UNSET) {
+      values = values.with(ACTIVE_DEADLINE, Duration.ofMillis(spec.activeDeadlineMillis()));
+    }
+    return new JobPolicy(
+        values.withAll(JobParameters.order(spec).map(StartOrder::settings).orElse(Settings.NONE)));
+  }
+
+  /** Returns this policy with a Job's stored value for each setting that it does not give. */
+  public JobPolicy over(LedgerSpec stored) {
+    Settings kept = storedIn(stored).values;
+    if (StartOrder.of(values, /* columns= */ false).isPresent()) {
+      kept = kept.without(JobSettings.LONGEST_FIRST).without(JobSettings.LARGEST_FIRST);
+    }
+    return new JobPolicy(kept.withAll(values));
+  }
 
   /** Returns how long a worker keeps its items without a heartbeat. */
   public Duration lease() {

@@ -19,6 +19,11 @@ public record StartOrder(String template, boolean bySize, boolean columns) {
         .map(template -> new StartOrder(template, bySize, columns));
   }
 
+  /** Returns the setting that asks for this rule. */
+  Settings settings() {
+    return Settings.NONE.with(setting(bySize), template);
+  }
+
   private static Setting<String> setting(boolean bySize) {
     return bySize ? JobSettings.LARGEST_FIRST : JobSettings.LONGEST_FIRST;
   }

@@ -527,10 +527,11 @@ public record JobFiles(StateFolder folder, String uid, OptionalLong deliveredBef
 
   /**
    * Calls {@link #takeOver()}, and then clears the folder of other Jobs with this name. Those with
-   * results are set aside, and the files of the rest are removed.
+   * results are saved or set aside, and the files of the rest are removed.
    */
   public JobFiles prepare(Notices notices) {
     takeOver();
+    new SavedResults(folder).saveAllBut(entries(), notices);
     new UnknownResults(folder).setAsideAllBut(entries(), notices);
     List<String> all = folder.names(StateEntry::hasUid);
     List<String> own = entries().names(entry -> true);

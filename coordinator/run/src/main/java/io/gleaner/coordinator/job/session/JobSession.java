@@ -27,27 +27,40 @@ import java.util.UUID;
 import java.util.function.Function;
 import java.util.function.LongFunction;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One process's connection to one Job in the ledger. It retries requests until they are answered,
  * and becomes the Job's leader (its only active coordinator) when a request requires that. It
  * identifies the Job by uid, so a later Job with the same name is never mistaken for it.
  * Thread-safe.
- *
- * @param calls the ledger connection, which is closed with the session
- * @param spec the Job's settings as this process requested them
- * @param opened the Job's high-water mark, input digest and total when the session began
  */
-public record JobSession(
-    LedgerCalls calls,
-    JobName job,
-    LedgerSpec spec,
-    LedgerReply.Opened opened,
-    Leadership leadership)
-    implements AutoCloseable {
+public final class JobSession implements AutoCloseable {
+  private final LedgerCalls calls;
+  private final JobName job;
+  private final Leadership leadership;
+
+  /** The settings that this process wants the Job to have, or null if it takes the stored ones. */
+  private final @Nullable Wanted wanted;
+
+  private volatile State state;
+
+  private record Wanted(LedgerSpec spec, boolean newCommand) {}
+
+  private record State(LedgerSpec spec, LedgerReply.Opened opened) {}
+
   private JobSession(
-      LedgerCalls calls, JobName job, LedgerSpec spec, LedgerReply.Opened opened, String holder) {
-    this(calls, job, spec, opened, new Leadership(calls, job.value(), holder));
+      LedgerCalls calls, JobName job, Leadership leadership, @Nullable Wanted wanted, State state) {
+    this.calls = calls;
+    this.job = job;
+    this.leadership = leadership;
+    this.wanted = wanted;
+    this.state = state;
+  }
+
+  private JobSession(
+      LedgerCalls calls, JobName job, String holder, @Nullable Wanted wanted, State state) {
+    this(calls, job, new Leadership(calls, job.value(), holder), wanted, state);
   }
 
   /**
@@ -78,9 +91,10 @@ public record JobSession(
     if (!(reply instanceof LedgerReply.Opened opened)) {
       throw unexpected(reply);
     }
-    JobSession session = new JobSession(calls, job, spec, opened, holder);
-    if (amended) {
-      session.asLeaderDurably(token -> new LedgerRequest.Amend(token, session.spec()));
+    JobSession session =
+        new JobSession(calls, job, holder, new Wanted(spec, newCommand), new State(spec, opened));
+    if (amended && !session.takeLead()) {
+      throw gone(job);
     }
     return session;
   }
@@ -104,7 +118,7 @@ public record JobSession(
             .orElse(asked);
     if (openDurably(calls, uid, spec) instanceof LedgerReply.Opened opened
         && opened.uid().equals(uid)) {
-      return new JobSession(calls, job, spec, opened, holder);
+      return new JobSession(calls, job, holder, null, new State(spec, opened));
     }
     throw GleanerException.configuration(
         ("A job named %s already exists and was not created by gleaner apply. Remove"
@@ -125,7 +139,7 @@ public record JobSession(
     if (calls.send(new LedgerRequest.Open(found.uid(), found.spec()))
             instanceof LedgerReply.Opened now
         && now.uid().equals(found.uid())) {
-      JobSession session = new JobSession(calls, job, found.spec(), now, holder);
+      JobSession session = new JobSession(calls, job, holder, null, new State(found.spec(), now));
       if (!now.created()) {
         return session;
       }
@@ -137,27 +151,95 @@ public record JobSession(
 
   /** Returns this session with {@link #opened} read again. Only one of the two is to be closed. */
   public JobSession refreshed() {
-    LedgerReply.Opened now = attach(calls, job, leadership.holder).opened;
-    if (now.uid().equals(uid())) {
-      return new JobSession(calls, job, spec, now, leadership);
+    return new JobSession(calls, job, leadership, wanted, new State(spec(), readState().opened));
+  }
+
+  private State readState() {
+    while (true) {
+      LedgerSpec stored = summary().spec();
+      if (present(calls.send(new LedgerRequest.Open(uid(), stored)))
+          instanceof LedgerReply.Opened now) {
+        if (now.created()) {
+          // The Job was deleted after it was read, so the request has recreated it by mistake.
+          asLeader(LedgerRequest.Delete::new);
+        }
+        if (now.created() || !now.uid().equals(uid())) {
+          throw gone(job);
+        }
+        return new State(stored, now);
+      }
     }
-    throw gone(job);
+  }
+
+  /** Returns the ledger connection, which is closed with the session. */
+  public LedgerCalls calls() {
+    return calls;
+  }
+
+  public JobName job() {
+    return job;
+  }
+
+  /** Returns the Job's settings as they were when the session began, or last took the lead. */
+  public LedgerSpec spec() {
+    return state.spec;
+  }
+
+  /**
+   * Returns the Job's high-water mark, input digest and total as they were when the session began,
+   * or last took the lead. The Job counts as created only if no other process has led it since.
+   */
+  public LedgerReply.Opened opened() {
+    return state.opened;
   }
 
   /** Returns the Job's unique id, which distinguishes it from other Jobs that had the same name. */
   public String uid() {
-    return opened.uid();
+    return opened().uid();
   }
 
   /**
-   * Waits until this process is the Job's leader, and keeps renewing the leadership. Without this
-   * call, leadership is acquired only when a request needs it.
+   * Waits until this process is the Job's leader, reads {@link #opened} and {@link #spec} again,
+   * and keeps renewing the leadership. Without this call, leadership is acquired only when a
+   * request needs it.
    */
   public void lead() {
-    if (leadership.acquire() == 0) {
+    if (!tryToLead()) {
       throw gone(job);
     }
-    leadership.keep();
+  }
+
+  /** Does what {@link #lead()} does, but returns false if the Job was deleted or replaced. */
+  public boolean tryToLead() {
+    boolean leads = takeLead();
+    if (leads) {
+      leadership.keep();
+    }
+    return leads;
+  }
+
+  private boolean takeLead() {
+    if (leadership.acquire() == 0) {
+      return false;
+    }
+    State now = readState();
+    if (now.opened.total() != opened().total()) {
+      // The previous leader may have died before its seal was durable.
+      now = durably(this::readState);
+    }
+    boolean isUntouched =
+        opened().created()
+            && !leadership.hasWaited()
+            && now.opened.mark() == 0
+            && now.opened.total() < 0;
+    LedgerSpec spec = now.spec;
+    if (wanted != null && !wanted.spec.equals(now.spec)) {
+      SpecDifference.check(job, now.spec, wanted.spec, wanted.newCommand);
+      asLeaderDurably(token -> new LedgerRequest.Amend(token, wanted.spec));
+      spec = wanted.spec;
+    }
+    state = new State(spec, isUntouched ? opened() : now.opened);
+    return true;
   }
 
   /**
@@ -315,7 +397,7 @@ public record JobSession(
 
   /** Returns the record of the work that has made the Job's results. */
   public Provenance provenance() {
-    return calls.streams(streams -> Provenance.read(streams, spec));
+    return calls.streams(streams -> Provenance.read(streams, spec()));
   }
 
   /** Returns the notice that the Job's workers do different work, if they do. */

@@ -34,6 +34,7 @@ final class Leadership implements AutoCloseable {
   private final StopSignal closed = new StopSignal();
   private final AtomicLong token = new AtomicLong();
   private boolean renewing;
+  private volatile boolean waited;
   private final AtomicReference<@Nullable StateLock> folderLock = new AtomicReference<>();
 
   Leadership(LedgerCalls calls, String job, String holder) {
@@ -74,6 +75,7 @@ final class Leadership implements AutoCloseable {
         held = leading.token();
         token.set(held);
       } else if (reply instanceof LedgerReply.NotLeader other) {
+        waited = true;
         if (!reported) {
           String why =
               "Job %s is in use by %s: waiting for that process to finish (or for %.0f s, if it has died).";
@@ -87,6 +89,11 @@ final class Leadership implements AutoCloseable {
       }
     }
     return held;
+  }
+
+  /** Returns whether this process has ever found another one leading the Job. */
+  boolean hasWaited() {
+    return waited;
   }
 
   /**

@@ -1,6 +1,7 @@
 package io.gleaner.coordinator.results.output;
 
 import io.gleaner.config.JobName;
+import io.gleaner.coordinator.store.EarlierResults;
 import io.gleaner.coordinator.store.OutputFolder;
 import io.gleaner.coordinator.store.ResultContent;
 import io.gleaner.coordinator.store.ResultLog;
@@ -93,6 +94,24 @@ public record ResultBackups(Notices notices) {
       // The oldest copy stays until the new one is known to be needed.
       Path copy = new Copies(file).keepAmongLatest(KEPT_FILES + 1, path -> copyLines(locked, path));
       return () -> reviewCopy(file, copy);
+    } catch (IOException e) {
+      throw FileErrors.writing(file, e);
+    }
+  }
+
+  /** Moves the lines out of a file, if they are those of an earlier Job with this name. */
+  public void moveRedoneLines(Path file, JobName job, EarlierResults current) {
+    try {
+      if (!Files.isRegularFile(file) || !ResultLog.isOfNamesake(file, job.value(), current)) {
+        return;
+      }
+      try (AppendChannel locked = new AppendChannel(file)) {
+        Path copy = new Copies(file).keepAmongLatest(KEPT_FILES, path -> copyLines(locked, path));
+        AppendChannel.syncFolder(copy.toAbsolutePath().resolveSibling(""));
+        locked.truncate(0);
+        notices.remark(
+            "the earlier results in %s are kept as %s.".formatted(file, copy.getFileName()));
+      }
     } catch (IOException e) {
       throw FileErrors.writing(file, e);
     }
