@@ -6,12 +6,12 @@ groups:
     expr: gleaner_job_items_failed > 0
     annotations:
       summary: "{{ $value }} items of job {{ $labels.job_name }} have failed for good: gleaner dead-letters {{ $labels.job_name }}"
-  - alert: GleanerNoWorkers
-    expr: gleaner_job_items_open > 0 and gleaner_job_workers == 0 and gleaner_job_suspended == 0
+  - alert: GleanerStandsStill
+    expr: gleaner_job_standstill{cause!~"Suspended|NotSealed"} == 1
     for: 10m
     annotations:
-      summary: "Job {{ $labels.job_name }} has open items and no workers"
-  - alert: GleanerStandsStill
+      summary: "Job {{ $labels.job_name }} stands still ({{ $labels.cause }}): gleaner status {{ $labels.job_name }}"
+  - alert: GleanerNothingDone
     expr: gleaner_job_items_open > 0 and gleaner_job_suspended == 0 and increase(gleaner_job_items_done_total[1h]) == 0
     for: 1h
     annotations:
@@ -21,8 +21,3 @@ groups:
     for: 15m
     annotations:
       summary: "More attempts of job {{ $labels.job_name }} fail than succeed"
-  - alert: GleanerResultsWait
-    expr: gleaner_job_results_waiting_bytes > 60e6
-    for: 10m
-    annotations:
-      summary: "Workers of job {{ $labels.job_name }} pause, because nobody collects its results"

@@ -69,6 +69,11 @@ public record JobSummary(
     return now - worker.seenAt() >= spec.shortLeaseMillis();
   }
 
+  /** Returns the workers that are not {@linkplain #isSilent silent}. */
+  public List<RegisteredWorker> responsiveWorkers() {
+    return workers.stream().filter(it -> !isSilent(it)).toList();
+  }
+
   /** Returns true if a worker that does not answer may still be running an item. */
   public boolean hasLostHolder() {
     return workers.stream().anyMatch(it -> isSilent(it) && isLive(it));
@@ -114,7 +119,18 @@ public record JobSummary(
    * many items.
    */
   public long waiting() {
-    return Math.max(0, filled() - done - failed - running());
+    return Math.max(0, unfinished() - running());
+  }
+
+  /** Returns how many of the items that are known so far have not ended. */
+  public long unfinished() {
+    return Math.max(0, filled() - done - failed);
+  }
+
+  /** Returns true if nothing is granted because too many results are uncollected. */
+  public boolean resultsAreFull() {
+    long limit = spec.maxWaitingResultBytes();
+    return limit != LedgerSpec.UNSET && waitingResultBytes >= limit;
   }
 
   /** Returns true if items could start, but there is no live worker. */

@@ -17,14 +17,22 @@ import java.util.Map;
 import java.util.function.ToDoubleFunction;
 
 /**
- * A Prometheus metric that has one value for each object of type {@code T}. It is a counter if its
- * name ends in {@code _total}, and otherwise a gauge. A gauge leaves out objects whose value is
- * NaN.
+ * A Prometheus metric about objects of type {@code T}. It is a counter if its name ends in {@code
+ * _total}, and otherwise a gauge. A gauge leaves out objects whose value is NaN.
  *
  * <p>The public signatures avoid the types of the Prometheus client library, so that the library is
  * not loaded until metrics are requested.
+ *
+ * @param extraLabel the name of a label that gives each object several values, or an empty text
+ * @param values how to compute the metric for each value of that label
  */
-public record MetricFamily<T>(String name, String help, ToDoubleFunction<T> value) {
+public record MetricFamily<T>(
+    String name, String help, String extraLabel, Map<String, ToDoubleFunction<T>> values) {
+  /** Creates a metric with one value for each object. */
+  public MetricFamily(String name, String help, ToDoubleFunction<T> value) {
+    this(name, help, "", Map.of("", value));
+  }
+
   /**
    * Renders the metrics of all the objects in the Prometheus text format. Each object's key in the
    * map becomes the value of {@code label}.
@@ -45,15 +53,19 @@ public record MetricFamily<T>(String name, String help, ToDoubleFunction<T> valu
     CounterSnapshot.Builder counter = CounterSnapshot.builder().name(name).help(help);
     GaugeSnapshot.Builder gauge = GaugeSnapshot.builder().name(name).help(help);
     boolean isCounter = name.endsWith("_total");
-    sources.forEach(
-        (key, source) -> {
-          double sample = value.applyAsDouble(source);
-          if (isCounter) {
-            counter.dataPoint(new CounterDataPointSnapshot(sample, Labels.of(label, key), null, 0));
-          } else if (!Double.isNaN(sample)) {
-            gauge.dataPoint(new GaugeDataPointSnapshot(sample, Labels.of(label, key), null));
-          }
-        });
+    for (Map.Entry<String, T> source : sources.entrySet()) {
+      Labels own = Labels.of(label, source.getKey());
+      values.forEach(
+          (extra, value) -> {
+            Labels labels = extraLabel.isEmpty() ? own : own.add(extraLabel, extra);
+            double sample = value.applyAsDouble(source.getValue());
+            if (isCounter) {
+              counter.dataPoint(new CounterDataPointSnapshot(sample, labels, null, 0));
+            } else if (!Double.isNaN(sample)) {
+              gauge.dataPoint(new GaugeDataPointSnapshot(sample, labels, null));
+            }
+          });
+    }
     return isCounter ? counter.build() : gauge.build();
   }
 }

@@ -3,6 +3,7 @@ package io.gleaner.queue;
 import io.gleaner.item.Chunk;
 import io.gleaner.item.WorkItem;
 import java.util.List;
+import java.util.function.Consumer;
 
 /**
  * Publishes items to a Job's queue as persistent, mandatory messages, with many publisher confirms
@@ -26,6 +27,9 @@ public interface ItemPublisher extends AutoCloseable {
 
   /** Sets what to do when a broker's length limit is reached. The default is to wait. */
   default void whenFull(FullQueuePolicy policy) {}
+
+  /** Sets a listener that learns when an alarm of the broker begins and ends. It must not block. */
+  default void whenBlocked(Consumer<Boolean> listener) {}
 
   /**
    * Returns the index below which the broker has confirmed every published item. It is meaningful

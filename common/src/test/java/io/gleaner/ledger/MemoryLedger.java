@@ -18,7 +18,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** A connection to a {@link MemoryLedgerServer}. Every call completes before it returns. */
-public final class MemoryLedger implements Ledger, LedgerReading {
+public final class MemoryLedger implements Ledger, LedgerReading, StartReading {
   private final MemoryLedgerServer server;
   private final List<Hints> listeners = new CopyOnWriteArrayList<>();
   private final List<Runnable> resultListeners = new CopyOnWriteArrayList<>();
@@ -166,6 +166,25 @@ public final class MemoryLedger implements Ledger, LedgerReading {
           }
         });
     return found;
+  }
+
+  @Override
+  public Starts starts() {
+    LedgerState state = read();
+    long pacedUntil =
+        Math.max(state.lastStart + state.spec.stepMicros(), state.pausedUntil) / 1_000;
+    long retried =
+        state.histories.values().stream().mapToLong(ItemHistory::notBefore).max().orElse(0);
+    return new Starts(
+        state.lastToken / 1_000, Math.max(Math.max(pacedUntil, state.settlingUntil), retried));
+  }
+
+  @Override
+  public Backlog backlog(String jobUid) {
+    return server.apply(jobUid, new LedgerRequest.ReadBacklog(0))
+            instanceof LedgerReply.BacklogRead read
+        ? read.backlog()
+        : Backlog.EMPTY;
   }
 
   private static LeasedItem leasedItems(long index, Lease lease, boolean backup) {

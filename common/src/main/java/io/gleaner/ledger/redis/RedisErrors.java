@@ -124,7 +124,7 @@ record RedisErrors(String where) {
           transientError("no longer has Gleaner's scripts loaded (SCRIPT FLUSH)", refused);
       case "LOADING" -> transientError("is still loading its data", refused);
       case "OOM" ->
-          transientError("is out of memory: raise maxmemory, or collect the results", refused);
+          transientError("is out of memory: raise maxmemory, or remove other data", refused);
       case "MISCONF" -> transientError("cannot write to its disk (MISCONF)", refused);
       case "READONLY", "MASTERDOWN", "NOREPLICAS", "UNBLOCKED" ->
           transientError("does not accept writes at the moment (" + code + ")", refused);

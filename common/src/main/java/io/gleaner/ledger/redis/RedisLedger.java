@@ -3,6 +3,7 @@ package io.gleaner.ledger.redis;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.item.Bytes;
 import io.gleaner.item.WorkItem;
+import io.gleaner.ledger.Backlog;
 import io.gleaner.ledger.ByteStreams;
 import io.gleaner.ledger.FailingHost;
 import io.gleaner.ledger.JobSummary;
@@ -14,7 +15,9 @@ import io.gleaner.ledger.LedgerRequest;
 import io.gleaner.ledger.ResultPage;
 import io.gleaner.ledger.ServerState;
 import io.gleaner.ledger.SoloWaiters;
+import io.gleaner.ledger.StartReading;
 import io.gleaner.ledger.redis.ReplyDecoder.Answer;
+import io.lettuce.core.KeyValue;
 import io.lettuce.core.pubsub.api.async.RedisPubSubAsyncCommands;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -38,7 +41,7 @@ import org.slf4j.LoggerFactory;
  * connection broke fail with a transient error, and only the caller resends them. Data that can be
  * large is read with plain commands, so that no long script blocks the workers.
  */
-public final class RedisLedger implements Ledger, LedgerReading {
+public final class RedisLedger implements Ledger, LedgerReading, StartReading {
   private static final Logger LOG = LoggerFactory.getLogger(RedisLedger.class);
   private static final int MAX_INDEXES_PER_CALL = 1_000;
 
@@ -220,6 +223,38 @@ public final class RedisLedger implements Ledger, LedgerReading {
     return command(redis -> redis.hlen(leases)) > maxLeases
         ? List.of()
         : Stream.concat(held(leases, false), held(keys.named("backups"), true)).toList();
+  }
+
+  @Override
+  public Starts starts() {
+    long lastAt = number("lastToken") / 1_000;
+    long pacedUntil = Math.max(number("lastStart") + number("step"), number("pausedUntil")) / 1_000;
+    byte[] histories = keys.named("histories");
+    long retried =
+        command(redis -> redis.hlen(histories)) > MAX_HISTORIES
+            ? lastAt + number("maxDelay")
+            : command(redis -> redis.hgetall(histories)).values().stream()
+                // A history begins with "attempts notBefore".
+                .mapToLong(value -> Long.parseLong(Bytes.wrap(value).text().split(" ", 3)[1]))
+                .max()
+                .orElse(0);
+    return new Starts(lastAt, Math.max(Math.max(pacedUntil, number("settlingUntil")), retried));
+  }
+
+  /** Returns a field of the Job's hash (see job.lua), or 0 if there is no Job. */
+  private long number(String field) {
+    byte[] name = Bytes.utf8(field).array();
+    KeyValue<byte[], byte[]> found = command(redis -> redis.hmget(keys.named("job"), name)).get(0);
+    return found.hasValue() ? index(found.getValue()) : 0;
+  }
+
+  @Override
+  public Backlog backlog(String jobUid) {
+    Object raw =
+        keeper.await(send(RequestEncoder.encode(jobUid, new LedgerRequest.ReadBacklog(0))));
+    return ReplyDecoder.decode(raw).reply() instanceof LedgerReply.BacklogRead read
+        ? read.backlog()
+        : Backlog.EMPTY;
   }
 
   private Stream<LeasedItem> held(byte[] hash, boolean backup) {

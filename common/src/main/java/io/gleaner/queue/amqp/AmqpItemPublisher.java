@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -42,6 +43,7 @@ public final class AmqpItemPublisher implements ItemPublisher {
   private final PublishingChannel publishing;
   private final ConfirmWindow window;
 
+  private volatile Consumer<Boolean> alarmListener = raised -> {};
   private volatile FullQueuePolicy policy = () -> FullQueuePolicy.Action.WAIT;
 
   /**
@@ -87,6 +89,11 @@ public final class AmqpItemPublisher implements ItemPublisher {
   }
 
   @Override
+  public void whenBlocked(Consumer<Boolean> listener) {
+    alarmListener = listener;
+  }
+
+  @Override
   public void whenFull(FullQueuePolicy next) {
     policy = next;
   }
@@ -127,6 +134,9 @@ public final class AmqpItemPublisher implements ItemPublisher {
     window.fail(GleanerException.unreachable("The publisher was closed.", null));
     synchronized (this) {
       closed = true;
+      if (alarm) {
+        alarmListener.accept(false);
+      }
       if (republisher != null) {
         republisher.interrupt();
       }
@@ -170,6 +180,7 @@ public final class AmqpItemPublisher implements ItemPublisher {
 
   private synchronized void onAlarm(boolean raised) {
     alarm = raised;
+    alarmListener.accept(raised);
     updateBlocked();
   }
 

@@ -73,6 +73,11 @@ public final class InstalledRedis implements AutoCloseable {
     return URI.create("redis://127.0.0.1:" + port);
   }
 
+  /** Returns the folder with the server's data. */
+  public Path folder() {
+    return folder;
+  }
+
   /** Returns the server's port. */
   public int port() {
     return port;

@@ -73,6 +73,12 @@ final class AttachedJob implements Job {
   }
 
   @Override
+  public Optional<Standstill> standstill() {
+    return ask(job -> job.servers().facts(job.session().calls()).diagnose(job.session().summary()))
+        .map(Standstill::new);
+  }
+
+  @Override
   public Stream<Result> results() {
     return ResultIterator.stream(source(), /* inInputOrder= */ false);
   }
@@ -233,7 +239,7 @@ final class AttachedJob implements Job {
   }
 
   private WorkerPool workers() {
-    return new WorkersElsewhere(job -> Optional.empty(), locator.caller(), () -> {});
+    return new WorkersElsewhere(job -> Optional.empty(), () -> {});
   }
 
   private void control(Consumer<JobAttachment> action) {

@@ -29,6 +29,17 @@ public interface Job extends AutoCloseable {
   JobSummary summary();
 
   /**
+   * Finds out why the Job stands still, as {@code gleaner status} does. While a handle runs or
+   * awaits the Job, it also passes lasting standstills to {@link JobBuilder#onNotice}.
+   *
+   * @return the cause and its remedy, or nothing if the Job is moving, has ended, or only waits for
+   *     a retry delay or its rate limit
+   */
+  default Optional<Standstill> standstill() {
+    throw new UnsupportedOperationException("standstill");
+  }
+
+  /**
    * Returns one result for each item, in the order in which the items end. Failed items and the
    * results of earlier runs are included. An item that is {@linkplain #retry retried} after its
    * failure was returned appears a second time.

@@ -229,6 +229,12 @@ final class StartedJob implements Job, ResultIterator.Source {
   }
 
   @Override
+  public Optional<Standstill> standstill() {
+    return JobException.translating(
+        () -> run.standstills().diagnose(session().summary()).map(Standstill::new));
+  }
+
+  @Override
   public Stream<Result> results() {
     requireOpen();
     return ResultIterator.stream(this, /* inInputOrder= */ false);

@@ -113,11 +113,12 @@ public final class Fill implements AutoCloseable {
           "this continues the redo that an earlier fill has begun, so what has been redone is kept."
               + (job.ended() ? "" : " To start over, first run: gleaner cancel " + session.job()));
     }
-    if (!job.ended() && (job.view().suspended() || job.view().draining())) {
+    if (!job.ended() && job.view().draining()) {
       session.tell(
-          "job %1$s stays suspended, so no item starts until you run: gleaner resume %1$s"
+          "job %1$s is suspended once its running items have ended. To continue it, run: gleaner resume %1$s"
               .formatted(session.job()));
     }
+    run.standstills().announceNow(job);
     return filler;
   }
 

@@ -12,6 +12,7 @@ import io.gleaner.coordinator.lifecycle.ScaleClient;
 import io.gleaner.coordinator.lifecycle.leftovers.Leftovers;
 import io.gleaner.coordinator.results.place.ResultPlace;
 import io.gleaner.coordinator.service.objects.ObjectKey;
+import io.gleaner.coordinator.standstill.StandstillWatch;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.failure.Notices;
 import io.gleaner.ledger.JobSummary;
@@ -36,13 +37,32 @@ public record JobAttachment(JobServers servers, JobSession session) implements A
    */
   public JobSummary watch(
       WorkerPool workers, StopSignal stop, BiConsumer<JobSummary, OptionalLong> progress) {
-    return new PollingLoop(session, stop, progress, Notices.NONE).watch(workers);
+    try (StandstillWatch standstills = watchForStandstills(servers.caller())) {
+      return new PollingLoop(
+              session,
+              stop,
+              (job, total) -> {
+                standstills.observe(job);
+                progress.accept(job, total);
+              },
+              Notices.NONE)
+          .watch(workers);
+    }
   }
 
   /** Like {@link #watch}, but throws {@link StoppedException} if {@code stop} fires first. */
   public JobSummary awaitEnd(
       WorkerPool workers, StopSignal stop, BiConsumer<JobSummary, OptionalLong> progress) {
-    return new PollingLoop(session, stop, progress, Notices.NONE).awaitEnd(workers);
+    JobSummary end = watch(workers, stop, progress);
+    if (!end.view().isOver()) {
+      throw new StoppedException();
+    }
+    return end;
+  }
+
+  /** Starts a diagnosis of the Job that lasts until the caller closes it. */
+  public StandstillWatch watchForStandstills(Notices notices) {
+    return new StandstillWatch(servers.facts(session.calls()), notices).start();
   }
 
   /**

@@ -17,6 +17,10 @@ import io.gleaner.coordinator.lifecycle.batch.BatchRun;
 import io.gleaner.coordinator.owner.Ownership;
 import io.gleaner.coordinator.service.objects.Kind;
 import io.gleaner.coordinator.service.objects.ObjectKey;
+import io.gleaner.coordinator.standstill.Cause;
+import io.gleaner.coordinator.standstill.FactReader;
+import io.gleaner.coordinator.standstill.QueueState;
+import io.gleaner.coordinator.standstill.StandstillWatch;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.ledger.JobSummary;
 import io.gleaner.ledger.JobView;
@@ -25,9 +29,12 @@ import io.gleaner.ledger.LedgerRequest;
 import io.gleaner.ledger.redis.StoredJob;
 import io.gleaner.ledger.redis.UpgradeListener;
 import io.gleaner.queue.amqp.QueueType;
+import java.util.EnumSet;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -240,8 +247,22 @@ public record JobServers(
   }
 
   JobSession session(String role, StopToken stopToken) {
-    return ledger(role, stopToken)
-        .handOver(calls -> clearKilledRun(JobSession.attach(calls, job, caller.holder())));
+    return open(
+        role, stopToken, calls -> clearKilledRun(JobSession.attach(calls, job, caller.holder())));
+  }
+
+  /**
+   * Opens a session on a new connection. That writes to the ledger, so the caller is told if it has
+   * to wait because Redis refuses writes.
+   */
+  JobSession open(String role, StopToken stopToken, Function<LedgerCalls, JobSession> opener) {
+    LedgerCalls calls = ledger(role, stopToken);
+    try (StandstillWatch watch =
+        new StandstillWatch(facts(calls, () -> QueueState.NOT_READ), caller)) {
+      watch.keepQuietAbout(EnumSet.complementOf(Cause.ofRedis()));
+      watch.start();
+      return calls.handOver(opener);
+    }
   }
 
   /**
@@ -268,6 +289,16 @@ public record JobServers(
 
   public QueueAccess queue(String role) {
     return queue(QueueType.QUORUM, role);
+  }
+
+  /** Returns a reader of the facts that explain why the Job stands still. */
+  public FactReader facts(LedgerCalls ledger) {
+    return facts(ledger, () -> own() ? QueueState.NOT_READ : QueueState.read(() -> queue("watch")));
+  }
+
+  /** Returns a reader of facts for a caller that looks at the queue itself. */
+  public FactReader facts(LedgerCalls ledger, Supplier<QueueState> queue) {
+    return new FactReader(ledger, queue, found -> hasRun(found) ? "" : toGoOn(found.uid()));
   }
 
   /** Returns access to the Job's queue, which connects on first use. */

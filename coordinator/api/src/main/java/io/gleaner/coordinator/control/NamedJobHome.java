@@ -67,7 +67,7 @@ public record NamedJobHome(
 
     @Override
     public JobSession open(QueueAccess queue) {
-      return servers.ledger(request.role(), stop).handOver(calls -> open(queue, calls));
+      return servers.open(request.role(), stop, calls -> open(queue, calls));
     }
 
     private JobSession open(QueueAccess queue, LedgerCalls calls) {

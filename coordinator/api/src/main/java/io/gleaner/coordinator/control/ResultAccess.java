@@ -4,7 +4,6 @@ import io.gleaner.coordinator.concurrent.StopSignal;
 import io.gleaner.coordinator.concurrent.StopToken;
 import io.gleaner.coordinator.job.session.JobSession;
 import io.gleaner.coordinator.results.collect.Collector;
-import io.gleaner.coordinator.results.collect.CollectorHint;
 import io.gleaner.coordinator.results.collect.OtherLogs;
 import io.gleaner.coordinator.results.collect.Preview;
 import io.gleaner.coordinator.results.collect.ResultCheck;
@@ -14,7 +13,7 @@ import io.gleaner.coordinator.results.place.ResultPlace;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.ledger.CollectingRun;
 import io.gleaner.ledger.JobSummary;
-import io.gleaner.ledger.LedgerSpec;
+import io.gleaner.ledger.WaitingOutputs;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -287,10 +286,7 @@ public final class ResultAccess implements AutoCloseable {
   }
 
   private boolean areWorkersBlocked(JobSummary job) {
-    long limit = job.spec().maxWaitingResultBytes();
-    return !job.ended()
-        && ((limit != LedgerSpec.UNSET && job.waitingResultBytes() >= limit)
-            || CollectorHint.isOutputWaiting(session));
+    return !job.ended() && (job.resultsAreFull() || session.calls().streams(WaitingOutputs::exist));
   }
 
   private boolean hasPlace(JobSummary job, List<ResultPlace> places) {

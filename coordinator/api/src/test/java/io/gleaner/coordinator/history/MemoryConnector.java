@@ -8,6 +8,7 @@ import io.gleaner.coordinator.job.session.QueueAccess;
 import io.gleaner.ledger.Ledger;
 import io.gleaner.ledger.LedgerReading;
 import io.gleaner.ledger.MemoryLedgerServer;
+import io.gleaner.ledger.StartReading;
 import io.gleaner.ledger.redis.UpgradeListener;
 import io.gleaner.queue.ItemPublisher;
 import io.gleaner.queue.MemoryQueue;
@@ -26,7 +27,7 @@ public record MemoryConnector(MemoryLedgerServer server, MemoryQueue items, Stop
   private static final Set<String> CHANGES =
       Set.of("send", "barrier", "create", "delete", "publish");
 
-  private interface Connection extends Ledger, LedgerReading {}
+  private interface Connection extends Ledger, LedgerReading, StartReading {}
 
   @Override
   public LedgerCalls ledger(

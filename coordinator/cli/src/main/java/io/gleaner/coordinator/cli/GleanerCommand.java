@@ -19,6 +19,7 @@ import io.gleaner.coordinator.watch.page.HtmlReport;
 import io.gleaner.disk.FileErrors;
 import io.gleaner.failure.ExitCode;
 import io.gleaner.failure.GleanerException;
+import io.gleaner.failure.Notices;
 import io.gleaner.ledger.LedgerReply;
 import io.gleaner.ledger.LedgerRequest;
 import java.io.IOException;
@@ -130,7 +131,7 @@ final class GleanerCommand {
         .use(
             job,
             servers -> {
-              try (AttachedOverview seen = new AttachedOverview(servers, "report")) {
+              try (AttachedOverview seen = new AttachedOverview(servers, "report", Notices.NONE)) {
                 Files.writeString(file, HtmlReport.of(seen.lookToEnd()));
                 context.say("%s shows job %s.".formatted(file, job));
               } catch (IOException e) {

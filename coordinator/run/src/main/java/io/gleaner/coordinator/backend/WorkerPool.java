@@ -90,6 +90,11 @@ public interface WorkerPool extends AutoCloseable {
     return Optional.empty();
   }
 
+  /** Returns whether the pool starts the workers itself, and so explains why there are none. */
+  default boolean startsWorkers() {
+    return true;
+  }
+
   /** Returns the pool's state as of the last call. */
   Status status();
 

@@ -1,32 +1,20 @@
 package io.gleaner.coordinator.backend;
 
 import io.gleaner.coordinator.backend.WorkerPool.Status;
-import io.gleaner.failure.Notices;
 import io.gleaner.ledger.JobSummary;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import org.jspecify.annotations.Nullable;
 
 /**
  * A pool for workers that are started and managed outside this process. It only waits for their Job
  * to end.
  */
 public final class WorkersElsewhere implements WorkerPool {
-  private static final Duration WARN_AFTER = Duration.ofSeconds(15);
-
   private final Function<JobSummary, Optional<String>> failureReason;
-  private final Notices notices;
   private final Runnable closing;
   private Consumer<JobSummary> observer = job -> {};
-
-  /**
-   * When items began waiting without any live worker, or null if they are not. It is set to the far
-   * future once the user has been warned.
-   */
-  private @Nullable Instant unservedSince;
 
   private Status status = new Status(0, false, Optional.empty());
 
@@ -37,10 +25,8 @@ public final class WorkersElsewhere implements WorkerPool {
    *     is called several times a second
    * @param closing releases the resources that {@code failureReason} uses
    */
-  public WorkersElsewhere(
-      Function<JobSummary, Optional<String>> failureReason, Notices notices, Runnable closing) {
+  public WorkersElsewhere(Function<JobSummary, Optional<String>> failureReason, Runnable closing) {
     this.failureReason = failureReason;
-    this.notices = notices;
     this.closing = closing;
   }
 
@@ -56,15 +42,11 @@ public final class WorkersElsewhere implements WorkerPool {
     boolean ended = job.ended();
     status =
         new Status(0, job.view().isOver(), ended ? Optional.empty() : failureReason.apply(job));
-    boolean served = !job.lacksWorkers();
-    if (served || unservedSince == null) {
-      unservedSince = served ? null : now;
-    } else if (unservedSince.plus(WARN_AFTER).isBefore(now)) {
-      unservedSince = Instant.MAX.minus(WARN_AFTER);
-      notices.say(
-          "no worker is running for job %s. If you started any, check their output to see why they exited."
-              .formatted(job.job()));
-    }
+  }
+
+  @Override
+  public boolean startsWorkers() {
+    return false;
   }
 
   @Override

@@ -42,6 +42,10 @@ import io.gleaner.coordinator.revision.InputStamper;
 import io.gleaner.coordinator.revision.NamedFileStamper;
 import io.gleaner.coordinator.revision.RepeatedJob;
 import io.gleaner.coordinator.revision.Work;
+import io.gleaner.coordinator.standstill.FactReader;
+import io.gleaner.coordinator.standstill.QueueState;
+import io.gleaner.coordinator.standstill.StandstillWatch;
+import io.gleaner.coordinator.standstill.WatchedJob;
 import io.gleaner.coordinator.store.EarlierResults;
 import io.gleaner.coordinator.store.ResultSink;
 import io.gleaner.failure.ErrorKind;
@@ -148,8 +152,15 @@ public final class JobRun implements AutoCloseable {
       resources.add(queue::close);
       JobSession session = servers.open(queue);
       resources.add(session::close);
+      StandstillWatch standstills =
+          new StandstillWatch(
+              new FactReader(session.calls(), () -> QueueState.read(servers::queue), job -> ""),
+              session.notices());
+      standstills.keepQuietAbout(ExplainedCauses.ofFill());
+      resources.add(standstills::close);
       RunPipeline pipeline =
-          new RunPipeline(queue, session, servers.locate(session), servers.endWithRun(), stop);
+          new RunPipeline(
+              queue, session, servers.locate(session), standstills, servers.endWithRun(), stop);
       return new JobRun(home, backend, pipeline, resources, discard);
     } catch (RuntimeException | Error e) {
       try (resources) {
@@ -318,6 +329,7 @@ public final class JobRun implements AutoCloseable {
 
   /** Waits until this process leads the Job, opens the input, and returns the input's filler. */
   public Filler startFilling(RunOwner owner) {
+    pipeline.standstills().start();
     lead();
     openInput(owner);
     Filler filler = pipeline.filler(input(), owner.notices());
@@ -453,6 +465,16 @@ public final class JobRun implements AutoCloseable {
   /** Returns the Job's state as of a moment ago, or an empty list before the workers start. */
   public List<JobSummary> seen() {
     return pipeline.seen();
+  }
+
+  /** Returns what {@link #seen} does, together with the latest diagnosis. */
+  public List<WatchedJob> watched() {
+    return seen().stream().map(job -> new WatchedJob(job, standstills().current())).toList();
+  }
+
+  /** Returns the diagnosis of the Job, which any thread may use. */
+  public StandstillWatch standstills() {
+    return pipeline.standstills();
   }
 
   /** Returns how many items were compared with an earlier run's input, while that is under way. */

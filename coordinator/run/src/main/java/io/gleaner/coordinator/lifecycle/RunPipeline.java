@@ -22,6 +22,7 @@ import io.gleaner.coordinator.job.sources.SourceWatch;
 import io.gleaner.coordinator.job.sources.WorkSources;
 import io.gleaner.coordinator.results.collect.LogCollector;
 import io.gleaner.coordinator.results.output.Results;
+import io.gleaner.coordinator.standstill.StandstillWatch;
 import io.gleaner.coordinator.transfer.FileSender;
 import io.gleaner.disk.RawPath;
 import io.gleaner.failure.GleanerException;
@@ -39,6 +40,7 @@ import io.gleaner.settings.SendSettings;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
@@ -64,6 +66,7 @@ final class RunPipeline {
   private final boolean ownsServers;
   private final StopSignal stop;
   private final WorkWatch workWatch;
+  private final StandstillWatch standstills;
   private final LiveScaling scaling = new LiveScaling();
   private SendSettings send = SendSettings.NONE;
   private Optional<Supplier<Consumer<WorkItem>>> watcher = Optional.empty();
@@ -73,19 +76,26 @@ final class RunPipeline {
   private volatile JobSession session;
   private volatile @Nullable Filler filler;
   private volatile @Nullable PollingLoop loop;
+  private volatile @Nullable ItemFlow flow;
   private volatile @Nullable RuntimeException fatalError;
   private volatile @Nullable WorkerPool pool;
   private Optional<ItemInputs> inputs = Optional.empty();
   private Consumer<WorkItem> publishing = item -> {};
 
   /**
-   * Creates a pipeline that closes neither the queue nor the session.
+   * Creates a pipeline that closes none of its arguments.
    *
    * @param ownsServers whether the servers end with this process
    * @param stop ends the run before the Job has ended
    */
   RunPipeline(
-      QueueAccess queue, JobSession session, OpenJob job, boolean ownsServers, StopSignal stop) {
+      QueueAccess queue,
+      JobSession session,
+      OpenJob job,
+      StandstillWatch standstills,
+      boolean ownsServers,
+      StopSignal stop) {
+    this.standstills = standstills;
     this.queue = queue;
     this.session = session;
     this.job = job;
@@ -105,6 +115,10 @@ final class RunPipeline {
 
   WorkWatch workWatch() {
     return workWatch;
+  }
+
+  StandstillWatch standstills() {
+    return standstills;
   }
 
   boolean ownsServers() {
@@ -215,8 +229,10 @@ final class RunPipeline {
             if (sender != null) {
               Thread unused = Background.run("file-sender", sender::serve, running::failed);
             }
-            sized.ifPresent(each -> running.feedWith(new BacklogFeeder(session, items, each::of)));
-            return running.run(items, results, workers);
+            ItemFlow moving = new ItemFlow(session, running, stop);
+            flow = moving;
+            sized.ifPresent(each -> moving.feedWith(new BacklogFeeder(session, items, each::of)));
+            return moving.run(items, results, workers);
           });
     } finally {
       over.request();
@@ -240,17 +256,22 @@ final class RunPipeline {
           reports.check(state);
           workWatch.poll(state, owner);
           edited.poll();
+          standstills.keepQuietAbout(ExplainedCauses.ofRun(state, Objects.requireNonNull(pool)));
+          standstills.observe(state);
           owner.progress(state, total);
         };
 
     PollingLoop running =
         new PollingLoop(session, stop, polled, Notices.to(owner::workerNotice, owner::workerRemark))
-            .scaledBy(scaling)
-            .explainingTo(owner);
+            .scaledBy(scaling);
+    running.listener().explainTo(owner);
     if (image != null) {
-      running.reportImagesTo(
-          new HostImages(image, job.files(), Notices.to(owner::workerNotice), owner::sourcesChanged)
-              ::compare);
+      running
+          .listener()
+          .reportImagesTo(
+              new HostImages(
+                      image, job.files(), Notices.to(owner::workerNotice), owner::sourcesChanged)
+                  ::compare);
     }
     loop = running;
     RuntimeException earlierError = fatalError;
@@ -259,8 +280,9 @@ final class RunPipeline {
     }
     try (LogCollector logs = LogCollector.start(session, job.files());
         ProgressNotes notes = ProgressNotes.start(job.files(), running::seen);
-        WorkerPool workers = backend.start(job, running)) {
+        WorkerPool workers = backend.start(job, running.listener())) {
       pool = workers;
+      standstills.start();
       scaling.restore(workers);
       try {
         T end = work.apply(running, workers);
@@ -309,18 +331,18 @@ final class RunPipeline {
   }
 
   void endFiller(Duration timeout) {
-    PollingLoop running = loop;
-    if (running != null) {
-      running.endFiller(timeout);
+    ItemFlow moving = flow;
+    if (moving != null) {
+      moving.endFiller(timeout);
     }
   }
 
   /** Prepares another call of {@link #execute}, after the Job was reopened. */
   void refresh() {
-    PollingLoop running = loop;
-    if (running != null) {
+    ItemFlow moving = flow;
+    if (moving != null) {
       // Two fillers must not read new items from one input.
-      running.awaitFiller();
+      moving.awaitFiller();
     }
     session = session.refreshed();
   }

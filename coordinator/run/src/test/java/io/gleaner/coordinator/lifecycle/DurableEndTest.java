@@ -24,7 +24,7 @@ class DurableEndTest {
     JobSummary end =
         new PollingLoop(session, new StopSignal(), (job, total) -> {}, Notices.NONE)
             .pacedBy(stage.stopToken())
-            .awaitEnd(new WorkersElsewhere(job -> Optional.empty(), Notices.NONE, () -> {}));
+            .watch(new WorkersElsewhere(job -> Optional.empty(), () -> {}));
     assertThat(end.view().reason()).isEqualTo("second");
   }
 

@@ -21,7 +21,6 @@ import io.gleaner.coordinator.job.session.MemoryServers;
 import io.gleaner.coordinator.job.session.QueueAccess;
 import io.gleaner.coordinator.results.output.Results;
 import io.gleaner.failure.GleanerException;
-import io.gleaner.failure.Notices;
 import io.gleaner.ledger.JobSummary;
 import java.net.URI;
 import java.nio.file.Path;
@@ -119,7 +118,7 @@ class JobRunTest {
     @Override
     public WorkerPool start(OpenJob job, WorkerListener listener) {
       happen("start workers");
-      return new WorkersElsewhere(seen -> Optional.empty(), Notices.NONE, () -> {});
+      return new WorkersElsewhere(seen -> Optional.empty(), () -> {});
     }
 
     @Override

@@ -133,7 +133,7 @@ class LiveScalingTest {
         };
     try (ReconciledPool pool =
         new ReconciledPool(
-            new ProcessLauncher(starter, logs, Duration.ZERO, runner),
+            new ProcessLauncher(starter, logs, Duration.ZERO, runner.listener()),
             FakeWorker::order,
             new SlotPlan(2, 4, false, 3),
             0,

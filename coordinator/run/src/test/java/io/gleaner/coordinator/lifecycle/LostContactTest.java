@@ -45,7 +45,7 @@ class LostContactTest {
             Endpoints.of("amqp://h", "redis://h"),
             servers.files,
             false);
-    run = Background.begin("run", () -> runner.watch(backend.start(job, runner)));
+    run = Background.begin("run", () -> runner.watch(backend.start(job, runner.listener())));
     runner.ready();
     await().until(() -> backend.running().contains("fake-1"));
     assertThat(

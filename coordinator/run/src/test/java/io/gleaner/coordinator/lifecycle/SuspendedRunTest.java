@@ -111,7 +111,7 @@ class SuspendedRunTest {
     // A single end that counts as a failure would fail the Job.
     try (ReconciledPool pool =
         new ReconciledPool(
-            new ProcessLauncher(starter, logs, Duration.ZERO, runner),
+            new ProcessLauncher(starter, logs, Duration.ZERO, runner.listener()),
             FakeWorker::order,
             new SlotPlan(2, 2, false),
             0,

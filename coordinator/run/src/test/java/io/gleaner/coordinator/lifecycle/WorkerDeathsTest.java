@@ -96,7 +96,7 @@ class WorkerDeathsTest {
     for (int item = 0; item < 2; item++) {
       String id = workers.get(item).id;
       claim(id, item);
-      runner.ranOutOfMemory(id, FakeWorker.KILLED);
+      runner.listener().ranOutOfMemory(id, FakeWorker.KILLED);
       String sentence =
           "worker %s ran out of memory while it held item %s.".formatted(id, item + 1);
       await().until(() -> notices.contains(sentence));
@@ -175,7 +175,7 @@ class WorkerDeathsTest {
         };
     try (ReconciledPool pool =
         new ReconciledPool(
-            new ProcessLauncher(starter, logs, Duration.ZERO, runner),
+            new ProcessLauncher(starter, logs, Duration.ZERO, runner.listener()),
             FakeWorker::order,
             new SlotPlan(2, 4, false),
             1,

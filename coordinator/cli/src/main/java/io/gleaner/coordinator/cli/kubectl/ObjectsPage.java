@@ -18,6 +18,7 @@ import io.gleaner.coordinator.watch.page.OverviewReader;
 import io.gleaner.coordinator.watch.page.PageSource;
 import io.gleaner.coordinator.watch.page.PageSource.OfJob;
 import io.gleaner.failure.GleanerException;
+import io.gleaner.failure.Notices;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -122,7 +123,9 @@ record ObjectsPage(
     open.values().removeIf(AttachedOverview::closeIfLeft);
     JobName job = new JobName(object.name());
     JobServers own = new JobServers(job, servers, null, () -> {}, context);
-    return open.computeIfAbsent(object.uid(), uid -> new AttachedOverview(own, "page")).reader();
+    return open.computeIfAbsent(
+            object.uid(), uid -> new AttachedOverview(own, "page", Notices.NONE))
+        .reader();
   }
 
   @Override

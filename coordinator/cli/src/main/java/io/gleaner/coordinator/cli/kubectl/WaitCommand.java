@@ -14,7 +14,6 @@ import io.gleaner.coordinator.control.Verdict;
 import io.gleaner.coordinator.items.fill.LostItemsCheck;
 import io.gleaner.coordinator.job.session.JobSession;
 import io.gleaner.coordinator.job.session.QueueAccess;
-import io.gleaner.coordinator.results.collect.CollectorHint;
 import io.gleaner.coordinator.service.client.NamespaceRules;
 import io.gleaner.coordinator.service.client.ObjectNames;
 import io.gleaner.coordinator.service.client.WaitCondition;
@@ -23,7 +22,6 @@ import io.gleaner.coordinator.service.objects.ObjectKey;
 import io.gleaner.coordinator.watch.progress.Progress;
 import io.gleaner.failure.ExitCode;
 import io.gleaner.failure.GleanerException;
-import io.gleaner.failure.Notices;
 import io.gleaner.ledger.JobSummary;
 import io.gleaner.ledger.LedgerReading;
 import java.time.Duration;
@@ -31,9 +29,7 @@ import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.concurrent.Callable;
-import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -158,16 +154,10 @@ public final class WaitCommand extends CommonOptions implements Callable<Integer
       servers.requireRun(session.summary());
       Optional<String> otherWork = session.otherWorkNotice(context.frontEnd());
       Progress progress = told.of(context);
-      LostItemsCheck lost = new LostItemsCheck(queue.admin(), Notices.to(progress::tell));
-      CollectorHint hint = new CollectorHint(session, Notices.to(progress::tell));
-      BiConsumer<JobSummary, OptionalLong> onPoll =
-          (job, total) -> {
-            progress.update(job, total);
-            hint.accept(job);
-          };
+      LostItemsCheck lost = new LostItemsCheck(queue.admin());
       JobSummary end;
       try (WorkerPool workers = cluster.workers(servers, session, lost)) {
-        end = attached.awaitEnd(workers, stop, onPoll);
+        end = attached.awaitEnd(workers, stop, progress::update);
       } finally {
         progress.end();
       }

@@ -28,7 +28,6 @@ import io.gleaner.coordinator.watch.progress.FailureTally;
 import io.gleaner.coordinator.watch.progress.Progress;
 import io.gleaner.failure.ExitCode;
 import io.gleaner.failure.GleanerException;
-import io.gleaner.failure.Notices;
 import io.gleaner.ledger.CollectingRun;
 import io.gleaner.ledger.JobSummary;
 import java.nio.file.Files;
@@ -201,7 +200,6 @@ public final class AttachCommand extends CommonOptions implements Callable<Integ
             requireRun(servers, current, state);
             return Optional.empty();
           },
-          Notices.to(progress::tell),
           () -> {});
     }
 

@@ -1,12 +1,15 @@
 package io.gleaner.coordinator.cli.manage;
 
+import io.gleaner.coordinator.control.JobAttachment;
 import io.gleaner.coordinator.control.JobServers;
 import io.gleaner.coordinator.job.session.JobFiles;
 import io.gleaner.coordinator.job.session.JobSession;
 import io.gleaner.coordinator.results.output.Results;
+import io.gleaner.coordinator.standstill.StandstillWatch;
 import io.gleaner.coordinator.watch.page.OverviewReader;
 import io.gleaner.coordinator.watch.statistics.JobHistory;
 import io.gleaner.coordinator.watch.statistics.JobOverview;
+import io.gleaner.failure.Notices;
 import io.gleaner.ledger.ResultPage;
 import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
@@ -20,19 +23,24 @@ public final class AttachedOverview implements AutoCloseable {
   private static final long LEFT_NANOS = TimeUnit.SECONDS.toNanos(30);
 
   final JobSession session;
+  private final StandstillWatch standstills;
   private final JobHistory history;
   private final OverviewReader reader;
   private final Results kept;
   private volatile long usedAt = System.nanoTime();
 
-  public AttachedOverview(JobServers servers, String role) {
-    session = servers.attach(role).session();
+  /** Opens the view. {@code notices} receives the explanations of lasting standstills. */
+  public AttachedOverview(JobServers servers, String role, Notices notices) {
+    JobAttachment job = servers.attach(role);
+    session = job.session();
+    standstills = job.watchForStandstills(notices);
     try {
       JobFiles files = servers.collectedFiles(session.uid());
       history = new JobHistory(files.itemNames(), files.earlier().kept());
-      reader = new OverviewReader(session, OptionalLong::empty, this::history, files);
+      reader = new OverviewReader(session, OptionalLong::empty, this::history, files, standstills);
       kept = Results.follow(files, files.results());
     } catch (RuntimeException e) {
+      standstills.close();
       session.close();
       throw e;
     }
@@ -77,6 +85,7 @@ public final class AttachedOverview implements AutoCloseable {
   @Override
   public void close() {
     kept.close();
+    standstills.close();
     session.close();
   }
 }

@@ -88,7 +88,7 @@ public final class ResultsCommand extends CommonOptions implements Callable<Inte
 
   /** Says how many items have no successful result, so that a part is not taken for the whole. */
   private void reportUnfinished(JobSummary summary) {
-    long open = Math.max(0, summary.filled() - summary.done() - summary.failed());
+    long open = summary.unfinished();
     List<String> parts = new ArrayList<>();
     if (summary.failed() > 0) {
       parts.add(Texts.count(summary.failed(), "item") + " failed");

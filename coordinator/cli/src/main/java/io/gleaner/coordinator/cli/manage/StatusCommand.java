@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.gleaner.config.Endpoints;
 import io.gleaner.config.JobName;
+import io.gleaner.config.Quantities;
 import io.gleaner.config.StateEntry;
 import io.gleaner.config.StateFolder;
 import io.gleaner.coordinator.backend.kubernetes.Cluster.ClusterJobState;
@@ -20,15 +21,17 @@ import io.gleaner.coordinator.control.RunElsewhereException;
 import io.gleaner.coordinator.job.session.JobFiles;
 import io.gleaner.coordinator.job.session.LastProgress;
 import io.gleaner.coordinator.job.session.LedgerCalls;
-import io.gleaner.coordinator.job.session.QueueAccess;
 import io.gleaner.coordinator.job.session.ResultSources;
 import io.gleaner.coordinator.job.sources.SourceRecord;
-import io.gleaner.coordinator.lifecycle.LostHosts;
 import io.gleaner.coordinator.lifecycle.batch.BatchRun;
 import io.gleaner.coordinator.owner.Ownership;
 import io.gleaner.coordinator.plan.ListCounts;
 import io.gleaner.coordinator.service.display.Table;
 import io.gleaner.coordinator.service.objects.Kind;
+import io.gleaner.coordinator.standstill.Cause;
+import io.gleaner.coordinator.standstill.LostHost;
+import io.gleaner.coordinator.standstill.QueueState;
+import io.gleaner.coordinator.standstill.Standstill;
 import io.gleaner.coordinator.terminal.Texts;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.ledger.JobSummary;
@@ -36,7 +39,6 @@ import io.gleaner.ledger.JobSummary.RegisteredWorker;
 import io.gleaner.ledger.LedgerReading;
 import io.gleaner.ledger.Provenance;
 import io.gleaner.ledger.WorkerInfo;
-import io.gleaner.queue.QueueAdmin;
 import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.Base64;
@@ -121,10 +123,21 @@ public final class StatusCommand extends CommonOptions implements Runnable {
   private void show(JobServers servers) {
     Optional<JobSummary> summary;
     Optional<Provenance> provenance;
+    QueueState queue;
+    Optional<Standstill> standstill;
     try (LedgerCalls ledger = servers.ledger("status", new StopSignal())) {
       summary = ledger.read(LedgerReading::summary);
       provenance =
           summary.map(it -> ledger.streams(streams -> Provenance.read(streams, it.spec())));
+      boolean hasQueue = summary.isPresent() && !servers.own();
+      QueueState seen =
+          hasQueue ? QueueState.read(() -> servers.queue("status")) : QueueState.NOT_READ;
+      queue = seen;
+      // A copy does not show what the Job is doing now, and a client is about to run the Job.
+      standstill =
+          summary
+              .filter(it -> !servers.areCopied() && context.events() == null)
+              .flatMap(servers.facts(ledger, () -> seen)::diagnose);
     }
     if (summary.isEmpty()) {
       servers.requireNotApplied("get", Kind.JOB, Kind.CRON_JOB);
@@ -132,8 +145,11 @@ public final class StatusCommand extends CommonOptions implements Runnable {
     require(summary.isPresent(), "There is no job %s in this ledger.".formatted(job));
     ObjectNode figures = new JsonMapper().valueToTree(LastProgress.figuresOf(summary.get()));
     addCluster(figures, servers);
-    addQueue(figures, servers);
+    addQueue(figures, queue);
+    addStandstill(figures, standstill);
     addWorkers(figures, summary.get());
+    long step = summary.get().spec().stepMicros();
+    figures.put("rate", step == 0 ? null : Quantities.rate(step));
     if (context.events() != null) {
       addForClient(figures, servers, summary.get());
     }
@@ -147,7 +163,10 @@ public final class StatusCommand extends CommonOptions implements Runnable {
         .flatMap(it -> it.notice(servers.job().value(), context.frontEnd()))
         .ifPresent(context::say);
     if (format != Format.JSON) {
-      LostHosts.describe(summary.get()).forEach(context::say);
+      standstill.map(Standstill::message).ifPresent(context::say);
+      if (standstill.filter(it -> it.cause() == Cause.LOST_HOST).isEmpty()) {
+        LostHost.all(summary.get()).forEach(host -> context.say(host.describe()));
+      }
       if (servers.folder().remembersCalls()) {
         context.say(
             "these are the items of the latest run. The Job also remembers the Python calls of earlier runs, until it is deleted.");
@@ -159,7 +178,7 @@ public final class StatusCommand extends CommonOptions implements Runnable {
   private void showLastProgress(JobName name, RunElsewhereException run) {
     LastProgress last = run.progress().orElseThrow(() -> run);
     ObjectNode figures = new JsonMapper().valueToTree(last.figures());
-    figures.putNull("queue").putArray("workers");
+    figures.putNull("queue").putNull("standstill").putNull("rate").putArray("workers");
     figures.put("node", run.owner().node()).put("reachable", false);
     print(figures, last.counts(), last.status());
     if (format != Format.JSON) {
@@ -207,20 +226,25 @@ public final class StatusCommand extends CommonOptions implements Runnable {
    * Adds the queue's depth. If the broker cannot be reached, it is left out and the rest is still
    * shown.
    */
-  private void addQueue(ObjectNode json, JobServers servers) {
+  private void addQueue(ObjectNode json, QueueState queue) {
     json.putNull("queue");
-    if (servers.own()) {
-      return;
-    }
-    try (QueueAccess queue = servers.queue("status")) {
-      QueueAdmin.Depth depth = queue.admin().depth();
+    if (queue instanceof QueueState.Counted counted) {
       json.putObject("queue")
-          .put("messages", depth.items())
-          .put("returned", depth.returned())
-          .put("foreign", depth.foreign());
-    } catch (GleanerException e) {
-      context.say("the queue's messages are not known: " + e.getMessage());
+          .put("messages", counted.depth().items())
+          .put("returned", counted.depth().returned())
+          .put("foreign", counted.depth().foreign());
+    } else if (!queue.equals(QueueState.NOT_READ)) {
+      context.say("the queue's messages are not known: " + queue.error());
     }
+  }
+
+  private static void addStandstill(ObjectNode json, Optional<Standstill> standstill) {
+    json.putNull("standstill");
+    standstill.ifPresent(
+        it ->
+            json.putObject("standstill")
+                .put("cause", it.cause().word())
+                .put("message", it.message()));
   }
 
   private void addCluster(ObjectNode json, JobServers servers) {
@@ -261,6 +285,9 @@ public final class StatusCommand extends CommonOptions implements Runnable {
               + job.path(QUEUED_AS).asText();
     }
     rows.add(List.of("phase", phase + (reason.isEmpty() ? "" : " (" + reason + ")")));
+    if (job.hasNonNull("standstill")) {
+      rows.add(List.of("stands still", job.path("standstill").path("cause").asText()));
+    }
     String filled = counts.filled() + " so far, not sealed";
     rows.add(
         List.of(
@@ -272,6 +299,9 @@ public final class StatusCommand extends CommonOptions implements Runnable {
     rows.add(List.of("running", job.path("running").asText()));
     rows.add(List.of("waiting", Long.toString(counts.waiting())));
     rows.add(List.of("retries", job.path("retries").asText()));
+    if (job.hasNonNull("rate")) {
+      rows.add(List.of("rate", "at most " + job.path("rate").asText()));
+    }
     String bytes = " waiting (" + job.path("waitingResultBytes") + " bytes)";
     rows.add(List.of("results", job.path("waitingResults") + bytes));
     JsonNode queue = job.path("queue");

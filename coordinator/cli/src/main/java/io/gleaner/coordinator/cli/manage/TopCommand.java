@@ -80,10 +80,13 @@ public final class TopCommand extends CommonOptions implements Runnable {
 
   private void watch(JobServers servers) {
     applied = servers.haveApplied();
-    try (AttachedOverview seen = new AttachedOverview(servers, "top")) {
+    boolean isOnScreen = Terminal.isStandardOutput();
+    // The screen shows a standstill itself.
+    try (AttachedOverview seen =
+        new AttachedOverview(servers, "top", isOnScreen ? Notices.NONE : context)) {
       servers.requireRun(seen.session.summary());
       JobOverview last =
-          Terminal.isStandardOutput()
+          isOnScreen
               ? onScreen(seen.reader(), new Keys(servers, seen.session, applied))
               : inLines(seen.reader());
       context.say(Verdict.sentence(last.job(), last.counts().done()));

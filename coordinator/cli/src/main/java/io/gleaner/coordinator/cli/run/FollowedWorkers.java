@@ -6,7 +6,6 @@ import io.gleaner.ledger.WorkerReport;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -24,17 +23,11 @@ final class FollowedWorkers {
 
   private final Notices notices;
   private final Set<String> shownErrors = new HashSet<>();
-  private final Optional<WorkerReport> earlierError;
   private int checksWithoutWorker;
   private int checksSinceError = CHECKS_WITHOUT_ERROR;
 
-  /** Takes the reports from before this command, whose causes may have been corrected since. */
-  FollowedWorkers(List<WorkerReport> earlier, Notices notices) {
+  FollowedWorkers(Notices notices) {
     this.notices = notices;
-    this.earlierError =
-        earlier.stream()
-            .filter(report -> report.kind() == WorkerReport.Kind.MISCONFIGURED)
-            .reduce((first, second) -> second);
   }
 
   /** Shows new reports. An error that several workers report is shown once. */
@@ -62,13 +55,6 @@ final class FollowedWorkers {
   void check(boolean lacksWorkers) {
     checksSinceError++;
     checksWithoutWorker = lacksWorkers ? checksWithoutWorker + 1 : 0;
-    if (checksWithoutWorker == CHECKS_AFTER_ERROR && shownErrors.isEmpty()) {
-      earlierError.ifPresent(
-          report ->
-              notices.say(
-                  "before this command began, a worker on %s gave up: %s"
-                      .formatted(report.worker(), report.sentence())));
-    }
   }
 
   /** Returns true if workers that were starting or restarting would have joined by now. */

@@ -137,9 +137,8 @@ abstract class Foreground implements RunOwner {
             options.page.wanted()
                 ? new RunPage(run, interruption.stop, input, it -> options.page.serve(it, context))
                 : null;
-        ProgressDetails details =
-            ProgressDetails.show(progress, run.session(), run.files(), results);
-        MetricsServer answering = options.metrics.serve(() -> text.text(run.seen()))) {
+        ProgressDetails details = ProgressDetails.show(progress, run, results);
+        MetricsServer answering = options.metrics.serve(() -> text.text(run.watched()))) {
       interruption.during(progress, run::killWorkers);
       return work.get();
     } finally {

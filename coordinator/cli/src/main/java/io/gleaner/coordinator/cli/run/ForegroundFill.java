@@ -112,7 +112,10 @@ final class ForegroundFill extends Foreground {
   ExitCode follow(WorkerBackend workers) {
     Filler unused = start();
     boolean created = run.session().opened().created();
-    FollowedWorkers reports = new FollowedWorkers(created ? List.of() : newReports(), context);
+    if (!created) {
+      skipEarlierReports();
+    }
+    FollowedWorkers reports = new FollowedWorkers(context);
     followed = reports;
     RunEnd end = run.follow(this, workers);
     if (end.job().view().isOver() && !interruption.stop.requested()) {
@@ -178,6 +181,11 @@ final class ForegroundFill extends Foreground {
     if (compose.startsWorkers() && followed.areGone()) {
       throw GleanerException.configuration(ComposeAdvice.noWorkers(job.job()));
     }
+  }
+
+  /** Skips the reports from before this command, whose causes may have been corrected since. */
+  private void skipEarlierReports() {
+    var unused = newReports();
   }
 
   private List<WorkerReport> newReports() {

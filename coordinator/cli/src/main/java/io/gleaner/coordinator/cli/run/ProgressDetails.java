@@ -3,8 +3,7 @@ package io.gleaner.coordinator.cli.run;
 import io.gleaner.coordinator.cli.context.Interruption;
 import io.gleaner.coordinator.concurrent.Background;
 import io.gleaner.coordinator.concurrent.StopSignal;
-import io.gleaner.coordinator.job.session.JobFiles;
-import io.gleaner.coordinator.job.session.JobSession;
+import io.gleaner.coordinator.lifecycle.JobRun;
 import io.gleaner.coordinator.results.output.Results;
 import io.gleaner.coordinator.terminal.Terminal;
 import io.gleaner.coordinator.watch.page.OverviewReader;
@@ -27,15 +26,16 @@ record ProgressDetails(StopSignal over, Thread drawing) implements AutoCloseable
    * Starts showing the details, or returns null without a terminal. Call it before collecting
    * begins.
    */
-  static @Nullable ProgressDetails show(
-      Progress progress, JobSession session, JobFiles files, Results results) {
+  static @Nullable ProgressDetails show(Progress progress, JobRun run, Results results) {
     // A program that reads standard output would print over the details.
     if (!progress.isOnTerminal() || Terminal.isStandardOutputPiped()) {
       return null;
     }
     JobHistory history = new JobHistory(results.itemNames(), results.log().earlier().kept());
     results.tell(history);
-    OverviewReader reader = new OverviewReader(session, OptionalLong::empty, () -> history, files);
+    OverviewReader reader =
+        new OverviewReader(
+            run.session(), OptionalLong::empty, () -> history, run.files(), run.standstills());
     StopSignal over = new StopSignal();
     Runnable hide = () -> progress.details(List.of());
     Runnable draw =

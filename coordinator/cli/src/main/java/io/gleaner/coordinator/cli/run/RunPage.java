@@ -34,7 +34,8 @@ final class RunPage implements PageSource, AutoCloseable {
     results.recall(history);
     results.tell(history);
     session = run.session();
-    reader = new OverviewReader(session, input::total, () -> history, run.files());
+    reader =
+        new OverviewReader(session, input::total, () -> history, run.files(), run.standstills());
     this.stop = stop;
     server = serve.apply(this);
   }

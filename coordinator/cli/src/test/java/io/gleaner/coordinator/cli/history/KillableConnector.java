@@ -11,6 +11,7 @@ import io.gleaner.ledger.LedgerReading;
 import io.gleaner.ledger.LedgerReply;
 import io.gleaner.ledger.LedgerRequest;
 import io.gleaner.ledger.MemoryLedgerServer;
+import io.gleaner.ledger.StartReading;
 import io.gleaner.ledger.redis.UpgradeListener;
 import io.gleaner.queue.MemoryQueue;
 import io.gleaner.queue.amqp.QueueType;
@@ -26,7 +27,7 @@ import java.util.concurrent.ConcurrentHashMap;
  * Connects one command to servers in memory, counts its calls to the ledger, and can cut it off.
  */
 final class KillableConnector implements ServerConnector {
-  private interface Connection extends Ledger, LedgerReading {}
+  private interface Connection extends Ledger, LedgerReading, StartReading {}
 
   private final MemoryLedgerServer server;
   private final MemoryQueue queue;

@@ -14,8 +14,7 @@ class FollowedWorkersTest {
       new WorkerReport(WorkerReport.Kind.MISCONFIGURED, "box", "no such command");
 
   private final List<String> said = new ArrayList<>();
-  private final FollowedWorkers workers =
-      new FollowedWorkers(List.of(ERROR), Notices.to(said::add));
+  private final FollowedWorkers workers = new FollowedWorkers(Notices.to(said::add));
 
   @Test
   void aNewErrorIsShownOnceAndShortensTheWait() {
@@ -23,12 +22,6 @@ class FollowedWorkersTest {
 
     assertThat(checksUntilGone()).isEqualTo(10);
     assertThat(said).containsExactly("a worker on box has given up: no such command");
-  }
-
-  @Test
-  void anEarlierErrorIsMarkedAsSuchAndLeavesTimeForCorrectedWorkers() {
-    assertThat(checksUntilGone()).isEqualTo(30);
-    assertThat(said).singleElement().asString().startsWith("before this command began");
   }
 
   @Test

@@ -95,7 +95,7 @@ class RefillIT {
     fill("::: a");
     assertThat(job.gleaner("suspend j").code()).isZero();
 
-    assertThat(fill(option + " ::: a b")).contains("stays suspended", "gleaner resume j");
+    assertThat(fill(option + " ::: a b")).contains("is suspended", "gleaner resume j");
     assertThat(summary().view().suspended()).isTrue();
 
     assertThat(job.gleaner("resume j").code()).isZero();

@@ -1,9 +1,8 @@
 package io.gleaner.coordinator.items.fill;
 
-import io.gleaner.coordinator.concurrent.RetryLoop;
+import io.gleaner.coordinator.standstill.DroppedMessages;
 import io.gleaner.failure.ErrorKind;
 import io.gleaner.failure.GleanerException;
-import io.gleaner.failure.Notices;
 import io.gleaner.ledger.JobSummary;
 import io.gleaner.ledger.WorkerInfo;
 import io.gleaner.queue.QueueAdmin;
@@ -34,18 +33,12 @@ public final class LostItemsCheck implements Function<JobSummary, Optional<Strin
   private static final long CHECK_INTERVAL_MILLIS = 1_000;
   private static final int MAX_RANGES = 50;
 
-  private final Notices notices;
   private final Audit audit;
   private long checkedAt;
-  private String lastNotice = "";
 
-  /**
-   * Creates a check that reports to {@code notices} when items seem to be missing or the queue does
-   * not answer.
-   */
-  public LostItemsCheck(QueueAdmin admin, Notices notices) {
+  /** Creates a check of this queue. */
+  public LostItemsCheck(QueueAdmin admin) {
     this.audit = new Audit(admin);
-    this.notices = notices;
   }
 
   /**
@@ -59,29 +52,16 @@ public final class LostItemsCheck implements Function<JobSummary, Optional<Strin
     } else if (Math.abs(job.now() - checkedAt) >= CHECK_INTERVAL_MILLIS) {
       checkedAt = job.now();
       try {
-        return isCertain(job, audit.missingFor(job)) ? Optional.of(ITEMS_LOST) : Optional.empty();
+        long enough = Math.max(Audit.toleranceMillis(job), WITHHELD_MILLIS);
+        return audit.missingFor(job) >= enough ? Optional.of(ITEMS_LOST) : Optional.empty();
       } catch (GleanerException e) {
         if (e.kind() != ErrorKind.TRANSIENT) {
           throw e;
         }
         audit.reset();
-        reportOnce(RetryLoop.sentence(e) + " Waiting for it.");
       }
     }
     return Optional.empty();
-  }
-
-  private boolean isCertain(JobSummary job, long missing) {
-    long enough = Math.max(Audit.toleranceMillis(job), WITHHELD_MILLIS);
-    if (missing == 0) {
-      lastNotice = "";
-    } else if (missing >= Audit.toleranceMillis(job) && missing < enough) {
-      reportOnce(
-          "%s of the items are unfinished, but neither in the queue nor with a worker. Waiting to confirm that they are lost."
-                  .formatted(job.total() - job.done() - job.failed())
-              + audit.cause());
-    }
-    return missing >= enough;
   }
 
   /**
@@ -100,13 +80,6 @@ public final class LostItemsCheck implements Function<JobSummary, Optional<Strin
     }
     int more = indexes.cardinality() - shown;
     return more == 0 ? text.toString() : text + " and " + more + " more";
-  }
-
-  private void reportOnce(String sentence) {
-    if (!sentence.equals(lastNotice)) {
-      lastNotice = sentence;
-      notices.say(sentence);
-    }
   }
 
   /**
@@ -169,12 +142,7 @@ public final class LostItemsCheck implements Function<JobSummary, Optional<Strin
      * is empty if the cause is unknown.
      */
     String cause() {
-      long returned = depth().returned();
-      return returned == 0
-          ? ""
-          : (" The broker has taken %s message%s out of the queue itself. Remove the broker"
-                  + " policy that sets message-ttl, max-length or delivery-limit on this queue.")
-              .formatted(returned, returned == 1 ? "" : "s");
+      return DroppedMessages.advice(depth().returned());
     }
 
     /** Resets the measurement. */

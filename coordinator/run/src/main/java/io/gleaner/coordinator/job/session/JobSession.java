@@ -11,6 +11,7 @@ import io.gleaner.failure.Notices;
 import io.gleaner.itemlog.LogFeed;
 import io.gleaner.itemlog.StreamFeed;
 import io.gleaner.ledger.Backlog;
+import io.gleaner.ledger.BlockedFiller;
 import io.gleaner.ledger.CollectingRun;
 import io.gleaner.ledger.JobSummary;
 import io.gleaner.ledger.JobView;
@@ -393,6 +394,11 @@ public final class JobSession implements AutoCloseable {
   /** Notes that this process, which must lead the Job, collects its results. */
   public void announceCollecting(boolean hasOpenFiles) {
     var unused = calls.streams(new CollectingRun(leadership.holder, hasOpenFiles)::storeIn);
+  }
+
+  /** Tells those who watch the Job whether the broker blocks this process. It does not wait. */
+  public void noteBlocked(boolean blocked) {
+    calls.sendAndForget(streams -> BlockedFiller.record(streams, leadership.holder, blocked));
   }
 
   /** Returns the record of the work that has made the Job's results. */

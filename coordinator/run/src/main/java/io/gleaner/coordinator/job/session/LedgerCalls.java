@@ -15,6 +15,7 @@ import io.gleaner.ledger.Ledger;
 import io.gleaner.ledger.LedgerReading;
 import io.gleaner.ledger.LedgerReply;
 import io.gleaner.ledger.LedgerRequest;
+import io.gleaner.ledger.StartReading;
 import java.time.Duration;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicLong;
@@ -36,6 +37,7 @@ public final class LedgerCalls implements AutoCloseable {
 
   private final Ledger ledger;
   private final LedgerReading reading;
+  private final StartReading startReading;
   private final RetryLoop retry;
   private final AtomicLong breaks = new AtomicLong();
   private final DiscardReport discards = new DiscardReport();
@@ -50,10 +52,11 @@ public final class LedgerCalls implements AutoCloseable {
    *     recovery need not wait for any lease; but see {@link #aloneOnlyIf}
    * @param notices receives messages for the user, from any thread
    */
-  public <L extends Ledger & LedgerReading> LedgerCalls(
+  public <L extends Ledger & LedgerReading & StartReading> LedgerCalls(
       L ledger, boolean alone, StopToken stopToken, Notices notices) {
     this.ledger = ledger;
     this.reading = ledger;
+    this.startReading = ledger;
     this.alone = alone;
     // A closed ledger looks unreachable, so without this check a pending call would retry forever.
     this.retry = new RetryLoop(duration -> !closed && stopToken.pause(duration), notices);
@@ -118,6 +121,11 @@ public final class LedgerCalls implements AutoCloseable {
     return retry.insist(() -> await(call.apply(ledger.streams())));
   }
 
+  /** Makes a call to the Job's streams of bytes, and neither waits for it nor retries it. */
+  public void sendAndForget(Function<ByteStreams, CompletionStage<?>> call) {
+    var unused = call.apply(ledger.streams());
+  }
+
   /** Registers a listener for the ledger's notifications, until this connection is closed. */
   public void subscribe(Ledger.Hints listener) {
     ledger.subscribe(listener);
@@ -131,6 +139,21 @@ public final class LedgerCalls implements AutoCloseable {
   /** Reads from the ledger, retrying after transient errors. */
   public <T> T read(Function<LedgerReading, T> question) {
     return retry.insist(() -> question.apply(reading));
+  }
+
+  /** Returns the ledger for reads that are not retried. */
+  public LedgerReading reading() {
+    return reading;
+  }
+
+  /** Returns the ledger for reads about the starts of items, which are not retried. */
+  public StartReading startReading() {
+    return startReading;
+  }
+
+  /** Makes a call without retrying it. Throws a transient error if there is no reply. */
+  public <T> T askOnce(Function<Ledger, CompletionStage<T>> call) {
+    return await(call.apply(ledger));
   }
 
   /**

@@ -80,6 +80,7 @@ public record QueueAccess(QueueAdmin admin, Publishers publishers) implements Au
   public ItemPublisher waitingPublisher(JobSession session, StopToken stopToken) {
     ItemPublisher publisher = publishers.open(session.uid(), /* awaitsRoom= */ true);
     publisher.whenFull(new FillingPolicy(session::summary, stopToken));
+    publisher.whenBlocked(session::noteBlocked);
     return publisher;
   }
 

@@ -85,7 +85,7 @@ public final class HtmlReport {
     json.put("done", counts.done()).put("failed", job.failed()).put("running", job.running());
     json.put("waiting", counts.waiting()).put("retries", job.retries());
     json.put("kept", counts.kept()).putPOJO("keptItems", picture.kept());
-    json.put("paused", job.pausedMillis());
+    json.put("paused", job.pausedMillis()).put("standstill", picture.standstill());
     json.put("elapsed", orNull(picture.elapsed())).put("left", orNull(picture.left()));
     json.put("perSecond", picture.perSecond().orElse(0));
   }

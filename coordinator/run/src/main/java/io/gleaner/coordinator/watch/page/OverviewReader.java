@@ -3,6 +3,8 @@ package io.gleaner.coordinator.watch.page;
 import io.gleaner.coordinator.job.session.JobFiles;
 import io.gleaner.coordinator.job.session.JobSession;
 import io.gleaner.coordinator.plan.ListCounts;
+import io.gleaner.coordinator.standstill.Standstill;
+import io.gleaner.coordinator.standstill.StandstillWatch;
 import io.gleaner.coordinator.store.EarlierResults;
 import io.gleaner.coordinator.watch.itemlog.ItemLog;
 import io.gleaner.coordinator.watch.itemlog.LastLines;
@@ -38,6 +40,7 @@ public final class OverviewReader {
   private final Supplier<OptionalLong> total;
   private final Supplier<JobHistory> history;
   private final JobFiles files;
+  private final StandstillWatch standstills;
   private final EarlierResults earlier;
   private final ItemNames names;
   private final LastLines lastLines;
@@ -64,7 +67,9 @@ public final class OverviewReader {
       JobSession session,
       Supplier<OptionalLong> total,
       Supplier<JobHistory> history,
-      JobFiles files) {
+      JobFiles files,
+      StandstillWatch standstills) {
+    this.standstills = standstills;
     this.files = files;
     this.earlier = files.earlier();
     this.names = files.itemNames();
@@ -80,6 +85,7 @@ public final class OverviewReader {
    */
   public JobOverview look() {
     JobSummary job = session.summary();
+    standstills.observe(job);
     List<LeasedItem> leasedItems =
         job.leased() == 0
             ? List.of()
@@ -89,7 +95,13 @@ public final class OverviewReader {
     long done = ListCounts.of(job, OptionalLong.empty(), earlier.kept()).done();
     OptionalDouble recentRate = rate.update(now, done + job.failed());
     return JobOverview.of(job, total.get(), leasedItems, failed, recentRate, history.get())
-        .withWorkers(workers -> lastLines.addTo(workers, session.logFeed()));
+        .withWorkers(workers -> lastLines.addTo(workers, session.logFeed()))
+        .withStandstill(
+            standstills
+                .current()
+                .filter(it -> !job.view().isOver())
+                .map(Standstill::message)
+                .orElse(""));
   }
 
   /**

@@ -1,12 +1,16 @@
 package io.gleaner.coordinator.watch.progress;
 
+import io.gleaner.coordinator.standstill.Cause;
+import io.gleaner.coordinator.standstill.WatchedJob;
 import io.gleaner.ledger.JobSummary;
 import io.gleaner.metrics.MetricFamily;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.ToDoubleFunction;
 import java.util.stream.Collectors;
 
 /**
@@ -16,11 +20,31 @@ import java.util.stream.Collectors;
 public final class JobMetrics {
   private final Map<String, WaitingTime> waiting = new HashMap<>();
 
-  public synchronized String text(Collection<JobSummary> jobs) {
-    waiting.keySet().retainAll(jobs.stream().map(JobSummary::uid).collect(Collectors.toSet()));
+  public synchronized String text(Collection<WatchedJob> jobs) {
+    waiting
+        .keySet()
+        .retainAll(jobs.stream().map(it -> it.summary().uid()).collect(Collectors.toSet()));
     Map<String, JobSummary> byName = new HashMap<>();
-    jobs.forEach(job -> byName.put(job.job(), job));
-    return MetricFamily.text(families(), "job_name", byName);
+    Map<String, Cause> causes = new HashMap<>();
+    for (WatchedJob job : jobs) {
+      byName.put(job.summary().job(), job.summary());
+      job.standstill().ifPresent(it -> causes.put(job.summary().job(), it.cause()));
+    }
+    List<MetricFamily<JobSummary>> families = new ArrayList<>(families());
+    families.add(standstill(causes));
+    return MetricFamily.text(families, "job_name", byName);
+  }
+
+  private static MetricFamily<JobSummary> standstill(Map<String, Cause> causes) {
+    Map<String, ToDoubleFunction<JobSummary>> values = new HashMap<>();
+    for (Cause cause : Cause.values()) {
+      values.put(cause.word(), job -> causes.get(job.job()) == cause ? 1 : 0);
+    }
+    return new MetricFamily<>(
+        "gleaner_job_standstill",
+        "1 while the Job stands still for this cause, else 0.",
+        "cause",
+        values);
   }
 
   /** Builds the metric families on demand, because most runs are never scraped. */

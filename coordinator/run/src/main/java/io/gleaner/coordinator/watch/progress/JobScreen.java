@@ -8,6 +8,7 @@ import io.gleaner.coordinator.watch.statistics.JobOverview;
 import io.gleaner.coordinator.watch.statistics.WorkerAtWork;
 import io.gleaner.coordinator.watch.statistics.WorkerAtWork.Running;
 import io.gleaner.item.OneLine;
+import io.gleaner.item.TerminalText;
 import io.gleaner.ledger.JobSummary;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -36,7 +37,12 @@ public final class JobScreen {
    */
   public static List<String> lines(JobOverview picture, int width, int height, String last) {
     List<String> lines = new ArrayList<>(List.of(bar(picture, width), figures(picture)));
-    lines.addAll(details(picture, height - FRAME));
+    List<String> standstill =
+        wrapped(TerminalText.clean(picture.standstill()).lines().toList(), width);
+    // The line that cancels items can be longer than the screen.
+    standstill = cut(standstill, Math.max(1, (height - FRAME) / 2));
+    lines.addAll(standstill);
+    lines.addAll(details(picture, height - FRAME - standstill.size()));
     return text(lines, width, height, last);
   }
 

@@ -24,6 +24,7 @@ import java.util.function.UnaryOperator;
  *     when only stragglers are left
  * @param workers the registered workers, ordered by id
  * @param kept the first of the items whose results come from earlier versions of the list
+ * @param standstill why the Job stands still, or an empty text
  */
 public record JobOverview(
     JobSummary job,
@@ -37,7 +38,8 @@ public record JobOverview(
     Course course,
     List<Lane> lanes,
     UsageHistory.Usage usage,
-    List<JobHistory.KeptItem> kept) {
+    List<JobHistory.KeptItem> kept,
+    String standstill) {
   /** Below this many items per second, the measured rate is too noisy to use. */
   private static final double ENOUGH_PER_SECOND = 0.5;
 
@@ -82,7 +84,8 @@ public record JobOverview(
         course,
         history.lanes(workers, job.now()),
         history.usage(),
-        history.kept());
+        history.kept(),
+        "");
   }
 
   /** Returns this overview with more details about its workers. */
@@ -99,7 +102,15 @@ public record JobOverview(
         course,
         lanes,
         usage,
-        kept);
+        kept,
+        standstill);
+  }
+
+  /** Returns this overview with the explanation of a standstill. */
+  public JobOverview withStandstill(String message) {
+    return new JobOverview(
+        job, counts, elapsed, perSecond, left, workers, failed, durations, course, lanes, usage,
+        kept, message);
   }
 
   /**

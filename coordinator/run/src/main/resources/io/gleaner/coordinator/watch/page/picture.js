@@ -94,6 +94,8 @@ function showNow(p) {
     ? `${number(p.done)} done of ${number(Math.max(p.filled, p.done + p.failed))} so far`
     : p.done === p.total ? (p.total === 0 ? 'There was nothing to do' : `All ${items(p.total)} done`) : `${number(p.done)} of ${items(p.total)} done`;
   $('forecast').replaceChildren(...forecast(p, open));
+  // Rewriting the same text would clear the selection of someone who is copying the remedy.
+  if ($('standstill').textContent !== p.standstill) $('standstill').textContent = p.standstill;
   const of = Math.max(1, p.total === null ? p.filled : p.total);
   const running = p.over ? 0 : Math.min(p.running, of - p.done - p.failed);
   const [done, failed, now] = $('bar').children;

@@ -159,10 +159,6 @@ class AuditTest {
     purge();
     assertThat(awaitEnd(stage.stopToken()).view().reason()).isEqualTo("ItemsLost");
     assertThat(stage.server.state().phase).isEqualTo(Phase.FAILED);
-    assertThat(stage.notices)
-        .containsExactly(
-            "5 of the items are unfinished, but neither in the queue nor with a worker."
-                + " Waiting to confirm that they are lost.");
   }
 
   @Test
@@ -172,9 +168,8 @@ class AuditTest {
     }
     stage.queue.reachable(false);
     StopToken patience = until(Duration.ofMinutes(10));
-    assertThatThrownBy(() -> awaitEnd(patience)).isInstanceOf(StoppedException.class);
+    assertThat(awaitEnd(patience).ended()).isFalse();
     assertThat(stage.server.state().phase).isEqualTo(Phase.ACTIVE);
-    assertThat(stage.notices).containsExactly("The broker is unreachable. Waiting for it.");
   }
 
   @Test
@@ -185,7 +180,7 @@ class AuditTest {
     purge();
     stage.onPause = () -> stage.server.advance(Duration.ofHours(1).toMillis());
     StopToken patience = until(Duration.ofHours(10));
-    assertThatThrownBy(() -> awaitEnd(patience)).isInstanceOf(StoppedException.class);
+    assertThat(awaitEnd(patience).ended()).isFalse();
     assertThat(stage.server.state().phase).isEqualTo(Phase.ACTIVE);
   }
 
@@ -197,7 +192,7 @@ class AuditTest {
     purge();
     stage.onPause = () -> lead("a");
     StopToken patience = until(Duration.ofMinutes(10));
-    assertThatThrownBy(() -> awaitEnd(patience)).isInstanceOf(StoppedException.class);
+    assertThat(awaitEnd(patience).ended()).isFalse();
     assertThat(stage.server.state().phase).isEqualTo(Phase.ACTIVE);
   }
 
@@ -217,10 +212,10 @@ class AuditTest {
 
   /** As {@code gleaner wait} does it. */
   private JobSummary awaitEnd(StopToken stopToken) {
-    LostItemsCheck lost = new LostItemsCheck(stage.queue.admin(), Notices.to(stage.notices::add));
+    LostItemsCheck lost = new LostItemsCheck(stage.queue.admin());
     return new PollingLoop(stage.attach("wait"), new StopSignal(), (job, total) -> {}, Notices.NONE)
         .pacedBy(stopToken)
-        .awaitEnd(new WorkersElsewhere(lost, Notices.NONE, () -> {}));
+        .watch(new WorkersElsewhere(lost, () -> {}));
   }
 
   private Filler filled(JobSession session, int items) {

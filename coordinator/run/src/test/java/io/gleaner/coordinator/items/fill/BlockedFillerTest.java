@@ -8,6 +8,7 @@ import io.gleaner.coordinator.concurrent.StopSignal;
 import io.gleaner.coordinator.job.session.JobSession;
 import io.gleaner.coordinator.job.session.MemoryServers;
 import io.gleaner.coordinator.job.session.QueueAccess;
+import io.gleaner.coordinator.lifecycle.ItemFlow;
 import io.gleaner.coordinator.lifecycle.PollingLoop;
 import io.gleaner.coordinator.lifecycle.RunEnd;
 import io.gleaner.coordinator.results.output.Results;
@@ -50,15 +51,14 @@ class BlockedFillerTest {
               stage.files,
               stop,
               Notices.to(stage.notices::add));
-      PollingLoop runner =
+      PollingLoop loop =
           new PollingLoop(session, stop, (job, total) -> {}, Notices.to(stage.notices::add));
+      ItemFlow runner = new ItemFlow(session, loop, stop);
       CompletableFuture<RunEnd> end =
           CompletableFuture.supplyAsync(
               () ->
                   runner.run(
-                      filler,
-                      results,
-                      new WorkersElsewhere(job -> Optional.empty(), Notices.NONE, () -> {})));
+                      filler, results, new WorkersElsewhere(job -> Optional.empty(), () -> {})));
       blocked.reached.await();
       stop.request();
       assertThat(end.get().job().view().phase()).isEqualTo(Phase.ACTIVE);

@@ -5,10 +5,14 @@ import static org.assertj.core.api.Assertions.tuple;
 
 import io.gleaner.config.StateFolder;
 import io.gleaner.coordinator.plan.KeptItems;
+import io.gleaner.coordinator.standstill.FactReader;
+import io.gleaner.coordinator.standstill.QueueState;
+import io.gleaner.coordinator.standstill.StandstillWatch;
 import io.gleaner.coordinator.watch.page.OverviewReader;
 import io.gleaner.coordinator.watch.statistics.FailedItems.FailedItem;
 import io.gleaner.coordinator.watch.statistics.JobHistory;
 import io.gleaner.coordinator.watch.statistics.JobOverview;
+import io.gleaner.failure.Notices;
 import io.gleaner.item.Bytes;
 import io.gleaner.item.ItemNames;
 import io.gleaner.item.OutputFile;
@@ -41,7 +45,10 @@ class OverviewReaderTest {
               session,
               OptionalLong::empty,
               () -> new JobHistory(ItemNames.WITHOUT_KEY, KeptItems.none()),
-              new JobFiles(new StateFolder(session.job(), Path.of("absent")), session.uid()));
+              new JobFiles(new StateFolder(session.job(), Path.of("absent")), session.uid()),
+              new StandstillWatch(
+                  new FactReader(session.calls(), () -> QueueState.NOT_READ, job -> ""),
+                  Notices.NONE));
       worker.send(
           new LedgerRequest.Register(
               new WorkerInfo("a", "host", 1, "running", 0, 1, 1, Collections.emptySortedMap())));

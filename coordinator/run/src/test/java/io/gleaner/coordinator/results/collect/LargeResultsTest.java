@@ -43,7 +43,6 @@ import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
@@ -234,23 +233,6 @@ class LargeResultsTest {
         InputStream output = ResultOutput.open(results.log().at(0))) {
       assertThat(output).hasContent("kept\n");
     }
-  }
-
-  @Test
-  void aWatcherIsToldOnceWhenAnOutputWaitsAndNobodyCollects() {
-    List<String> told = new ArrayList<>();
-    CollectorHint hint = new CollectorHint(session, Notices.to(told::add));
-    servers.server.advance(600_000);
-    hint.accept(session.summary());
-    assertThat(told).isEmpty();
-
-    var unused = servers.server.streams().append("output/0.1.stdout", 0, Bytes.utf8("a"), "", 1);
-    for (int i = 0; i < 2; i++) {
-      servers.server.advance(5_000);
-      hint.accept(session.summary());
-    }
-
-    assertThat(told).singleElement().asString().contains("gleaner results primes --follow");
   }
 
   private String printed(boolean tag) {

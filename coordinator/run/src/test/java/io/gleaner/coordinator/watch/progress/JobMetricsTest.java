@@ -3,6 +3,9 @@ package io.gleaner.coordinator.watch.progress;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gleaner.config.Authority;
+import io.gleaner.coordinator.standstill.Cause;
+import io.gleaner.coordinator.standstill.Standstill;
+import io.gleaner.coordinator.standstill.WatchedJob;
 import io.gleaner.ledger.JobSummary;
 import io.gleaner.ledger.JobSummary.RegisteredWorker;
 import io.gleaner.ledger.JobView;
@@ -22,6 +25,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.MatchResult;
@@ -38,7 +42,7 @@ class JobMetricsTest {
 
   @Test
   void aJobHasItsFiguresUnderItsName() {
-    assertThat(metrics.text(List.of(job(100, 7, 3, 60_000))).lines())
+    assertThat(text(job(100, 7, 3, 60_000)).lines())
         .contains(
             "# TYPE gleaner_job_items_open gauge",
             "gleaner_job_items_open{job_name=\"thumbs\"} 90.0",
@@ -49,6 +53,21 @@ class JobMetricsTest {
             "gleaner_job_items_running{job_name=\"thumbs\"} 2.0",
             "gleaner_job_workers{job_name=\"thumbs\"} 1.0")
         .noneMatch(line -> line.startsWith("gleaner_job_items{"));
+  }
+
+  @Test
+  void onlyTheCauseOfAStandstillIsOne() {
+    Standstill standstill = new Standstill(Cause.NO_WORKER, "no worker is running.");
+    String text = metrics.text(List.of(new WatchedJob(job(1, 0, 0, 0), Optional.of(standstill))));
+
+    assertThat(text.lines().filter(line -> line.startsWith("gleaner_job_standstill{")))
+        .hasSize(Cause.values().length)
+        .filteredOn(line -> !line.endsWith(" 0.0"))
+        .containsExactly("gleaner_job_standstill{cause=\"NoWorker\",job_name=\"thumbs\"} 1.0");
+  }
+
+  private String text(JobSummary job) {
+    return metrics.text(List.of(new WatchedJob(job, Optional.empty())));
   }
 
   @Test
@@ -63,7 +82,7 @@ class JobMetricsTest {
 
   @Test
   void whatDashboardAndAlertsAskForIsThereAndAllOfItIsInTheDocs() throws IOException {
-    Set<String> known = names(metrics.text(List.of(job(1, 0, 0, 0))));
+    Set<String> known = names(text(job(1, 0, 0, 0)));
     // Missing until the Job is sealed.
     known.add("gleaner_job_items");
     Set<String> told = names(Files.readString(DOCS.resolve("guides/watching.md")));
@@ -117,8 +136,7 @@ class JobMetricsTest {
 
   private String age(JobSummary job) {
     String name = "gleaner_job_oldest_item_age_seconds{job_name=\"thumbs\"} ";
-    return metrics
-        .text(List.of(job))
+    return text(job)
         .lines()
         .filter(line -> line.startsWith(name))
         .map(line -> line.substring(name.length()))

@@ -7,10 +7,10 @@ import io.gleaner.coordinator.service.objects.ObjectStore;
 import io.gleaner.coordinator.service.objects.ProgramRunner;
 import io.gleaner.coordinator.service.objects.WorkerStore;
 import io.gleaner.coordinator.service.objects.WorkerStore.LeadReply;
+import io.gleaner.coordinator.standstill.WatchedJob;
 import io.gleaner.failure.ErrorKind;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.failure.Notices;
-import io.gleaner.ledger.JobSummary;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
@@ -108,7 +108,7 @@ public final class CoordinatorService {
   }
 
   /** Returns the latest summary of each running WorkQueueJob. Any thread may call this. */
-  public List<JobSummary> seen() {
+  public List<WatchedJob> seen() {
     return queueJobs.seen();
   }
 

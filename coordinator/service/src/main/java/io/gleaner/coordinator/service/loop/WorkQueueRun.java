@@ -20,6 +20,7 @@ import io.gleaner.coordinator.results.output.Results;
 import io.gleaner.coordinator.service.objects.ObjectKey;
 import io.gleaner.coordinator.service.objects.StoredObject;
 import io.gleaner.coordinator.service.objects.StoredObject.Deletion;
+import io.gleaner.coordinator.standstill.WatchedJob;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.failure.Notices;
 import io.gleaner.item.Bytes;
@@ -77,9 +78,9 @@ final class WorkQueueRun implements Runnable, RecordedWorkerPool.AppliedLedger {
   /**
    * Returns the Job's last known state, or an empty list if it is not running. It is thread-safe.
    */
-  List<JobSummary> seen() {
+  List<WatchedJob> seen() {
     JobRun running = current;
-    return over || running == null ? List.of() : running.seen();
+    return over || running == null ? List.of() : running.watched();
   }
 
   boolean isOver() {

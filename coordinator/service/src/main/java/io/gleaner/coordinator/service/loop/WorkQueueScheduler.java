@@ -7,7 +7,7 @@ import io.gleaner.coordinator.controller.job.JobSpec;
 import io.gleaner.coordinator.controller.job.JobStatus;
 import io.gleaner.coordinator.controller.job.spec.JobStatusJson;
 import io.gleaner.coordinator.service.objects.StoredObject;
-import io.gleaner.ledger.JobSummary;
+import io.gleaner.coordinator.standstill.WatchedJob;
 import io.gleaner.process.DaemonThreads;
 import java.time.InstantSource;
 import java.util.List;
@@ -71,7 +71,7 @@ final class WorkQueueScheduler {
   }
 
   /** Returns the latest summary of each running Job. Any thread may call this. */
-  List<JobSummary> seen() {
+  List<WatchedJob> seen() {
     return runs.values().stream().flatMap(run -> run.seen().stream()).toList();
   }
 

@@ -87,7 +87,6 @@ public final class ClusterOptions {
                   ? reason
                   : applied.flatMap(AppliedCluster::givenUp);
             },
-            servers.caller(),
             () -> applied.ifPresent(AppliedCluster::close))
         .observedBy(
             job -> {

@@ -1,0 +1,35 @@
+package io.gleaner.api;
+
+/** Why a Job stands still, as {@link Job#standstill} has found it. It is immutable. */
+public final class Standstill {
+  private final String cause;
+  private final String message;
+
+  Standstill(io.gleaner.coordinator.standstill.Standstill found) {
+    this.cause = found.cause().word();
+    this.message = found.message();
+  }
+
+  /**
+   * Returns the kind of cause, for programs. Later versions may add further words.
+   *
+   * @return a word such as {@code NoWorker}, {@code ResultsWaiting} or {@code Unknown}
+   */
+  public String cause() {
+    return cause;
+  }
+
+  /**
+   * Returns an explanation for people, whose wording may change.
+   *
+   * @return the facts and the remedy
+   */
+  public String message() {
+    return message;
+  }
+
+  @Override
+  public String toString() {
+    return cause + ": " + message;
+  }
+}

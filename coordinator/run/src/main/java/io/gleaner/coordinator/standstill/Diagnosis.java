@@ -1,0 +1,150 @@
+package io.gleaner.coordinator.standstill;
+
+import io.gleaner.coordinator.standstill.Facts.Idle;
+import io.gleaner.ledger.JobSummary;
+import io.gleaner.ledger.JobSummary.RegisteredWorker;
+import io.gleaner.ledger.ServerState;
+import io.gleaner.ledger.StartReading.Starts;
+import io.gleaner.ledger.WorkerInfo;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+
+/**
+ * Decides why a Job stands still. It is a pure function of the {@link Facts}. If several causes
+ * hold, it names the one that has to be removed first. {@link Explanations} has the wording.
+ */
+public final class Diagnosis {
+  /** How long a worker may take to start an item that could start. */
+  static final long START_MILLIS = 2_000;
+
+  /** How long nothing must have run before a standstill without a known cause is reported. */
+  static final long UNKNOWN_AFTER_MILLIS = 60_000;
+
+  private Diagnosis() {}
+
+  /** Returns why the Job stands still, or nothing if it moves, waits on purpose or is over. */
+  public static Optional<Standstill> of(Facts facts) {
+    JobSummary job = facts.job();
+    Explanations say = new Explanations(job);
+    ServerState server = facts.probe().server();
+    if (job.ended()) {
+      boolean awaitsHost = !job.view().quiescent() && job.hasLostHolder();
+      return awaitsHost ? Optional.of(say.lostHost()) : Optional.empty();
+    } else if (job.view().suspended()) {
+      return Optional.of(say.suspended());
+    } else if (server.memoryFull()) {
+      return Optional.of(say.ledgerFull(server));
+    } else if (!server.diskError().isEmpty()) {
+      return Optional.of(say.ledgerDisk(server));
+    } else if (server.lacksReplicas()) {
+      return Optional.of(say.replicasMissing(server));
+    } else if (job.resultsAreFull() && job.unfinished() > 0) {
+      return Optional.of(say.resultsFull());
+    } else if (facts.probe().outputWaits()) {
+      return Optional.of(say.outputWaits());
+    } else if (job.soloWaiters().count() >= Math.max(1, job.unfinished())) {
+      return Optional.of(say.itemsWaiting(facts.waits().solo()));
+    } else if (job.pausedMillis() > 0 || facts.waits().pause().isPresent()) {
+      return Optional.of(say.paused(facts.waits().pause(), facts.unchangedMillis().orElse(0)));
+    }
+    return facts
+        .probe()
+        .idle()
+        .filter(idle -> !mayBeRunning(job, idle.starts()))
+        .flatMap(idle -> ofIdleJob(facts, idle, say));
+  }
+
+  private static Optional<Standstill> ofIdleJob(Facts facts, Idle idle, Explanations say) {
+    JobSummary job = facts.job();
+    List<RegisteredWorker> workers = job.responsiveWorkers();
+    boolean isSealed = job.total() >= 0;
+    boolean isDelayed = job.now() < idle.starts().delayedUntil() + START_MILLIS;
+    Optional<RegisteredWorker> failing =
+        workers.stream().filter(it -> !it.info().error().isEmpty()).findFirst();
+    SortedMap<Long, String> unfit = ItemFit.reasons(idle.backlog(), List.of());
+
+    if (idle.fillerBlocked()) {
+      return Optional.of(say.brokerBlocked());
+    } else if (job.hasLostHolder() && job.unfinished() <= heldByLostHosts(job)) {
+      return Optional.of(say.lostHost());
+    } else if (!isSealed && (job.unfinished() == 0 || waitsForSeal(job, workers, idle))) {
+      return Optional.of(say.notSealed());
+    } else if (failing.isPresent()) {
+      return Optional.of(say.workerError(failing.get().info()));
+    } else if (workers.isEmpty() && idle.waitingWorker().isPresent()) {
+      return Optional.of(say.workerCannotJoin(idle.waitingWorker().get()));
+    } else if (!isDelayed && areItemsMissing(facts, idle)) {
+      return Optional.of(say.itemsMissing(idle.queue()));
+    } else if (workers.isEmpty()) {
+      return Optional.of(say.noWorker(idle));
+    } else if (isDelayed) {
+      return Optional.empty();
+    } else if (idle.queue() instanceof QueueState.Unreachable queue) {
+      return Optional.of(say.brokerUnreachable(queue.error()));
+    } else if (!unfit.isEmpty()) {
+      return Optional.of(say.noWorkerFits(unfit));
+    } else if (job.hasLostHolder()) {
+      return Optional.of(say.lostHost());
+    }
+    long idleMillis = idleMillis(facts, idle.starts());
+    return idleMillis < UNKNOWN_AFTER_MILLIS
+        ? Optional.empty()
+        : Optional.of(say.unknown(idleMillis, idle.queue()));
+  }
+
+  /** Returns true if the summary shows a running item at a worker whose heartbeats arrive. */
+  static boolean isRunning(JobSummary job) {
+    long overdueMillis = job.spec().shortLeaseMillis() / 2;
+    return job.leased() > heldByLostHosts(job)
+        && job.workers().stream()
+            .anyMatch(it -> it.info().running() > 0 && job.now() - it.seenAt() < overdueMillis);
+  }
+
+  /** Also allows for an item that has started since its worker's last heartbeat. */
+  static boolean mayBeRunning(JobSummary job, Starts starts) {
+    List<RegisteredWorker> workers = job.responsiveWorkers();
+    long startedBy = starts.lastAt() + START_MILLIS;
+    return job.leased() > heldByLostHosts(job)
+        ? workers.stream().anyMatch(it -> it.info().running() > 0 || it.seenAt() < startedBy)
+        : !workers.isEmpty() && job.now() < startedBy;
+  }
+
+  private static long heldByLostHosts(JobSummary job) {
+    return job.workers().stream().filter(job::isSilent).mapToLong(it -> it.heldItems()).sum();
+  }
+
+  /** An item that has found others keeps its lease, and is committed only after the seal. */
+  private static boolean waitsForSeal(JobSummary job, List<RegisteredWorker> workers, Idle idle) {
+    return !workers.isEmpty()
+        && (job.leased() > 0 || (idle.queue().isEmpty() && holdNothing(workers)));
+  }
+
+  /**
+   * A message may be on its way to a worker, or be withheld for one that has just died. So it takes
+   * time to be sure, unless the broker shows that it has removed messages.
+   */
+  private static boolean areItemsMissing(Facts facts, Idle idle) {
+    JobSummary job = facts.job();
+    boolean hasRemoved = idle.queue().returned() > 0 || idle.queue() instanceof QueueState.Deleted;
+    return job.total() >= 0
+        && idle.queue().isEmpty()
+        && !job.hasLostHolder()
+        && holdNothing(job.responsiveWorkers())
+        && (hasRemoved || idleMillis(facts, idle.starts()) >= 2 * job.spec().shortLeaseMillis());
+  }
+
+  private static boolean holdNothing(List<RegisteredWorker> workers) {
+    return workers.stream().allMatch(it -> it.info().state().equals(WorkerInfo.IDLE));
+  }
+
+  /** Returns the time since an item last started, ended or fell due, or a worker came or went. */
+  private static long idleMillis(Facts facts, Starts starts) {
+    JobSummary job = facts.job();
+    long since = Math.max(job.openedAt(), Math.max(starts.lastAt(), starts.delayedUntil()));
+    for (RegisteredWorker worker : job.workers()) {
+      since = Math.max(since, job.isSilent(worker) ? worker.seenAt() : worker.registeredAt());
+    }
+    return Math.min(job.now() - since, facts.unchangedMillis().orElse(Long.MAX_VALUE));
+  }
+}

@@ -1,0 +1,262 @@
+package io.gleaner.coordinator.standstill;
+
+import io.gleaner.coordinator.standstill.Facts.Idle;
+import io.gleaner.coordinator.terminal.Texts;
+import io.gleaner.ledger.FailingHost;
+import io.gleaner.ledger.JobSummary;
+import io.gleaner.ledger.PauseReport;
+import io.gleaner.ledger.ServerState;
+import io.gleaner.ledger.SoloWaiters;
+import io.gleaner.ledger.WaitingWorker;
+import io.gleaner.ledger.WorkerInfo;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+
+/** Puts each cause of a standstill into words: first the facts, and then the remedy. */
+record Explanations(JobSummary job) {
+  /** After this time without a success, a pause is explained together with the ways to end it. */
+  private static final long LONG_PAUSE_MILLIS = 10_000;
+
+  Standstill suspended() {
+    return of(Cause.SUSPENDED, "job %1$s is suspended. To continue it, run: gleaner resume %1$s");
+  }
+
+  Standstill ledgerFull(ServerState server) {
+    String results =
+        job.waitingResults() == 0
+            ? ""
+            : " The Job's own uncollected results take %s."
+                .formatted(Texts.size(job.waitingResultBytes()));
+    return of(
+        Cause.LEDGER_FULL,
+        "job %s stands still, because Redis is out of memory: it uses %s, and its maxmemory is %s.%s Raise maxmemory, or remove other data from Redis.",
+        Texts.size(server.usedBytes()),
+        Texts.size(server.maxBytes()),
+        results);
+  }
+
+  Standstill ledgerDisk(ServerState server) {
+    return of(
+        Cause.LEDGER_DISK,
+        "job %s stands still, because Redis has a problem with its disk: %s. Free some space there, or repair the disk.",
+        server.diskError());
+  }
+
+  Standstill replicasMissing(ServerState server) {
+    return of(
+        Cause.REPLICAS_MISSING,
+        "job %s stands still, because its writes must reach %s, and Redis has %s online. Start the missing replicas. If Redis is not meant to have them, correct durability= in the ledger's URI, or Redis' min-replicas-to-write.",
+        Texts.count(server.replicasWanted(), "replica"),
+        server.replicasOnline());
+  }
+
+  Standstill resultsFull() {
+    return of(
+        Cause.RESULTS_WAITING,
+        "job %s starts no more items, because its uncollected results have reached the limit of --max-waiting-results (%s in %s). %s",
+        Texts.size(job.waitingResultBytes()),
+        Texts.count(job.waitingResults(), "result"),
+        howToCollect());
+  }
+
+  Standstill outputWaits() {
+    return of(
+        Cause.RESULTS_WAITING,
+        "an output of job %s is too large to keep in Redis, and its item waits for a collector. %s",
+        howToCollect());
+  }
+
+  private String howToCollect() {
+    return "%s, run: gleaner results %s --follow"
+        .formatted(
+            job.leader().isEmpty()
+                ? "To collect the results"
+                : "If %s is not collecting the results".formatted(job.leader()),
+            job.job());
+  }
+
+  Standstill itemsWaiting(Optional<PauseReport> latest) {
+    SoloWaiters items = job.soloWaiters();
+    boolean isOne = items.count() == 1;
+    String example =
+        latest
+            .filter(it -> items.indexes().contains(it.index()))
+            .map(it -> " (%s: %s)".formatted(it.item(), reason(it)))
+            .orElse("");
+    return of(
+        Cause.ITEMS_WAITING,
+        "job %1$s has only %2$s left, which %3$s asking to wait although other items have succeeded%4$s. To give up %5$s, run: gleaner cancel %1$s --item %6$s",
+        Texts.count(items.count(), "item"),
+        isOne ? "keeps" : "keep",
+        example,
+        isOne
+            ? "that item"
+            : items.count() > items.indexes().size()
+                ? "the first " + Texts.number(items.indexes().size())
+                : "these items",
+        items.indexes().stream().map(it -> Long.toString(it + 1)).collect(Collectors.joining(",")));
+  }
+
+  Standstill paused(Optional<PauseReport> report, long unchangedMillis) {
+    String message =
+        report
+            .map(
+                it ->
+                    "%s has paused the Job for %s: %s"
+                        .formatted(it.item(), Texts.about(it.millis()), reason(it)))
+            .orElse("an item has paused the Job, and its log has the error");
+    if (unchangedMillis >= LONG_PAUSE_MILLIS) {
+      message +=
+          ". Nothing has succeeded for at least %s. To end the Job, run: gleaner cancel %s"
+              .formatted(Texts.duration(unchangedMillis), job.job());
+      message +=
+          report
+              .map(it -> ". To give up only that item, add: --item " + (it.index() + 1))
+              .orElse("");
+    }
+    return new Standstill(Cause.PAUSED, message);
+  }
+
+  private static String reason(PauseReport report) {
+    return Texts.reason(report.error(), report.lastLine());
+  }
+
+  Standstill brokerBlocked() {
+    return of(
+        Cause.BROKER_BLOCKED,
+        "job %s gets no more items, because the broker has a memory or disk alarm and blocks its filler, %s. Free memory or disk space on the broker; rabbitmq-diagnostics alarms says which.",
+        job.leader());
+  }
+
+  Standstill workerError(WorkerInfo worker) {
+    return of(
+        Cause.WORKER_ERROR,
+        "no item of job %s is running, and worker %s on %s reports: %s It continues by itself when that is resolved.",
+        worker.id(),
+        worker.host(),
+        sentence(worker.error()));
+  }
+
+  Standstill workerCannotJoin(WaitingWorker worker) {
+    return of(
+        Cause.WORKER_ERROR,
+        "no worker has joined job %s, and one on %s reports: %s It joins by itself when that is resolved.",
+        worker.host(),
+        sentence(worker.error()));
+  }
+
+  Standstill lostHost() {
+    List<LostHost> hosts = LostHost.all(job);
+    return new Standstill(
+        Cause.LOST_HOST,
+        "job %s waits, because %s"
+            .formatted(
+                job.job(),
+                hosts.stream()
+                    .map(
+                        host ->
+                            "%s If you know that it is dead, end the wait with: %s"
+                                .formatted(host.describe(), host.declareDeadCommand()))
+                    .collect(Collectors.joining("\n  "))));
+  }
+
+  Standstill notSealed() {
+    return job.leader().isEmpty()
+        ? of(
+            Cause.NOT_SEALED,
+            "job %1$s cannot end, because it is not sealed and nothing is filling it. If its run or fill was interrupted, repeat that command. If its list of %2$s is complete, run: gleaner seal %1$s",
+            Texts.count(job.mark(), "item"))
+        : of(
+            Cause.NOT_SEALED,
+            "job %s is not sealed, and waits for more items after its first %s. It is led by %s, so check whether that process is still getting input.",
+            Texts.number(job.mark()),
+            job.leader());
+  }
+
+  Standstill itemsMissing(QueueState queue) {
+    String reason =
+        queue instanceof QueueState.Deleted
+            ? " The queue has been deleted."
+            : DroppedMessages.advice(queue.returned());
+    return of(
+        Cause.ITEMS_MISSING,
+        "job %1$s has %2$s that %3$s neither in the queue nor with a worker.%4$s %5$s",
+        Texts.count(job.unfinished(), "unfinished item"),
+        job.unfinished() == 1 ? "is" : "are",
+        reason,
+        "To publish them again, repeat the Job's run, or its gleaner fill with --missing.");
+  }
+
+  Standstill brokerUnreachable(String error) {
+    return of(
+        Cause.BROKER_UNREACHABLE,
+        "no item of job %s is running, and the broker cannot be reached from here: %s If the workers cannot reach it either, they continue when it is back.",
+        sentence(error));
+  }
+
+  Standstill noWorker(Idle idle) {
+    StringBuilder details = new StringBuilder();
+    idle.gaveUp()
+        .ifPresent(
+            it ->
+                details.append(
+                    " The last one that gave up, on %s, said: %s"
+                        .formatted(it.worker(), sentence(it.sentence()))));
+    if (idle.queue() instanceof QueueState.Unreachable queue) {
+      details.append(" The broker cannot be reached from here: ").append(sentence(queue.error()));
+    }
+    details.append(
+        idle.howToResume().isEmpty()
+            ? " If you or a run have started workers, check their output. Otherwise start one with: gleaner worker --job %s -- COMMAND"
+                .formatted(job.job())
+            : idle.howToResume());
+    return of(Cause.NO_WORKER, "no worker is running for job %s.%s", details);
+  }
+
+  Standstill noWorkerFits(SortedMap<Long, String> reasons) {
+    long first = reasons.firstKey();
+    return of(
+        Cause.NO_WORKER_FITS,
+        "item %2$s of job %1$s %3$s. It waits for a larger worker, as does any other that is too large. Start such a worker, or give the item up with: gleaner cancel %1$s --item %2$s",
+        first + 1,
+        reasons.get(first));
+  }
+
+  Standstill unknown(long idleMillis, QueueState queue) {
+    List<String> facts = new ArrayList<>();
+    job.responsiveWorkers().stream()
+        .collect(
+            Collectors.groupingBy(it -> it.info().state(), TreeMap::new, Collectors.counting()))
+        .forEach((state, count) -> facts.add(Texts.count(count, "worker") + " " + state));
+    facts.add(Texts.count(job.leased(), "lease"));
+    facts.add(
+        queue instanceof QueueState.Counted counted
+            ? Texts.count(counted.depth().items(), "message") + " ready in the queue"
+            : "the queue is unknown (%s)".formatted(queue.error()));
+    facts.add(job.leader().isEmpty() ? "no leader" : "led by " + job.leader());
+    for (FailingHost host : job.failingHosts()) {
+      facts.add("items fail on " + host.name());
+    }
+    return of(
+        Cause.UNKNOWN,
+        "job %s has %s, but none has started for %s, and no cause is known: %s. Check the workers' output, and run: gleaner doctor",
+        Texts.count(job.unfinished(), "unfinished item"),
+        Texts.about(idleMillis),
+        String.join(", ", facts));
+  }
+
+  private static String sentence(String text) {
+    return text.endsWith(".") ? text : text + ".";
+  }
+
+  /** Formats a message whose first argument is the Job's name. */
+  private Standstill of(Cause cause, String template, Object... further) {
+    List<Object> arguments = new ArrayList<>(List.of(job.job()));
+    arguments.addAll(List.of(further));
+    return new Standstill(cause, template.formatted(arguments.toArray()));
+  }
+}

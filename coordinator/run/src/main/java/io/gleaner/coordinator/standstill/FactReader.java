@@ -1,0 +1,142 @@
+package io.gleaner.coordinator.standstill;
+
+import io.gleaner.coordinator.concurrent.StopSignal;
+import io.gleaner.coordinator.job.session.LedgerCalls;
+import io.gleaner.coordinator.standstill.Facts.Idle;
+import io.gleaner.coordinator.standstill.Facts.Probe;
+import io.gleaner.coordinator.standstill.Facts.Waits;
+import io.gleaner.failure.GleanerException;
+import io.gleaner.ledger.Backlog;
+import io.gleaner.ledger.BlockedFiller;
+import io.gleaner.ledger.ByteStreams;
+import io.gleaner.ledger.JobSummary;
+import io.gleaner.ledger.Ledger;
+import io.gleaner.ledger.PauseReport;
+import io.gleaner.ledger.ServerState;
+import io.gleaner.ledger.StartReading.Starts;
+import io.gleaner.ledger.WaitingOutputs;
+import io.gleaner.ledger.WaitingWorker;
+import io.gleaner.ledger.WorkerInfo;
+import io.gleaner.ledger.WorkerReport;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import java.util.function.Supplier;
+
+/**
+ * Reads the {@link Facts} of a Job from its servers. It asks only for what the facts so far leave
+ * open, and never repeats a request. Thread-safe.
+ *
+ * @param queue looks at the Job's queue
+ * @param howToResume returns {@link Idle#howToResume} for a Job without workers
+ */
+public record FactReader(
+    LedgerCalls ledger, Supplier<QueueState> queue, Function<JobSummary, String> howToResume) {
+  private static final Duration SECOND_LOOK_AFTER = Duration.ofSeconds(1);
+
+  /** Returns why the Job stands still now, for a caller that has not been watching it. */
+  public Optional<Standstill> diagnose(JobSummary job) {
+    try {
+      Optional<Standstill> found = lookAt(job);
+      Cause cause = found.map(Standstill::cause).orElse(null);
+      if (cause == Cause.UNKNOWN || cause == Cause.ITEMS_MISSING) {
+        // The look may have fallen between the end of a long item and the start of the next.
+        new StopSignal().goOnOrThrow(SECOND_LOOK_AFTER);
+        return summary().flatMap(this::lookAt);
+      }
+      return found;
+    } catch (GleanerException e) {
+      return Optional.of(unreachable(e));
+    }
+  }
+
+  private Optional<Standstill> lookAt(JobSummary job) {
+    if (job.ended() || job.view().suspended()) {
+      return Diagnosis.of(Facts.of(job));
+    }
+    Waits waits = Waits.NONE;
+    if (job.pausedMillis() > 0 || job.soloWaiters().count() > 0) {
+      waits = latest(PauseReport.parse(pauseReports(0)), Waits.NONE);
+      waits = job.pausedMillis() > 0 ? waits : new Waits(Optional.empty(), waits.solo());
+    }
+    Probe probe = probe(job, /* alwaysReadServer= */ true);
+    return Diagnosis.of(new Facts(job, OptionalLong.empty(), waits, probe));
+  }
+
+  static Standstill unreachable(GleanerException error) {
+    return new Standstill(
+        Cause.LEDGER_UNREACHABLE,
+        "the Job cannot continue without its ledger: " + error.getMessage());
+  }
+
+  Optional<JobSummary> summary() {
+    return ledger.reading().summary();
+  }
+
+  ByteStreams.Slice pauseReports(long from) {
+    return streams(it -> PauseReport.read(it, from));
+  }
+
+  /** Returns the latest report of each kind, given the earlier ones. */
+  static Waits latest(List<PauseReport> reports, Waits earlier) {
+    Waits waits = earlier;
+    for (PauseReport report : reports) {
+      waits =
+          report.solo()
+              ? new Waits(waits.pause(), Optional.of(report))
+              : new Waits(Optional.of(report), waits.solo());
+    }
+    return waits;
+  }
+
+  /**
+   * Reads the facts that a summary lacks.
+   *
+   * @param alwaysReadServer whether to check Redis even if the last heartbeats show running items
+   */
+  Probe probe(JobSummary job, boolean alwaysReadServer) {
+    boolean isRunning = Diagnosis.isRunning(job);
+    ServerState server =
+        isRunning && !alwaysReadServer ? ServerState.HEALTHY : ledger.askOnce(Ledger::serverState);
+    boolean outputWaits =
+        job.leader().isEmpty() && job.leased() > 0 && streams(WaitingOutputs::exist);
+    Probe known = new Probe(server, outputWaits, Optional.empty());
+    if (isRunning
+        || Diagnosis.of(new Facts(job, OptionalLong.empty(), Waits.NONE, known)).isPresent()) {
+      return known;
+    }
+    Starts starts = ledger.startReading().starts();
+    return Diagnosis.mayBeRunning(job, starts)
+        ? known
+        : new Probe(server, outputWaits, Optional.of(idle(job, starts)));
+  }
+
+  private Idle idle(JobSummary job, Starts starts) {
+    boolean lacksWorkers = job.responsiveWorkers().isEmpty();
+    boolean isDelayed = job.now() < starts.delayedUntil();
+    // Workers set aside the items that are too large for them, so they are not idle then.
+    boolean holdItems =
+        job.responsiveWorkers().stream().anyMatch(it -> !it.info().state().equals(WorkerInfo.IDLE));
+    return new Idle(
+        starts,
+        isDelayed || job.unfinished() == 0 ? QueueState.NOT_READ : queue.get(),
+        holdItems && !isDelayed ? ledger.startReading().backlog(job.uid()) : Backlog.EMPTY,
+        !job.leader().isEmpty() && streams(it -> BlockedFiller.read(it, job)),
+        lacksWorkers ? streams(it -> WaitingWorker.read(it, job.now())) : Optional.empty(),
+        lacksWorkers ? lastToGiveUp() : Optional.empty(),
+        lacksWorkers ? howToResume.apply(job) : "");
+  }
+
+  private Optional<WorkerReport> lastToGiveUp() {
+    return WorkerReport.parse(streams(it -> WorkerReport.read(it, 0))).stream()
+        .filter(report -> report.kind() == WorkerReport.Kind.MISCONFIGURED)
+        .reduce((first, second) -> second);
+  }
+
+  private <T> T streams(Function<ByteStreams, CompletionStage<T>> call) {
+    return ledger.askOnce(it -> call.apply(it.streams()));
+  }
+}

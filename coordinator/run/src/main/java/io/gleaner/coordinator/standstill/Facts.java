@@ -1,0 +1,63 @@
+package io.gleaner.coordinator.standstill;
+
+import io.gleaner.ledger.Backlog;
+import io.gleaner.ledger.JobSummary;
+import io.gleaner.ledger.PauseReport;
+import io.gleaner.ledger.ServerState;
+import io.gleaner.ledger.StartReading.Starts;
+import io.gleaner.ledger.WaitingWorker;
+import io.gleaner.ledger.WorkerReport;
+import java.util.Optional;
+import java.util.OptionalLong;
+
+/**
+ * Everything from which {@link Diagnosis} decides.
+ *
+ * @param unchangedMillis for how long the observer has seen no item end; empty for a single look
+ */
+public record Facts(JobSummary job, OptionalLong unchangedMillis, Waits waits, Probe probe) {
+  /** Returns the facts that a summary alone gives. */
+  public static Facts of(JobSummary job) {
+    return new Facts(job, OptionalLong.empty(), Waits.NONE, Probe.NONE);
+  }
+
+  /**
+   * What workers have reported about the items that ask to wait.
+   *
+   * @param pause the report of a pause of the Job that lasts, or that has only just ended
+   * @param solo the latest report of an item that waits by itself
+   */
+  public record Waits(Optional<PauseReport> pause, Optional<PauseReport> solo) {
+    /** The value for a Job without such reports. */
+    public static final Waits NONE = new Waits(Optional.empty(), Optional.empty());
+  }
+
+  /**
+   * The facts that cost extra requests, and so are not read while a Job moves.
+   *
+   * @param outputWaits whether a large output waits in the ledger although nobody leads the Job
+   * @param idle present only if no item seemed to run
+   */
+  public record Probe(ServerState server, boolean outputWaits, Optional<Idle> idle) {
+    /** The value for a Job that moves. */
+    public static final Probe NONE = new Probe(ServerState.HEALTHY, false, Optional.empty());
+  }
+
+  /**
+   * The facts about a Job in which no item runs.
+   *
+   * @param fillerBlocked whether the broker blocks the process that fills the Job
+   * @param waitingWorker a worker that cannot join, because it cannot connect to the broker
+   * @param gaveUp the report of the last worker that exited because of its configuration
+   * @param howToResume a sentence, with a leading space, on how to start the Job's run again; empty
+   *     if the Job has a run now, or never had one
+   */
+  public record Idle(
+      Starts starts,
+      QueueState queue,
+      Backlog backlog,
+      boolean fillerBlocked,
+      Optional<WaitingWorker> waitingWorker,
+      Optional<WorkerReport> gaveUp,
+      String howToResume) {}
+}

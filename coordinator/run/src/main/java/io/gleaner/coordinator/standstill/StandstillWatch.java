@@ -1,0 +1,132 @@
+package io.gleaner.coordinator.standstill;
+
+import io.gleaner.coordinator.concurrent.Background;
+import io.gleaner.coordinator.concurrent.StopSignal;
+import io.gleaner.failure.GleanerException;
+import io.gleaner.failure.Notices;
+import io.gleaner.ledger.JobSummary;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps diagnosing a Job for a command that shows or awaits it, and announces standstills. It has a
+ * thread of its own, because the command may be blocked by the very server that is at fault, and
+ * must not be blocked by a broker that it does not need. Thread-safe.
+ */
+public final class StandstillWatch implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(StandstillWatch.class);
+  private static final Duration INTERVAL = Duration.ofMillis(500);
+
+  /** The watch reads a summary itself only if the command has supplied none for this long. */
+  private static final long MAX_SUMMARY_AGE_MILLIS = 3_000;
+
+  private final FactReader reader;
+  private final Notices notices;
+  private final Observation observation;
+  private final Announcements announcements = new Announcements();
+  private final AtomicBoolean started = new AtomicBoolean();
+  private final StopSignal closed = new StopSignal();
+  private final AtomicReference<@Nullable JobSummary> supplied = new AtomicReference<>();
+  private volatile Set<Cause> explained = Set.of();
+  private volatile Optional<Standstill> current = Optional.empty();
+
+  /** When the last summary came. Like {@link #isOver}, only the watch's thread uses it. */
+  private long summaryAt = nowMillis();
+
+  private boolean isOver;
+
+  /** Creates a watch that has not started. */
+  public StandstillWatch(FactReader reader, Notices notices) {
+    this.reader = reader;
+    this.notices = notices;
+    this.observation = new Observation(reader);
+  }
+
+  /** Starts watching, unless this watch has already started. */
+  public StandstillWatch start() {
+    if (started.compareAndSet(false, true)) {
+      Thread unused =
+          Background.run("standstill", this::watch, e -> LOG.warn("The diagnosis has failed.", e));
+    }
+    return this;
+  }
+
+  /** Supplies a summary that the command has read anyway. */
+  public void observe(JobSummary job) {
+    supplied.set(job);
+  }
+
+  /** Sets the causes that get no notice, because this command expects or explains them itself. */
+  public void keepQuietAbout(Set<Cause> causes) {
+    explained = causes;
+  }
+
+  /** Announces a cause that this summary shows, for a command that may end before the next look. */
+  public void announceNow(JobSummary job) {
+    Diagnosis.of(Facts.of(job))
+        // A pause ends by itself, and the summary lacks its error.
+        .filter(found -> found.cause() != Cause.PAUSED)
+        .flatMap(found -> announcements.unlessRepeated(found, nowMillis()))
+        .ifPresent(notices::say);
+  }
+
+  /** Returns the latest diagnosis, whether or not it has been announced. It does not block. */
+  public Optional<Standstill> current() {
+    return current;
+  }
+
+  /** Diagnoses the Job anew, without what this watch has seen. */
+  public Optional<Standstill> diagnose(JobSummary job) {
+    return reader.diagnose(job);
+  }
+
+  private void watch() {
+    while (closed.pause(INTERVAL)) {
+      try {
+        nextSummary().ifPresent(this::look);
+      } catch (GleanerException e) {
+        show(Optional.of(FactReader.unreachable(e)), Long.MAX_VALUE);
+      }
+    }
+  }
+
+  private Optional<JobSummary> nextSummary() {
+    JobSummary job = supplied.getAndSet(null);
+    if (job == null && (isOver || nowMillis() - summaryAt < MAX_SUMMARY_AGE_MILLIS)) {
+      return Optional.empty();
+    }
+    summaryAt = nowMillis();
+    return job == null ? reader.summary() : Optional.of(job);
+  }
+
+  private void look(JobSummary job) {
+    isOver = job.view().isOver();
+    Facts facts = observation.next(job, nowMillis());
+    show(Diagnosis.of(facts), facts.unchangedMillis().orElseThrow());
+  }
+
+  private void show(Optional<Standstill> found, long unchangedMillis) {
+    current = found;
+    announcements
+        .next(found.filter(it -> !explained.contains(it.cause())), unchangedMillis, nowMillis())
+        .filter(message -> !closed.requested())
+        .ifPresent(notices::say);
+  }
+
+  private static long nowMillis() {
+    return TimeUnit.NANOSECONDS.toMillis(System.nanoTime());
+  }
+
+  /** Stops watching, without waiting for a request that is under way. */
+  @Override
+  public void close() {
+    closed.request();
+  }
+}
