@@ -665,7 +665,7 @@ metadata:
   labels:
     app.kubernetes.io/name: gleaner
     app.kubernetes.io/part-of: gleaner
-  name: gleaner-nightly-g9ff9t8dcb
+  name: gleaner-nightly-46hb49h8fg
   namespace: gleaner
 ---
 apiVersion: v1
@@ -760,12 +760,12 @@ spec:
               valueFrom:
                 configMapKeyRef:
                   key: worker-image
-                  name: gleaner-nightly-g9ff9t8dcb
+                  name: gleaner-nightly-46hb49h8fg
             - name: PARALLELISM
               valueFrom:
                 configMapKeyRef:
                   key: parallelism
-                  name: gleaner-nightly-g9ff9t8dcb
+                  name: gleaner-nightly-46hb49h8fg
             - name: NAMESPACE
               valueFrom:
                 fieldRef:
