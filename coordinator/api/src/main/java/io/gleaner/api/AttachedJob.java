@@ -74,8 +74,15 @@ final class AttachedJob implements Job {
 
   @Override
   public Optional<Standstill> standstill() {
-    return ask(job -> job.servers().facts(job.session().calls()).diagnose(job.session().summary()))
-        .map(Standstill::new);
+    requireOpen();
+    List<Optional<Standstill>> answers = new ArrayList<>();
+    // Attaching would wait for a Redis that refuses writes, which is one of the causes.
+    JobException.translating(
+        () ->
+            locator
+                .reading()
+                .use(name, servers -> answers.add(servers.diagnose(closed).map(Standstill::new))));
+    return answers.get(answers.size() - 1);
   }
 
   @Override

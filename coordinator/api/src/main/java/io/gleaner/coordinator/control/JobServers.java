@@ -20,6 +20,7 @@ import io.gleaner.coordinator.service.objects.ObjectKey;
 import io.gleaner.coordinator.standstill.Cause;
 import io.gleaner.coordinator.standstill.FactReader;
 import io.gleaner.coordinator.standstill.QueueState;
+import io.gleaner.coordinator.standstill.Standstill;
 import io.gleaner.coordinator.standstill.StandstillWatch;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.ledger.JobSummary;
@@ -291,8 +292,15 @@ public record JobServers(
     return queue(QueueType.QUORUM, role);
   }
 
+  /** Returns why the Job stands still now, without writing to a Redis that may refuse that. */
+  public Optional<Standstill> diagnose(StopToken stopToken) {
+    try (LedgerCalls calls = ledger("status", stopToken)) {
+      return calls.read(LedgerReading::summary).flatMap(facts(calls)::diagnose);
+    }
+  }
+
   /** Returns a reader of the facts that explain why the Job stands still. */
-  public FactReader facts(LedgerCalls ledger) {
+  FactReader facts(LedgerCalls ledger) {
     return facts(ledger, () -> own() ? QueueState.NOT_READ : QueueState.read(() -> queue("watch")));
   }
 

@@ -54,15 +54,17 @@ public record FactReader(
   }
 
   private Optional<Standstill> lookAt(JobSummary job) {
-    if (job.ended() || job.view().suspended()) {
-      return Diagnosis.of(Facts.of(job));
-    }
+    boolean needsProbe = !job.ended() && !job.view().suspended();
+    return lookAt(job, needsProbe ? probe(job, /* alwaysReadServer= */ true) : Probe.NONE);
+  }
+
+  /** Diagnoses the Job from its summary, its reports of waits, and these further facts. */
+  Optional<Standstill> lookAt(JobSummary job, Probe probe) {
     Waits waits = Waits.NONE;
     if (job.pausedMillis() > 0 || job.soloWaiters().count() > 0) {
       waits = latest(PauseReport.parse(pauseReports(0)), Waits.NONE);
-      waits = job.pausedMillis() > 0 ? waits : new Waits(Optional.empty(), waits.solo());
+      waits = job.pausedMillis() > 0 ? waits : waits.withoutPause();
     }
-    Probe probe = probe(job, /* alwaysReadServer= */ true);
     return Diagnosis.of(new Facts(job, OptionalLong.empty(), waits, probe));
   }
 

@@ -16,11 +16,6 @@ import java.util.OptionalLong;
  * @param unchangedMillis for how long the observer has seen no item end; empty for a single look
  */
 public record Facts(JobSummary job, OptionalLong unchangedMillis, Waits waits, Probe probe) {
-  /** Returns the facts that a summary alone gives. */
-  public static Facts of(JobSummary job) {
-    return new Facts(job, OptionalLong.empty(), Waits.NONE, Probe.NONE);
-  }
-
   /**
    * What workers have reported about the items that ask to wait.
    *
@@ -30,6 +25,10 @@ public record Facts(JobSummary job, OptionalLong unchangedMillis, Waits waits, P
   public record Waits(Optional<PauseReport> pause, Optional<PauseReport> solo) {
     /** The value for a Job without such reports. */
     public static final Waits NONE = new Waits(Optional.empty(), Optional.empty());
+
+    Waits withoutPause() {
+      return new Waits(Optional.empty(), solo);
+    }
   }
 
   /**

@@ -6,7 +6,6 @@ import io.gleaner.ledger.ByteStreams;
 import io.gleaner.ledger.JobSummary;
 import io.gleaner.ledger.PauseReport;
 import java.util.List;
-import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
@@ -68,8 +67,6 @@ final class Observation {
     }
     reportsReadTo = slice.end();
     waits = FactReader.latest(reports, waits);
-    return job.pausedMillis() > 0 || now < pauseCountsUntil
-        ? waits
-        : new Waits(Optional.empty(), waits.solo());
+    return job.pausedMillis() > 0 || now < pauseCountsUntil ? waits : waits.withoutPause();
   }
 }

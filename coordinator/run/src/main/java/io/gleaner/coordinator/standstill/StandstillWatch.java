@@ -70,11 +70,14 @@ public final class StandstillWatch implements AutoCloseable {
 
   /** Announces a cause that this summary shows, for a command that may end before the next look. */
   public void announceNow(JobSummary job) {
-    Diagnosis.of(Facts.of(job))
-        // A pause ends by itself, and the summary lacks its error.
-        .filter(found -> found.cause() != Cause.PAUSED)
-        .flatMap(found -> announcements.unlessRepeated(found, nowMillis()))
-        .ifPresent(notices::say);
+    try {
+      reader
+          .lookAt(job, Facts.Probe.NONE)
+          .flatMap(found -> announcements.unlessRepeated(found, nowMillis()))
+          .ifPresent(notices::say);
+    } catch (GleanerException e) {
+      LOG.debug("The reports of pauses cannot be read.", e);
+    }
   }
 
   /** Returns the latest diagnosis, whether or not it has been announced. It does not block. */
