@@ -61,10 +61,10 @@ public final class ArchitectureRules {
           "MacOs",
           "ProcessRunner",
           "RedisProcess",
-          "TrialJob",
           "ShipmentReceiver",
           "SshProcess",
           "StepScheduler",
+          "TrialJob",
           "SupervisedWorker",
           "ToolRun",
           "WorkerProgram");

@@ -196,6 +196,12 @@ record RedisErrors(String where) {
     return refused != null && Set.of("NOAUTH", "WRONGPASS").contains(code(refused));
   }
 
+  /** Returns true if the server refuses commands because it cannot write to its disk. */
+  static boolean isDiskError(@Nullable Throwable thrown) {
+    RedisCommandExecutionException refused = behind(thrown, RedisCommandExecutionException.class);
+    return refused != null && code(refused).equals("MISCONF");
+  }
+
   static boolean requiresLogin(Throwable thrown) {
     RedisCommandExecutionException refused = behind(thrown, RedisCommandExecutionException.class);
     return refused != null && code(refused).equals("NOAUTH");

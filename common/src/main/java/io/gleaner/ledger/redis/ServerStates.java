@@ -26,21 +26,45 @@ final class ServerStates {
 
   private ServerStates() {}
 
-  /** Asks the server. Its min-replicas-to-write counts as 1 if it is set but may not be read. */
+  /** Asks the server. A further command is sent only if INFO leaves a problem in doubt. */
   static CompletableFuture<ServerState> read(Connection connection, DurabilityPolicy policy) {
     return connection
         .info()
         .thenCompose(
             info ->
-                info.containsKey(GOOD_REPLICAS)
-                    ? connection
-                        .config(MIN_REPLICAS)
-                        .thenApply(it -> Integer.parseInt(it.getOrDefault(MIN_REPLICAS, "1")))
-                        .thenApply(minReplicas -> of(info, policy, minReplicas))
-                    : CompletableFuture.completedFuture(of(info, policy, 0)));
+                minReplicas(connection, info)
+                    .thenCombine(
+                        diskError(connection, info), (min, disk) -> of(info, policy, min, disk)));
   }
 
-  static ServerState of(Map<String, String> info, DurabilityPolicy policy, int minReplicas) {
+  /** Reads min-replicas-to-write, which counts as 1 if it is set but may not be read. */
+  private static CompletableFuture<Integer> minReplicas(
+      Connection connection, Map<String, String> info) {
+    return info.containsKey(GOOD_REPLICAS)
+        ? connection
+            .config(MIN_REPLICAS)
+            .thenApply(config -> Integer.parseInt(config.getOrDefault(MIN_REPLICAS, "1")))
+        : CompletableFuture.completedFuture(0);
+  }
+
+  private static CompletableFuture<String> diskError(
+      Connection connection, Map<String, String> info) {
+    if (Objects.equals(info.get("aof_last_write_status"), "err")) {
+      return CompletableFuture.completedFuture("it cannot write its append-only file");
+    }
+    if (!Objects.equals(info.get("rdb_last_bgsave_status"), "err")) {
+      return CompletableFuture.completedFuture("");
+    }
+    // A failed snapshot stops writes only under settings that INFO does not show. Redis then
+    // refuses PING too.
+    return connection
+        .command(redis -> redis.ping())
+        .handle(
+            (pong, error) -> RedisErrors.isDiskError(error) ? "it cannot save its snapshot" : "");
+  }
+
+  static ServerState of(
+      Map<String, String> info, DurabilityPolicy policy, int minReplicas, String diskError) {
     long max = number(info, "maxmemory");
     long used = number(info, "used_memory") - number(info, "mem_not_counted_for_evict");
     long margin = Math.min(REQUEST_BYTES, max / MARGIN_DIVISOR);
@@ -52,7 +76,7 @@ final class ServerStates {
         max > 0 && used > max - margin && !canEvict(info),
         used,
         max,
-        diskError(info),
+        diskError,
         Math.max(forBarrier, minReplicas),
         refusesWrites ? good : responsive);
   }
@@ -61,18 +85,6 @@ final class ServerStates {
   static boolean canEvict(Map<String, String> info) {
     return info.getOrDefault("maxmemory_policy", "").startsWith("volatile")
         && info.values().stream().anyMatch(value -> EXPIRING_KEYS.matcher(value).find());
-  }
-
-  private static String diskError(Map<String, String> info) {
-    if (Objects.equals(info.get("aof_last_write_status"), "err")) {
-      return "it cannot write its append-only file";
-    }
-    // A failed snapshot stops writes only under settings that INFO does not show, but INFO counts
-    // the refusals.
-    return Objects.equals(info.get("rdb_last_bgsave_status"), "err")
-            && info.containsKey("errorstat_MISCONF")
-        ? "it cannot save its snapshot"
-        : "";
   }
 
   private static long number(Map<String, String> info, String field) {

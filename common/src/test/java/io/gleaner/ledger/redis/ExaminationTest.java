@@ -24,8 +24,8 @@ class ExaminationTest {
 
   @Test
   void aFileThatCannotBeWrittenIsTold() {
-    assertThat(Examination.disk(state(Map.of("aof_last_write_status", "ok")))).isEmpty();
-    assertThat(Examination.disk(state(Map.of("aof_last_write_status", "err"))))
+    assertThat(Examination.disk(ServerState.HEALTHY)).isEmpty();
+    assertThat(Examination.disk(new ServerState(false, 0, 0, "it cannot write", 0, 0)))
         .singleElement()
         .extracting(Finding::remedy)
         .asString()
@@ -64,6 +64,6 @@ class ExaminationTest {
   }
 
   private static ServerState state(Map<String, String> info) {
-    return ServerStates.of(info, DurabilityPolicy.DEFAULT, 0);
+    return ServerStates.of(info, DurabilityPolicy.DEFAULT, 0, "");
   }
 }

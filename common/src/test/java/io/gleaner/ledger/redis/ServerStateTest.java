@@ -43,8 +43,11 @@ class ServerStateTest extends OwnRedis {
     assertThat(readAnew("").diskError()).isEmpty();
 
     redis.configSet("save", "3600 1");
-    assertThat(failure(ledger.barrier())).hasMessageContaining("MISCONF");
     assertThat(readAnew("").diskError()).isEqualTo("it cannot save its snapshot");
+    assertThat(failure(ledger.barrier())).hasMessageContaining("MISCONF");
+
+    redis.configSet("stop-writes-on-bgsave-error", "no");
+    assertThat(readAnew("").diskError()).isEmpty();
   }
 
   @Test
@@ -100,7 +103,7 @@ class ServerStateTest extends OwnRedis {
   private static ServerState atTheLimit(String policy, String keys) {
     Map<String, String> info =
         Map.of("maxmemory", "1000", "used_memory", "990", "maxmemory_policy", policy, "db0", keys);
-    return ServerStates.of(info, DurabilityPolicy.DEFAULT, 0);
+    return ServerStates.of(info, DurabilityPolicy.DEFAULT, 0, "");
   }
 
   private ServerState readAnew(String query) {

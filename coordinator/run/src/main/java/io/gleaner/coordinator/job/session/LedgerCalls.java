@@ -30,7 +30,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class LedgerCalls implements AutoCloseable {
   private static final Duration AFTER_FAILED_BARRIER = Duration.ofMillis(200);
-  private static final Duration SLOW_BARRIER = Duration.ofSeconds(5);
+
+  /** How long failing barriers may take in total before they are reported. */
+  private static final Duration MAX_SILENT_WAIT = Duration.ofSeconds(8);
 
   /** Barriers also fail while a connection is being replaced, which takes a moment. */
   private static final int MAX_SILENT_BARRIERS = 5;
@@ -164,6 +166,7 @@ public final class LedgerCalls implements AutoCloseable {
   public <T> T durably(Supplier<T> question) {
     Outage outage = null;
     int failures = 0;
+    long waitedNanos = 0;
     try {
       while (true) {
         long before = breaks.get();
@@ -183,7 +186,8 @@ public final class LedgerCalls implements AutoCloseable {
           }
           retry.stopToken().goOnOrThrow(Duration.ZERO);
           failures++;
-          boolean slow = System.nanoTime() - askedAt > SLOW_BARRIER.toNanos();
+          waitedNanos += System.nanoTime() - askedAt;
+          boolean slow = waitedNanos > MAX_SILENT_WAIT.toNanos();
           if (outage == null
               && (slow || failures > MAX_SILENT_BARRIERS)
               && !DiskSpace.isAwaited()) {
