@@ -17,6 +17,7 @@ import io.gleaner.faults.process.ProcFs;
 import io.gleaner.faults.schedule.Planned;
 import io.gleaner.faults.servers.Backend;
 import io.gleaner.faults.servers.SshHosts;
+import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -84,7 +85,8 @@ public final class FaultedJob {
             new JobProcesses(backend, job, journal, program, folder, shape, hosts);
         Mending mending =
             new Mending(
-                stage, folder, () -> ledger(job), shape.deaths() == Deaths.RETRIED_ON_THE_WAY)) {
+                stage, folder, () -> ledger(job), shape.deaths() == Deaths.RETRIED_ON_THE_WAY);
+        StandstillWatch standstills = watchStandstills(stage, folder, job)) {
       Injector injector =
           new Injector(
               stage,
@@ -93,6 +95,7 @@ public final class FaultedJob {
               shape.leaseMillis(),
               () -> stage.jobEnded() || stopped.getAsBoolean());
       stage.start();
+      standstills.start();
       if (shape.deaths().retried()) {
         mending.start();
       }
@@ -108,7 +111,9 @@ public final class FaultedJob {
       }
       journal.note(EventKind.OVER, "-", ended ? "ended" : "late");
       Evidence evidence = collect(shape, items, folder, userFiles, job, stage.deliveries());
-      List<Violation> violations = Invariants.check(evidence);
+      standstills.stop();
+      List<Violation> violations = new ArrayList<>(standstills.violations());
+      violations.addAll(Invariants.check(evidence));
       if (violations.isEmpty()) {
         violations = checkDeletion(stage.delete(), userFiles);
       }
@@ -128,6 +133,28 @@ public final class FaultedJob {
           Takeovers.of(evidence),
           violations,
           path);
+    }
+  }
+
+  private StandstillWatch watchStandstills(JobProcesses stage, RunFolder folder, String job) {
+    long began = ProcFs.uptimeMillis();
+    return new StandstillWatch(
+        () ->
+            RunFiles.journal(folder.journal()).stream()
+                .filter(JournalEvent::byHandler)
+                .mapToLong(JournalEvent::millis)
+                .max()
+                .orElse(began),
+        () -> hasVerdict(job),
+        () -> stage.user().status(folder.log("status.json")));
+  }
+
+  private boolean hasVerdict(String job) {
+    try {
+      return List.of("COMPLETE", "FAILED").contains(ledger(job).phase());
+    } catch (UncheckedIOException down) {
+      // A fault has taken Redis down since the status was read.
+      return false;
     }
   }
 

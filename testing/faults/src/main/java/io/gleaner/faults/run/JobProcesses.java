@@ -7,7 +7,6 @@ import io.gleaner.faults.evidence.JournalEvent;
 import io.gleaner.faults.evidence.LedgerReader;
 import io.gleaner.faults.evidence.RunFiles;
 import io.gleaner.faults.fault.FaultSite;
-import io.gleaner.faults.fault.JobUser;
 import io.gleaner.faults.fault.Target;
 import io.gleaner.faults.process.Polling;
 import io.gleaner.faults.process.ProcFs;
@@ -226,7 +225,7 @@ final class JobProcesses implements FaultSite, AutoCloseable {
   }
 
   @Override
-  public JobUser user() {
+  public UserCommands user() {
     return user;
   }
 

@@ -117,6 +117,17 @@ final class Program {
     return startAsUser("scale", wires, List.of("scale", job, "-p", Integer.toString(workers)));
   }
 
+  /** Starts {@code gleaner status}, which writes its JSON to a file. */
+  Process status(Path output, Wires wires) {
+    ProcessBuilder builder =
+        prepare("status", wires, asUser(), List.of("status", job, "-o", "json"));
+    return start(
+        builder
+            .redirectErrorStream(false)
+            .redirectError(builder.redirectOutput())
+            .redirectOutput(output.toFile()));
+  }
+
   /** Starts {@code gleaner delete}, at the end of the run. */
   Process delete(Wires wires) {
     return start("delete", wires, List.of("delete", job, "--force"));
@@ -127,14 +138,18 @@ final class Program {
    * among sessions, and every handler has one, so the command would otherwise hardly run.
    */
   private Process startAsUser(String id, Wires wires, List<String> words) {
-    return start(id, wires, List.of("setsid", "--wait", gleaner.toString()), words);
+    return start(prepare(id, wires, asUser(), words));
+  }
+
+  private List<String> asUser() {
+    return List.of("setsid", "--wait", gleaner.toString());
   }
 
   private Process start(String id, Wires wires, List<String> words) {
-    return start(id, wires, List.of(gleaner.toString()), words);
+    return start(prepare(id, wires, List.of(gleaner.toString()), words));
   }
 
-  private Process start(String id, Wires wires, List<String> program, List<String> words) {
+  private ProcessBuilder prepare(String id, Wires wires, List<String> program, List<String> words) {
     List<String> command = new ArrayList<>(program);
     command.addAll(words);
     ProcessBuilder builder =
@@ -149,6 +164,10 @@ final class Program {
     if (hosts != null) {
       builder.environment().put("PATH", hosts.searchPath());
     }
+    return builder;
+  }
+
+  private Process start(ProcessBuilder builder) {
     try {
       return builder.start();
     } catch (IOException e) {

@@ -6,7 +6,11 @@ import io.gleaner.faults.evidence.RunFiles;
 import io.gleaner.faults.fault.JobUser;
 import io.gleaner.faults.process.Polling;
 import io.gleaner.faults.proxy.Wires;
+import io.gleaner.faults.run.StandstillWatch.End;
+import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
@@ -14,7 +18,8 @@ import java.util.TreeSet;
 import java.util.function.LongSupplier;
 
 /**
- * Runs {@code gleaner cancel} and {@code gleaner scale}, over connections that no fault cuts.
+ * Runs {@code gleaner cancel}, {@code scale} and {@code status}, over connections that no fault
+ * cuts.
  *
  * @param lastToken reads the latest fencing token from the ledger
  */
@@ -63,6 +68,23 @@ record UserCommands(
     int wanted = shape.launched() + workers;
     journal.note(EventKind.SCALE, "-", Integer.toString(wanted));
     return succeeds(program.scale(wanted, wires));
+  }
+
+  /** Runs {@code gleaner status}, and leaves its JSON in the given file. */
+  StandstillWatch.Status status(Path output) {
+    Process command = program.status(output, wires);
+    if (!Polling.until(TIMEOUT, () -> !command.isAlive())) {
+      command.destroyForcibly();
+      // An interrupt means that the run is over, and says nothing about the command.
+      boolean abandoned = Thread.currentThread().isInterrupted();
+      return new StandstillWatch.Status(abandoned ? End.FAILED : End.HUNG, "");
+    }
+    try {
+      return new StandstillWatch.Status(
+          command.exitValue() == 0 ? End.SUCCEEDED : End.FAILED, Files.readString(output));
+    } catch (IOException e) {
+      throw new UncheckedIOException("cannot read " + output, e);
+    }
   }
 
   /** Waits until an item has started, because the commands refuse a Job that does not exist yet. */

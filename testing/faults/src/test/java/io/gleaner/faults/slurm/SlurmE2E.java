@@ -216,8 +216,9 @@ class SlurmE2E {
     assertThat(finalState(second)).isEqualTo("COMPLETED");
   }
 
+  /** With linuxproc, Slurm signals every process of a step. With cgroups, it signals only tasks. */
   @Test
-  void commandsThatExitWith0WhenSlurmCancelsTheirJobRunAgain() {
+  void commandsThatExitWith0OnSlurmsSigtermRunAgain() {
     cluster.sh(
         """
         cat >rows <<'END'
@@ -226,13 +227,22 @@ class SlurmE2E {
         sleep 600 & echo $SLURM_JOB_ID >>started; wait
         END
         """);
-    cluster.begin(4, "-p 4 --slurm '-p long' --max-attempts 1 -- sh rows");
-    String job = cluster.awaitStarts(4)[0];
+    String tracking = cluster.sh("scontrol show config | grep -o 'proctrack/[a-z]*'").strip();
+    TestCluster.rig("set", "ProctrackType", "proctrack/linuxproc");
+    try {
+      // With this drain, Gleaner's own SIGTERM never comes.
+      cluster.sh(
+          "sbatch -p long -c 4 -o out -e err --wrap 'exec gleaner run --on slurm -p 4 --drain 1h --max-attempts 1 -- sh rows ::: 1 2 3 4'");
+      String job = cluster.awaitStarts(4)[0];
 
-    cluster.sh("touch go; scancel " + job);
+      cluster.sh("touch go; scancel --signal=TERM " + job);
 
-    cluster.awaitExit(0);
-    assertThat(cluster.lines("out")).hasSize(4).containsOnly("all rows");
+      cluster.until(() -> cluster.queue().isEmpty());
+    } finally {
+      TestCluster.rig("set", "ProctrackType", tracking);
+    }
+    assertThat(cluster.lines("out")).as(cluster.read("err")).hasSize(4).containsOnly("all rows");
+    assertThat(cluster.read("err")).containsOnlyOnce("reported success after");
   }
 
   @Test
