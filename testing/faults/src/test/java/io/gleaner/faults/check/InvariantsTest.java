@@ -24,7 +24,7 @@ class InvariantsTest {
 
   @Test
   void every_invariant_of_the_design_is_checked() {
-    assertThat(Invariants.all().stream().map(Invariant::name).filter(n -> n.matches("\\d .*")))
+    assertThat(Invariants.all().stream().map(Invariant::name).filter(n -> n.matches("\\d+ .*")))
         .containsExactly(
             "1 No loss",
             "2 One commit",
