@@ -259,7 +259,7 @@ public record JobServers(
   JobSession open(String role, StopToken stopToken, Function<LedgerCalls, JobSession> opener) {
     LedgerCalls calls = ledger(role, stopToken);
     try (StandstillWatch watch =
-        new StandstillWatch(facts(calls, () -> QueueState.NOT_READ), caller)) {
+        new StandstillWatch(facts(calls, () -> new QueueState.NotRead()), caller)) {
       watch.keepQuietAbout(EnumSet.complementOf(Cause.ofRedis()));
       watch.start();
       return calls.handOver(opener);
@@ -301,7 +301,8 @@ public record JobServers(
 
   /** Returns a reader of the facts that explain why the Job stands still. */
   FactReader facts(LedgerCalls ledger) {
-    return facts(ledger, () -> own() ? QueueState.NOT_READ : QueueState.read(() -> queue("watch")));
+    return facts(
+        ledger, () -> own() ? new QueueState.NotRead() : QueueState.read(() -> queue("watch")));
   }
 
   /** Returns a reader of facts for a caller that looks at the queue itself. */

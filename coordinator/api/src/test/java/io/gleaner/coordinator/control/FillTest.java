@@ -45,6 +45,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.ListIterator;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -360,7 +361,7 @@ class FillTest {
     }
 
     Filler start() {
-      return fill.start(this);
+      return Objects.requireNonNull(fill).start(this);
     }
 
     void finish(Filler filler) {
@@ -441,7 +442,7 @@ class FillTest {
 
     @Override
     public ItemSource openInput(JobFiles files) {
-      return fill.openInput(files).orElse(items);
+      return Objects.requireNonNull(fill).openInput(files).orElse(items);
     }
 
     @Override

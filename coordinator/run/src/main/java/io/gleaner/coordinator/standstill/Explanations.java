@@ -223,7 +223,7 @@ record Explanations(JobSummary job) {
         Cause.NO_WORKER_FITS,
         "item %2$s of job %1$s %3$s. It waits for a larger worker, as does any other that is too large. Start such a worker, or give the item up with: gleaner cancel %1$s --item %2$s",
         first + 1,
-        reasons.get(first));
+        reasons.values().iterator().next());
   }
 
   Standstill unknown(long idleMillis, QueueState queue) {
@@ -236,7 +236,7 @@ record Explanations(JobSummary job) {
     facts.add(
         queue instanceof QueueState.Counted counted
             ? Texts.count(counted.depth().items(), "message") + " ready in the queue"
-            : "the queue is unknown (%s)".formatted(queue.error()));
+            : "the queue could not be read");
     facts.add(job.leader().isEmpty() ? "no leader" : "led by " + job.leader());
     for (FailingHost host : job.failingHosts()) {
       facts.add("items fail on " + host.name());

@@ -124,7 +124,7 @@ public record FactReader(
         job.responsiveWorkers().stream().anyMatch(it -> !it.info().state().equals(WorkerInfo.IDLE));
     return new Idle(
         starts,
-        isDelayed || job.unfinished() == 0 ? QueueState.NOT_READ : queue.get(),
+        isDelayed || job.unfinished() == 0 ? new QueueState.NotRead() : queue.get(),
         holdItems && !isDelayed ? ledger.startReading().backlog(job.uid()) : Backlog.EMPTY,
         !job.leader().isEmpty() && streams(it -> BlockedFiller.read(it, job)),
         lacksWorkers ? streams(it -> WaitingWorker.read(it, job.now())) : Optional.empty(),

@@ -7,9 +7,6 @@ import java.util.function.Supplier;
 
 /** What a look at a Job's queue has shown. */
 public sealed interface QueueState {
-  /** The state of a queue that was not looked at. */
-  QueueState NOT_READ = new Unknown("it was not read");
-
   /** Counts the messages on a connection of its own, which it closes again. It does not throw. */
   static QueueState read(Supplier<QueueAccess> connect) {
     try (QueueAccess queue = connect.get()) {
@@ -24,7 +21,7 @@ public sealed interface QueueState {
     }
   }
 
-  /** Returns why the messages could not be counted, or an empty text if they were. */
+  /** Returns why counting the messages has failed, or an empty text. */
   default String error() {
     return "";
   }
@@ -38,6 +35,9 @@ public sealed interface QueueState {
   default long returned() {
     return this instanceof Counted it ? it.depth().returned() : 0;
   }
+
+  /** The queue was not looked at. */
+  record NotRead() implements QueueState {}
 
   /** The broker has counted the messages. */
   record Counted(QueueAdmin.Depth depth) implements QueueState {}

@@ -131,7 +131,7 @@ public final class StatusCommand extends CommonOptions implements Runnable {
           summary.map(it -> ledger.streams(streams -> Provenance.read(streams, it.spec())));
       boolean hasQueue = summary.isPresent() && !servers.own();
       QueueState seen =
-          hasQueue ? QueueState.read(() -> servers.queue("status")) : QueueState.NOT_READ;
+          hasQueue ? QueueState.read(() -> servers.queue("status")) : new QueueState.NotRead();
       queue = seen;
       // A copy does not show what the Job is doing now, and a client is about to run the Job.
       standstill =
@@ -233,7 +233,7 @@ public final class StatusCommand extends CommonOptions implements Runnable {
           .put("messages", counted.depth().items())
           .put("returned", counted.depth().returned())
           .put("foreign", counted.depth().foreign());
-    } else if (!queue.equals(QueueState.NOT_READ)) {
+    } else if (!queue.error().isEmpty()) {
       context.say("the queue's messages are not known: " + queue.error());
     }
   }

@@ -229,6 +229,11 @@ class RefillIT {
             await(it -> it.done() == text.lines().count());
             throw new IOException("the writer was killed");
           }
+
+          @Override
+          public int read(byte[] into, int offset, int length) throws IOException {
+            return read();
+          }
         });
   }
 }

@@ -38,7 +38,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
-import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -520,7 +519,7 @@ public record JobFiles(StateFolder folder, String uid, OptionalLong deliveredBef
     }
   }
 
-  /** Does what {@link #prepare(Consumer)} does, in a folder that no other Job has ever used. */
+  /** Does what {@link #prepare(Notices)} does, in a folder that no other Job has ever used. */
   public JobFiles prepare() {
     return prepare(Notices.NONE);
   }

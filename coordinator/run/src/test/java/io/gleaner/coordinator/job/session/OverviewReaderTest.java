@@ -47,7 +47,7 @@ class OverviewReaderTest {
               () -> new JobHistory(ItemNames.WITHOUT_KEY, KeptItems.none()),
               new JobFiles(new StateFolder(session.job(), Path.of("absent")), session.uid()),
               new StandstillWatch(
-                  new FactReader(session.calls(), () -> QueueState.NOT_READ, job -> ""),
+                  new FactReader(session.calls(), () -> new QueueState.NotRead(), job -> ""),
                   Notices.NONE));
       worker.send(
           new LedgerRequest.Register(
