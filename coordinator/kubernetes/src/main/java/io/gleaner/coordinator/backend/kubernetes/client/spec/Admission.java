@@ -73,7 +73,7 @@ public record Admission(Optional<NamespaceLimits> limits, boolean assignsUsers) 
     return job;
   }
 
-  /** Like {@link #workers(ClusterJob, Consumer)}, without saying what was adapted. */
+  /** Like {@link #workers(ClusterJob, Notices)}, without saying what was adapted. */
   public Job workers(ClusterJob wanted) {
     return workers(wanted, Notices.NONE);
   }
