@@ -22,6 +22,7 @@ class StoppedWorkIT extends ShellLines {
 
   private static final String RUN = "exec gleaner run --job rows -p 2 %s -- sh item.sh ::: 1 2";
 
+  @SuppressWarnings("NullAway.Init") // Every test begins by starting it.
   private Process run;
 
   @AfterEach
