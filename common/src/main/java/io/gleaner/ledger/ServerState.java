@@ -3,7 +3,7 @@ package io.gleaner.ledger;
 /**
  * The conditions of a Redis that keep it from accepting writes, or from making them durable.
  *
- * @param memoryFull true if Redis refuses writes, or most of them, because of its {@code maxmemory}
+ * @param memoryFull true if Redis is so close to its {@code maxmemory} that it refuses large writes
  * @param usedBytes the memory that counts towards {@code maxmemory}
  * @param maxBytes the setting {@code maxmemory}, or 0 if there is no limit
  * @param diskError empty unless Redis refuses writes or cannot sync them because of its disk. It is
@@ -21,6 +21,11 @@ public record ServerState(
     int replicasOnline) {
   /** The state of a server that has no memory limit, no disk error and no need for replicas. */
   public static final ServerState HEALTHY = new ServerState(false, 0, 0, "", 0, 0);
+
+  /** Returns true if even the smallest write is refused for lack of memory. */
+  public boolean isOverMemoryLimit() {
+    return memoryFull && usedBytes >= maxBytes;
+  }
 
   /** Returns true if writes are refused or stay unconfirmed until more replicas are online. */
   public boolean lacksReplicas() {

@@ -65,7 +65,7 @@ final class Examination {
     String usage = "%s of the %s bytes of its maxmemory are used".formatted(used, max);
     String remedy = Durability.setting("maxmemory " + 2 * Math.max(max, used));
     return List.of(
-        state.memoryFull()
+        state.isOverMemoryLimit()
             ? new Finding(usage + ", so it refuses writes", remedy)
             : Finding.caution(usage + "; Jobs wait when it is full", remedy));
   }

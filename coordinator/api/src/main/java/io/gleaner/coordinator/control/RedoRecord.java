@@ -27,7 +27,8 @@ public record RedoRecord(JobSession session) {
    */
   boolean isContinuedBy(FillRequest request, boolean wasRunning) {
     JobSummary job = session.summary();
-    if (!isRedo(job.spec())) {
+    // A redo that a retry has reopened had ended, and most of its results are those of that time.
+    if (!isRedo(job.spec()) || job.generation() > 1) {
       return false;
     }
     return switch (job.view().reason()) {
@@ -49,7 +50,9 @@ public record RedoRecord(JobSession session) {
 
   /** Notes that the results and the end have been delivered, so that the next redo starts anew. */
   public void finishFollowing() {
-    write("");
+    if (isRedo(session.spec()) && !session.readNote(STREAM).isEmpty()) {
+      write("");
+    }
   }
 
   private void write(String note) {

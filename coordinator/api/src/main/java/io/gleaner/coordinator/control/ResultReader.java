@@ -266,6 +266,9 @@ public final class ResultReader implements AutoCloseable {
       }
       servers.requireRun(summary);
       new RunWatch(servers, session).awaitFiles(stop);
+      if (gap().isEmpty() && !session.isLedByAnother(summary)) {
+        new RedoRecord(session).finishFollowing();
+      }
       return Verdict.exitCode(summary);
     }
   }

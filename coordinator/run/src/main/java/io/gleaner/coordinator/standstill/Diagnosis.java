@@ -33,7 +33,7 @@ public final class Diagnosis {
       return awaitsHost ? Optional.of(say.lostHost()) : Optional.empty();
     } else if (job.view().suspended()) {
       return Optional.of(say.suspended());
-    } else if (server.memoryFull()) {
+    } else if (server.isOverMemoryLimit()) {
       return Optional.of(say.ledgerFull(server));
     } else if (!server.diskError().isEmpty()) {
       return Optional.of(say.ledgerDisk(server));
@@ -70,6 +70,11 @@ public final class Diagnosis {
       return Optional.of(say.lostHost());
     } else if (!isSealed && (job.unfinished() == 0 || waitsForSeal(job, workers, idle))) {
       return Optional.of(say.notSealed());
+    } else if (isSealed && idle.queue() instanceof QueueState.Deleted) {
+      // The workers report that too, but cannot say how to get the items back.
+      return Optional.of(say.itemsMissing(idle.queue()));
+    } else if (facts.probe().server().memoryFull() && !workers.isEmpty() && !isDelayed) {
+      return Optional.of(say.ledgerFull(facts.probe().server()));
     } else if (failing.isPresent()) {
       return Optional.of(say.workerError(failing.get().info()));
     } else if (workers.isEmpty() && idle.waitingWorker().isPresent()) {
@@ -126,12 +131,12 @@ public final class Diagnosis {
    */
   private static boolean areItemsMissing(Facts facts, Idle idle) {
     JobSummary job = facts.job();
-    boolean hasRemoved = idle.queue().returned() > 0 || idle.queue() instanceof QueueState.Deleted;
     return job.total() >= 0
         && idle.queue().isEmpty()
         && !job.hasLostHolder()
         && holdNothing(job.responsiveWorkers())
-        && (hasRemoved || idleMillis(facts, idle.starts()) >= 2 * job.spec().shortLeaseMillis());
+        && (idle.queue().returned() > 0
+            || idleMillis(facts, idle.starts()) >= 2 * job.spec().shortLeaseMillis());
   }
 
   private static boolean holdNothing(List<RegisteredWorker> workers) {

@@ -27,13 +27,13 @@ record Explanations(JobSummary job) {
 
   Standstill ledgerFull(ServerState server) {
     String results =
-        job.waitingResults() == 0
+        job.waitingResultBytes() < server.maxBytes() / 20
             ? ""
-            : " The Job's own uncollected results take %s."
-                .formatted(Texts.size(job.waitingResultBytes()));
+            : " The Job's own uncollected results take %s. %s"
+                .formatted(Texts.size(job.waitingResultBytes()), howToCollect());
     return of(
         Cause.LEDGER_FULL,
-        "job %s stands still, because Redis is out of memory: it uses %s, and its maxmemory is %s.%s Raise maxmemory, or remove other data from Redis.",
+        "job %s stands still, because Redis is out of memory: it uses %s, and its maxmemory is %s. Raise maxmemory, or remove other data from Redis.%s",
         Texts.size(server.usedBytes()),
         Texts.size(server.maxBytes()),
         results);
@@ -184,11 +184,10 @@ record Explanations(JobSummary job) {
             : DroppedMessages.advice(queue.returned());
     return of(
         Cause.ITEMS_MISSING,
-        "job %1$s has %2$s that %3$s neither in the queue nor with a worker.%4$s %5$s",
+        "job %1$s has %2$s that %3$s neither in the queue nor with a worker.%4$s To publish the missing items again, repeat the Job's run, or repeat its fill with --missing.",
         Texts.count(job.unfinished(), "unfinished item"),
         job.unfinished() == 1 ? "is" : "are",
-        reason,
-        "To publish them again, repeat the Job's run, or its gleaner fill with --missing.");
+        reason);
   }
 
   Standstill brokerUnreachable(String error) {

@@ -118,6 +118,26 @@ class DiagnosisTest {
   }
 
   @Test
+  void aDeletedQueueGetsItsRemedyAlthoughTheWorkersReportAnError() {
+    fill(MemoryServers.SPEC);
+    var unused = ledger.send(new LedgerRequest.Register(Samples.worker("w").withError("404")));
+    queue = new QueueState.Deleted("The queue is not there.");
+
+    assertThat(watch(14)).singleElement().asString().contains("has been deleted", "--missing");
+  }
+
+  @Test
+  void aRedisThatIsNearlyFullIsTheCauseOnlyIfNothingRuns() {
+    fill(MemoryServers.SPEC);
+    servers.server.report(new ServerState(true, 1_000, 1_024, "", 0, 0));
+    run(0);
+    assertThat(causeNow()).isEmpty();
+
+    join("working", 0);
+    assertThat(watch(25)).singleElement().asString().contains("Redis is out of memory");
+  }
+
+  @Test
   void aLongItemIsNoStandstillAndCostsNoLookAtTheQueue() {
     fill(MemoryServers.SPEC);
     run(0);

@@ -1,11 +1,12 @@
 package io.gleaner.faults.run;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.gleaner.faults.check.Violation;
 import io.gleaner.faults.process.Polling;
 import io.gleaner.faults.process.ProcFs;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
@@ -83,9 +84,9 @@ final class StandstillWatch implements AutoCloseable {
   private static Optional<String> lackOfCause(String json) {
     JsonNode standstill;
     try {
-      standstill = JSON.readTree(json).path("standstill");
-    } catch (JsonProcessingException e) {
-      return Optional.of("gleaner status printed no JSON: " + e.getOriginalMessage());
+      standstill = JSON.readTree(json.getBytes(StandardCharsets.UTF_8)).path("standstill");
+    } catch (IOException e) {
+      return Optional.of("gleaner status printed no JSON: " + e.getMessage());
     }
     if (!standstill.hasNonNull("cause")) {
       return Optional.of("gleaner status reported no standstill");

@@ -194,6 +194,34 @@ class RefillIT {
     assertThat(summary().done()).isZero();
   }
 
+  @Test
+  void aRedoWhoseResultsAnotherCommandHasDeliveredIsFinished() throws IOException {
+    Path foreign = Files.writeString(home.resolve("notes.txt"), "mine\n");
+    fill("--redo-all ::: a");
+    assertThat(job.gleaner("fill --job=j --follow --results=" + foreign + " ::: a").code())
+        .isEqualTo(2);
+    assertThat(job.worker("--", "echo").code()).isZero();
+    assertThat(job.gleaner("results j --follow").out()).isEqualTo("a\n");
+    String first = summary().uid();
+
+    CompletableFuture<Outcome> next =
+        SharedJob.inBackground(() -> job.gleaner("fill --job=j --redo-all --follow ::: a"));
+
+    await(it -> !it.uid().equals(first));
+    assertThat(job.worker("--", "echo", "next").code()).isZero();
+    assertThat(next.join().out()).isEqualTo("next a\n");
+  }
+
+  @Test
+  void aRedoThatARetryHasReopenedIsNotContinuedTheNextNight() {
+    fill("--redo-all --max-attempts=1 ::: a b");
+    assertThat(job.worker("--", "test", "a", "=").code()).isEqualTo(3);
+    assertThat(job.gleaner("retry j").code()).isZero();
+
+    assertThat(fill("--redo-all --max-attempts=1 ::: a b")).contains("starts anew");
+    assertThat(summary().done()).isZero();
+  }
+
   /** Fills the Job successfully, and returns what the command has said. */
   private String fill(String arguments) {
     Outcome outcome = job.gleaner("fill --job=j " + arguments);
@@ -212,7 +240,11 @@ class RefillIT {
   }
 
   private void await(Predicate<JobSummary> condition) {
-    Awaitility.await().atMost(Duration.ofMinutes(1)).until(this::summary, condition);
+    // There is no Job while a redo replaces it.
+    Awaitility.await()
+        .atMost(Duration.ofMinutes(1))
+        .ignoreExceptions()
+        .until(this::summary, condition);
   }
 
   private static InputStream pipe(String text) {
