@@ -282,6 +282,10 @@ public final class CommandHandler extends ThreadedHandler<ProcessAttempt> {
         attempt.detach();
         status = program.finish();
       }
+      if (timedOut) {
+        // The alarm has not told the attempt if only background processes were left.
+        attempt.runOutOfTime();
+      }
       if (program.process.killedBeforeExec(status)) {
         return null;
       }
@@ -337,6 +341,7 @@ public final class CommandHandler extends ThreadedHandler<ProcessAttempt> {
       boolean finished =
           program.awaitSurvivors(linger, settings.grace(), this::take, errors, output::isBroken);
       if (!finished && !attempt.stopRequested() && !output.isBroken()) {
+        timedOut = timeoutFirst;
         errors.warn(PipedProgram.killedSurvivors(timeoutFirst ? "--item-timeout" : "--linger"));
       }
     }

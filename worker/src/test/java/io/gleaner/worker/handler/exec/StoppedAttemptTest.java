@@ -40,6 +40,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** An attempt that was told to stop never succeeds, and one that had finished keeps its result. */
 @Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
@@ -166,12 +167,7 @@ class StoppedAttemptTest {
 
   @Test
   void aStoppedCommandLeavesNoOutputFile() {
-    OutputFiles files =
-        new OutputFiles(
-            new OutputSettings("{}/out", List.of(), false, false, false),
-            item -> List.of(),
-            settings.outputs());
-    files.joined("uid");
+    OutputFiles files = outputFiles();
 
     start(command("echo half >\"$GLEANER_OUTPUT\"; work \"$1\"; exit 0", files)).terminate();
 
@@ -186,6 +182,38 @@ class StoppedAttemptTest {
     start(command("{ %s; } & exit 0".formatted(background), null)).terminate();
 
     assertDiscarded();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"trap 'exit 0' TERM", "trap - TERM", "trap '' TERM"})
+  void aTimeoutThatReachesOnlyBackgroundProcessesFailsTheAttempt(String trap) {
+    ExecSettings limited =
+        new ExecSettings(
+            Commands.WORKER,
+            Duration.ofSeconds(1),
+            Duration.ofMillis(100),
+            settings.outputs(),
+            Set.of(),
+            Duration.ofMinutes(1),
+            null);
+    String script = "echo half >\"$GLEANER_OUTPUT\"; { %s; sleep 60; } & exit 0".formatted(trap);
+    CommandLine line = CommandLine.resolve(words("sh", "-c", script, "sh"), false, false);
+    opened =
+        new CommandHandler(
+            line,
+            limited,
+            Provisions.none(),
+            outputFiles(),
+            new NoGuard(),
+            (item, text) -> {},
+            false);
+
+    RunningAttempt attempt = opened.start(assignment(), outcome::complete);
+
+    assertThat(outcome.join().error()).isEqualTo(limited.timedOut());
+    assertThat(outcome.join().kind()).isEqualTo(Kind.FAILED);
+    assertThat(attempt.ranOutOfTime()).isTrue();
+    assertThat(folder.resolve("out")).doesNotExist();
   }
 
   @Test
@@ -207,6 +235,20 @@ class StoppedAttemptTest {
 
     assertThat(outcome.join().kind()).isEqualTo(Kind.DONE);
     assertThat(outcome.join().output().text()).isEqualTo("whole\n");
+  }
+
+  private OutputFiles outputFiles() {
+    OutputFiles files =
+        new OutputFiles(
+            new OutputSettings("{}/out", List.of(), false, false, false),
+            item -> List.of(),
+            settings.outputs());
+    files.joined("uid");
+    return files;
+  }
+
+  private Assignment assignment() {
+    return new Assignment("job", 0, 1, 1, 1, Bytes.utf8(folder.toString()), List::of);
   }
 
   private void assertDiscarded() {
@@ -234,9 +276,7 @@ class StoppedAttemptTest {
   private RunningAttempt start(Handler handler) {
     opened = handler;
     handler.whenSuccessDiscarded(discarded::add);
-    Bytes item = Bytes.utf8(folder.toString());
-    RunningAttempt attempt =
-        handler.start(new Assignment("job", 0, 1, 1, 1, item, List::of), outcome::complete);
+    RunningAttempt attempt = handler.start(assignment(), outcome::complete);
     await().atMost(Duration.ofMinutes(1)).until(() -> Files.exists(folder.resolve("began")));
     return attempt;
   }
