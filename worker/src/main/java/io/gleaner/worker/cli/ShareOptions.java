@@ -4,10 +4,13 @@ import static io.gleaner.failure.GleanerException.refuseIf;
 
 import io.gleaner.failure.ExitCode;
 import io.gleaner.failure.GleanerException;
+import io.gleaner.failure.Notices;
 import io.gleaner.ledger.JobSummary;
 import io.gleaner.ledger.Ledger;
 import io.gleaner.ledger.LedgerReading;
+import io.gleaner.reconnect.ServerWait;
 import io.gleaner.worker.state.WorkerSettings;
+import java.time.Duration;
 import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -24,6 +27,9 @@ import picocli.CommandLine.Option;
  */
 final class ShareOptions {
   private static final Logger LOG = LoggerFactory.getLogger(ShareOptions.class);
+
+  /** How long a worker that has finished its share waits for Redis or its replicas to return. */
+  private static final Duration CONFIRMATION_WAIT = Duration.ofMinutes(1);
 
   @Option(
       names = "--max-items",
@@ -92,22 +98,31 @@ final class ShareOptions {
     if (completions == null || code != ExitCode.STOPPED || done < maxItems()) {
       return code;
     }
-    if (ledger.summary().filter(this::sharesCoverAllItems).isEmpty()) {
+    ServerWait wait = new ServerWait(CONFIRMATION_WAIT, Notices.to(LOG::warn));
+    if (!wait.connect(() -> sharesDurablyCoverAllItems(ledger))) {
       LOG.warn(
           "This worker has finished its share, but the Job's input has not ended, so it is not known whether {} completions cover all items. Exiting with 75.",
           completions);
       return code;
     }
+    LOG.info(
+        "This worker is one of {} completions and has finished its {} items.", completions, done);
+    return ExitCode.COMPLETE;
+  }
+
+  /** A retry must read the total again, because Redis may have lost it when the barrier failed. */
+  private <L extends Ledger & LedgerReading> boolean sharesDurablyCoverAllItems(L ledger) {
+    if (ledger.summary().filter(this::sharesCoverAllItems).isEmpty()) {
+      return false;
+    }
     try {
       // Wait until the total that was just read, and everything before it, is on disk.
       ledger.barrier().toCompletableFuture().join();
+      return true;
     } catch (CompletionException e) {
       throw GleanerException.unreachable(
           "This worker has finished its share, but Redis did not confirm that the Job's item count is saved to disk.",
           e);
     }
-    LOG.info(
-        "This worker is one of {} completions and has finished its {} items.", completions, done);
-    return ExitCode.COMPLETE;
   }
 }
