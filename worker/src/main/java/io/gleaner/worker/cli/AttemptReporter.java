@@ -27,6 +27,7 @@ final class AttemptReporter implements Ledger.Hints, JobListener {
   private final BlockingQueue<WorkerReport> unsent = new LinkedBlockingQueue<>();
   private final AtomicBoolean reportedWarning = new AtomicBoolean();
   private final AtomicBoolean reportedDiscardedSuccess = new AtomicBoolean();
+  private volatile boolean commandsSignalled;
 
   AttemptReporter(String worker, ItemNames names, ByteStreams streams, PrintStream err) {
     this.worker = worker;
@@ -45,11 +46,18 @@ final class AttemptReporter implements Ledger.Hints, JobListener {
     }
   }
 
+  /** Notes that another program has sent SIGTERM to the commands, which changes the advice. */
+  void commandsSignalled() {
+    commandsSignalled = true;
+  }
+
   /** Prints the first item whose success was discarded because it had been told to stop. */
   void successDiscarded(Assignment attempt) {
     if (!reportedDiscardedSuccess.getAndSet(true)) {
       err.printf(
-          "gleaner worker: %s reported success after it had been told to stop. Its work may be unfinished, so such results are discarded. To let running items finish, raise --drain, or use 'gleaner suspend --finish'.%n",
+          commandsSignalled
+              ? "gleaner worker: %s reported success after another program had sent SIGTERM to all of the worker's processes. Its work may be unfinished, so such results are discarded. To let running items finish, signal only the worker, for example with KillMode=mixed in a systemd unit.%n"
+              : "gleaner worker: %s reported success after it had been told to stop. Its work may be unfinished, so such results are discarded. To let running items finish, raise --drain, or use 'gleaner suspend --finish'.%n",
           names.describe(attempt.index(), attempt.item()));
     }
   }

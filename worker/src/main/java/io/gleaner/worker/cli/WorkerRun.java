@@ -167,8 +167,9 @@ public record WorkerRun(
               guard::deadlineIn);
       worker.replenish(memory);
       applyLimits(worker, opened, err);
-      addListeners(worker, opened, ledger, err);
-      try (SignalWitness witness = watchSignals(worker, opened)) {
+      AttemptReporter reporter = new AttemptReporter(who.id(), itemNames(), ledger.streams(), err);
+      addListeners(worker, opened, ledger, reporter, err);
+      try (SignalWitness witness = watchSignals(worker, opened, reporter)) {
         return work.with(worker, opened, ledger);
       } catch (GleanerException e) {
         throw leavesHostOut ? e : localIfProven(e, opened, ledger);
@@ -182,15 +183,19 @@ public record WorkerRun(
    * Stops the worker, and discards the successes that follow, if another program signals its
    * commands. Returns null for a Java handler, which no signal reaches.
    */
-  private @Nullable SignalWitness watchSignals(Worker worker, Handler opened) {
+  private @Nullable SignalWitness watchSignals(
+      Worker worker, Handler opened, AttemptReporter reporter) {
     if (handling.classpath() != null) {
       return null;
     }
     SignalWitness witness =
         SignalWitness.start(
             System.getenv().containsKey("SLURM_JOB_ID"),
-            () -> worker.stop(handling.drain().toMillis()));
-    opened.heed(witness::mayHaveReached);
+            () -> {
+              reporter.commandsSignalled();
+              worker.stopAfterSignal(handling.drain().toMillis());
+            });
+    opened.heed(witness);
     return witness;
   }
 
@@ -226,8 +231,12 @@ public record WorkerRun(
     }
   }
 
-  private void addListeners(Worker worker, Handler opened, RedisLedger ledger, PrintStream err) {
-    AttemptReporter reporter = new AttemptReporter(who.id(), itemNames(), ledger.streams(), err);
+  private void addListeners(
+      Worker worker,
+      Handler opened,
+      RedisLedger ledger,
+      AttemptReporter reporter,
+      PrintStream err) {
     ledger.subscribe(reporter);
     worker.tell(reporter);
     opened.whenDoneAfterWarning(reporter::doneAfterWarning);

@@ -11,4 +11,10 @@ public interface OutsideSignals {
    * moment to find that out, unless the attempt was short.
    */
   boolean mayHaveReached(long ranMillis);
+
+  /**
+   * Waits a moment after an attempt has failed, if such a signal may be the reason. The worker then
+   * learns of the signal before it counts the failure.
+   */
+  default void awaitAfterFailure(int exitCode) {}
 }

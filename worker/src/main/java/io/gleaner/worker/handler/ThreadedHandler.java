@@ -245,6 +245,9 @@ public abstract class ThreadedHandler<R extends RunningAttempt> implements Handl
       left.ended(assignment.slot(), outcome, isAhead(assignment.slot()));
     }
     logs.ended(assignment, outcome, run);
+    if (outcome.kind() != Kind.DONE && !run.stopRequested() && !run.ranOutOfTime()) {
+      outsideSignals.awaitAfterFailure(outcome.exitCode());
+    }
     if (outcome.kind() == Kind.DONE && run.warned()) {
       doneAfterWarning.accept(assignment);
     } else if (run.discardedSuccess()) {

@@ -155,6 +155,14 @@ public final class Worker {
     mailbox.post(new WorkerEvent.StopAsked(drainMillis));
   }
 
+  /**
+   * Stops the worker like {@link #stop}, after another program has sent SIGTERM to its commands.
+   * Items that fail from now on lose no attempt. May be called from any thread.
+   */
+  public void stopAfterSignal(long drainMillis) {
+    mailbox.post(new WorkerEvent.CommandsSignalled(drainMillis));
+  }
+
   /** Makes the worker take no new items while its run is away. May be called from any thread. */
   public void setOrphaned(boolean orphaned) {
     mailbox.post(new WorkerEvent.Orphaned(orphaned));

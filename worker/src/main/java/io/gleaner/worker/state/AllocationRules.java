@@ -39,8 +39,11 @@ final class AllocationRules {
     if (allocation == null) {
       return;
     }
-    if (allocation.limits().preemptible() || allocation.warned()) {
-      holdFailures(draft, allocation.warned() || allocation.departure() == Departure.SIGNAL);
+    boolean preemptible = allocation.limits().preemptible();
+    if (allocation.warned() || (preemptible && allocation.departure() == Departure.SIGNAL)) {
+      Shutdown.treatFailuresAsStopped(draft);
+    } else if (preemptible) {
+      holdFailures(draft);
     }
     long idleSince =
         isIdle(draft) ? Math.min(allocation.idleSince(), draft.now) : WorkerState.NEVER;
@@ -146,21 +149,10 @@ final class AllocationRules {
     draft.lifetime.stopBy(stopBy);
   }
 
-  private static void holdFailures(WorkerDraft draft, boolean signalled) {
+  private static void holdFailures(WorkerDraft draft) {
     for (InFlightItem item : draft.items.inStep(Step.ENDED)) {
       AttemptOutcome outcome = Objects.requireNonNull(item.outcome);
-      if (outcome.kind() == AttemptOutcome.Kind.DONE || item.stop != Stop.NO) {
-        continue;
-      }
-      if (signalled) {
-        InFlightItem stopped =
-            item.copyWith(
-                each -> {
-                  each.stop = Stop.LEAVING;
-                  each.terminatedAt = draft.now;
-                });
-        Shutdown.handlerEnded(draft, stopped, outcome);
-      } else if (item.due == 0) {
+      if (outcome.kind() != AttemptOutcome.Kind.DONE && item.stop == Stop.NO && item.due == 0) {
         boolean terminated = outcome.exitCode() == ExitCode.TERMINATED.code();
         long delay = terminated ? SIGTERM_DELAY_MILLIS : FAILURE_DELAY_MILLIS;
         draft.items.put(item.moveTo(Step.ENDED, draft.now + delay));

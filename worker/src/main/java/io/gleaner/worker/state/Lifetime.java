@@ -15,6 +15,9 @@ final class Lifetime {
   /** The exit to take because the Job's ledger is gone, or null while the ledger exists. */
   private WorkerEffect.@Nullable Exit failure;
 
+  /** True once another program has told the worker's commands to stop. */
+  private boolean commandsSignalled;
+
   /** True once the worker has decided to exit. It ignores all later events. */
   private boolean exited;
 
@@ -26,6 +29,7 @@ final class Lifetime {
     copy.stopAt = stopAt;
     copy.refusal = refusal;
     copy.failure = failure;
+    copy.commandsSignalled = commandsSignalled;
     copy.exited = exited;
     copy.allocation = allocation;
     return copy;
@@ -41,6 +45,14 @@ final class Lifetime {
 
   WorkerEffect.@Nullable Exit failure() {
     return failure;
+  }
+
+  boolean commandsSignalled() {
+    return commandsSignalled;
+  }
+
+  void noteCommandsSignalled() {
+    commandsSignalled = true;
   }
 
   boolean exited() {

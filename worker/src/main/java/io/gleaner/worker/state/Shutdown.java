@@ -101,6 +101,25 @@ final class Shutdown {
   }
 
   /**
+   * Treats the failures that await their commit as those of attempts that the worker has stopped,
+   * because a signal has reached its commands in another way.
+   */
+  static void treatFailuresAsStopped(WorkerDraft draft) {
+    for (InFlightItem item : draft.items.inStep(Step.ENDED)) {
+      AttemptOutcome outcome = Objects.requireNonNull(item.outcome);
+      if (outcome.kind() != AttemptOutcome.Kind.DONE && item.stop == Stop.NO) {
+        InFlightItem stopped =
+            item.copyWith(
+                each -> {
+                  each.stop = Stop.LEAVING;
+                  each.terminatedAt = draft.now;
+                });
+        handlerEnded(draft, stopped, outcome);
+      }
+    }
+  }
+
+  /**
    * Applies the Job's exit code rules (--on-exit) to a failed attempt. They do not apply to
    * permanent failures, to failures of Gleaner's own work, or to an attempt that ran out of time
    * without saving a checkpoint.

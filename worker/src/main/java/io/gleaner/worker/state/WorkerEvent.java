@@ -113,4 +113,10 @@ public sealed interface WorkerEvent {
 
   /** The worker is asked to stop gracefully. Running items get {@code drainMillis} to finish. */
   record StopAsked(long drainMillis) implements WorkerEvent {}
+
+  /**
+   * Another program has sent SIGTERM to all processes of the worker. The worker stops as after
+   * {@link StopAsked}, and its running items have already been told to stop.
+   */
+  record CommandsSignalled(long drainMillis) implements WorkerEvent {}
 }

@@ -50,6 +50,9 @@ public record WorkerMachine(WorkerSettings settings) {
     WaitingItems.wakeParked(draft);
     Acknowledgements.detectSlowBarrier(draft);
     Resizing.settle(draft);
+    if (draft.lifetime.commandsSignalled()) {
+      Shutdown.treatFailuresAsStopped(draft);
+    }
     AllocationRules.enforce(draft);
     Shutdown.windDown(draft);
     AllocationRules.warn(draft);
@@ -157,6 +160,9 @@ public record WorkerMachine(WorkerSettings settings) {
     } else if (event instanceof WorkerEvent.StopAsked stop) {
       AllocationRules.stopAsked(draft);
       draft.lifetime.stopBy(draft.now + stop.drainMillis());
+    } else if (event instanceof WorkerEvent.CommandsSignalled signalled) {
+      draft.lifetime.noteCommandsSignalled();
+      handle(draft, new WorkerEvent.StopAsked(signalled.drainMillis()));
     }
   }
 

@@ -76,6 +76,31 @@ class GracePeriodTest extends MachineCase {
     assertThat(exchange().commits().get(0).outcome()).isEqualTo(DONE);
   }
 
+  @Test
+  void aFailureAfterASigtermToAllProcessesReleasesTheItem() {
+    step(new WorkerEvent.CommandsSignalled(60_000));
+    step(new WorkerEvent.HandlerEnded(new Grant(0, 7), DONE.discarded(), 1));
+
+    assertThat(only(LedgerRequest.Release.class).grants()).containsExactly(new Grant(0, 7));
+    assertThat(sent(LedgerRequest.Exchange.class)).isEmpty();
+  }
+
+  @Test
+  void aFailureDuringAnOrdinaryDrainCounts() {
+    step(new WorkerEvent.StopAsked(60_000));
+    step(new WorkerEvent.HandlerEnded(new Grant(0, 7), DONE.discarded(), 1));
+
+    assertThat(exchange().commits().get(0).outcome().kind()).isEqualTo(AttemptOutcome.Kind.FAILED);
+  }
+
+  @Test
+  void aSigtermToAllProcessesShortensNeitherTheDrainNorTheGracePeriod() {
+    long signalledAt = now;
+    step(new WorkerEvent.CommandsSignalled(5_000));
+
+    assertThat(timeOfKill(Optional.of(ACTIVE))).isEqualTo(signalledAt + 5_000 + GRACE);
+  }
+
   private void cancel() {
     step(new WorkerEvent.JobChanged());
     answer(

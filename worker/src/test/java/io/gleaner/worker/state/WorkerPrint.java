@@ -179,6 +179,7 @@ final class WorkerPrint extends Print {
     add(lifetime.refusal() == null);
     add(lifetime.failure() == null ? -1 : lifetime.failure().code().code());
     add(lifetime.exited());
+    add(lifetime.commandsSignalled());
   }
 
   /** Adds how much is left of a pause. A pause that ends now is the same as none. */

@@ -48,8 +48,8 @@ class StoppedWorkIT extends ShellLines {
   /** Slurm and systemd end a program in this way. Gleaner itself signals nothing here. */
   @Test
   @Tag("soak")
-  void aSigtermToAllProcessesOfTheWorkerIsAStop() {
-    begin("--drain 1h");
+  void aSigtermToAllProcessesOfTheWorkerIsAStopThatCostsNoAttempt() {
+    begin("--drain 1h --max-attempts 1");
 
     // Like those programs, this signals the oldest process first.
     run.children()
@@ -59,7 +59,13 @@ class StoppedWorkIT extends ShellLines {
     lines("started").forEach(pid -> signal("TERM", "-" + pid));
 
     assertThat(exit(run)).isEqualTo(75);
-    assertWholeAfterResume("");
+    assertThat(lines("said"))
+        .filteredOn(line -> line.contains("reported success"))
+        .singleElement()
+        .asString()
+        .contains("KillMode=mixed")
+        .doesNotContain("--drain");
+    assertWholeAfterResume("--max-attempts 1");
   }
 
   private void begin(String options) {

@@ -1,9 +1,11 @@
 package io.gleaner.worker.handler.posix;
 
+import io.gleaner.failure.ExitCode;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.item.Bytes;
 import io.gleaner.platform.KernelFiles;
 import io.gleaner.process.DaemonThreads;
+import io.gleaner.worker.handler.OutsideSignals;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -16,7 +18,7 @@ import java.util.stream.Stream;
  * process, in a session of its own like a command, to which Gleaner never sends that signal.
  * Thread-safe.
  */
-public final class SignalWitness implements AutoCloseable {
+public final class SignalWitness implements OutsideSignals, AutoCloseable {
   /** The process survives warnings, and exits when the worker's end of its input closes. */
   private static final String SCRIPT = "trap '' HUP INT QUIT USR1 USR2 ALRM XCPU; read -r _";
 
@@ -73,6 +75,7 @@ public final class SignalWitness implements AutoCloseable {
   }
 
   /** Returns true if the signal has come by the end of an attempt that ran for this long. */
+  @Override
   public boolean mayHaveReached(long ranMillis) {
     if (ranMillis < MIN_MILLIS_TO_INSPECT || signalled.isDone()) {
       return signalled.getNow(false);
@@ -83,6 +86,13 @@ public final class SignalWitness implements AutoCloseable {
       return true;
     }
     return isDying() && awaitSignal(MAX_WAIT_MILLIS);
+  }
+
+  @Override
+  public void awaitAfterFailure(int exitCode) {
+    if (!signalled.isDone() && (exitCode == ExitCode.TERMINATED.code() || isDying())) {
+      boolean unused = awaitSignal(MAX_WAIT_MILLIS);
+    }
   }
 
   /** A signal wakes the process at once, although a busy machine may run it much later. */

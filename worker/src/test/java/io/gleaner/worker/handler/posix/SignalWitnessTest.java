@@ -48,6 +48,18 @@ class SignalWitnessTest {
   }
 
   @Test
+  void aCommandThatDiedOfSigtermWaitsForTheWitnessButStopsNothingByItself() {
+    try (SignalWitness witness = SignalWitness.start(false, stops::incrementAndGet)) {
+      long startedAt = System.nanoTime();
+
+      witness.awaitAfterFailure(143);
+
+      assertThat(System.nanoTime() - startedAt).isGreaterThan(200_000_000L);
+      assertThat(stops).hasValue(0);
+    }
+  }
+
+  @Test
   void closingIsNoStopAndLeavesNoProcess() {
     SignalWitness witness = SignalWitness.start(false, stops::incrementAndGet);
 
