@@ -8,11 +8,14 @@ import java.util.List;
  * or is cancelled.
  *
  * @param indexes the lowest {@link #MAX_INDEXES} of their indexes, in ascending order
+ * @param stuck how many unfinished items, whether they wait by themselves or not, have asked to
+ *     wait twice since the last success. One request shows nothing, because a throttled service
+ *     refuses many good items at once
  */
-public record SoloWaiters(long count, List<Long> indexes) {
+public record SoloWaiters(long count, List<Long> indexes, long stuck) {
   /** The most items that are listed by index. */
   public static final int MAX_INDEXES = 1_000;
 
   /** The value for a Job without such items. */
-  public static final SoloWaiters NONE = new SoloWaiters(0, List.of());
+  public static final SoloWaiters NONE = new SoloWaiters(0, List.of(), 0);
 }

@@ -109,6 +109,7 @@ final class LedgerDraft {
     state.continued = state.continued.minus(index);
     state.waited = state.waited.minus(index);
     state.solo = state.solo.minus(index);
+    state.stuck = state.stuck.minus(index);
     state.givingWay = state.givingWay.minus(index);
   }
 

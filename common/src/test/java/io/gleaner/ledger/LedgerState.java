@@ -143,6 +143,9 @@ public final class LedgerState implements Cloneable {
   /** The items that have given way to others since the last success. */
   public PSortedSet<Long> givingWay = TreePSet.empty();
 
+  /** The items that have asked to wait twice since the last success. */
+  public PSortedSet<Long> stuck = TreePSet.empty();
+
   /** How often all items together have continued from a checkpoint. */
   public long continuations;
 

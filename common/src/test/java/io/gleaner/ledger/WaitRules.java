@@ -58,7 +58,8 @@ abstract class WaitRules extends PaceRules {
     for (int i = 0; i < 5; i++) {
       assertThat(claimed(ledger, "a", claim(1))).isInstanceOf(NotYet.class);
       assertThat(summary(ledger).pausedMillis()).isZero();
-      assertThat(summary(ledger).soloWaiters()).isEqualTo(new SoloWaiters(1, List.of(1L)));
+      assertThat(summary(ledger).soloWaiters())
+          .isEqualTo(new SoloWaiters(1, List.of(1L), Math.min(i, 1)));
       pass(PAUSE);
       Granted again = (Granted) claimed(ledger, "a", claim(1));
       assertThat(again.attempt()).isEqualTo(1);
@@ -85,7 +86,8 @@ abstract class WaitRules extends PaceRules {
     assertThat(makeSolo(ledger, 10, 9, 2))
         .containsExactly(
             new WaitsAlone(PAUSE), new WaitsAlone(2 * PAUSE), new WaitsAlone(3 * PAUSE));
-    assertThat(summary(ledger).soloWaiters()).isEqualTo(new SoloWaiters(3, List.of(2L, 9L, 10L)));
+    assertThat(summary(ledger).soloWaiters())
+        .isEqualTo(new SoloWaiters(3, List.of(2L, 9L, 10L), 0));
   }
 
   @Test
@@ -99,14 +101,42 @@ abstract class WaitRules extends PaceRules {
     assertThat(askToWait(ledger, 1)).isEqualTo(new RetryAfter(3 * PAUSE));
     pass(PAUSE);
     assertThat(claimed(ledger, "a", claim(1))).isInstanceOf(NotYet.class);
+    assertThat(summary(ledger).soloWaiters().stuck()).isEqualTo(1);
 
     succeed(ledger);
     heard.await("freed 1");
+    assertThat(summary(ledger).soloWaiters().stuck()).isZero();
     granted(ledger, "a", 1);
   }
 
   @Test
-  void theLastItemsDoNotGiveWaySoThatTheEndOfAnOutageIsNoticed() {
+  void anItemGivesWayToASingleOtherAlthoughThereAreSlotsForBoth() {
+    Ledger ledger = sealedJob(SPEC, 2);
+    ask(ledger, new LedgerRequest.Register(Samples.worker("a")));
+    ask(ledger, new LedgerRequest.Register(Samples.worker("b")));
+    askToWait(ledger, 0);
+    pass(PAUSE);
+    assertThat(askToWait(ledger, 0)).isEqualTo(new RetryAfter(3 * PAUSE));
+  }
+
+  @Test
+  void aLongBlockOfBadItemsGivesWayAndStillPausesTheJob() {
+    Ledger ledger = sealedJob(SPEC, 400);
+    for (int round = 0; round < 2; round++) {
+      pass(PAUSE);
+      List<Grant> grants = LongStream.range(0, 120).mapToObj(i -> granted(ledger, "a", i)).toList();
+      grants.forEach(grant -> askToWait(ledger, grant));
+      assertThat(claimed(ledger, "a", claim(120))).isInstanceOf(TooSoon.class);
+    }
+    pass(PAUSE);
+    for (int index = 0; index < 120; index++) {
+      assertThat(claimed(ledger, "a", claim(index))).isInstanceOf(NotYet.class);
+    }
+    granted(ledger, "a", 120);
+  }
+
+  @Test
+  void theLastItemDoesNotGiveWaySoThatTheEndOfAnOutageIsNoticed() {
     Ledger ledger = sealedJob(SPEC, 2);
     for (long index : new long[] {0, 0, 1, 1}) {
       askToWait(ledger, index);
@@ -120,7 +150,7 @@ abstract class WaitRules extends PaceRules {
     Ledger ledger = sealedJob(SPEC, ITEMS);
     makeSolo(ledger, 1, 2);
     ask(ledger, new LedgerRequest.Cancel(List.of(1L)));
-    assertThat(summary(ledger).soloWaiters()).isEqualTo(new SoloWaiters(1, List.of(2L)));
+    assertThat(summary(ledger).soloWaiters()).isEqualTo(new SoloWaiters(1, List.of(2L), 0));
     assertThat(claimed(ledger, "a", new Claim(1, 0, Bytes.utf8("item"), false)))
         .isEqualTo(new ClaimOutcome.OutOfAttempts());
 

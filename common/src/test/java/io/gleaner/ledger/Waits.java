@@ -11,7 +11,7 @@ import org.pcollections.TreePSet;
  */
 public final class Waits {
   private static final int SOLO_FROM = 3;
-  private static final int MAX_GIVING_WAY = 100;
+  private static final int MAX_GIVING_WAY = 900;
   private static final long MAX_EXTRA_MILLIS = 600_000;
   private static final int IDLE_PER_BUSY = 4;
 
@@ -42,6 +42,7 @@ public final class Waits {
     long index = commit.grant().index();
     long pause = commit.pauseMillis();
     state.givingWay = state.givingWay.minus(index);
+    state.stuck = state.stuck.minus(index);
     if (pause == 0) {
       return Wait.NONE;
     }
@@ -49,8 +50,11 @@ public final class Waits {
     boolean repeated = before.done() == state.done.size();
     int count = Math.min(SOLO_FROM, before.count() + (repeated ? 0 : 1));
     state.waited = state.waited.plus(index, new Tally(count, state.done.size()));
-    long slots = slots(state, worker);
+    if (repeated) {
+      state.stuck = state.stuck.plus(index);
+    }
     if (count == SOLO_FROM) {
+      long slots = slots(state, worker);
       state.solo = state.solo.plus(index);
       long period = Math.max(pause, IDLE_PER_BUSY * commit.outcome().durationMillis());
       long extra =
@@ -60,15 +64,15 @@ public final class Waits {
     Pace.pause(draft, pause);
     long away = state.givingWay.size();
     long unfinished = Math.max(state.mark, state.total) - state.done.size() - state.dead.size();
-    if (!repeated || away >= MAX_GIVING_WAY || unfinished - state.solo.size() - away <= slots) {
+    if (!repeated || away >= MAX_GIVING_WAY || unfinished - state.solo.size() - away <= 1) {
       return Wait.NONE;
     }
-    return new Wait(pause + Math.min(2 * pause * (1 + away / slots), MAX_EXTRA_MILLIS), false);
+    return new Wait(pause + Math.min(2 * pause * (1 + away), MAX_EXTRA_MILLIS), false);
   }
 
   /** Returns how long a failed item stays back, given its retry delay. */
   static long delay(LedgerDraft draft, long index, Wait wait, long retryDelay) {
-    if (!wait.solo() && wait.millis() > retryDelay) {
+    if (!wait.solo() && wait.millis() > 0) {
       draft.state.givingWay = draft.state.givingWay.plus(index);
     }
     return Math.max(wait.millis(), retryDelay);
@@ -94,11 +98,15 @@ public final class Waits {
       }
     }
     state.givingWay = TreePSet.empty();
+    state.stuck = TreePSet.empty();
   }
 
   static SoloWaiters soloWaiters(LedgerState state) {
     List<Long> all = state.solo.stream().filter(it -> !state.cancelling.contains(it)).toList();
-    return new SoloWaiters(all.size(), all.stream().limit(SoloWaiters.MAX_INDEXES).toList());
+    return new SoloWaiters(
+        all.size(),
+        all.stream().limit(SoloWaiters.MAX_INDEXES).toList(),
+        state.stuck.stream().filter(it -> !state.cancelling.contains(it)).count());
   }
 
   /** Estimates the slots of all workers from those of one. */

@@ -7,7 +7,8 @@
 --          uncollected results, the position of the first one, their bytes, the milliseconds left of a pause, the
 --          leader, an array with each worker's id, record, number of extended leases and their end, the number of
 --          cancelled dead letters, that of continuations, the hosts that are paused or left out, the leader's estimate
---          of the time left, the number of items that wait by themselves, and their lowest indexes (see JobSummary).
+--          of the time left, the number of items that wait by themselves, their lowest indexes, and the number of
+--          stuck items (see JobSummary).
 local Bulk = include('bulk')
 local Clock = include('clock')
 local EndedItems = include('ended-items')
@@ -20,6 +21,18 @@ local Lifecycle = include('lifecycle')
 local Waits = include('waits')
 
 local MAX_INDEXES = 1000 -- SoloWaiters.MAX_INDEXES
+
+-- Returns the indexes, as numbers, of those items that have neither ended nor been cancelled.
+local function unfinishedAmong(indexes)
+  local hasEnded, isCancelling = #indexes > 0 and EndedItems.among(indexes), Bulk.hmget(Keys.CANCELLING, indexes)
+  local unfinished = {}
+  for i, index in ipairs(indexes) do
+    if not hasEnded[i] and not isCancelling[i] then
+      unfinished[#unfinished + 1] = tonumber(index)
+    end
+  end
+  return unfinished
+end
 
 if not Job.uid then
   return {Clock.micros, 'none'}
@@ -42,13 +55,7 @@ Hosts.each(function(host)
     failing[#failing + 1] = {host.name, host.leftOut and 1 or 0, Hosts.isOnTrial(host) and 1 or 0, host.error}
   end
 end)
-local waiters, solo = Waits.soloIndexes(), {}
-local hasEnded, isCancelling = #waiters > 0 and EndedItems.among(waiters), Bulk.hmget(Keys.CANCELLING, waiters)
-for i, index in ipairs(waiters) do
-  if not hasEnded[i] and not isCancelling[i] then
-    solo[#solo + 1] = tonumber(index)
-  end
-end
+local solo, stuck = unfinishedAmong(Waits.soloIndexes()), unfinishedAmong(Waits.stuckIndexes())
 table.sort(solo)
 local hasLeader = Clock.now < Job.leaderUntil
 local spec = redis.call('HGET', Keys.JOB, 'spec')
@@ -62,4 +69,4 @@ return {
   Clock.micros, 'summary', Job.uid, Job.generation, spec, Lifecycle.view(), told, Job.openedAt, Job.mark, Job.total,
   Job.doneCount, Items.deadCount(), leased, Job.retries, uncollected, Job.resultsFrom, Job.resultBytes, pauseMillis,
   leader, workers, cancelled, Job.continuations, failing, estimate, #solo,
-  {unpack(solo, 1, math.min(#solo, MAX_INDEXES))}}
+  {unpack(solo, 1, math.min(#solo, MAX_INDEXES))}, #stuck}

@@ -240,6 +240,8 @@ final class RedisDump {
       String[] parts = utf8(member).split(" ", -1);
       if (parts[0].equals("solo")) {
         state.solo = state.solo.plus(Long.valueOf(parts[1]));
+      } else if (parts[0].equals("stuck")) {
+        state.stuck = state.stuck.plus(Long.valueOf(parts[1]));
       } else {
         state.givingWay = state.givingWay.plus(Long.valueOf(parts[1]));
       }

@@ -34,7 +34,7 @@ class SoloWaitersTest {
       }
 
       assertThat(ledger.summary().orElseThrow().soloWaiters())
-          .isEqualTo(new SoloWaiters(1_198, LongStream.range(2, 1_002).boxed().toList()));
+          .isEqualTo(new SoloWaiters(1_198, LongStream.range(2, 1_002).boxed().toList(), 0));
     }
   }
 }

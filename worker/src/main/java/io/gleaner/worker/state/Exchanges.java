@@ -126,9 +126,9 @@ final class Exchanges {
 
   /**
    * Returns the waiting items in the order in which to claim them: isolated, then those that need
-   * more memory, then suspect, then offered, then the rest. While the Job drains, and until the
-   * rate limit gives this worker its next turn, only items that already have an outcome are
-   * returned, since they need no new start.
+   * more memory, then suspect, then offered, then the rest, of which those that keep asking to wait
+   * go last. While the Job drains, and until the rate limit gives this worker its next turn, only
+   * items that already have an outcome are returned, since they need no new start.
    */
   private static List<InFlightItem> inClaimOrder(WorkerDraft draft) {
     List<InFlightItem> waiting = new ArrayList<>(draft.items.inStep(Step.WAITING));
@@ -141,6 +141,7 @@ final class Exchanges {
                     item.isolated
                         ? 0
                         : item.extraShares > 0 ? 1 : item.suspect ? 2 : item.offered ? 3 : 4)
+            .thenComparing(InFlightItem::goesLast)
             .thenComparingLong(item -> Reservations.rank(draft, item)));
     return waiting;
   }
@@ -189,7 +190,9 @@ final class Exchanges {
     for (int i = 0; i < request.commits().size(); i++) {
       InFlightItem item = draft.items.get(request.commits().get(i).grant(), Step.COMMITTING);
       if (item != null) {
-        committed(draft, item, reply.commits().get(i));
+        boolean askedToWait = request.commits().get(i).pauseMillis() > 0;
+        committed(
+            draft, askedToWait ? item.withWaits(item.waits + 1) : item, reply.commits().get(i));
       }
     }
     if (draft.items.count(Step.RUNNING) == 0) {
@@ -217,7 +220,7 @@ final class Exchanges {
     } else if (outcome instanceof CommitOutcome.RetryAfter retry) {
       retryAt(draft, item, draft.now + retry.waitMillis());
     } else if (outcome instanceof CommitOutcome.WaitsAlone alone) {
-      retryAt(draft, item, draft.now + alone.waitMillis());
+      retryAt(draft, item.withWaits(InFlightItem.GOES_LAST_FROM), draft.now + alone.waitMillis());
     } else {
       // The commit was refused. Claim the item again to learn who holds it now. If another worker
       // does, or the grant is a new one, this attempt's result is discarded.

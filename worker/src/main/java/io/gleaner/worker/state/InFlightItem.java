@@ -46,6 +46,9 @@ final class InFlightItem implements Cloneable {
     CANCELLED
   }
 
+  /** The value of {@link #waits} from which an item goes last. */
+  static final int GOES_LAST_FROM = 2;
+
   final WorkItem work;
 
   /**
@@ -76,6 +79,12 @@ final class InFlightItem implements Cloneable {
    * parked.
    */
   int extraShares;
+
+  /**
+   * How often the item has asked to wait since it was delivered or freed, up to {@link
+   * #GOES_LAST_FROM}. An item that waits by itself has that value at once.
+   */
+  int waits;
 
   /** True while an item that the ledger has offered waits for its grant. It needs no delivery. */
   boolean offered;
@@ -162,12 +171,13 @@ final class InFlightItem implements Cloneable {
 
   /**
    * Returns a copy of this item in step {@code next}, without its grant and outcome. Only the
-   * deliveries, the extra shares and the suspect, isolated and offered flags are kept.
+   * deliveries, the extra shares, the waits and the suspect, isolated and offered flags are kept.
    */
   InFlightItem resetTo(Step next, long nextDue) {
     InFlightItem bare = new InFlightItem(work, deliveries);
     bare.step = next;
     bare.suspect = suspect;
+    bare.waits = waits;
     bare.isolated = isolated && next != Step.PARKED;
     bare.offered = offered && (next == Step.WAITING || next == Step.CLAIMING);
     bare.extraShares = next == Step.PARKED ? 0 : extraShares;
@@ -273,6 +283,18 @@ final class InFlightItem implements Cloneable {
    */
   boolean awaitsSeal() {
     return step == Step.PARKED && outcome != null;
+  }
+
+  InFlightItem withWaits(int count) {
+    return copyWith(item -> item.waits = Math.min(count, GOES_LAST_FROM));
+  }
+
+  /**
+   * Returns true if the item keeps asking to wait. It is claimed after all others, and the worker
+   * takes deliveries as if it were parked, so that any number of such items leave room for others.
+   */
+  boolean goesLast() {
+    return waits == GOES_LAST_FROM;
   }
 
   InFlightItem unparked() {

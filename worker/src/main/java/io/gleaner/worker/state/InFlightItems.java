@@ -22,18 +22,21 @@ import org.jspecify.annotations.Nullable;
 final class InFlightItems {
   private final List<InFlightItem> byIndex;
   private final int[] counts;
+  private final int[] countsGoingLast;
   private final Map<Integer, Integer> byLane;
   private int exclusive;
 
   InFlightItems() {
     byIndex = new ArrayList<>();
     counts = new int[Step.values().length];
+    countsGoingLast = new int[counts.length];
     byLane = new HashMap<>();
   }
 
   private InFlightItems(InFlightItems original) {
     byIndex = new ArrayList<>(original.byIndex);
     counts = original.counts.clone();
+    countsGoingLast = original.countsGoingLast.clone();
     byLane = new HashMap<>(original.byLane);
     exclusive = original.exclusive;
   }
@@ -62,6 +65,16 @@ final class InFlightItems {
 
   int count(Step step) {
     return counts[step.ordinal()];
+  }
+
+  /** Counts the items in a step that {@linkplain InFlightItem#goesLast go last}. */
+  int countGoingLast(Step step) {
+    return countsGoingLast[step.ordinal()];
+  }
+
+  /** Counts the items in a step that do not go last. */
+  int countOrdinary(Step step) {
+    return count(step) - countGoingLast(step);
   }
 
   int deliveries(int lane) {
@@ -113,6 +126,7 @@ final class InFlightItems {
 
   private void count(InFlightItem item, int change) {
     counts[item.step.ordinal()] += change;
+    countsGoingLast[item.step.ordinal()] += item.goesLast() ? change : 0;
     exclusive += item.excludesOthers() ? change : 0;
     for (DeliveryId id : item.deliveries) {
       byLane.merge(id.lane(), change, (one, other) -> one + other == 0 ? null : one + other);

@@ -92,20 +92,21 @@ final class LaneCredit {
    */
   private static int wanted(WorkerDraft draft) {
     InFlightItems items = draft.items;
+    int parked = items.count(Step.PARKED) + items.countGoingLast(Step.WAITING);
     boolean taking =
         draft.working()
             && draft.due(draft.admission.claimsPausedUntil())
-            && items.count(Step.PARKED) + draft.lanes.aside().size() < maxParked(draft);
+            && parked + draft.lanes.aside().size() < maxParked(draft);
     int mayAwaitBarrier =
         draft.lanes.credits().size() < MAX_LANES
             ? draft.workload.prefetch().maxAwaitingBarrier()
             : 0;
     int coming =
-        draft.room()
+        draft.roomForDeliveries()
             + Spares.allowed(draft)
-            - items.count(Step.WAITING)
-            - items.count(Step.ENDED)
-            - items.count(Step.COMMITTING)
+            - items.countOrdinary(Step.WAITING)
+            - items.countOrdinary(Step.ENDED)
+            - items.countOrdinary(Step.COMMITTING)
             - Math.max(0, items.count(Step.SETTLED) - mayAwaitBarrier)
             - items.count(Step.RELEASING);
     return taking ? Math.max(0, coming) : 0;

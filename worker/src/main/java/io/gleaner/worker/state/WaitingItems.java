@@ -47,7 +47,9 @@ final class WaitingItems {
   static void freed(WorkerDraft draft, long index) {
     InFlightItem item = draft.items.get(index);
     if (item != null && item.step == Step.PARKED) {
-      draft.items.put(item.unparked());
+      draft.items.put(item.unparked().withWaits(0));
+    } else if (item != null && item.step == Step.WAITING) {
+      draft.items.put(item.withWaits(0));
     } else if (item != null && item.step == Step.RUNNING && Stragglers.wanted(draft)) {
       // Either a backup attempt has finished the item, or this attempt's lease was revoked. Send a
       // heartbeat now to find out.
@@ -63,11 +65,15 @@ final class WaitingItems {
     if (!draft.working()) {
       return;
     }
-    int room = draft.room();
+    int room = draft.roomForDeliveries();
     int spares = Spares.allowed(draft);
     InFlightItem next =
         draft.items.hasExclusive() ? Isolation.next(draft) : MemoryShares.next(draft);
     for (InFlightItem item : draft.items.inStep(Step.WAITING)) {
+      if (item.goesLast() && !draft.takesNothing()) {
+        // It would come back from the queue as a fresh item.
+        continue;
+      }
       // An offered item keeps no other worker waiting, because it is offered again.
       boolean kept = item.equals(next) || (item.offered && item.deliveries.isEmpty());
       if (room-- > 0 || kept) {

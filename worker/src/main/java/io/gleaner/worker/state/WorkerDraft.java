@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.ToIntFunction;
 
 /**
  * The mutable working copy of a worker's state during one step of the {@link WorkerMachine}, with
@@ -161,20 +162,26 @@ final class WorkerDraft {
    * --max-items still allows.
    */
   int freeSlots() {
-    return room(slots());
+    return room(slots(), items::count);
   }
 
   /** Returns how many more items may be claimed now, counting both free slots and the prefetch. */
   int room() {
-    return room(slots() + workload.prefetch().ahead());
+    return room(slots() + workload.prefetch().ahead(), items::count);
   }
 
-  private int room(int capacity) {
+  /** Like {@link #room}, but as if the items that go last were parked. */
+  int roomForDeliveries() {
+    return room(slots() + workload.prefetch().ahead(), items::countOrdinary);
+  }
+
+  private int room(int capacity, ToIntFunction<Step> count) {
     if (takesNothing()) {
       return 0;
     }
-    int taken = items.count(Step.RUNNING) + items.count(Step.CLAIMING);
-    long share = remainingItems() - taken - items.count(Step.ENDED) - items.count(Step.COMMITTING);
+    int taken = count.applyAsInt(Step.RUNNING) + count.applyAsInt(Step.CLAIMING);
+    long share =
+        remainingItems() - taken - count.applyAsInt(Step.ENDED) - count.applyAsInt(Step.COMMITTING);
     int free = Math.min(capacity, MemoryShares.maxItems(this)) - taken;
     return (int) Math.max(0, Math.min(free, share));
   }

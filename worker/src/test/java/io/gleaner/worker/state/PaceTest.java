@@ -20,7 +20,9 @@ import io.gleaner.queue.DeliveryId;
 import io.gleaner.queue.QueueEvent;
 import io.gleaner.retry.FailurePolicy;
 import io.gleaner.retry.RetryPolicy;
+import java.util.Collections;
 import java.util.List;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -28,6 +30,17 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Tests a worker whose Job limits when items may start. */
 class PaceTest extends MachineCase {
   private static final LedgerSpec FIVE_A_SECOND = Specs.paced(Specs.of("{}"), 200_000);
+  private static final AttemptOutcome BUSY =
+      new AttemptOutcome(
+          AttemptOutcome.Kind.FAILED,
+          75,
+          Bytes.EMPTY,
+          "busy",
+          "",
+          0,
+          5,
+          List.of(),
+          OutputFile.NONE);
 
   PaceTest() {
     super(settings(4), WorkerState.START);
@@ -39,9 +52,7 @@ class PaceTest extends MachineCase {
 
   /** Delivers the first four items on the first lane, and each other on the next lane. */
   private static WorkerEvent deliveredWithinCredit(int index) {
-    DeliveryId id = new DeliveryId(Math.max(1, index - 2), index + 1L);
-    WorkItem item = new WorkItem(index, Bytes.utf8("item"));
-    return new WorkerEvent.OfQueue(new QueueEvent.Delivered(new Delivery(id, "uid", item)));
+    return deliveredOnLane(Math.max(1, index - 2), index);
   }
 
   private List<Long> claimed() {
@@ -123,18 +134,7 @@ class PaceTest extends MachineCase {
     }
     step(deliveredWithinCredit(500));
     exchanged(new ClaimOutcome.Granted(10, 1));
-    AttemptOutcome busy =
-        new AttemptOutcome(
-            AttemptOutcome.Kind.FAILED,
-            75,
-            Bytes.EMPTY,
-            "busy",
-            "",
-            0,
-            5,
-            List.of(),
-            OutputFile.NONE);
-    step(new WorkerEvent.HandlerEnded(new Grant(500, 10), busy, 5_000));
+    step(new WorkerEvent.HandlerEnded(new Grant(500, 10), BUSY, 5_000));
     answer(
         exchange(),
         new LedgerReply.Exchanged(List.of(new CommitOutcome.WaitsAlone(1_000)), List.of(), ACTIVE));
@@ -142,6 +142,64 @@ class PaceTest extends MachineCase {
     now += 1_000;
     step(new WorkerEvent.Tick());
     assertThat(claimed()).containsExactly(500L);
+  }
+
+  /** Lets the first four items, which are being claimed, run and ask to wait. */
+  private void allAskToWait(long firstToken, CommitOutcome answer) {
+    exchanged(
+        LongStream.range(0, 4)
+            .mapToObj(i -> new ClaimOutcome.Granted(firstToken + i, 1))
+            .toArray(ClaimOutcome[]::new));
+    step(
+        LongStream.range(0, 4)
+            .mapToObj(i -> new WorkerEvent.HandlerEnded(new Grant(i, firstToken + i), BUSY, 5_000))
+            .toArray(WorkerEvent[]::new));
+    answer(
+        exchange(), new LedgerReply.Exchanged(Collections.nCopies(4, answer), List.of(), ACTIVE));
+  }
+
+  private void fillSlotsUnderWaitRule() {
+    FailurePolicy policy = FailurePolicy.parse("75=Wait:1s");
+    register(Specs.of("{}", 15_000, new RetryPolicy(3, 0, 0, policy), -1, -1, -1, -1, false));
+    step(delivered(0, 1), delivered(1, 2), delivered(2, 3), delivered(3, 4));
+  }
+
+  private static WorkerEvent deliveredOnLane(int lane, int index) {
+    WorkItem item = new WorkItem(index, Bytes.utf8("item"));
+    return new WorkerEvent.OfQueue(
+        new QueueEvent.Delivered(new Delivery(new DeliveryId(lane, index + 1L), "uid", item)));
+  }
+
+  @Test
+  void itemsThatWaitAloneTakeEverySlotOnlyUntilAFreshItemArrives() {
+    fillSlotsUnderWaitRule();
+    allAskToWait(10, new CommitOutcome.WaitsAlone(100));
+    now += 100;
+    step(new WorkerEvent.Tick());
+    assertThat(claimed()).containsExactly(0L, 1L, 2L, 3L);
+    assertThat(effects()).noneMatch(WorkerEffect.CancelLane.class::isInstance);
+    LedgerRequest.Exchange retries = exchange();
+
+    step(deliveredOnLane(2, 4));
+    assertThat(effects()).noneMatch(WorkerEffect.GiveBack.class::isInstance);
+    List<ClaimOutcome> refusals = Collections.nCopies(4, new ClaimOutcome.TooSoon(50));
+    answer(retries, new LedgerReply.Exchanged(List.of(), refusals, ACTIVE));
+    assertThat(effects()).noneMatch(WorkerEffect.GiveBack.class::isInstance);
+    now += 50;
+    step(new WorkerEvent.Tick());
+    assertThat(claimed()).containsExactly(4L, 0L, 1L, 2L);
+  }
+
+  @Test
+  void itemsThatHaveAskedTwiceGoLastUntilTheLedgerFreesThem() {
+    fillSlotsUnderWaitRule();
+    allAskToWait(10, new CommitOutcome.RetryAfter(100));
+    now += 100;
+    step(new WorkerEvent.Tick());
+    allAskToWait(20, new CommitOutcome.RetryAfter(100));
+    now += 100;
+    step(deliveredOnLane(3, 4), new WorkerEvent.Freed(2));
+    assertThat(claimed()).containsExactly(2L, 4L, 0L, 1L);
   }
 
   @ParameterizedTest

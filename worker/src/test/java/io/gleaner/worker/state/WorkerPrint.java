@@ -255,6 +255,7 @@ final class WorkerPrint extends Print {
     add(item.bodyWanted);
     add(item.deliveredAgain);
     add(item.suspect);
+    add(item.waits);
     add(item.isolated);
     add(item.offered);
     add(item.over);

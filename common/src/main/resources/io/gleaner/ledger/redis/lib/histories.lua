@@ -40,7 +40,7 @@ end
 function Histories.forget(index)
   redis.call('HDEL', Keys.HISTORIES, index)
   redis.call('HDEL', Keys.REFUNDS, index, 'continued ' .. index, 'waited ' .. index)
-  redis.call('ZREM', Keys.WAITERS, 'solo ' .. index, 'away ' .. index)
+  redis.call('ZREM', Keys.WAITERS, 'solo ' .. index, 'away ' .. index, 'stuck ' .. index)
 end
 
 return Histories

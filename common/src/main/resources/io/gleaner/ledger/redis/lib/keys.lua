@@ -53,8 +53,9 @@ Keys.OFFERS = KEYS[22]
 
 -- Keys 23 to 28 belong to backlog.lua, ready-items.lua and worker-sizes.lua.
 
--- Sorted set with all scores 0: "solo INDEX" for each item that waits by itself, and "away INDEX" for each that has
--- given way to others (see waits.lua). Releases up to 0.5.0 do not remove the items that they end.
+-- Sorted set with all scores 0: "solo INDEX" for each item that waits by itself, "away INDEX" for each that has given
+-- way to others, and "stuck INDEX" for each that has asked to wait twice since the last success (see waits.lua).
+-- Releases up to 0.5.0 do not remove the items that they end.
 Keys.WAITERS = KEYS[29]
 
 return Keys

@@ -43,7 +43,7 @@ public final class Diagnosis {
       return Optional.of(say.resultsFull());
     } else if (facts.probe().outputWaits()) {
       return Optional.of(say.outputWaits());
-    } else if (job.soloWaiters().count() >= Math.max(1, job.unfinished())) {
+    } else if (job.soloWaiters().count() >= job.unfinished() && areAllItemsStuck(job)) {
       return Optional.of(say.itemsWaiting(facts.waits().solo()));
     } else if (job.pausedMillis() > 0 || facts.waits().pause().isPresent()) {
       return Optional.of(say.paused(facts.waits().pause(), facts.unchangedMillis().orElse(0)));
@@ -96,6 +96,11 @@ public final class Diagnosis {
     return idleMillis < UNKNOWN_AFTER_MILLIS
         ? Optional.empty()
         : Optional.of(say.unknown(idleMillis, idle.queue()));
+  }
+
+  /** Returns true if some items have succeeded, and all others have asked to wait twice since. */
+  static boolean areAllItemsStuck(JobSummary job) {
+    return job.done() > 0 && job.soloWaiters().stuck() >= Math.max(1, job.unfinished());
   }
 
   /** Returns true if the summary shows a running item at a worker whose heartbeats arrive. */

@@ -111,14 +111,22 @@ record Explanations(JobSummary job) {
             .orElse("an item has paused the Job, and its log has the error");
     if (unchangedMillis >= LONG_PAUSE_MILLIS) {
       message +=
-          ". Nothing has succeeded for at least %s. To end the Job, run: gleaner cancel %s"
-              .formatted(Texts.duration(unchangedMillis), job.job());
-      message +=
-          report
-              .map(it -> ". To give up only that item, add: --item " + (it.index() + 1))
-              .orElse("");
+          ". Nothing has succeeded for at least %s. %s"
+              .formatted(Texts.duration(unchangedMillis), howToEndPause(report));
     }
     return new Standstill(Cause.PAUSED, message);
+  }
+
+  private String howToEndPause(Optional<PauseReport> report) {
+    String cancel = "gleaner cancel " + job.job();
+    if (report.isEmpty()) {
+      return "To end the Job, run: " + cancel;
+    }
+    String template =
+        Diagnosis.areAllItemsStuck(job)
+            ? "To give up that item, run: %s --item %s. To end the Job, leave out --item"
+            : "To end the Job, run: %s. To give up only that item, add: --item %s";
+    return template.formatted(cancel, report.get().index() + 1);
   }
 
   private static String reason(PauseReport report) {

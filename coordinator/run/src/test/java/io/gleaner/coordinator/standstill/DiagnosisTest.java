@@ -5,7 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.gleaner.coordinator.job.session.JobSession;
 import io.gleaner.coordinator.job.session.LedgerCalls;
 import io.gleaner.coordinator.job.session.MemoryServers;
+import io.gleaner.ledger.AttemptOutcome;
 import io.gleaner.ledger.ClaimOutcome;
+import io.gleaner.ledger.Commit;
 import io.gleaner.ledger.Grant;
 import io.gleaner.ledger.LedgerReply;
 import io.gleaner.ledger.LedgerRequest;
@@ -194,6 +196,49 @@ class DiagnosisTest {
     assertThat(say.paused(Optional.of(report), 60_000).message())
         .contains("Nothing has succeeded for at least 1 min", "gleaner cancel memory", "--item 7");
     assertThat(say.paused(Optional.empty(), 0).message()).startsWith("an item has paused the Job");
+  }
+
+  @Test
+  void itemsThatWaitAloneAreReportedOnlyAfterAWholeWaitWithoutASuccess() {
+    fill(MemoryServers.SPEC);
+    join("working", 0);
+    for (int good = 1; good <= 2; good++) {
+      askToWait(0);
+      servers.server.advance(60_000);
+      join("working", 0);
+      commit(Samples.commit(claim(good)));
+    }
+    askToWait(0);
+    assertThat(causeNow()).isEmpty();
+
+    servers.server.advance(60_000);
+    askToWait(0);
+    assertThat(causeNow()).contains(Cause.ITEMS_WAITING);
+  }
+
+  @Test
+  void aPauseByTheLastItemLeadsWithGivingUpThatItem() {
+    fill(MemoryServers.SPEC);
+    join("working", 0);
+    commit(Samples.commit(claim(0)));
+    commit(Samples.commit(claim(1)));
+    askToWait(2);
+    servers.server.advance(60_000);
+    askToWait(2);
+    PauseReport report = new PauseReport(2, 5_000, "item 3", "exited with 75", "");
+    Explanations say = new Explanations(ledger.reading().summary().orElseThrow());
+
+    assertThat(say.paused(Optional.of(report), 60_000).message())
+        .contains(". To give up that item, run: gleaner cancel memory --item 3");
+  }
+
+  private void askToWait(long index) {
+    Commit it = Samples.failed(claim(index), 1, AttemptOutcome.Kind.IGNORED);
+    commit(new Commit(it.grant(), 1, it.item(), it.outcome(), 0, 5_000));
+  }
+
+  private void commit(Commit commit) {
+    var unused = ledger.send(new LedgerRequest.Exchange("w", List.of(commit), List.of()));
   }
 
   private void fill(LedgerSpec spec) {
