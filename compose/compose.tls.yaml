@@ -5,6 +5,7 @@ x-gleaner: &tls
   environment:
     GLEANER_BROKER_FILE: /run/secrets/broker-uri-tls
     GLEANER_LEDGER_FILE: /run/secrets/ledger-uri-tls
+    GLEANER_COMPOSE_FROM_BROKER_FILE: /run/secrets/from-broker-uri-tls
 
 services:
   coordinator:

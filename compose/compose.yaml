@@ -2,7 +2,7 @@
 #
 #   docker compose up                       # shows progress and results until the Job ends, and leaves the servers running
 #   docker compose run --rm coordinator     # prints only the results, and exits with the Job's code
-#   docker compose down -v                  # deletes the Job, the servers' data and the passwords
+#   docker compose down -v                  # deletes the Job, its message log, the servers' data and the passwords
 #
 # To run your own Job, name a file of items and a command. Both are relative to FOLDER, which is the workers' working directory.
 #
@@ -10,6 +10,8 @@
 #
 # Repeat that line after a failure or with a longer list. It runs the items that are new or have failed. With
 # FILL_OPTIONS=--redo-all, it runs all items again.
+#
+# With FILL_OPTIONS='--from-queue NAME', the items are the messages of a queue. See docs/guides/from-queue.md.
 #
 # If the command writes files there, set RUN_AS=$(id -u):$(id -g) so that you own them. COMMAND_IMAGE=python:3.13 runs the command in that
 # image.
@@ -38,6 +40,9 @@ x-gleaner: &gleaner
     GLEANER_COMPOSE_COMMAND: ${COMMAND:-}
     GLEANER_COMPOSE_JOB: ${JOB:-}
     GLEANER_COMPOSE_WORKER_OPTIONS: ${WORKER_OPTIONS:-}
+    # These are the defaults of --from-broker-file, and of the folder of --message-log.
+    GLEANER_COMPOSE_FROM_BROKER_FILE: /run/secrets/from-broker-uri
+    GLEANER_COMPOSE_MESSAGE_FOLDER: /var/lib/gleaner
     # The Job reports results that different images have made.
     GLEANER_COMMAND_IMAGE: ${COMMAND_IMAGE:-${GLEANER_WORKER_IMAGE:-}}
 
@@ -94,6 +99,8 @@ services:
     security_opt: [no-new-privileges:true]
     # The host name determines the name of RabbitMQ's node, and so its folder in the volume.
     hostname: rabbitmq
+    # RabbitMQ reads its users only when it starts. Raise this number when make-secrets adds one, so that compose replaces the container.
+    labels: {gleaner.io/definitions: "2"}
     depends_on:
       secrets: {condition: service_completed_successfully}
     volumes:

@@ -169,6 +169,7 @@ stage_compose() {
 stage_kubernetes() {
   use_docker
   use_rclone
+  .ci/install amqp-tools python3-pika iproute2
   start_kubernetes
   check junit_tagged
 }

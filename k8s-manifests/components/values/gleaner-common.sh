@@ -43,8 +43,14 @@ gleaner_add_defaults() {
   done
 }
 
+# Adds the default source of the items. A queue is on the broker that the Secret's key from-broker names, if it has that key.
 gleaner_add_list() {
-  gleaner_has -a --csv || gleaner_add_defaults "--items=$gleaner_values/ITEMS"
+  if gleaner_has --from-queue; then
+    gleaner_file=$(dirname "${GLEANER_BROKER_FILE-}")/from-broker
+    [ -n "${GLEANER_FROM_BROKER-}" ] || [ ! -e "$gleaner_file" ] || gleaner_add_defaults "--from-broker-file=$gleaner_file"
+  else
+    gleaner_has -a --csv || gleaner_add_defaults "--items=$gleaner_values/ITEMS"
+  fi
 }
 
 # Runs gleaner with the given arguments in the folder $1 of the volume, which also holds its state. Its exit code is returned, and

@@ -16,7 +16,7 @@ name_of_night() {
   esac
 }
 
-# A night's .state/on-servers names its Job for as long as the servers have it. Its results and files stay.
+# A night's .state/on-servers names its Job for as long as the servers have it. Its results, files and message log stay.
 delete_old_nights() {
   find "$top" -mindepth 3 -maxdepth 3 -path '*/.state/on-servers' -printf '%T@ %h\n' | sort -rn | while read -r _ state; do
     ! grep -qsx 0 "$state/exit-code" || echo "$state"

@@ -1,4 +1,4 @@
-# Each server accepts connections from Gleaner's pods on one port, and may open none itself.
+# Each server accepts connections from Gleaner's pods on one port, and may open none itself. RabbitMQ also accepts producers.
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:
@@ -19,6 +19,13 @@ spec:
         - key: app.kubernetes.io/component
           operator: In
           values: [worker, coordinator, reader]
+    # A producer is a pod with this label. In another namespace, the namespace needs the label too.
+    - podSelector:
+        matchLabels: {gleaner.io/producer: "true"}
+    - namespaceSelector:
+        matchLabels: {gleaner.io/producer: "true"}
+      podSelector:
+        matchLabels: {gleaner.io/producer: "true"}
     ports:
     - {protocol: TCP, port: 5672}
   egress: []

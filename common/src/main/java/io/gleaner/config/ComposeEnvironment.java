@@ -2,6 +2,7 @@ package io.gleaner.config;
 
 import io.gleaner.failure.FrontEnd;
 import io.gleaner.failure.GleanerException;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -61,6 +62,23 @@ public record ComposeEnvironment(Map<String, String> env) {
   }
 
   /**
+   * Returns whether the items are the messages of a queue, which takes the place of {@code ITEMS}.
+   */
+  public boolean hasQueue() {
+    return isPresent() && fillsWith("--from-queue");
+  }
+
+  /** Returns the file with the URI of the virtual host to which producers publish. */
+  public Optional<Path> fromBrokerFile() {
+    return path("FROM_BROKER_FILE");
+  }
+
+  /** Returns the folder on the coordinator's volume in which message logs are kept by default. */
+  public Optional<Path> messageFolder() {
+    return path("MESSAGE_FOLDER");
+  }
+
+  /**
    * Returns {@code COMMAND} if it is a shell line, of which compose has passed only these words.
    * Other words come from a compose file of the user's, which has replaced the command.
    */
@@ -85,6 +103,10 @@ public record ComposeEnvironment(Map<String, String> env) {
                 .formatted(name, operator.get()));
       }
     }
+  }
+
+  private Optional<Path> path(String name) {
+    return Optional.of(value(name)).filter(text -> !text.isEmpty()).map(Path::of);
   }
 
   private String value(String name) {

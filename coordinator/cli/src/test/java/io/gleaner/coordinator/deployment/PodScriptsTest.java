@@ -77,6 +77,21 @@ class PodScriptsTest {
   }
 
   @Test
+  void aQueueTakesThePlaceOfTheListAndIsOnTheProducersHostIfTheSecretNamesOne() throws Exception {
+    for (String script : List.of("coordinator", "nightly")) {
+      Files.deleteIfExists(top.resolve("from-broker"));
+      assertThat(sources(script, "--from-queue=q")).containsExactly("--from-queue=q");
+
+      Files.createFile(top.resolve("from-broker"));
+      assertThat(sources(script, "--from-queue q"))
+          .containsExactly("--from-queue", "--from-broker-file=" + top + "/from-broker");
+      assertThat(sources(script, "--from-queue=q --from-broker-file=/mine"))
+          .containsExactly("--from-queue=q", "--from-broker-file=/mine");
+      assertThat(sources(script, "")).containsExactly("--items=" + top + "/job/ITEMS");
+    }
+  }
+
+  @Test
   void anUnclosedQuoteIsAConfigurationError() throws Exception {
     value("FILL_OPTIONS", "--on-end 'echo");
 
@@ -102,15 +117,19 @@ class PodScriptsTest {
 
   @Test
   void onlyCompleteNightsBeforeTheLastThreeAreDeletedAndEachOnce() throws Exception {
+    String log = "results/j/20270105-0200/j-20270105-0200.messages.jsonl";
     List<String> codes = List.of("0", "3", "0", "75", "0", "0", "0");
     for (int day = 0; day < codes.size(); day++) {
       String name = "j-nightly-" + (FIFTH_OF_JANUARY_2027 + day * 24L * 60);
       assertThat(start("nightly", codes.get(day), name).waitFor()).hasToString(codes.get(day));
+      if (day == 0) {
+        Files.writeString(top.resolve(log), "a message");
+      }
     }
 
     assertThat(lines("deleted")).containsExactly("j-20270105-0200", "j-20270107-0200");
     assertThat(lines("results/j/.state/latest")).containsExactly("20270111-0200");
-    assertThat(top.resolve("results/j/20270105-0200")).isDirectory();
+    assertThat(top.resolve(log)).hasContent("a message");
   }
 
   @Test
@@ -191,6 +210,13 @@ class PodScriptsTest {
     assertThat(top.resolve("results/j/.state/latest")).doesNotExist();
   }
 
+  /** Returns the options that tell Gleaner where its items come from. */
+  private List<String> sources(String script, String fillOptions) throws Exception {
+    value("FILL_OPTIONS", fillOptions);
+    assertThat(start(script, "0", "by-hand").waitFor()).isZero();
+    return lines("arguments").stream().filter(word -> word.matches("--(from-|items).*")).toList();
+  }
+
   private void value(String name, String text) throws IOException {
     Files.writeString(top.resolve("job").resolve(name), text);
   }
@@ -213,6 +239,8 @@ class PodScriptsTest {
                 top + ":" + System.getenv("PATH"),
                 "TOP",
                 top.toString(),
+                "GLEANER_BROKER_FILE",
+                top + "/broker",
                 "GLEANER_START_OPTIONS",
                 startOptions,
                 "CODE",

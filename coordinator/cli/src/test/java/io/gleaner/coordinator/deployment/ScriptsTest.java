@@ -3,6 +3,8 @@ package io.gleaner.coordinator.deployment;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
 import io.gleaner.process.StandInProgram;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -92,8 +94,48 @@ class ScriptsTest {
     assertThat(ended.code()).as(ended.err()).isZero();
     assertThat(ended.out())
         .contains("namespace: batch,", "@gleaner-rabbitmq:5672/gleaner\n", "@gleaner-redis:6379\n")
+        .containsPattern(
+            "from-broker: \\|-\n +amqp://gleaner:\\w+@gleaner-rabbitmq:5672/gleaner-messages\n")
+        .containsPattern("producer-uri: \\|-\n +amqp://gleaner-producer:\\w+@gleaner-rabbitmq:")
         // With fewer rights Redis skips what it cannot replay from its append-only file.
         .contains("    user default off resetpass ~* &* +@all\n");
+  }
+
+  @Test
+  void secretsOfAnEarlierReleaseKeepTheirPasswordsAndGetTheProducersLoginOnce() throws Exception {
+    plant("s/gleaner/complete", "s/rabbitmq/complete", "s/redis/complete");
+    Path uri = folder.resolve("s/gleaner/broker-uri");
+    Files.writeString(uri, "amqp://second:old@rabbitmq:5672/gleaner");
+    Files.writeString(Path.of(uri + "-tls"), "amqps://second:old@rabbitmq:5671/gleaner?keyfile=/k");
+    Path definitions =
+        Files.writeString(
+            folder.resolve("s/rabbitmq/definitions.json"),
+            """
+            {
+              "vhosts": [{"name": "gleaner"}],
+              "users": [
+                {"name": "second", "password_hash": "kept"}
+              ],
+              "permissions": [
+                {"user": "second", "vhost": "gleaner"}
+              ]
+            }
+            """);
+
+    assertThat(run("compose/make-secrets", "s").out()).contains("added a login for producers");
+    assertThat(run("compose/make-secrets", "s").out()).contains("nothing was changed");
+
+    JsonNode defined = new ObjectMapper().readTree(definitions.toFile());
+    assertThat(defined.findValuesAsText("password_hash")).hasSize(2).contains("kept");
+    assertThat(defined.path("permissions"))
+        .map(entry -> entry.path("user").asText() + " in " + entry.path("vhost").asText())
+        .containsExactlyInAnyOrder(
+            "second in gleaner",
+            "second in gleaner-messages",
+            "gleaner-producer in gleaner-messages");
+    assertThat(uri).hasContent("amqp://second:old@rabbitmq:5672/gleaner");
+    assertThat(uri.resolveSibling("from-broker-uri-tls"))
+        .hasContent("amqps://second:old@rabbitmq:5671/gleaner-messages?keyfile=/k");
   }
 
   /** With a Java that only says how it is called. */

@@ -28,6 +28,8 @@ record Example(String where, String line) {
           "containers: ComposeE2E",
           Pattern.compile("\\bkubectl |^k8s-manifests/|--on kubernetes| cached$"),
           "a cluster: PagesE2E, LauncherE2E",
+          Pattern.compile("\\$BROKER_URL|^python3 publish\\.py "),
+          "the producers' login of a deployment: PagesE2E",
           Pattern.compile(" --container "),
           "a container engine: ContainerContractE2E",
           Pattern.compile("--on slurm"),

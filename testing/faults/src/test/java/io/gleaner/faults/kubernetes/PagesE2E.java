@@ -43,6 +43,7 @@ class PagesE2E {
       firstRun(Page.read("guides/kubernetes.md"));
       ownImage(Page.read("guides/compose-and-images.md"));
       ownOverlay(Page.read("guides/kubernetes.md"));
+      fromQueue(Page.read("guides/from-queue.md"));
       fromThisMachine(
           Page.read("guides/run-on-kubernetes.md"), Page.read("reference/kubernetes.md"));
     } finally {
@@ -93,6 +94,31 @@ class PagesE2E {
     writeOverlay("reports", page.block("# reports/kustomization"));
     paste(page.block("apply -k installation") + page.block("run-job reports"));
     assertGreetsEveryName("last-night/results.jsonl");
+  }
+
+  private void fromQueue(Page page) throws IOException {
+    writeOverlay("fruits", page.block("# fruits/kustomization"));
+    writeOverlay("orders", page.block("# orders/kustomization"));
+    Files.writeString(folder.resolve("publish.py"), page.block("# publish.py"));
+    int port = Probe.freePort();
+    String forward =
+        page.block("port-forward")
+            .replace("127.0.0.1:5672", "127.0.0.1:" + port)
+            .replace("5672:5672", port + ":5672");
+    // A reader takes longer to paste the next block than kubectl takes to open the port.
+    String awaitPort =
+        "timeout 60 bash -c 'until ss -Htln sport = :%d | grep -q .; do sleep 0.1; done'\n"
+            .formatted(port);
+    // Debian's pika is installed for Debian's Python.
+    String publish = "/usr/bin/" + page.block("python3 publish.py");
+    paste(forward + awaitPort + page.block("amqp-publish") + publish);
+    paste(page.block("run-job fruits") + page.block("run-job orders"));
+
+    assertThat(Installation.outputs(folder.resolve("processed")))
+        .hasSize(8)
+        .contains("Processing apple", "Processing melon");
+    assertThat(Installation.outputs(folder.resolve("shipped")))
+        .containsExactlyInAnyOrder("shipped 1001", "shipped 1002", "shipped 1003");
   }
 
   private void writeOverlay(String name, String text) throws IOException {

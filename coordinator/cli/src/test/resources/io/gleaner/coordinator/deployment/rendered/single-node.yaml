@@ -1256,6 +1256,15 @@ spec:
           - worker
           - coordinator
           - reader
+    - podSelector:
+        matchLabels:
+          gleaner.io/producer: "true"
+    - namespaceSelector:
+        matchLabels:
+          gleaner.io/producer: "true"
+      podSelector:
+        matchLabels:
+          gleaner.io/producer: "true"
     ports:
     - port: 5672
       protocol: TCP
