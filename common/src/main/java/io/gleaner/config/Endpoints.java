@@ -33,12 +33,20 @@ public record Endpoints(ServerUri brokerUri, ServerUri ledgerUri) {
   public static final String BROKER_FILE_VARIABLE = "GLEANER_BROKER_FILE";
   public static final String LEDGER_FILE_VARIABLE = "GLEANER_LEDGER_FILE";
 
+  /** The variable with the URI of the broker from which a Job takes messages. */
+  public static final String FROM_BROKER_VARIABLE = "GLEANER_FROM_BROKER";
+
   /**
    * All environment variables that locate the servers. They may reveal passwords, so they must not
    * be passed to the programs that process items.
    */
   public static final Set<String> VARIABLES =
-      Set.of(BROKER_VARIABLE, LEDGER_VARIABLE, BROKER_FILE_VARIABLE, LEDGER_FILE_VARIABLE);
+      Set.of(
+          BROKER_VARIABLE,
+          LEDGER_VARIABLE,
+          BROKER_FILE_VARIABLE,
+          LEDGER_FILE_VARIABLE,
+          FROM_BROKER_VARIABLE);
 
   /**
    * The name of the file in a Job's state folder that holds the embedded Redis server's URI,
@@ -104,6 +112,24 @@ public record Endpoints(ServerUri brokerUri, ServerUri ledgerUri) {
               : message.formatted("broker", "ledger", "--ledger redis://…", LEDGER_VARIABLE));
     }
     return Optional.of(of(broker, ledger));
+  }
+
+  /**
+   * Returns the broker from which a Job takes messages, if the file of {@code --from-broker-file}
+   * or else the environment names one.
+   */
+  public static Optional<ServerUri> sourceBroker(@Nullable String file, Map<String, String> env) {
+    if (file != null) {
+      return Optional.of(contentOf("--from-broker-file", file).server(BROKER_SCHEMES));
+    }
+    return Optional.ofNullable(env.get(FROM_BROKER_VARIABLE))
+        .filter(text -> !text.isEmpty())
+        .map(text -> new ConfiguredUri(FROM_BROKER_VARIABLE, text, null).server(BROKER_SCHEMES));
+  }
+
+  /** Returns the broker with this URI, or throws a configuration error if it is none. */
+  public static ServerUri sourceBroker(URI uri) {
+    return new ConfiguredUri("The broker's URI", uri.toString(), null).server(BROKER_SCHEMES);
   }
 
   private static @Nullable ConfiguredUri first(

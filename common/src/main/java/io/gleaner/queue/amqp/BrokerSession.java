@@ -186,7 +186,8 @@ final class BrokerSession implements Lanes {
         consumer.foreignMover,
         message ->
             List.of(new Copy(ItemMessages.setAside(message.properties(), why), message.body())),
-        "A message of the queue %s was set aside: %s.".formatted(queue, why));
+        "A message of the queue %s was set aside: %s. Other programs must publish to a queue of their own, which a Job reads with --from-queue."
+            .formatted(queue, why));
   }
 
   @Override

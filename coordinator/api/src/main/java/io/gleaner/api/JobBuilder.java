@@ -11,6 +11,7 @@ import io.gleaner.coordinator.backend.local.ProcessBudget;
 import io.gleaner.coordinator.backend.local.ResourceBudget;
 import io.gleaner.coordinator.control.Caller;
 import io.gleaner.coordinator.control.JobLocator;
+import io.gleaner.coordinator.control.MessageList;
 import io.gleaner.coordinator.control.RerunOptions;
 import io.gleaner.coordinator.controller.job.JobSpec;
 import io.gleaner.coordinator.input.InputRule;
@@ -20,6 +21,7 @@ import io.gleaner.coordinator.job.session.JobFiles;
 import io.gleaner.coordinator.job.sources.SlurmVariables;
 import io.gleaner.coordinator.job.sources.Surroundings;
 import io.gleaner.coordinator.job.sources.WorkSources;
+import io.gleaner.coordinator.messages.Until;
 import io.gleaner.coordinator.revision.Redo;
 import io.gleaner.coordinator.revision.Work;
 import io.gleaner.failure.FrontEnd;
@@ -64,6 +66,7 @@ public final class JobBuilder {
   private final @Nullable JobName name;
   private final Map<String, String> env = new HashMap<>(System.getenv());
   private @Nullable Items items;
+  private final QueueSettings queue = new QueueSettings();
   private List<String> command = List.of();
   private @Nullable Class<? extends WorkHandler> handler;
   private RerunOptions.Mode mode = RerunOptions.Mode.REPEAT;
@@ -129,6 +132,50 @@ public final class JobBuilder {
    */
   public JobBuilder itemsFromCsv(Path file) {
     items = Items.of(file, ItemFormat.CSV);
+    return this;
+  }
+
+  /**
+   * Takes the items from a RabbitMQ queue to which any program may publish, one per message, like
+   * {@code --from-queue}. The Job needs a name. By default it takes the messages that are waiting,
+   * and once it has ended, it takes further ones only with {@link #refresh}.
+   *
+   * <p>A body that is one line of text loses its final newline. A body above 8 MiB is saved beside
+   * the {@linkplain #messageLog log} instead of running, and the Job then ends with a {@link
+   * JobException} until that file is removed.
+   */
+  public JobBuilder itemsFromQueue(String queueName) {
+    queue.name = Objects.requireNonNull(queueName);
+    return this;
+  }
+
+  /**
+   * Sets the broker and virtual host of {@link #itemsFromQueue}. The default is the URI in {@code
+   * GLEANER_FROM_BROKER}, or else the Job's own broker.
+   */
+  public JobBuilder fromBroker(URI broker) {
+    queue.broker = Checked.argument(() -> Endpoints.sourceBroker(broker));
+    return this;
+  }
+
+  /**
+   * Sets the file that keeps the messages of {@link #itemsFromQueue}, which is their only copy once
+   * they are taken. The default is {@code NAME.messages.jsonl} in the working folder.
+   */
+  public JobBuilder messageLog(Path file) {
+    queue.log = Objects.requireNonNull(file);
+    return this;
+  }
+
+  /** Makes {@link #itemsFromQueue} take messages until one has the header {@code gleaner-end}. */
+  public JobBuilder untilEndMessage() {
+    queue.until = new Until.EndMessage();
+    return this;
+  }
+
+  /** Makes {@link #itemsFromQueue} take messages until none has come for this long. */
+  public JobBuilder untilSilence(Duration duration) {
+    queue.until = Checked.argument(() -> new Until.Silence(duration));
     return this;
   }
 
@@ -885,7 +932,10 @@ public final class JobBuilder {
    */
   public Job start() {
     Items given = requireItems();
-    JobDescription description = describe(given.format());
+    MessageList messages = messages();
+    // A redo of the logged messages is a refresh that takes no new round.
+    RerunOptions.Mode mode = messages != null && redo.all() ? RerunOptions.Mode.REFRESH : this.mode;
+    JobDescription description = describe(given.format(), mode);
     Work work =
         JobException.translating(
             () ->
@@ -916,7 +966,9 @@ public final class JobBuilder {
             FrontEnd.JAVA);
     Consumer<JobSummary> progress = onProgress != null ? onProgress : summary -> {};
     return JobException.translating(
-        () -> StartedJob.start(locator(), name, description, given, options, backend, progress));
+        () ->
+            StartedJob.start(
+                locator(), name, description, given, messages, options, backend, progress));
   }
 
   /**
@@ -939,13 +991,16 @@ public final class JobBuilder {
     require(name != null, "Workers find a filled Job by its name: use Gleaner.job(name).");
     JobName known = Objects.requireNonNull(name);
     Items given = requireItems();
+    MessageList messages = messages();
     checkForFill();
     JobLocator locator = JobException.translating(this::locator);
     require(
         locator.configured().isPresent(),
         "fill() needs the servers that the workers use: call servers(broker, ledger), or set GLEANER_BROKER and GLEANER_LEDGER.");
     JobException.translating(
-        () -> new JobFill(locator, given, settings).run(known, newCommand, redo.all()));
+        () ->
+            new JobFill(locator, given, messages, settings)
+                .run(known, newCommand, redo.all(), mode != RerunOptions.Mode.REPEAT));
     return new AttachedJob(locator, known);
   }
 
@@ -965,7 +1020,17 @@ public final class JobBuilder {
         () -> AttachedJob.find(locator(), Objects.requireNonNull(known)));
   }
 
+  private @Nullable MessageList messages() {
+    return Checked.argument(() -> queue.list(name, mode != RerunOptions.Mode.REPEAT, env))
+        .orElse(null);
+  }
+
+  /** Returns the given items. A Job that takes messages has none in advance. */
   private Items requireItems() {
+    if (queue.name != null) {
+      require(items == null, "The items come from itemsFromQueue or from a list, not from both.");
+      return Items.of(List.of());
+    }
     require(items != null, "The Job has no items: call items, itemsFromLines or itemsFromCsv.");
     return Objects.requireNonNull(items);
   }
@@ -977,7 +1042,7 @@ public final class JobBuilder {
         "fill() starts no workers, so it cannot apply %s. Configure the workers where you run gleaner worker, or call start() instead."
             .formatted(String.join(", ", forWorkers)));
     require(
-        mode == RerunOptions.Mode.REPEAT && redo.numbers().isEmpty(),
+        (mode == RerunOptions.Mode.REPEAT || queue.name != null) && redo.numbers().isEmpty(),
         "refresh() and redo() must know the command, and fill() does not. For a new list, use redoAll(), another name or gleaner fill --update.");
     require(
         !(newCommand && redo.all()),
@@ -1071,7 +1136,7 @@ public final class JobBuilder {
     return new LocalBackend(description, plan, JobSpec.DEFAULT_BACKOFF_LIMIT, jvm::program);
   }
 
-  private JobDescription describe(ItemFormat format) {
+  private JobDescription describe(ItemFormat format, RerunOptions.Mode mode) {
     List<String> words =
         command.isEmpty() && settings.has(JobSettings.PYTHON)
             ? List.of(PythonHandler.DEFAULT_INTERPRETER)

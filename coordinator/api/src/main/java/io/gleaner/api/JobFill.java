@@ -8,6 +8,8 @@ import io.gleaner.coordinator.control.FillRequest;
 import io.gleaner.coordinator.control.FillRequest.Flag;
 import io.gleaner.coordinator.control.JobLocator;
 import io.gleaner.coordinator.control.JobServers;
+import io.gleaner.coordinator.control.ListInput;
+import io.gleaner.coordinator.control.MessageList;
 import io.gleaner.coordinator.input.ItemFormat;
 import io.gleaner.coordinator.input.ItemSource;
 import io.gleaner.coordinator.input.OtherInputException;
@@ -24,9 +26,11 @@ import io.gleaner.settings.JobSettings;
 import io.gleaner.settings.Setting;
 import io.gleaner.settings.Settings;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Publishes a builder's items and seals the Job, with the same steps as {@code gleaner fill}. */
@@ -35,32 +39,37 @@ final class JobFill implements RunOwner {
   private final Items items;
   private final JobPolicy policy;
   private final boolean columns;
-  private final GivenItems list;
+  private final ListInput list;
   private @Nullable Fill fill;
 
   /** Prepares to fill a Job with these valid settings. */
-  JobFill(JobLocator locator, Items items, Settings settings) {
+  JobFill(JobLocator locator, Items items, @Nullable MessageList messages, Settings settings) {
     this.locator = locator;
     this.items = items;
     this.policy = new JobPolicy(settings.appliedBy(Setting.Applier.LEDGER));
     this.columns = items.format() == ItemFormat.CSV || settings.get(JobSettings.COLUMNS);
-    this.list = new GivenItems(items, locator.caller());
+    this.list = messages != null ? messages : new GivenItems(items, locator.caller());
   }
 
   /** Creates, resumes or redoes the Job, and returns when it is sealed. */
-  void run(JobName name, boolean newCommand, boolean redoAll) {
+  void run(JobName name, boolean newCommand, boolean redoAll, boolean update) {
     // A file that cannot be read must not leave an empty Job behind.
     var unused = items.first();
-    Set<Flag> flags =
-        redoAll ? Set.of(Flag.REDO_ALL) : newCommand ? Set.of(Flag.NEW_COMMAND) : Set.of();
+    Map<Flag, Boolean> given =
+        Map.of(Flag.REDO_ALL, redoAll, Flag.NEW_COMMAND, newCommand, Flag.UPDATE, update);
+    Set<Flag> flags = given.keySet().stream().filter(given::get).collect(Collectors.toSet());
     FillRequest request =
         new FillRequest(policy, items.format(), Chunk.SIZE, columns, List.of(), flags, frontEnd());
     JobServers servers = locator.shared(name);
     try (CloseStack claim = StartedJob.claim(servers.folder());
+        MessageList messages = list.messages().orElse(null);
         Fill opened = Fill.open(servers, request, QueueType.QUORUM, list, null, new StopSignal())) {
       fill = opened;
       publish(opened, name);
       opened.nothingRan().ifPresent(this::notice);
+      if (messages != null) {
+        messages.requireNoneOversized();
+      }
     }
   }
 
@@ -72,10 +81,15 @@ final class JobFill implements RunOwner {
                 .formatted(name));
       }
     } catch (OtherInputException e) {
+      if (list.messages().isPresent()) {
+        throw MessageList.changedLog(e);
+      }
       throw e.advising(
           "Give the same items to resume the Job, call redoAll() to start it anew, use another name for a new Job, or change its list with gleaner fill --update.");
     } catch (GleanerException e) {
-      opened.run().discardIfUnsortable(e);
+      if (list.messages().isEmpty()) {
+        opened.run().discardIfUnsortable(e);
+      }
       throw e;
     } catch (RuntimeException e) {
       // A stream of items is the caller's code, and may throw anything.

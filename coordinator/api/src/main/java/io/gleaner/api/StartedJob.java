@@ -8,6 +8,7 @@ import io.gleaner.coordinator.concurrent.StopSignal;
 import io.gleaner.coordinator.control.Caller;
 import io.gleaner.coordinator.control.ItemCancellation;
 import io.gleaner.coordinator.control.JobLocator;
+import io.gleaner.coordinator.control.MessageList;
 import io.gleaner.coordinator.control.NamedJobHome;
 import io.gleaner.coordinator.control.Rerun;
 import io.gleaner.coordinator.control.RerunOptions;
@@ -29,7 +30,6 @@ import io.gleaner.coordinator.transfer.FileSender;
 import io.gleaner.failure.ErrorKind;
 import io.gleaner.failure.FrontEnd;
 import io.gleaner.failure.GleanerException;
-import io.gleaner.ledger.LedgerSpec;
 import io.gleaner.ledger.Phase;
 import io.gleaner.process.DaemonThreads;
 import io.gleaner.queue.amqp.QueueType;
@@ -97,6 +97,7 @@ final class StartedJob implements Job, ResultIterator.Source {
       @Nullable JobName given,
       JobDescription description,
       Items items,
+      @Nullable MessageList messages,
       RerunOptions options,
       WorkerBackend backend,
       Consumer<JobSummary> progress) {
@@ -104,7 +105,17 @@ final class StartedJob implements Job, ResultIterator.Source {
     StartedJob job =
         DaemonThreads.supervised(
             death::complete,
-            () -> open(locator, given, description, items, options, backend, progress, death));
+            () ->
+                open(
+                    locator,
+                    given,
+                    description,
+                    items,
+                    messages,
+                    options,
+                    backend,
+                    progress,
+                    death));
     var unused =
         death.thenAccept(
             error ->
@@ -120,6 +131,7 @@ final class StartedJob implements Job, ResultIterator.Source {
       @Nullable JobName given,
       JobDescription description,
       Items items,
+      @Nullable MessageList messages,
       RerunOptions options,
       WorkerBackend backend,
       Consumer<JobSummary> progress,
@@ -143,7 +155,12 @@ final class StartedJob implements Job, ResultIterator.Source {
     try {
       StopSignal stop = new StopSignal();
       boolean isNew = !folder.exists();
-      Rerun rerun = new Rerun(options, new GivenItems(items, caller), null, stop);
+      if (messages != null) {
+        resources.add(messages::close);
+      }
+      Rerun rerun =
+          new Rerun(
+              options, messages != null ? messages : new GivenItems(items, caller), null, stop);
       JobHome home =
           new NamedJobHome(
               locator, name, isNew, servers -> rerun.request(servers, ROLE, QueueType.QUORUM));
@@ -151,7 +168,7 @@ final class StartedJob implements Job, ResultIterator.Source {
       resources.add(run::close);
       // A new Job that fails to start leaves nothing behind.
       run.discardOnClose(isNew && run.session().opened().created());
-      Owner owner = new Owner(caller, items, run.session().spec(), rerun.isPlanned(), progress);
+      Owner owner = new Owner(caller, items, messages, run.session(), rerun.isPlanned(), progress);
       run.adopt(owner, description, caller.env(), options.sources(), options.newCommand());
       var unused = run.start(owner);
       run.discardOnClose(given == null);
@@ -204,11 +221,16 @@ final class StartedJob implements Job, ResultIterator.Source {
         end = run.runAgain(owner);
       }
     } catch (GleanerException e) {
-      run.discardIfUnsortable(e);
+      if (owner.messages == null) {
+        run.discardIfUnsortable(e);
+      }
       throw owner.withWorkerError(e);
     }
     requireAllResults(run.findGap());
     run.noteShown(/* all= */ true);
+    if (owner.messages != null) {
+      owner.messages.requireNoneOversized();
+    }
   }
 
   /** Throws if some results are missing. */
@@ -385,7 +407,8 @@ final class StartedJob implements Job, ResultIterator.Source {
 
     private final Caller caller;
     private final Items items;
-    private final LedgerSpec spec;
+    private final @Nullable MessageList messages;
+    private final JobSession session;
     private final boolean planned;
     private final Consumer<JobSummary> progress;
     private volatile String workerError = "";
@@ -393,21 +416,26 @@ final class StartedJob implements Job, ResultIterator.Source {
     Owner(
         Caller caller,
         Items items,
-        LedgerSpec spec,
+        @Nullable MessageList messages,
+        JobSession session,
         boolean planned,
         Consumer<JobSummary> progress) {
       this.planned = planned;
       this.caller = caller;
       this.items = items;
-      this.spec = spec;
+      this.messages = messages;
+      this.session = session;
       this.progress = progress;
     }
 
     @Override
     public ItemSource openInput(JobFiles files) {
+      if (messages != null) {
+        return messages.open(session, files);
+      }
       return planned
           ? new Spool(files.items())
-          : items.open(files, JobParameters.inputRule(spec.parameters()), caller);
+          : items.open(files, JobParameters.inputRule(session.spec().parameters()), caller);
     }
 
     @Override

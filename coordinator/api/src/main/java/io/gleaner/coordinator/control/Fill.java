@@ -95,7 +95,7 @@ public final class Fill implements AutoCloseable {
 
   /** Opens the items for {@link RunOwner#openInput}, unless the owner opens its input itself. */
   public Optional<ItemSource> openInput(JobFiles files) {
-    return refill.openInput(files);
+    return refill.openInput(run.session(), files);
   }
 
   /** Waits until this process leads the Job, and returns the filler of the owner's input. */

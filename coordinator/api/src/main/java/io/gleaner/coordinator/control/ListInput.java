@@ -21,6 +21,11 @@ public interface ListInput {
    */
   ItemCursor read(boolean hasResults);
 
+  /** Returns this list as one of messages, if it is one. */
+  default Optional<MessageList> messages() {
+    return Optional.empty();
+  }
+
   /** Returns whether no list is given, so that the stored one is meant if there is any. */
   default boolean isLeftOut() {
     return false;

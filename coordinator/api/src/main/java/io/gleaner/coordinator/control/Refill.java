@@ -82,7 +82,10 @@ final class Refill implements AutoCloseable {
    * Opens the Job's items, unless the caller's input can be used as it is. An update or a redo
    * keeps a copy even of a file, because only that copy shows all that a killed fill has published.
    */
-  Optional<ItemSource> openInput(JobFiles files) {
+  Optional<ItemSource> openInput(JobSession session, JobFiles files) {
+    if (input.messages().isPresent()) {
+      return Optional.of(input.messages().get().open(session, files));
+    }
     if (planned && Spool.hasEnd(files.items())) {
       return Optional.of(new Spool(files.items()));
     }
@@ -102,7 +105,8 @@ final class Refill implements AutoCloseable {
     }
   }
 
-  private LedgerSpec prepare(EarlierJob first) {
+  private LedgerSpec prepare(EarlierJob found) {
+    EarlierJob first = MessageList.lock(input, servers, found, request.frontEnd(), ROLE, stop);
     RerunOptions fresh = request.given(Optional.empty());
     QueueAccess queue = first.queue();
     Optional<JobSummary> seen = first.storedOrCompleted(servers, fresh.asked(), stop);
@@ -123,13 +127,19 @@ final class Refill implements AutoCloseable {
           EarlierJob.find(servers, awaitSuccessor(), queue, ROLE, stop)
               .storedOrCompleted(servers, fresh.asked(), stop);
     }
-    InputRule rule = input.wantedRule().withRedo(request.has(Flag.REDO_ALL));
+    boolean redo = request.has(Flag.REDO_ALL);
+    InputRule rule =
+        input
+            .messages()
+            .map(it -> it.begin(redo))
+            .orElseGet(() -> input.wantedRule().withRedo(redo));
     input.follow(rule);
     return fresh.specFor(rule);
   }
 
   /** Refuses what need not wait for the lead, which a run or a follower holds until the end. */
   private void refuseAtOnce(JobSummary job, RerunOptions options) {
+    MessageList.requireSameKind(job, input, request.frontEnd());
     if (request.has(Flag.UPDATE) || request.has(Flag.REDO_ALL)) {
       ReplacedJob.requireNotApplied(servers, options);
     }
@@ -153,16 +163,19 @@ final class Refill implements AutoCloseable {
   private InputRule decide(
       JobSession session, QueueAccess queue, RerunOptions options, boolean wasRunning) {
     InputRule rule = JobParameters.inputRule(session.spec().parameters());
+    continuesRedo =
+        request.has(Flag.REDO_ALL) && new RedoRecord(session).isContinuedBy(request, wasRunning);
+    if (input.messages().isPresent()) {
+      return decideOnMessages(input.messages().get(), session, queue, options, rule);
+    }
     if (!request.has(Flag.UPDATE) && !request.has(Flag.REDO_ALL)) {
       input.follow(rule);
       return rule;
     }
     try (ReplacedJob existing = ReplacedJob.lead(servers, session, options, stop)) {
-      continuesRedo =
-          request.has(Flag.REDO_ALL) && new RedoRecord(session).isContinuedBy(request, wasRunning);
       if (request.has(Flag.REDO_ALL) && !continuesRedo) {
         InputRule next = input.wantedRule();
-        return startAnew(existing, queue, next, read(existing, next));
+        return startAnew(existing, queue, next, !read(existing, next).isEmpty());
       }
       boolean stored = input.isTyped() || (!request.has(Flag.UPDATE) && input.isLeftOut());
       if (stored && Spool.hasEnd(existing.files().items()) && !session.summary().ended()) {
@@ -172,6 +185,28 @@ final class Refill implements AutoCloseable {
       return request.has(Flag.UPDATE)
           ? update(existing, queue, rule)
           : continueRedo(existing, queue, rule);
+    }
+  }
+
+  private InputRule decideOnMessages(
+      MessageList messages,
+      JobSession session,
+      QueueAccess queue,
+      RerunOptions options,
+      InputRule rule) {
+    input.follow(rule);
+    if (continuesRedo) {
+      messages.resume(session.summary());
+      return rule;
+    }
+    if (messages.decide(session.summary(), request.has(Flag.REDO_ALL)).keepsJob()) {
+      return rule;
+    }
+    try (ReplacedJob existing = ReplacedJob.lead(servers, session, options, stop)) {
+      return request.has(Flag.REDO_ALL)
+          ? startAnew(existing, queue, input.wantedRule(), /* hasItems= */ true)
+              .withMessages(messages.mark())
+          : update(existing, queue, rule);
     }
   }
 
@@ -198,13 +233,13 @@ final class Refill implements AutoCloseable {
       return rule;
     }
     continuesRedo = false;
-    return startAnew(existing, queue, rule, given);
+    return startAnew(existing, queue, rule, !given.isEmpty());
   }
 
   private InputRule startAnew(
-      ReplacedJob existing, QueueAccess queue, InputRule readBy, WholeList given) {
+      ReplacedJob existing, QueueAccess queue, InputRule readBy, boolean hasItems) {
     JobSummary job = existing.session().summary();
-    existing.replaceWithRedo(listener, queue, /* hasItems= */ !given.isEmpty());
+    existing.replaceWithRedo(listener, queue, hasItems);
     if (job.ended()) {
       servers.caller().remark("job %s starts anew.".formatted(job.job()));
     } else {

@@ -4,6 +4,7 @@ import io.gleaner.coordinator.concurrent.StopToken;
 import io.gleaner.coordinator.control.RerunOptions.Mode;
 import io.gleaner.coordinator.input.InputRule;
 import io.gleaner.coordinator.input.ItemDigest.HighWaterMark;
+import io.gleaner.coordinator.input.MessageMark;
 import io.gleaner.coordinator.input.Spool;
 import io.gleaner.coordinator.items.fill.Republisher;
 import io.gleaner.coordinator.job.description.JobParameters;
@@ -18,6 +19,7 @@ import io.gleaner.coordinator.lifecycle.notify.EndNotice.EndListener;
 import io.gleaner.coordinator.results.output.Results;
 import io.gleaner.coordinator.revision.NewList;
 import io.gleaner.coordinator.revision.NextVersion;
+import io.gleaner.coordinator.revision.Redo;
 import io.gleaner.coordinator.revision.Revision;
 import io.gleaner.coordinator.store.EarlierResults;
 import io.gleaner.coordinator.store.ResultLog;
@@ -74,13 +76,19 @@ public final class Rerun {
   }
 
   /** Returns the input rule of the Job to open. Every version reads its list as the first did. */
-  private InputRule prepare(JobServers servers, String role, EarlierJob earlier) {
+  private InputRule prepare(JobServers servers, String role, EarlierJob first) {
+    EarlierJob earlier = MessageList.lock(input, servers, first, options.frontEnd(), role, stop);
     Optional<JobSummary> stored = earlier.storedOrCompleted(servers, options.asked(), stop);
+    stored.ifPresent(job -> MessageList.requireSameKind(job, input, options.frontEnd()));
+    Optional<MessageList> messages = input.messages();
     InputRule rule =
         stored
             .map(job -> JobParameters.inputRule(job.spec().parameters()))
             .orElseGet(input::wantedRule);
     input.follow(rule);
+    if (stored.isEmpty() && messages.isPresent()) {
+      return messages.get().begin(options.redo().all());
+    }
     if (stored.isEmpty()) {
       return options.mode() == Mode.REFRESH ? begin(servers, rule) : rule;
     }
@@ -90,7 +98,12 @@ public final class Rerun {
           .say(
               "job %s was cancelled before Slurm started this batch job again, so it stays cancelled."
                   .formatted(servers.job()));
+      messages.ifPresent(list -> list.resume(stored.get()));
       planned = options.mode() != Mode.REPEAT || rule.updated();
+      return rule;
+    }
+    if (messages.isPresent()
+        && messages.get().decide(stored.get(), beginsRedo(stored.get(), rule)).keepsJob()) {
       return rule;
     }
     boolean mayRemake =
@@ -117,6 +130,12 @@ public final class Rerun {
       return revise(
           existing, earlier.queue(), rule, /* foreignWorkers= */ false, /* isRedo= */ false);
     }
+  }
+
+  /** An unfinished Job that was created for a redo of logged messages is continued instead. */
+  private boolean beginsRedo(JobSummary job, InputRule rule) {
+    return !options.redo().equals(Redo.NOTHING)
+        && !(options.redo().all() && rule.redo() && !job.ended());
   }
 
   /**
@@ -193,7 +212,8 @@ public final class Rerun {
                 startsAnew ? "" : session.spec().lineage(session.uid()),
                 kept.doneOutsideLedger(),
                 startsAnew ? "" : session.provenance().inheritance(),
-                isRedo);
+                isRedo,
+                input.messages().map(MessageList::mark).orElse(MessageMark.NONE));
         if (foreignWorkers && revision.plan().count(it -> !it.keeps()) > 0) {
           existing.handOnSuspension();
         }

@@ -1,11 +1,16 @@
 package io.gleaner.coordinator.control;
 
+import io.gleaner.config.JobName;
+import io.gleaner.config.ServerUri;
 import io.gleaner.coordinator.concurrent.StopToken;
 import io.gleaner.coordinator.job.session.LedgerCalls;
 import io.gleaner.coordinator.job.session.QueueAccess;
 import io.gleaner.ledger.redis.RedisLedger;
 import io.gleaner.ledger.redis.RedisLedgers;
 import io.gleaner.ledger.redis.UpgradeListener;
+import io.gleaner.queue.SourceQueue;
+import io.gleaner.queue.amqp.AmqpConnections;
+import io.gleaner.queue.amqp.AmqpSourceQueue;
 import io.gleaner.queue.amqp.QueueType;
 
 /** Connects to the servers of a Job. Tests replace it to run Jobs on servers in memory. */
@@ -44,6 +49,12 @@ public interface ServerConnector {
 
   /** Returns access to the Job's queue. */
   QueueAccess queue(JobServers servers, QueueType type, String role);
+
+  /** Returns the user's queue from which a Job takes messages. It connects on first use. */
+  default SourceQueue source(ServerUri broker, JobName job, String queue) {
+    String id = Long.toString(ProcessHandle.current().pid());
+    return new AmqpSourceQueue(AmqpConnections.to(broker).of(job.value(), id), queue);
+  }
 
   /** Returns whether the servers have an applied object of the Job's name. */
   boolean isApplied(JobServers servers);

@@ -9,6 +9,7 @@ import io.gleaner.coordinator.cli.kubectl.ObjectSelection;
 import io.gleaner.coordinator.cli.kubectl.SelectorOption;
 import io.gleaner.coordinator.cli.manage.AttachedOverview;
 import io.gleaner.coordinator.control.ControlPlane;
+import io.gleaner.coordinator.job.description.JobParameters;
 import io.gleaner.coordinator.job.session.JobSession;
 import io.gleaner.coordinator.service.display.Description;
 import io.gleaner.coordinator.service.display.Tree;
@@ -96,6 +97,10 @@ final class GleanerCommand {
 
   private void seal(JobSession session, @Nullable Long total) {
     JobName job = session.job();
+    GleanerException.refuseIf(
+        JobParameters.takesMessages(session.spec()),
+        "Job %s takes its items from a queue, and sealing it could drop messages that were already acknowledged. To end its round, stop its run or fill, and repeat that command without --until."
+            .formatted(job));
     GleanerException.refuseIf(
         session.spec().sortsItems() && session.summary().total() < 0,
         "Job %s sorts its items, and is sealed once all are published. If its fill was interrupted, repeat that command."

@@ -11,6 +11,7 @@ import io.gleaner.coordinator.cli.options.PageOptions;
 import io.gleaner.coordinator.cli.options.ParallelOptions;
 import io.gleaner.coordinator.cli.options.ParallelismOptions;
 import io.gleaner.coordinator.cli.options.ProgressOptions;
+import io.gleaner.coordinator.cli.options.QueueOptions;
 import io.gleaner.coordinator.cli.options.ResultOptions;
 import io.gleaner.coordinator.cli.run.FillCommand;
 import io.gleaner.coordinator.cli.run.RedoOptions;
@@ -49,6 +50,7 @@ public record OptionTopic(String heading, Set<Object> members) {
           topic(
               "Running again", RedoOptions.class, "--refresh", "--update", "--key", "--when-newer"),
           topic("Items", Section.ITEMS, ItemOptions.class, CutOptions.class, BlockOptions.class),
+          topic("Items from a queue", QueueOptions.class),
           topic("The command", Section.COMMAND),
           topic(
               "Results and output files",

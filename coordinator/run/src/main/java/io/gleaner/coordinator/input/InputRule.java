@@ -11,6 +11,7 @@ package io.gleaner.coordinator.input;
  * @param kept how many done items of the list an update has left out of the Job
  * @param work the {@link io.gleaner.ledger.Provenance#inheritance} from the earlier Job
  * @param redo whether {@code fill --redo-all} has made the Job
+ * @param messages the part of a message log that is the Job's list, if it takes messages
  */
 public record InputRule(
     boolean cleaned,
@@ -19,10 +20,11 @@ public record InputRule(
     String lineage,
     long kept,
     String work,
-    boolean redo) {
+    boolean redo,
+    MessageMark messages) {
   /** Creates the rule of a Job that begins a lineage. */
   public InputRule(boolean cleaned, int slots, boolean updated) {
-    this(cleaned, slots, updated, "", 0, "", false);
+    this(cleaned, slots, updated, "", 0, "", false, MessageMark.NONE);
   }
 
   /** The rule of a Job that has none stored: every byte is kept. */
@@ -30,11 +32,16 @@ public record InputRule(
 
   /** Returns the rule for the Job that replaces this one in an update. */
   public InputRule forUpdate() {
-    return new InputRule(cleaned, slots, true, lineage, kept, work, redo);
+    return new InputRule(cleaned, slots, true, lineage, kept, work, redo, messages);
   }
 
   /** Returns this rule for a Job that is a redo, or is none. */
   public InputRule withRedo(boolean isRedo) {
-    return new InputRule(cleaned, slots, updated, lineage, kept, work, isRedo);
+    return new InputRule(cleaned, slots, updated, lineage, kept, work, isRedo, messages);
+  }
+
+  /** Returns this rule for a Job whose list is a part of a message log. */
+  public InputRule withMessages(MessageMark mark) {
+    return new InputRule(cleaned, slots, updated, lineage, kept, work, redo, mark);
   }
 }

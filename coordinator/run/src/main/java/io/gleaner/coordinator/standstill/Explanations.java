@@ -1,5 +1,6 @@
 package io.gleaner.coordinator.standstill;
 
+import io.gleaner.coordinator.job.description.JobParameters;
 import io.gleaner.coordinator.standstill.Facts.Idle;
 import io.gleaner.coordinator.terminal.Texts;
 import io.gleaner.ledger.FailingHost;
@@ -173,6 +174,16 @@ record Explanations(JobSummary job) {
   }
 
   Standstill notSealed() {
+    if (JobParameters.takesMessages(job.spec())) {
+      return job.leader().isEmpty()
+          ? of(
+              Cause.NOT_SEALED,
+              "job %s cannot end, because its round of messages has not ended and nothing is taking them. Repeat its run or fill with --from-queue, and leave --until out to end the round once the waiting messages are taken.")
+          : of(
+              Cause.NOT_SEALED,
+              "job %s is not sealed, and waits for more messages. They are taken by %s, until the end message or the silence that its --until asks for.",
+              job.leader());
+    }
     return job.leader().isEmpty()
         ? of(
             Cause.NOT_SEALED,

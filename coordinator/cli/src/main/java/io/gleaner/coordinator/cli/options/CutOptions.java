@@ -206,6 +206,19 @@ public final class CutOptions {
         "With --csv, the separator must be one character, as in --colsep ';'.");
   }
 
+  /** Returns whether any option cuts, joins, trims or skips the records of the input. */
+  boolean changesRecords() {
+    return format() != ItemFormat.LINES
+        || format.delimiter != null
+        || separator() != null
+        || header != null
+        || skipRows > 0
+        || skipFirstLine
+        || skipBlank
+        || trim != null
+        || isBatched();
+  }
+
   /** Returns the file of {@code --csv}. */
   @Nullable String csv() {
     return format.csv;

@@ -2,8 +2,11 @@ package io.gleaner.coordinator.cli.options;
 
 import static io.gleaner.coordinator.cli.context.CommonOptions.require;
 
+import io.gleaner.config.JobName;
 import io.gleaner.config.StateFolder;
 import io.gleaner.coordinator.cli.context.CliContext;
+import io.gleaner.coordinator.cli.context.CommonOptions;
+import io.gleaner.coordinator.control.MessageList;
 import io.gleaner.coordinator.control.RerunOptions;
 import io.gleaner.coordinator.input.Combinations;
 import io.gleaner.coordinator.input.FileItemSource;
@@ -35,6 +38,7 @@ import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -73,6 +77,7 @@ public final class ItemOptions {
   private boolean link;
 
   @Mixin private final CutOptions cutting = new CutOptions();
+  @Mixin private final QueueOptions queue = new QueueOptions();
 
   @Option(
       names = "--update",
@@ -165,6 +170,13 @@ public final class ItemOptions {
         files.isEmpty() || filesAlias.isEmpty(),
         "-a and --arg-file are the same option: use one of the two for all files.");
     Sweep sweep = Sweep.parse(files.isEmpty() ? filesAlias : files, words);
+    queue.check();
+    if (fromQueue()) {
+      require(sweep.isEmpty(), "The items come from --from-queue or from a list, not from both.");
+      require(
+          !cutting.changesRecords() && key.isEmpty(),
+          "With --from-queue, each message is one item: leave out --key, and options that cut the input, such as --csv, --jsonl, -0, --colsep, -N, --trim and --pipe. To use the fields of a JSON body, add --columns to the command's options.");
+    }
     String table = cutting.csv();
     if (table != null) {
       require(
@@ -183,6 +195,28 @@ public final class ItemOptions {
       combinesPipes = sweep.hasPipe();
       ItemSource unused = source();
     }
+  }
+
+  /** Returns whether the items are the messages of a queue. */
+  public boolean fromQueue() {
+    return queue.isGiven();
+  }
+
+  /**
+   * Returns the list of messages, or null without {@code --from-queue}. Of this class's methods,
+   * those that read the input do not apply to such a list.
+   */
+  public @Nullable MessageList messages(
+      @Nullable JobName job, CommonOptions common, Optional<Path> resultFile) {
+    if (!fromQueue()) {
+      return null;
+    }
+    require(job != null, "--from-queue needs a name for the Job and its log: add --job NAME.");
+    return new MessageList(
+        queue.source(Objects.requireNonNull(job), cut().maxItemBytes(), common),
+        rule(),
+        update || refresh,
+        resultFile);
   }
 
   /** Returns the columns that {@code --key} names, if any. */
@@ -248,7 +282,7 @@ public final class ItemOptions {
   }
 
   private boolean standardInput() {
-    return combined.isEmpty() && input.equals(STANDARD_INPUT);
+    return !fromQueue() && combined.isEmpty() && input.equals(STANDARD_INPUT);
   }
 
   /**
@@ -279,7 +313,8 @@ public final class ItemOptions {
 
   /** Returns whether the input can be read more than once, and so need not be spooled. */
   public boolean canReadAgain() {
-    return !combined.isEmpty() || (!standardInput() && FileItemSource.canReadAgain(Path.of(input)));
+    return !combined.isEmpty()
+        || (!fromQueue() && !standardInput() && FileItemSource.canReadAgain(Path.of(input)));
   }
 
   /**
@@ -287,7 +322,7 @@ public final class ItemOptions {
    * it shows those that arrive promptly. A mistake in the input ends the preview silently.
    */
   void preview(CliContext context, Predicate<Bytes> wantsMore) {
-    if (typed()) {
+    if (typed() || fromQueue()) {
       return;
     }
     try (ItemCursor cursor = canReadAgain() ? source().items() : peek(context)) {
@@ -392,7 +427,7 @@ public final class ItemOptions {
 
   /** Returns the name of the only input, such as {@code -}, if it can be read only once. */
   public Optional<String> pipe() {
-    return canReadAgain() ? Optional.empty() : Optional.of(input);
+    return canReadAgain() || fromQueue() ? Optional.empty() : Optional.of(input);
   }
 
   /** Returns whether one of several sources of items can be read only once. */
@@ -489,7 +524,7 @@ public final class ItemOptions {
     // If the list may change, a stored input may belong to the previous list.
     boolean kept =
         begun == null ? !mayChange() && JobFiles.keepWholeInput(folder) : begun.complete();
-    if (canReadAgain() || kept) {
+    if (canReadAgain() || fromQueue() || kept) {
       return "Resume with: ";
     }
     String read =

@@ -155,6 +155,9 @@ public final class ParallelOptions {
       require(
           named || results.jobLog != null,
           "--resume needs to know what is done: add --joblog FILE, or --job NAME.");
+      require(
+          !options.items.fromQueue(),
+          "With --from-queue, the same command resumes the Job: leave --resume out.");
       require(!options.items.update, "--update already skips what is done: leave --resume out.");
       require(!options.items.refresh, "--refresh already skips what is done: leave --resume out.");
       boolean numbered =

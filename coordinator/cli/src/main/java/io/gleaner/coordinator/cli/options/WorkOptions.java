@@ -98,9 +98,10 @@ public final class WorkOptions extends HandlerOptions {
 
   /** A program that reads the item, as jq does with --stdin, may have its keys in braces. */
   private Set<String> namesMeantAsColumns() {
-    if (!settings().stdin()) {
-      return columnNames();
-    }
+    return settings().stdin() ? namesOutsidePrograms() : columnNames();
+  }
+
+  private Set<String> namesOutsidePrograms() {
     List<String> outsidePrograms =
         settings().with(COLUMNS, true).words(command()).checkNames(Bytes.utf8("{}"), () -> false);
     return settings().columnNames(outsidePrograms.stream().map(Bytes::utf8).toList());
@@ -271,6 +272,10 @@ public final class WorkOptions extends HandlerOptions {
   /** Checks the command against the first item, now or when it arrives. */
   public void checkItems(
       ItemOptions items, Optional<StartOrder> order, BooleanSupplier isNewJob, CliContext context) {
+    if (items.fromQueue() && settings().columns() && !settings().isStream()) {
+      // No message can be seen in advance, and one that lacks a field must fail instead of running.
+      addAll(KNOWN_KEYS, namesOutsidePrograms());
+    }
     UsedKeys keys = keysToFind(items);
     if (keys.isIncomplete() || settings().mayHaveCounts(command())) {
       items.preview(context, item -> keys.add(noteIfFirst(item)));

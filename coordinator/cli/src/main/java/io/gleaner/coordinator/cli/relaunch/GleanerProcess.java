@@ -50,7 +50,10 @@ record GleanerProcess(
     command.addAll(List.of("/bin/sh", "-c", SHELL, CliContext.PROGRAM, write(scratch).toString()));
     Map<String, String> env = builder.environment();
     CallerEnvironment.restore(env);
-    env.keySet().removeAll(Endpoints.VARIABLES);
+    env.keySet()
+        .removeIf(
+            name ->
+                Endpoints.VARIABLES.contains(name) && !name.equals(Endpoints.FROM_BROKER_VARIABLE));
     servers.ifPresent(
         found -> {
           env.put(Endpoints.BROKER_VARIABLE, found.broker().toString());

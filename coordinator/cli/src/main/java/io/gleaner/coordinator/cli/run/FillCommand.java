@@ -13,6 +13,7 @@ import io.gleaner.coordinator.control.FillRequest;
 import io.gleaner.coordinator.control.FillRequest.Flag;
 import io.gleaner.coordinator.control.JobAttachment;
 import io.gleaner.coordinator.control.JobServers;
+import io.gleaner.coordinator.control.MessageList;
 import io.gleaner.coordinator.control.RerunOptions;
 import io.gleaner.coordinator.input.OtherInputException;
 import io.gleaner.coordinator.lifecycle.JobRun;
@@ -42,6 +43,7 @@ import picocli.CommandLine.Parameters;
       "  gleaner fill --job thumbs --items names.txt",
       "  find . -name '*.png' -print0 | gleaner fill --job thumbs -0",
       "  gleaner fill --job thumbs ::: a.png b.png c.png",
+      "  gleaner fill --job thumbs --from-queue uploads --until 30s",
       "  gleaner fill --job thumbs -a names.txt --follow --results out.jsonl"
     })
 public final class FillCommand extends CommonOptions implements Callable<Integer> {
@@ -147,6 +149,9 @@ public final class FillCommand extends CommonOptions implements Callable<Integer
     require(
         !(noSeal && options.sortsItems()),
         "--longest-first and --largest-first sort the whole list, and with --no-seal more will come: leave one out.");
+    require(
+        !(noSeal && items.fromQueue()),
+        "With --from-queue, --until says when the Job is sealed: leave --no-seal out.");
     require(follow || !options.page.wanted(), "--ui shows a job up to its end: add --follow.");
     require(
         follow || !cluster.isGiven(),
@@ -177,11 +182,12 @@ public final class FillCommand extends CommonOptions implements Callable<Integer
         new ComposeEnvironment(context.env()).isPresent()
             ? "The workers continue until you run docker compose stop worker"
             : "The workers continue";
-    return "interrupted; the items in the queue are kept. %sResume with the same command and the same input."
+    return "interrupted; the items in the queue are kept. %sResume with the same command%s."
         .formatted(
             follow
                 ? workers + ", and their results and --output files appear when you resume. "
-                : "");
+                : "",
+            options.items.fromQueue() ? "" : " and the same input");
   }
 
   private Set<Flag> flags() {
@@ -206,12 +212,14 @@ public final class FillCommand extends CommonOptions implements Callable<Integer
             options.items.key,
             flags(),
             context.frontEndOfFill());
+    MessageList messages = options.items.messages(job, this, options.results.jsonLines());
     JobServers servers = locator().shared(job);
-    try (Fill fill =
-        new GivenList(options, job, context, interruption::checkEnd)
-            .openFill(servers, request, interruption.stop)) {
+    try (messages;
+        Fill fill =
+            new GivenList(options, job, context, interruption::checkEnd, messages)
+                .openFill(servers, request, interruption.stop)) {
       JobRun run = fill.run();
-      ForegroundFill shown = new ForegroundFill(options, context, fill, interruption);
+      ForegroundFill shown = new ForegroundFill(options, context, fill, interruption, messages);
       try {
         return follow
             ? shown.follow(
@@ -221,7 +229,9 @@ public final class FillCommand extends CommonOptions implements Callable<Integer
       } catch (OtherInputException e) {
         throw shown.advise(e, !noSeal);
       } catch (GleanerException e) {
-        run.discardIfUnsortable(e);
+        if (messages == null) {
+          run.discardIfUnsortable(e);
+        }
         throw e;
       }
     }

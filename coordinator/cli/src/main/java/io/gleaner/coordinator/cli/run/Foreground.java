@@ -6,6 +6,7 @@ import io.gleaner.coordinator.cli.options.FillOptions;
 import io.gleaner.coordinator.cli.options.ResultDelivery;
 import io.gleaner.coordinator.cli.options.ShownJob;
 import io.gleaner.coordinator.concurrent.StopSignal;
+import io.gleaner.coordinator.control.MessageList;
 import io.gleaner.coordinator.input.ItemSource;
 import io.gleaner.coordinator.input.Spool;
 import io.gleaner.coordinator.job.session.JobFiles;
@@ -33,6 +34,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What {@code run} and {@code fill} add to the life of a Job: they read the items that the options
@@ -44,6 +46,7 @@ abstract class Foreground implements RunOwner {
   final JobRun run;
   final Interruption interruption;
   final Progress progress;
+  private final @Nullable MessageList messages;
   private final FailureTally failures;
   final ResultDelivery delivery;
 
@@ -52,10 +55,12 @@ abstract class Foreground implements RunOwner {
       CliContext context,
       JobRun run,
       Interruption interruption,
+      @Nullable MessageList messages,
       Function<ItemResult, Bytes> commands) {
     this.options = options;
     this.context = context;
     this.run = run;
+    this.messages = messages;
     this.interruption = interruption;
     this.progress = options.progress.of(context, options.results);
     this.delivery =
@@ -83,7 +88,7 @@ abstract class Foreground implements RunOwner {
 
   @Override
   public final ItemSource openInput(JobFiles files) {
-    ItemSource input = openItems(files);
+    ItemSource input = messages != null ? messages.open(run.session(), files) : openItems(files);
     if (options.sortsItems()
         && !options.results.hasClient()
         && !options.items.canReadAgain()
@@ -179,7 +184,8 @@ abstract class Foreground implements RunOwner {
    */
   final ExitCode end(ExitCode verdict, boolean shown, Supplier<String> again) {
     boolean ended = verdict == ExitCode.COMPLETE || verdict == ExitCode.JOB_FAILED;
-    ExitCode code = ended && shown ? checkResults(verdict) : verdict;
+    ExitCode checked = ended && shown ? checkResults(verdict) : verdict;
+    ExitCode code = ended ? unlessOversized(checked) : checked;
     run.finish();
     EndListener listener = options.endListener();
     if (listener == null || !ended) {
@@ -198,6 +204,13 @@ abstract class Foreground implements RunOwner {
     context.sayVerbatim(
         "the --on-end notification could not be delivered. To try again, run: " + again.get());
     return ExitCode.ERROR;
+  }
+
+  /** Reports the messages that were too large to run, and then returns no code of success. */
+  final ExitCode unlessOversized(ExitCode code) {
+    Optional<String> report = Optional.ofNullable(messages).flatMap(MessageList::reportOversized);
+    report.ifPresent(context::sayError);
+    return report.isPresent() && code == ExitCode.COMPLETE ? ExitCode.USAGE : code;
   }
 
   /** Says what has failed in this run, if anything has. */

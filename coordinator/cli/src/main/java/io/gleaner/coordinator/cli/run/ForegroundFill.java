@@ -7,6 +7,7 @@ import io.gleaner.coordinator.cli.context.ComposeAdvice;
 import io.gleaner.coordinator.cli.context.Interruption;
 import io.gleaner.coordinator.cli.options.FillOptions;
 import io.gleaner.coordinator.control.Fill;
+import io.gleaner.coordinator.control.MessageList;
 import io.gleaner.coordinator.control.RedoRecord;
 import io.gleaner.coordinator.control.Verdict;
 import io.gleaner.coordinator.input.ItemSource;
@@ -41,8 +42,13 @@ final class ForegroundFill extends Foreground {
   private long reportsReadTo;
   private long nextCheckNanos = System.nanoTime();
 
-  ForegroundFill(FillOptions options, CliContext context, Fill fill, Interruption interruption) {
-    super(options, context, fill.run(), interruption, ItemResult::item);
+  ForegroundFill(
+      FillOptions options,
+      CliContext context,
+      Fill fill,
+      Interruption interruption,
+      @Nullable MessageList messages) {
+    super(options, context, fill.run(), interruption, messages, ItemResult::item);
     this.fill = fill;
     this.compose = new ComposeEnvironment(context.env());
   }
@@ -72,7 +78,7 @@ final class ForegroundFill extends Foreground {
         "job %s has %s and is %ssealed."
             .formatted(run.session().job(), items, seal || wasSealed() ? "" : "not "));
     fill.nothingRan().ifPresent(context::say);
-    return ExitCode.COMPLETE;
+    return unlessOversized(ExitCode.COMPLETE);
   }
 
   private boolean wasSealed() {
@@ -91,6 +97,9 @@ final class ForegroundFill extends Foreground {
 
   /** Returns the error for another input with advice that {@code fill} can follow. */
   GleanerException advise(OtherInputException error, boolean seal) {
+    if (options.items.fromQueue()) {
+      return MessageList.changedLog(error);
+    }
     if (wasSealed() && !seal) {
       return error.advising(
           "The job is sealed, so no items can be added. Give the whole list with --update instead of --no-seal, or %s for a new job."

@@ -5,6 +5,7 @@ import io.gleaner.coordinator.backend.kubernetes.server.ClusterServers;
 import io.gleaner.coordinator.cli.context.CliContext;
 import io.gleaner.coordinator.cli.context.Interruption;
 import io.gleaner.coordinator.cli.options.FillOptions;
+import io.gleaner.coordinator.control.MessageList;
 import io.gleaner.coordinator.control.StoredRun;
 import io.gleaner.coordinator.control.Verdict;
 import io.gleaner.coordinator.job.session.JobFiles;
@@ -34,6 +35,7 @@ import java.util.OptionalLong;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /** Shows a Job that this process runs with its own workers, and works out the exit code. */
 final class ForegroundRun extends Foreground {
@@ -59,6 +61,7 @@ final class ForegroundRun extends Foreground {
       CliContext context,
       JobRun run,
       Interruption interruption,
+      @Nullable MessageList messages,
       Function<WorkItem, Bytes> lines,
       ClientReports reports) {
     super(
@@ -66,6 +69,7 @@ final class ForegroundRun extends Foreground {
         context,
         run,
         interruption,
+        messages,
         outcome -> lines.apply(new WorkItem(outcome.index(), outcome.item())));
     this.session = run.session();
     this.files = run.files();

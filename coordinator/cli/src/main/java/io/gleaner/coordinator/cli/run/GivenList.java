@@ -10,6 +10,7 @@ import io.gleaner.coordinator.control.Fill;
 import io.gleaner.coordinator.control.FillRequest;
 import io.gleaner.coordinator.control.JobServers;
 import io.gleaner.coordinator.control.ListInput;
+import io.gleaner.coordinator.control.MessageList;
 import io.gleaner.coordinator.control.Rerun;
 import io.gleaner.coordinator.control.RerunOptions;
 import io.gleaner.coordinator.control.RunRequest;
@@ -18,13 +19,20 @@ import io.gleaner.coordinator.input.ItemCursor;
 import io.gleaner.coordinator.job.session.JobFiles;
 import java.nio.file.Path;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The list that the options of {@code run} or {@code fill} name.
  *
  * @param endCheck throws if the input has only ended because its writer was interrupted
+ * @param fromQueue the messages that take the place of this list, if there are any
  */
-record GivenList(FillOptions options, JobName job, CliContext context, Runnable endCheck)
+record GivenList(
+    FillOptions options,
+    JobName job,
+    CliContext context,
+    Runnable endCheck,
+    @Nullable MessageList fromQueue)
     implements ListInput {
   /**
    * Returns the request that opens the Job, and lets the item options know what becomes of the
@@ -32,7 +40,7 @@ record GivenList(FillOptions options, JobName job, CliContext context, Runnable 
    */
   RunRequest request(JobServers servers, String role, RerunOptions wanted, StopToken stop) {
     keepKey(servers);
-    Rerun rerun = new Rerun(wanted, this, options.endListener(), stop);
+    Rerun rerun = new Rerun(wanted, input(), options.endListener(), stop);
     options.items.planned = rerun::isPlanned;
     return rerun.request(servers, role, options.job.queueType);
   }
@@ -41,9 +49,14 @@ record GivenList(FillOptions options, JobName job, CliContext context, Runnable 
   Fill openFill(JobServers servers, FillRequest request, StopSignal stop) {
     keepKey(servers);
     Fill fill =
-        Fill.open(servers, request, options.job.queueType, this, options.endListener(), stop);
+        Fill.open(servers, request, options.job.queueType, input(), options.endListener(), stop);
     options.items.planned = fill::isPlanned;
     return fill;
+  }
+
+  /** Returns the messages, or else this list. */
+  ListInput input() {
+    return fromQueue != null ? fromQueue : this;
   }
 
   private void keepKey(JobServers servers) {

@@ -24,11 +24,13 @@ import io.gleaner.coordinator.cli.relaunch.RelaunchOptions;
 import io.gleaner.coordinator.cli.relaunch.RunRecorder;
 import io.gleaner.coordinator.control.DryRun;
 import io.gleaner.coordinator.control.JobServers;
+import io.gleaner.coordinator.control.MessageList;
 import io.gleaner.coordinator.control.NamedJobHome;
 import io.gleaner.coordinator.control.RerunOptions;
 import io.gleaner.coordinator.control.RunRequest;
 import io.gleaner.coordinator.input.InputRule;
 import io.gleaner.coordinator.input.ItemCursor;
+import io.gleaner.coordinator.input.OtherInputException;
 import io.gleaner.coordinator.job.description.JobDescription;
 import io.gleaner.coordinator.job.session.JobFiles;
 import io.gleaner.coordinator.job.sources.SlurmVariables;
@@ -130,6 +132,7 @@ public final class RunCommand extends CommonOptions implements Callable<Integer>
   /** What the command names, once its options have been checked. */
   private @Nullable CommandReading reading;
 
+  private @Nullable MessageList messages;
   private volatile @Nullable ForegroundRun opened;
 
   /** Whether an earlier run has left the Job's folder. */
@@ -142,6 +145,9 @@ public final class RunCommand extends CommonOptions implements Callable<Integer>
     BackendOptions place = backends.chosen();
     items.fitWorkers(backends.takeMaxArgs(), parallelism.requested());
     work.fit(items);
+    messages = items.messages(job, this, options.results.jsonLines());
+    // A redo of the logged messages is a refresh that takes no new round.
+    items.refresh |= messages != null && finished.redo().all();
     if (items.refresh || (job != null && JobFiles.wereRefreshed(folder(job)))) {
       work.followPlan();
     }
@@ -244,9 +250,10 @@ public final class RunCommand extends CommonOptions implements Callable<Integer>
                     servers,
                     rerunOptions(description, backend.workingFolder(), sources),
                     interruption));
-    try (JobRun open = JobRun.open(home, backend, interruption.stop)) {
+    try (MessageList fromQueue = messages;
+        JobRun open = JobRun.open(home, backend, interruption.stop)) {
       ForegroundRun run =
-          new ForegroundRun(options, context, open, interruption, work.lines(), reports);
+          new ForegroundRun(options, context, open, interruption, fromQueue, work.lines(), reports);
       open.adopt(run, description, context.env(), sources, finished.newCommand);
       clientSources.restoreImages(open.files(), sources, run);
       opened = run;
@@ -277,10 +284,13 @@ public final class RunCommand extends CommonOptions implements Callable<Integer>
         boolean hasClientFiles = reports.areWanted() && !name.isGenerated();
         open.discardOnClose(
             !hasClientFiles
+                && (fromQueue == null || !fromQueue.hasItems())
                 && !interruption.came()
                 && !relaunch.hasDetached(name, context.env())
                 && run.isRefused(e));
-        throw e;
+        throw fromQueue != null && e instanceof OtherInputException other
+            ? MessageList.changedLog(other)
+            : e;
       }
     }
   }
@@ -309,7 +319,7 @@ public final class RunCommand extends CommonOptions implements Callable<Integer>
             || servers.summary("run", interruption.stop).isPresent(),
         "There is no job %s to resume: an unnamed job is deleted once it is complete. To run all items again, leave --job out."
             .formatted(job));
-    return new GivenList(options, servers.job(), context, interruption::checkEnd)
+    return new GivenList(options, servers.job(), context, interruption::checkEnd, messages)
         .request(servers, "run", wanted, interruption.stop);
   }
 
@@ -361,12 +371,16 @@ public final class RunCommand extends CommonOptions implements Callable<Integer>
         options.items.refresh ? sourcesOf(description, around.get()) : WorkSources.NONE;
     RerunOptions wanted =
         rerunOptions(description, Optional.of(Path.of("").toAbsolutePath()), sources);
+    JobName name = job != null ? job : JobName.generate();
+    if (messages != null) {
+      messages.reportDryRun(name, locator());
+    }
     if (wanted.mode() == RerunOptions.Mode.REPEAT && !wanted.work().comparesTimes()) {
-      printer.accept(options.items.read(context, bytes -> {}));
+      printer.accept(
+          messages != null ? messages.read(false) : options.items.read(context, bytes -> {}));
     } else {
-      JobName name = job != null ? job : JobName.generate();
-      new DryRun(locator(), wanted, new GivenList(options, name, context, () -> {}), printer)
-          .show(name);
+      GivenList list = new GivenList(options, name, context, () -> {}, messages);
+      new DryRun(locator(), wanted, list.input(), printer).show(name);
     }
   }
 

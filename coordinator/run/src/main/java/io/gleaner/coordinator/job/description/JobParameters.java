@@ -12,6 +12,7 @@ import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import io.gleaner.coordinator.input.InputRule;
 import io.gleaner.coordinator.input.ItemFormat;
+import io.gleaner.coordinator.input.MessageMark;
 import io.gleaner.item.Bytes;
 import io.gleaner.ledger.LedgerSpec;
 import io.gleaner.settings.HandlerSettings;
@@ -105,7 +106,12 @@ public final class JobParameters {
     String kept = rule.kept() == 0 ? "" : ",\"kept\":" + rule.kept();
     String work = rule.work().isEmpty() ? "" : "," + field("work", rule.work());
     String redo = rule.redo() ? ",\"redo\":true" : "";
-    return withObject(parameters, "input", members + lineage + kept + work + redo);
+    MessageMark mark = rule.messages();
+    String messages =
+        mark.isPresent()
+            ? "," + field("messageLog", mark.log()) + ",\"round\":" + mark.round()
+            : "";
+    return withObject(parameters, "input", members + lineage + kept + work + redo + messages);
   }
 
   /** Returns the input rule in a Job's parameters, which is the raw one if they have none. */
@@ -118,7 +124,14 @@ public final class JobParameters {
         rule.path("lineage").asText(),
         rule.path("kept").asLong(),
         rule.path("work").asText(),
-        rule.path("redo").asBoolean());
+        rule.path("redo").asBoolean(),
+        new MessageMark(rule.path("messageLog").asText(), rule.path("round").asInt()));
+  }
+
+  /** Returns whether a Job takes its items from the messages of a queue. */
+  public static boolean takesMessages(LedgerSpec spec) {
+    return spec.parameters().contains("\"messageLog\"")
+        && inputRule(spec.parameters()).messages().isPresent();
   }
 
   /** Adds the rule by which a Job sorts its items to its parameters. */

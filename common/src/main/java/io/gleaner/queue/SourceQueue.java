@@ -1,0 +1,66 @@
+package io.gleaner.queue;
+
+import io.gleaner.item.Bytes;
+import java.time.Duration;
+import java.util.List;
+
+/**
+ * A user's queue, to which other programs publish. Gleaner only consumes from it, and never
+ * creates, purges or deletes it. All methods throw a transient error while the broker is
+ * unreachable. Not thread-safe.
+ */
+public interface SourceQueue extends AutoCloseable {
+  /** The header that marks the end message. */
+  String END_HEADER = "gleaner-end";
+
+  /**
+   * Throws a configuration error if the queue is missing, may not be read, or is known to be
+   * unsuitable. It takes no message.
+   */
+  void check();
+
+  /** Returns the queue's counters. */
+  Depth depth();
+
+  /** Begins to consume, with at most {@code window} unacknowledged messages. */
+  Subscription subscribe(int window);
+
+  @Override
+  void close();
+
+  /**
+   * The counters of a queue.
+   *
+   * @param waiting the number of messages that no consumer holds
+   */
+  record Depth(long waiting, int consumers) {}
+
+  /**
+   * A delivered message.
+   *
+   * @param id the message's {@code message_id}, or an empty string
+   * @param isEnd whether it has the {@link #END_HEADER}
+   */
+  record Message(long tag, Bytes body, String id, boolean redelivered, boolean isEnd) {}
+
+  /** One consumer. The broker delivers again whatever is unacknowledged when it is closed. */
+  interface Subscription extends AutoCloseable {
+    /** Returns the messages that have arrived, after waiting at most this long for the first. */
+    List<Message> poll(Duration timeout);
+
+    /** Acknowledges a message and all earlier ones. */
+    void acknowledgeThrough(Message last);
+
+    /** Asks the broker to deliver no more, without waiting for its answer. */
+    void cancel();
+
+    /** Returns whether the broker has confirmed {@link #cancel}, and every message was polled. */
+    boolean isDrained();
+
+    /** Waits until the broker has received all acknowledgements. */
+    void finish();
+
+    @Override
+    void close();
+  }
+}

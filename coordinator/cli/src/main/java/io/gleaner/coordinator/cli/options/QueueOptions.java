@@ -1,0 +1,64 @@
+package io.gleaner.coordinator.cli.options;
+
+import static io.gleaner.coordinator.cli.context.CommonOptions.require;
+
+import io.gleaner.config.Endpoints;
+import io.gleaner.config.JobName;
+import io.gleaner.coordinator.cli.context.CommonOptions;
+import io.gleaner.coordinator.messages.MessageSource;
+import io.gleaner.coordinator.messages.Until;
+import java.nio.file.Path;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/** The options that take a Job's items from a queue to which other programs publish. */
+public final class QueueOptions {
+  @Option(
+      names = "--from-queue",
+      paramLabel = "NAME",
+      description =
+          "Take the items from this RabbitMQ queue, one per message. Any program may publish to it. Needs --job.")
+  private @Nullable String queue;
+
+  @Option(
+      names = "--from-broker-file",
+      paramLabel = "FILE",
+      description =
+          "Read the URI of that queue's broker and virtual host from FILE. Default: the URI in $GLEANER_FROM_BROKER, or else the Job's broker.")
+  private @Nullable String brokerFile;
+
+  @Option(
+      names = "--message-log",
+      paramLabel = "FILE",
+      description =
+          "Keep the messages of --from-queue in FILE, which is their only copy once they are taken. Default: JOB.messages.jsonl in the working folder.")
+  private @Nullable Path log;
+
+  @Option(
+      names = "--until",
+      paramLabel = "end|D",
+      description =
+          "With --from-queue, take messages until one has the header gleaner-end, or until none has come for a duration such as 30s. Default: take those that are waiting.")
+  private @Nullable String until;
+
+  boolean isGiven() {
+    return queue != null;
+  }
+
+  void check() {
+    require(
+        isGiven() || (brokerFile == null && log == null && until == null),
+        "--from-broker-file, --message-log and --until work only with --from-queue.");
+  }
+
+  MessageSource source(JobName job, int maxItemBytes, CommonOptions common) {
+    return new MessageSource(
+        Objects.requireNonNull(queue),
+        Endpoints.sourceBroker(brokerFile, common.context.env()),
+        log != null ? log : MessageSource.defaultLog(job),
+        until == null ? new Until.Drained() : Until.parse(until),
+        maxItemBytes,
+        common.awaitServers());
+  }
+}

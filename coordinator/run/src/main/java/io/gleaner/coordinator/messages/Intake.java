@@ -1,0 +1,158 @@
+package io.gleaner.coordinator.messages;
+
+import io.gleaner.coordinator.concurrent.RetryLoop;
+import io.gleaner.coordinator.concurrent.StoppedException;
+import io.gleaner.failure.GleanerException;
+import io.gleaner.ledger.LedgerSpec;
+import io.gleaner.queue.SourceQueue;
+import io.gleaner.queue.SourceQueue.Message;
+import io.gleaner.queue.SourceQueue.Subscription;
+import java.time.Duration;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Moves the messages of one round from the queue into the log. Each batch is appended, synced and
+ * only then acknowledged. The end line is written after the broker has all acknowledgements.
+ *
+ * @param clock returns the time in nanoseconds
+ * @param maxIds the number of message ids at which a round ends early
+ */
+record Intake(
+    MessageSource source, SourceQueue queue, RetryLoop retry, LongSupplier clock, int maxIds) {
+  /** This many fingerprints take 32 MiB. */
+  static final int MAX_IDS = 2_000_000;
+
+  /** The most unacknowledged messages, and so the most that a crash can repeat. */
+  static final int WINDOW = 2_000;
+
+  /** How long the broker may take to drop a dead connection, which is three heartbeats. */
+  static final Duration DEAD_CONNECTION_TIMEOUT = Duration.ofSeconds(20);
+
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
+
+  /**
+   * Takes messages until the log's open round has ended.
+   *
+   * @param synced is called whenever the log has further synced lines
+   * @throws StoppedException if the work is stopped first, which leaves the round open
+   */
+  void takeRound(MessageLog log, BooleanSupplier jobHasEnded, Runnable synced) {
+    retry.insistOn(queue::check);
+    EndReason reason = retry.insist(() -> consume(log, jobHasEnded, synced));
+    log.write(new LogLine.End(reason, retry.insist(queue::depth).waiting()));
+  }
+
+  private EndReason consume(MessageLog log, BooleanSupplier jobHasEnded, Runnable synced) {
+    long waiting = awaitNoConsumer(log.state.mayHaveHiddenConsumer());
+    RoundEnd end = new RoundEnd(source, queue, clock, waiting, log.state.hasEndMessage());
+    EndReason reason = reasonToEnd(log.state, jobHasEnded, end);
+    if (reason != null) {
+      if (log.state.mayHaveHiddenConsumer()) {
+        log.write(LogLine.Consumer.STOPPED);
+      }
+      return reason;
+    }
+    log.write(LogLine.Consumer.CONSUMING);
+    log.state.seen.beginConsumer();
+    try (Subscription messages = queue.subscribe(WINDOW)) {
+      while (reason == null && retry.stopToken().pause(Duration.ZERO)) {
+        int count = takeBatch(messages, log, synced);
+        end.afterBatch(count, log.state.hasEndMessage());
+        reason = reasonToEnd(log.state, jobHasEnded, end);
+      }
+      // Messages that are on their way are taken too: a requeue would count against their limit.
+      log.write(LogLine.Consumer.STOPPING);
+      messages.cancel();
+      int count;
+      do {
+        count = takeBatch(messages, log, synced);
+      } while (count > 0 || !messages.isDrained());
+      messages.finish();
+    }
+    log.write(LogLine.Consumer.STOPPED);
+    if (reason == null) {
+      throw new StoppedException();
+    }
+    return reason;
+  }
+
+  private @Nullable EndReason reasonToEnd(
+      LogState state, BooleanSupplier jobHasEnded, RoundEnd end) {
+    if (jobHasEnded.getAsBoolean()) {
+      return EndReason.JOB_ENDED;
+    }
+    if (state.items() >= LedgerSpec.MAX_ITEMS - 4L * WINDOW) {
+      return EndReason.LOG_FULL;
+    }
+    EndReason reason = end.reason();
+    return reason == null && state.seen.idsInRound() >= maxIds ? EndReason.TOO_MANY_IDS : reason;
+  }
+
+  private int takeBatch(Subscription messages, MessageLog log, Runnable synced) {
+    List<Message> batch = messages.poll(POLL_INTERVAL);
+    if (!batch.isEmpty()) {
+      log.durably(() -> batch.forEach(message -> log.append(lineFor(message, log.state))));
+      synced.run();
+      messages.acknowledgeThrough(batch.get(batch.size() - 1));
+    }
+    return batch.size();
+  }
+
+  private LogLine lineFor(Message message, LogState state) {
+    LogLine line = state.lineFor(message);
+    if (line instanceof LogLine.Item item && item.body().size() > source.maxItemBytes()) {
+      LogLine.Oversized saved =
+          new OversizedMessages(source.log()).save(item, state.oversized() + 1);
+      say(
+          "a message of %s bytes exceeds the limit of %s for an item. It is saved in %s."
+              .formatted(
+                  item.body().size(),
+                  source.maxItemBytes(),
+                  source.log().resolveSibling(saved.file())));
+      return saved;
+    }
+    if (line instanceof LogLine.EndMessage end
+        && end.stale()
+        && source.until() instanceof Until.EndMessage) {
+      say("the end message of an earlier round was delivered again. This round needs a new one.");
+    }
+    return line;
+  }
+
+  /**
+   * Waits until no dead filler can hold messages of the queue, and returns how many are waiting.
+   * Throws a configuration error if a consumer outlasts that time.
+   *
+   * @param hidden whether a consumer may exist that the broker does not count
+   */
+  long awaitNoConsumer(boolean hidden) {
+    long began = clock.getAsLong();
+    boolean told = false;
+    while (true) {
+      SourceQueue.Depth depth = queue.depth();
+      long waited = clock.getAsLong() - began;
+      boolean expired = waited >= DEAD_CONNECTION_TIMEOUT.toNanos();
+      if (depth.consumers() == 0 && (expired || !hidden)) {
+        return depth.waiting();
+      }
+      GleanerException.refuseIf(
+          expired,
+          "The queue %s has another consumer, which would take some of the messages. Stop it, or give this Job a queue of its own."
+              .formatted(source.queue()));
+      if (!told && waited >= Duration.ofSeconds(1).toNanos()) {
+        told = true;
+        say(
+            "another connection may hold messages of the queue %s. Waiting up to %s s for it to end."
+                .formatted(source.queue(), DEAD_CONNECTION_TIMEOUT.toSeconds()));
+      }
+      retry.stopToken().goOnOrThrow(POLL_INTERVAL);
+    }
+  }
+
+  private void say(String sentence) {
+    retry.notices().say(sentence);
+  }
+}

@@ -1,0 +1,298 @@
+package io.gleaner.coordinator.messages;
+
+import io.gleaner.config.JobName;
+import io.gleaner.coordinator.concurrent.RetryLoop;
+import io.gleaner.coordinator.concurrent.StopSignal;
+import io.gleaner.coordinator.concurrent.StopToken;
+import io.gleaner.coordinator.input.InputRule;
+import io.gleaner.coordinator.input.ItemCursor;
+import io.gleaner.coordinator.input.ItemSource;
+import io.gleaner.coordinator.input.MessageMark;
+import io.gleaner.coordinator.input.Spool;
+import io.gleaner.coordinator.job.description.JobParameters;
+import io.gleaner.coordinator.job.session.JobFiles;
+import io.gleaner.coordinator.job.session.JobSession;
+import io.gleaner.coordinator.messages.RoundDecision.JobState;
+import io.gleaner.coordinator.terminal.Texts;
+import io.gleaner.failure.ErrorKind;
+import io.gleaner.failure.FrontEnd;
+import io.gleaner.failure.GleanerException;
+import io.gleaner.failure.Notices;
+import io.gleaner.failure.Remedy;
+import io.gleaner.ledger.JobSummary;
+import io.gleaner.queue.SourceQueue;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The messages of one Job, for one command. The command {@linkplain #lock locks} the log, reads the
+ * ledger, lets {@link #begin} or {@link #decide} carry out the {@link RoundDecision}, and then
+ * reads the items. The lock comes before the Job's lead, so that two fillers cannot wait for each
+ * other.
+ */
+public final class JobMessages implements AutoCloseable {
+  private static final Duration RETRY_INTERVAL = Duration.ofMillis(500);
+
+  private final JobName job;
+  private final MessageSource source;
+  private final FrontEnd frontEnd;
+  private final Notices notices;
+  private final StopSignal closed = new StopSignal();
+  private final StopToken stop;
+  private final SourceQueue queue;
+
+  private @Nullable MessageLog log;
+  private @Nullable MessageItems items;
+
+  /** Prepares to take messages, without touching the log or the queue, which it closes. */
+  public JobMessages(
+      JobName job,
+      MessageSource source,
+      SourceQueue queue,
+      FrontEnd frontEnd,
+      Notices notices,
+      StopToken stop) {
+    this.job = job;
+    this.source = source;
+    this.queue = queue;
+    this.frontEnd = frontEnd;
+    this.notices = notices;
+    this.stop = time -> stop.pause(time) && !closed.requested();
+  }
+
+  /** Returns the items that a log has now, for a caller that takes no messages. */
+  public static ItemCursor peek(Path log, InputRule rule) {
+    return MessageLog.peek(log, rule.cleaned());
+  }
+
+  /**
+   * Waits until no other process uses the log, and reads it. The caller must read the ledger again
+   * afterwards. A new log is created only if there is no Job, and only for a usable queue.
+   */
+  public void lock(boolean jobExists) {
+    if (!Files.exists(source.log())) {
+      if (jobExists) {
+        throw missingLog();
+      }
+      checkQueue();
+      intake().retry().insistOn(this::requireNoConsumer);
+      MessageLog.createPrivate(source.log());
+    }
+    log = intake().retry().insist(() -> MessageLog.open(source.log()));
+    String owner = state().header().map(LogLine.Header::job).orElse(job.value());
+    GleanerException.refuseIf(
+        !owner.equals(job.value()),
+        "The message log %s belongs to Job %s. Name another log for Job %s."
+            .formatted(source.log(), owner, job));
+  }
+
+  private void requireNoConsumer() {
+    long unused = intake().awaitNoConsumer(/* hidden= */ false);
+  }
+
+  private GleanerException missingLog() {
+    return GleanerException.configuration(
+        "The message log of Job %s is missing from %s. It is the only copy of the Job's messages: put it back, or name the place where it is. To do without them, run: gleaner delete %1$s"
+            .formatted(job, source.log().toAbsolutePath()));
+  }
+
+  /** Prepares the log for a name that has no Job, and returns the mark of the Job to create. */
+  public MessageMark begin(boolean update, boolean redoAll) {
+    RoundDecision decision = RoundDecision.of(JobState.GONE, state().items() > 0, update, redoAll);
+    GleanerException.refuseIf(
+        decision == RoundDecision.REFUSE_LOST_JOB,
+        "There is no Job %s, but its message log %s has %s, which may have run already. To take only new messages, move the log away. To run the logged ones again, %s."
+            .formatted(
+                job,
+                source.log(),
+                Texts.count(state().items(), "message"),
+                frontEnd.word(Remedy.REDO_ALL)));
+    if (decision == RoundDecision.NEW_ROUND || state().isRoundOpen()) {
+      checkQueue();
+      intake().retry().insistOn(this::requireNoConsumer);
+    }
+    log().recover();
+    if (state().header().isEmpty()) {
+      log().begin(new LogLine.Header(UUID.randomUUID().toString(), job.value()));
+    }
+    if (decision == RoundDecision.NEW_ROUND) {
+      openRound();
+    }
+    return mark();
+  }
+
+  /**
+   * Checks the log against an existing Job, and prepares it for what is decided. Throws a
+   * configuration error for a refusal. No message is taken yet.
+   */
+  public RoundDecision decide(JobSummary found, boolean update, boolean redo) {
+    int round = requireLogOf(found);
+    long later = state().items() - state().itemsThrough(round);
+    RoundDecision decision = RoundDecision.of(JobState.of(found), later > 0, update, redo);
+    String aboutLater =
+        "%s has %s that an interrupted update has taken, and that Job %s has not run. To run them, %s%s."
+            .formatted(
+                source.log(),
+                Texts.count(later, "message"),
+                job,
+                howToUpdate(),
+                found.ended() ? "" : " once the Job has ended");
+    GleanerException.refuseIf(
+        decision == RoundDecision.REFUSE_LATER_MESSAGES, "The message log " + aboutLater);
+    if (decision == RoundDecision.NEW_ROUND) {
+      checkQueue();
+    }
+    log().recover();
+    if (found.ended() && !state().hasEnded(round)) {
+      log().write(new LogLine.End(EndReason.JOB_ENDED, -1));
+    }
+    if (decision == RoundDecision.NEW_ROUND) {
+      openRound();
+    } else if (decision == RoundDecision.SHOW_END) {
+      reportWaiting();
+    } else if (decision == RoundDecision.RESUME && later > 0) {
+      notices.say("the message log " + aboutLater);
+    } else if (decision == RoundDecision.CONTINUE_ROUND || later > 0) {
+      // The process that has ended the round may have died before it said so.
+      state().summarizeTo(notices);
+    }
+    return decision;
+  }
+
+  /** Returns the last round of a Job, or throws unless the log is the one that it was made from. */
+  private int requireLogOf(JobSummary found) {
+    InputRule rule = JobParameters.inputRule(found.spec().parameters());
+    LogLine.Header header = state().header().orElseThrow(this::missingLog);
+    GleanerException.refuseIf(
+        !header.log().equals(rule.messages().log()),
+        "The message log %s belongs to another Job that was also named %s. Name the log that this Job was started with."
+            .formatted(source.log(), job));
+    int round = rule.messages().round();
+    boolean mustHaveEnded = found.total() >= 0 || rule.updated();
+    GleanerException.refuseIf(
+        state().rounds() < round
+            || (mustHaveEnded && !state().hasEnded(round))
+            || state().itemsThrough(round) < rule.kept() + found.mark(),
+        "The message log %s is shorter than the list that Job %s has read from it, so it was cut off or is an old copy. Put the whole log back."
+            .formatted(source.log(), job));
+    return round;
+  }
+
+  private void openRound() {
+    if (!state().isRoundOpen()) {
+      log().write(new LogLine.Round(source.queue()));
+    }
+  }
+
+  /** Checks the queue, and gives up if its broker is still unreachable after the timeout. */
+  private void checkQueue() {
+    StopSignal timeout = new StopSignal(source.brokerTimeout());
+    while (true) {
+      try {
+        queue.check();
+        return;
+      } catch (GleanerException e) {
+        if (e.kind() != ErrorKind.TRANSIENT || timeout.requested()) {
+          throw e;
+        }
+      }
+      stop.goOnOrThrow(RETRY_INTERVAL);
+    }
+  }
+
+  private void reportWaiting() {
+    try {
+      long waiting = queue.depth().waiting();
+      if (waiting > 0) {
+        notices.say(
+            "job %s has ended, and leaves %s waiting in the queue %s. To take a new round, %s."
+                .formatted(job, Texts.count(waiting, "message"), source.queue(), howToUpdate()));
+      }
+    } catch (GleanerException e) {
+      notices.say("it is unknown whether new messages are waiting. " + e.getMessage());
+    }
+  }
+
+  private String howToUpdate() {
+    return switch (frontEnd) {
+      case RUN -> "add --update or --refresh";
+      case JAVA -> "call refresh()";
+      default -> frontEnd.word(Remedy.ACCEPT_LIST);
+    };
+  }
+
+  /** Checks the queue, and says how many messages a dry run leaves in it. */
+  public void reportDryRun() {
+    checkQueue();
+    notices.say(
+        "a dry run takes no messages, so it shows only logged ones. Waiting in the queue %s: %s."
+            .formatted(source.queue(), Texts.number(queue.depth().waiting())));
+  }
+
+  /** Returns the mark of a Job that is made from the whole log. */
+  public MessageMark mark() {
+    return new MessageMark(state().header().orElseThrow().log(), state().rounds());
+  }
+
+  /** Returns the whole log as the list for an update. Reading it completes an open round. */
+  public ItemCursor readAll(InputRule rule) {
+    return items(state().rounds(), rule, () -> false).items();
+  }
+
+  /** Opens the items of a Job that this process leads. */
+  public ItemSource open(JobSession session, JobFiles files) {
+    InputRule rule = JobParameters.inputRule(session.spec().parameters());
+    if (!rule.updated()) {
+      return items(rule.messages().round(), rule, () -> session.summary().ended());
+    }
+    GleanerException.refuseIf(
+        !Spool.hasEnd(files.items()),
+        "Job %s was updated, and the list of the messages that it has to run is not in %s. Repeat the command with the state folder of that update."
+            .formatted(job, files.folder().path()));
+    return new Spool(files.items());
+  }
+
+  private MessageItems items(int round, InputRule rule, BooleanSupplier jobHasEnded) {
+    items = new MessageItems(log(), round, rule.cleaned(), intake(), closed, jobHasEnded);
+    return items;
+  }
+
+  /** Returns whether the log has any item. */
+  public boolean hasItems() {
+    return log != null && state().items() > 0;
+  }
+
+  /** Returns the error to report while a message that was too large is saved beside the log. */
+  public Optional<String> reportOversized() {
+    return new OversizedMessages(source.log()).report();
+  }
+
+  private Intake intake() {
+    return new Intake(
+        source, queue, new RetryLoop(stop, notices), System::nanoTime, Intake.MAX_IDS);
+  }
+
+  private MessageLog log() {
+    return Objects.requireNonNull(log, "the log is not locked");
+  }
+
+  private LogState state() {
+    return log().state;
+  }
+
+  @Override
+  public void close() {
+    try (MessageLog locked = log;
+        queue) {
+      if (items != null) {
+        items.close();
+      }
+    }
+  }
+}

@@ -1,0 +1,45 @@
+package io.gleaner.coordinator.messages;
+
+import io.gleaner.item.Bytes;
+
+/** One line of a message log. An id is an empty string if the message had none. */
+sealed interface LogLine {
+  /** The first line, which names the log and its Job. */
+  record Header(String log, String job) implements LogLine {}
+
+  /** The beginning of a round. */
+  record Round(String queue) implements LogLine {}
+
+  /**
+   * A message that is an item.
+   *
+   * @param repeat whether it was redelivered without an id, and equals a logged message
+   */
+  record Item(Bytes body, String id, boolean repeat) implements LogLine {}
+
+  /** A message that was left out, because the log has one with the same id and body. */
+  record Duplicate(String id) implements LogLine {}
+
+  /** A message whose body is too large for an item, and is in a file beside the log. */
+  record Oversized(String file, String id, long fingerprint) implements LogLine {}
+
+  /**
+   * A message with the end header.
+   *
+   * @param stale whether it is the redelivered end message of an earlier round
+   */
+  record EndMessage(Bytes body, String id, boolean stale) implements LogLine {}
+
+  /** The end of a round, with the number of messages that still waited, or -1 if unknown. */
+  record End(EndReason reason, long waiting) implements LogLine {}
+
+  /** A step in the life of a consumer. */
+  enum Consumer implements LogLine {
+    /** A consumer is about to start. */
+    CONSUMING,
+    /** It is about to be cancelled, after which the broker does not count it any more. */
+    STOPPING,
+    /** Its connection holds no more messages. */
+    STOPPED
+  }
+}

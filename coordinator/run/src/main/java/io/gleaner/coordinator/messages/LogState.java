@@ -1,0 +1,182 @@
+package io.gleaner.coordinator.messages;
+
+import io.gleaner.coordinator.terminal.Texts;
+import io.gleaner.failure.Notices;
+import io.gleaner.queue.SourceQueue.Message;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What the lines of a message log add up to. It is the same after writing them and after reading
+ * them again, so a filler that is started again goes on where the last one died. Not thread-safe.
+ */
+final class LogState {
+  final SeenMessages seen = new SeenMessages();
+
+  /** The number of items in the log at the end of each round that has ended. */
+  private final List<Long> itemsAtEnds = new ArrayList<>();
+
+  private LogLine.@Nullable Header header;
+  private int rounds;
+  private long items;
+  private long oversized;
+  private boolean stopping;
+
+  /** The fingerprint of the latest end message, or 0. */
+  private long endMessage;
+
+  private Tally round = new Tally("");
+
+  /** What has happened in the last round. */
+  private static final class Tally {
+    final String queue;
+    long items;
+    long duplicates;
+    long repeats;
+    int consumers;
+    boolean hasEndMessage;
+    LogLine.@Nullable End end;
+
+    Tally(String queue) {
+      this.queue = queue;
+    }
+  }
+
+  /** Returns whether a line can follow those so far. */
+  boolean accepts(LogLine line) {
+    if (header == null || line instanceof LogLine.Header) {
+      return header == null && line instanceof LogLine.Header;
+    }
+    return (line instanceof LogLine.Round) != isRoundOpen();
+  }
+
+  void add(LogLine line) {
+    if (line instanceof LogLine.Item item) {
+      seen.add(SeenMessages.fingerprint(item.id(), item.body()), !item.id().isEmpty());
+      items++;
+      round.items++;
+      round.repeats += item.repeat() ? 1 : 0;
+    } else if (line instanceof LogLine.Header first) {
+      header = first;
+    } else if (line instanceof LogLine.Round next) {
+      rounds++;
+      round = new Tally(next.queue());
+    } else if (line instanceof LogLine.Duplicate) {
+      round.duplicates++;
+    } else if (line instanceof LogLine.Oversized large) {
+      seen.add(large.fingerprint(), !large.id().isEmpty());
+      oversized++;
+    } else if (line instanceof LogLine.EndMessage end && !end.stale()) {
+      endMessage = SeenMessages.fingerprint(end.id(), end.body());
+      round.hasEndMessage = true;
+    } else if (line instanceof LogLine.End end) {
+      round.end = end;
+      itemsAtEnds.add(items);
+      seen.forgetRound();
+    } else if (line instanceof LogLine.Consumer step) {
+      stopping = step == LogLine.Consumer.STOPPING;
+      round.consumers += step == LogLine.Consumer.CONSUMING ? 1 : 0;
+    }
+  }
+
+  /** Returns the line for a message, whatever its size. */
+  LogLine lineFor(Message message) {
+    if (!message.isEnd() && !message.redelivered() && message.id().isEmpty()) {
+      return new LogLine.Item(message.body(), "", /* repeat= */ false);
+    }
+    long fingerprint = SeenMessages.fingerprint(message.id(), message.body());
+    if (message.isEnd()) {
+      return new LogLine.EndMessage(message.body(), message.id(), isStale(message, fingerprint));
+    }
+    boolean repeat = message.redelivered() && seen.wasLoggedBefore(fingerprint);
+    return !message.id().isEmpty() && (repeat || seen.isInRound(fingerprint))
+        ? new LogLine.Duplicate(message.id())
+        : new LogLine.Item(message.body(), message.id(), repeat);
+  }
+
+  /**
+   * Returns whether an end message is that of an earlier round. One without an id may just look the
+   * same, and have been sent to a consumer of this round that died. It then follows new messages.
+   */
+  private boolean isStale(Message end, long fingerprint) {
+    return end.redelivered()
+        && fingerprint == endMessage
+        && !round.hasEndMessage
+        && (!end.id().isEmpty() || round.consumers <= 1 || round.items == round.repeats);
+  }
+
+  Optional<LogLine.Header> header() {
+    return Optional.ofNullable(header);
+  }
+
+  /** Returns the number of rounds that have begun. */
+  int rounds() {
+    return rounds;
+  }
+
+  boolean isRoundOpen() {
+    return rounds > itemsAtEnds.size();
+  }
+
+  boolean hasEnded(int number) {
+    return number <= itemsAtEnds.size();
+  }
+
+  long items() {
+    return items;
+  }
+
+  /** Returns the number of items in the rounds up to this one. */
+  long itemsThrough(int number) {
+    return hasEnded(number) ? itemsAtEnds.get(number - 1) : items;
+  }
+
+  long oversized() {
+    return oversized;
+  }
+
+  boolean hasEndMessage() {
+    return round.hasEndMessage;
+  }
+
+  /** Returns whether a consumer that the broker does not count may still hold messages. */
+  boolean mayHaveHiddenConsumer() {
+    return stopping;
+  }
+
+  /** Reports the last round, if it has ended. */
+  void summarizeTo(Notices notices) {
+    LogLine.End end = round.end;
+    if (end != null && (round.repeats > 0 || end.reason().isEarly)) {
+      notices.say(summary(end));
+    } else if (end != null) {
+      notices.remark(summary(end));
+    }
+  }
+
+  private String summary(LogLine.End end) {
+    StringBuilder text =
+        new StringBuilder(
+            "round %s took %s from the queue %s, and ended %sbecause %s."
+                .formatted(
+                    rounds,
+                    Texts.count(round.items, "message"),
+                    round.queue,
+                    end.reason().isEarly ? "early " : "",
+                    end.reason().clause));
+    if (round.duplicates > 0) {
+      text.append(" Duplicates left out: %s.".formatted(Texts.number(round.duplicates)));
+    }
+    if (round.repeats > 0) {
+      text.append(
+          " Possible repeats, which were redelivered without a message_id and are kept: %s."
+              .formatted(Texts.number(round.repeats)));
+    }
+    if (end.waiting() >= 0) {
+      text.append(" Still waiting: %s.".formatted(Texts.number(end.waiting())));
+    }
+    return text.toString();
+  }
+}

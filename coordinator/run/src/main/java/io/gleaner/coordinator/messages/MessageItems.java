@@ -1,0 +1,142 @@
+package io.gleaner.coordinator.messages;
+
+import io.gleaner.coordinator.concurrent.Background;
+import io.gleaner.coordinator.concurrent.StopSignal;
+import io.gleaner.coordinator.concurrent.StoppedException;
+import io.gleaner.coordinator.input.ItemCursor;
+import io.gleaner.coordinator.input.ItemSource;
+import java.time.Duration;
+import java.util.OptionalLong;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The items of a message log up to the end of a round. If that round is open, the first cursor that
+ * runs out of synced lines starts the {@link Intake} on a thread of its own, so that messages are
+ * acknowledged even while the filler waits. Thread-safe.
+ */
+final class MessageItems implements ItemSource {
+  private static final Duration JOB_CHECK_INTERVAL = Duration.ofMillis(500);
+  private static final Duration STOP_TIMEOUT = Duration.ofSeconds(3);
+
+  private final MessageLog log;
+  private final int round;
+  private final boolean trimsNewline;
+  private final Intake intake;
+  private final StopSignal closed;
+  private final BooleanSupplier jobHasEnded;
+
+  private volatile OptionalLong total;
+  private volatile boolean jobEnded;
+  private @Nullable Thread taking;
+  private @Nullable RuntimeException failure;
+
+  /** The end of the lines that cursors may read. */
+  private long readable;
+
+  /**
+   * Creates the items of a log, which they do not close.
+   *
+   * @param closed is requested on closing, and must stop the intake
+   * @param jobHasEnded may block, and throws if the Job is gone
+   */
+  MessageItems(
+      MessageLog log,
+      int round,
+      boolean trimsNewline,
+      Intake intake,
+      StopSignal closed,
+      BooleanSupplier jobHasEnded) {
+    this.log = log;
+    this.round = round;
+    this.trimsNewline = trimsNewline;
+    this.intake = intake;
+    this.closed = closed;
+    this.jobHasEnded = jobHasEnded;
+    this.readable = log.syncedLength();
+    this.total =
+        log.state.hasEnded(round)
+            ? OptionalLong.of(log.state.itemsThrough(round))
+            : OptionalLong.empty();
+  }
+
+  @Override
+  public ItemCursor items() {
+    return new LogCursor(log.path(), log.lines(), this::awaitLines, round, trimsNewline);
+  }
+
+  private synchronized long awaitLines(long offset) {
+    try {
+      while (readable <= offset) {
+        if (failure != null) {
+          throw failure;
+        }
+        closed.goOnOrThrow(Duration.ZERO);
+        if (taking == null) {
+          taking = Background.run("intake", this::take, this::fail);
+          Thread unused = Background.run("intake-watch", this::watchJob, this::fail);
+        }
+        wait();
+      }
+      return readable;
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new StoppedException();
+    }
+  }
+
+  private void take() {
+    try {
+      intake.takeRound(log, () -> jobEnded, this::showSyncedLines);
+    } catch (StoppedException e) {
+      fail(e);
+      return;
+    }
+    total = OptionalLong.of(log.state.items());
+    log.state.summarizeTo(intake.retry().notices());
+    showSyncedLines();
+  }
+
+  private void watchJob() {
+    while (!jobEnded && closed.pause(JOB_CHECK_INTERVAL) && total.isEmpty()) {
+      jobEnded = jobHasEnded.getAsBoolean();
+    }
+  }
+
+  private synchronized void showSyncedLines() {
+    readable = log.syncedLength();
+    notifyAll();
+  }
+
+  private synchronized void fail(RuntimeException error) {
+    if (failure == null) {
+      failure = error;
+    }
+    closed.request();
+    notifyAll();
+  }
+
+  @Override
+  public OptionalLong total() {
+    return total;
+  }
+
+  /** Stops the intake, which first logs and acknowledges the messages that it has been sent. */
+  @Override
+  public void close() {
+    Thread thread;
+    synchronized (this) {
+      fail(new StoppedException());
+      thread = taking;
+      taking = null;
+    }
+    if (thread != null) {
+      try {
+        Background.join(thread, STOP_TIMEOUT);
+      } finally {
+        thread.interrupt();
+      }
+      Background.join(thread, STOP_TIMEOUT);
+    }
+  }
+}
