@@ -84,9 +84,20 @@ record JobContact(ServerUri ledger, JobName job, Duration timeout) {
     return RedisLedgers.connect(ledger, job.value(), "gleaner-worker");
   }
 
+  /**
+   * Waits for a condition, or until the Job has had no leader for the timeout. A coordinator that
+   * leads may read its items for any length of time, as from a queue with {@code --until}.
+   */
   private void await(RedisLedger connected, Predicate<Optional<JobSummary>> condition) {
-    long deadline = System.nanoTime() + timeout.toNanos();
-    while (!condition.test(connected.summary()) && System.nanoTime() - deadline < 0) {
+    long lastLed = System.nanoTime();
+    for (Optional<JobSummary> state = connected.summary();
+        !condition.test(state);
+        state = connected.summary()) {
+      if (state.filter(summary -> !summary.leader().isEmpty()).isPresent()) {
+        lastLed = System.nanoTime();
+      } else if (System.nanoTime() - lastLed >= timeout.toNanos()) {
+        return;
+      }
       LockSupport.parkNanos(POLL_INTERVAL.toNanos());
     }
   }

@@ -105,6 +105,37 @@ class SeparatePartsIT {
   }
 
   @Test
+  void aWorkerWaitsForAnUpdateForAsLongAsTheCoordinatorReadsItsItems() throws IOException {
+    assertThat(fill("a\n", "--update").code).isZero();
+    assertThat(worker("--", "echo")).isZero();
+    Map<String, String> env = new HashMap<>(env());
+    env.put("GLEANER_COMPOSE_FILL_OPTIONS", "--update");
+    CompletableFuture<Integer> working;
+    try (PipedOutputStream list = new PipedOutputStream()) {
+      InputStream in = new PipedInputStream(list);
+      list.write("a\nb\n".getBytes(UTF_8));
+      var unused = inBackground(() -> gleaner(in, "fill", "--job=" + job, "--update").code);
+      Awaitility.await()
+          .atMost(Duration.ofMinutes(1))
+          .until(
+              () ->
+                  gleaner("", "status", job, "-o", "json")
+                      .out
+                      .matches("(?s).*\"leader\" : \"[^\"].*"));
+      working =
+          inBackground(
+              () ->
+                  WorkerMain.commandLine(env, new PrintWriter(workerLog, true))
+                      .execute("--job=" + job, "--await-servers=1s", "--", "echo"));
+      awaitLog("Waiting for the coordinator to update");
+      assertThat(working).failsWithin(Duration.ofSeconds(3));
+    }
+
+    assertThat(working.join()).isZero();
+    assertThat(results()).containsExactly("a", "b");
+  }
+
+  @Test
   void aWorkerOfARunSaysNothing() {
     assertThat(fill("a\n").code).isZero();
     String status = gleaner("", "status", job, "-o", "json").out;
