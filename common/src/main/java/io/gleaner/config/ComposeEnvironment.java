@@ -69,13 +69,13 @@ public record ComposeEnvironment(Map<String, String> env) {
   }
 
   /** Returns the file with the URI of the virtual host to which producers publish. */
-  public Optional<Path> fromBrokerFile() {
-    return path("FROM_BROKER_FILE");
+  public Optional<String> fromBrokerFile() {
+    return Optional.of(value("FROM_BROKER_FILE")).filter(file -> !file.isEmpty());
   }
 
-  /** Returns the folder on the coordinator's volume in which message logs are kept by default. */
-  public Optional<Path> messageFolder() {
-    return path("MESSAGE_FOLDER");
+  /** Returns the default folder of message logs, which without compose is the working folder. */
+  public Path messageFolder() {
+    return Path.of(value("MESSAGE_FOLDER"));
   }
 
   /**
@@ -103,10 +103,6 @@ public record ComposeEnvironment(Map<String, String> env) {
                 .formatted(name, operator.get()));
       }
     }
-  }
-
-  private Optional<Path> path(String name) {
-    return Optional.of(value(name)).filter(text -> !text.isEmpty()).map(Path::of);
   }
 
   private String value(String name) {

@@ -142,9 +142,9 @@ public final class ItemOptions {
     cutting.fitWorkers(maxArgs, parallelism);
   }
 
-  /** Lets the table of {@code --csv} replace the list that the compose file always names first. */
-  public void preferTable() {
-    if (cutting.csv() != null && !files.isEmpty()) {
+  /** Lets a table or a queue replace the list that the compose file always names first. */
+  public void dropDefaultList() {
+    if ((cutting.csv() != null || fromQueue()) && !files.isEmpty()) {
       files = files.subList(1, files.size());
     }
   }

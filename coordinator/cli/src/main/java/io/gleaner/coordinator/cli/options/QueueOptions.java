@@ -2,12 +2,14 @@ package io.gleaner.coordinator.cli.options;
 
 import static io.gleaner.coordinator.cli.context.CommonOptions.require;
 
+import io.gleaner.config.ComposeEnvironment;
 import io.gleaner.config.Endpoints;
 import io.gleaner.config.JobName;
 import io.gleaner.coordinator.cli.context.CommonOptions;
 import io.gleaner.coordinator.messages.MessageSource;
 import io.gleaner.coordinator.messages.Until;
 import java.nio.file.Path;
+import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
@@ -53,10 +55,13 @@ public final class QueueOptions {
   }
 
   MessageSource source(JobName job, int maxItemBytes, CommonOptions common) {
+    Map<String, String> env = common.context.env();
+    ComposeEnvironment compose = new ComposeEnvironment(env);
     return new MessageSource(
         Objects.requireNonNull(queue),
-        Endpoints.sourceBroker(brokerFile, common.context.env()),
-        log != null ? log : MessageSource.defaultLog(job),
+        Endpoints.sourceBroker(brokerFile, env)
+            .or(() -> compose.fromBrokerFile().flatMap(file -> Endpoints.sourceBroker(file, env))),
+        log != null ? log : compose.messageFolder().resolve(MessageSource.defaultLog(job)),
         until == null ? new Until.Drained() : Until.parse(until),
         maxItemBytes,
         common.awaitServers());

@@ -105,8 +105,8 @@ public final class FillCommand extends CommonOptions implements Callable<Integer
     ComposeEnvironment compose = new ComposeEnvironment(context.env());
     compose.requireWholeOptions();
     ItemOptions items = options.items;
-    if (compose.hasTable()) {
-      items.preferTable();
+    if (compose.hasTable() || compose.hasQueue()) {
+      items.dropDefaultList();
     }
     items.fitWorkers(cluster.takeMaxArgs(), 1);
     items.combine(sweep);
