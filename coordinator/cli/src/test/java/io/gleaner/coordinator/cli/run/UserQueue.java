@@ -1,0 +1,83 @@
+package io.gleaner.coordinator.cli.run;
+
+import com.rabbitmq.client.AMQP;
+import com.rabbitmq.client.Channel;
+import com.rabbitmq.client.Connection;
+import com.rabbitmq.client.ConnectionFactory;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import org.jspecify.annotations.Nullable;
+
+/** A queue of a user's, as its producers see it. Each call has a connection of its own. */
+record UserQueue(String broker, String name) implements AutoCloseable {
+  /** Something that is done on a channel. */
+  interface Request<T> {
+    T on(Channel channel) throws Exception;
+  }
+
+  static UserQueue declare(String broker, boolean autoDelete, Map<String, Object> arguments) {
+    UserQueue queue = new UserQueue(broker, "orders-" + UUID.randomUUID());
+    var unused = queue.ask(it -> it.queueDeclare(queue.name, true, false, autoDelete, arguments));
+    return queue;
+  }
+
+  void publish(String... bodies) {
+    publish(List.of(bodies), /* withIds= */ false);
+  }
+
+  /** Publishes persistent messages, whose ids are their bodies, and waits for the confirmations. */
+  void publish(List<String> bodies, boolean withIds) {
+    send(bodies, withIds, null);
+  }
+
+  void publishEnd() {
+    send(List.of(""), /* withIds= */ false, Map.of("gleaner-end", true));
+  }
+
+  private void send(List<String> bodies, boolean withIds, @Nullable Map<String, Object> headers) {
+    var unused =
+        ask(
+            channel -> {
+              channel.confirmSelect();
+              for (String body : bodies) {
+                AMQP.BasicProperties properties =
+                    new AMQP.BasicProperties.Builder()
+                        .deliveryMode(2)
+                        .messageId(withIds ? body : null)
+                        .headers(headers)
+                        .build();
+                channel.basicPublish("", name, properties, body.getBytes(StandardCharsets.UTF_8));
+              }
+              channel.waitForConfirmsOrDie();
+              return true;
+            });
+  }
+
+  long waiting() {
+    return ask(channel -> channel.messageCount(name));
+  }
+
+  long consumers() {
+    return ask(channel -> channel.consumerCount(name));
+  }
+
+  <T> T ask(Request<T> request) {
+    try {
+      ConnectionFactory factory = new ConnectionFactory();
+      factory.setUri(broker);
+      factory.setAutomaticRecoveryEnabled(false);
+      try (Connection connection = factory.newConnection()) {
+        return request.on(connection.createChannel());
+      }
+    } catch (Exception e) {
+      throw new IllegalStateException(e);
+    }
+  }
+
+  @Override
+  public void close() {
+    var unused = ask(channel -> channel.queueDelete(name));
+  }
+}
