@@ -81,7 +81,9 @@ abstract class KilledIntakeContract {
               .toString();
       CompletableFuture<Outcome> worker =
           SharedJob.inBackground(
-              () -> job.worker("--classpath=" + classes, "--handler=" + Echo.class.getName()));
+              () ->
+                  job.worker(
+                      "--handler-classpath=" + classes, "--handler=" + Echo.class.getName()));
       for (Step step :
           List.of(Step.RECEIVED, Step.SYNCED, Step.ACKNOWLEDGED, Step.READ, Step.MARKED)) {
         Process filler = startFiller(job, queue, step);
@@ -112,6 +114,7 @@ abstract class KilledIntakeContract {
         awaitDeath(startFiller(job, queue, step));
       }
 
+      assertThat(worker.getNow(null)).as("the worker waits for the seal").isNull();
       Outcome last =
           job.gleaner(
               "fill --job=j --follow --until=end --from-queue=%s --message-log=%s"
