@@ -29,6 +29,7 @@ class CombinationsServersIT {
                 Feature.SERVICE_OUTAGE,
                 Feature.CANCEL,
                 Feature.OUTPUT_FILES,
+                Feature.MESSAGES,
                 Feature.RABBITMQ)));
   }
 

@@ -41,6 +41,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -55,10 +56,12 @@ final class Coordinator implements Caller, ListInput, RunOwner, AutoCloseable {
   private final DrawnOptions options;
   private final Observations seen;
   private final Path list;
+  private final @Nullable Producer producer;
   private final StopSignal stop = new StopSignal();
   private final CompletableFuture<JobSession> session = new CompletableFuture<>();
   private final CompletableFuture<Ending> ending = new CompletableFuture<>();
   private @Nullable Thread thread;
+  private @Nullable JobSession opened;
   private boolean planned;
 
   /** The Job's final state, and all the results that its user gets. */
@@ -68,6 +71,10 @@ final class Coordinator implements Caller, ListInput, RunOwner, AutoCloseable {
     this.options = options;
     this.seen = seen;
     this.list = Files.write(options.folder().resolve("list.jsonl"), lines);
+    this.producer = options.draw().has(Feature.MESSAGES) ? new Producer(options) : null;
+    if (producer != null) {
+      producer.publish(lines);
+    }
   }
 
   void start(JobName name, JobDescription job, Endpoints servers) {
@@ -96,7 +103,8 @@ final class Coordinator implements Caller, ListInput, RunOwner, AutoCloseable {
   }
 
   private Ending run(JobName name, JobDescription job, Endpoints servers) {
-    Rerun rerun = new Rerun(rerunOptions(job), this, null, stop);
+    ListInput input = producer == null ? this : producer.messages();
+    Rerun rerun = new Rerun(rerunOptions(job), input, null, stop);
     JobHome home =
         new NamedJobHome(
             new JobLocator(this, Optional.of(servers), Duration.ofMinutes(1)),
@@ -111,6 +119,7 @@ final class Coordinator implements Caller, ListInput, RunOwner, AutoCloseable {
                 Notices.to(this::say));
     try (JobRun run = JobRun.open(home, backend, stop)) {
       planned = rerun.isPlanned();
+      opened = run.session();
       run.adopt(this, job, env(), WorkSources.of(job, env()), false);
       JobSummary unused = run.start(this);
       session.complete(run.session());
@@ -185,6 +194,9 @@ final class Coordinator implements Caller, ListInput, RunOwner, AutoCloseable {
 
   @Override
   public ItemSource openInput(JobFiles files) {
+    if (producer != null) {
+      return producer.messages().open(Objects.requireNonNull(opened), files);
+    }
     return planned ? new Spool(files.items()) : openList();
   }
 
@@ -209,5 +221,8 @@ final class Coordinator implements Caller, ListInput, RunOwner, AutoCloseable {
   public void close() {
     stop.request();
     Background.join(thread, Duration.ofMinutes(1));
+    if (producer != null) {
+      producer.close();
+    }
   }
 }

@@ -22,7 +22,7 @@ record Draw(long seed, Set<Feature> features) {
     Random random = random(seed, "features");
     List<Feature> shuffled = new ArrayList<>(List.of(Feature.values()));
     shuffled.removeAll(Feature.QUEUES);
-    shuffled.remove(Feature.CONTAINERS);
+    shuffled.removeAll(Set.of(Feature.CONTAINERS, Feature.MESSAGES));
     Collections.shuffle(shuffled, random);
     Set<Feature> features =
         EnumSet.of(random.nextBoolean() ? Feature.RABBITMQ : Feature.REDIS_QUEUE);
@@ -31,6 +31,9 @@ record Draw(long seed, Set<Feature> features) {
       if (Feature.REFUSED.stream().anyMatch(features::containsAll)) {
         features.remove(feature);
       }
+    }
+    if (random(seed, "source").nextInt(3) == 0) {
+      features.add(Feature.MESSAGES);
     }
     return new Draw(seed, features);
   }

@@ -25,6 +25,10 @@ record DrawnOptions(Draw draw, Path folder) {
     return folder.resolve("item.sh");
   }
 
+  Path messageLog() {
+    return folder.resolve("messages.jsonl");
+  }
+
   Path outputs() {
     return folder.resolve("out");
   }
@@ -92,7 +96,15 @@ record DrawnOptions(Draw draw, Path folder) {
               "--container-arg=--env=IN_CONTAINER=true");
       case REFRESH -> List.of("--planned");
       case GROWING_LEASES -> List.of("--max-lease=1m");
-      case FOUND_ITEMS, BAD_HOST, SERVICE_OUTAGE, SCALE, CANCEL, FAILOVER, RABBITMQ, REDIS_QUEUE ->
+      case FOUND_ITEMS,
+          BAD_HOST,
+          SERVICE_OUTAGE,
+          SCALE,
+          CANCEL,
+          FAILOVER,
+          MESSAGES,
+          RABBITMQ,
+          REDIS_QUEUE ->
           List.of();
     };
   }

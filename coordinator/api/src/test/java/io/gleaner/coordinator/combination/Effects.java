@@ -1,5 +1,6 @@
 package io.gleaner.coordinator.combination;
 
+import io.gleaner.coordinator.job.description.JobParameters;
 import io.gleaner.item.OutputFile;
 import io.gleaner.ledger.ItemResult;
 import java.util.List;
@@ -52,6 +53,7 @@ record Effects(Observations seen, Coordinator.Ending end) {
                       && one.row.equals(other.row));
       case CONTAINERS -> !anyAttempt(it -> !it.inContainer);
       case REFRESH -> end.results().size() > seen.results.size();
+      case MESSAGES -> JobParameters.takesMessages(end.job().spec());
       case CANCEL -> end.job().cancelled() > 0;
       // The workers know of no other queue.
       case RABBITMQ, REDIS_QUEUE -> end.job().done() > 0;

@@ -24,6 +24,7 @@ enum Feature {
   CANCEL,
   GROWING_LEASES,
   FAILOVER,
+  MESSAGES,
   RABBITMQ,
   REDIS_QUEUE,
   /** No seed draws this, because it needs an engine. See {@link Draw#inContainers}. */

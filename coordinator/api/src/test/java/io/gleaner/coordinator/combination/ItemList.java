@@ -3,6 +3,7 @@ package io.gleaner.coordinator.combination;
 import io.gleaner.coordinator.combination.Row.Kind;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -52,6 +53,10 @@ final class ItemList {
     if (draw.has(Feature.SORTING)) {
       Collections.reverse(rows);
     }
+    if (draw.has(Feature.MESSAGES)) {
+      // The messages of the earlier round come first in the log.
+      rows.sort(Comparator.comparing(row -> row.kind() != Kind.KEPT));
+    }
     removed = small("removed", 0, Kind.REMOVED, 0);
     byName.put(removed.name(), removed);
     rows.stream().flatMap(Row::withDescendants).forEach(row -> byName.put(row.name(), row));
@@ -66,11 +71,21 @@ final class ItemList {
     return Objects.requireNonNull(byName.get(name), name);
   }
 
+  /** Returns the list, or the messages that an earlier round has not taken. */
   List<String> lines() {
-    return rows.stream().map(row -> row.json(Row.VERSION)).toList();
+    return rows.stream()
+        .filter(row -> !draw.has(Feature.MESSAGES) || row.kind() != Kind.KEPT)
+        .map(row -> row.json(Row.VERSION))
+        .toList();
   }
 
   List<String> linesBeforeRefresh() {
+    if (draw.has(Feature.MESSAGES)) {
+      return rows.stream()
+          .filter(row -> row.kind() == Kind.KEPT)
+          .map(row -> row.json(Row.VERSION))
+          .toList();
+    }
     return Stream.concat(
             Stream.of(removed),
             rows.stream().filter(row -> row.kind() == Kind.KEPT || row.kind() == Kind.EDITED))
@@ -93,7 +108,11 @@ final class ItemList {
                     Kind.FAILS,
                     Kind.IGNORED,
                     draw.uses(Feature.CHUNKS) ? Kind.IGNORED : Kind.WAITS);
-            case REFRESH -> List.of(Kind.KEPT, Kind.KEPT, Kind.EDITED, Kind.EDITED);
+            // A message cannot be edited or removed.
+            case REFRESH ->
+                draw.has(Feature.MESSAGES)
+                    ? List.of(Kind.KEPT, Kind.KEPT)
+                    : List.of(Kind.KEPT, Kind.KEPT, Kind.EDITED, Kind.EDITED);
             default -> List.of();
           });
     }

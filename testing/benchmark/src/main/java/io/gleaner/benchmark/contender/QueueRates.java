@@ -36,11 +36,21 @@ final class QueueRates {
         "items consumed", "PerfTest, prefetch 500, one acknowledgement for 100", /* drain= */ true);
   }
 
+  /** Returns why PerfTest cannot run, if it cannot. */
+  static Optional<String> missingPerfTest(Site site) {
+    return Files.isDirectory(site.built("perftest"))
+        ? site.missingServers()
+        : Optional.of("PerfTest has not been fetched");
+  }
+
+  /** Returns the beginning of a command line that runs PerfTest on an existing queue. */
+  static String perfTestLine(Site site, String queue) {
+    return "java -cp '%s/*' com.rabbitmq.perf.PerfTest -h \"$GLEANER_BROKER\" -p -u %s "
+        .formatted(site.built("perftest"), queue);
+  }
+
   private List<Workload> workloads(String what, String peer, boolean drain) {
-    Optional<String> missing =
-        Files.isDirectory(site.built("perftest"))
-            ? site.missingServers()
-            : Optional.of("PerfTest has not been fetched");
+    Optional<String> missing = missingPerfTest(site);
     return List.of(
         Workload.of(
             REPORTED_ITEMS,
@@ -82,9 +92,7 @@ final class QueueRates {
 
   private Timing perfTest(boolean drain) throws Exception {
     int items = site.size(SINGLE_ITEMS);
-    String perfTest =
-        "java -cp '%s/*' com.rabbitmq.perf.PerfTest -h \"$GLEANER_BROKER\" -p -u %s "
-            .formatted(site.built("perftest"), QUEUE);
+    String perfTest = perfTestLine(site, QUEUE);
     try (QuorumQueue queue = new QuorumQueue(site.broker(), QUEUE);
         ServerPrograms programs = new ServerPrograms(site, site.current())) {
       Running fill =

@@ -1,5 +1,7 @@
 package io.gleaner.benchmark.measure;
 
+import java.util.Set;
+
 /** A group of workloads. Each measure is one section of the report. */
 public enum Measure {
   WHOLE(
@@ -105,6 +107,11 @@ Only the second half of a run is timed, which leaves out the start of the JVM, a
 """
 Two workers with an empty Java handler, or two consumers of PerfTest, drain the queues of the previous section, and are timed in the same way. \
 Gleaner also commits each result to Redis, whereas PerfTest records nothing."""),
+  INTAKE(
+      "Taking messages from a queue",
+"""
+A durable classic queue holds persistent messages of 64 bytes. `gleaner fill --from-queue` syncs them to its log, publishes them to the Job's queue and seals the Job. PerfTest only consumes them. \
+Both are timed from their start. A run counts only if every message has become an item, and if the filler has stayed within the 512 MiB that the manifests allow. The last two rows run once."""),
   WORKERS(
       "Many workers on RabbitMQ",
 """
@@ -176,7 +183,7 @@ Without sizes, eight items run. With the sizes of the previous section, as many 
 
   /** Returns true if the measure runs on a RabbitMQ and a Redis that the benchmark has started. */
   public boolean usesServers() {
-    return this == CELERY || this == FILL || this == DRAIN || this == WORKERS || this == QUIET;
+    return Set.of(CELERY, FILL, DRAIN, INTAKE, WORKERS, QUIET).contains(this);
   }
 
   /** Returns how often each program runs, given the value of {@code --repetitions}. */

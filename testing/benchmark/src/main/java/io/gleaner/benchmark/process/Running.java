@@ -8,6 +8,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** A started program. Closing it stops the program and its descendants. */
@@ -15,6 +17,7 @@ public final class Running implements AutoCloseable {
   private static final long PATIENCE_SECONDS = 3_600;
   private static final long GRACE_SECONDS = 20;
   private static final int TAIL = 2_000;
+  private static final Pattern PEAK_MEMORY = Pattern.compile("VmHWM:\\s+(\\d+) kB");
 
   private final Process process;
   private final Path log;
@@ -66,6 +69,17 @@ public final class Running implements AutoCloseable {
   /** Waits for the program's exit, and returns false if it still runs after the time limit. */
   public boolean endsWithin(Duration limit) throws InterruptedException {
     return process.waitFor(limit.toNanos(), TimeUnit.NANOSECONDS);
+  }
+
+  /** Returns the most memory that the program has used so far, or 0 once it has ended. */
+  public long peakMebibytes() {
+    try {
+      Matcher peak =
+          PEAK_MEMORY.matcher(Files.readString(Path.of("/proc/" + process.pid(), "status")));
+      return peak.find() ? Long.parseLong(peak.group(1)) / 1_024 : 0;
+    } catch (IOException e) {
+      return 0;
+    }
   }
 
   /** Returns an exception whose message has the reason and the end of the program's log. */

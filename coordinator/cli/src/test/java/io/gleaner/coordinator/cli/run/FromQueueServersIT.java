@@ -11,6 +11,7 @@ import io.gleaner.api.Result;
 import io.gleaner.coordinator.cli.run.SharedJob.Outcome;
 import io.gleaner.ledger.redis.InstalledRedis;
 import io.gleaner.queue.amqp.RealBroker;
+import io.gleaner.queue.amqp.UserQueue;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;

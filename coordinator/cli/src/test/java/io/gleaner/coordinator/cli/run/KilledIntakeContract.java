@@ -7,6 +7,7 @@ import io.gleaner.coordinator.cli.run.KilledFiller.Step;
 import io.gleaner.coordinator.cli.run.SharedJob.Outcome;
 import io.gleaner.item.Bytes;
 import io.gleaner.ledger.redis.InstalledRedis;
+import io.gleaner.queue.amqp.UserQueue;
 import io.gleaner.worker.handler.WorkContext;
 import io.gleaner.worker.handler.WorkHandler;
 import java.io.IOException;

@@ -12,7 +12,6 @@ import io.gleaner.coordinator.backend.kubernetes.ClusterJob;
 import io.gleaner.failure.Notices;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**

@@ -1,4 +1,4 @@
-package io.gleaner.coordinator.cli.run;
+package io.gleaner.queue.amqp;
 
 import com.rabbitmq.client.AMQP;
 import com.rabbitmq.client.Channel;
@@ -11,28 +11,29 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /** A queue of a user's, as its producers see it. Each call has a connection of its own. */
-record UserQueue(String broker, String name) implements AutoCloseable {
+public record UserQueue(String broker, String name) implements AutoCloseable {
   /** Something that is done on a channel. */
-  interface Request<T> {
+  public interface Request<T> {
     T on(Channel channel) throws Exception;
   }
 
-  static UserQueue declare(String broker, boolean autoDelete, Map<String, Object> arguments) {
+  public static UserQueue declare(
+      String broker, boolean autoDelete, Map<String, Object> arguments) {
     UserQueue queue = new UserQueue(broker, "orders-" + UUID.randomUUID());
     var unused = queue.ask(it -> it.queueDeclare(queue.name, true, false, autoDelete, arguments));
     return queue;
   }
 
-  void publish(String... bodies) {
+  public void publish(String... bodies) {
     publish(List.of(bodies), /* withIds= */ false);
   }
 
   /** Publishes persistent messages, whose ids are their bodies, and waits for the confirmations. */
-  void publish(List<String> bodies, boolean withIds) {
+  public void publish(List<String> bodies, boolean withIds) {
     send(bodies, withIds, null);
   }
 
-  void publishEnd() {
+  public void publishEnd() {
     send(List.of(""), /* withIds= */ false, Map.of("gleaner-end", true));
   }
 
@@ -55,15 +56,15 @@ record UserQueue(String broker, String name) implements AutoCloseable {
             });
   }
 
-  long waiting() {
+  public long waiting() {
     return ask(channel -> channel.messageCount(name));
   }
 
-  long consumers() {
+  public long consumers() {
     return ask(channel -> channel.consumerCount(name));
   }
 
-  <T> T ask(Request<T> request) {
+  public <T> T ask(Request<T> request) {
     try {
       ConnectionFactory factory = new ConnectionFactory();
       factory.setUri(broker);

@@ -1,0 +1,60 @@
+package io.gleaner.benchmark.servers;
+
+import com.rabbitmq.client.AMQP;
+import com.rabbitmq.client.Channel;
+import com.rabbitmq.client.Connection;
+import com.rabbitmq.client.ConnectionFactory;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.Map;
+import java.util.concurrent.TimeoutException;
+
+/** A durable classic queue that keeps its messages on disk, and exists until it is closed. */
+public final class ProducersQueue implements AutoCloseable {
+  private static final int MAX_UNCONFIRMED = 20_000;
+
+  private final String name;
+  private final Connection connection;
+  private final Channel channel;
+
+  public ProducersQueue(String broker, String name) throws Exception {
+    this.name = name;
+    ConnectionFactory factory = new ConnectionFactory();
+    factory.setUri(broker);
+    connection = factory.newConnection("benchmark");
+    channel = connection.createChannel();
+    // RabbitMQ 4 ignores these arguments, because all its classic queues work this way.
+    channel.queueDeclare(
+        name, true, false, false, Map.of("x-queue-mode", "lazy", "x-queue-version", 2));
+    channel.confirmSelect();
+  }
+
+  /** Publishes equal persistent messages, and waits until all are confirmed. */
+  public void publish(int count, String body, boolean withIds)
+      throws IOException, InterruptedException, TimeoutException {
+    byte[] bytes = body.getBytes(StandardCharsets.UTF_8);
+    for (int number = 1; number <= count; number++) {
+      AMQP.BasicProperties properties =
+          new AMQP.BasicProperties.Builder()
+              .deliveryMode(2)
+              .messageId(withIds ? "order-" + number : null)
+              .build();
+      channel.basicPublish("", name, properties, bytes);
+      if (number % MAX_UNCONFIRMED == 0 || number == count) {
+        channel.waitForConfirmsOrDie(/* timeout= */ 600_000);
+      }
+    }
+  }
+
+  /** Returns how many messages have not been delivered. */
+  public long ready() throws IOException {
+    return channel.messageCount(name);
+  }
+
+  @Override
+  public void close() throws IOException {
+    try (connection) {
+      channel.queueDelete(name);
+    }
+  }
+}
