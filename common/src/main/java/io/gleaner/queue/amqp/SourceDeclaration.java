@@ -6,6 +6,7 @@ import io.gleaner.failure.GleanerException;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -36,7 +37,7 @@ record SourceDeclaration(Connection connection, String name) {
           argument.equals("x-queue-type") && value.equals("stream"),
           "The queue %s is a stream, from which messages cannot be taken. Use a classic or a quorum queue."
               .formatted(name));
-      known.put(argument, "longstr".equals(found.group(3)) ? value : typed(value));
+      known.put(argument, Objects.equals(found.group(3), "longstr") ? value : typed(value));
     }
   }
 
