@@ -43,9 +43,11 @@ public final class Diagnosis {
       return Optional.of(say.resultsFull());
     } else if (facts.probe().outputWaits()) {
       return Optional.of(say.outputWaits());
-    } else if (job.soloWaiters().count() >= job.unfinished() && areAllItemsStuck(job)) {
+    } else if (job.soloWaiters().count() > 0 && areAllItemsStuck(job)) {
       return Optional.of(say.itemsWaiting(facts.waits().solo()));
-    } else if (job.pausedMillis() > 0 || facts.waits().pause().isPresent()) {
+    } else if (job.pausedMillis() > 0
+        || facts.waits().pause().isPresent()
+        || isBetweenPauses(job)) {
       return Optional.of(say.paused(facts.waits().pause(), facts.unchangedMillis().orElse(0)));
     }
     return facts
@@ -101,6 +103,11 @@ public final class Diagnosis {
   /** Returns true if some items have succeeded, and all others have asked to wait twice since. */
   static boolean areAllItemsStuck(JobSummary job) {
     return job.done() > 0 && job.soloWaiters().stuck() >= Math.max(1, job.unfinished());
+  }
+
+  /** A short pause is often over when the Job is looked at, although the next one follows. */
+  static boolean isBetweenPauses(JobSummary job) {
+    return areAllItemsStuck(job) && !job.responsiveWorkers().isEmpty() && !isRunning(job);
   }
 
   /** Returns true if the summary shows a running item at a worker whose heartbeats arrive. */

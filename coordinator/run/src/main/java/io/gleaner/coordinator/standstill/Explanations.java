@@ -88,9 +88,14 @@ record Explanations(JobSummary job) {
             .filter(it -> items.indexes().contains(it.index()))
             .map(it -> " (%s: %s)".formatted(it.item(), reason(it)))
             .orElse("");
+    long others = job.unfinished() - items.count();
+    String template =
+        others > 0
+            ? "all remaining items of job %1$s ask to wait, which ends by itself if a service is down. Of them, %2$s kept asking while other items succeeded%4$s."
+            : "job %1$s has only %2$s left, which %3$s asking to wait although other items have succeeded%4$s.";
     return of(
         Cause.ITEMS_WAITING,
-        "job %1$s has only %2$s left, which %3$s asking to wait although other items have succeeded%4$s. To give up %5$s, run: gleaner cancel %1$s --item %6$s",
+        template + " To give up %5$s, run: gleaner cancel %1$s --item %6$s",
         Texts.count(items.count(), "item"),
         isOne ? "keeps" : "keep",
         example,
@@ -108,7 +113,7 @@ record Explanations(JobSummary job) {
             .map(
                 it ->
                     "%s has paused the Job for %s: %s"
-                        .formatted(it.item(), Texts.about(it.millis()), reason(it)))
+                        .formatted(it.item(), lengthOf(it), reason(it)))
             .orElse("an item has paused the Job, and its log has the error");
     if (unchangedMillis >= LONG_PAUSE_MILLIS) {
       message +=
@@ -124,10 +129,14 @@ record Explanations(JobSummary job) {
       return "To end the Job, run: " + cancel;
     }
     String template =
-        Diagnosis.areAllItemsStuck(job)
+        job.unfinished() == 1
             ? "To give up that item, run: %s --item %s. To end the Job, leave out --item"
-            : "To end the Job, run: %s. To give up only that item, add: --item %s";
+            : "If a service is down, the Job continues by itself when it is back. To end the Job, run: %s. To give up only that item, add: --item %s";
     return template.formatted(cancel, report.get().index() + 1);
+  }
+
+  private static String lengthOf(PauseReport pause) {
+    return pause.millis() < 1_000 ? pause.millis() + " ms" : Texts.about(pause.millis());
   }
 
   private static String reason(PauseReport report) {

@@ -61,9 +61,10 @@ public record FactReader(
   /** Diagnoses the Job from its summary, its reports of waits, and these further facts. */
   Optional<Standstill> lookAt(JobSummary job, Probe probe) {
     Waits waits = Waits.NONE;
-    if (job.pausedMillis() > 0 || job.soloWaiters().count() > 0) {
+    boolean isPaused = job.pausedMillis() > 0 || Diagnosis.isBetweenPauses(job);
+    if (isPaused || job.soloWaiters().count() > 0) {
       waits = latest(PauseReport.parse(pauseReports(0)), Waits.NONE);
-      waits = job.pausedMillis() > 0 ? waits : waits.withoutPause();
+      waits = isPaused ? waits : waits.withoutPause();
     }
     return Diagnosis.of(new Facts(job, OptionalLong.empty(), waits, probe));
   }

@@ -232,6 +232,47 @@ class DiagnosisTest {
         .contains(". To give up that item, run: gleaner cancel memory --item 3");
   }
 
+  @Test
+  void aLateBadItemDoesNotHideThoseThatWaitAlone() {
+    fill(MemoryServers.SPEC, 4);
+    join("working", 0);
+    for (int good = 1; good <= 2; good++) {
+      askToWait(0);
+      servers.server.advance(60_000);
+      join("working", 0);
+      commit(Samples.commit(claim(good)));
+    }
+    for (long index : List.of(0L, 3L, 0L, 3L)) {
+      servers.server.advance(60_000);
+      askToWait(index);
+    }
+    Explanations say = new Explanations(ledger.reading().summary().orElseThrow());
+
+    assertThat(causeNow()).contains(Cause.ITEMS_WAITING);
+    assertThat(say.itemsWaiting(Optional.empty()).message())
+        .startsWith("all remaining items")
+        .endsWith("gleaner cancel memory --item 1");
+  }
+
+  @Test
+  void anOutageIsNamedBetweenPausesAndNoGoodItemIsToBeCancelled() {
+    fill(MemoryServers.SPEC);
+    join("working", 0);
+    commit(Samples.commit(claim(0)));
+    for (long index : List.of(1L, 2L, 1L, 2L)) {
+      askToWait(index);
+      servers.server.advance(60_000);
+    }
+    join("working", 0);
+    PauseReport report = new PauseReport(2, 100, "item 3", "exited with 75", "");
+    Explanations say = new Explanations(ledger.reading().summary().orElseThrow());
+
+    assertThat(causeNow()).contains(Cause.PAUSED);
+    assertThat(say.paused(Optional.of(report), 60_000).message())
+        .contains("for 100 ms", "continues by itself")
+        .doesNotContain("To give up that item");
+  }
+
   private void askToWait(long index) {
     Commit it = Samples.failed(claim(index), 1, AttemptOutcome.Kind.IGNORED);
     commit(new Commit(it.grant(), 1, it.item(), it.outcome(), 0, 5_000));
@@ -242,8 +283,12 @@ class DiagnosisTest {
   }
 
   private void fill(LedgerSpec spec) {
+    fill(spec, 3);
+  }
+
+  private void fill(LedgerSpec spec, int items) {
     try (JobSession session = servers.open("fill", spec, false)) {
-      servers.filler(session, MemoryServers.input(3)).fill(true);
+      servers.filler(session, MemoryServers.input(items)).fill(true);
     }
   }
 
