@@ -19,10 +19,14 @@ import io.gleaner.coordinator.messages.RoundDecision;
 import io.gleaner.failure.FrontEnd;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.failure.Remedy;
+import io.gleaner.item.Bytes;
 import io.gleaner.ledger.JobSummary;
+import io.gleaner.ledger.LedgerSpec;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** The list of a run or a fill whose items are the messages of a queue. Close it after the run. */
@@ -32,6 +36,8 @@ public final class MessageList implements ListInput, AutoCloseable {
   private final boolean update;
   private final Optional<Path> resultFile;
   private InputRule rule;
+  private Optional<Duration> deadline = Optional.empty();
+  private Consumer<Bytes> firstItem = body -> {};
   private @Nullable JobMessages messages;
 
   /**
@@ -46,6 +52,12 @@ public final class MessageList implements ListInput, AutoCloseable {
     this.rule = wanted;
     this.update = update;
     this.resultFile = resultFile;
+  }
+
+  /** Shows the log's first item to a listener, because no message can be looked at in advance. */
+  public MessageList whenFirstItem(Consumer<Bytes> listener) {
+    firstItem = listener;
+    return this;
   }
 
   /** Throws a configuration error unless both the Job and the input take messages, or neither. */
@@ -84,6 +96,7 @@ public final class MessageList implements ListInput, AutoCloseable {
     list.messages =
         list.connect(
             servers.job(), Optional.of(servers.endpoints()), servers.caller(), frontEnd, stop);
+    list.messages.whenFirstItem(list.firstItem);
     list.messages.lock(earlier.stored().isPresent() || earlier.leftByUpdate().isPresent());
     return EarlierJob.find(servers, servers.summary(role, stop), earlier.queue(), role, stop);
   }
@@ -129,7 +142,11 @@ public final class MessageList implements ListInput, AutoCloseable {
   }
 
   /** Carries out the decision about an existing Job, as far as it concerns the log. */
-  RoundDecision decide(JobSummary job, boolean redo) {
+  RoundDecision decide(JobSummary job, LedgerSpec asked, boolean redo) {
+    deadline =
+        Optional.of(asked.activeDeadlineMillis())
+            .filter(millis -> millis != LedgerSpec.UNSET)
+            .map(Duration::ofMillis);
     return locked().decide(job, update, redo);
   }
 
@@ -186,7 +203,9 @@ public final class MessageList implements ListInput, AutoCloseable {
   /** A dry run has not locked the log, and gets only the messages that are in it. */
   @Override
   public ItemCursor read(boolean hasResults) {
-    return messages == null ? JobMessages.peek(source.log(), rule) : messages.readAll(rule);
+    return messages == null
+        ? JobMessages.peek(source.log(), rule)
+        : messages.readAll(rule, deadline);
   }
 
   @Override

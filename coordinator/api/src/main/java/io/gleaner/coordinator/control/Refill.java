@@ -199,7 +199,9 @@ final class Refill implements AutoCloseable {
       messages.resume(session.summary());
       return rule;
     }
-    if (messages.decide(session.summary(), request.has(Flag.REDO_ALL)).keepsJob()) {
+    if (messages
+        .decide(session.summary(), options.asked(), request.has(Flag.REDO_ALL))
+        .keepsJob()) {
       return rule;
     }
     try (ReplacedJob existing = ReplacedJob.lead(servers, session, options, stop)) {

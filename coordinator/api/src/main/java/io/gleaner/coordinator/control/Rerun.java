@@ -103,7 +103,10 @@ public final class Rerun {
       return rule;
     }
     if (messages.isPresent()
-        && messages.get().decide(stored.get(), beginsRedo(stored.get(), rule)).keepsJob()) {
+        && messages
+            .get()
+            .decide(stored.get(), options.asked(), beginsRedo(stored.get(), rule))
+            .keepsJob()) {
       return rule;
     }
     boolean mayRemake =

@@ -9,6 +9,7 @@ enum EndReason {
   SILENCE("silence", "no message came in time", false),
   TOO_MANY_IDS("too-many-ids", "it cannot remember more message ids", true),
   LOG_FULL("log-full", "one Job cannot have more items", true),
+  DEADLINE("deadline", "it had lasted as long as the Job's deadline", true),
   JOB_ENDED("job-ended", "the Job had ended", true);
 
   /** The word in the log. */

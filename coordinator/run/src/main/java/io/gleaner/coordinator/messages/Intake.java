@@ -9,8 +9,9 @@ import io.gleaner.queue.SourceQueue.Message;
 import io.gleaner.queue.SourceQueue.Subscription;
 import java.time.Duration;
 import java.util.List;
-import java.util.function.BooleanSupplier;
+import java.util.Optional;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,19 +37,21 @@ record Intake(
   /**
    * Takes messages until the log's open round has ended.
    *
+   * @param earlyEnd gives a reason to end the round that does not depend on the queue
    * @param synced is called whenever the log has further synced lines
    * @throws StoppedException if the work is stopped first, which leaves the round open
    */
-  void takeRound(MessageLog log, BooleanSupplier jobHasEnded, Runnable synced) {
+  void takeRound(MessageLog log, Supplier<Optional<EndReason>> earlyEnd, Runnable synced) {
     retry.insistOn(queue::check);
-    EndReason reason = retry.insist(() -> consume(log, jobHasEnded, synced));
+    EndReason reason = retry.insist(() -> consume(log, earlyEnd, synced));
     log.write(new LogLine.End(reason, retry.insist(queue::depth).waiting()));
   }
 
-  private EndReason consume(MessageLog log, BooleanSupplier jobHasEnded, Runnable synced) {
+  private EndReason consume(
+      MessageLog log, Supplier<Optional<EndReason>> earlyEnd, Runnable synced) {
     long waiting = awaitNoConsumer(log.state.mayHaveHiddenConsumer());
     RoundEnd end = new RoundEnd(source, queue, clock, waiting, log.state.hasEndMessage());
-    EndReason reason = reasonToEnd(log.state, jobHasEnded, end);
+    EndReason reason = reasonToEnd(log.state, earlyEnd, end);
     if (reason != null) {
       if (log.state.mayHaveHiddenConsumer()) {
         log.write(LogLine.Consumer.STOPPED);
@@ -61,7 +64,7 @@ record Intake(
       while (reason == null && retry.stopToken().pause(Duration.ZERO)) {
         int count = takeBatch(messages, log, synced);
         end.afterBatch(count, log.state.hasEndMessage());
-        reason = reasonToEnd(log.state, jobHasEnded, end);
+        reason = reasonToEnd(log.state, earlyEnd, end);
       }
       // Messages that are on their way are taken too: a requeue would count against their limit.
       log.write(LogLine.Consumer.STOPPING);
@@ -80,9 +83,10 @@ record Intake(
   }
 
   private @Nullable EndReason reasonToEnd(
-      LogState state, BooleanSupplier jobHasEnded, RoundEnd end) {
-    if (jobHasEnded.getAsBoolean()) {
-      return EndReason.JOB_ENDED;
+      LogState state, Supplier<Optional<EndReason>> earlyEnd, RoundEnd end) {
+    Optional<EndReason> early = earlyEnd.get();
+    if (early.isPresent()) {
+      return early.get();
     }
     if (state.items() >= LedgerSpec.MAX_ITEMS - 4L * WINDOW) {
       return EndReason.LOG_FULL;

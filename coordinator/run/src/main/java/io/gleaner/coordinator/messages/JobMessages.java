@@ -19,6 +19,8 @@ import io.gleaner.failure.FrontEnd;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.failure.Notices;
 import io.gleaner.failure.Remedy;
+import io.gleaner.item.Bytes;
+import io.gleaner.item.WorkItem;
 import io.gleaner.ledger.JobSummary;
 import io.gleaner.queue.SourceQueue;
 import java.nio.file.Files;
@@ -27,7 +29,9 @@ import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -46,6 +50,7 @@ public final class JobMessages implements AutoCloseable {
   private final StopSignal closed = new StopSignal();
   private final StopToken stop;
   private final SourceQueue queue;
+  private final AtomicReference<Consumer<Bytes>> firstItem = new AtomicReference<>(body -> {});
 
   private @Nullable MessageLog log;
   private @Nullable MessageItems items;
@@ -158,6 +163,9 @@ public final class JobMessages implements AutoCloseable {
       reportWaiting();
     } else if (decision == RoundDecision.RESUME && later > 0) {
       notices.say("the message log " + aboutLater);
+    } else if (decision == RoundDecision.RESUME && update) {
+      notices.say(
+          "job %s has not ended, so it is resumed, and takes no new messages yet.".formatted(job));
     } else if (decision == RoundDecision.CONTINUE_ROUND || later > 0) {
       // The process that has ended the round may have died before it said so.
       state().summarizeTo(notices);
@@ -240,16 +248,45 @@ public final class JobMessages implements AutoCloseable {
     return new MessageMark(state().header().orElseThrow().log(), state().rounds());
   }
 
-  /** Returns the whole log as the list for an update. Reading it completes an open round. */
-  public ItemCursor readAll(InputRule rule) {
-    return items(state().rounds(), rule, () -> false).items();
+  /**
+   * Returns the whole log as the list for an update. Reading it completes an open round. No Job
+   * watches that round, and none of its items runs yet, so it is announced and limited here.
+   *
+   * @param deadline the Job's deadline, if it has one
+   */
+  public ItemCursor readAll(InputRule rule, Optional<Duration> deadline) {
+    if (state().isRoundOpen() && !(source.until() instanceof Until.Drained)) {
+      notices.say(
+          "round %s takes messages from the queue %s until %s. The new and the failed items run after that. To run them now, stop this and repeat it without %s."
+              .formatted(
+                  state().rounds(),
+                  source.queue(),
+                  source.until() instanceof Until.Silence silence
+                      ? "none has come for " + Texts.about(silence.duration().toMillis())
+                      : "an end message comes",
+                  frontEnd == FrontEnd.JAVA ? "untilEndMessage() or untilSilence()" : "--until"));
+    }
+    StopSignal timeout = deadline.map(StopSignal::new).orElseGet(StopSignal::new);
+    return items(state().rounds(), rule, timeout::requested, EndReason.DEADLINE).items();
+  }
+
+  /** Shows the log's first item to a listener, when it is first read. */
+  public void whenFirstItem(Consumer<Bytes> listener) {
+    firstItem.set(listener);
+  }
+
+  private void showIfFirst(WorkItem item) {
+    if (item.index() == 0) {
+      firstItem.getAndSet(body -> {}).accept(item.body());
+    }
   }
 
   /** Opens the items of a Job that this process leads. */
   public ItemSource open(JobSession session, JobFiles files) {
     InputRule rule = JobParameters.inputRule(session.spec().parameters());
     if (!rule.updated()) {
-      return items(rule.messages().round(), rule, () -> session.summary().ended());
+      return items(
+          rule.messages().round(), rule, () -> session.summary().ended(), EndReason.JOB_ENDED);
     }
     GleanerException.refuseIf(
         !Spool.hasEnd(files.items()),
@@ -258,8 +295,16 @@ public final class JobMessages implements AutoCloseable {
     return new Spool(files.items());
   }
 
-  private MessageItems items(int round, InputRule rule, BooleanSupplier jobHasEnded) {
-    items = new MessageItems(log(), round, rule.cleaned(), intake(), closed, jobHasEnded);
+  private MessageItems items(int round, InputRule rule, BooleanSupplier mustEnd, EndReason why) {
+    items =
+        new MessageItems(
+            log(),
+            round,
+            rule.cleaned(),
+            this::showIfFirst,
+            intake(),
+            closed,
+            () -> mustEnd.getAsBoolean() ? Optional.of(why) : Optional.empty());
     return items;
   }
 

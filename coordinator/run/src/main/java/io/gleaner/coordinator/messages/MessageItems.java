@@ -5,9 +5,12 @@ import io.gleaner.coordinator.concurrent.StopSignal;
 import io.gleaner.coordinator.concurrent.StoppedException;
 import io.gleaner.coordinator.input.ItemCursor;
 import io.gleaner.coordinator.input.ItemSource;
+import io.gleaner.item.WorkItem;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,12 +25,13 @@ final class MessageItems implements ItemSource {
   private final MessageLog log;
   private final int round;
   private final boolean trimsNewline;
+  private final Consumer<WorkItem> listener;
   private final Intake intake;
   private final StopSignal closed;
-  private final BooleanSupplier jobHasEnded;
+  private final Supplier<Optional<EndReason>> earlyEnd;
 
   private volatile OptionalLong total;
-  private volatile boolean jobEnded;
+  private volatile Optional<EndReason> foundEnd = Optional.empty();
   private @Nullable Thread taking;
   private @Nullable RuntimeException failure;
 
@@ -38,21 +42,24 @@ final class MessageItems implements ItemSource {
    * Creates the items of a log, which they do not close.
    *
    * @param closed is requested on closing, and must stop the intake
-   * @param jobHasEnded may block, and throws if the Job is gone
+   * @param earlyEnd gives a reason to end the round now. It may block, and throws if the Job is
+   *     gone
    */
   MessageItems(
       MessageLog log,
       int round,
       boolean trimsNewline,
+      Consumer<WorkItem> listener,
       Intake intake,
       StopSignal closed,
-      BooleanSupplier jobHasEnded) {
+      Supplier<Optional<EndReason>> earlyEnd) {
     this.log = log;
     this.round = round;
     this.trimsNewline = trimsNewline;
+    this.listener = listener;
     this.intake = intake;
     this.closed = closed;
-    this.jobHasEnded = jobHasEnded;
+    this.earlyEnd = earlyEnd;
     this.readable = log.syncedLength();
     this.total =
         log.state.hasEnded(round)
@@ -62,7 +69,8 @@ final class MessageItems implements ItemSource {
 
   @Override
   public ItemCursor items() {
-    return new LogCursor(log.path(), log.lines(), this::awaitLines, round, trimsNewline);
+    return new LogCursor(log.path(), log.lines(), this::awaitLines, round, trimsNewline)
+        .watchedBy(listener);
   }
 
   private synchronized long awaitLines(long offset) {
@@ -87,7 +95,7 @@ final class MessageItems implements ItemSource {
 
   private void take() {
     try {
-      intake.takeRound(log, () -> jobEnded, this::showSyncedLines);
+      intake.takeRound(log, () -> foundEnd, this::showSyncedLines);
     } catch (StoppedException e) {
       fail(e);
       return;
@@ -98,8 +106,8 @@ final class MessageItems implements ItemSource {
   }
 
   private void watchJob() {
-    while (!jobEnded && closed.pause(JOB_CHECK_INTERVAL) && total.isEmpty()) {
-      jobEnded = jobHasEnded.getAsBoolean();
+    while (foundEnd.isEmpty() && closed.pause(JOB_CHECK_INTERVAL) && total.isEmpty()) {
+      foundEnd = earlyEnd.get();
     }
   }
 

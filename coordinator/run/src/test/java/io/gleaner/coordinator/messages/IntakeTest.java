@@ -332,7 +332,7 @@ class IntakeTest {
         log.write(new LogLine.Round("q"));
       }
       new Intake(source, queue, new RetryLoop(clock, notices), () -> queue.nanos, MAX_IDS)
-          .takeRound(log, () -> false, () -> {});
+          .takeRound(log, Optional::empty, () -> {});
       log.state.summarizeTo(notices);
     }
     return said.get(said.size() - 1);

@@ -76,7 +76,7 @@ final class CommandAdvice {
     for (String name : names) {
       String quoted = Pattern.quote(name);
       String advice;
-      if (firstItem.matches("(?is)\\s*\\{.*\"" + quoted + "\"\\s*:.*")) {
+      if (hasKey(firstItem, name)) {
         advice = "To read each line as JSON, add --jsonl.";
       } else if (firstItem.matches("(?is)(.*[,;\t])? *\"?" + quoted + "\"? *([,;\t].*)?")) {
         advice = "To read the input as a table with a header, give it with --csv FILE.";
@@ -88,6 +88,20 @@ final class CommandAdvice {
               .formatted(name, advice));
     }
     return Optional.empty();
+  }
+
+  /** Returns a warning like {@link #unsplitItemsWarning}, for the first message of a queue. */
+  static Optional<String> unsplitMessagesWarning(Set<String> names, String firstMessage) {
+    return names.stream()
+        .filter(name -> hasKey(firstMessage, name))
+        .findFirst()
+        .map(
+            "the command gets {%s} as it is, because each message is taken whole. To use the fields of its JSON, add --columns. To run the logged messages again, also add --redo-all."
+                ::formatted);
+  }
+
+  private static boolean hasKey(String json, String name) {
+    return json.matches("(?is)\\s*\\{.*\"" + Pattern.quote(name) + "\"\\s*:.*");
   }
 
   /** Refuses a command whose program is missing, unless the program depends on the item. */

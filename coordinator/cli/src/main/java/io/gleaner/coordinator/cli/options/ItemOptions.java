@@ -136,6 +136,7 @@ public final class ItemOptions {
 
   private InputNotices notices = new InputNotices();
   private Consumer<Bytes> firstCheck = first -> {};
+  private Consumer<Bytes> messageCheck = first -> {};
 
   /** Takes GNU parallel's {@code -n} and the number of items that run at once. Call it first. */
   public void fitWorkers(@Nullable Integer maxArgs, int parallelism) {
@@ -213,10 +214,16 @@ public final class ItemOptions {
     }
     require(job != null, "--from-queue needs a name for the Job and its log: add --job NAME.");
     return new MessageList(
-        queue.source(Objects.requireNonNull(job), cut().maxItemBytes(), common),
-        rule(),
-        update || refresh,
-        resultFile);
+            queue.source(Objects.requireNonNull(job), cut().maxItemBytes(), common),
+            rule(),
+            update || refresh,
+            resultFile)
+        .whenFirstItem(first -> messageCheck.accept(first));
+  }
+
+  /** Sets who looks at the first message of a queue. It may warn, but must not refuse it. */
+  void checkFirstMessage(Consumer<Bytes> check) {
+    messageCheck = check;
   }
 
   /** Returns the columns that {@code --key} names, if any. */

@@ -291,6 +291,12 @@ public final class WorkOptions extends HandlerOptions {
                 .ifPresent(context::say);
           }
         });
+    if (!settings().columns() && !settings().isStream()) {
+      items.checkFirstMessage(
+          first ->
+              CommandAdvice.unsplitMessagesWarning(namesMeantAsColumns(), first.text())
+                  .ifPresent(context::say));
+    }
     items.checkNeeds(settings().needs(), order, context);
   }
 

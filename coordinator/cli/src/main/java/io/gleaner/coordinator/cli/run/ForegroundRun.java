@@ -257,6 +257,10 @@ final class ForegroundRun extends Foreground {
     if (batch.isPresent() && !work.handler().needs().isPerItem()) {
       return batch.get().retrySentence();
     }
+    if (options.items.fromQueue()) {
+      return "To try again, repeat the run with --refresh and without --until. To accept messages that can never succeed, add --tolerate-failed-items %s."
+          .formatted(job.failed());
+    }
     if (options.items.mayChange()) {
       return "The same command tries again.";
     }

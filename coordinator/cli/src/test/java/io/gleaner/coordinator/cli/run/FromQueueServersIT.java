@@ -96,6 +96,27 @@ class FromQueueServersIT {
   }
 
   @Test
+  void aLaterRoundSaysWhatItWaitsForAndEndsAtTheDeadline() {
+    queue.publish("a");
+    ok(fill(""));
+    assertThat(work()).containsExactly("a");
+    queue.publish("b");
+
+    assertThat(ok(fill(" --update --until=end --active-deadline=5s")).err())
+        .contains("round 2 takes messages", "until an end message comes", "without --until")
+        .contains("took 1 message ", "as long as the Job's deadline");
+  }
+
+  @Test
+  void aForgottenColumnsOptionGetsAWarning() {
+    queue.publish("{\"order\":1}");
+
+    assertThat(ok(job.gleaner(line("run", queue.name()) + " echo {order}")).err())
+        .containsOnlyOnce("gets {order} as it is")
+        .contains("add --columns");
+  }
+
+  @Test
   void aSecondFillerWaitsForTheFirstAndTakesNothing() {
     CompletableFuture<Outcome> first = SharedJob.inBackground(() -> fill(" --until=end"));
     await(() -> queue.consumers() == 1);
