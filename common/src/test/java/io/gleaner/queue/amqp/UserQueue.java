@@ -4,16 +4,18 @@ import com.rabbitmq.client.AMQP;
 import com.rabbitmq.client.Channel;
 import com.rabbitmq.client.Connection;
 import com.rabbitmq.client.ConnectionFactory;
+import com.rabbitmq.client.DefaultConsumer;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** A queue of a user's, as its producers see it. Each call has a connection of its own. */
 public record UserQueue(String broker, String name) implements AutoCloseable {
   /** Something that is done on a channel. */
-  public interface Request<T> {
+  private interface Request<T> {
     T on(Channel channel) throws Exception;
   }
 
@@ -64,7 +66,21 @@ public record UserQueue(String broker, String name) implements AutoCloseable {
     return ask(channel -> channel.consumerCount(name));
   }
 
-  public <T> T ask(Request<T> request) {
+  /** Takes the first message, and returns whether it had been delivered before. */
+  public boolean takeIsRedelivered() {
+    return ask(channel -> channel.basicGet(name, true).getEnvelope().isRedeliver());
+  }
+
+  /** Does something while another program consumes the queue without acknowledging. */
+  public <T> T whileConsumed(Supplier<T> action) {
+    return ask(
+        channel -> {
+          var unused = channel.basicConsume(name, new DefaultConsumer(channel));
+          return action.get();
+        });
+  }
+
+  private <T> T ask(Request<T> request) {
     try {
       ConnectionFactory factory = new ConnectionFactory();
       factory.setUri(broker);

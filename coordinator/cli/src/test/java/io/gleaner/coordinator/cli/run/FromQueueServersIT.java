@@ -204,8 +204,7 @@ class FromQueueServersIT {
 
     assertThat(log).doesNotExist();
     assertThat(job.gleaner("status j").code()).isEqualTo(2);
-    assertThat(queue.ask(it -> it.basicGet(queue.name(), true)).getEnvelope().isRedeliver())
-        .isFalse();
+    assertThat(queue.takeIsRedelivered()).isFalse();
     ok(job.gleaner("fill --job=j ::: a"));
     refused(fill(""), "was started with a list");
   }

@@ -2,7 +2,6 @@ package io.gleaner.coordinator.cli.run;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.rabbitmq.client.DefaultConsumer;
 import io.gleaner.coordinator.cli.run.KilledFiller.Step;
 import io.gleaner.coordinator.cli.run.SharedJob.Outcome;
 import io.gleaner.item.Bytes;
@@ -149,12 +148,7 @@ abstract class KilledIntakeContract {
       assertRefused(fillFrom(reader, queue), "may not read");
 
       control("set_permissions", "reader", "^$", "^$", "^orders-");
-      Outcome beside =
-          queue.ask(
-              channel -> {
-                var unused = channel.basicConsume(queue.name(), new DefaultConsumer(channel));
-                return fillFrom(reader, queue);
-              });
+      Outcome beside = queue.whileConsumed(() -> fillFrom(reader, queue));
       assertRefused(beside, "has another consumer");
       assertThat(fillFrom(reader, queue).err()).contains("took 1 message ", "is sealed");
     }
