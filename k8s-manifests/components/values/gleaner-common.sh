@@ -39,6 +39,7 @@ gleaner_has() {
 # Adds each argument, which has the form --name or --name=value, unless gleaner_options already has that option.
 gleaner_add_defaults() {
   for gleaner_default; do
+    if [ "${gleaner_default%%=*}" = --results ] && gleaner_has --discard-results; then continue; fi
     gleaner_has "${gleaner_default%%=*}" || gleaner_options="$gleaner_options $(gleaner_quote "$gleaner_default")"
   done
 }

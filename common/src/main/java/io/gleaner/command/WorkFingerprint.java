@@ -6,7 +6,6 @@ import io.gleaner.prepare.Preparation;
 import io.gleaner.settings.HandlerSettings;
 import io.gleaner.settings.JobSettings;
 import io.gleaner.settings.Setting;
-import java.io.File;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -15,7 +14,6 @@ import java.util.Objects;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
  * Computes a digest of what a worker does with an item, on which equal workers on different
@@ -33,11 +31,9 @@ public record WorkFingerprint(
     SortedSet<String> terms = new TreeSet<>(options());
     code.forEach(file -> terms.add(contentOf(file.path(), file.kind() == NamedFile.Kind.PACKAGE)));
     reading.functions().forEach((name, body) -> terms.add(name + body.replaceAll("\\s+", " ")));
-    String classPath = handler.classpath();
-    if (classPath != null) {
-      Stream.of(classPath.split(File.pathSeparator, -1))
-          .forEach(entry -> terms.add(contentOf(Path.of(entry), /* isPackage= */ false)));
-    }
+    handler
+        .classpathEntries()
+        .forEach(entry -> terms.add(contentOf(Path.of(entry), /* isPackage= */ false)));
     String line = command.stream().map(Bytes::latin1).collect(Collectors.joining("\0"));
     String call =
         withoutFolders(Names.encode(Objects.toString(handler.handler(), "")) + " " + line, code);

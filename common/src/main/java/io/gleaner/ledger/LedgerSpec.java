@@ -79,6 +79,11 @@ public record LedgerSpec(
     return speculate ? leaseMillis : Math.min(leaseMillis, DEFAULT_LEASE_MILLIS);
   }
 
+  /** Returns whether the ledger keeps no results. {@code spec.lua} looks for the same text. */
+  public boolean discardsResults() {
+    return parameters.contains(",\"discardResults\":true");
+  }
+
   /**
    * Returns true if the Job starts its longest items first, which its {@link #parameters} record in
    * the JSON object {@code order}. They are not parsed, because starting a parser slows a short

@@ -55,6 +55,12 @@ public record WorkerInfo(
     return new WorkerInfo(id, host, pid, state, done, running, slots, items, errorText(message));
   }
 
+  /** Returns a copy that leaves this many items out of those that are running. */
+  public WorkerInfo withFewerRunning(int count) {
+    int fewer = Math.max(0, running - count);
+    return new WorkerInfo(id, host, pid, state, done, fewer, slots, items, error);
+  }
+
   /** Returns a message as one line of limited length, without the login of any URI in it. */
   public static String errorText(String message) {
     return OneLine.of(message.replaceAll("://\\S*@", "://"), MAX_ERROR_LENGTH);

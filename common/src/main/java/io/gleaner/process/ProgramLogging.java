@@ -85,7 +85,7 @@ public final class ProgramLogging extends LogbackServiceProvider {
    * Writes each log message to standard error with the prefix "gleaner: " and without a stack
    * trace.
    */
-  private static final class MessageAppender extends AppenderBase<ILoggingEvent> {
+  static final class MessageAppender extends AppenderBase<ILoggingEvent> {
     @Override
     protected void append(ILoggingEvent event) {
       String line =

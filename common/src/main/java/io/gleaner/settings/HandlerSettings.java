@@ -51,6 +51,7 @@ import io.gleaner.resources.Capacity;
 import io.gleaner.resources.ItemResources;
 import io.gleaner.resources.ItemResources.Resource;
 import io.gleaner.settings.Setting.Applier;
+import java.io.File;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumSet;
@@ -151,6 +152,27 @@ public record HandlerSettings(Settings values) {
   /** Returns the jars and folders of a Java handler, or null for a command. */
   public @Nullable String classpath() {
     return values.getOrNull(CLASSPATH);
+  }
+
+  /**
+   * Returns the entries of a Java handler's class path. As for {@code java}, an entry such as
+   * {@code lib/*} stands for the jars that the folder has now.
+   */
+  public List<String> classpathEntries() {
+    String text = classpath();
+    return text == null
+        ? List.of()
+        : Stream.of(text.split(File.pathSeparator, -1)).flatMap(HandlerSettings::jarsOf).toList();
+  }
+
+  private static Stream<String> jarsOf(String entry) {
+    if (!entry.equals("*") && !entry.endsWith("/*")) {
+      return Stream.of(entry);
+    }
+    String folder = entry.substring(0, entry.length() - 1);
+    String[] names =
+        new File(folder + ".").list((parent, name) -> name.matches("(?s).*\\.(jar|JAR)"));
+    return names == null ? Stream.of(entry) : Stream.of(names).sorted().map(folder::concat);
   }
 
   /**

@@ -255,7 +255,7 @@ public final class JobSettings {
               .field("handler.classpath")
               .method("handler")
               .help(
-                  "Process items with a Java WorkHandler instead of a command. PATH is its class path: jars and folders, separated by colons."));
+                  "Process items with a Java WorkHandler instead of a command. PATH is its class path: jars and folders, separated by colons. 'lib/*' stands for all jars in lib."));
 
   public static final Setting<String> HANDLER =
       declare(
@@ -640,6 +640,14 @@ public final class JobSettings {
               .require(atLeast(1L), "must be at least 1 byte.")
               .help(
                   "Workers stop taking items while this much output is waiting to be collected. Default: ${DEFAULT-VALUE}."));
+
+  public static final Setting<Boolean> DISCARD_RESULTS =
+      declare(
+          forLedger("--discard-results", SettingType.SWITCH)
+              .method("discardResults")
+              .resuming(FIXED)
+              .help(
+                  "Record only which items are done, and the dead letters. Use this for a Job that only has side effects, which then needs no collector."));
 
   public static final Setting<Boolean> SPECULATE =
       declare(

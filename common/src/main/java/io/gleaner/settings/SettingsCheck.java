@@ -83,6 +83,7 @@ public final class SettingsCheck {
     check.checkItemSizes();
     check.checkItemDefaults();
     check.checkOrder();
+    check.checkDiscarding();
   }
 
   private <T> void checkValue(Setting<T> setting) {
@@ -93,6 +94,25 @@ public final class SettingsCheck {
       }
     } else if (settings.has(setting)) {
       setting.check(settings.get(setting), problem -> refuse(setting, problem));
+    }
+  }
+
+  private void checkDiscarding() {
+    if (!settings.get(JobSettings.DISCARD_RESULTS)) {
+      return;
+    }
+    for (Setting<?> other : List.of(JobSettings.OUTPUT, JobSettings.WHEN_NEWER)) {
+      if (settings.has(other)) {
+        refuse(
+            other,
+            "needs the Job's results, so it cannot be combined with %s."
+                .formatted(naming.of(JobSettings.DISCARD_RESULTS)));
+      }
+    }
+    if (settings.get(JobSettings.PLANNED)) {
+      refuse(
+          JobSettings.DISCARD_RESULTS,
+          "cannot be used for a Job that is refreshed, because a refresh compares results.");
     }
   }
 

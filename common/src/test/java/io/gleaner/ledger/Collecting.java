@@ -19,6 +19,9 @@ final class Collecting {
   }
 
   static void add(LedgerDraft draft, ItemResult result) {
+    if (draft.state.spec.discardsResults()) {
+      return;
+    }
     draft.state.results = draft.state.results.plus(result);
     draft.state.resultBytes += size(result);
   }

@@ -37,6 +37,17 @@ public final class Gleaner {
   }
 
   /**
+   * Begins to describe a worker that runs in this JVM, for a Job that is filled separately.
+   *
+   * @param job the Job's name
+   * @return a builder with all settings at their defaults
+   * @throws IllegalArgumentException if the name is not valid
+   */
+  public static WorkerBuilder worker(String job) {
+    return new WorkerBuilder(Checked.argument(() -> new JobName(job)));
+  }
+
+  /**
    * Finds an existing Job. This is short for {@code job(name).attach()}.
    *
    * @param name the Job's name

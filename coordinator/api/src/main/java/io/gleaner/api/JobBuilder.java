@@ -14,6 +14,7 @@ import io.gleaner.coordinator.control.JobLocator;
 import io.gleaner.coordinator.control.MessageList;
 import io.gleaner.coordinator.control.RerunOptions;
 import io.gleaner.coordinator.controller.job.JobSpec;
+import io.gleaner.coordinator.inprocess.InProcessWorker;
 import io.gleaner.coordinator.input.InputRule;
 import io.gleaner.coordinator.input.ItemFormat;
 import io.gleaner.coordinator.job.description.JobDescription;
@@ -29,6 +30,7 @@ import io.gleaner.failure.GleanerException;
 import io.gleaner.failure.Notices;
 import io.gleaner.item.Bytes;
 import io.gleaner.retry.FailureRule;
+import io.gleaner.settings.HandlerSettings;
 import io.gleaner.settings.JobSettings;
 import io.gleaner.settings.Naming;
 import io.gleaner.settings.PythonHandler;
@@ -37,6 +39,7 @@ import io.gleaner.settings.Settings;
 import io.gleaner.settings.SettingsCheck;
 import io.gleaner.settings.WarnSignal;
 import io.gleaner.software.Software;
+import io.gleaner.worker.cli.HostedHandler;
 import io.gleaner.worker.handler.WorkHandler;
 import java.net.URI;
 import java.nio.file.Path;
@@ -69,6 +72,7 @@ public final class JobBuilder {
   private final QueueSettings queue = new QueueSettings();
   private List<String> command = List.of();
   private @Nullable Class<? extends WorkHandler> handler;
+  private @Nullable HostedHandler hosted;
   private RerunOptions.Mode mode = RerunOptions.Mode.REPEAT;
   private Redo redo = Redo.NOTHING;
   private boolean newCommand;
@@ -109,6 +113,28 @@ public final class JobBuilder {
   public JobBuilder items(Stream<?> values) {
     items = Items.of(values);
     return this;
+  }
+
+  /**
+   * Takes the items from a collection of records or other objects, each of which Jackson writes as
+   * JSON.
+   *
+   * @param values the items
+   * @return this builder
+   */
+  public JobBuilder jsonItems(Collection<?> values) {
+    return items(values.stream().map(Json::write).toList());
+  }
+
+  /**
+   * Works like {@link #jsonItems(Collection)} for a stream, which is read as {@link #items(Stream)}
+   * reads it.
+   *
+   * @param values a finite stream of items
+   * @return this builder
+   */
+  public JobBuilder jsonItems(Stream<?> values) {
+    return items(values.map(Json::write));
   }
 
   /**
@@ -400,13 +426,45 @@ public final class JobBuilder {
    */
   public JobBuilder handler(Class<? extends WorkHandler> type) {
     this.handler = Objects.requireNonNull(type);
+    this.hosted = null;
+    return this;
+  }
+
+  /**
+   * Calls an object of this program for each item, such as a lambda or a bean, on threads of this
+   * JVM. Gleaner never closes it. A thread that ignores its interrupt cannot be killed: it keeps
+   * its slot and its lease, and {@link Job#close} throws. To get a process that can be killed, use
+   * {@link #handler(Class)}.
+   *
+   * @param instance a thread-safe handler
+   * @return this builder
+   */
+  public JobBuilder handler(WorkHandler instance) {
+    return host(new HostedHandler(instance, instance.getClass()));
+  }
+
+  /**
+   * Works like {@link #handler(WorkHandler)}, for items and results that are JSON.
+   *
+   * @param <T> the type of the items
+   * @param type the class of the items, such as a record
+   * @param function gets each parsed item
+   * @return this builder
+   */
+  public <T> JobBuilder jsonHandler(Class<T> type, JsonHandler<? super T> function) {
+    return host(Json.host(type, function));
+  }
+
+  private JobBuilder host(HostedHandler instance) {
+    this.hosted = instance;
+    this.handler = null;
     return this;
   }
 
   /**
    * Sets how many items run at once. The default is the number of processors, or as many items as
-   * {@link #itemCpus}, {@link #itemMemory} and {@link #itemGpus} let fit. With a handler or with
-   * {@link #concurrency}, this is the number of worker JVMs.
+   * {@link #itemCpus}, {@link #itemMemory} and {@link #itemGpus} let fit. With a handler class, or
+   * with a command and {@link #concurrency}, this is the number of worker JVMs.
    *
    * @param count from 1 to 10,000
    * @return this builder
@@ -429,8 +487,9 @@ public final class JobBuilder {
   }
 
   /**
-   * Sets how many items each worker JVM runs at once. The default for a handler is 1; with more,
-   * the handler must be thread-safe.
+   * Sets how many items each worker JVM runs at once. The default for a handler class is 1; with
+   * more, the handler must be thread-safe. For a handler object, this replaces {@link
+   * #parallelism}.
    *
    * @param count from 1 to 1,000
    * @return this builder
@@ -858,6 +917,18 @@ public final class JobBuilder {
   }
 
   /**
+   * Records only which items are done, and the dead letters, like {@code --discard-results}. Use it
+   * for a Job that only has side effects, which then needs no collector. {@link Job#results} is
+   * empty. The choice is stored with the Job, and cannot be combined with {@link #refresh}, {@link
+   * #output} or {@link #itemsFromQueue}.
+   *
+   * @return this builder
+   */
+  public JobBuilder discardResults() {
+    return set(JobSettings.DISCARD_RESULTS, true);
+  }
+
+  /**
    * Uses a RabbitMQ and a Redis. The default is those that {@code GLEANER_BROKER} and {@code
    * GLEANER_LEDGER} name. Without any, the Job starts a private {@code redis-server} or {@code
    * valkey-server}, which must be on the {@code PATH}.
@@ -953,7 +1024,8 @@ public final class JobBuilder {
     } catch (GleanerException e) {
       throw new IllegalArgumentException(e.getMessage(), e);
     }
-    WorkerBackend backend = backend(description);
+    HostedHandler own = hosted == null ? null : hosted.copy();
+    WorkerBackend backend = own == null ? backend(description) : hostedBackend(description, own);
     RerunOptions options =
         new RerunOptions(
             mode,
@@ -968,7 +1040,15 @@ public final class JobBuilder {
     return JobException.translating(
         () ->
             StartedJob.start(
-                locator(), name, description, given, messages, options, backend, progress));
+                locator(),
+                name,
+                description,
+                given,
+                messages,
+                options,
+                backend,
+                own == null ? () -> {} : own::requireStopped,
+                progress));
   }
 
   /**
@@ -1021,6 +1101,9 @@ public final class JobBuilder {
   }
 
   private @Nullable MessageList messages() {
+    require(
+        queue.name == null || !settings.get(JobSettings.DISCARD_RESULTS),
+        "itemsFromQueue() needs the results to know which messages have run: leave discardResults() out.");
     return Checked.argument(() -> queue.list(name, mode != RerunOptions.Mode.REPEAT, env))
         .orElse(null);
   }
@@ -1062,7 +1145,7 @@ public final class JobBuilder {
     Stream<String> own =
         Stream.of(
                 Map.entry("command()", !command.isEmpty()),
-                Map.entry("handler()", handler != null),
+                Map.entry("handler()", handler != null || hosted != null),
                 Map.entry("parallelism()", parallelismGiven),
                 Map.entry("on()", place != null),
                 Map.entry("workerJavaOptions()", !workerJavaOptions.isEmpty()))
@@ -1101,6 +1184,35 @@ public final class JobBuilder {
             .surroundings()
             .withJavaOptions(workerJavaOptions)
             .withLibraries(new WorkerJvm(handler, workerJavaOptions).libraries());
+  }
+
+  private WorkerBackend hostedBackend(JobDescription description, HostedHandler own) {
+    require(
+        place == null && workerJavaOptions.isEmpty(),
+        "A handler object runs in this JVM, so on() and workerJavaOptions() cannot apply. To use other JVMs, call handler() with a class.");
+    boolean hasConcurrency = settings.has(JobSettings.CONCURRENCY);
+    require(
+        !(hasConcurrency && parallelismGiven),
+        "For a handler object, parallelism() and concurrency() mean the same: leave one out.");
+    HandlerSettings handling = description.handler();
+    SlotPlan wanted =
+        SlotPlan.ofSlots(
+            hasConcurrency ? handling.concurrency() : parallelism, handling, /* onDemand= */ false);
+    SlotPlan plan =
+        JobException.translating(
+            () ->
+                ResourceBudget.fit(
+                    wanted,
+                    parallelismGiven || hasConcurrency,
+                    /* countsItems= */ true,
+                    handling,
+                    env,
+                    onNotice));
+    return new LocalBackend(
+        description,
+        plan,
+        JobSpec.DEFAULT_BACKOFF_LIMIT,
+        job -> InProcessWorker.of(job, handling, own));
   }
 
   private WorkerBackend backend(JobDescription description) {
@@ -1142,7 +1254,7 @@ public final class JobBuilder {
             ? List.of(PythonHandler.DEFAULT_INTERPRETER)
             : command;
     require(
-        handler != null || !words.isEmpty(),
+        handler != null || hosted != null || !words.isEmpty(),
         "The Job has nothing to run: call command or handler.");
     require(
         parallelism >= 1 && parallelism <= SlotPlan.MAX_PARALLELISM,
@@ -1171,6 +1283,9 @@ public final class JobBuilder {
       all =
           all.with(JobSettings.CLASSPATH, WorkerJvm.locationOf(handler).toString())
               .with(JobSettings.HANDLER, handler.getName());
+    }
+    if (hosted != null) {
+      all = hosted.addTo(all);
     }
     JobDescription description =
         JobDescription.of(format, words.stream().map(Bytes::utf8).toList(), all);

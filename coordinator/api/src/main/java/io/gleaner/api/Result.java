@@ -72,6 +72,26 @@ public final class Result {
   }
 
   /**
+   * Parses the output as JSON, as that of a {@link JsonHandler}.
+   *
+   * @param <T> the type of the result
+   * @param type the class of the result, such as a record
+   * @return the parsed output
+   * @throws JobException if the item has failed, or its output is not such JSON
+   */
+  public <T> T outputAs(Class<T> type) {
+    if (!succeeded()) {
+      throw new JobException(toString(), new IllegalStateException("the item has failed"));
+    }
+    try {
+      return Json.read(outputBytes(), type);
+    } catch (IOException e) {
+      throw new JobException(
+          "The output of the item at index %s %s".formatted(index(), e.getMessage()), e);
+    }
+  }
+
+  /**
    * Returns the output exactly.
    *
    * @return a new array

@@ -100,6 +100,7 @@ final class StartedJob implements Job, ResultIterator.Source {
       @Nullable MessageList messages,
       RerunOptions options,
       WorkerBackend backend,
+      Runnable afterClose,
       Consumer<JobSummary> progress) {
     CompletableFuture<Throwable> death = new CompletableFuture<>();
     StartedJob job =
@@ -114,6 +115,7 @@ final class StartedJob implements Job, ResultIterator.Source {
                     messages,
                     options,
                     backend,
+                    afterClose,
                     progress,
                     death));
     var unused =
@@ -134,6 +136,7 @@ final class StartedJob implements Job, ResultIterator.Source {
       @Nullable MessageList messages,
       RerunOptions options,
       WorkerBackend backend,
+      Runnable afterClose,
       Consumer<JobSummary> progress,
       CompletableFuture<Throwable> death) {
     Caller caller = locator.caller();
@@ -155,6 +158,7 @@ final class StartedJob implements Job, ResultIterator.Source {
     try {
       StopSignal stop = new StopSignal();
       boolean isNew = !folder.exists();
+      resources.add(afterClose);
       if (messages != null) {
         resources.add(messages::close);
       }

@@ -38,11 +38,10 @@ final class ColumnWait {
   /** Returns the Job's columns, or empty if the detector finds that the run is gone. */
   Optional<ColumnRecord> await(RedisLedger ledger, Optional<OrphanDetector> detector)
       throws InterruptedException {
-    Runtime.getRuntime().addShutdownHook(new Thread(this::terminated, "stop-waiting"));
     BlockingQueue<String> runGone = new LinkedBlockingQueue<>();
     Optional<Thread> watcher =
         detector.map(it -> DaemonThreads.start("watch-run", () -> watch(ledger, it, runGone)));
-    try {
+    try (ShutdownHook hook = ShutdownHook.add("stop-waiting", this::terminated)) {
       while (true) {
         Optional<ColumnRecord> columns = poll(ledger);
         if (columns.isPresent()) {

@@ -27,11 +27,9 @@ import io.gleaner.worker.handler.posix.Environment;
 import io.gleaner.worker.handler.posix.HandlerGuard;
 import io.gleaner.worker.handler.posix.ProgramSearch;
 import io.gleaner.worker.transfer.InputFiles;
-import java.io.File;
 import java.io.PrintStream;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** A handler that has been selected from the user's options but has not been opened yet. */
@@ -54,10 +52,9 @@ public interface HandlerChoice {
   /** Selects a handler that fetches each item's files from {@code inputs}, unless that is null. */
   static HandlerChoice of(
       HandlerSettings settings, List<Bytes> command, @Nullable InputFiles inputs) {
-    String classpath = settings.classpath();
-    if (classpath != null) {
-      List<Path> path = Stream.of(classpath.split(File.pathSeparator, -1)).map(Path::of).toList();
+    if (settings.classpath() != null) {
       return (worker, guard, err, streams, outputs) -> {
+        List<Path> path = settings.classpathEntries().stream().map(Path::of).toList();
         JavaHandler handler =
             JavaHandler.load(
                 path,
@@ -66,9 +63,7 @@ public interface HandlerChoice {
                 HandlerChoice::halt,
                 inputs,
                 guard::pausedNanos);
-        return settings.hasItemSizes()
-            ? handler.sharing(provisions(settings).allocator())
-            : handler;
+        return equip(handler, settings, err);
       };
     }
     if (!settings.usesContainer()) {
@@ -77,6 +72,14 @@ public interface HandlerChoice {
     return (worker, guard, err, streams, outputs) ->
         ofProgram(settings, command, inputs, ContainerTrial.prepare(settings, command, worker, err))
             .open(worker, guard, err, streams, outputs);
+  }
+
+  /** Makes a Java handler report its failures, and share this machine if its items have sizes. */
+  static JavaHandler equip(JavaHandler handler, HandlerSettings settings, PrintStream err) {
+    JavaHandler reporting = handler.reportingTo(new PrintedStderr(err)::line);
+    return settings.hasItemSizes()
+        ? reporting.sharing(provisions(settings).allocator())
+        : reporting;
   }
 
   private static Bytes findStreamProgram(Bytes name, HandlerSettings settings) {
@@ -133,7 +136,8 @@ public interface HandlerChoice {
     return Provisions.of(settings, System.getenv(), ControlGroups.OWN);
   }
 
-  private static ExecSettings exec(HandlerSettings settings, String worker, Outputs outputs) {
+  /** Returns what the attempts of any handler need to know. */
+  static ExecSettings exec(HandlerSettings settings, String worker, Outputs outputs) {
     return new ExecSettings(
         worker,
         settings.itemTimeout(),

@@ -16,7 +16,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
@@ -98,7 +97,7 @@ final class LaunchOptions {
   }
 
   String idOrRandom() {
-    return id != null ? id : ThisHost.name() + "-" + UUID.randomUUID().toString().substring(0, 8);
+    return id != null ? id : WorkerIdentity.randomId();
   }
 
   long batchMillis() {

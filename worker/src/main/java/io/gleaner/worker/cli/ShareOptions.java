@@ -45,6 +45,10 @@ final class ShareOptions {
           "For a Kubernetes Job with a fixed completion count: the number of workers that each run --max-items items and then exit with 0. K times --max-items must be at least the total number of items.")
   private @Nullable Long completions;
 
+  boolean isGiven() {
+    return maxItems != null || completions != null;
+  }
+
   long maxItems() {
     return maxItems == null ? WorkerSettings.UNLIMITED : maxItems;
   }

@@ -42,8 +42,10 @@ record StopSignals(
    * Starts listening for SIGTERM. If {@code launched} is true, the end of standard input also stops
    * the worker, because it means that the launcher has exited.
    */
-  void listen(boolean launched) {
-    Runtime.getRuntime().addShutdownHook(new Thread(this::terminated, "stop-on-signal"));
+  void listen(boolean launched, Termination termination) {
+    ShutdownHook hook = ShutdownHook.add("stop-on-signal", this::terminated);
+    var unused = ended.thenRun(hook::close);
+    termination.stopWith(this::stopBeforeShutdown);
     if (launched) {
       DaemonThreads.start("await-launcher", this::awaitLauncher);
     }
@@ -87,6 +89,15 @@ record StopSignals(
     worker.stopStartingHandlers();
     handler.close();
     Runtime.getRuntime().halt(code.code());
+  }
+
+  /** Leaves the exit to the main thread, which closes the handler first. */
+  private void stopBeforeShutdown() {
+    worker.stop(handling.drain().toMillis());
+    ExitCode code = await(handling.maxStopTime().plus(RELEASE_TIMEOUT));
+    if (!ended.isDone()) {
+      Runtime.getRuntime().halt(code.code());
+    }
   }
 
   private void terminated() {

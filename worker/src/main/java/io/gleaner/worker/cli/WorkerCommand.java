@@ -36,6 +36,7 @@ import io.gleaner.worker.handler.posix.NativeLibraryFolder;
 import io.gleaner.worker.runtime.Worker;
 import io.gleaner.worker.state.WorkerEffect;
 import java.io.PrintWriter;
+import java.net.URLConnection;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
@@ -80,6 +81,7 @@ final class WorkerCommand implements Callable<Integer> {
   private final Map<String, String> env;
   private final ComposeEnvironment compose;
   private final TerminationLog terminationLog;
+  private final Termination termination;
   private final PrintWriter err;
 
   @Option(
@@ -99,6 +101,12 @@ final class WorkerCommand implements Callable<Integer> {
           "Stop the running commands and exit once the ledger has been unreachable, or the Job has had no run, for this duration. Default: no limit with --broker and --ledger; a worker that joined a run's embedded servers exits when that run is over.")
   private @Nullable Duration orphanTimeout;
 
+  @Option(
+      names = "--stay",
+      description =
+          "Do not exit when the Job ends, is suspended or is deleted. Wait for the next list of this name, a retry or a resume, until the worker is stopped.")
+  private boolean stay;
+
   @Mixin private final LaunchOptions launch = new LaunchOptions();
 
   @Mixin private final ShareOptions share = new ShareOptions();
@@ -116,7 +124,12 @@ final class WorkerCommand implements Callable<Integer> {
       description = "Log debug messages, and print stack traces for errors.")
   boolean verbose;
 
-  WorkerCommand(Map<String, String> env, TerminationLog terminationLog, PrintWriter err) {
+  WorkerCommand(
+      Map<String, String> env,
+      TerminationLog terminationLog,
+      Termination termination,
+      PrintWriter err) {
+    this.termination = termination;
     this.err = err;
     this.env = env;
     this.compose = new ComposeEnvironment(env);
@@ -140,6 +153,49 @@ final class WorkerCommand implements Callable<Integer> {
     // Whatever is wrong with any columns is reported before the wait for the real ones.
     check(needsColumns ? typed.with(JobSettings.COLUMNS, true) : typed, command);
     checkOwnOptions();
+    if (launch.launched) {
+      WorkerRun.leaveOutagesToRun();
+    }
+    if (stay || typed.has(JobSettings.CLASSPATH)) {
+      termination.listen(stay);
+    }
+    return (stay ? stay(name, command, needsColumns) : serveOneJob(name, command, needsColumns))
+        .code();
+  }
+
+  private ExitCode stay(JobName name, List<Bytes> command, boolean needsColumns)
+      throws InterruptedException {
+    // The JDK would serve the resources of a jar that has been replaced since the last Job.
+    URLConnection.setDefaultUseCaches("jar", false);
+    WorkerIdentity waiter = new WorkerIdentity(name, "", launch.idOrRandom(), endpoints(name));
+    return new Staying(waiter, Notices.to(this::say))
+        .serve(
+            new Staying.Host() {
+              @Override
+              public Runnable beginWaiting() {
+                MetricsServer answering = metrics.serve(() -> "");
+                return answering == null ? () -> {} : answering::close;
+              }
+
+              @Override
+              public ExitCode serveOneJob() throws InterruptedException {
+                try {
+                  return WorkerCommand.this.serveOneJob(name, command, needsColumns);
+                } finally {
+                  termination.stopWith(null);
+                }
+              }
+
+              @Override
+              public boolean isStopRequested() {
+                return termination.isRequested();
+              }
+            });
+  }
+
+  private ExitCode serveOneJob(JobName name, List<Bytes> command, boolean needsColumns)
+      throws InterruptedException {
+    Settings typed = handlerOptions.values();
     String worker = launch.idOrRandom();
     HandlerSettings handling = fittedSettings(worker);
     ColumnUse columnUse = new ColumnUse(handling, command, Notices.to(this::say));
@@ -150,11 +206,14 @@ final class WorkerCommand implements Callable<Integer> {
     awaitUpdateOfList(who);
     WorkerLog log =
         new WorkerLog(name, worker, who.endpoints(), launch.isSeparate() ? this::say : line -> {});
+    if (!stay && !compose.isPresent() && !env.containsKey(TerminationLog.VARIABLE)) {
+      log.adviseOnEndedJob("To wait for its next list instead, add --stay.");
+    }
     if (needsColumns) {
       ColumnWait wait = new ColumnWait(handling.columns(), log, terminationLog);
       Optional<ColumnRecord> columns = awaitColumns(wait, who);
       if (columns.isEmpty()) {
-        return (wait.isCutOff() ? ExitCode.ERROR : ExitCode.STOPPED).code();
+        return wait.isCutOff() ? ExitCode.ERROR : ExitCode.STOPPED;
       }
       handling = columnUse.settingsFor(columns.get(), wait::foundNewJob);
       check(typed.with(JobSettings.COLUMNS, handling.columns()), command);
@@ -164,7 +223,7 @@ final class WorkerCommand implements Callable<Integer> {
     WorkerRun run =
         new WorkerRun(
             who, place, handling, command, choice, share.maxItems(), launch.batchMillis());
-    return start(run, log).code();
+    return start(run, log);
   }
 
   private void applyDefaultColumns() {
@@ -176,7 +235,9 @@ final class WorkerCommand implements Callable<Integer> {
   }
 
   private void awaitUpdateOfList(WorkerIdentity who) {
-    if ((compose.fillsWith("--update") || compose.fillsWith("--redo-all")) && launch.isSeparate()) {
+    if ((compose.fillsWith("--update") || compose.fillsWith("--redo-all"))
+        && launch.isSeparate()
+        && !stay) {
       new JobContact(who.endpoints().ledgerUri(), who.job(), servers.awaitServers())
           .awaitUpdate(startNanos, Notices.to(this::say));
     }
@@ -206,6 +267,12 @@ final class WorkerCommand implements Callable<Integer> {
     share.check();
     allocation.check();
     launch.check();
+    GleanerException.refuseIf(
+        stay && (share.isGiven() || orphanTimeout != null),
+        "--stay works until the worker is stopped, so it cannot be combined with --completions, --max-items or --orphan-timeout.");
+    GleanerException.refuseIf(
+        stay && servers.endpoints(env).isEmpty(),
+        "--stay needs servers that outlast a Job: give --broker and --ledger, or set GLEANER_BROKER and GLEANER_LEDGER.");
     GleanerException.refuseIf(
         orphanTimeout != null && orphanTimeout.toSeconds() < 1,
         "--orphan-timeout must be at least 1s; leave it out for no limit.");
@@ -284,7 +351,8 @@ final class WorkerCommand implements Callable<Integer> {
   }
 
   private ServerWait serverWait() {
-    return new ServerWait(servers.awaitServers(), Notices.to(this::say));
+    Notices notices = Notices.to(this::say);
+    return stay ? Staying.endlessWait(notices) : new ServerWait(servers.awaitServers(), notices);
   }
 
   private RedisLedger connect(JobName name, String clientName) {
@@ -369,7 +437,7 @@ final class WorkerCommand implements Callable<Integer> {
     CompletableFuture<ExitCode> ended = new CompletableFuture<>();
     allocation.applyTo(running, handling.warnSignal());
     StopSignals signals = new StopSignals(running, handler, handling, terminationLog, log, ended);
-    signals.listen(launch.launched);
+    signals.listen(launch.launched, termination);
     // An outage must not count towards the back-off limit of a run's workers.
     ExitCode unanswered = launch.uid.isEmpty() ? ExitCode.ERROR : ExitCode.STOPPED;
     detector.ifPresent(it -> signals.watch(it, ledger, unanswered));

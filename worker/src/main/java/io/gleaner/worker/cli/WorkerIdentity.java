@@ -4,6 +4,8 @@ import io.gleaner.config.Endpoints;
 import io.gleaner.config.JobName;
 import io.gleaner.ledger.redis.RedisLedger;
 import io.gleaner.ledger.redis.RedisLedgers;
+import io.gleaner.process.ThisHost;
+import java.util.UUID;
 
 /**
  * Names a worker, its Job and the Job's servers.
@@ -11,6 +13,11 @@ import io.gleaner.ledger.redis.RedisLedgers;
  * @param uid the uid of the only Job that the worker may join, or empty for any Job of that name
  */
 public record WorkerIdentity(JobName job, String uid, String id, Endpoints endpoints) {
+
+  /** Returns an id for a worker that no run has named. */
+  static String randomId() {
+    return ThisHost.name() + "-" + UUID.randomUUID().toString().substring(0, 8);
+  }
 
   /** Opens a connection to the ledger, which Redis lists under its purpose and the worker's id. */
   RedisLedger connect(String purpose) {

@@ -21,6 +21,7 @@ final class WorkerLog implements JobListener, Ledger.Hints {
   private final AtomicBoolean saidWaiting = new AtomicBoolean();
   private final AtomicBoolean saidEnd = new AtomicBoolean();
   private final AtomicBoolean ledgerLost = new AtomicBoolean();
+  private volatile String advice = "";
 
   WorkerLog(JobName job, String worker, Endpoints servers, Consumer<String> lines) {
     this.job = job;
@@ -46,6 +47,16 @@ final class WorkerLog implements JobListener, Ledger.Hints {
   @Override
   public void joined(String uid, LedgerSpec spec) {
     say("Joined Job %s as %s.".formatted(job, worker));
+  }
+
+  /** Sets the sentence that follows the news that the Job had ended. */
+  void adviseOnEndedJob(String sentence) {
+    advice = " " + sentence;
+  }
+
+  @Override
+  public void foundEnded() {
+    say("Job %s had already ended, so this worker runs nothing.%s".formatted(job, advice));
   }
 
   @Override

@@ -8,10 +8,13 @@ import io.gleaner.process.ProgramLogging;
 import io.gleaner.process.Signals;
 import io.gleaner.process.UncaughtErrors;
 import io.gleaner.settings.IneffectiveOptions;
+import io.gleaner.worker.handler.posix.OptimizingCompiler;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import picocli.CommandLine;
 
 /** The entry point of {@code gleaner worker}. */
@@ -19,10 +22,16 @@ public final class WorkerMain {
   /** If this system property is true, logging is left as the class path configures it. */
   public static final String KEEP_LOGGING_PROPERTY = "gleaner.keepLogging";
 
+  /** How long the shutdown hooks of a Java handler may take. */
+  private static final long HOOK_SECONDS = 30;
+
   private WorkerMain() {}
 
   /** Runs a worker and exits with its exit code. */
   public static void main(String[] args) {
+    if (hasJavaHandler(args) && !Boolean.getBoolean(KEEP_LOGGING_PROPERTY)) {
+      OptimizingCompiler.require(WorkerMain.class);
+    }
     CallerEnvironment.applyMachineProperties();
     ClassPreloader.loadIfRequested();
     Signals.stopOnSchedulerWarnings();
@@ -35,13 +44,33 @@ public final class WorkerMain {
             : args;
     PrintWriter err = new PrintWriter(System.err, true, StandardCharsets.UTF_8);
     UncaughtErrors.onUncaughtErrors(sentence -> err.println("gleaner worker: " + sentence));
-    System.exit(commandLine(System.getenv(), err).execute(own));
+    Termination termination = new Termination(/* ownsProcess= */ true);
+    int code = commandLine(System.getenv(), termination, err).execute(own);
+    if (hasJavaHandler(args)) {
+      CompletableFuture.delayedExecutor(HOOK_SECONDS, TimeUnit.SECONDS, Runnable::run)
+          .execute(() -> Runtime.getRuntime().halt(code));
+    }
+    System.exit(code);
+  }
+
+  private static boolean hasJavaHandler(String[] args) {
+    for (int i = 0; i < args.length && !args[i].equals("--"); i++) {
+      if (args[i].startsWith("--handler-classpath")) {
+        return true;
+      }
+    }
+    return false;
   }
 
   /** Returns the configured picocli command line, for running the worker or printing its help. */
   public static CommandLine commandLine(Map<String, String> env, PrintWriter err) {
+    return commandLine(env, new Termination(/* ownsProcess= */ false), err);
+  }
+
+  private static CommandLine commandLine(
+      Map<String, String> env, Termination termination, PrintWriter err) {
     TerminationLog terminationLog = new TerminationLog(env, err);
-    WorkerCommand command = new WorkerCommand(env, terminationLog, err);
+    WorkerCommand command = new WorkerCommand(env, terminationLog, termination, err);
     CommandLine program = new CommandLine(command);
     program.getCommandSpec().version(PackagedFile.version(WorkerMain.class));
     return program

@@ -55,6 +55,7 @@ import io.gleaner.worker.state.WorkerSize;
 import java.io.PrintStream;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
@@ -99,6 +100,7 @@ public record WorkerRun(
       Endpoints endpoints,
       HandlerSettings handling,
       List<Bytes> command,
+      HandlerChoice handler,
       AttemptFolder attempts,
       LocalWorkers local) {
     return new WorkerRun(
@@ -107,9 +109,14 @@ public record WorkerRun(
             ThisHost.name(), 1, /* launched= */ true, attempts, local, /* suspendable= */ false),
         handling,
         command,
-        HandlerChoice.of(handling, command),
+        handler,
         WorkerSettings.UNLIMITED,
         WorkerSettings.DEFAULT_BATCH_MILLIS);
+  }
+
+  /** Keeps the workers of a run from logging the outages that the run reports once for all. */
+  public static void leaveOutagesToRun() {
+    LogLevels.set(Ledger.class.getName(), "ERROR");
   }
 
   /**
@@ -133,9 +140,7 @@ public record WorkerRun(
       boolean leavesHostOut,
       Work work)
       throws InterruptedException {
-    if (place.launched()) {
-      LogLevels.set(Ledger.class.getName(), "ERROR");
-    } else {
+    if (!place.launched()) {
       // Only a standalone worker waits for the broker: a launcher has just connected to it.
       new BrokerWait(who, place.host()).await(wait);
     }
@@ -147,9 +152,9 @@ public record WorkerRun(
     try (LocalWorkers.Presence presence =
             place.local() == null ? null : place.local().enter(who.id());
         OperatingSystem.WakeLock awake = OperatingSystem.CURRENT.keepAwake();
-        HandlerGuard guard = HandlerGuard.start(who.id());
-        Handler opened =
-            open(() -> handler.open(who.id(), guard, err, streams, outputs), preparation);
+        HandlerGuard guard =
+            handler instanceof HostedHandler.Choice ? null : HandlerGuard.start(who.id());
+        Handler opened = open(() -> openHandler(guard, err, streams, outputs), preparation);
         RedisLedger ledger =
             wait.connect(
                 () -> who.connect("worker"), place.launched() ? OVERLOAD_WAIT : Duration.ZERO);
@@ -164,8 +169,9 @@ public record WorkerRun(
               ledger,
               spec -> begin(spec, guard),
               opened,
-              guard::deadlineIn);
+              guard == null ? time -> {} : guard::deadlineIn);
       worker.replenish(memory);
+      worker.tell(new ResultDiscarding(handling, outputs));
       applyLimits(worker, opened, err);
       AttemptReporter reporter = new AttemptReporter(who.id(), itemNames(), ledger.streams(), err);
       addListeners(worker, opened, ledger, reporter, err);
@@ -177,6 +183,13 @@ public record WorkerRun(
     } catch (PreparationWatch.Abandoned e) {
       return e.code;
     }
+  }
+
+  private Handler openHandler(
+      @Nullable HandlerGuard guard, PrintStream err, AttemptStreams streams, Outputs outputs) {
+    return handler instanceof HostedHandler.Choice hosted
+        ? hosted.open(who.id(), err, outputs)
+        : handler.open(who.id(), Objects.requireNonNull(guard), err, streams, outputs);
   }
 
   /**
@@ -364,11 +377,12 @@ public record WorkerRun(
   }
 
   /** Prepares the guard and returns the queue's consumer, once the Job's spec is known. */
-  private ItemConsumer begin(LedgerSpec spec, HandlerGuard guard) {
+  private ItemConsumer begin(LedgerSpec spec, @Nullable HandlerGuard guard) {
     // The guard has one deadline for all commands, and must not kill those whose leases last
     // longer.
-    if (!leaseTerms().in(spec).equals(LeaseTerms.FIXED)
-        || spec.leaseMillis() > spec.shortLeaseMillis()) {
+    if (guard != null
+        && (!leaseTerms().in(spec).equals(LeaseTerms.FIXED)
+            || spec.leaseMillis() > spec.shortLeaseMillis())) {
       guard.pauseAtDeadlines();
     }
     return consumer(spec);

@@ -4,6 +4,7 @@ import io.gleaner.ledger.AttemptOutcome;
 import io.gleaner.retry.FailurePolicy;
 import io.gleaner.settings.ItemNeeds;
 import io.gleaner.worker.scratch.LeftFiles;
+import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -41,6 +42,11 @@ public interface Handler extends AutoCloseable {
    */
   default @Nullable String defect() {
     return null;
+  }
+
+  /** Describes each attempt that goes on although it was told to stop, and cannot be killed. */
+  default List<String> stuckAttempts() {
+    return List.of();
   }
 
   /** Makes all later attempts report to these logs. Call it before the first attempt starts. */
@@ -82,8 +88,8 @@ public interface Handler extends AutoCloseable {
   default void paceBy(Turns turns) {}
 
   /**
-   * Sets the Job's rules for exit codes, which may accept some as a success. Only commands use
-   * them.
+   * Sets the Job's rules for exit codes, which may accept some as a success. Stream handlers do not
+   * use them.
    */
   default void acceptExitCodes(FailurePolicy rules) {}
 

@@ -212,6 +212,11 @@ public abstract class ThreadedHandler<R extends RunningAttempt> implements Handl
     return executor.isTerminated();
   }
 
+  /** Returns the attempts that have not ended. */
+  protected final List<R> running() {
+    return List.copyOf(running);
+  }
+
   /** Kills all running attempts and waits until they have ended. */
   @Override
   public void close() {

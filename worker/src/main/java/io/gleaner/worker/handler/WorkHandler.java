@@ -3,15 +3,15 @@ package io.gleaner.worker.handler;
 import io.gleaner.item.Bytes;
 
 /**
- * Processes items inside the worker's process. Implement this interface and list the class in
- * {@code META-INF/services/io.gleaner.worker.handler.WorkHandler}, so that {@link
- * java.util.ServiceLoader} finds it on the handler class path. Implementations must be thread-safe,
- * because all of a worker's slots call the same instance.
+ * Processes items inside the worker's process. Name the class with {@code --handler}, list it in
+ * {@code META-INF/services/io.gleaner.worker.handler.WorkHandler}, or pass an instance to the Java
+ * API. Implementations must be thread-safe, because all of a worker's slots call the same instance.
+ * If Gleaner has created a handler that is {@link AutoCloseable}, it closes it after its last item.
  *
  * <p>The thread is interrupted when the item must stop: its lease is lost, it has timed out or been
  * cancelled, or the worker is stopping. A result that is returned after that is discarded. If the
- * handler ignores the interrupt, the whole worker process is halted, because a handler must not
- * outlive its lease.
+ * handler ignores the interrupt, a worker with its own process is halted, because a handler must
+ * not outlive its lease. A worker in the caller's JVM keeps the lease instead.
  */
 public interface WorkHandler {
   /**
@@ -19,6 +19,7 @@ public interface WorkHandler {
    *
    * @return the item's result, which may be empty but not null
    * @throws PermanentFailure to fail the item without a retry
+   * @throws AttemptFailure to fail this attempt with an exit code
    * @throws Exception to fail this attempt; the item is retried if it has attempts left
    */
   Bytes handle(WorkContext context, Bytes item) throws Exception;

@@ -13,6 +13,9 @@ public interface JobListener {
   /** Called once, before the first item starts. It may throw to refuse the Job. */
   default void joined(String uid, LedgerSpec spec) {}
 
+  /** Called after {@link #joined} if the Job had ended by then. */
+  default void foundEnded() {}
+
   /** Called once, when the first item starts. It must not block. */
   default void working() {}
 

@@ -3,6 +3,7 @@ package io.gleaner.worker.runtime;
 import io.gleaner.disk.DiskSpace;
 import io.gleaner.failure.ExitCode;
 import io.gleaner.failure.GleanerException;
+import io.gleaner.failure.JobGoneException;
 import io.gleaner.ledger.AttemptOutcome;
 import io.gleaner.ledger.Commit;
 import io.gleaner.ledger.CommitOutcome;
@@ -10,6 +11,7 @@ import io.gleaner.ledger.Ledger;
 import io.gleaner.ledger.LedgerReply;
 import io.gleaner.ledger.LedgerRequest;
 import io.gleaner.ledger.LedgerSpec;
+import io.gleaner.ledger.WorkerInfo;
 import io.gleaner.queue.ItemConsumer;
 import io.gleaner.queue.Lanes;
 import io.gleaner.worker.handler.AttemptLogs;
@@ -289,6 +291,9 @@ public final class Worker {
     handler.acceptExitCodes(spec.retry().failures());
     try {
       listeners.forEach(listener -> listener.joined(state.uid(), spec));
+      if (state.jobHasEnded()) {
+        listeners.forEach(JobListener::foundEnded);
+      }
     } catch (GleanerException refusal) {
       // A registered worker would keep the user from deleting or updating the Job.
       Object unused =
@@ -355,15 +360,22 @@ public final class Worker {
     }
   }
 
-  /** Adds the worker's error to a heartbeat. No decision of the state machine depends on it. */
+  /**
+   * Adds the worker's error to a heartbeat, in which stuck attempts do not count as running. No
+   * decision of the state machine depends on that.
+   */
   private LedgerRequest withError(LedgerRequest request) {
     if (!(request instanceof LedgerRequest.Renew renew)) {
       return request;
     }
-    return Stream.of(consumer == null ? "" : consumer.error(), DiskSpace.error(), sender.error())
+    List<String> stuck = handler.stuckAttempts();
+    WorkerInfo worker = renew.worker().withFewerRunning(stuck.size());
+    return Stream.concat(
+            stuck.stream(),
+            Stream.of(consumer == null ? "" : consumer.error(), DiskSpace.error(), sender.error()))
         .filter(error -> !error.isEmpty())
         .findFirst()
-        .map(renew.worker()::withError)
+        .map(worker::withError)
         .map(info -> new LedgerRequest.Renew(info, renew.held(), renew.complete(), renew.epoch()))
         .orElse(renew);
   }
@@ -428,6 +440,10 @@ public final class Worker {
 
   private void leave(WorkerEffect.Exit leave) {
     LOG.info("{}", leave.sentence());
+    boolean deleted = leave.equals(WorkerEffect.Exit.JOB_DELETED);
+    if (deleted || leave.equals(WorkerEffect.Exit.JOB_GONE)) {
+      throw new JobGoneException(leave.sentence(), deleted);
+    }
     if (leave.code() == ExitCode.ERROR) {
       throw GleanerException.permanent(leave.sentence());
     }

@@ -212,8 +212,10 @@ final class Shutdown {
     } else if (draft.stopping()) {
       if (draft.items.isEmpty() && !awaitsReply) {
         leave(draft);
-      } else if (draft.due(
-          draft.lifetime.stopAt() + draft.settings.graceMillis() + draft.shortLeaseMillis())) {
+      } else if (draft.items.count(Step.RUNNING) == 0
+          && draft.due(
+              draft.lifetime.stopAt() + draft.settings.graceMillis() + draft.shortLeaseMillis())) {
+        // A handler that cannot be killed keeps its lease for as long as it runs.
         exit(
             draft,
             draft.lifetime.inHandover() ? ExitCode.STOPPED : ExitCode.TERMINATED,

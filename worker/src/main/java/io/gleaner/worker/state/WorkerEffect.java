@@ -88,6 +88,16 @@ public sealed interface WorkerEffect {
 
   /** Ends the worker with an exit code and a message that explains it. */
   record Exit(ExitCode code, String sentence, ExitCause cause) implements WorkerEffect {
+    /** The exit of a worker whose Job has disappeared without a trace. */
+    public static final Exit JOB_GONE =
+        new Exit(
+            ExitCode.ERROR,
+            "The Job's ledger is gone from Redis, or now belongs to another Job with the same name, so the worker cannot tell which items are done. It has acknowledged no items since. Check whether Redis was flushed or replaced.");
+
+    /** The exit of a worker whose Job someone has deleted before its end. */
+    public static final Exit JOB_DELETED =
+        new Exit(ExitCode.ERROR, "The Job was deleted before it had ended.");
+
     /** Creates an exit for a reason on which no run acts. */
     public Exit(ExitCode code, String sentence) {
       this(code, sentence, ExitCause.OTHER);

@@ -266,9 +266,7 @@ public record WorkerMachine(WorkerSettings settings) {
 
   private static WorkerEffect.Exit afterDeletion(@Nullable JobView verdict) {
     if (verdict == null || !verdict.phase().terminal()) {
-      return new WorkerEffect.Exit(
-          ExitCode.ERROR,
-          "The Job's ledger is gone from Redis, or now belongs to another Job with the same name, so the worker cannot tell which items are done. It has acknowledged no items since. Check whether Redis was flushed or replaced.");
+      return verdict == null ? WorkerEffect.Exit.JOB_GONE : WorkerEffect.Exit.JOB_DELETED;
     }
     return verdict.phase() == Phase.COMPLETE
         ? new WorkerEffect.Exit(ExitCode.COMPLETE, "The Job completed and has been deleted.")

@@ -1,6 +1,7 @@
 package io.gleaner.worker.state;
 
 import io.gleaner.item.Chunk;
+import io.gleaner.ledger.JobView;
 import io.gleaner.ledger.LedgerSpec;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -70,6 +71,12 @@ public final class WorkerState {
   /** Returns how many items the worker may run at once now. */
   public int slots(WorkerSettings settings) {
     return workload.slots(settings.slots());
+  }
+
+  /** Returns whether the Job had ended when the ledger last answered. */
+  public boolean jobHasEnded() {
+    JobView view = session.view();
+    return view != null && view.phase().terminal();
   }
 
   public String uid() {

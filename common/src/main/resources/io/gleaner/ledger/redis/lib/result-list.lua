@@ -13,6 +13,9 @@ end
 -- Appends a value to the uncollected results. Its first eight bytes hold the number of results in it and the size that
 -- they count towards the limit on uncollected results (see ResultBlob).
 function ResultList.add(value)
+  if Job.discardsResults == 1 then
+    return
+  end
   local count, bytes = struct.unpack('>I4I4', value)
   if redis.call('RPUSH', Keys.RESULTS, value) == 1 then
     ResultList.announce()

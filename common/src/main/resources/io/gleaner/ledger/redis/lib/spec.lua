@@ -13,6 +13,7 @@ function Spec.numbersIn(spec)
   for i, field in ipairs(NUMBERS) do
     numbers[field] = tonumber(values[i + 1])
   end
+  numbers.discardsResults = values[1]:find(',"discardResults":true', 1, true) and 1 or 0 -- as in LedgerSpec
   return numbers
 end
 

@@ -23,7 +23,9 @@ import io.gleaner.coordinator.revision.Redo;
 import io.gleaner.coordinator.revision.Revision;
 import io.gleaner.coordinator.store.EarlierResults;
 import io.gleaner.coordinator.store.ResultLog;
+import io.gleaner.failure.GleanerException;
 import io.gleaner.failure.Notices;
+import io.gleaner.failure.Remedy;
 import io.gleaner.ledger.JobSummary;
 import io.gleaner.ledger.LedgerSpec;
 import io.gleaner.ledger.Phase;
@@ -173,6 +175,34 @@ public final class Rerun {
     return rule;
   }
 
+  /**
+   * Runs the failed items of an unchanged list again. Without results, nothing says which items of
+   * another list are done.
+   */
+  private void retryWithoutResults(
+      ReplacedJob existing, QueueAccess queue, InputRule rule, boolean foreignWorkers) {
+    JobSession session = existing.session();
+    String anew =
+        foreignWorkers
+            ? options.frontEnd().word(Remedy.REDO_ALL)
+            : "run gleaner delete %s first".formatted(session.job());
+    GleanerException.refuseIf(
+        session.spec().discardsResults() != options.asked().discardsResults(),
+        "Job %s was started %s --discard-results. Give the same options to continue it. To start it anew, %s."
+            .formatted(session.job(), session.spec().discardsResults() ? "with" : "without", anew));
+    try (WholeList given = WholeList.read(input, rule, existing, stop)) {
+      GleanerException.refuseIf(
+          !given.continues(existing),
+          "The list of job %s has changed, and with --discard-results nothing says which of its items are done. To run all of them, %s."
+              .formatted(session.job(), anew));
+      try (Spool copy = new Spool(existing.files().items())) {
+        copy.allowMoreItems();
+        copy.record(given.items()).items().drain();
+      }
+    }
+    retryFailed(session, queue, /* foreignWorkers= */ true);
+  }
+
   private InputRule revise(
       ReplacedJob existing,
       QueueAccess queue,
@@ -182,6 +212,10 @@ public final class Rerun {
     JobSession session = existing.session();
     JobFiles files = existing.files();
     Notices notices = session.notices();
+    if (session.spec().discardsResults() || options.asked().discardsResults()) {
+      retryWithoutResults(existing, queue, rule, foreignWorkers);
+      return rule;
+    }
     existing.requireNoneFound();
     existing.collect(input.resultFile());
     Comparison comparison =

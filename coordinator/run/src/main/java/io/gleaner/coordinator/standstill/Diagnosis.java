@@ -30,7 +30,7 @@ public final class Diagnosis {
     ServerState server = facts.probe().server();
     if (job.ended()) {
       boolean awaitsHost = !job.view().quiescent() && job.hasLostHolder();
-      return awaitsHost ? Optional.of(say.lostHost()) : Optional.empty();
+      return awaitsHost ? Optional.of(say.lostHost()) : stuckHolder(job).map(say::workerError);
     } else if (job.view().suspended()) {
       return Optional.of(say.suspended());
     } else if (server.isOverMemoryLimit()) {
@@ -55,6 +55,15 @@ public final class Diagnosis {
         .idle()
         .filter(idle -> !mayBeRunning(job, idle.starts()))
         .flatMap(idle -> ofIdleJob(facts, idle, say));
+  }
+
+  /** Finds a worker whose error keeps it from returning an item to a Job that has ended. */
+  private static Optional<WorkerInfo> stuckHolder(JobSummary job) {
+    return job.responsiveWorkers().stream()
+        .filter(it -> !job.view().quiescent() && it.heldItems() > 0)
+        .map(RegisteredWorker::info)
+        .filter(it -> it.running() == 0 && !it.error().isEmpty())
+        .findFirst();
   }
 
   private static Optional<Standstill> ofIdleJob(Facts facts, Idle idle, Explanations say) {

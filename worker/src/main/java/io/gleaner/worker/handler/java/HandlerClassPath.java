@@ -6,10 +6,8 @@ import io.gleaner.failure.ExitCause;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.failure.HostException;
 import io.gleaner.worker.handler.WorkHandler;
-import java.io.IOException;
 import java.net.MalformedURLException;
 import java.net.URL;
-import java.net.URLClassLoader;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -18,15 +16,15 @@ import java.util.ServiceConfigurationError;
 import java.util.ServiceLoader;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The jars and class directories that contain the user's handlers, with the class loader for them.
  */
-record HandlerClassPath(String text, URLClassLoader loader) implements AutoCloseable {
-  /**
-   * Opens a class path. The worker's own classes take precedence over classes with the same name in
-   * it.
-   */
+record HandlerClassPath(String text, ClassLoader loader) {
+  private static final Logger LOG = LoggerFactory.getLogger(HandlerClassPath.class);
+
   static HandlerClassPath open(List<Path> entries) {
     String text = entries.stream().map(Path::toString).collect(Collectors.joining(":"));
     URL[] urls = new URL[entries.size()];
@@ -43,8 +41,7 @@ record HandlerClassPath(String text, URLClassLoader loader) implements AutoClose
         throw GleanerException.configuration("invalid --handler-classpath entry: " + entry, e);
       }
     }
-    ClassLoader parent = WorkHandler.class.getClassLoader();
-    return new HandlerClassPath(text, new URLClassLoader("handlers", urls, parent));
+    return new HandlerClassPath(text, HandlerLoader.of(urls));
   }
 
   /**
@@ -64,6 +61,8 @@ record HandlerClassPath(String text, URLClassLoader loader) implements AutoClose
     List<WorkHandler> named =
         all.stream().filter(one -> name == null || one.name().equals(name)).toList();
     if (named.size() == 1) {
+      all.remove(named.get(0));
+      all.forEach(HandlerClassPath::closeIfPossible);
       return named.get(0);
     }
     String names = all.stream().map(WorkHandler::name).sorted().collect(Collectors.joining(", "));
@@ -75,12 +74,15 @@ record HandlerClassPath(String text, URLClassLoader loader) implements AutoClose
         found + " named " + name + " in " + text + "; the handlers are " + names);
   }
 
-  @Override
-  public void close() {
-    try {
-      loader.close();
-    } catch (IOException e) {
-      throw GleanerException.unreachable("cannot close " + text, e);
+  /** Closes a handler that is {@link AutoCloseable}, and only warns if that fails. */
+  static void closeIfPossible(WorkHandler handler) {
+    if (handler instanceof AutoCloseable closeable) {
+      try {
+        closeable.close();
+      } catch (Throwable e) {
+        // User code may throw anything, and the results of its items are already recorded.
+        LOG.warn("closing the handler {} has failed: {}", handler.name(), e.toString());
+      }
     }
   }
 

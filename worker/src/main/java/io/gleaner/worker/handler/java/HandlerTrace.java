@@ -2,9 +2,10 @@ package io.gleaner.worker.handler.java;
 
 import java.io.PrintWriter;
 import java.io.StringWriter;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Formats a Java handler's exception as the standard error of its attempt.
@@ -26,9 +27,34 @@ final class HandlerTrace {
     thrown.printStackTrace(new PrintWriter(text));
     String trace = text.toString().stripTrailing();
     String lastLine =
-        userFrame(thrown, handlerClass).map(frame -> "\nthrown at " + describe(frame)).orElse("");
+        userFrame(List.of(thrown.getStackTrace()), handlerClass)
+            .map(frame -> "\nthrown at " + describe(frame))
+            .orElse("");
     int room = Math.max(0, MAX_LENGTH - lastLine.length());
     return shortened(trace, room) + lastLine;
+  }
+
+  /** Describes a thread's stack in a clause that names the user's code first, as it may be cut. */
+  static String inOneLine(List<StackTraceElement> stack, Class<?> handlerClass) {
+    return userFrame(stack, handlerClass).map(frame -> "in " + describe(frame) + ", ").orElse("")
+        + "with this stack: "
+        + calledByWorker(stack)
+            .map(
+                frame ->
+                    frame.getClassName().replaceFirst(".*\\.", "") + "." + frame.getMethodName())
+            .collect(Collectors.joining(", "));
+  }
+
+  /** Returns a thread's stack as a stack trace shows it, with a newline before each frame. */
+  static String inLines(List<StackTraceElement> stack) {
+    return calledByWorker(stack)
+        .map(frame -> "\n\tat " + describe(frame))
+        .collect(Collectors.joining());
+  }
+
+  private static Stream<StackTraceElement> calledByWorker(List<StackTraceElement> stack) {
+    return stack.stream()
+        .takeWhile(frame -> !frame.getClassName().equals(JavaHandler.class.getName()));
   }
 
   /** Cuts a long trace, but keeps the beginning of its root cause, which comes last. */
@@ -53,13 +79,10 @@ final class HandlerTrace {
    * libraries. If there is none, as with an inherited {@code handle} method, returns the frame that
    * the worker called.
    */
-  private static Optional<StackTraceElement> userFrame(Throwable thrown, Class<?> handlerClass) {
-    StackTraceElement[] all = thrown.getStackTrace();
-    List<StackTraceElement> called =
-        Arrays.stream(all)
-            .takeWhile(frame -> !frame.getClassName().equals(JavaHandler.class.getName()))
-            .toList();
-    boolean calledByWorker = !called.isEmpty() && called.size() < all.length;
+  private static Optional<StackTraceElement> userFrame(
+      List<StackTraceElement> all, Class<?> handlerClass) {
+    List<StackTraceElement> called = calledByWorker(all).toList();
+    boolean calledByWorker = !called.isEmpty() && called.size() < all.size();
     return called.stream()
         .filter(frame -> isInPackage(frame.getClassName(), handlerClass.getPackageName()))
         .findFirst()

@@ -123,6 +123,11 @@ final class JavaAttempt implements RunningAttempt, WorkContext {
     return finished ? success : success.discarded();
   }
 
+  /** Returns where the handler is now, or nothing once it has returned. */
+  synchronized List<StackTraceElement> stack() {
+    return thread == null ? List.of() : List.of(thread.getStackTrace());
+  }
+
   @Override
   public boolean discardedSuccess() {
     return discardedSuccess;

@@ -4,7 +4,10 @@ import io.gleaner.item.Bytes;
 import io.gleaner.ledger.AttemptOutcome;
 import io.gleaner.ledger.AttemptOutcome.Kind;
 import io.gleaner.process.DaemonThreads;
+import io.gleaner.retry.FailureAction;
+import io.gleaner.retry.FailurePolicy;
 import io.gleaner.worker.handler.Assignment;
+import io.gleaner.worker.handler.AttemptFailure;
 import io.gleaner.worker.handler.PermanentFailure;
 import io.gleaner.worker.handler.Stopwatch;
 import io.gleaner.worker.handler.ThreadedHandler;
@@ -15,11 +18,17 @@ import io.gleaner.worker.resources.Allocator;
 import io.gleaner.worker.scratch.LeftFiles;
 import io.gleaner.worker.transfer.InputFiles;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -28,25 +37,35 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Runs the user's {@link WorkHandler} on a pool of threads. A thread cannot be killed, so a handler
- * that ignores an interrupt is reported to a callback, which must halt the worker.
+ * that ignores an interrupt is reported to a callback, and counts as stuck until it returns.
  */
 public final class JavaHandler extends ThreadedHandler<JavaAttempt> {
   private static final Logger LOG = LoggerFactory.getLogger(JavaHandler.class);
 
   private final ExecSettings settings;
   private final Consumer<String> unstoppable;
-  private final HandlerClassPath classPath;
-  private final WorkHandler handler;
+  private final Code code;
   private final @Nullable InputFiles inputs;
   private final ScheduledThreadPoolExecutor timer;
   private final LongSupplier pausedNanos;
+  private final Map<JavaAttempt, String> stuck = new ConcurrentHashMap<>();
+  private final AtomicBoolean closed = new AtomicBoolean();
   private volatile @Nullable Allocator allocator;
+  private volatile FailurePolicy rules = FailurePolicy.NONE;
+  private volatile BiConsumer<Assignment, String> failures = (attempt, reason) -> {};
+
+  /**
+   * The user's code.
+   *
+   * @param loader the context class loader of its threads
+   * @param owned whether Gleaner has created the handler, and so closes it
+   */
+  private record Code(WorkHandler handler, @Nullable ClassLoader loader, boolean owned) {}
 
   private JavaHandler(
       ExecSettings settings,
       Consumer<String> unstoppable,
-      HandlerClassPath classPath,
-      WorkHandler handler,
+      Code code,
       @Nullable InputFiles inputs,
       LongSupplier pausedNanos) {
     super(
@@ -54,12 +73,11 @@ public final class JavaHandler extends ThreadedHandler<JavaAttempt> {
         thread -> {
           // A handler that never returns must not prevent the worker from exiting.
           thread.setDaemon(true);
-          thread.setContextClassLoader(classPath.loader());
+          thread.setContextClassLoader(code.loader());
         });
     this.settings = settings;
     this.unstoppable = unstoppable;
-    this.classPath = classPath;
-    this.handler = handler;
+    this.code = code;
     this.inputs = inputs;
     this.pausedNanos = pausedNanos;
     this.timer = new ScheduledThreadPoolExecutor(1, DaemonThreads.named("handler-timer"));
@@ -85,13 +103,56 @@ public final class JavaHandler extends ThreadedHandler<JavaAttempt> {
       @Nullable InputFiles inputs,
       LongSupplier pausedNanos) {
     HandlerClassPath classPath = HandlerClassPath.open(entries);
-    try {
-      return new JavaHandler(
-          settings, unstoppable, classPath, classPath.find(name), inputs, pausedNanos);
-    } catch (RuntimeException e) {
-      classPath.close();
-      throw e;
-    }
+    Code code = new Code(classPath.find(name), classPath.loader(), /* owned= */ true);
+    return new JavaHandler(settings, unstoppable, code, inputs, pausedNanos);
+  }
+
+  /**
+   * Runs a handler that belongs to the program around the worker.
+   *
+   * @param unstoppable receives a message with a stack trace when the handler ignores an interrupt
+   */
+  public static JavaHandler hosting(
+      WorkHandler handler,
+      @Nullable ClassLoader loader,
+      ExecSettings settings,
+      Consumer<String> unstoppable) {
+    Code code = new Code(handler, loader, /* owned= */ false);
+    return new JavaHandler(settings, unstoppable, code, null, () -> 0);
+  }
+
+  /** Reports the reason of each failed attempt that the worker has not stopped. */
+  public JavaHandler reportingTo(BiConsumer<Assignment, String> listener) {
+    failures = listener;
+    return this;
+  }
+
+  @Override
+  public void acceptExitCodes(FailurePolicy given) {
+    rules = given;
+  }
+
+  @Override
+  public List<String> stuckAttempts() {
+    stuck.keySet().removeIf(run -> run.ended);
+    return stuck.entrySet().stream()
+        .map(
+            entry ->
+                "%s. Its thread is %s"
+                    .formatted(
+                        entry.getValue(),
+                        HandlerTrace.inOneLine(entry.getKey().stack(), handlerClass())))
+        .sorted()
+        .toList();
+  }
+
+  /** Returns true once {@link #close} has been called and no attempt is left. */
+  public boolean isClosed() {
+    return closed.get() && running().isEmpty();
+  }
+
+  private Class<?> handlerClass() {
+    return code.handler().getClass();
   }
 
   /**
@@ -117,14 +178,23 @@ public final class JavaHandler extends ThreadedHandler<JavaAttempt> {
   }
 
   /**
-   * Interrupts the running attempts and waits for them, for about the grace period. An attempt that
-   * ignores the interrupt is reported as unstoppable.
+   * Interrupts the running attempts and waits for them, and then closes a handler that Gleaner has
+   * created. Each step gets about the grace period, unless the handler belongs to the caller.
    */
   @Override
   public void close() {
-    if (end(settings.grace().plusSeconds(1))) {
+    if (closed.getAndSet(true)) {
+      return;
+    }
+    Duration limit = code.owned() ? settings.grace().plusSeconds(1) : Duration.ofSeconds(1);
+    if (end(limit)) {
       timer.shutdownNow();
-      classPath.close();
+      if (code.owned() && code.handler() instanceof AutoCloseable) {
+        closeHandler(limit);
+      }
+    } else if (!code.owned()) {
+      timer.shutdownNow();
+      running().forEach(run -> report(run, "had to stop"));
     }
     Allocator machine = allocator;
     if (machine != null) {
@@ -132,8 +202,32 @@ public final class JavaHandler extends ThreadedHandler<JavaAttempt> {
     }
   }
 
+  private void closeHandler(Duration limit) {
+    CompletableFuture<Boolean> done = new CompletableFuture<>();
+    DaemonThreads.start(
+        "handler-close",
+        () -> {
+          Thread.currentThread().setContextClassLoader(code.loader());
+          HandlerClassPath.closeIfPossible(code.handler());
+          done.complete(true);
+        });
+    if (!done.completeOnTimeout(false, limit.toNanos(), TimeUnit.NANOSECONDS).join()) {
+      LOG.warn(
+          "the handler's close() has not returned within {} s. To wait longer, raise --grace.",
+          limit.toSeconds());
+    }
+  }
+
   @Override
   protected AttemptOutcome run(JavaAttempt run, Assignment assignment, Stopwatch watch) {
+    AttemptOutcome outcome = runWithRoom(run, assignment, watch);
+    if (outcome.kind() != Kind.DONE && !run.stopRequested()) {
+      failures.accept(assignment, outcome.error());
+    }
+    return outcome;
+  }
+
+  private AttemptOutcome runWithRoom(JavaAttempt run, Assignment assignment, Stopwatch watch) {
     Allocator machine = allocator;
     if (machine == null) {
       return runWithInput(run, assignment, watch);
@@ -172,7 +266,7 @@ public final class JavaHandler extends ThreadedHandler<JavaAttempt> {
     boolean began = run.begin();
     try {
       if (began) {
-        result = handler.handle(run, assignment.item());
+        result = code.handler().handle(run, assignment.item());
       }
     } catch (Throwable e) {
       // User code may throw anything, including an Error, and that must not end the worker.
@@ -190,6 +284,11 @@ public final class JavaHandler extends ThreadedHandler<JavaAttempt> {
       String message = Objects.requireNonNullElse(thrown.getMessage(), "failed for good");
       return failed(watch, Kind.FAILED_FOR_GOOD, message, thrown);
     }
+    if (thrown instanceof AttemptFailure failure) {
+      return rules.of(failure.exitCode()) == FailureAction.SUCCEED
+          ? run.confirm(watch.outcome(Kind.DONE, 0, Bytes.EMPTY, "", "").finding(run.more()))
+          : failed(watch, failure);
+    }
     if (thrown != null) {
       return failed(watch, Kind.FAILED, "the handler threw " + thrown, thrown);
     }
@@ -205,8 +304,16 @@ public final class JavaHandler extends ThreadedHandler<JavaAttempt> {
 
   private AttemptOutcome failed(
       Stopwatch watch, Kind kind, String sentence, @Nullable Throwable thrown) {
-    String trace = thrown == null ? "" : HandlerTrace.format(thrown, handler.getClass());
+    String trace = thrown == null ? "" : HandlerTrace.format(thrown, handlerClass());
     return watch.failed(kind, 1, sentence, trace);
+  }
+
+  private AttemptOutcome failed(Stopwatch watch, AttemptFailure failure) {
+    String sentence = "%s (exit code %s)".formatted(failure.getMessage(), failure.exitCode());
+    return watch
+        .failed(
+            Kind.FAILED, failure.exitCode(), sentence, HandlerTrace.format(failure, handlerClass()))
+        .pausing(failure.pause().toMillis());
   }
 
   String worker() {
@@ -219,13 +326,13 @@ public final class JavaHandler extends ThreadedHandler<JavaAttempt> {
   }
 
   private void report(JavaAttempt run, String reason) {
-    if (run.ended) {
-      return;
-    }
     String sentence =
         run.assignment.describe() + " " + reason + ", but its handler ignores being interrupted";
+    if (run.ended || stuck.putIfAbsent(run, sentence) != null) {
+      return;
+    }
     try {
-      unstoppable.accept(sentence);
+      unstoppable.accept(code.owned() ? sentence : sentence + HandlerTrace.inLines(run.stack()));
     } catch (RuntimeException e) {
       LOG.error("{}, and that could not be reported", sentence, e);
     }

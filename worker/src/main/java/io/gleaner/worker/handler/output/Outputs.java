@@ -46,6 +46,7 @@ public final class Outputs {
   private final Notices notices;
   private final AtomicLong nextNoticeAt = new AtomicLong(System.nanoTime());
   private @Nullable StreamSender sender;
+  private volatile boolean discarding;
 
   /**
    * Creates the outputs of one worker.
@@ -81,6 +82,11 @@ public final class Outputs {
     return new Outputs(maxResult, maxResult, maxResult, none, new ResultMemory(), Notices.NONE);
   }
 
+  /** Makes all later outcomes leave out their outputs, because the Job keeps no results. */
+  public void discardAll() {
+    discarding = true;
+  }
+
   /** Returns the maximum size of a result in bytes. */
   public long maxResult() {
     return maxResult;
@@ -110,6 +116,9 @@ public final class Outputs {
       // Discard truncated output: it may end in the middle of a line, and would then be joined to
       // the next result.
       return tooLarge(ran.kind() == Kind.DONE ? 1 : ran.exitCode(), ran.errorTail(), watch);
+    }
+    if (discarding) {
+      return ran;
     }
     try {
       output.requireWritten();

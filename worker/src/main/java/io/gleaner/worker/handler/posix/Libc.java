@@ -127,6 +127,10 @@ final class Libc {
       Native.register(Linux.class, NativeLibrary.getProcess());
     }
 
+    static native int fcntl(int fd, int command, int argument);
+
+    static native int execv(Pointer path, Pointer argv);
+
     static native int pipe2(Pointer fds, int flags);
 
     /** Used to call pidfd_open(2), for which older C libraries have no wrapper. */

@@ -88,6 +88,11 @@ public final class ResultsCommand extends CommonOptions implements Callable<Inte
 
   /** Says how many items have no successful result, so that a part is not taken for the whole. */
   private void reportUnfinished(JobSummary summary) {
+    if (summary.spec().discardsResults()) {
+      context.say(
+          "job %s has no results, because it was started with --discard-results. For its progress, run: gleaner status %1$s"
+              .formatted(job));
+    }
     long open = summary.unfinished();
     List<String> parts = new ArrayList<>();
     if (summary.failed() > 0) {

@@ -34,6 +34,7 @@ public final class ResumeCommand extends Suspension implements Callable<Integer>
   }
 
   private void resume(JobServers servers) {
+    String aboutWorkers = "";
     if (servers.haveApplied()) {
       servers.suspendApplied(false);
     } else {
@@ -54,9 +55,13 @@ public final class ResumeCommand extends Suspension implements Callable<Integer>
           return;
         }
         requireActive(job, "resume");
+        if (applied == null && hasSeparateWorkers(session)) {
+          aboutWorkers = " Start the workers that have exited again; those with --stay continue.";
+        }
       }
     }
-    context.say("job %s is resumed.%s".formatted(servers.job(), restart.hint(servers)));
+    context.say(
+        "job %s is resumed.%s%s".formatted(servers.job(), restart.hint(servers), aboutWorkers));
   }
 
   private void resumeObjects() {

@@ -82,6 +82,10 @@ public final class SuspendCommand extends Suspension implements Runnable {
           suspendNow(session, applied);
           report(servers, before.running());
         }
+        if (applied == null && hasSeparateWorkers(session)) {
+          context.say(
+              "a worker without --stay exits, and must be started again after gleaner resume.");
+        }
       }
     }
   }

@@ -4,6 +4,8 @@ import io.gleaner.config.JobName;
 import io.gleaner.coordinator.cli.backend.kubernetes.ClusterOptions;
 import io.gleaner.coordinator.cli.context.CommonOptions;
 import io.gleaner.coordinator.control.Verdict;
+import io.gleaner.coordinator.job.description.JobParameters;
+import io.gleaner.coordinator.job.session.JobSession;
 import io.gleaner.coordinator.service.objects.Kind;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.ledger.JobSummary;
@@ -37,5 +39,12 @@ public class Suspension extends CommonOptions {
       throw GleanerException.permanent(
           "%s There is nothing to %s.".formatted(Verdict.sentence(job), verb));
     }
+  }
+
+  /**
+   * Returns whether the Job was made by a fill, so that nothing of Gleaner's starts its workers.
+   */
+  static boolean hasSeparateWorkers(JobSession session) {
+    return !JobParameters.namesWork(session.spec());
   }
 }

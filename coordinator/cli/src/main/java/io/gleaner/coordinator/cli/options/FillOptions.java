@@ -38,6 +38,13 @@ public final class FillOptions {
     results.check(items);
     items.fromClient = results.hasClient();
     page.check();
+    boolean discards = job.policy().discardsResults();
+    CommonOptions.require(
+        !(discards && results.namesFile()),
+        "With --discard-results there is nothing to write: leave --results and --joblog out.");
+    CommonOptions.require(
+        !(discards && (items.refresh || items.fromQueue())),
+        "--refresh and --from-queue need the results to know what has run: leave --discard-results out.");
     CommonOptions.require(
         onEnd == null || onEndUrl == null, "Give --on-end or --on-end-url, not both.");
     var unused = endListener();

@@ -200,6 +200,11 @@ public final class ResultOptions {
     return results != null || keepOrder || tag || jobLog != null || isLive();
   }
 
+  /** Returns whether {@code --results} or {@code --joblog} is given. */
+  public boolean namesFile() {
+    return results != null || jobLog != null;
+  }
+
   public boolean toStandardOutput() {
     return results == null || isLive();
   }

@@ -26,7 +26,7 @@ import org.slf4j.LoggerFactory;
 public final class JavaRuntime {
   private static final Logger LOG = LoggerFactory.getLogger(JavaRuntime.class);
 
-  /** The modules that a worker needs, as in packaging/images/small-java. */
+  /** The modules that a worker needs. packaging/images/small-java adds some for Java handlers. */
   private static final String MODULES =
       "java.logging,java.naming,java.security.sasl,jdk.crypto.ec,jdk.httpserver,jdk.unsupported";
 

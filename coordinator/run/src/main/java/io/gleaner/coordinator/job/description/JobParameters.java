@@ -35,6 +35,9 @@ public final class JobParameters {
   /** The name of the member that {@link #withCounts} adds. */
   public static final String COUNTS = "counts";
 
+  /** The member that a Job has if it keeps no results. */
+  public static final String DISCARD_RESULTS = "discardResults";
+
   /**
    * The settings of the command that have members of their own. All others that need {@code
    * --new-command} are listed in the member {@code style}, unless they have their defaults.
@@ -83,6 +86,11 @@ public final class JobParameters {
       json.add(field("output", handler.output().file()));
     }
     return json.toString();
+  }
+
+  /** Adds the member that {@link LedgerSpec#discardsResults} looks for. */
+  static String withoutResults(String parameters) {
+    return withMember(parameters, DISCARD_RESULTS, "true");
   }
 
   /**
@@ -154,6 +162,11 @@ public final class JobParameters {
             by ->
                 new StartOrder(
                     by, order.path("bySize").asBoolean(), order.path("columns").asBoolean()));
+  }
+
+  /** Returns whether the Job knows its command or handler, which that of a fill does not. */
+  public static boolean namesWork(LedgerSpec spec) {
+    return spec.hasHandler() || !member(spec.parameters(), "command").isMissingNode();
   }
 
   private static String withObject(String parameters, String name, String members) {

@@ -43,6 +43,7 @@ public record JobPolicy(Settings values) {
             .with(ON_EXIT, retry.failures().rules())
             .with(RATE, spec.stepMicros())
             .with(MAX_WAITING_RESULTS, spec.maxWaitingResultBytes())
+            .with(JobSettings.DISCARD_RESULTS, spec.discardsResults())
             .with(SPECULATE, spec.speculate())
             .with(CHUNK, spec.chunk());
     if (spec.maxFailedItems() != LedgerSpec.UNSET) {
@@ -117,6 +118,11 @@ public record JobPolicy(Settings values) {
     return values.get(MAX_WAITING_RESULTS);
   }
 
+  /** Returns whether the Job records only which items are done, and its dead letters. */
+  public boolean discardsResults() {
+    return values.get(JobSettings.DISCARD_RESULTS);
+  }
+
   /** Returns whether idle workers start second attempts at the longest-running items. */
   public boolean speculate() {
     return values.get(SPECULATE);
@@ -137,8 +143,9 @@ public record JobPolicy(Settings values) {
   public LedgerSpec ledgerSpec(String parameters, int defaultChunk, boolean columns) {
     Optional<StartOrder> order = StartOrder.of(values, columns);
     Duration deadline = activeDeadline();
+    String own = discardsResults() ? JobParameters.withoutResults(parameters) : parameters;
     return new LedgerSpec(
-        order.map(it -> JobParameters.withOrder(parameters, it)).orElse(parameters),
+        order.map(it -> JobParameters.withOrder(own, it)).orElse(own),
         lease().toMillis(),
         new RetryPolicy(
             maxAttempts(),

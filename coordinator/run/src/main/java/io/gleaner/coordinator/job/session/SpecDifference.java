@@ -63,6 +63,10 @@ public final class SpecDifference {
     if (name.equals("command")) {
       return CommandDifference.describe(words(before.get(name)), words(now.get(name)));
     }
+    if (name.equals(JobParameters.DISCARD_RESULTS)) {
+      return "it was started %s --discard-results"
+          .formatted(before.containsKey(name) ? "with" : "without");
+    }
     if (name.equals(COUNTS)) {
       return "an earlier release replaced a count in its command, as in [0-9]{2}, with the column of that number, and this one does not";
     }

@@ -11,7 +11,6 @@ import io.gleaner.settings.JobSettings;
 import io.gleaner.settings.PythonHandler;
 import io.gleaner.software.Software;
 import io.gleaner.software.SoftwareFiles;
-import java.io.File;
 import java.lang.ref.WeakReference;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -64,9 +63,8 @@ public final class WorkSources {
     }
     sources.addPlace(job, env, around);
     sources.addSentFiles(handler);
-    String classPath = handler.classpath();
-    if (classPath != null) {
-      sources.addClassPath(classPath, around.libraries());
+    if (handler.classpath() != null) {
+      sources.addClassPath(handler.classpathEntries(), around.libraries());
     }
     sources.addOptions(handler, variables, around);
     // The Python package compares its code itself.
@@ -144,8 +142,7 @@ public final class WorkSources {
   }
 
   /** A whole class path is a source too, so that an entry with a new name is a change. */
-  private void addClassPath(String handlers, List<Path> libraries) {
-    List<String> entries = List.of(handlers.split(File.pathSeparator, -1));
+  private void addClassPath(List<String> entries, List<Path> libraries) {
     entries.forEach(entry -> addFile(Role.CLASS_PATH, entry));
     addWhole(Role.CLASS_PATH, Source.HANDLER_CLASS_PATH, entries);
     List<String> others = new ArrayList<>();

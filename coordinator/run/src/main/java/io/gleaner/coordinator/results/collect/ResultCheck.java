@@ -29,7 +29,7 @@ public final class ResultCheck {
     this.results = results;
     // In this order, an item that is retried in between does not seem to be done.
     this.failed = session.failedItems();
-    this.ended = session.endedItems();
+    this.ended = session.spec().discardsResults() ? new BitSet() : session.endedItems();
   }
 
   /** Returns what is missing, apart from the results that wait in the ledger. */

@@ -9,11 +9,19 @@ import io.gleaner.coordinator.backend.local.ResourceBudget;
 import io.gleaner.coordinator.backend.local.StartedWorker;
 import io.gleaner.coordinator.backend.local.WorkerProgram;
 import io.gleaner.coordinator.cli.context.CommonOptions;
+import io.gleaner.coordinator.cli.context.Preloading;
 import io.gleaner.coordinator.cli.options.BackendOptions;
 import io.gleaner.coordinator.cli.options.ParallelismOptions;
 import io.gleaner.coordinator.cli.options.WorkOptions;
+import io.gleaner.coordinator.concurrent.Background;
+import io.gleaner.coordinator.inprocess.InProcessWorker;
 import io.gleaner.coordinator.job.description.JobDescription;
+import io.gleaner.item.Bytes;
 import io.gleaner.process.Executables;
+import io.gleaner.settings.HandlerSettings;
+import io.gleaner.worker.cli.WorkerRun;
+import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
 
@@ -54,7 +62,7 @@ public final class LocalOptions implements BackendOptions {
     ProcessBudget.requireRoom(inProcess);
     Function<OpenJob, StartedWorker.Starter> usual =
         inProcess
-            ? InProcessWorker.program(job.handler().withConcurrency(plan.slots()), job.command())
+            ? inProcess(job.handler().withConcurrency(plan.slots()), job.command())
             : separate(env);
     // An item may have killed the previous run, and would kill this one too if it ran in-process.
     return new LocalBackend(
@@ -70,5 +78,16 @@ public final class LocalOptions implements BackendOptions {
   private static Function<OpenJob, StartedWorker.Starter> separate(Map<String, String> env) {
     WorkerProgram program = WorkerProgram.ofDistribution(env);
     return open -> program;
+  }
+
+  private static Function<OpenJob, StartedWorker.Starter> inProcess(
+      HandlerSettings handling, List<Bytes> command) {
+    Thread preloading = Preloading.load(Preloading.NEXT);
+    return job ->
+        (id, order, log) -> {
+          Background.join(preloading, Duration.ZERO);
+          WorkerRun.leaveOutagesToRun();
+          return InProcessWorker.of(job, handling, command).start(id, order, log);
+        };
   }
 }

@@ -1,0 +1,89 @@
+package io.gleaner.api;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.gleaner.config.Endpoints;
+import io.gleaner.config.JobName;
+import io.gleaner.coordinator.job.session.QueueAccess;
+import io.gleaner.failure.Notices;
+import io.gleaner.queue.amqp.QueueType;
+import io.gleaner.queue.amqp.RealBroker;
+import java.lang.management.ManagementFactory;
+import java.net.URI;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.Semaphore;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Isolated;
+
+/** Repeats the tests of workers in this JVM on RabbitMQ, and looks for what they leave behind. */
+@Isolated
+class RunningWorkerServersIT extends RunningWorkerIT {
+  private static final long MAX_HEAP_GROWTH = 2 << 20;
+
+  @Override
+  URI broker() {
+    return URI.create(RealBroker.uri());
+  }
+
+  @AfterEach
+  void deleteQueue() {
+    Endpoints servers = Endpoints.of(broker().toString(), redis.uri().toString());
+    try (QueueAccess queue =
+        QueueAccess.to(servers, new JobName(name), QueueType.QUORUM, "test", Notices.NONE)) {
+      queue.admin().delete();
+    }
+  }
+
+  @Test
+  void aHundredStartsLeaveNoThreadNoHeapAndNoProperty() throws InterruptedException {
+    job().items(List.of("a")).fill().close();
+    Map<Object, Object> properties = Map.copyOf(System.getProperties());
+    // The first ones load classes, and start the JDK's own threads.
+    startAndClose(5);
+    Set<Thread> threads = new HashSet<>(Thread.getAllStackTraces().keySet());
+    long heap = usedHeap();
+
+    startAndClose(100);
+
+    await()
+        .pollInSameThread()
+        .atMost(Duration.ofSeconds(30))
+        .untilAsserted(
+            () -> {
+              assertThat(Thread.getAllStackTraces().keySet())
+                  .filteredOn(it -> !it.getName().startsWith("ForkJoinPool"))
+                  .isSubsetOf(threads);
+              assertThat(usedHeap() - heap).isLessThan(MAX_HEAP_GROWTH);
+            });
+    assertThat(Map.copyOf(System.getProperties())).isEqualTo(properties);
+  }
+
+  private void startAndClose(int times) throws InterruptedException {
+    Semaphore running = new Semaphore(0);
+    WorkerBuilder builder =
+        worker(
+                (context, item) -> {
+                  running.release();
+                  Thread.currentThread().join();
+                  return item;
+                })
+            .drain(Duration.ZERO)
+            .onNotice(notice -> {});
+    for (int i = 0; i < times; i++) {
+      try (RunningWorker worker = builder.start()) {
+        running.acquire();
+      }
+    }
+  }
+
+  private static long usedHeap() {
+    ManagementFactory.getMemoryMXBean().gc();
+    return ManagementFactory.getMemoryMXBean().getHeapMemoryUsage().getUsed();
+  }
+}
