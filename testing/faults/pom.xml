@@ -69,6 +69,19 @@
       <scope>test</scope>
     </dependency>
     <dependency>
+      <!-- The database and the pool of the guide "A backfill". -->
+      <groupId>com.h2database</groupId>
+      <artifactId>h2</artifactId>
+      <version>2.4.240</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>com.zaxxer</groupId>
+      <artifactId>HikariCP</artifactId>
+      <version>7.0.2</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
       <!-- The generated histories and their judge, which need nothing of the program. -->
       <groupId>io.gleaner</groupId>
       <artifactId>gleaner-api</artifactId>

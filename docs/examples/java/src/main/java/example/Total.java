@@ -1,21 +1,23 @@
 package example;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
-import io.gleaner.item.Bytes;
-import io.gleaner.worker.handler.WorkContext;
-import io.gleaner.worker.handler.WorkHandler;
-import java.io.IOException;
+import io.gleaner.api.Gleaner;
+import io.gleaner.api.Job;
+import java.util.List;
 
-public final class Total implements WorkHandler {
+public final class Total {
   public record Order(int quantity, int cents) {}
 
   public record Invoice(int cents) {}
 
-  static final ObjectMapper JSON = new ObjectMapper();
+  private Total() {}
 
-  @Override
-  public Bytes handle(WorkContext context, Bytes item) throws IOException {
-    Order order = JSON.readValue(item.text(), Order.class);
-    return Bytes.utf8(JSON.writeValueAsString(new Invoice(order.quantity() * order.cents())));
+  public static List<Invoice> of(List<Order> orders) {
+    try (Job job =
+        Gleaner.job()
+            .jsonItems(orders)
+            .jsonHandler(Order.class, (context, order) -> new Invoice(order.quantity() * order.cents()))
+            .start()) {
+      return job.resultsInOrder().map(result -> result.outputAs(Invoice.class)).toList();
+    }
   }
 }

@@ -2,39 +2,34 @@ package example;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.gleaner.api.Gleaner;
 import io.gleaner.api.Job;
 import io.gleaner.api.Result;
 import io.gleaner.item.Bytes;
-import java.io.IOException;
-import java.util.ArrayList;
+import io.gleaner.worker.handler.WorkContext;
+import io.gleaner.worker.handler.WorkHandler;
 import java.util.List;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class TotalTest {
-  @Test
-  void recordsTravelToTheWorkersAndBackAsJson() throws IOException {
-    List<Total.Order> orders = List.of(new Total.Order(3, 250), new Total.Order(2, 40));
-
-    List<Total.Invoice> invoices = new ArrayList<>();
-    Stream<JsonNode> items = orders.stream().map(Total.JSON::valueToTree);
-    try (Job job = Gleaner.job().items(items).handler(Total.class).start()) {
-      for (Result result : job.resultsInOrder().toList()) {
-        if (!result.succeeded()) {
-          throw new IllegalStateException(result.toString());
-        }
-        invoices.add(Total.JSON.readValue(result.output(), Total.Invoice.class));
-      }
+  public static final class Echo implements WorkHandler {
+    @Override
+    public Bytes handle(WorkContext context, Bytes item) {
+      return item;
     }
-
-    assertEquals(List.of(new Total.Invoice(750), new Total.Invoice(80)), invoices);
   }
 
   @Test
-  void theHandlerCanBeCalledWithoutAServer() throws IOException {
-    Bytes invoice = new Total().handle(null, Bytes.utf8("{\"quantity\":3,\"cents\":250}"));
-    assertEquals("{\"cents\":750}", invoice.text());
+  void recordsTravelToTheHandlerAndBackAsJson() {
+    List<Total.Order> orders = List.of(new Total.Order(3, 250), new Total.Order(2, 40));
+
+    assertEquals(List.of(new Total.Invoice(750), new Total.Invoice(80)), Total.of(orders));
+  }
+
+  @Test
+  void aHandlerClassRunsInAnotherJvm() {
+    try (Job job = Gleaner.job().items(List.of("a")).handler(Echo.class).parallelism(1).start()) {
+      assertEquals(List.of("a"), job.results().map(Result::output).toList());
+    }
   }
 }

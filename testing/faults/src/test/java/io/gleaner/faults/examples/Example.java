@@ -23,28 +23,27 @@ record Example(String where, String line) {
 
   /** What this machine need not have. Other tests run these. */
   private static final Map<Pattern, String> ELSEWHERE =
-      Map.of(
-          Pattern.compile("\\bdocker |^packaging/images/build|^compose/|^exit "),
-          "containers: ComposeE2E",
-          Pattern.compile("\\bkubectl |^k8s-manifests/|--on kubernetes| cached$"),
-          "a cluster: PagesE2E, LauncherE2E",
-          Pattern.compile("\\$BROKER_URL|^python3 publish\\.py "),
-          "the producers' login of a deployment: PagesE2E",
-          Pattern.compile(" --container "),
-          "a container engine: ContainerContractE2E",
-          Pattern.compile("--on slurm"),
-          "a Slurm cluster: SlurmE2E",
-          Pattern.compile("^mvn |^\\./mvnw |^\\.ci/|^testing/"),
-          "the build itself",
-          Pattern.compile(
-              "^packaging/distribution/|^sh install |^python/build-wheel|^pip install "),
-          "a release: ReleaseE2E",
-          Pattern.compile(" --ssh(-file)? | -S "),
-          "SSH hosts: SshE2E",
-          Pattern.compile(" lookup\\.(sh|py)\\b"),
-          "a web service: test_web_services.py",
-          Pattern.compile("^rabbitmqctl "),
-          "an administrator's");
+      Map.ofEntries(
+          Map.entry(
+              Pattern.compile("\\bdocker |^packaging/images/build|^compose/|^exit "),
+              "containers: ComposeE2E"),
+          Map.entry(
+              Pattern.compile("\\bkubectl |^k8s-manifests/|--on kubernetes| cached$"),
+              "a cluster: PagesE2E, LauncherE2E"),
+          Map.entry(
+              Pattern.compile("\\$BROKER_URL|^python3 publish\\.py "),
+              "the producers' login of a deployment: PagesE2E"),
+          Map.entry(Pattern.compile(" --container "), "a container engine: ContainerContractE2E"),
+          Map.entry(Pattern.compile("--on slurm"), "a Slurm cluster: SlurmE2E"),
+          Map.entry(Pattern.compile("^mvn |^\\./mvnw |^\\.ci/|^testing/"), "the build itself"),
+          Map.entry(
+              Pattern.compile(
+                  "^packaging/distribution/|^sh install |^python/build-wheel|^pip install "),
+              "a release: ReleaseE2E"),
+          Map.entry(Pattern.compile(" --ssh(-file)? | -S "), "SSH hosts: SshE2E"),
+          Map.entry(Pattern.compile(" lookup\\.(sh|py)\\b"), "a web service: test_web_services.py"),
+          Map.entry(Pattern.compile("\\b[Bb]ackfill\\b"), "a database: BackfillE2E"),
+          Map.entry(Pattern.compile("^rabbitmqctl "), "an administrator's"));
 
   /** The lines of the shell blocks of a page, block by block. */
   static List<List<Example>> ofPage(Path page) throws IOException {

@@ -116,10 +116,11 @@ class LinksTest {
             Files.readString(docs.resolve("examples/java/src/main/java/example/Checksums.java")));
     assertThat(Files.readString(docs.resolve("examples/java/src/main/java/example/Total.java")))
         .endsWith(Example.file(page, "java", "class Total"));
-    assertThat(Files.readString(docs.resolve("examples/java/src/test/java/example/TotalTest.java")))
-        .containsIgnoringWhitespaces(
-            Example.file(page, "java", "handler(Total.class)"),
-            Example.file(page, "java", "new Total()"));
+    Path service = docs.resolve("examples/spring-boot/src/main/java/example");
+    assertThat(Files.readString(service.resolve("Logins.java")))
+        .endsWith(Example.file(page, "java", "class Logins"));
+    assertThat(Files.readString(service.resolve("Shop.java")))
+        .containsIgnoringWhitespaces(Example.file(page, "java", "ApplicationRunner"));
     assertThat(Files.readString(docs.resolve("examples/java/pom.xml")))
         .containsIgnoringWhitespaces(Example.file(page, "xml", "gleaner-api"));
   }
