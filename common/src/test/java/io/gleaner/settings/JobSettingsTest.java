@@ -32,6 +32,7 @@ class JobSettingsTest {
           entry(JobSettings.SOFTWARE, "A manifest names an image for its software."),
           entry(JobSettings.SEND, "Only a run sends files to its workers."),
           entry(JobSettings.SEND_INPUT, "Only a run sends files to its workers."),
+          entry(JobSettings.DISCARD_RESULTS, "An applied Job always has a collector."),
           entry(JobSettings.SEND_OUTPUT, "It is for workers that are started by hand."),
           entry(
               JobSettings.CHUNK, "It only tunes speed, and its default follows from the handler."));

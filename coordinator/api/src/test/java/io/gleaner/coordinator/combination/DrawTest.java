@@ -48,8 +48,8 @@ class DrawTest {
           List.of("--item-duration", "--least-size"),
           "It belongs to a run that ends early, which has no serial run to compare with.",
           List.of("--drain", "--max-failed-items", "--active-deadline"),
-          "It matters only while nobody collects the results.",
-          List.of("--max-waiting-results"),
+          "It is for a Job whose results nobody collects, and the soak checks the results.",
+          List.of("--max-waiting-results", "--discard-results"),
           "The generated histories of RefreshHistoriesTest draw it.",
           List.of("--when-newer"));
 

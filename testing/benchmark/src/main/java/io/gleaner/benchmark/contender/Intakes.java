@@ -49,15 +49,14 @@ final class Intakes {
   }
 
   private Stream<Contender> gleaner(int count, boolean withIds, boolean once) {
-    return Stream.of(
-        new Contender(
-            site.current().name(), site.missingServers(), () -> timeGleaner(count, withIds), once));
+    return site.gleaners(site.missingServers(), each -> timeGleaner(each, count, withIds))
+        .map(each -> new Contender(each.name(), each.missing(), each.run(), once));
   }
 
-  private Timing timeGleaner(int count, boolean withIds) throws Exception {
+  private Timing timeGleaner(Checkout checkout, int count, boolean withIds) throws Exception {
     Path log = site.folder().resolve(JOB + ".messages.jsonl");
     try (ProducersQueue queue = new ProducersQueue(site.broker(), QUEUE);
-        ServerPrograms programs = new ServerPrograms(site, site.current());
+        ServerPrograms programs = new ServerPrograms(site, checkout);
         RedisServer redis = new RedisServer(site.ledger())) {
       queue.publish(count, BODY, withIds);
       long began = System.nanoTime();
