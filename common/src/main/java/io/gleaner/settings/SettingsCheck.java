@@ -112,7 +112,11 @@ public final class SettingsCheck {
     if (settings.get(JobSettings.PLANNED)) {
       refuse(
           JobSettings.DISCARD_RESULTS,
-          "cannot be used for a Job that is refreshed, because a refresh compares results.");
+          "cannot be used for a Job that is refreshed, because a refresh compares results. To start such a Job anew, use %s."
+              .formatted(
+                  naming == Naming.METHOD
+                      ? "redoAll() without refresh()"
+                      : "--redo-all without --refresh"));
     }
   }
 

@@ -30,4 +30,9 @@ final class GivenItems implements ListInput {
   public ItemCursor read(boolean hasResults) {
     return items.read(rule, notices);
   }
+
+  @Override
+  public boolean canReadAgain() {
+    return items.preview().isPresent();
+  }
 }

@@ -919,8 +919,8 @@ public final class JobBuilder {
   /**
    * Records only which items are done, and the dead letters, like {@code --discard-results}. Use it
    * for a Job that only has side effects, which then needs no collector. {@link Job#results} is
-   * empty. The choice is stored with the Job, and cannot be combined with {@link #refresh}, {@link
-   * #output} or {@link #itemsFromQueue}.
+   * empty. {@link #redoAll} needs no refresh. The choice is stored with the Job, and cannot be
+   * combined with {@link #refresh}, {@link #output} or {@link #itemsFromQueue}.
    *
    * @return this builder
    */
@@ -1017,7 +1017,14 @@ public final class JobBuilder {
                     List.of(),
                     List.of()));
     try {
-      RerunOptions.check(mode, name != null, work, newCommand, redo, FrontEnd.JAVA);
+      RerunOptions.check(
+          mode,
+          name != null,
+          work,
+          newCommand,
+          redo,
+          settings.get(JobSettings.DISCARD_RESULTS),
+          FrontEnd.JAVA);
       if (description.handler().hasSoftware()) {
         Software.check(settings.get(JobSettings.SOFTWARE));
       }

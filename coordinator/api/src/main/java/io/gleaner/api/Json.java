@@ -17,6 +17,9 @@ final class Json {
           .findAndAddModules()
           .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
           .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
+          // A missing number must not become 0, nor 19.99 become 19.
+          .enable(DeserializationFeature.FAIL_ON_NULL_FOR_PRIMITIVES)
+          .disable(DeserializationFeature.ACCEPT_FLOAT_AS_INT)
           .disable(SerializationFeature.WRITE_DATES_AS_TIMESTAMPS)
           // A Job resumes only with the same bytes, and the order of a map may differ between runs.
           .enable(SerializationFeature.ORDER_MAP_ENTRIES_BY_KEYS)
@@ -38,7 +41,7 @@ final class Json {
 
   /** Throws an {@link IOException} with a one-line message unless the bytes are such an object. */
   static <T> T read(byte[] json, Class<T> type) throws IOException {
-    String problem = "is not the JSON of a %s: %s";
+    String problem = "cannot be read as %s: %s";
     T value;
     try {
       value = MAPPER.readValue(json, type);

@@ -13,6 +13,7 @@ import io.gleaner.coordinator.control.NamedJobHome;
 import io.gleaner.coordinator.control.Rerun;
 import io.gleaner.coordinator.control.RerunOptions;
 import io.gleaner.coordinator.input.ItemSource;
+import io.gleaner.coordinator.input.OtherInputException;
 import io.gleaner.coordinator.input.Spool;
 import io.gleaner.coordinator.job.description.JobDescription;
 import io.gleaner.coordinator.job.description.JobParameters;
@@ -225,6 +226,10 @@ final class StartedJob implements Job, ResultIterator.Source {
         end = run.runAgain(owner);
       }
     } catch (GleanerException e) {
+      if (e instanceof OtherInputException other && run.session().spec().discardsResults()) {
+        throw other.advising(
+            "Give the same items to resume the Job, call redoAll() to start it anew, or use another name.");
+      }
       if (owner.messages == null) {
         run.discardIfUnsortable(e);
       }

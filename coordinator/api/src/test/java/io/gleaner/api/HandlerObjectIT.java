@@ -50,7 +50,7 @@ class HandlerObjectIT {
 
   @Test
   void recordsTravelAsJsonAndAnItemThatCannotBeParsedIsNotRetried() {
-    List<Object> items = List.of(new Order(3, 250), Map.of("quantity", "many"));
+    List<Object> items = List.of(new Order(3, 250), Map.of("quantity", 2));
 
     try (Job job =
         on(Gleaner.job())
@@ -61,7 +61,7 @@ class HandlerObjectIT {
 
       assertThat(results.get(0).outputAs(Invoice.class)).isEqualTo(new Invoice(750));
       assertThatThrownBy(() -> results.get(1).outputAs(Invoice.class))
-          .hasMessageContaining("is not the JSON of a Order");
+          .hasMessageContaining("cannot be read as Order");
     }
     assertThat(notices).filteredOn(it -> it.contains("[item 2")).hasSize(1);
   }
@@ -119,7 +119,39 @@ class HandlerObjectIT {
       assertThat(job.await().succeeded()).isEqualTo(2);
       assertThat(job.results()).isEmpty();
     }
-    assertThat(ran).containsExactly("b");
+    try (Job job = builder.items(List.of("c")).redoAll().start()) {
+      assertThat(job.await().succeeded()).isOne();
+    }
+    assertThat(ran).containsExactly("b", "c");
+  }
+
+  @Test
+  void anUnfinishedRedoIsContinuedOnlyWithTheSameList() throws InterruptedException {
+    List<String> ran = new CopyOnWriteArrayList<>();
+    JobBuilder builder =
+        on(Gleaner.job("mails"))
+            .discardResults()
+            .redoAll()
+            .parallelism(1)
+            .drain(Duration.ZERO)
+            .handler(
+                (context, item) -> {
+                  ran.add(item.text());
+                  if (item.text().equals("long")) {
+                    Thread.currentThread().join();
+                  }
+                  return item;
+                });
+
+    for (int expected : List.of(2, 3)) {
+      try (Job job = builder.items(List.of("a", "long")).start()) {
+        await().atMost(Duration.ofMinutes(1)).until(() -> ran.size() == expected);
+      }
+    }
+    try (Job job = builder.items(List.of("a")).start()) {
+      assertThat(job.await().succeeded()).isOne();
+    }
+    assertThat(ran).containsExactly("a", "long", "long", "a");
   }
 
   @Test

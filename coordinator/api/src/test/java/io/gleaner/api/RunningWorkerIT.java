@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.gleaner.api.RunningWorker.Outcome;
 import io.gleaner.item.Bytes;
 import io.gleaner.ledger.redis.InstalledRedis;
+import io.gleaner.process.TestJvm;
 import io.gleaner.worker.handler.PermanentFailure;
 import io.gleaner.worker.handler.WorkHandler;
 import java.net.URI;
@@ -96,6 +97,46 @@ class RunningWorkerIT {
       try (RunningWorker second = worker(ECHO).start()) {
         assertThat(job.results().map(Result::output)).containsExactly("a");
       }
+    }
+  }
+
+  /** A service whose worker begins an item, says so, and never finishes it. */
+  public static final class Service {
+    private Service() {}
+
+    public static void main(String[] args) {
+      RunningWorker unused =
+          Gleaner.worker(args[0])
+              .handler(
+                  (context, item) -> {
+                    System.out.print("!");
+                    System.out.flush();
+                    Thread.currentThread().join();
+                    return item;
+                  })
+              .start();
+    }
+  }
+
+  @Test
+  void theItemOfAKilledServiceIsTakenOver() throws Exception {
+    try (Job job = job().items(List.of("a")).lease(Duration.ofSeconds(3)).fill()) {
+      ProcessBuilder builder =
+          new ProcessBuilder(TestJvm.command(Service.class.getName(), name))
+              .redirectError(ProcessBuilder.Redirect.DISCARD);
+      builder.environment().put("GLEANER_BROKER", broker().toString());
+      builder.environment().put("GLEANER_LEDGER", redis.uri().toString());
+      Process service = builder.start();
+      try {
+        assertThat(service.getInputStream().read()).isEqualTo('!');
+      } finally {
+        service.destroyForcibly();
+      }
+
+      try (RunningWorker worker = worker(ECHO).start()) {
+        assertThat(worker.await()).isEqualTo(Outcome.COMPLETE);
+      }
+      assertThat(job.results().map(Result::output)).containsExactly("a");
     }
   }
 

@@ -55,7 +55,9 @@ class CliArchitectureTest {
     JavaClasses others =
         CLASSES.that(
             DescribedPredicate.not(
-                JavaClass.Predicates.resideInAPackage("io.gleaner.coordinator.cli.backend.local")));
+                JavaClass.Predicates.resideInAnyPackage(
+                    "io.gleaner.coordinator.cli.backend.local",
+                    "io.gleaner.coordinator.inprocess")));
     ArchitectureRules.independent("io.gleaner.coordinator..", "io.gleaner.worker..").check(others);
   }
 

@@ -21,12 +21,16 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Does what {@code gleaner worker} does, on a thread of the caller's JVM and with the caller's
  * handler. This class is thread-safe.
  */
 public final class HostedWorker implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(HostedWorker.class);
+
   /** The time for returning items to the ledger, after the last handler has ended. */
   private static final Duration RELEASE_TIMEOUT = Duration.ofSeconds(1);
 
@@ -99,7 +103,8 @@ public final class HostedWorker implements AutoCloseable {
   /** Ends the worker, because one of its threads has failed. */
   private synchronized void abort(Throwable error) {
     if (ended.completeExceptionally(error)) {
-      notices.say("The worker of Job %s has stopped: %s".formatted(job, error.getMessage()));
+      // A service may never await its worker.
+      LOG.error("The worker of Job {} has stopped.", job, error);
       interrupt();
     }
   }

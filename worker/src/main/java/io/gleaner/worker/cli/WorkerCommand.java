@@ -31,12 +31,14 @@ import io.gleaner.settings.Settings;
 import io.gleaner.settings.SettingsCheck;
 import io.gleaner.software.Software;
 import io.gleaner.worker.handler.Handler;
+import io.gleaner.worker.handler.java.HandlerClassPath;
 import io.gleaner.worker.handler.posix.Environment;
 import io.gleaner.worker.handler.posix.NativeLibraryFolder;
 import io.gleaner.worker.runtime.Worker;
 import io.gleaner.worker.state.WorkerEffect;
 import java.io.PrintWriter;
 import java.net.URLConnection;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
@@ -165,6 +167,7 @@ final class WorkerCommand implements Callable<Integer> {
 
   private ExitCode stay(JobName name, List<Bytes> command, boolean needsColumns)
       throws InterruptedException {
+    requireHandler(command);
     // The JDK would serve the resources of a jar that has been replaced since the last Job.
     URLConnection.setDefaultUseCaches("jar", false);
     WorkerIdentity waiter = new WorkerIdentity(name, "", launch.idOrRandom(), endpoints(name));
@@ -181,6 +184,11 @@ final class WorkerCommand implements Callable<Integer> {
               public ExitCode serveOneJob() throws InterruptedException {
                 try {
                   return WorkerCommand.this.serveOneJob(name, command, needsColumns);
+                } catch (GleanerException e) {
+                  // A database that is down for now is no reason not to restart this worker.
+                  throw HandlerClassPath.isFromConstructor(e)
+                      ? GleanerException.permanent(String.valueOf(e.getMessage()), e)
+                      : e;
                 } finally {
                   termination.stopWith(null);
                 }
@@ -191,6 +199,17 @@ final class WorkerCommand implements Callable<Integer> {
                 return termination.isRequested();
               }
             });
+  }
+
+  /** Finds a misspelt handler or program now, and not only when the first Job comes. */
+  private void requireHandler(List<Bytes> command) {
+    HandlerSettings handling = handlerOptions.settings();
+    if (handling.classpath() != null) {
+      HandlerClassPath.check(
+          handling.classpathEntries().stream().map(Path::of).toList(), handling.handler());
+    } else if (!handling.hasSoftware()) {
+      HandlerChoice unused = HandlerChoice.of(handling.with(JobSettings.COLUMNS, true), command);
+    }
   }
 
   private ExitCode serveOneJob(JobName name, List<Bytes> command, boolean needsColumns)
@@ -264,15 +283,15 @@ final class WorkerCommand implements Callable<Integer> {
   }
 
   private void checkOwnOptions() {
-    share.check();
-    allocation.check();
-    launch.check();
     GleanerException.refuseIf(
         stay && (share.isGiven() || orphanTimeout != null),
         "--stay works until the worker is stopped, so it cannot be combined with --completions, --max-items or --orphan-timeout.");
     GleanerException.refuseIf(
         stay && servers.endpoints(env).isEmpty(),
         "--stay needs servers that outlast a Job: give --broker and --ledger, or set GLEANER_BROKER and GLEANER_LEDGER.");
+    share.check();
+    allocation.check();
+    launch.check();
     GleanerException.refuseIf(
         orphanTimeout != null && orphanTimeout.toSeconds() < 1,
         "--orphan-timeout must be at least 1s; leave it out for no limit.");

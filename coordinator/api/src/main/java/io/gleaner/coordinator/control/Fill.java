@@ -130,7 +130,8 @@ public final class Fill implements AutoCloseable {
   /** Returns the notice that nothing ran, if {@link #start} has found an earlier Job ended. */
   public Optional<String> nothingRan() {
     JobSummary job = found();
-    if (!job.ended() || run.session().opened().created()) {
+    // Workers that stay may have finished the retried items already.
+    if (!job.ended() || run.session().opened().created() || refill.hasReopened(job)) {
       return Optional.empty();
     }
     String fact = "nothing ran, because job %s had already ended.".formatted(job.job());

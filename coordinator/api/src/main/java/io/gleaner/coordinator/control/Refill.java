@@ -38,6 +38,7 @@ final class Refill implements AutoCloseable {
 
   private @Nullable LedgerSpec before;
   private @Nullable WholeList list;
+  private long generationBefore;
   private boolean planned;
   private boolean continuesRedo;
 
@@ -72,6 +73,11 @@ final class Refill implements AutoCloseable {
   /** Returns whether the Job's items are the stored ones, if it has any. */
   boolean isPlanned() {
     return planned;
+  }
+
+  /** Returns whether the Job has been reopened since this fill took its lead. */
+  boolean hasReopened(JobSummary job) {
+    return generationBefore > 0 && job.generation() > generationBefore;
   }
 
   boolean continuesRedo() {
@@ -117,6 +123,7 @@ final class Refill implements AutoCloseable {
       try (JobSession session = servers.session(ROLE, stop)) {
         if (session.tryToLead()) {
           before = session.spec();
+          generationBefore = session.summary().generation();
           RerunOptions options = request.given(Optional.of(session.spec()));
           return options.specFor(decide(session, queue, options, wasRunning));
         }

@@ -70,7 +70,7 @@ final class ReplacedJob implements AutoCloseable {
    */
   static ReplacedJob lead(
       JobServers servers, JobSession session, RerunOptions options, StopToken stop) {
-    boolean checks = options.mode() != RerunOptions.Mode.REFRESH;
+    boolean checks = options.mode() != RerunOptions.Mode.REFRESH && !options.redo().all();
     Runnable checkCommand =
         () -> {
           if (checks && !options.newCommand()) {

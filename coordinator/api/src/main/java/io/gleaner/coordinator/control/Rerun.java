@@ -23,6 +23,7 @@ import io.gleaner.coordinator.revision.Redo;
 import io.gleaner.coordinator.revision.Revision;
 import io.gleaner.coordinator.store.EarlierResults;
 import io.gleaner.coordinator.store.ResultLog;
+import io.gleaner.coordinator.terminal.Texts;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.failure.Notices;
 import io.gleaner.failure.Remedy;
@@ -91,8 +92,9 @@ public final class Rerun {
     if (stored.isEmpty() && messages.isPresent()) {
       return messages.get().begin(options.redo().all());
     }
+    boolean startsAnew = options.asked().discardsResults() && options.redo().all();
     if (stored.isEmpty()) {
-      return options.mode() == Mode.REFRESH ? begin(servers, rule) : rule;
+      return options.mode() == Mode.REFRESH ? begin(servers, rule) : rule.withRedo(startsAnew);
     }
     if (servers.wasCancelledWhileQueued(stored.get())) {
       servers
@@ -103,6 +105,9 @@ public final class Rerun {
       messages.ifPresent(list -> list.resume(stored.get()));
       planned = options.mode() != Mode.REPEAT || rule.updated();
       return rule;
+    }
+    if (startsAnew) {
+      return redoWithoutResults(servers, role, earlier.queue(), rule);
     }
     if (messages.isPresent()
         && messages
@@ -176,16 +181,44 @@ public final class Rerun {
   }
 
   /**
+   * Replaces a Job for a run that keeps no results, unless it is an unfinished redo of the same
+   * work. A list that can be read only once is compared when the Job is resumed.
+   */
+  private InputRule redoWithoutResults(
+      JobServers servers, String role, QueueAccess queue, InputRule rule) {
+    try (JobSession session = servers.session(role, stop);
+        ReplacedJob existing = ReplacedJob.lead(servers, session, options, stop)) {
+      JobSummary job = session.summary();
+      boolean continues =
+          rule.redo()
+              && !job.ended()
+              && job.generation() == 1
+              && SpecDifference.isNone(session.spec(), spec(rule));
+      if (continues && input.canReadAgain()) {
+        try (WholeList given = WholeList.read(input, rule, existing, stop)) {
+          continues = given.continues(existing);
+        }
+      }
+      if (continues) {
+        session.tell(
+            "this continues the redo that an earlier run has begun. To start over, first run: gleaner cancel "
+                + session.job());
+        return rule;
+      }
+      existing.replaceWithRedo(listener, queue, /* hasItems= */ false);
+    }
+    InputRule next = input.wantedRule().withRedo(true);
+    input.follow(next);
+    return next;
+  }
+
+  /**
    * Runs the failed items of an unchanged list again. Without results, nothing says which items of
    * another list are done.
    */
-  private void retryWithoutResults(
-      ReplacedJob existing, QueueAccess queue, InputRule rule, boolean foreignWorkers) {
+  private void retryWithoutResults(ReplacedJob existing, QueueAccess queue, InputRule rule) {
     JobSession session = existing.session();
-    String anew =
-        foreignWorkers
-            ? options.frontEnd().word(Remedy.REDO_ALL)
-            : "run gleaner delete %s first".formatted(session.job());
+    String anew = options.frontEnd().word(Remedy.REDO_ALL);
     GleanerException.refuseIf(
         session.spec().discardsResults() != options.asked().discardsResults(),
         "Job %s was started %s --discard-results. Give the same options to continue it. To start it anew, %s."
@@ -200,7 +233,11 @@ public final class Rerun {
         copy.record(given.items()).items().drain();
       }
     }
+    long failed = session.summary().failed();
     retryFailed(session, queue, /* foreignWorkers= */ true);
+    if (failed > 0) {
+      session.notices().remark("retrying %s.".formatted(Texts.count(failed, "failed item")));
+    }
   }
 
   private InputRule revise(
@@ -213,7 +250,7 @@ public final class Rerun {
     JobFiles files = existing.files();
     Notices notices = session.notices();
     if (session.spec().discardsResults() || options.asked().discardsResults()) {
-      retryWithoutResults(existing, queue, rule, foreignWorkers);
+      retryWithoutResults(existing, queue, rule);
       return rule;
     }
     existing.requireNoneFound();

@@ -70,14 +70,24 @@ public record RerunOptions(
         frontEnd);
   }
 
-  /** Throws a configuration error unless these choices go together. */
+  /**
+   * Throws a configuration error unless these choices go together.
+   *
+   * @param discardsResults whether the Job keeps no results, and so is redone without a refresh
+   */
   public static void check(
-      Mode mode, boolean named, Work work, boolean newCommand, Redo redo, FrontEnd frontEnd) {
+      Mode mode,
+      boolean named,
+      Work work,
+      boolean newCommand,
+      Redo redo,
+      boolean discardsResults,
+      FrontEnd frontEnd) {
     String option = spell(frontEnd, mode == Mode.UPDATE ? "--update" : "--refresh", "refresh()");
     String redoAll = spell(frontEnd, "--redo-all", "redoAll()");
     String redoOne = spell(frontEnd, "--redo", "redo()");
     GleanerException.refuseIf(
-        mode != Mode.REFRESH && !redo.equals(Redo.NOTHING),
+        mode != Mode.REFRESH && !redo.equals(Redo.NOTHING) && !(discardsResults && redo.all()),
         "%s works only with %s."
             .formatted(redo.all() ? redoAll : redoOne, spell(frontEnd, "--refresh", "refresh()")));
     checkChoice(newCommand, redo.all(), frontEnd);

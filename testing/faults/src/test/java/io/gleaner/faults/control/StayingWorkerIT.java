@@ -39,6 +39,35 @@ class StayingWorkerIT extends SeparateWorkers {
   }
 
   @Test
+  void aMisspeltHandlerIsRefusedAtOnceAndAFailingConstructorAllowsARestart() {
+    compile(
+        """
+        public Task() { throw new IllegalStateException("no database"); }
+        public Bytes handle(WorkContext context, Bytes item) { return item; }
+        public void close() {}
+        """);
+    String line = "gleaner worker --job j --stay --handler-classpath classes --handler ";
+    assertThat(exit(start(line + "Typo", "worker"))).isEqualTo(2);
+    assertThat(exit(start("gleaner worker --job j --stay -- no-such {name}", "worker")))
+        .isEqualTo(2);
+
+    succeed("gleaner fill --job j ::: a");
+    assertThat(exit(start(line + "Task", "worker"))).isOne();
+  }
+
+  @Test
+  void aFillWhoseRetryEndsAtOnceDoesNotSayThatNothingRan() {
+    String fill = "gleaner fill --job j --update --discard-results --max-attempts 1 ::: a";
+    Process unused = start("gleaner worker --job j --stay -- false", "worker");
+    awaitLines("worker", WAITS, 1);
+    succeed(fill);
+    awaitLines("worker", WAITS, 2);
+
+    succeed(fill);
+    assertThat(text("said")).contains("retrying 1 failed item").doesNotContain("nothing ran");
+  }
+
+  @Test
   void eachJobGetsTheCodeAsItIsThenAndAFlushedLedgerEndsTheWorker() {
     String members =
         """

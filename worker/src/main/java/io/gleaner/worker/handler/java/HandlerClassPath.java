@@ -6,8 +6,11 @@ import io.gleaner.failure.ExitCause;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.failure.HostException;
 import io.gleaner.worker.handler.WorkHandler;
+import java.io.IOException;
+import java.lang.reflect.InvocationTargetException;
 import java.net.MalformedURLException;
 import java.net.URL;
+import java.net.URLClassLoader;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -22,11 +25,40 @@ import org.slf4j.LoggerFactory;
 /**
  * The jars and class directories that contain the user's handlers, with the class loader for them.
  */
-record HandlerClassPath(String text, ClassLoader loader) {
+public record HandlerClassPath(String text, ClassLoader loader) {
   private static final Logger LOG = LoggerFactory.getLogger(HandlerClassPath.class);
 
   static HandlerClassPath open(List<Path> entries) {
-    String text = entries.stream().map(Path::toString).collect(Collectors.joining(":"));
+    return new HandlerClassPath(textOf(entries), HandlerLoader.of(urlsOf(entries)));
+  }
+
+  /** Throws a configuration error if the class path cannot have the handler. It runs no code. */
+  public static void check(List<Path> entries, @Nullable String name) {
+    String services = "META-INF/services/" + WorkHandler.class.getName();
+    try (URLClassLoader files = new URLClassLoader(urlsOf(entries))) {
+      refuseIf(
+          files.getResource(services) == null
+              && (name == null || files.getResource(name.replace('.', '/') + ".class") == null),
+          "%s has neither the class of --handler nor the file %s"
+              .formatted(textOf(entries), services));
+    } catch (IOException e) {
+      throw GleanerException.unreachable("cannot close " + textOf(entries), e);
+    }
+  }
+
+  /** Returns whether a handler could not be created because its own constructor has thrown. */
+  public static boolean isFromConstructor(GleanerException error) {
+    return error.getCause() instanceof InvocationTargetException
+        || error.getCause() instanceof ExceptionInInitializerError
+        || (error.getCause() instanceof ServiceConfigurationError listed
+            && listed.getCause() != null);
+  }
+
+  private static String textOf(List<Path> entries) {
+    return entries.stream().map(Path::toString).collect(Collectors.joining(":"));
+  }
+
+  private static URL[] urlsOf(List<Path> entries) {
     URL[] urls = new URL[entries.size()];
     for (int i = 0; i < urls.length; i++) {
       Path entry = entries.get(i);
@@ -41,7 +73,7 @@ record HandlerClassPath(String text, ClassLoader loader) {
         throw GleanerException.configuration("invalid --handler-classpath entry: " + entry, e);
       }
     }
-    return new HandlerClassPath(text, HandlerLoader.of(urls));
+    return urls;
   }
 
   /**

@@ -23,6 +23,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import org.assertj.core.api.AbstractThrowableAssert;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.jspecify.annotations.Nullable;
@@ -30,8 +31,10 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.ResourceLock;
 
 @Tag("slow")
+@ResourceLock("gleaner.test.running")
 class JavaHandlerTest {
   private static final String RUNNING = "gleaner.test.running";
   private static final String RELEASE = "gleaner.test.release";
@@ -300,7 +303,12 @@ class JavaHandlerTest {
       Path classes, @Nullable String name, @Nullable Duration timeout, int maxResult) {
     ExecSettings settings =
         new ExecSettings("w1", timeout, Duration.ofMillis(100), maxResult, Set.of());
-    return JavaHandler.load(List.of(classes), name, settings, unstoppable::add, null, () -> 0);
+    return open(classes, name, settings, unstoppable::add);
+  }
+
+  JavaHandler open(
+      Path classes, @Nullable String name, ExecSettings settings, Consumer<String> unstoppable) {
+    return JavaHandler.load(List.of(classes), name, settings, unstoppable, null, () -> 0);
   }
 
   private static AttemptOutcome run(JavaHandler handler, String item) throws Exception {

@@ -43,8 +43,11 @@ public final class FillOptions {
         !(discards && results.namesFile()),
         "With --discard-results there is nothing to write: leave --results and --joblog out.");
     CommonOptions.require(
-        !(discards && (items.refresh || items.fromQueue())),
-        "--refresh and --from-queue need the results to know what has run: leave --discard-results out.");
+        !(discards && items.fromQueue()),
+        "--from-queue needs the results to know which messages have run: leave --discard-results out.");
+    CommonOptions.require(
+        !(discards && items.refresh),
+        "--refresh compares results, and --discard-results keeps none. Without --refresh, --update retries the failed items, and --redo-all starts the Job anew.");
     CommonOptions.require(
         onEnd == null || onEndUrl == null, "Give --on-end or --on-end-url, not both.");
     var unused = endListener();

@@ -178,6 +178,7 @@ public final class RunCommand extends CommonOptions implements Callable<Integer>
         workOf(describe()),
         finished.newCommand,
         finished.redo(),
+        options.job.policy().discardsResults(),
         context.frontEnd());
     FileSender.check(work.settings().send());
     if (detach && !dryRun) {

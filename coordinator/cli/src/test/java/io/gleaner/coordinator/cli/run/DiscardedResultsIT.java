@@ -70,10 +70,15 @@ class DiscardedResultsIT {
     String line = "run --job=j --discard-results --update --max-attempts=1 -p1 sh " + script;
     assertThat(exits(3, piped(line, "a\nb\n")).err()).contains("1 failed");
     Files.createFile(home.resolve("mended"));
-    assertThat(exits(2, piped(line, "a\nc\n")).err()).contains("gleaner delete j");
+    assertThat(exits(2, piped(line, "a\nc\n")).err()).contains("--redo-all");
 
     assertThat(exits(0, piped(line, "a\nb\n")).out()).isEmpty();
     assertThat(home.resolve("ran")).hasContent("a\nb\nb");
+
+    String redo = line.replace("--update", "--redo-all");
+    exits(0, piped(redo, "a\nc\n"));
+    exits(0, piped(redo + " {}", "a\n"));
+    assertThat(home.resolve("ran")).hasContent("a\nb\nb\na\nc\na");
   }
 
   @Test
