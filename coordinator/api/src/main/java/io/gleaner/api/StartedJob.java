@@ -227,8 +227,11 @@ final class StartedJob implements Job, ResultIterator.Source {
       }
     } catch (GleanerException e) {
       if (e instanceof OtherInputException other && run.session().spec().discardsResults()) {
-        throw other.advising(
-            "Give the same items to resume the Job, call redoAll() to start it anew, or use another name.");
+        JobSession session = run.session();
+        boolean isOpenRedo =
+            JobParameters.inputRule(session.spec().parameters()).redo()
+                && !session.summary().ended();
+        throw other.withoutResults(session.job(), isOpenRedo, FrontEnd.JAVA);
       }
       if (owner.messages == null) {
         run.discardIfUnsortable(e);

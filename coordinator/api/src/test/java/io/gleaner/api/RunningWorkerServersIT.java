@@ -12,13 +12,14 @@ import io.gleaner.queue.amqp.RealBroker;
 import java.lang.management.ManagementFactory;
 import java.net.URI;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.HashSet;
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Semaphore;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.parallel.Isolated;
 
 /** Repeats the tests of workers in this JVM on RabbitMQ, and looks for what they leave behind. */
@@ -41,8 +42,10 @@ class RunningWorkerServersIT extends RunningWorkerIT {
   }
 
   @Test
+  @Timeout(600)
   void aHundredStartsLeaveNoThreadNoHeapAndNoProperty() throws InterruptedException {
-    job().items(List.of("a")).fill().close();
+    // The rate leaves items for all the workers.
+    job().items(Collections.nCopies(10_000, "a")).rate("20/s").fill().close();
     Map<Object, Object> properties = Map.copyOf(System.getProperties());
     // The first ones load classes, and start the JDK's own threads.
     startAndClose(5);
@@ -70,12 +73,11 @@ class RunningWorkerServersIT extends RunningWorkerIT {
         worker(
                 (context, item) -> {
                   running.release();
-                  Thread.currentThread().join();
                   return item;
                 })
-            .drain(Duration.ZERO)
             .onNotice(notice -> {});
     for (int i = 0; i < times; i++) {
+      running.drainPermits();
       try (RunningWorker worker = builder.start()) {
         running.acquire();
       }

@@ -190,10 +190,7 @@ public final class Rerun {
         ReplacedJob existing = ReplacedJob.lead(servers, session, options, stop)) {
       JobSummary job = session.summary();
       boolean continues =
-          rule.redo()
-              && !job.ended()
-              && job.generation() == 1
-              && SpecDifference.isNone(session.spec(), spec(rule));
+          rule.redo() && !job.ended() && SpecDifference.isNone(session.spec(), spec(rule));
       if (continues && input.canReadAgain()) {
         try (WholeList given = WholeList.read(input, rule, existing, stop)) {
           continues = given.continues(existing);
@@ -206,6 +203,7 @@ public final class Rerun {
         return rule;
       }
       existing.replaceWithRedo(listener, queue, /* hasItems= */ false);
+      session.notices().remark("job %s starts anew.".formatted(job.job()));
     }
     InputRule next = input.wantedRule().withRedo(true);
     input.follow(next);

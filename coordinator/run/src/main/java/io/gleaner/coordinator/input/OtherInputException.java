@@ -1,7 +1,9 @@
 package io.gleaner.coordinator.input;
 
+import io.gleaner.config.JobName;
 import io.gleaner.failure.Advice;
 import io.gleaner.failure.ErrorKind;
+import io.gleaner.failure.FrontEnd;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.failure.Remedy;
 
@@ -21,6 +23,13 @@ public final class OtherInputException extends GleanerException {
             FACT, difference, Remedy.ACCEPT_LIST, Remedy.ANOTHER_NAME),
         null);
     this.difference = difference;
+  }
+
+  /** Returns this error with the advice for a Job that keeps no results. */
+  public GleanerException withoutResults(JobName job, boolean isRedo, FrontEnd frontEnd) {
+    return advising(
+        "Give the same input to resume the Job. To start it anew, "
+            + (isRedo ? "first run: gleaner cancel " + job : frontEnd.word(Remedy.REDO_ALL) + "."));
   }
 
   /** Returns this error with other advice, for a command that the usual advice does not suit. */

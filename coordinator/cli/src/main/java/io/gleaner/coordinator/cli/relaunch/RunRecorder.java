@@ -51,7 +51,7 @@ public final class RunRecorder {
     this.folder = files.folder();
     this.handover = options.handover(folder.job(), common.context.env());
     RunArguments arguments = RunArguments.of(run);
-    if (items.refresh) {
+    if (items.refresh || fill.job.policy().discardsResults()) {
       arguments = arguments.withoutChoices();
     }
     if (!run.commandLine().getParseResult().hasMatchedOption("--job")) {

@@ -249,6 +249,9 @@ final class ForegroundRun extends Foreground {
    * @param withThisCommand whether the stored command line or the stored items would not do
    */
   private String toTryAgain(JobSummary job, Work work, boolean withThisCommand) {
+    if (job.spec().discardsResults() && !session.job().isGenerated()) {
+      return "To try again, repeat the run with --update and without --redo-all.";
+    }
     Optional<BatchRun> batch =
         BatchRun.read(files.folder()).filter(it -> BatchRun.isInBatchScript(context.env()));
     if (batch.isPresent() && options.items.mayChange()) {
@@ -267,6 +270,7 @@ final class ForegroundRun extends Foreground {
     JobName name = session.job();
     boolean canRefresh =
         !work.isNumbered()
+            && !job.spec().discardsResults()
             && job.total() <= job.mark()
             && !run.mayAddItems()
             && !delivery.skipsItems();

@@ -28,7 +28,7 @@ public final class RedoOptions {
   @Option(
       names = "--redo-all",
       description =
-          "With --refresh, run all finished items again. Repeating the command continues an unfinished redo.")
+          "With --refresh or --discard-results, run all finished items again. Repeating the command continues an unfinished redo.")
   private boolean all;
 
   Redo redo() {

@@ -289,6 +289,9 @@ public final class RunCommand extends CommonOptions implements Callable<Integer>
                 && !interruption.came()
                 && !relaunch.hasDetached(name, context.env())
                 && run.isRefused(e));
+        if (e instanceof OtherInputException other && options.job.policy().discardsResults()) {
+          throw other.withoutResults(name, finished.redo().all(), context.frontEnd());
+        }
         throw fromQueue != null && e instanceof OtherInputException other
             ? MessageList.changedLog(other)
             : e;

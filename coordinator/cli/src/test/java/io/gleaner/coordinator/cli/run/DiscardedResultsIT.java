@@ -6,9 +6,11 @@ import io.gleaner.coordinator.cli.run.SharedJob.Outcome;
 import io.gleaner.ledger.redis.InstalledRedis;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -79,6 +81,33 @@ class DiscardedResultsIT {
     exits(0, piped(redo, "a\nc\n"));
     exits(0, piped(redo + " {}", "a\n"));
     assertThat(home.resolve("ran")).hasContent("a\nb\nb\na\nc\na");
+  }
+
+  @Test
+  void aRetryOfARedoRunsOnlyTheFailedItem() throws IOException {
+    String line = "run --job=j --discard-results --redo-all --max-attempts=1 -p1 sh " + script;
+    assertThat(exits(3, piped(line, "a\nb\n")).err()).contains("--update and without --redo-all");
+    try (Stream<Path> files = Files.walk(home)) {
+      assertThat(files.filter(file -> has(file, "--discard-results")))
+          .as("the stored command line, with which retry --run starts the run")
+          .isNotEmpty()
+          .noneMatch(file -> has(file, "--redo-all"));
+    }
+    Files.createFile(home.resolve("mended"));
+    exits(0, job.gleaner("retry j"));
+
+    assertThat(exits(2, piped(line, "c\nd\n")).err()).contains("first run: gleaner cancel j");
+    exits(0, piped(line, "a\nb\n"));
+    assertThat(home.resolve("ran")).hasContent("a\nb\nb");
+  }
+
+  private static boolean has(Path file, String text) {
+    try {
+      return Files.isRegularFile(file)
+          && Files.readString(file, StandardCharsets.ISO_8859_1).contains(text);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 
   @Test
