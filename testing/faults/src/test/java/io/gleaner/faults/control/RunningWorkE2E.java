@@ -81,6 +81,7 @@ class RunningWorkE2E extends ShellLines {
     String worker = lines("workers").get(0);
     signal("STOP", worker);
     until(() -> text("said").contains("does not answer, and holds 2 items until"));
+    until(() -> text("said").contains("end the wait with"));
     String host = text("said").replaceFirst("(?s).*declare-dead \\S+ (\\S+).*", "$1");
     assertThat(command("declare-dead", host)).isZero();
     assertThat(text("shown")).contains("frees 2 items");
