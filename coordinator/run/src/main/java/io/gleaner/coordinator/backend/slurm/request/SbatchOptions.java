@@ -20,7 +20,7 @@ import java.util.stream.Stream;
 public final class SbatchOptions {
   /** The long names of the short options that are read or refused, or that take no value. */
   private static final Map<Character, String> LONG_NAMES =
-      Map.ofEntries(
+      Map.<Character, String>ofEntries(
           Map.entry('a', "array"),
           Map.entry('A', "account"),
           Map.entry('c', "cpus-per-task"),
