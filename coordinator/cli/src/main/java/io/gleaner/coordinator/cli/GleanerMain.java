@@ -1,7 +1,6 @@
 package io.gleaner.coordinator.cli;
 
 import io.gleaner.config.FolderFence;
-import io.gleaner.config.JobValues;
 import io.gleaner.config.StateFolder;
 import io.gleaner.coordinator.cli.context.CliContext;
 import io.gleaner.coordinator.cli.context.CommonOptions;
@@ -123,7 +122,7 @@ public final class GleanerMain {
   private static int fill(List<String> given, CliContext context) {
     List<String> words = new ArrayList<>(List.of("fill"));
     try {
-      words.addAll(new JobValues(context.env()).fillArguments(given));
+      words.addAll(context.jobValues().fillArguments(given));
     } catch (GleanerException e) {
       return context.tell(e, /* verbose= */ false).code();
     }

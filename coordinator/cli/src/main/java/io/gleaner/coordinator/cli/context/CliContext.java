@@ -166,12 +166,17 @@ public record CliContext(
     return new PrintStream(out, true, StandardCharsets.UTF_8);
   }
 
+  /** Returns the values that compose or an overlay has passed in the environment. */
+  public JobValues jobValues() {
+    return new JobValues(env);
+  }
+
   @Override
   public FrontEnd frontEnd() {
     if (events != null) {
       return FrontEnd.PYTHON;
     }
-    return new JobValues(env).frontEnd();
+    return jobValues().frontEnd();
   }
 
   /** Returns how advice is worded for the user of {@code gleaner fill}. */
@@ -184,7 +189,7 @@ public record CliContext(
   public void say(String sentence) {
     sayVerbatim(
         frontEnd()
-            .program(new JobValues(env).overlayNamespace())
+            .program(jobValues().overlayNamespace())
             .map(it -> JOB_COMMAND.matcher(sentence).replaceAll(Matcher.quoteReplacement(it + " ")))
             .orElseGet(() -> callable(sentence, PROGRAM)));
   }

@@ -1,6 +1,5 @@
 package io.gleaner.coordinator.cli.options;
 
-import io.gleaner.config.JobValues;
 import io.gleaner.config.StateFolder;
 import io.gleaner.coordinator.cli.context.CliContext;
 import io.gleaner.coordinator.cli.context.CommonOptions;
@@ -54,7 +53,7 @@ public final class PageOptions {
    */
   private boolean isUnpublished(CliContext context) {
     return !wanted
-        && new JobValues(context.env()).hasDefaultPagePort()
+        && context.jobValues().hasDefaultPagePort()
         && !ItemOptions.isSame("/dev/stdin", Path.of("/dev/null"));
   }
 

@@ -1,6 +1,5 @@
 package io.gleaner.coordinator.cli.overlay;
 
-import io.gleaner.config.JobValues;
 import io.gleaner.config.OptionWords;
 import io.gleaner.config.QuotedWords;
 import io.gleaner.coordinator.cli.context.CommonOptions;
@@ -40,7 +39,7 @@ public final class PlanNightCommand extends CommonOptions implements Runnable {
   public void run() {
     OptionWords all =
         new OptionWords(stillInForce(options))
-            .withStartOptions(new JobValues(context.env()).startOptions())
+            .withStartOptions(context.jobValues().startOptions())
             .withDefaults(stillInForce(defaults));
     List<String> arguments = new ArrayList<>(all.words());
     new NightlyFiles(values, all)

@@ -104,7 +104,7 @@ public final class FillCommand extends CommonOptions implements Callable<Integer
       String first = sweep.get(0);
       require(SweepSigns.indexIn(sweep) == 0, "unexpected argument '%s'.".formatted(first));
     }
-    JobValues values = new JobValues(context.env());
+    JobValues values = context.jobValues();
     values.requireWholeOptions();
     ItemOptions items = options.items;
     if (values.replacesList()) {
@@ -186,7 +186,7 @@ public final class FillCommand extends CommonOptions implements Callable<Integer
 
   private String exitMessage() {
     String workers =
-        new JobValues(context.env()).isCompose()
+        context.jobValues().isCompose()
             ? "The workers continue until you run docker compose stop worker"
             : "The workers continue";
     return "interrupted; the items in the queue are kept. %sResume with the same command%s."
@@ -209,7 +209,7 @@ public final class FillCommand extends CommonOptions implements Callable<Integer
   }
 
   private ExitCode run(Interruption interruption) {
-    boolean compose = new JobValues(context.env()).isCompose();
+    boolean compose = context.jobValues().isCompose();
     FillRequest request =
         new FillRequest(
             options.job.policy(),

@@ -49,7 +49,7 @@ final class ForegroundFill extends Foreground {
       @Nullable MessageList messages) {
     super(options, context, fill.run(), interruption, messages, ItemResult::item);
     this.fill = fill;
-    this.values = new JobValues(context.env());
+    this.values = context.jobValues();
   }
 
   /**
