@@ -1,5 +1,6 @@
 package io.gleaner.failure;
 
+import io.gleaner.item.SingleQuotes;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
@@ -200,7 +201,7 @@ public enum FrontEnd {
   }
 
   private static String forShell(String text) {
-    return text.matches("[\\w./-]+") ? text : "'" + text.replace("'", "'\\''") + "'";
+    return text.matches("[\\w./-]+") ? text : SingleQuotes.quote(text);
   }
 
   private static String literal(String text) {

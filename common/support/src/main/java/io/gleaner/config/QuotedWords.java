@@ -1,5 +1,6 @@
 package io.gleaner.config;
 
+import io.gleaner.item.SingleQuotes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -56,9 +57,7 @@ public record QuotedWords(List<String> words, Optional<Character> operator) {
 
   /** Returns a text from which a shell, or {@link #of}, gets these words. */
   public static String quote(List<String> words) {
-    return words.stream()
-        .map(word -> "'" + word.replace("'", "'\\''") + "'")
-        .collect(Collectors.joining(" "));
+    return words.stream().map(SingleQuotes::quote).collect(Collectors.joining(" "));
   }
 
   private static boolean escapes(char quote, char next) {

@@ -1,6 +1,7 @@
 package io.gleaner.shell;
 
 import io.gleaner.failure.GleanerException;
+import io.gleaner.item.SingleQuotes;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -37,8 +38,8 @@ final class Slot implements Part {
     /** Returns the value escaped so that the shell reads it literally under this quoting. */
     String literal(String value) {
       return switch (this) {
-        case NONE -> "'" + SINGLE.literal(value) + "'";
-        case SINGLE -> value.replace("'", "'\\''");
+        case NONE -> SingleQuotes.quote(value);
+        case SINGLE -> SingleQuotes.escape(value);
         case DOUBLE -> value.replaceAll("[\\\\\"$`]", "\\\\$0");
         case DOLLAR_SINGLE -> value.replaceAll("[\\\\']", "\\\\$0");
         case HERE_DOCUMENT -> value.replaceAll("[\\\\$`]", "\\\\$0");

@@ -1,6 +1,7 @@
 package io.gleaner.coordinator.standstill;
 
 import io.gleaner.coordinator.terminal.Texts;
+import io.gleaner.item.SingleQuotes;
 import io.gleaner.ledger.JobSummary;
 import io.gleaner.ledger.JobSummary.RegisteredWorker;
 import java.time.Instant;
@@ -56,7 +57,7 @@ public record LostHost(JobSummary job, String name, List<RegisteredWorker> worke
   }
 
   String declareDeadCommand() {
-    String word = name.matches("[\\w.@:-]+") ? name : "'" + name.replace("'", "'\\''") + "'";
+    String word = name.matches("[\\w.@:-]+") ? name : SingleQuotes.quote(name);
     return "gleaner declare-dead %s %s".formatted(job.job(), word);
   }
 }

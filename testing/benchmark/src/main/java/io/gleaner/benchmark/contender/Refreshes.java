@@ -3,6 +3,7 @@ package io.gleaner.benchmark.contender;
 import io.gleaner.benchmark.measure.Timing;
 import io.gleaner.benchmark.process.InstalledPrograms;
 import io.gleaner.benchmark.process.Running;
+import io.gleaner.item.SingleQuotes;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -144,7 +145,7 @@ final class Refreshes {
 
   /** Returns a script that runs in the folder of the files and prints nothing. */
   private Script script(String line) {
-    String quoted = "'" + folder.toString().replace("'", "'\\''") + "'";
+    String quoted = SingleQuotes.quote(folder.toString());
     return new Script("{ cd " + quoted + " && " + line + "; }", Script.NO_INPUT, List.of());
   }
 

@@ -3,6 +3,7 @@ package io.gleaner.worker.handler.container;
 import io.gleaner.container.Image;
 import io.gleaner.disk.RawPath;
 import io.gleaner.item.Bytes;
+import io.gleaner.item.SingleQuotes;
 import io.gleaner.jvm.PackagedFile;
 import io.gleaner.process.ContainerControl;
 import io.gleaner.worker.handler.posix.Environment;
@@ -52,11 +53,11 @@ final class ControlScript {
     Environment.ofThisProcess()
         .filter(FOR_ENGINE.asMatchPredicate())
         .entries()
-        .forEach(variable -> lines.add("export " + StartScript.quote(variable)));
+        .forEach(variable -> lines.add("export " + SingleQuotes.quote(variable)));
     Image image = engine.image();
     lines.add(
         "engine="
-            + (image.engine().usesFiles() ? "" : StartScript.quote(Bytes.utf8(image.program()))));
+            + (image.engine().usesFiles() ? "" : SingleQuotes.quote(Bytes.utf8(image.program()))));
     lines.add("worker=" + engine.worker());
     lines.add("visible=" + (host.visible() ? "yes" : ""));
     lines.add(PackagedFile.text(ControlScript.class, "control.sh"));
@@ -72,8 +73,8 @@ final class ControlScript {
         write(
             fixed,
             List.of(
-                "folder=" + StartScript.quote(RawPath.name(control.workerFolder())),
-                "script=" + StartScript.quote(RawPath.name(control.script())),
+                "folder=" + SingleQuotes.quote(RawPath.name(control.workerFolder())),
+                "script=" + SingleQuotes.quote(RawPath.name(control.script())),
                 FORWARD));
       }
     } catch (IOException e) {

@@ -1,6 +1,7 @@
 package io.gleaner.worker.handler.container;
 
 import io.gleaner.disk.RawPath;
+import io.gleaner.item.SingleQuotes;
 import io.gleaner.worker.scratch.Mount;
 import io.gleaner.worker.scratch.VisibleFiles;
 import java.nio.file.Path;
@@ -58,7 +59,7 @@ record PrivateFolders(List<Path> folders, Set<Path> mountPoints) {
   }
 
   private static String quote(Path path) {
-    return StartScript.quote(RawPath.name(path));
+    return SingleQuotes.quote(RawPath.name(path));
   }
 
   /** Returns those of the files that start.sh has listed at the end which may be results. */

@@ -2,6 +2,7 @@ package io.gleaner.worker.handler.container;
 
 import io.gleaner.disk.RawPath;
 import io.gleaner.item.Bytes;
+import io.gleaner.item.SingleQuotes;
 import io.gleaner.jvm.PackagedFile;
 import io.gleaner.settings.HandlerSettings;
 import io.gleaner.settings.WarnSignal;
@@ -41,7 +42,7 @@ final class StartScript {
       List<Bytes> variables) {
     WarnSignal warning = settings.warnSignal();
     List<String> lines = new ArrayList<>();
-    lines.add("_folder=" + quote(RawPath.name(folder)));
+    lines.add("_folder=" + SingleQuotes.quote(RawPath.name(folder)));
     lines.add("_pid=" + (FIRST_PID + (slot - 1) % PIDS));
     lines.add("_linger=" + settings.linger().toMillis() / TICK_MILLIS);
     lines.add("_grace=" + settings.grace().toMillis() / TICK_MILLIS);
@@ -50,12 +51,12 @@ final class StartScript {
     lines.add("_stream=" + (settings.isStream() ? "yes" : ""));
     lines.addAll(inside.shellFunctions());
     lines.add("umask " + umask);
-    lines.add("cd " + quote(RawPath.name(Path.of(""))) + " || exit");
+    lines.add("cd " + SingleQuotes.quote(RawPath.name(Path.of(""))) + " || exit");
     lines.add("_command() {");
     List<Bytes> command = new ArrayList<>();
     for (Bytes variable : variables) {
       if (isExportable(variable)) {
-        lines.add("export " + quote(variable));
+        lines.add("export " + SingleQuotes.quote(variable));
       } else {
         command.add(variable);
       }
@@ -64,7 +65,7 @@ final class StartScript {
       command.add(0, Bytes.utf8("env"));
     }
     command.addAll(words);
-    lines.add("exec " + command.stream().map(StartScript::quote).collect(Collectors.joining(" ")));
+    lines.add("exec " + command.stream().map(SingleQuotes::quote).collect(Collectors.joining(" ")));
     lines.add("}");
     lines.add(BODY);
     return Bytes.latin1(String.join("\n", lines));
@@ -73,10 +74,5 @@ final class StartScript {
   /** A shell cannot set a name with a dot, or the name of an exported function. */
   static boolean isExportable(Bytes variable) {
     return variable.latin1().matches("(?s)[A-Za-z_]\\w*=.*");
-  }
-
-  /** Quotes a word for the shell, with one character for each byte. */
-  static String quote(Bytes word) {
-    return "'" + word.latin1().replace("'", "'\\''") + "'";
   }
 }

@@ -1,6 +1,7 @@
 package io.gleaner.coordinator.cli.context;
 
 import io.gleaner.item.Bytes;
+import io.gleaner.item.SingleQuotes;
 import io.gleaner.notation.JobName;
 import java.util.ArrayList;
 import java.util.List;
@@ -63,6 +64,6 @@ public final class ShellWords {
   }
 
   private static String quoted(String word, Pattern plain) {
-    return plain.matcher(word).matches() ? word : "'" + word.replace("'", "'\\''") + "'";
+    return plain.matcher(word).matches() ? word : SingleQuotes.quote(word);
   }
 }

@@ -6,6 +6,7 @@ import io.gleaner.disk.FileErrors;
 import io.gleaner.endpoint.Endpoints;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.item.Bytes;
+import io.gleaner.item.SingleQuotes;
 import io.gleaner.process.CallerEnvironment;
 import io.gleaner.process.Executables;
 import io.gleaner.process.OwnSession;
@@ -78,9 +79,9 @@ record GleanerProcess(
         .ifPresent(limit -> script.append("ulimit -Sn ").append(limit).append('\n'));
     script.append(
         arguments.stream()
-            .map(GleanerProcess::quoted)
+            .map(SingleQuotes::quote)
             .collect(Collectors.joining(" ", "set -- " + subcommand + " ", "\n")));
-    script.append("gleaner_script=").append(quoted(Bytes.utf8(home + "/bin/gleaner")));
+    script.append("gleaner_script=").append(SingleQuotes.quote(Bytes.utf8(home + "/bin/gleaner")));
     script.append("\n. \"$gleaner_script\"\n");
     try {
       Path file = Files.createTempFile(scratch, "start", ".sh");
@@ -89,9 +90,5 @@ record GleanerProcess(
     } catch (IOException e) {
       throw FileErrors.writing(scratch, e);
     }
-  }
-
-  private static String quoted(Bytes word) {
-    return "'" + word.latin1().replace("'", "'\\''") + "'";
   }
 }

@@ -3,6 +3,7 @@ package io.gleaner.coordinator.backend.ssh;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.gleaner.agent.HostAgent;
+import io.gleaner.item.SingleQuotes;
 import io.gleaner.jvm.PackagedFile;
 import java.time.Duration;
 import java.util.List;
@@ -34,18 +35,16 @@ record HostShell(SshProcess ssh, HostIdentity identity) {
     return new HostShell(ssh, new HostIdentity(machine, boot));
   }
 
-  /** Quotes a word for a shell. */
-  static String quote(String word) {
-    return "'" + word.replace("'", "'\\''") + "'";
-  }
-
   /** Sets the variables, reads a script, and calls one of its functions without waiting for it. */
   void call(String script, Map<String, String> variables, String function, List<String> arguments) {
     send(
         ssh,
         script,
         variables,
-        function + arguments.stream().map(it -> " " + quote(it)).collect(Collectors.joining()));
+        function
+            + arguments.stream()
+                .map(it -> " " + SingleQuotes.quote(it))
+                .collect(Collectors.joining()));
   }
 
   /** Returns the next line that a script or the agent says. */
@@ -60,7 +59,7 @@ record HostShell(SshProcess ssh, HostIdentity identity) {
       SshProcess ssh, String script, Map<String, String> variables, String call) {
     // Within braces, the shell reads the whole script before it runs any of it.
     StringBuilder text = new StringBuilder("{\n");
-    variables.forEach((name, value) -> text.append(name + "=" + quote(value) + "\n"));
+    variables.forEach((name, value) -> text.append(name + "=" + SingleQuotes.quote(value) + "\n"));
     ssh.send((text + script + call + "\n}\n").getBytes(UTF_8));
   }
 }

@@ -1,6 +1,7 @@
 package io.gleaner.coordinator.backend.ssh;
 
 import io.gleaner.agent.HostAgent;
+import io.gleaner.item.SingleQuotes;
 
 /**
  * Builds the command that ssh gives to the user's shell on a host. It reports the login, runs the
@@ -39,7 +40,7 @@ final class LoginCommand {
         + "%s && eval %s; true; eval %s </dev/null && exec /bin/sh"
             .formatted(
                 IS_BOURNE_SHELL,
-                HostShell.quote(DEFINE_MODULE.formatted(profileFolder)),
-                HostShell.quote(setup));
+                SingleQuotes.quote(DEFINE_MODULE.formatted(profileFolder)),
+                SingleQuotes.quote(setup));
   }
 }
