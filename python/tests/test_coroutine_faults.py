@@ -25,10 +25,11 @@ SCRIPT = """
             return False
 
     async def ask(number):
-        if number == 500 and is_first_time("kill"):
-            os.kill(os.getpid(), signal.SIGKILL)
-        if number == 1000 and is_first_time("block"):
+        # The block comes first. Later, calls in other processes could finish before its timeout.
+        if number == 500 and is_first_time("block"):
             threading.Event().wait()
+        if number == 1000 and is_first_time("kill"):
+            os.kill(os.getpid(), signal.SIGKILL)
         return await asyncio.sleep(1, (number, os.getpid()))
 
     def server(process):
