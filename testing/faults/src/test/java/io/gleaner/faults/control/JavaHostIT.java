@@ -2,6 +2,7 @@ package io.gleaner.faults.control;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -49,6 +50,29 @@ class JavaHostIT extends SeparateWorkers {
         .contains("INFO com.shop: compiler mixed mode", "IllegalStateException: trace\n\tat ")
         .contains("[item 1 \"a\"] the handler threw java.lang.ArithmeticException: first try")
         .doesNotContain("emulated-client", "too much");
+  }
+
+  @Test
+  void theLauncherAndTheWorkerChooseTheSameCompilerThresholds() {
+    compile(
+        """
+        public Bytes handle(WorkContext context, Bytes item) {
+          java.lang.management.ManagementFactory.getRuntimeMXBean().getInputArguments()
+              .forEach(option -> System.err.println(option));
+          return item;
+        }
+        public void close() {}
+        """);
+    String java =
+        "java -XX:TieredStopAtLevel=1 -cp '%s/*' io.gleaner.worker.cli.WorkerMain".formatted(LIB);
+
+    assertThat(thresholds("gleaner worker", "launcher")).isNotEmpty().isEqualTo(thresholds(java, "java"));
+  }
+
+  private List<String> thresholds(String worker, String log) {
+    succeed(FILL);
+    assertThat(exit(start(worker + OPTIONS + "classes", log))).isZero();
+    return lines(log).stream().filter(line -> line.startsWith("-XX:Tier4")).toList();
   }
 
   @Test
