@@ -229,6 +229,8 @@ public final class InstalledRabbit implements RabbitServer {
         Map.entry("HOME", folder.toString()),
         Map.entry("ERL_EPMD_PORT", Integer.toString(mapper)),
         Map.entry("ERL_EPMD_ADDRESS", "127.0.0.1"),
+        // Otherwise epmd refuses to stop until it has noticed the end of the node.
+        Map.entry("ERL_EPMD_RELAXED_COMMAND_CHECK", "1"),
         Map.entry("RABBITMQ_CONF_ENV_FILE", folder.resolve("none").toString()),
         Map.entry("RABBITMQ_NODENAME", "gleaner-test-" + port + "@localhost"),
         Map.entry("RABBITMQ_NODE_PORT", Integer.toString(port)),

@@ -52,6 +52,8 @@ final class NativeRabbitMq extends NativeProcess {
     variables.put("HOME", folder.toString());
     variables.put("ERL_EPMD_PORT", Integer.toString(mapper));
     variables.put("ERL_EPMD_ADDRESS", "127.0.0.1");
+    // Otherwise epmd refuses to stop until it has noticed the end of the node.
+    variables.put("ERL_EPMD_RELAXED_COMMAND_CHECK", "1");
     variables.put("RABBITMQ_CONF_ENV_FILE", folder.resolve("none").toString());
     variables.put("RABBITMQ_NODENAME", "gleaner-faults-" + port + "@localhost");
     variables.put("RABBITMQ_NODE_PORT", Integer.toString(port));
