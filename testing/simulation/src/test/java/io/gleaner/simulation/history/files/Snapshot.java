@@ -24,6 +24,9 @@ record Snapshot(SortedMap<Path, String> texts) {
   private static final String LINK = "link to ";
   private static final Pattern MARK = Pattern.compile("planted_[0-9]+_");
 
+  /** A run's own folder on a host. The inputs in it are copies, which bear the originals' marks. */
+  private static final Pattern SESSION = Pattern.compile(".*/session-[-0-9a-f]{13}");
+
   static Snapshot of(List<Path> folders) throws IOException {
     SortedMap<Path, String> texts = new TreeMap<>();
     for (Path folder : folders) {
@@ -63,6 +66,13 @@ record Snapshot(SortedMap<Path, String> texts) {
 
     Reader(Map<Path, String> texts) {
       this.texts = texts;
+    }
+
+    @Override
+    public FileVisitResult preVisitDirectory(Path folder, BasicFileAttributes facts) {
+      return SESSION.matcher(folder.toString()).matches()
+          ? FileVisitResult.SKIP_SUBTREE
+          : FileVisitResult.CONTINUE;
     }
 
     @Override
