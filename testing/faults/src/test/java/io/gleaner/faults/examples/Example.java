@@ -33,6 +33,9 @@ record Example(String where, String line) {
           Map.entry(
               Pattern.compile("\\$BROKER_URL|^python3 publish\\.py "),
               "the producers' login of a deployment: PagesE2E"),
+          Map.entry(
+              Pattern.compile("^set -e$|^git .*\\$GLEANER_|^gleaner/k8s-manifests/|^test -s "),
+              "a pipeline on a cluster: PlatformE2E"),
           Map.entry(Pattern.compile(" --from-queue "), "a producer's queue: FromQueueServersIT"),
           Map.entry(Pattern.compile(" --container "), "a container engine: ContainerContractE2E"),
           Map.entry(Pattern.compile("--on slurm"), "a Slurm cluster: SlurmE2E"),
