@@ -66,7 +66,9 @@ class JavaHostIT extends SeparateWorkers {
     String java =
         "java -XX:TieredStopAtLevel=1 -cp '%s/*' io.gleaner.worker.cli.WorkerMain".formatted(LIB);
 
-    assertThat(thresholds("gleaner worker", "launcher")).isNotEmpty().isEqualTo(thresholds(java, "java"));
+    assertThat(thresholds("gleaner worker", "launcher"))
+        .isNotEmpty()
+        .isEqualTo(thresholds(java, "java"));
   }
 
   private List<String> thresholds(String worker, String log) {
