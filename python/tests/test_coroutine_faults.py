@@ -25,10 +25,11 @@ SCRIPT = """
             return False
 
     async def ask(number):
-        # The block comes first. Later, calls in other processes could finish before its timeout.
-        if number == 500 and is_first_time("block"):
+        # Both faults come early, because items of unpacked chunks may overtake those near 1,000.
+        if number == 300 and is_first_time("block"):
             threading.Event().wait()
-        if number == 1000 and is_first_time("kill"):
+        if number == 700 and is_first_time("kill"):
+            await asyncio.sleep(0.5)  # The crash is reported only if other calls are running.
             os.kill(os.getpid(), signal.SIGKILL)
         return await asyncio.sleep(1, (number, os.getpid()))
 
