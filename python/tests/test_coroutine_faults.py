@@ -25,7 +25,7 @@ SCRIPT = """
             return False
 
     async def ask(number):
-        # Both faults come early, because items of unpacked chunks may overtake those near 1,000.
+        # Both faults must precede the 2,000th result. Items near 1,000 can run later than that.
         if number == 300 and is_first_time("block"):
             threading.Event().wait()
         if number == 700 and is_first_time("kill"):
