@@ -3,7 +3,6 @@ package io.gleaner.benchmark.contender;
 import io.gleaner.benchmark.measure.Timing;
 import io.gleaner.benchmark.process.InstalledPrograms;
 import io.gleaner.benchmark.process.Running;
-import io.gleaner.item.SingleQuotes;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -145,7 +144,7 @@ final class Refreshes {
 
   /** Returns a script that runs in the folder of the files and prints nothing. */
   private Script script(String line) {
-    String quoted = SingleQuotes.quote(folder.toString());
+    String quoted = "'" + folder.toString().replace("'", "'\\''") + "'";
     return new Script("{ cd " + quoted + " && " + line + "; }", Script.NO_INPUT, List.of());
   }
 
