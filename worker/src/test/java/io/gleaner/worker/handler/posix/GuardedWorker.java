@@ -1,11 +1,15 @@
 package io.gleaner.worker.handler.posix;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import io.gleaner.item.Bytes;
 import io.gleaner.worker.handler.Assignment;
 import io.gleaner.worker.handler.exec.CommandHandler;
 import io.gleaner.worker.handler.exec.CommandLine;
 import io.gleaner.worker.handler.exec.ExecSettings;
 import io.gleaner.worker.handler.exec.Provisions;
+import java.io.BufferedReader;
+import java.io.InputStreamReader;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
@@ -15,17 +19,18 @@ final class GuardedWorker {
   private GuardedWorker() {}
 
   /**
-   * Runs one shell command until it is told a line on standard input.
+   * Runs one shell command until it reads an empty line on standard input. Any other line sets the
+   * deadline, in milliseconds.
    *
-   * @param args the worker's id, milliseconds until its deadline, "guarded" or "untold" (the guard
-   *     is not told of the command), the command
+   * @param args the worker's id, "guarded" or "untold" (the guard is not told of the command), and
+   *     the command
    */
   public static void main(String[] args) throws Exception {
     HandlerGuard guard = HandlerGuard.start(args[0]);
-    guard.deadlineIn(Duration.ofMillis(Long.parseLong(args[1])));
-    ProcessGuard told = args[2].equals("guarded") ? guard : new NoGuard();
+    guard.deadlineIn(Duration.ofSeconds(1000));
+    ProcessGuard told = args[1].equals("guarded") ? guard : new NoGuard();
     ExecSettings settings = new ExecSettings(args[0], null, Duration.ofSeconds(1), 1000, Set.of());
-    List<Bytes> words = List.of(Bytes.utf8("sh"), Bytes.utf8("-c"), Bytes.utf8(args[3]));
+    List<Bytes> words = List.of(Bytes.utf8("sh"), Bytes.utf8("-c"), Bytes.utf8(args[2]));
     CommandHandler handler =
         new CommandHandler(
             CommandLine.resolve(words, true, false),
@@ -39,9 +44,13 @@ final class GuardedWorker {
         new Assignment("job", 0, 1, 1, 1, Bytes.EMPTY, List::of),
         ending -> System.out.println("ended " + ending.exitCode()));
     System.out.println("guard " + guard.process.child.pid());
-    System.in.read();
+    BufferedReader input = new BufferedReader(new InputStreamReader(System.in, UTF_8));
+    for (String line = input.readLine(); line != null && !line.isEmpty(); line = input.readLine()) {
+      guard.deadlineIn(Duration.ofMillis(Long.parseLong(line)));
+      System.out.println("deadline set");
+    }
     guard.close();
     System.out.println("closed");
-    System.in.read();
+    input.read();
   }
 }

@@ -19,7 +19,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 @Tag("slow")
 class HandlerGuardTest extends GuardCase {
-  private static final String FAR = "1000000";
   private static final String TWO_SLEEPS =
       "sleep 1000 & echo $! >%1$s.new; echo $$ >>%1$s.new; mv %1$s.new %1$s; wait";
   private static final String ESCAPED =
@@ -29,7 +28,7 @@ class HandlerGuardTest extends GuardCase {
 
   @Test
   void handlersDieWithAWorkerThatIsKilled() throws Exception {
-    Process worker = worker(FAR, "guarded", TWO_SLEEPS);
+    Process worker = worker("guarded", TWO_SLEEPS);
     List<Long> handlers = awaitPids(2);
     long guard = guardOf(worker.inputReader());
     worker.destroyForcibly();
@@ -40,7 +39,7 @@ class HandlerGuardTest extends GuardCase {
 
   @Test
   void aHandlerThatTheGuardWasNotToldOfDiesToo() throws Exception {
-    Process worker = worker(FAR, "untold", TWO_SLEEPS);
+    Process worker = worker("untold", TWO_SLEEPS);
     List<Long> handlers = awaitPids(2);
     worker.destroyForcibly();
     Looks.awaitEnd(handlers);
@@ -49,7 +48,7 @@ class HandlerGuardTest extends GuardCase {
   /** A process in the middle of an exec shows no environment, so the first search misses it. */
   @Test
   void aHandlerThatAppearsJustAfterTheWorkersDeathDiesToo() throws Exception {
-    Process worker = worker(FAR, "guarded", TWO_SLEEPS);
+    Process worker = worker("guarded", TWO_SLEEPS);
     awaitPids(2);
     Path workerFolder = Files.createDirectories(HandlerGuard.folder(id));
     String line = "read _; GLEANER_WORKER=$0 exec sleep 1000";
@@ -69,7 +68,7 @@ class HandlerGuardTest extends GuardCase {
 
   @Test
   void aHandlerThatLeftItsGroupDiesToo() throws Exception {
-    Process worker = worker(FAR, "guarded", ESCAPED);
+    Process worker = worker("guarded", ESCAPED);
     List<Long> handlers = awaitPids(1);
     worker.destroyForcibly();
     Looks.awaitEnd(handlers);
@@ -77,10 +76,12 @@ class HandlerGuardTest extends GuardCase {
 
   @Test
   void handlersOfAFrozenWorkerDieAtItsDeadlineAndTheGuardStays() throws Exception {
-    Process worker = worker("1500", "guarded", TWO_SLEEPS);
+    Process worker = worker("guarded", TWO_SLEEPS);
     List<Long> handlers = awaitPids(2);
     BufferedReader output = worker.inputReader();
     long guard = guardOf(output);
+    worker.outputWriter().append("1500\n").flush();
+    assertThat(output.readLine()).isEqualTo("deadline set");
     Looks.signal("STOP", worker.pid());
     Looks.awaitEnd(handlers);
     assertThat(Looks.runs(guard)).isTrue();
@@ -92,7 +93,7 @@ class HandlerGuardTest extends GuardCase {
 
   @Test
   void signalsToTheWorkersGroupAndSessionDoNotReachTheGuard() throws Exception {
-    Process worker = worker(FAR, "guarded", TWO_SLEEPS);
+    Process worker = worker("guarded", TWO_SLEEPS);
     List<Long> handlers = awaitPids(2);
     long guard = guardOf(worker.inputReader());
     for (String signal : List.of("INT", "TERM", "HUP")) {
@@ -106,7 +107,7 @@ class HandlerGuardTest extends GuardCase {
 
   @Test
   void aGuardThatDiedIsStartedAndToldAgain() throws Exception {
-    Process worker = worker(FAR, "guarded", TWO_SLEEPS);
+    Process worker = worker("guarded", TWO_SLEEPS);
     List<Long> handlers = awaitPids(2);
     long guard = guardOf(worker.inputReader());
     Looks.signal("KILL", guard);
@@ -131,7 +132,7 @@ class HandlerGuardTest extends GuardCase {
 
   @Test
   void anOrderlyEndKillsWhatIsLeftAndLeavesNothing() throws Exception {
-    Process worker = worker(FAR, "guarded", TWO_SLEEPS);
+    Process worker = worker("guarded", TWO_SLEEPS);
     List<Long> handlers = awaitPids(2);
     BufferedReader output = worker.inputReader();
     long guard = guardOf(output);
@@ -146,7 +147,7 @@ class HandlerGuardTest extends GuardCase {
 
   @Test
   void theGuardHoldsNothingOfTheWorkerButItsPipes() throws Exception {
-    Process worker = worker(FAR, "guarded", TWO_SLEEPS);
+    Process worker = worker("guarded", TWO_SLEEPS);
     awaitPids(2);
     long guard = guardOf(worker.inputReader());
     // The shell opens and closes descriptors for redirections while they are listed.
@@ -260,13 +261,12 @@ class HandlerGuardTest extends GuardCase {
     return handler;
   }
 
-  private Process worker(String deadline, String told, String command) throws IOException {
+  private Process worker(String told, String command) throws IOException {
     Process worker =
         new ProcessBuilder(
                 TestJvm.command(
                     GuardedWorker.class.getName(),
                     id,
-                    deadline,
                     told,
                     String.format(command, folder.resolve("pids"))))
             .redirectError(ProcessBuilder.Redirect.INHERIT)
