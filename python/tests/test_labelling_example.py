@@ -6,6 +6,7 @@ import os
 import shutil
 import socket
 import sys
+from collections.abc import Iterator
 from pathlib import Path
 
 import pytest
@@ -17,15 +18,19 @@ PROJECT = "docs/examples/labelling"
 PAGE = f"{PROJECT}/README.md"
 
 
-def free_port() -> int:
-    with socket.create_server(("127.0.0.1", 0)) as server:
-        return int(server.getsockname()[1])
+@pytest.fixture
+def port() -> Iterator[int]:
+    """Reserves a port with a socket that is bound but does not listen."""
+    with socket.socket() as reservation:
+        reservation.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
+        reservation.bind(("127.0.0.1", 0))
+        yield reservation.getsockname()[1]
 
 
-def test_the_service_labels_each_row_once() -> None:
+def test_the_service_labels_each_row_once(port: int) -> None:
     shutil.copytree(ROOT / PROJECT, PROJECT)
     commands = "".join(examples(PAGE, "sh"))
-    commands = commands.replace("pip install", "# pip install").replace("8765", str(free_port()))
+    commands = commands.replace("pip install", "# pip install").replace("8765", str(port))
     script = f"trap 'kill $! 2>/dev/null || true' EXIT\nexec 2>&1\n{commands}"
 
     printed = output(

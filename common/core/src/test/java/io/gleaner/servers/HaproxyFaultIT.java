@@ -16,8 +16,6 @@ import io.gleaner.queue.amqp.AmqpConnections;
 import io.gleaner.queue.amqp.QpidBroker;
 import io.lettuce.core.RedisClient;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -43,13 +41,13 @@ class HaproxyFaultIT {
       var promoted = client.connect().sync();
       promoted.replicaof("127.0.0.1", primary.port());
       await().until(() -> promoted.info("replication").contains("master_link_status:up"));
-      int broker = freePort();
-      int ledger = freePort();
+      int broker = Ports.reserve();
+      int ledger = Ports.reserve();
       String recipe =
           Files.readString(Path.of("../../docs/examples/haproxy.cfg"))
               .replace("bind :5672", "bind 127.0.0.1:" + broker)
               .replace("bind :6379", "bind 127.0.0.1:" + ledger)
-              .replace("10.0.0.11:5672", "127.0.0.1:" + freePort())
+              .replace("10.0.0.11:5672", "127.0.0.1:" + Ports.reserve())
               .replace("10.0.0.12:5672", "127.0.0.1:" + URI.create(QpidBroker.uri()).getPort())
               .replace("10.0.0.21:6379", "127.0.0.1:" + replica.port())
               .replace("10.0.0.22:6379", "127.0.0.1:" + primary.port());
@@ -111,11 +109,5 @@ class HaproxyFaultIT {
             .redirectOutput(folder.resolve("haproxy.log").toFile());
     builder.environment().put("REDIS_PASSWORD", WORD);
     return builder.start();
-  }
-
-  private static int freePort() throws IOException {
-    try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      return free.getLocalPort();
-    }
   }
 }

@@ -3,8 +3,6 @@ package io.gleaner.servers;
 import com.rabbitmq.client.ConnectionFactory;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -38,9 +36,10 @@ public final class InstalledRabbit implements RabbitServer {
 
   private final Path program;
   private final Path folder;
-  private final int port = freePort();
-  private final int managementPort = freePort();
-  private final int mapper = freePort();
+  private final int port = Ports.reserve();
+  private final int managementPort = Ports.reserve();
+  private final int distributionPort = Ports.reserve();
+  private final int mapper = Ports.reserve();
   private final String password = Containers.secret();
   private final Process process;
 
@@ -101,19 +100,14 @@ public final class InstalledRabbit implements RabbitServer {
       throw new AssertionError("missing never returns");
     }
     try {
-      // In the seconds that it takes to start, another program may take one of its ports.
-      for (int tries = 1; ; tries++) {
-        Path folder = Files.createTempDirectory("rabbitmq-");
-        InstalledRabbit server = new InstalledRabbit(program, folder, consumerTimeout, plugins);
-        if (server.awaitUp()) {
-          return server;
-        }
-        String said = Files.readString(folder.resolve("console"));
-        server.close();
-        if (tries == 3) {
-          throw new IllegalStateException("RabbitMQ does not start: " + said);
-        }
+      Path folder = Files.createTempDirectory("rabbitmq-");
+      InstalledRabbit server = new InstalledRabbit(program, folder, consumerTimeout, plugins);
+      if (server.awaitUp()) {
+        return server;
       }
+      String said = Files.readString(folder.resolve("console"));
+      server.close();
+      throw new IllegalStateException("RabbitMQ does not start: " + said);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
@@ -191,7 +185,7 @@ public final class InstalledRabbit implements RabbitServer {
     }
   }
 
-  /** Whether it has taken our password, and not ended: an open port may be anybody's. */
+  /** Waits until the server accepts a login or exits, and returns whether it is running. */
   private boolean awaitUp() {
     try {
       Awaitility.await()
@@ -235,7 +229,7 @@ public final class InstalledRabbit implements RabbitServer {
         Map.entry("RABBITMQ_NODENAME", "gleaner-test-" + port + "@localhost"),
         Map.entry("RABBITMQ_NODE_PORT", Integer.toString(port)),
         Map.entry("RABBITMQ_NODE_IP_ADDRESS", "127.0.0.1"),
-        Map.entry("RABBITMQ_DIST_PORT", Integer.toString(freePort())),
+        Map.entry("RABBITMQ_DIST_PORT", Integer.toString(distributionPort)),
         Map.entry(
             "RABBITMQ_SERVER_ADDITIONAL_ERL_ARGS", "-kernel inet_dist_use_interface {127,0,0,1}"),
         Map.entry("RABBITMQ_CONFIG_FILE", folder.resolve("rabbitmq.conf").toString()),
@@ -244,13 +238,5 @@ public final class InstalledRabbit implements RabbitServer {
         Map.entry("RABBITMQ_MNESIA_BASE", folder.resolve("mnesia").toString()),
         Map.entry("RABBITMQ_LOG_BASE", folder.resolve("log").toString()),
         Map.entry("RABBITMQ_PID_FILE", folder.resolve("pid").toString()));
-  }
-
-  private static int freePort() {
-    try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      return socket.getLocalPort();
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
   }
 }

@@ -2,12 +2,12 @@ package io.gleaner.ledger.redis;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.gleaner.servers.Ports;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.URI;
 import java.nio.file.Files;
@@ -24,15 +24,12 @@ public final class InstalledRedis implements AutoCloseable {
   private static final String BINARY = installed();
 
   private final Path folder;
-  private final Socket reservation;
-  private final int port;
+  private final int port = Ports.reserve();
   private final List<String> settings;
   private Process process;
 
-  private InstalledRedis(Path folder, Socket reservation, List<String> settings) {
+  private InstalledRedis(Path folder, List<String> settings) {
     this.folder = folder;
-    this.reservation = reservation;
-    this.port = reservation.getLocalPort();
     this.settings = settings;
     this.process = launch();
   }
@@ -43,13 +40,8 @@ public final class InstalledRedis implements AutoCloseable {
    */
   public static InstalledRedis start(String... settings) {
     try {
-      // A socket that is bound but not listening reserves the port, and still lets the server bind
-      // it.
-      Socket reservation = new Socket();
-      reservation.setReuseAddress(true);
-      reservation.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
       Path folder = Files.createTempDirectory("redis-");
-      InstalledRedis redis = new InstalledRedis(folder, reservation, List.of(settings));
+      InstalledRedis redis = new InstalledRedis(folder, List.of(settings));
       redis.awaitUp();
       return redis;
     } catch (IOException e) {
@@ -164,7 +156,7 @@ public final class InstalledRedis implements AutoCloseable {
   @Override
   public void close() {
     kill();
-    try (reservation) {
+    try {
       remove(folder);
     } catch (IOException e) {
       throw new UncheckedIOException(e);

@@ -37,7 +37,7 @@ final class ContainerServer implements Server {
       List<String> askVersion,
       IntPredicate answers) {
     this.name = "gleaner-faults-" + Secret.random();
-    this.port = Probe.freePort();
+    this.port = Ports.reserve();
     this.askVersion = askVersion;
     this.answers = answers;
     this.create = new ArrayList<>(List.of("docker", "create", "--name", name));

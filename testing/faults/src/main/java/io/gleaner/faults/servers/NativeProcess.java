@@ -25,7 +25,7 @@ abstract class NativeProcess implements Server {
 
   NativeProcess(Path folder) {
     this.folder = folder;
-    this.port = Probe.freePort();
+    this.port = Ports.reserve();
   }
 
   /** Returns the command that runs the server in the foreground. */
@@ -48,20 +48,21 @@ abstract class NativeProcess implements Server {
   @Override
   public void start() {
     try {
-      Files.createDirectories(folder);
+      Path console = Files.createDirectories(folder).resolve("console");
       ProcessBuilder builder =
           new ProcessBuilder(command())
               .directory(folder.toFile())
               .redirectErrorStream(true)
-              .redirectOutput(ProcessBuilder.Redirect.appendTo(folder.resolve("console").toFile()));
+              .redirectOutput(ProcessBuilder.Redirect.appendTo(console.toFile()));
       builder.environment().putAll(variables());
       Process started = builder.start();
       process = started;
       started.getOutputStream().close();
       Polling.require(PATIENCE, version() + " answers", () -> answers() || !started.isAlive());
-      if (!answers()) {
+      if (!started.isAlive()) {
         throw new IllegalStateException(
-            version() + " did not start; see " + folder.resolve("console"));
+            "%s exited with code %d at its start. Its output:%n%s"
+                .formatted(version(), started.exitValue(), Files.readString(console)));
       }
     } catch (IOException e) {
       throw new UncheckedIOException("cannot start " + version(), e);

@@ -16,8 +16,8 @@ import java.util.Map;
 final class NativeRabbitMq extends NativeProcess {
   private final String program;
   private final String secret;
-  private final int distribution = Probe.freePort();
-  private final int mapper = Probe.freePort();
+  private final int distribution = Ports.reserve();
+  private final int mapper = Ports.reserve();
 
   NativeRabbitMq(String program, Path folder, String secret) {
     super(folder);

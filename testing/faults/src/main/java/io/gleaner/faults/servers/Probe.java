@@ -2,10 +2,8 @@ package io.gleaner.faults.servers;
 
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 
@@ -13,7 +11,7 @@ import java.nio.charset.StandardCharsets;
  * Tests whether a server answers in its own protocol. An open port alone does not mean that it is
  * ready.
  */
-public final class Probe {
+final class Probe {
   private static final byte[] AMQP = {'A', 'M', 'Q', 'P', 0, 0, 9, 1};
   private static final int MILLIS = 1_000;
 
@@ -32,15 +30,6 @@ public final class Probe {
   static boolean ledger(int port, String secret) {
     byte[] request = ("AUTH " + secret + "\r\nPING\r\n").getBytes(StandardCharsets.US_ASCII);
     return answer(port, request, "+OK\r\n+PONG\r\n".length()).equals("+OK\r\n+PONG\r\n");
-  }
-
-  /** Returns a loopback port that is free at the moment. */
-  public static int freePort() {
-    try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      return socket.getLocalPort();
-    } catch (IOException e) {
-      throw new UncheckedIOException("no free port", e);
-    }
   }
 
   private static String answer(int port, byte[] request, int length) {

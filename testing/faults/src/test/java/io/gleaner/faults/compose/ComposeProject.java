@@ -1,6 +1,6 @@
 package io.gleaner.faults.compose;
 
-import io.gleaner.faults.servers.Probe;
+import io.gleaner.faults.servers.Ports;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -52,7 +52,7 @@ final class ComposeProject implements AutoCloseable {
             "ITEMS",
             "items",
             "PAGE_PORT",
-            String.valueOf(Probe.freePort())));
+            String.valueOf(Ports.reserve())));
     for (String port :
         List.of("RABBITMQ_PORT", "RABBITMQ_TLS_PORT", "MANAGEMENT_PORT", "REDIS_PORT")) {
       env.put(port, "0");

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.gleaner.faults.servers.Probe;
+import io.gleaner.faults.servers.Ports;
 import io.gleaner.ledger.redis.InstalledRedis;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -102,7 +102,7 @@ class SameValuesE2E {
             "WORKER_OPTIONS",
             pair.workerOptions(),
             "PAGE_PORT",
-            String.valueOf(Probe.freePort()));
+            String.valueOf(Ports.reserve()));
     List<String> render =
         List.of("docker", "compose", "-f", ROOT + "/compose.yaml", "config", "--format", "json");
     JsonNode services = JSON.readTree(await(start(folder, values, render))).path("services");

@@ -2,12 +2,12 @@ package io.gleaner.faults.history;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.gleaner.faults.servers.Ports;
 import io.gleaner.simulation.history.Project;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -21,16 +21,13 @@ final class RestorableRedis implements AutoCloseable {
   private final Path data;
   private final Path saved;
   private final Path log;
-  private final int port;
+  private final int port = Ports.reserve();
   private Process process;
 
   RestorableRedis(Path folder) throws IOException {
     data = Files.createDirectories(folder.resolve("redis"));
     saved = folder.resolve("redis-saved");
     log = folder.resolve("redis.log");
-    try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      port = free.getLocalPort();
-    }
     process = start();
   }
 

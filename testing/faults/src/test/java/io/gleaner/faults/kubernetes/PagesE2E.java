@@ -3,7 +3,7 @@ package io.gleaner.faults.kubernetes;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
-import io.gleaner.faults.servers.Probe;
+import io.gleaner.faults.servers.Ports;
 import io.gleaner.servers.Promised;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -101,7 +101,7 @@ class PagesE2E {
     writeOverlay("fruits", page.block("# fruits/kustomization"));
     writeOverlay("orders", page.block("# orders/kustomization"));
     Files.writeString(folder.resolve("publish.py"), page.block("# publish.py"));
-    int port = Probe.freePort();
+    int port = Ports.reserve();
     String forward =
         page.block("port-forward")
             .replace("127.0.0.1:5672", "127.0.0.1:" + port)
@@ -141,7 +141,7 @@ class PagesE2E {
         """;
     String forwards = reference.block("port-forward");
     for (String port : List.of("5672", "6379")) {
-      int free = Probe.freePort();
+      int free = Ports.reserve();
       forwards =
           forwards
               .replace("127.0.0.1:" + port, "127.0.0.1:" + free)

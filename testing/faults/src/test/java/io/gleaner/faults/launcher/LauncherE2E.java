@@ -3,7 +3,7 @@ package io.gleaner.faults.launcher;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gleaner.faults.control.StreamScript;
-import io.gleaner.faults.servers.Probe;
+import io.gleaner.faults.servers.Ports;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -264,7 +264,7 @@ class LauncherE2E {
   @Test
   @Tag("soak")
   void theContextThatWasNamedIsUsedAndTheResumeCommandNamesItToo() throws Exception {
-    String closed = "https://127.0.0.1:" + Probe.freePort() + "/";
+    String closed = "https://127.0.0.1:" + Ports.reserve() + "/";
     Path kubeconfig = namespace().kubeconfigWithCurrentContextTo(closed);
     List<String> nowhere = List.of("--kubeconfig", kubeconfig.toString());
     List<String> words = List.of("-p", "2", "--", "env", "X={}", "sleep", "0.3");

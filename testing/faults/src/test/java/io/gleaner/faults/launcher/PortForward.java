@@ -1,6 +1,6 @@
 package io.gleaner.faults.launcher;
 
-import io.gleaner.faults.servers.Probe;
+import io.gleaner.faults.servers.Ports;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.ProcessBuilder.Redirect;
@@ -13,7 +13,7 @@ import org.awaitility.Awaitility;
 /** A local port that is forwarded to a Service. kubectl is restarted whenever it exits. */
 record PortForward(int port, Process loop) implements AutoCloseable {
   static PortForward to(String namespace, String service, int remotePort) {
-    int port = Probe.freePort();
+    int port = Ports.reserve();
     String script =
         "while :; do kubectl -n %s port-forward service/%s %d:%d; sleep 1; done"
             .formatted(namespace, service, port, remotePort);

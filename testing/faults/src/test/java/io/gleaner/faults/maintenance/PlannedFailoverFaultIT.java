@@ -8,7 +8,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import io.gleaner.faults.servers.Backend;
 import io.gleaner.faults.servers.Fsync;
 import io.gleaner.faults.servers.NativeBackend;
-import io.gleaner.faults.servers.Probe;
+import io.gleaner.faults.servers.Ports;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -133,7 +133,7 @@ class PlannedFailoverFaultIT {
   }
 
   private int startClusterNode() throws IOException {
-    return nodes.startServer("cluster-enabled yes", "cluster-port " + Probe.freePort());
+    return nodes.startServer("cluster-enabled yes", "cluster-port " + Ports.reserve());
   }
 
   private static void swapRoles(List<Integer> pair, boolean inCluster) {

@@ -2,7 +2,7 @@ package io.gleaner.faults.maintenance;
 
 import io.gleaner.faults.process.Command;
 import io.gleaner.faults.process.Polling;
-import io.gleaner.faults.servers.Probe;
+import io.gleaner.faults.servers.Ports;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -48,7 +48,7 @@ final class RedisNodes implements AutoCloseable {
   }
 
   private int start(String settings, List<String> options) throws IOException {
-    int port = Probe.freePort();
+    int port = Ports.reserve();
     Path home = Files.createDirectories(folder.resolve("redis-" + port));
     Path file = home.resolve("redis.conf");
     Files.writeString(file, "bind 127.0.0.1\nport " + port + "\n" + settings + "\n");

@@ -9,9 +9,8 @@ import io.gleaner.api.Standstill;
 import io.gleaner.coordinator.concurrent.Background;
 import io.gleaner.coordinator.standstill.Cause;
 import io.gleaner.servers.InstalledRabbit;
+import io.gleaner.servers.Ports;
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -169,7 +168,7 @@ class StandstillFaultIT {
   private static void lead(Scene scene, Cause cause, boolean isRun) throws Exception {
     Trouble trouble = Trouble.of(cause);
     trouble.before.accept(scene);
-    int port = freePort();
+    int port = Ports.reserve();
     String options = "--job j LIST --ui --metrics 127.0.0.1:%s %s".formatted(port, trouble.options);
     Command leader =
         scene.start(isRun ? "run -p 2 " + options + " ITEM" : "fill --follow " + options);
@@ -308,11 +307,5 @@ class StandstillFaultIT {
 
   private static JsonNode json(String text) throws IOException {
     return new JsonMapper().readTree(text);
-  }
-
-  private static int freePort() throws IOException {
-    try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      return socket.getLocalPort();
-    }
   }
 }
