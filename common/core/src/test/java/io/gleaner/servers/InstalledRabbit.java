@@ -185,7 +185,7 @@ public final class InstalledRabbit implements RabbitServer {
     }
   }
 
-  /** Waits until the server accepts a login or exits, and returns whether it is running. */
+  /** Returns whether the server accepts a login before it exits or the time runs out. */
   private boolean awaitUp() {
     try {
       Awaitility.await()
@@ -201,8 +201,7 @@ public final class InstalledRabbit implements RabbitServer {
                 return true;
               });
     } catch (ConditionTimeoutException e) {
-      close();
-      throw e;
+      return false;
     }
     return process.isAlive();
   }

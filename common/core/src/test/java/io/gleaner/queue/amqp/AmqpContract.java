@@ -20,6 +20,7 @@ import io.gleaner.queue.QueueBackend;
 import io.gleaner.queue.QueueContract;
 import io.gleaner.queue.RecordingListener;
 import io.gleaner.queue.TestConsumer;
+import io.gleaner.servers.Ports;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -195,11 +196,8 @@ abstract class AmqpContract extends QueueContract {
   }
 
   @Test
-  void aPortWhereNobodyListensIsTransientAndNamed() throws IOException {
-    int port;
-    try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      port = socket.getLocalPort();
-    }
+  void aPortWhereNobodyListensIsTransientAndNamed() {
+    int port = Ports.reserve();
     assertFails(
         "amqp://guest:not-the-secret@127.0.0.1:" + port,
         e -> {

@@ -58,11 +58,10 @@ abstract class NativeProcess implements Server {
       Process started = builder.start();
       process = started;
       started.getOutputStream().close();
-      Polling.require(PATIENCE, version() + " answers", () -> answers() || !started.isAlive());
-      if (!started.isAlive()) {
+      if (!Polling.until(PATIENCE, () -> answers() || !started.isAlive()) || !started.isAlive()) {
+        String problem = started.isAlive() ? "does not answer" : "exited at its start";
         throw new IllegalStateException(
-            "%s exited with code %d at its start. Its output:%n%s"
-                .formatted(version(), started.exitValue(), Files.readString(console)));
+            "%s %s. Its output:%n%s".formatted(version(), problem, Files.readString(console)));
       }
     } catch (IOException e) {
       throw new UncheckedIOException("cannot start " + version(), e);

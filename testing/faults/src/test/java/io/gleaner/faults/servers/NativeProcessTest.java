@@ -34,8 +34,8 @@ class NativeProcessTest {
 
   @Test
   void the_error_for_a_server_that_exits_has_its_output_because_its_folder_is_deleted() {
-    try (NativeProcess server = server("echo the disk is full; exit 7", () -> false)) {
-      assertThatThrownBy(server::start).hasMessageContainingAll("code 7", "the disk is full");
+    try (NativeProcess server = server("echo the disk is full", () -> false)) {
+      assertThatThrownBy(server::start).hasMessageContainingAll("exited", "the disk is full");
     }
   }
 
