@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Timeout;
 
 /** Tests outputs that are larger than the heap, while workers and runs are killed. */
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
-class LargeOutputIT extends ShellLines {
+class LargeOutputServersIT extends ShellLines {
   private static final String SMALL_HEAP = "export GLEANER_JAVA_OPTS=-Xmx56m\n";
 
   @BeforeEach

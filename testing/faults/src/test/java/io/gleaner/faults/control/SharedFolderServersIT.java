@@ -25,7 +25,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * namespaces with its own host name and lock file.
  */
 @Timeout(value = 60, unit = TimeUnit.MINUTES)
-class SharedFolderIT extends ShellLines {
+class SharedFolderServersIT extends ShellLines {
   private static final String UNSHARE = "unshare --map-root-user --uts --mount";
 
   private final String job = "shared-" + UUID.randomUUID();
