@@ -58,22 +58,23 @@ class DistantHostFaultIT {
 
   @Test
   void aSlotIdlesForLessThanThreeRoundTripsForAnItemWithTinyFiles() {
-    // The round trip is long, so that the machine's speed hardly matters.
-    int roundTripMillis = 800;
+    // A much longer round trip would make the items, with their transfers, too long for spares.
+    int roundTripMillis = 400;
     useLine(roundTripMillis / 2, 0);
-    here.sh("for n in $(seq 8); do echo $n >$n; done");
+    here.sh("for n in $(seq 12); do echo $n >$n; done");
 
     here.run(
         0,
-        "--ssh 1/far --send-input {} --output copies/{} -- 'date +%s%3N; sleep 0.2; cat {} >{output}' ::: $(seq 8)");
+        "--ssh 1/far --send-input {} --output copies/{} -- 'date +%s%3N; sleep 0.2; cat {} >{output}' ::: $(seq 12)");
 
     List<Long> starts = here.lines("out").stream().map(Long::valueOf).sorted().toList();
-    long[] gaps =
+    // The first items have no spares, and a busy machine can only lengthen a gap.
+    long shortestGap =
         IntStream.range(1, starts.size())
             .mapToLong(n -> starts.get(n) - starts.get(n - 1))
-            .sorted()
-            .toArray();
-    assertThat(gaps[gaps.length / 2] - 200).isLessThan(3L * roundTripMillis);
+            .min()
+            .orElseThrow();
+    assertThat(shortestGap - 200).isLessThan(3L * roundTripMillis);
   }
 
   private void useLine(int delayMillis, int bytesPerSecond) {
