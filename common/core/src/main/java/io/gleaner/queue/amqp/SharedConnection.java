@@ -2,6 +2,7 @@ package io.gleaner.queue.amqp;
 
 import com.rabbitmq.client.Channel;
 import com.rabbitmq.client.Connection;
+import com.rabbitmq.client.ShutdownSignalException;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.reconnect.ExponentialBackoff;
 import java.io.IOException;
@@ -83,7 +84,23 @@ final class SharedConnection {
     }
     PublishingChannel publishing = new PublishingChannel(connections, connection);
     publishing.channel().addConfirmListener((tag, many) -> confirmed(), (tag, many) -> {});
+    awaitReader();
     return publishing;
+  }
+
+  /**
+   * Waits until the client library's reader thread has finished with the replies so far. It locks a
+   * channel once more after it has handed over a reply. If a write that an alarm blocks took that
+   * lock first, the broker's notice of the alarm would never be read. A reply on another channel
+   * shows that the reader is past that point.
+   */
+  private void awaitReader() {
+    try {
+      AmqpConnections.abort(AmqpConnections.channel(connection));
+    } catch (IOException | ShutdownSignalException e) {
+      // Either no channel is free, or the connection is lost, which publishing will report.
+      LOG.debug("opening a channel to wait for the reader", e);
+    }
   }
 
   /** Returns a sentence with the reason if this connection was cut because of an alarm. */
