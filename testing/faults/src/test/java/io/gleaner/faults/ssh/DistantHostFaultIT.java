@@ -58,8 +58,9 @@ class DistantHostFaultIT {
 
   @Test
   void aSlotIdlesForLessThanThreeRoundTripsForAnItemWithTinyFiles() {
-    // A much longer round trip would make the items, with their transfers, too long for spares.
-    int roundTripMillis = 400;
+    // The round trip is long, so that the machine's speed hardly matters. From about 700 ms on, the
+    // first item would take so long that the worker would fetch no deliveries in advance.
+    int roundTripMillis = 500;
     useLine(roundTripMillis / 2, 0);
     here.sh("for n in $(seq 12); do echo $n >$n; done");
 
@@ -68,13 +69,12 @@ class DistantHostFaultIT {
         "--ssh 1/far --send-input {} --output copies/{} -- 'date +%s%3N; sleep 0.2; cat {} >{output}' ::: $(seq 12)");
 
     List<Long> starts = here.lines("out").stream().map(Long::valueOf).sorted().toList();
-    // The first items have no spares, and a busy machine can only lengthen a gap.
-    long shortestGap =
+    long[] gaps =
         IntStream.range(1, starts.size())
             .mapToLong(n -> starts.get(n) - starts.get(n - 1))
-            .min()
-            .orElseThrow();
-    assertThat(shortestGap - 200).isLessThan(3L * roundTripMillis);
+            .sorted()
+            .toArray();
+    assertThat(gaps[gaps.length / 2] - 200).isLessThan(3L * roundTripMillis);
   }
 
   private void useLine(int delayMillis, int bytesPerSecond) {
