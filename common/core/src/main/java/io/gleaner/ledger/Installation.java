@@ -3,8 +3,6 @@ package io.gleaner.ledger;
 import io.gleaner.failure.GleanerException;
 import java.util.Map;
 import java.util.Optional;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /**
  * An installation of the Kubernetes manifests. Several may share servers, so a Job records in its
@@ -16,12 +14,6 @@ import java.util.regex.Pattern;
  *     stands in for an unknown id. The id comes first, because a certificate can be renewed.
  */
 public record Installation(String namespace, String id, String authority) {
-  /** The name of the member in a Job's parameters. */
-  public static final String MEMBER = "installation";
-
-  private static final Pattern STORED =
-      Pattern.compile(",\"" + MEMBER + "\":\"([\\w-]+)/([\\w-]*)/([\\w-]*)\"");
-
   /** Returns the installation whose overlay has started this process, if one has. */
   public static Optional<Installation> of(Map<String, String> env) {
     return Optional.of(word(env, "GLEANER_OVERLAY_NAMESPACE"))
@@ -36,10 +28,7 @@ public record Installation(String namespace, String id, String authority) {
 
   /** Returns the installation that has started a Job, if one has. */
   public static Optional<Installation> of(LedgerSpec spec) {
-    Matcher stored = STORED.matcher(spec.parameters());
-    return stored.find()
-        ? Optional.of(new Installation(stored.group(1), stored.group(2), stored.group(3)))
-        : Optional.empty();
+    return LedgerParameters.of(spec).installation();
   }
 
   /** Returns whether another installation has started the Job with this spec. */
@@ -75,10 +64,7 @@ public record Installation(String namespace, String id, String authority) {
 
   /** Returns the spec with this installation as the one that has started the Job. */
   public LedgerSpec recordIn(LedgerSpec spec) {
-    String others = STORED.matcher(spec.parameters()).replaceFirst("");
-    return spec.withParameters(
-        "%s,\"%s\":\"%s/%s/%s\"}"
-            .formatted(others.substring(0, others.length() - 1), MEMBER, namespace, id, authority));
+    return spec.withParameters(LedgerParameters.of(spec).withInstallation(this).text());
   }
 
   private Optional<String> describeOther(LedgerSpec spec) {

@@ -3,15 +3,14 @@ package io.gleaner.ledger;
 import io.gleaner.item.Chunk;
 import io.gleaner.retry.RetryPolicy;
 import java.time.Duration;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /**
  * The settings of a Job that the ledger needs to apply its rules. They are stored when the Job is
  * opened.
  *
  * @param parameters the rest of the Job's identity, such as its command or handler, as one
- *     canonical text. Opening an existing Job with a different text is refused.
+ *     canonical text, which only {@link LedgerParameters} reads and writes. Opening an existing Job
+ *     with a different text is refused.
  * @param leaseMillis how long a lease lasts without a heartbeat
  * @param retry how often and after what delay a failed item is retried
  * @param maxFailedItems the Job fails as soon as it has more dead letters than this; {@link #UNSET}
@@ -69,8 +68,6 @@ public record LedgerSpec(
   /** The default limit on uncollected results: 64 MiB. */
   public static final long DEFAULT_MAX_WAITING_RESULT_BYTES = 64L << 20;
 
-  private static final Pattern KEPT_ITEMS = Pattern.compile(",\"kept\":(\\d{1,18})");
-
   /**
    * Returns how long a worker relies on a lease that is not extended. Heartbeats and the settling
    * after a Redis restart follow this time, so they stay short however long the leases are.
@@ -79,31 +76,24 @@ public record LedgerSpec(
     return speculate ? leaseMillis : Math.min(leaseMillis, DEFAULT_LEASE_MILLIS);
   }
 
-  /** Returns whether the ledger keeps no results. {@code spec.lua} looks for the same text. */
+  /** Returns whether the ledger keeps no results. */
   public boolean discardsResults() {
-    return parameters.contains(",\"discardResults\":true");
+    return LedgerParameters.of(this).discardsResults();
   }
 
-  /**
-   * Returns true if the Job starts its longest items first, which its {@link #parameters} record in
-   * the JSON object {@code order}. They are not parsed, because starting a parser slows a short
-   * run.
-   */
+  /** Returns true if the Job starts its longest items first. */
   public boolean sortsItems() {
-    return parameters.contains("\"order\":{");
+    return LedgerParameters.of(this).order().isPresent();
   }
 
-  /**
-   * Returns true if the {@link #parameters} say that a handler does the items, and not a command
-   * for each.
-   */
+  /** Returns true if a handler does the items, and not a command for each. */
   public boolean hasHandler() {
-    return parameters.contains(",\"handler\":");
+    return LedgerParameters.of(this).hasHandler();
   }
 
-  /** Returns true if the {@link #parameters} say that the items are the rows of a CSV table. */
+  /** Returns true if the items are the rows of a CSV table. */
   public boolean isTable() {
-    return parameters.startsWith("{\"items\":\"csv\"");
+    return LedgerParameters.of(this).itemFormat().equals("csv");
   }
 
   /**
@@ -111,8 +101,8 @@ public record LedgerSpec(
    * Job's own uid.
    */
   public String lineage(String uid) {
-    Matcher stored = Pattern.compile(",\"lineage\":\"([^\"]+)\"").matcher(parameters);
-    return stored.find() ? stored.group(1) : uid;
+    String stored = LedgerParameters.of(this).input().lineage();
+    return stored.isEmpty() ? uid : stored;
   }
 
   /** Returns whether the Job may use the checkpoints of an earlier version. */
@@ -124,13 +114,12 @@ public record LedgerSpec(
    * Returns whether an update has made this Job, which then numbers only the items that must run.
    */
   public boolean isRenumbered() {
-    return parameters.contains(",\"updated\":true");
+    return LedgerParameters.of(this).input().updated();
   }
 
   /** Returns how many done items of the list an update has left out of this Job. */
   public long keptItems() {
-    Matcher stored = KEPT_ITEMS.matcher(parameters);
-    return stored.find() ? Long.parseLong(stored.group(1)) : 0;
+    return LedgerParameters.of(this).input().kept();
   }
 
   /** Returns a copy with other {@link #parameters}. */

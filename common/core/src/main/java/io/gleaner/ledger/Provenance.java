@@ -8,8 +8,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -42,7 +40,6 @@ public record Provenance(
 
   private static final int MAX_NOTES = 1_000;
   private static final int MAX_MAKERS = 5;
-  private static final Pattern INHERITED = Pattern.compile(",\"work\":\"([^\";]*);([^\"]*)\"");
 
   /**
    * The digest of some work, and a worker that does it. The folder and the variables are apart from
@@ -129,10 +126,10 @@ public record Provenance(
   private static Provenance parse(List<ByteStreams.State> states, LedgerSpec spec) {
     Map<String, String> notes = new LinkedHashMap<>();
     states.forEach(state -> notes.put(state.name(), state.note()));
-    Matcher inherited = INHERITED.matcher(spec.parameters());
-    if (!notes.containsKey(ACCEPTED) && inherited.find()) {
-      notes.put(ACCEPTED, inherited.group(1));
-      notes.putIfAbsent(LATEST, inherited.group(2));
+    String[] inherited = LedgerParameters.of(spec).input().work().split(";", 2);
+    if (!notes.containsKey(ACCEPTED) && inherited.length == 2) {
+      notes.put(ACCEPTED, inherited[0]);
+      notes.putIfAbsent(LATEST, inherited[1]);
     }
     Map<String, Work> makers = new LinkedHashMap<>();
     Stream.concat(

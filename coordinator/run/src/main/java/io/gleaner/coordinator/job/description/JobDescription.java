@@ -4,6 +4,7 @@ import io.gleaner.command.CommandReading;
 import io.gleaner.coordinator.input.InputRule;
 import io.gleaner.coordinator.input.ItemFormat;
 import io.gleaner.item.Bytes;
+import io.gleaner.ledger.LedgerParameters;
 import io.gleaner.ledger.LedgerSpec;
 import io.gleaner.settings.HandlerSettings;
 import io.gleaner.settings.JobSettings;
@@ -74,7 +75,7 @@ public record JobDescription(
     if (handler.mayHaveCounts(command)) {
       boolean matters =
           first.get().map(handler.words(command)::hasCountInPlaceOfColumn).orElse(true);
-      parameters = JobParameters.withCounts(parameters, matters);
+      parameters = LedgerParameters.parse(parameters).withCounts(matters).text();
     }
     return policy.ledgerSpec(
         JobParameters.withInputRule(parameters, rule), handler.chunk(), handler.columns());

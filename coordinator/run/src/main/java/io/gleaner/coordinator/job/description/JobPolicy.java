@@ -13,6 +13,7 @@ import static io.gleaner.settings.JobSettings.RETRY_DELAY;
 import static io.gleaner.settings.JobSettings.SPECULATE;
 import static io.gleaner.settings.JobSettings.TOLERATE_FAILED_ITEMS;
 
+import io.gleaner.ledger.LedgerParameters;
 import io.gleaner.ledger.LedgerSpec;
 import io.gleaner.retry.FailurePolicy;
 import io.gleaner.retry.FailureRule;
@@ -143,7 +144,8 @@ public record JobPolicy(Settings values) {
   public LedgerSpec ledgerSpec(String parameters, int defaultChunk, boolean columns) {
     Optional<StartOrder> order = StartOrder.of(values, columns);
     Duration deadline = activeDeadline();
-    String own = discardsResults() ? JobParameters.withoutResults(parameters) : parameters;
+    String own =
+        discardsResults() ? LedgerParameters.parse(parameters).withoutResults().text() : parameters;
     return new LedgerSpec(
         order.map(it -> JobParameters.withOrder(own, it)).orElse(own),
         lease().toMillis(),

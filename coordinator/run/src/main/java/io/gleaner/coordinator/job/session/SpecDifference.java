@@ -1,6 +1,6 @@
 package io.gleaner.coordinator.job.session;
 
-import static io.gleaner.coordinator.job.description.JobParameters.COUNTS;
+import static io.gleaner.ledger.LedgerParameters.COUNTS;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.json.JsonMapper;
@@ -8,7 +8,7 @@ import io.gleaner.coordinator.job.description.JobParameters;
 import io.gleaner.failure.Advice;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.failure.Remedy;
-import io.gleaner.ledger.Installation;
+import io.gleaner.ledger.LedgerParameters;
 import io.gleaner.ledger.LedgerSpec;
 import io.gleaner.notation.JobName;
 import java.util.LinkedHashMap;
@@ -64,7 +64,7 @@ public final class SpecDifference {
     if (name.equals("command")) {
       return CommandDifference.describe(words(before.get(name)), words(now.get(name)));
     }
-    if (name.equals(JobParameters.DISCARD_RESULTS)) {
+    if (name.equals(LedgerParameters.DISCARD_RESULTS)) {
       return "it was started %s --discard-results"
           .formatted(before.containsKey(name) ? "with" : "without");
     }
@@ -144,19 +144,10 @@ public final class SpecDifference {
    * speculation and chunk size. Parameters that are not a JSON object become one entry.
    */
   private static Map<String, String> fixed(LedgerSpec spec) {
-    Map<String, String> all = new LinkedHashMap<>();
-    try {
-      new JsonMapper()
-          .readTree(spec.parameters())
-          .properties()
-          .forEach(field -> all.put(field.getKey(), field.getValue().toString()));
-    } catch (JsonProcessingException e) {
-      // Another program wrote these parameters, so they are shown unparsed.
-    }
+    Map<String, String> all = new LinkedHashMap<>(LedgerParameters.of(spec).identity());
     if (all.isEmpty()) {
       all.put("parameters", spec.parameters());
     }
-    all.remove(Installation.MEMBER);
     all.put("lease", spec.leaseMillis() + " ms");
     all.put("speculate", String.valueOf(spec.speculate()));
     all.put("chunk", String.valueOf(spec.chunk()));
