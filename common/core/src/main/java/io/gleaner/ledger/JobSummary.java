@@ -27,6 +27,10 @@ import java.util.List;
  * @param estimatedMillis the time left, as the leader estimates it from the weights of a sorted
  *     Job; 0 if it cannot tell, and -1 if no leader makes such estimates
  * @param soloWaiters the unfinished items that wait by themselves instead of pausing the Job
+ * @param createdAt when the Job was first opened, on the clock of {@code openedAt}, which moves
+ *     each time the Job is reopened
+ * @param endedAt when the Job ended, on the same clock; 0 if it is active, or if a process of 0.6.0
+ *     or earlier ended it
  */
 public record JobSummary(
     String job,
@@ -53,7 +57,66 @@ public record JobSummary(
     long continuations,
     List<FailingHost> failingHosts,
     long estimatedMillis,
-    SoloWaiters soloWaiters) {
+    SoloWaiters soloWaiters,
+    long createdAt,
+    long endedAt) {
+  /** Creates the summary of a Job that was never reopened, and whose time of ending is unknown. */
+  public JobSummary(
+      String job,
+      String uid,
+      long generation,
+      LedgerSpec spec,
+      JobView view,
+      boolean told,
+      long openedAt,
+      long mark,
+      long total,
+      long done,
+      long failed,
+      long leased,
+      long retries,
+      long waitingResults,
+      long resultsFrom,
+      long waitingResultBytes,
+      long pausedMillis,
+      String leader,
+      long now,
+      List<RegisteredWorker> workers,
+      long cancelled,
+      long continuations,
+      List<FailingHost> failingHosts,
+      long estimatedMillis,
+      SoloWaiters soloWaiters) {
+    this(
+        job,
+        uid,
+        generation,
+        spec,
+        view,
+        told,
+        openedAt,
+        mark,
+        total,
+        done,
+        failed,
+        leased,
+        retries,
+        waitingResults,
+        resultsFrom,
+        waitingResultBytes,
+        pausedMillis,
+        leader,
+        now,
+        workers,
+        cancelled,
+        continuations,
+        failingHosts,
+        estimatedMillis,
+        soloWaiters,
+        openedAt,
+        0);
+  }
+
   /** Returns true if the worker may still be running an item, because a lease may be valid. */
   public boolean isLive(RegisteredWorker worker) {
     return !isSilent(worker) || worker.heldItems() > 0;

@@ -6,6 +6,7 @@ import io.gleaner.coordinator.concurrent.StopSignal;
 import io.gleaner.coordinator.concurrent.StoppedException;
 import io.gleaner.coordinator.control.ItemCancellation;
 import io.gleaner.coordinator.control.JobAttachment;
+import io.gleaner.coordinator.control.JobDeletion;
 import io.gleaner.coordinator.control.JobLocator;
 import io.gleaner.coordinator.control.JobServers;
 import io.gleaner.coordinator.control.ResultAccess;
@@ -36,6 +37,10 @@ final class AttachedJob implements Job {
 
   private final JobLocator locator;
   private final JobName name;
+
+  /** Identifies the Job that had the name when this handle was created. */
+  private final String uid;
+
   private final StopSignal closed = new StopSignal();
   private final ResultReader reader;
 
@@ -44,8 +49,9 @@ final class AttachedJob implements Job {
 
   private @Nullable Task reading;
 
-  AttachedJob(JobLocator locator, JobName name) {
+  AttachedJob(JobLocator locator, JobName name, String uid) {
     this.locator = locator;
+    this.uid = uid;
     this.name = name;
     this.reader =
         new ResultReader(
@@ -57,9 +63,9 @@ final class AttachedJob implements Job {
   }
 
   static AttachedJob find(JobLocator locator, JobName name) {
-    AttachedJob job = new AttachedJob(locator, name);
-    JobSummary unused = job.summary();
-    return job;
+    List<String> uids = new ArrayList<>();
+    locator.reading().attach(name, "attach", job -> uids.add(job.session().uid()));
+    return new AttachedJob(locator, name, uids.get(uids.size() - 1));
   }
 
   @Override
@@ -93,6 +99,15 @@ final class AttachedJob implements Job {
   @Override
   public Stream<Result> resultsInOrder() {
     return ResultIterator.stream(source(), /* inInputOrder= */ true);
+  }
+
+  @Override
+  public Stream<Result> failures() {
+    // Like the other reading methods, this follows the name, but one stream keeps to one Job.
+    String current = ask(job -> job.session().uid());
+    return Failures.stream(
+        from ->
+            ask(job -> job.session().read(ledger -> Failures.page(ledger, name(), current, from))));
   }
 
   private synchronized ResultIterator.Source source() {
@@ -228,6 +243,18 @@ final class AttachedJob implements Job {
   @Override
   public void retry() {
     startedHere().ifPresentOrElse(StartedJob::retry, () -> control(JobAttachment::retry));
+  }
+
+  @Override
+  public void delete() {
+    startedHere()
+        .filter(own -> own.uid().equals(uid))
+        .ifPresentOrElse(
+            StartedJob::delete,
+            () ->
+                JobException.translating(
+                    () -> JobDeletion.delete(locator, name, uid, this::close)));
+    close();
   }
 
   @Override

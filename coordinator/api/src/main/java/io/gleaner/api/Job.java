@@ -61,6 +61,23 @@ public interface Job extends AutoCloseable {
   Stream<Result> resultsInOrder();
 
   /**
+   * Returns the items that have failed so far and will not be attempted again, in the order of
+   * their indexes. Each has its {@link Result#item}, {@link Result#error} and {@link
+   * Result#errorOutput}, but no output. Cancelled items are included, and retried ones are not.
+   *
+   * <p>Unlike {@link #results}, this does not wait for the Job, moves no results to this machine,
+   * and works with {@link JobBuilder#discardResults}. The stream reads from the ledger one page at
+   * a time, and throws a {@link JobException} if the Job is deleted meanwhile. After an update of
+   * the Job's list, the indexes count only the items that had to run, as those of {@link
+   * #cancelItems} do.
+   *
+   * @return a sequential stream, valid until this handle is closed
+   */
+  default Stream<Result> failures() {
+    throw new UnsupportedOperationException("failures");
+  }
+
+  /**
    * Waits until the Job has ended and no item runs any more.
    *
    * @return the final state, which is complete or failed
@@ -133,6 +150,21 @@ public interface Job extends AutoCloseable {
    * them. After {@link JobBuilder#attach}, they wait for the Job's own run, or for the next one.
    */
   void retry();
+
+  /**
+   * Cancels the Job, waits until no item runs, and deletes the Job with its queues, its results and
+   * its state folder on this machine. Its name is then free for a new Job. If another process runs
+   * or fills the Job, this also waits until that process has let go of it.
+   *
+   * <p>It deletes only the Job for which this handle was created. If that Job is already gone,
+   * nothing is deleted, even if a later Job has the same name. A handle from {@link
+   * JobBuilder#start}, {@link JobBuilder#fill} or {@link JobBuilder#attach} is closed afterwards.
+   *
+   * @throws JobException if the Job was applied from a manifest, or the thread is interrupted
+   */
+  default void delete() {
+    throw new UnsupportedOperationException("delete");
+  }
 
   /**
    * Releases everything that this handle has started. Unless it is attached, this stops the

@@ -1084,11 +1084,12 @@ public final class JobBuilder {
     require(
         locator.configured().isPresent(),
         "fill() needs the servers that the workers use: call servers(broker, ledger), or set GLEANER_BROKER and GLEANER_LEDGER.");
-    JobException.translating(
-        () ->
-            new JobFill(locator, given, messages, settings)
-                .run(known, newCommand, redo.all(), mode != RerunOptions.Mode.REPEAT));
-    return new AttachedJob(locator, known);
+    String uid =
+        JobException.translating(
+            () ->
+                new JobFill(locator, given, messages, settings)
+                    .run(known, newCommand, redo.all(), mode != RerunOptions.Mode.REPEAT));
+    return new AttachedJob(locator, known, uid);
   }
 
   /**

@@ -51,8 +51,8 @@ final class JobFill implements RunOwner {
     this.list = messages != null ? messages : new GivenItems(items, locator.caller());
   }
 
-  /** Creates, resumes or redoes the Job, and returns when it is sealed. */
-  void run(JobName name, boolean newCommand, boolean redoAll, boolean update) {
+  /** Creates, resumes or redoes the Job, and returns its uid when it is sealed. */
+  String run(JobName name, boolean newCommand, boolean redoAll, boolean update) {
     // A file that cannot be read must not leave an empty Job behind.
     var unused = items.first();
     Map<Flag, Boolean> given =
@@ -70,6 +70,7 @@ final class JobFill implements RunOwner {
       if (messages != null) {
         messages.requireNoneOversized();
       }
+      return opened.run().session().uid();
     }
   }
 

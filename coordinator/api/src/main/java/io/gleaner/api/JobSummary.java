@@ -1,8 +1,19 @@
 package io.gleaner.api;
 
+import com.fasterxml.jackson.annotation.JsonValue;
+import java.time.Instant;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
+import org.jspecify.annotations.Nullable;
 
-/** The state of a Job at one moment. It is immutable. */
+/**
+ * The state of a Job at one moment. It is immutable.
+ *
+ * <p>Jackson 2 and 3 write it as a JSON object with one member for each accessor, and need no
+ * module for that. Times are ISO 8601 texts in UTC, and an absent value is null.
+ */
 public final class JobSummary {
   /** Where a Job stands. */
   public enum State {
@@ -20,6 +31,34 @@ public final class JobSummary {
 
   JobSummary(io.gleaner.ledger.JobSummary job) {
     this.job = job;
+  }
+
+  /**
+   * Returns the Job's name.
+   *
+   * @return the same as {@link Job#name}
+   */
+  public String name() {
+    return job.job();
+  }
+
+  /**
+   * Returns when the Job was created, on the clock of Redis. A {@linkplain Job#retry retry} does
+   * not change it.
+   *
+   * @return the time, to the millisecond
+   */
+  public Instant createdAt() {
+    return Instant.ofEpochMilli(job.createdAt());
+  }
+
+  /**
+   * Returns when the Job became complete or failed, on the clock of Redis.
+   *
+   * @return the time, or nothing if the Job has not ended, or was ended by Gleaner 0.6.0 or earlier
+   */
+  public Optional<Instant> endedAt() {
+    return job.endedAt() == 0 ? Optional.empty() : Optional.of(Instant.ofEpochMilli(job.endedAt()));
   }
 
   /**
@@ -78,6 +117,22 @@ public final class JobSummary {
    */
   public long running() {
     return job.running();
+  }
+
+  /** Returns what Jackson writes. Version 3 reads the annotations of version 2. */
+  @JsonValue
+  Map<String, @Nullable Object> toJson() {
+    Map<String, @Nullable Object> json = new LinkedHashMap<>();
+    json.put("name", name());
+    json.put("state", state().name());
+    json.put("reason", reason());
+    json.put("total", total().isPresent() ? total().getAsLong() : null);
+    json.put("succeeded", succeeded());
+    json.put("failed", failed());
+    json.put("running", running());
+    json.put("createdAt", createdAt().toString());
+    json.put("endedAt", endedAt().map(Instant::toString).orElse(null));
+    return json;
   }
 
   @Override

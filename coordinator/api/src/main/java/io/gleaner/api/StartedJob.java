@@ -6,6 +6,7 @@ import io.gleaner.coordinator.concurrent.CloseStack;
 import io.gleaner.coordinator.concurrent.StopSignal;
 import io.gleaner.coordinator.control.Caller;
 import io.gleaner.coordinator.control.ItemCancellation;
+import io.gleaner.coordinator.control.JobDeletion;
 import io.gleaner.coordinator.control.JobLocator;
 import io.gleaner.coordinator.control.MessageList;
 import io.gleaner.coordinator.control.NamedJobHome;
@@ -281,6 +282,17 @@ final class StartedJob implements Job, ResultIterator.Source {
   }
 
   @Override
+  public Stream<Result> failures() {
+    requireOpen();
+    return Failures.stream(
+        from -> session().read(ledger -> Failures.page(ledger, name(), uid(), from)));
+  }
+
+  String uid() {
+    return run.session().uid();
+  }
+
+  @Override
   public ResultLog log() {
     requireOpen();
     return run.results().log();
@@ -374,6 +386,19 @@ final class StartedJob implements Job, ResultIterator.Source {
             begin();
           }
         });
+  }
+
+  @Override
+  public void delete() {
+    boolean exists = JobException.translating(() -> JobDeletion.stop(session()));
+    run.discardOnClose(exists);
+    close();
+    if (exists && !run.isDiscarded()) {
+      throw JobException.of(
+          GleanerException.permanent(
+              "Job %s has stopped, but could not be deleted. Attach to it and call delete() again."
+                  .formatted(name())));
+    }
   }
 
   @Override

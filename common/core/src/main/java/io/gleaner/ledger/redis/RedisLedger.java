@@ -181,7 +181,9 @@ public final class RedisLedger implements Ledger, LedgerReading, StartReading {
                 .sorted(Comparator.comparing(FailingHost::name))
                 .toList(),
             in.number(),
-            new SoloWaiters(in.number(), in.array().all(ReplyFields::number), in.number())));
+            new SoloWaiters(in.number(), in.array().all(ReplyFields::number), in.number()),
+            in.number(),
+            in.number()));
   }
 
   /** Reads one worker of a summary, or nothing if an older release wrote its record. */

@@ -107,6 +107,7 @@ local function refusalToReopen()
 end
 
 local function reopen()
+  Job.put('createdAt', Lifecycle.createdAt())
   Job.putAll({
     phase = 'ACTIVE', reason = '', generation = Job.generation + 1, epoch = Job.epoch + 1, openedAt = Clock.now})
   Hints.changed = true

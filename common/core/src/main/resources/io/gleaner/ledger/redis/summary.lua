@@ -7,8 +7,8 @@
 --          uncollected results, the position of the first one, their bytes, the milliseconds left of a pause, the
 --          leader, an array with each worker's id, record, number of extended leases and their end, the number of
 --          cancelled dead letters, that of continuations, the hosts that are paused or left out, the leader's estimate
---          of the time left, the number of items that wait by themselves, their lowest indexes, and the number of
---          stuck items (see JobSummary).
+--          of the time left, the number of items that wait by themselves, their lowest indexes, the number of
+--          stuck items, createdAt and endedAt (see JobSummary).
 local Bulk = include('bulk')
 local Clock = include('clock')
 local EndedItems = include('ended-items')
@@ -69,4 +69,4 @@ return {
   Clock.micros, 'summary', Job.uid, Job.generation, spec, Lifecycle.view(), told, Job.openedAt, Job.mark, Job.total,
   Job.doneCount, Items.deadCount(), leased, Job.retries, uncollected, Job.resultsFrom, Job.resultBytes, pauseMillis,
   leader, workers, cancelled, Job.continuations, failing, estimate, #solo,
-  {unpack(solo, 1, math.min(#solo, MAX_INDEXES))}, #stuck}
+  {unpack(solo, 1, math.min(#solo, MAX_INDEXES))}, #stuck, Lifecycle.createdAt(), Lifecycle.endedAt()}

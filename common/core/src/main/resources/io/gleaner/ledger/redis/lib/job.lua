@@ -19,7 +19,7 @@ local FIELDS = {
   'deadline', 'maxResultBytes', 'speculate', 'chunk', 'step', 'openedAt', 'mark', 'total', 'suspended', 'lastToken',
   'settlingUntil', 'lastStart', 'nextTurn', 'pausedUntil', 'leaderToken', 'leaderUntil', 'doneCount', 'resultsFrom',
   'resultsAdded', 'resultValues', 'resultBytes', 'retries', 'clockAhead', 'clock', 'told', 'draining',
-  'continuations', 'failureLimit', 'expectedUntil', 'discardsResults'}
+  'continuations', 'failureLimit', 'expectedUntil', 'discardsResults', 'endedAt'}
 
 local values = redis.call('HMGET', Keys.JOB, unpack(FIELDS))
 for i = 1, #FIELDS do

@@ -46,10 +46,21 @@ function Lifecycle.view()
   return {Job.phase, Job.reason, Lifecycle.isQuiescent() and 1 or 0, Job.suspended, Job.epoch, Job.draining}
 end
 
+-- Returns when the Job was created. Reopening it moves openedAt, and so stores the first value.
+function Lifecycle.createdAt()
+  return tonumber(redis.call('HGET', Keys.JOB, 'createdAt')) or Job.openedAt
+end
+
+-- Returns when the Job ended, or 0 if it is active or the time is unknown. The scripts of 0.6.0 neither store the time
+-- nor clear it when they reopen the Job.
+function Lifecycle.endedAt()
+  local at = Job.hasEnded() and Job.endedAt or 0
+  return at >= Job.openedAt and at or 0
+end
+
 function Lifecycle.fail(reason)
   if not Job.hasEnded() then
-    Job.put('phase', 'FAILED')
-    Job.put('reason', reason)
+    Job.putAll({phase = 'FAILED', reason = reason, endedAt = Clock.now})
     Hints.changed = true
   end
 end
@@ -81,7 +92,7 @@ function Lifecycle.endIfOver()
     elseif failed > math.max(0, Job.tolerateFailed) then
       Lifecycle.fail('FailedItems')
     elseif not Job.hasEnded() then
-      Job.put('phase', 'COMPLETE')
+      Job.putAll({phase = 'COMPLETE', endedAt = Clock.now})
       Hints.changed = true
     end
   end
