@@ -11,6 +11,7 @@ import io.gleaner.coordinator.control.JobLocator;
 import io.gleaner.coordinator.control.MessageList;
 import io.gleaner.coordinator.control.NamedJobHome;
 import io.gleaner.coordinator.control.Rerun;
+import io.gleaner.coordinator.control.RerunDecision;
 import io.gleaner.coordinator.control.RerunOptions;
 import io.gleaner.coordinator.input.ItemSource;
 import io.gleaner.coordinator.input.OtherInputException;
@@ -229,9 +230,7 @@ final class StartedJob implements Job, ResultIterator.Source {
     } catch (GleanerException e) {
       if (e instanceof OtherInputException other && run.session().spec().discardsResults()) {
         JobSession session = run.session();
-        boolean isOpenRedo =
-            JobParameters.inputRule(session.spec().parameters()).redo()
-                && !session.summary().ended();
+        boolean isOpenRedo = RerunDecision.isUnfinishedRedo(session.summary());
         throw other.withoutResults(session.job(), isOpenRedo, FrontEnd.JAVA);
       }
       if (owner.messages == null) {

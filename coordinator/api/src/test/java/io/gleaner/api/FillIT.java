@@ -3,14 +3,19 @@ package io.gleaner.api;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.gleaner.item.Bytes;
 import io.gleaner.jvm.TestJvm;
 import io.gleaner.ledger.redis.InstalledRedis;
 import io.gleaner.worker.cli.WorkerMain;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.FutureTask;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -107,6 +112,53 @@ class FillIT {
       assertThatThrownBy(orders().items(List.of(1))::fill)
           .hasMessageContaining(job.name() + " is already open in this program");
     }
+  }
+
+  @Test
+  void replicasThatStartARedoTogetherRunTheListOnce() throws Exception {
+    List<String> ran = new CopyOnWriteArrayList<>();
+    CountDownLatch othersWait = new CountDownLatch(2);
+    Function<String, JobBuilder> replica =
+        name ->
+            orders()
+                .stateHome(home.resolve(name))
+                .onNotice(
+                    notice -> {
+                      if (notice.contains("is in use by")) {
+                        othersWait.countDown();
+                      }
+                    })
+                .items(List.of(1, 2))
+                .discardResults()
+                .redoAll()
+                .parallelism(1)
+                .handler(
+                    (context, item) -> {
+                      othersWait.await();
+                      ran.add(item.text());
+                      return Bytes.EMPTY;
+                    });
+    List<FutureTask<Long>> others = new ArrayList<>();
+
+    try (Job first = replica.apply("a").start()) {
+      for (String name : List.of("b", "c")) {
+        FutureTask<Long> other =
+            new FutureTask<>(
+                () -> {
+                  try (Job job = replica.apply(name).start()) {
+                    return job.await().succeeded();
+                  }
+                });
+        others.add(other);
+        new Thread(other).start();
+      }
+      assertThat(first.await().succeeded()).isEqualTo(2);
+    }
+
+    for (FutureTask<Long> other : others) {
+      assertThat(other.get()).isEqualTo(2);
+    }
+    assertThat(ran).containsExactlyInAnyOrder("1", "2");
   }
 
   private JobBuilder orders() {

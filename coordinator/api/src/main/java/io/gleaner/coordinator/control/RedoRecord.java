@@ -4,8 +4,6 @@ import io.gleaner.coordinator.job.description.JobParameters;
 import io.gleaner.coordinator.job.session.JobFiles;
 import io.gleaner.coordinator.job.session.JobSession;
 import io.gleaner.coordinator.results.output.ResultBackups;
-import io.gleaner.ledger.JobSummary;
-import io.gleaner.ledger.JobView;
 import io.gleaner.ledger.LedgerSpec;
 import java.nio.file.Path;
 
@@ -16,31 +14,13 @@ import java.nio.file.Path;
 public record RedoRecord(JobSession session) {
   private static final String STREAM = "run/redo";
 
-  static boolean isRedo(LedgerSpec spec) {
+  private static boolean isRedo(LedgerSpec spec) {
     return JobParameters.inputRule(spec.parameters()).redo();
   }
 
-  /**
-   * Returns whether another {@code fill --redo-all} continues the Job instead of replacing it.
-   *
-   * @param wasRunning whether the Job had not ended when that fill began to wait for the lead
-   */
-  boolean isContinuedBy(FillRequest request, boolean wasRunning) {
-    JobSummary job = session.summary();
-    // A redo that a retry has reopened had ended, and most of its results are those of that time.
-    if (!isRedo(job.spec()) || job.generation() > 1) {
-      return false;
-    }
-    return switch (job.view().reason()) {
-      case JobView.CANCELLED, ReplacedJob.REDONE -> false;
-      // An update of the redo was killed after it had ended the Job.
-      case ReplacedJob.LIST_UPDATED -> request.has(FillRequest.Flag.UPDATE);
-      default ->
-          wasRunning
-              || !job.ended()
-              || (request.has(FillRequest.Flag.FOLLOW)
-                  && session.readNote(STREAM).equals(session.uid()));
-    };
+  /** Returns whether a process that has followed the Job has not delivered its end. */
+  boolean isUndelivered() {
+    return isRedo(session.spec()) && session.readNote(STREAM).equals(session.uid());
   }
 
   /** Notes that this process follows the Job, so that its successor delivers what it has not. */

@@ -5,30 +5,24 @@ import io.gleaner.coordinator.control.FillRequest.Flag;
 import io.gleaner.coordinator.input.InputRule;
 import io.gleaner.coordinator.input.ItemSource;
 import io.gleaner.coordinator.input.Spool;
-import io.gleaner.coordinator.job.description.JobParameters;
 import io.gleaner.coordinator.job.session.JobFiles;
 import io.gleaner.coordinator.job.session.JobSession;
 import io.gleaner.coordinator.job.session.QueueAccess;
-import io.gleaner.coordinator.job.session.SpecDifference;
 import io.gleaner.coordinator.lifecycle.notify.EndNotice.EndListener;
 import io.gleaner.ledger.JobSummary;
 import io.gleaner.ledger.LedgerSpec;
 import io.gleaner.queue.amqp.QueueType;
-import java.time.Duration;
+import java.util.EnumSet;
 import java.util.Optional;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides whether a fill creates, continues, updates or replaces the Job of its name, and prepares
- * that. It decides only while it leads the existing Job, and can be repeated after a kill at any
- * point. Not thread-safe.
+ * Carries out a fill's {@link RerunDecision}, while it leads the existing Job. It can be repeated
+ * after a kill at any point. Not thread-safe.
  */
 final class Refill implements AutoCloseable {
   private static final String ROLE = "fill";
-  private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
-
-  /** How long a fill that has deleted a Job may take to create its successor. */
-  private static final Duration SUCCESSOR_TIMEOUT = Duration.ofSeconds(5);
 
   private final JobServers servers;
   private final FillRequest request;
@@ -112,28 +106,19 @@ final class Refill implements AutoCloseable {
   }
 
   private LedgerSpec prepare(EarlierJob found) {
-    EarlierJob first = MessageList.lock(input, servers, found, request.frontEnd(), ROLE, stop);
-    RerunOptions fresh = request.given(Optional.empty());
-    QueueAccess queue = first.queue();
-    Optional<JobSummary> seen = first.storedOrCompleted(servers, fresh.asked(), stop);
-    boolean wasRunning = false;
-    while (seen.isPresent()) {
-      wasRunning |= !seen.get().ended();
-      refuseAtOnce(seen.get(), fresh);
-      try (JobSession session = servers.session(ROLE, stop)) {
-        if (session.tryToLead()) {
-          before = session.spec();
-          generationBefore = session.summary().generation();
-          RerunOptions options = request.given(Optional.of(session.spec()));
-          return options.specFor(decide(session, queue, options, wasRunning));
-        }
-      }
-      // The process that this one has waited for has replaced the Job, or someone has deleted it.
-      wasRunning = true;
-      seen =
-          EarlierJob.find(servers, awaitSuccessor(), queue, ROLE, stop)
-              .storedOrCompleted(servers, fresh.asked(), stop);
+    Set<RerunFact> command = EnumSet.of(RerunFact.FILL);
+    RerunFact.REDO_ALL.addTo(command, request.has(Flag.REDO_ALL));
+    RerunFact.FOLLOW.addTo(command, request.has(Flag.FOLLOW));
+    try (RerunInquiry inquiry =
+        new RerunInquiry(servers, ROLE, command, request::given, input, stop)) {
+      RerunDecision decision = inquiry.decide(found);
+      InputRule rule =
+          decision == RerunDecision.CREATE ? create() : carryOut(decision, inquiry, found.queue());
+      return inquiry.options().specFor(rule);
     }
+  }
+
+  private InputRule create() {
     boolean redo = request.has(Flag.REDO_ALL);
     InputRule rule =
         input
@@ -141,108 +126,61 @@ final class Refill implements AutoCloseable {
             .map(it -> it.begin(redo))
             .orElseGet(() -> input.wantedRule().withRedo(redo));
     input.follow(rule);
-    return fresh.specFor(rule);
-  }
-
-  /** Refuses what need not wait for the lead, which a run or a follower holds until the end. */
-  private void refuseAtOnce(JobSummary job, RerunOptions options) {
-    MessageList.requireSameKind(job, input, request.frontEnd());
-    if (request.has(Flag.UPDATE) || request.has(Flag.REDO_ALL)) {
-      ReplacedJob.requireNotApplied(servers, options);
-    }
-    SpecDifference.checkCommand(servers.job(), job.spec(), options.asked());
-    if (request.has(Flag.REDO_ALL) && !RedoRecord.isRedo(job.spec())) {
-      ReplacedJob.requireNoWorkers(job);
-    }
-  }
-
-  private Optional<JobSummary> awaitSuccessor() {
-    StopSignal timeout = new StopSignal(SUCCESSOR_TIMEOUT);
-    Optional<JobSummary> found = servers.summary(ROLE, stop);
-    while (found.isEmpty() && !timeout.requested()) {
-      stop.goOnOrThrow(POLL_INTERVAL);
-      found = servers.summary(ROLE, stop);
-    }
-    return found;
+    return rule;
   }
 
   /** Returns the input rule of the Job to open, after replacing the existing one if need be. */
-  private InputRule decide(
-      JobSession session, QueueAccess queue, RerunOptions options, boolean wasRunning) {
-    InputRule rule = JobParameters.inputRule(session.spec().parameters());
-    continuesRedo =
-        request.has(Flag.REDO_ALL) && new RedoRecord(session).isContinuedBy(request, wasRunning);
-    if (input.messages().isPresent()) {
-      return decideOnMessages(input.messages().get(), session, queue, options, rule);
+  private InputRule carryOut(RerunDecision decision, RerunInquiry inquiry, QueueAccess queue) {
+    before = inquiry.job().spec();
+    generationBefore = inquiry.job().generation();
+    if (decision == RerunDecision.START_ANEW) {
+      return startAnew(inquiry, queue);
     }
-    if (!request.has(Flag.UPDATE) && !request.has(Flag.REDO_ALL)) {
-      input.follow(rule);
-      return rule;
-    }
-    try (ReplacedJob existing = ReplacedJob.lead(servers, session, options, stop)) {
-      if (request.has(Flag.REDO_ALL) && !continuesRedo) {
-        InputRule next = input.wantedRule();
-        return startAnew(existing, queue, next, !read(existing, next).isEmpty());
-      }
-      boolean stored = input.isTyped() || (!request.has(Flag.UPDATE) && input.isLeftOut());
-      if (stored && Spool.hasEnd(existing.files().items()) && !session.summary().ended()) {
+    continuesRedo = inquiry.continuesRedo();
+    InputRule rule = inquiry.rule();
+    input.follow(rule);
+    switch (decision) {
+      case REVISE -> {
         planned = true;
-        return rule;
+        return new Rerun(inquiry.options(), input, listener, stop)
+            .updateForFill(inquiry.existing(), queue, rule, continuesRedo);
       }
-      return request.has(Flag.UPDATE)
-          ? update(existing, queue, rule)
-          : continueRedo(existing, queue, rule);
-    }
-  }
-
-  private InputRule decideOnMessages(
-      MessageList messages,
-      JobSession session,
-      QueueAccess queue,
-      RerunOptions options,
-      InputRule rule) {
-    input.follow(rule);
-    if (continuesRedo) {
-      messages.resume(session.summary());
-      return rule;
-    }
-    if (messages
-        .decide(session.summary(), options.asked(), request.has(Flag.REDO_ALL))
-        .keepsJob()) {
-      return rule;
-    }
-    try (ReplacedJob existing = ReplacedJob.lead(servers, session, options, stop)) {
-      return request.has(Flag.REDO_ALL)
-          ? startAnew(existing, queue, input.wantedRule(), /* hasItems= */ true)
-              .withMessages(messages.mark())
-          : update(existing, queue, rule);
-    }
-  }
-
-  private InputRule update(ReplacedJob existing, QueueAccess queue, InputRule rule) {
-    JobSummary job = existing.session().summary();
-    if (job.total() < 0 && !job.ended() && job.hasLiveWorkers() && !rule.updated()) {
-      // Replacing the Job would end its workers, and they cannot finish it without the seal.
-      if (!read(existing, rule).continues(existing)) {
-        throw ReplacedJob.hasWorkers(job);
+      case RESUME -> {}
+      case RESUME_STORED_LIST -> planned = true;
+      case CONTINUE_REDO -> {
+        if (input.messages().isPresent()) {
+          input.messages().get().resume(inquiry.job());
+        } else {
+          list = inquiry.takeList();
+          planned = rule.updated();
+        }
       }
-      Rerun.retryFailed(existing.session(), queue, /* foreignWorkers= */ true);
-      return rule;
+      case RETRY -> {
+        planned = true;
+        Rerun.retryWithoutResults(inquiry, queue);
+      }
+      case RETRY_AND_FILL -> {
+        list = inquiry.takeList();
+        Rerun.retryFailed(inquiry.existing().session(), queue, /* foreignWorkers= */ true);
+      }
+      default -> throw inquiry.refusal(decision);
     }
-    input.follow(rule);
-    planned = true;
-    return new Rerun(existing.options(), input, listener, stop)
-        .updateForFill(existing, queue, rule, continuesRedo);
+    return rule;
   }
 
-  private InputRule continueRedo(ReplacedJob existing, QueueAccess queue, InputRule rule) {
-    WholeList given = read(existing, rule);
-    if (given.continues(existing)) {
-      planned = rule.updated();
-      return rule;
+  private InputRule startAnew(RerunInquiry inquiry, QueueAccess queue) {
+    if (input.messages().isPresent()) {
+      MessageList messages = input.messages().get();
+      return startAnew(inquiry.existing(), queue, input.wantedRule(), /* hasItems= */ true)
+          .withMessages(messages.mark());
     }
-    continuesRedo = false;
-    return startAnew(existing, queue, rule, !given.isEmpty());
+    InputRule readBy = inquiry.hasReadList() ? inquiry.rule() : input.wantedRule();
+    if (!inquiry.hasReadList()) {
+      WholeList unused = inquiry.read(readBy);
+    }
+    WholeList given = inquiry.takeList();
+    list = given;
+    return startAnew(inquiry.existing(), queue, readBy, !given.isEmpty());
   }
 
   private InputRule startAnew(
@@ -259,12 +197,6 @@ final class Refill implements AutoCloseable {
                   .formatted(job.job(), job.doneOfList(), job.failed()));
     }
     return new InputRule(readBy.cleaned(), readBy.slots(), /* updated= */ false).withRedo(true);
-  }
-
-  private WholeList read(ReplacedJob existing, InputRule rule) {
-    WholeList read = WholeList.read(input, rule, existing, stop);
-    list = read;
-    return read;
   }
 
   @Override

@@ -24,6 +24,7 @@ import io.gleaner.failure.Remedy;
 import io.gleaner.ledger.JobSummary;
 import io.gleaner.ledger.JobView;
 import io.gleaner.ledger.LedgerRequest;
+import io.gleaner.ledger.LedgerSpec;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -70,18 +71,11 @@ final class ReplacedJob implements AutoCloseable {
    */
   static ReplacedJob lead(
       JobServers servers, JobSession session, RerunOptions options, StopToken stop) {
-    boolean checks = options.mode() != RerunOptions.Mode.REFRESH && !options.redo().all();
-    Runnable checkCommand =
-        () -> {
-          if (checks && !options.newCommand()) {
-            SpecDifference.checkCommand(servers.job(), session.spec(), options.asked());
-          }
-        };
     requireNotApplied(servers, options);
-    checkCommand.run();
+    requireSameCommand(servers, session.spec(), options);
     session.lead(servers.files(session.uid()));
     // The previous leader may have changed the command.
-    checkCommand.run();
+    requireSameCommand(servers, session.spec(), options);
     JobFiles files =
         EarlierRecord.adopt(session, servers.files(session.uid()).takeOver())
             .prepare(servers.caller());
@@ -89,10 +83,20 @@ final class ReplacedJob implements AutoCloseable {
     JobNotes notes = files.notes();
     options
         .workingFolder()
-        .filter(here -> checks)
+        .filter(here -> checksAtOnce(options))
         .ifPresent(here -> files.runIn(here.toString(), options.newCommand(), notes));
     notes.write();
     return new ReplacedJob(servers, session, files, options, stop);
+  }
+
+  private static boolean checksAtOnce(RerunOptions options) {
+    return options.mode() != RerunOptions.Mode.REFRESH && !options.redo().all();
+  }
+
+  static void requireSameCommand(JobServers servers, LedgerSpec stored, RerunOptions options) {
+    if (checksAtOnce(options) && !options.newCommand()) {
+      SpecDifference.checkCommand(servers.job(), stored, options.asked());
+    }
   }
 
   static void requireNotApplied(JobServers servers, RerunOptions options) {
@@ -103,7 +107,7 @@ final class ReplacedJob implements AutoCloseable {
   }
 
   /** Refuses to replace an unfinished Job under workers that someone else has started. */
-  static void requireNoWorkers(JobSummary job) {
+  private static void requireNoWorkers(JobSummary job) {
     if (!job.ended() && job.hasLiveWorkers()) {
       throw hasWorkers(job);
     }

@@ -7,7 +7,6 @@ import io.gleaner.coordinator.input.ItemDigest.HighWaterMark;
 import io.gleaner.coordinator.input.MessageMark;
 import io.gleaner.coordinator.input.Spool;
 import io.gleaner.coordinator.items.fill.Republisher;
-import io.gleaner.coordinator.job.description.JobParameters;
 import io.gleaner.coordinator.job.session.CheckpointPlaces;
 import io.gleaner.coordinator.job.session.JobFiles;
 import io.gleaner.coordinator.job.session.JobNotes;
@@ -20,10 +19,10 @@ import io.gleaner.coordinator.lifecycle.notify.EndNotice.EndListener;
 import io.gleaner.coordinator.results.output.Results;
 import io.gleaner.coordinator.revision.NewList;
 import io.gleaner.coordinator.revision.NextVersion;
-import io.gleaner.coordinator.revision.Redo;
 import io.gleaner.coordinator.revision.Revision;
 import io.gleaner.coordinator.store.EarlierResults;
 import io.gleaner.coordinator.store.ResultLog;
+import io.gleaner.coordinator.terminal.Texts;
 import io.gleaner.failure.Notices;
 import io.gleaner.ledger.JobSummary;
 import io.gleaner.ledger.LedgerSpec;
@@ -32,14 +31,14 @@ import io.gleaner.queue.amqp.QueueType;
 import io.gleaner.settings.JobSettings;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides whether a run resumes the Job of its name or replaces it with the next version, and does
- * the replacing. It can be repeated after a kill at any point, because the records always belong to
- * one of the two Jobs.
+ * Carries out a run's {@link RerunDecision}, which may replace the Job with its next version. It
+ * can be repeated after a kill at any point, because the records always belong to one of the two
+ * Jobs.
  */
 public final class Rerun {
   private final RerunOptions options;
@@ -78,72 +77,88 @@ public final class Rerun {
 
   /** Returns the input rule of the Job to open. Every version reads its list as the first did. */
   private InputRule prepare(JobServers servers, String role, EarlierJob first) {
-    EarlierJob earlier = MessageList.lock(input, servers, first, options.frontEnd(), role, stop);
-    Optional<JobSummary> stored = earlier.storedOrCompleted(servers, options.asked(), stop);
-    stored.ifPresent(job -> MessageList.requireSameKind(job, input, options.frontEnd()));
-    Optional<MessageList> messages = input.messages();
-    InputRule rule =
-        stored
-            .map(job -> JobParameters.inputRule(job.spec().parameters()))
-            .orElseGet(input::wantedRule);
-    input.follow(rule);
-    if (stored.isEmpty() && messages.isPresent()) {
-      return messages.get().begin(options.redo().all());
-    }
-    boolean startsAnew = options.asked().discardsResults() && options.redo().all();
-    if (stored.isEmpty()) {
-      return options.mode() == Mode.REFRESH ? begin(servers, rule) : rule.withRedo(startsAnew);
-    }
-    if (servers.wasCancelledWhileQueued(stored.get())) {
-      servers
-          .caller()
-          .say(
-              "job %s was cancelled before Slurm started this batch job again, so it stays cancelled."
-                  .formatted(servers.job()));
-      messages.ifPresent(list -> list.resume(stored.get()));
-      planned = options.mode() != Mode.REPEAT || rule.updated();
-      return rule;
-    }
-    if (startsAnew) {
-      return withoutResults().redo(servers, role, earlier.queue(), rule);
-    }
-    if (messages.isPresent()
-        && messages
-            .get()
-            .decide(stored.get(), options.asked(), beginsRedo(stored.get(), rule))
-            .keepsJob()) {
-      return rule;
-    }
-    boolean mayRemake =
-        options.work().comparesTimes()
-            && !servers.job().isGenerated()
-            && input.mayBeRenumbered()
-            && (rule.updated() || stored.get().view().phase() == Phase.COMPLETE);
-    if (options.mode() == Mode.REPEAT && !mayRemake) {
-      return rule;
-    }
-    try (JobSession session = servers.session(role, stop);
-        ReplacedJob existing = ReplacedJob.lead(servers, session, options, stop)) {
-      if (options.mode() == Mode.REPEAT && !rule.updated() && !existing.hasItemsToRemake()) {
-        return rule;
+    try (RerunInquiry inquiry =
+        new RerunInquiry(servers, role, Set.of(), stored -> options, input, stop)) {
+      RerunDecision decision = inquiry.decide(first);
+      InputRule rule = decision == RerunDecision.CREATE ? input.wantedRule() : inquiry.rule();
+      input.follow(rule);
+      switch (decision) {
+        case CREATE -> {
+          return create(servers, rule);
+        }
+        case START_ANEW -> {
+          return startAnew(inquiry.existing(), first.queue());
+        }
+        case REVISE -> {
+          planned = true;
+          return revise(
+              inquiry.existing(),
+              first.queue(),
+              rule,
+              /* foreignWorkers= */ false,
+              /* isRedo= */ false);
+        }
+        case RESUME -> {}
+        case RESUME_STORED_LIST -> planned = true;
+        case RETRY -> {
+          planned = true;
+          retryWithoutResults(inquiry, first.queue());
+        }
+        case CONTINUE_REDO ->
+            servers
+                .caller()
+                .say(
+                    inquiry.job().ended()
+                        ? "another run has just redone job %s, so its items do not run again."
+                            .formatted(servers.job())
+                        : "this continues the redo that an earlier run has begun. To start over, first run: gleaner cancel "
+                            + servers.job());
+        case STAY_CANCELLED -> {
+          servers
+              .caller()
+              .say(
+                  "job %s was cancelled before Slurm started this batch job again, so it stays cancelled."
+                      .formatted(servers.job()));
+          input.messages().ifPresent(list -> list.resume(inquiry.job()));
+          planned = options.mode() != Mode.REPEAT || rule.updated();
+        }
+        default -> throw inquiry.refusal(decision);
       }
-      planned = true;
-      if (options.mode() != Mode.REFRESH
-          && input.isTyped()
-          && Spool.hasEnd(existing.files().items())
-          && !existing.session().summary().ended()) {
-        // The list was piped in and is stored, so this is the printed command for resuming.
-        return rule;
-      }
-      return revise(
-          existing, earlier.queue(), rule, /* foreignWorkers= */ false, /* isRedo= */ false);
+      return rule;
     }
   }
 
-  /** An unfinished Job that was created for a redo of logged messages is continued instead. */
-  private boolean beginsRedo(JobSummary job, InputRule rule) {
-    return !options.redo().equals(Redo.NOTHING)
-        && !(options.redo().all() && rule.redo() && !job.ended());
+  private InputRule create(JobServers servers, InputRule rule) {
+    if (input.messages().isPresent()) {
+      return input.messages().get().begin(options.redo().all());
+    }
+    return options.mode() == Mode.REFRESH
+        ? begin(servers, rule)
+        : rule.withRedo(options.asked().discardsResults() && options.redo().all());
+  }
+
+  /** Deletes a Job for a run that keeps no results. */
+  private InputRule startAnew(ReplacedJob existing, QueueAccess queue) {
+    existing.replaceWithRedo(listener, queue, /* hasItems= */ false);
+    existing.session().remark("job %s starts anew.".formatted(existing.session().job()));
+    InputRule next = input.wantedRule().withRedo(true);
+    input.follow(next);
+    return next;
+  }
+
+  /** Stores the list that the inquiry has found unchanged, and runs its failed items again. */
+  static void retryWithoutResults(RerunInquiry inquiry, QueueAccess queue) {
+    ReplacedJob existing = inquiry.existing();
+    try (WholeList given = inquiry.takeList();
+        Spool copy = new Spool(existing.files().items())) {
+      copy.allowMoreItems();
+      copy.record(given.items()).items().drain();
+    }
+    long failed = existing.session().summary().failed();
+    retryFailed(existing.session(), queue, /* foreignWorkers= */ true);
+    if (failed > 0) {
+      existing.session().remark("retrying %s.".formatted(Texts.count(failed, "failed item")));
+    }
   }
 
   /**
@@ -187,10 +202,6 @@ public final class Rerun {
     JobSession session = existing.session();
     JobFiles files = existing.files();
     Notices notices = session.notices();
-    if (session.spec().discardsResults() || options.asked().discardsResults()) {
-      withoutResults().retry(existing, queue, rule);
-      return rule;
-    }
     existing.requireNoneFound();
     existing.collect(input.resultFile());
     FailedPipes pipes = new FailedPipes(session, files);
@@ -309,10 +320,6 @@ public final class Rerun {
 
   static Path listIn(JobFiles draft) {
     return draft.folder().file("whole-list");
-  }
-
-  private RerunWithoutResults withoutResults() {
-    return new RerunWithoutResults(options, input, listener, stop);
   }
 
   private LedgerSpec spec(InputRule rule) {
