@@ -76,8 +76,10 @@ public sealed interface ClaimOutcome {
   /**
    * The item was cancelled or has no attempts left, and this claim has turned it into a dead
    * letter.
+   *
+   * @param cancelled whether a user has cancelled the item
    */
-  record OutOfAttempts() implements ClaimOutcome {}
+  record OutOfAttempts(boolean cancelled) implements ClaimOutcome {}
 
   /**
    * The worker's host gets nothing now, because its attempts keep failing. The worker must return

@@ -137,8 +137,9 @@ final class Claiming {
     if (claim.body() == null) {
       return new ClaimOutcome.BodyWanted();
     }
+    boolean cancelled = Cancelling.isAsked(draft, claim.index());
     buryIdle(draft, claim.index(), claim.body(), worker, draft.history(claim.index()).error());
-    return new ClaimOutcome.OutOfAttempts();
+    return new ClaimOutcome.OutOfAttempts(cancelled);
   }
 
   /** Makes a dead letter of an item that is not running. */

@@ -28,7 +28,7 @@ abstract class ControlRules extends EndingRules {
   private static void bury(Ledger ledger, long index) {
     assertThat(claimed(ledger, "a", claim(index))).isEqualTo(new ClaimOutcome.BodyWanted());
     assertThat(claimed(ledger, "a", new Claim(index, 0, BODY, false)))
-        .isEqualTo(new ClaimOutcome.OutOfAttempts());
+        .isEqualTo(new ClaimOutcome.OutOfAttempts(/* cancelled= */ true));
   }
 
   private static List<Long> toStop(Ledger ledger, Grant grant) {

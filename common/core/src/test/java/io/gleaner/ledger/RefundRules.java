@@ -137,7 +137,7 @@ abstract class RefundRules extends WaitRules {
 
   private static void assertFailsWithTheReason(Ledger ledger) {
     assertThat(claimed(ledger, "b", new Claim(7, 0, Bytes.EMPTY, false)))
-        .isEqualTo(new OutOfAttempts());
+        .isEqualTo(new OutOfAttempts(/* cancelled= */ false));
     assertThat(reading(ledger).deadLetters(0, 1).get(0).letter().error()).isEqualTo(REASON);
   }
 

@@ -152,7 +152,7 @@ abstract class WaitRules extends PaceRules {
     ask(ledger, new LedgerRequest.Cancel(List.of(1L)));
     assertThat(summary(ledger).soloWaiters()).isEqualTo(new SoloWaiters(1, List.of(2L), 0));
     assertThat(claimed(ledger, "a", new Claim(1, 0, Bytes.utf8("item"), false)))
-        .isEqualTo(new ClaimOutcome.OutOfAttempts());
+        .isEqualTo(new ClaimOutcome.OutOfAttempts(/* cancelled= */ true));
 
     ask(ledger, new LedgerRequest.Retry(0, List.of(1L)));
     assertThat(summary(ledger).soloWaiters().indexes()).containsExactly(2L);

@@ -64,7 +64,6 @@ import org.slf4j.LoggerFactory;
  * and either a command or a handler; everything else has a default. A builder is not thread-safe.
  */
 public final class JobBuilder {
-  private static final Logger LOG = LoggerFactory.getLogger(Gleaner.class);
 
   private final @Nullable JobName name;
   private final Map<String, String> env = new HashMap<>(System.getenv());
@@ -83,7 +82,7 @@ public final class JobBuilder {
   private @Nullable Endpoints servers;
   private List<String> workerJavaOptions = List.of();
   private @Nullable Consumer<JobSummary> onProgress;
-  private Consumer<String> onNotice = LOG::info;
+  private Consumer<String> onNotice = notice -> NoticeLog.log(notice, hosted != null);
 
   JobBuilder(@Nullable JobName name) {
     this.name = name;
@@ -982,7 +981,7 @@ public final class JobBuilder {
 
   /**
    * Receives what {@code gleaner run} would print on standard error, such as the standard error of
-   * commands and outages of servers. By default this is logged at level INFO.
+   * commands and outages of servers. By default this is logged at level INFO, and the failed attempts of a handler object, which are also logged as warnings, at DEBUG.
    *
    * @param listener receives one line at a time, on several threads
    * @return this builder

@@ -28,14 +28,13 @@ import org.slf4j.LoggerFactory;
  * handler and the Job's servers. A builder is not thread-safe.
  */
 public final class WorkerBuilder {
-  private static final Logger LOG = LoggerFactory.getLogger(Gleaner.class);
 
   private final JobName job;
   private @Nullable Endpoints servers;
   private @Nullable HostedHandler handler;
   private Settings settings = Settings.NONE;
   private boolean stays;
-  private Consumer<String> onNotice = LOG::info;
+  private Consumer<String> onNotice = notice -> NoticeLog.log(notice, /* hosted= */ true);
 
   WorkerBuilder(JobName job) {
     this.job = job;
@@ -132,7 +131,7 @@ public final class WorkerBuilder {
 
   /**
    * Receives what {@code gleaner worker} would print, such as failed attempts. By default this is
-   * logged at level INFO.
+   * logged at level INFO, and failed attempts, which are also logged as warnings, at DEBUG.
    *
    * @param listener is called on several threads, and must return quickly
    * @return this builder

@@ -93,6 +93,9 @@ public interface Handler extends AutoCloseable {
    */
   default void acceptExitCodes(FailurePolicy rules) {}
 
+  /** Called when an item of this worker has failed and will not be attempted again. */
+  default void itemFailed(FailedItem failed) {}
+
   /** Sets who looks at the successes of commands. */
   default void inspectWith(SuccessListener listener) {}
 

@@ -60,6 +60,7 @@ public final class Worker {
   private final LedgerSender sender;
   private final Function<LedgerSpec, ItemConsumer> queue;
   private final Slots slots;
+  private final FailedItems failedItems;
   private final Handler handler;
   private final AttemptLogs logs;
   private final Consumer<Duration> guard;
@@ -106,6 +107,7 @@ public final class Worker {
     this.ledger = ledger;
     this.queue = queue;
     this.sender = new LedgerSender(ledger, mailbox);
+    this.failedItems = new FailedItems(job, settings.names(), handler);
     this.slots =
         new Slots(
             job,
@@ -282,6 +284,7 @@ public final class Worker {
       listeners.forEach(JobListener::waiting);
     }
     events.forEach(this::announcePauses);
+    events.forEach(failedItems::announce);
     next.effects().forEach(this::carryOut);
     memory.recount(state::uncommittedBytes);
   }

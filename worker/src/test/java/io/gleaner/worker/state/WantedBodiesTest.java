@@ -31,7 +31,7 @@ class WantedBodiesTest extends MachineCase {
     answer(exchange(), each(ITEMS, new ClaimOutcome.BodyWanted()));
     assertThat(exchange().claims()).extracting(Claim::index).containsExactly(0L, 1L, 2L, 3L);
     assertThat(exchange().claims()).extracting(Claim::body).containsOnly(MEBIBYTE);
-    answer(exchange(), each(4, new ClaimOutcome.OutOfAttempts()));
+    answer(exchange(), each(4, new ClaimOutcome.OutOfAttempts(/* cancelled= */ false)));
     assertThat(exchange().claims()).extracting(Claim::index).containsExactly(4L, 5L);
   }
 

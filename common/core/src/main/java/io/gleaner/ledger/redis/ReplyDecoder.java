@@ -90,7 +90,7 @@ final class ReplyDecoder {
       case "terminal" -> new ClaimOutcome.Terminal();
       case "finder" -> new ClaimOutcome.Finder(outcome.all(ReplyDecoder::item));
       case "bodyWanted" -> new ClaimOutcome.BodyWanted();
-      case "outOfAttempts" -> new ClaimOutcome.OutOfAttempts();
+      case "outOfAttempts" -> new ClaimOutcome.OutOfAttempts(outcome.flag());
       case "suspended" -> new ClaimOutcome.Suspended();
       case "resultsFull" -> new ClaimOutcome.ResultsFull(outcome.number());
       case "ended" -> new ClaimOutcome.Ended();

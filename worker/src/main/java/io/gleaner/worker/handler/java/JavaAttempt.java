@@ -30,6 +30,10 @@ final class JavaAttempt implements RunningAttempt, WorkContext {
   volatile boolean timedOut;
   volatile boolean ended;
   volatile @Nullable Path checkpoint;
+
+  /** What the handler has thrown. Only the attempt's own thread uses it. */
+  @Nullable Throwable thrown;
+
   private volatile boolean warned;
   private volatile boolean warnedOfTimeout;
 

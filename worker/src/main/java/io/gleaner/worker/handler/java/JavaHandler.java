@@ -1,5 +1,6 @@
 package io.gleaner.worker.handler.java;
 
+import io.gleaner.worker.handler.FailedItem;
 import io.gleaner.item.Bytes;
 import io.gleaner.jvm.DaemonThreads;
 import io.gleaner.ledger.AttemptOutcome;
@@ -108,7 +109,7 @@ public final class JavaHandler extends ThreadedHandler<JavaAttempt> {
   }
 
   /**
-   * Runs a handler that belongs to the program around the worker.
+   * Runs a handler that belongs to the program around the worker. Its failures go to that program's log, and the MDC names its item.
    *
    * @param unstoppable receives a message with a stack trace when the handler ignores an interrupt
    */
@@ -220,11 +221,27 @@ public final class JavaHandler extends ThreadedHandler<JavaAttempt> {
 
   @Override
   protected AttemptOutcome run(JavaAttempt run, Assignment assignment, Stopwatch watch) {
-    AttemptOutcome outcome = runWithRoom(run, assignment, watch);
-    if (outcome.kind() != Kind.DONE && !run.stopRequested()) {
-      failures.accept(assignment, outcome.error());
+    try (ItemContext context = code.owned() ? null : ItemContext.open(assignment)) {
+      AttemptOutcome outcome = runWithRoom(run, assignment, watch);
+      if (outcome.kind() != Kind.DONE && !run.stopRequested()) {
+        failures.accept(assignment, outcome.error());
+        if (!code.owned() && !asksToWait(outcome)) {
+          FailureLog.SHARED.attemptFailed(assignment, outcome.error(), run.thrown);
+        }
+      }
+      return outcome;
     }
-    return outcome;
+  }
+
+  private boolean asksToWait(AttemptOutcome outcome) {
+    return outcome.kind() == Kind.FAILED && rules.of(outcome.exitCode()) == FailureAction.WAIT;
+  }
+
+  @Override
+  public void itemFailed(FailedItem failed) {
+    if (!code.owned()) {
+      FailureLog.SHARED.itemFailed(failed);
+    }
   }
 
   private AttemptOutcome runWithRoom(JavaAttempt run, Assignment assignment, Stopwatch watch) {
@@ -271,6 +288,7 @@ public final class JavaHandler extends ThreadedHandler<JavaAttempt> {
     } catch (Throwable e) {
       // User code may throw anything, including an Error, and that must not end the worker.
       thrown = e;
+      run.thrown = e;
     } finally {
       run.end();
     }

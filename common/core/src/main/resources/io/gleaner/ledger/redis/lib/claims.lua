@@ -56,12 +56,13 @@ local function claimFree(claim)
     return {'held', wait}
   end
   local history = Histories.of(index)
-  if Cancellations.has(index) or history.attempts >= Job.maxAttempts then
+  local cancelled = Cancellations.has(index)
+  if cancelled or history.attempts >= Job.maxAttempts then
     if not body then
       return {'bodyWanted'}
     end
     DeadLetters.buryIdle(index, body, worker)
-    return {'outOfAttempts'}
+    return {'outOfAttempts', cancelled and 1 or 0}
   end
   if Clock.now < history.notBefore then
     return {'notYet', history.notBefore - Clock.now}
