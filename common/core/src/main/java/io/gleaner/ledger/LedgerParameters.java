@@ -46,6 +46,7 @@ public final class LedgerParameters {
    * @param redo whether {@code fill --redo-all} has made the Job
    * @param messageLog the id of the message log that is the Job's list, or empty
    * @param round the last round of that log in the list
+   * @param zones whether the Java API writes the time zones in JSON items
    */
   public record Input(
       boolean cleaned,
@@ -56,7 +57,8 @@ public final class LedgerParameters {
       String work,
       boolean redo,
       String messageLog,
-      int round) {}
+      int round,
+      boolean zones) {}
 
   /**
    * How a Job sorts its items.
@@ -167,7 +169,8 @@ public final class LedgerParameters {
         input.text("work").orElse(""),
         input.isTrue("redo"),
         input.text("messageLog").orElse(""),
-        (int) input.number("round"));
+        (int) input.number("round"),
+        input.isTrue("zones"));
   }
 
   /** Sets how the Job reads its input. */
@@ -190,7 +193,9 @@ public final class LedgerParameters {
             .with("messageLog", input.messageLog())
             .keepIf("messageLog", takesMessages)
             .with("round", input.round())
-            .keepIf("round", takesMessages);
+            .keepIf("round", takesMessages)
+            .with("zones", input.zones())
+            .keepIf("zones", input.zones());
     return new LedgerParameters(members.with(INPUT, object));
   }
 

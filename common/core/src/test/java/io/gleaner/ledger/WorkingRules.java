@@ -195,7 +195,8 @@ abstract class WorkingRules extends FillingRules {
     pass(LEASE + DELAY);
     assertThat(claimed(ledger, "c", claim(7))).isEqualTo(new BodyWanted());
     Bytes body = Bytes.wrap(new byte[] {0, -1, 10});
-    assertThat(claimed(ledger, "c", new Claim(7, 0, body, false))).isEqualTo(new OutOfAttempts(/* cancelled= */ false));
+    assertThat(claimed(ledger, "c", new Claim(7, 0, body, false)))
+        .isEqualTo(new OutOfAttempts(/* cancelled= */ false));
     assertThat(claimed(ledger, "c", claim(7))).isEqualTo(new Terminal());
     DeadLetter letter = reading(ledger).deadLetters(0, 10).get(0).letter();
     assertThat(letter.body()).isEqualTo(body);

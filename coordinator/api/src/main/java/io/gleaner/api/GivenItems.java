@@ -9,11 +9,12 @@ import io.gleaner.failure.Notices;
 final class GivenItems implements ListInput {
   private final Items items;
   private final Notices notices;
-  private InputRule rule = new InputRule(true, 0, false);
+  private InputRule rule;
 
   GivenItems(Items items, Notices notices) {
     this.items = items;
     this.notices = notices;
+    this.rule = items.wantedRule();
   }
 
   @Override

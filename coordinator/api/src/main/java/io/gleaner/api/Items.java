@@ -42,12 +42,31 @@ sealed interface Items {
     return new Streamed(Objects.requireNonNull(values));
   }
 
+  /** Converts the values to JSON at once, so that later changes of them have no effect. */
+  static Items ofJson(Collection<?> values) {
+    List<String> texts = values.stream().map(Json::write).toList();
+    Items items = of(texts);
+    // A zone is written in brackets at the end of a string.
+    boolean mayHaveZones = texts.stream().anyMatch(text -> text.contains("]\""));
+    return new ListedJson(
+        items, mayHaveZones ? of(values.stream().map(Json::writeWithoutZones).toList()) : items);
+  }
+
+  static Items ofJson(Stream<?> values) {
+    return new StreamedJson(Objects.requireNonNull(values));
+  }
+
   static Items of(Path file, ItemFormat format) {
     return new FromFile(Objects.requireNonNull(file), format);
   }
 
   default ItemFormat format() {
     return ItemFormat.LINES;
+  }
+
+  /** Returns the rule by which a new Job reads these items. */
+  default InputRule wantedRule() {
+    return new InputRule(true, 0, false);
   }
 
   /** Returns the items if they can be read without consuming the input. */
@@ -152,6 +171,52 @@ sealed interface Items {
     @Override
     public ItemCursor read(InputRule rule, Notices notices) {
       return cursor(values.iterator(), values::close);
+    }
+  }
+
+  /**
+   * Objects that are written as JSON. A Job recognizes its items by their bytes, so one that 0.6.0
+   * began gets them without time zones, as it did then.
+   */
+  sealed interface AsJson extends Items {
+    /** Returns the texts for a Job with this rule. */
+    Items texts(InputRule rule);
+
+    @Override
+    default InputRule wantedRule() {
+      return Items.super.wantedRule().withZones();
+    }
+
+    @Override
+    default ItemSource open(JobFiles files, InputRule rule, Notices notices) {
+      return texts(rule).open(files, rule, notices);
+    }
+
+    @Override
+    default ItemCursor read(InputRule rule, Notices notices) {
+      return texts(rule).read(rule, notices);
+    }
+  }
+
+  /** JSON items that are held in memory. */
+  record ListedJson(Items withZones, Items withoutZones) implements AsJson {
+    @Override
+    public Items texts(InputRule rule) {
+      return rule.zones() ? withZones : withoutZones;
+    }
+
+    @Override
+    public Optional<ItemSource> preview() {
+      return withZones.preview();
+    }
+  }
+
+  /** JSON items that can be read only once. */
+  record StreamedJson(Stream<?> values) implements AsJson {
+    @Override
+    public Items texts(InputRule rule) {
+      return new Streamed(
+          rule.zones() ? values.map(Json::write) : values.map(Json::writeWithoutZones));
     }
   }
 

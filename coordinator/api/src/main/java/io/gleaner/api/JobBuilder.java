@@ -56,8 +56,6 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Describes a Job, and then starts it, fills it or attaches to it. To start, a Job needs its items,
@@ -116,13 +114,14 @@ public final class JobBuilder {
 
   /**
    * Takes the items from a collection of records or other objects, each of which Jackson writes as
-   * JSON.
+   * JSON. Values of {@code java.time} need no module, and keep their offset and zone.
    *
    * @param values the items
    * @return this builder
    */
   public JobBuilder jsonItems(Collection<?> values) {
-    return items(values.stream().map(Json::write).toList());
+    items = Items.ofJson(values);
+    return this;
   }
 
   /**
@@ -133,7 +132,8 @@ public final class JobBuilder {
    * @return this builder
    */
   public JobBuilder jsonItems(Stream<?> values) {
-    return items(values.map(Json::write));
+    items = Items.ofJson(values);
+    return this;
   }
 
   /**
@@ -981,7 +981,8 @@ public final class JobBuilder {
 
   /**
    * Receives what {@code gleaner run} would print on standard error, such as the standard error of
-   * commands and outages of servers. By default this is logged at level INFO, and the failed attempts of a handler object, which are also logged as warnings, at DEBUG.
+   * commands and outages of servers. By default this is logged at level INFO, and the failed
+   * attempts of a handler object, which are also logged as warnings, at DEBUG.
    *
    * @param listener receives one line at a time, on several threads
    * @return this builder

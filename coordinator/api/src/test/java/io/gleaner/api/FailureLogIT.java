@@ -1,13 +1,12 @@
 package io.gleaner.api;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.contentOf;
+
 import ch.qos.logback.classic.LoggerContext;
 import ch.qos.logback.classic.joran.JoranConfigurator;
 import ch.qos.logback.core.joran.spi.JoranException;
-import static org.assertj.core.api.Assertions.assertThat;
-
 import io.gleaner.item.Bytes;
-import io.gleaner.jvm.TestJvm;
 import io.gleaner.ledger.redis.InstalledRedis;
 import io.gleaner.worker.handler.AttemptFailure;
 import io.gleaner.worker.handler.PermanentFailure;
@@ -26,7 +25,9 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.LoggerFactory;
 
-/** Reads the log of a service. It has a JVM of its own, because the limit applies to a whole JVM. */
+/**
+ * Reads the log of a service. It has a JVM of its own, because the limit applies to a whole JVM.
+ */
 @Timeout(120)
 class FailureLogIT {
   @TempDir private Path home;
@@ -42,12 +43,19 @@ class FailureLogIT {
         .containsExactly(
             "WARN mixed/1/1 Job mixed, item 2 \"bad\": attempt 1 failed: " + threw,
             "WARN mixed/1/2 Job mixed, item 2 \"bad\": attempt 2 failed: " + threw,
-            "ERROR mixed/1/ Job mixed, item 2 \"bad\" has failed and will not be attempted again: " + threw);
-    assertThat(log.lines()).filteredOn(it -> it.equals("Caused by: java.io.IOException: duplicate key")).hasSize(3);
+            "ERROR mixed/1/ Job mixed, item 2 \"bad\" has failed and will not be attempted again: "
+                + threw);
+    assertThat(log.lines())
+        .filteredOn(it -> it.equals("Caused by: java.io.IOException: duplicate key"))
+        .hasSize(3);
     assertThat(entries).contains("INFO mixed/0/1 saving good");
-    assertThat(entries).filteredOn(it -> it.startsWith("WARN") && it.contains(" failed: ")).hasSize(20);
+    assertThat(entries)
+        .filteredOn(it -> it.startsWith("WARN") && it.contains(" failed: "))
+        .hasSize(20);
     assertThat(entries).filteredOn(it -> it.startsWith("ERROR")).hasSize(20);
-    assertThat(entries).filteredOn(it -> it.startsWith("INFO")).noneMatch(it -> it.contains("outage!") || it.contains("cannot save"));
+    assertThat(entries)
+        .filteredOn(it -> it.startsWith("INFO"))
+        .noneMatch(it -> it.contains("outage!") || it.contains("cannot save"));
   }
 
   private String runService() throws IOException, InterruptedException {
@@ -71,7 +79,8 @@ class FailureLogIT {
               "-cp",
               System.getProperty("java.class.path"),
               Service.class.getName(),
-              home.toString(), settings.toString());
+              home.toString(),
+              settings.toString());
       builder.environment().put("REDIS", redis.uri().toString());
       Process service = builder.redirectErrorStream(true).redirectOutput(log.toFile()).start();
       try {
@@ -130,7 +139,8 @@ class FailureLogIT {
       }
     }
 
-    private static Bytes handle(WorkContext context, Bytes item) throws AttemptFailure, InterruptedException {
+    private static Bytes handle(WorkContext context, Bytes item)
+        throws AttemptFailure, InterruptedException {
       LoggerFactory.getLogger(Service.class).info("saving {}", item.text());
       if (item.text().equals("bad")) {
         throw new IllegalStateException("cannot save", new IOException("duplicate key"));

@@ -9,7 +9,8 @@ import io.gleaner.item.WorkItem;
  * @param error why its last attempt failed
  * @param errorTail the stack trace, or the end of the standard error, of that attempt; may be empty
  */
-public record FailedItem(String job, WorkItem item, ItemNames names, String error, String errorTail) {
+public record FailedItem(
+    String job, WorkItem item, ItemNames names, String error, String errorTail) {
   /** Returns the item's number and name for a message. */
   public String describe() {
     return names.describe(item.index(), item.body());

@@ -16,7 +16,9 @@ import io.gleaner.worker.handler.Handler;
 import io.gleaner.worker.state.WorkerEvent;
 import java.util.Objects;
 
-/** Tells the handler of each final failure. Only the ledger's replies show which failure is final. */
+/**
+ * Tells the handler of each final failure. Only the ledger's replies show which failure is final.
+ */
 final class FailedItems {
   private static final String NO_ATTEMPT_LEFT =
       "it has no attempts left, and the last one ended without an outcome, as when its worker dies";

@@ -239,7 +239,8 @@ public final class Rerun {
                 kept.doneOutsideLedger(),
                 startsAnew ? "" : session.provenance().inheritance(),
                 isRedo,
-                input.messages().map(MessageList::mark).orElse(MessageMark.NONE));
+                input.messages().map(MessageList::mark).orElse(MessageMark.NONE),
+                rule.zones());
         if (foreignWorkers && revision.plan().count(it -> !it.keeps()) > 0) {
           existing.handOnSuspension();
         }

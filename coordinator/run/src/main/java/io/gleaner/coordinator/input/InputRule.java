@@ -12,6 +12,7 @@ package io.gleaner.coordinator.input;
  * @param work the {@link io.gleaner.ledger.Provenance#inheritance} from the earlier Job
  * @param redo whether {@code fill --redo-all} has made the Job
  * @param messages the part of a message log that is the Job's list, if it takes messages
+ * @param zones whether the Java API writes the time zones in JSON items, which 0.6.0 left out
  */
 public record InputRule(
     boolean cleaned,
@@ -21,10 +22,11 @@ public record InputRule(
     long kept,
     String work,
     boolean redo,
-    MessageMark messages) {
+    MessageMark messages,
+    boolean zones) {
   /** Creates the rule of a Job that begins a lineage. */
   public InputRule(boolean cleaned, int slots, boolean updated) {
-    this(cleaned, slots, updated, "", 0, "", false, MessageMark.NONE);
+    this(cleaned, slots, updated, "", 0, "", false, MessageMark.NONE, false);
   }
 
   /** The rule of a Job that has none stored: every byte is kept. */
@@ -32,16 +34,21 @@ public record InputRule(
 
   /** Returns the rule for the Job that replaces this one in an update. */
   public InputRule forUpdate() {
-    return new InputRule(cleaned, slots, true, lineage, kept, work, redo, messages);
+    return new InputRule(cleaned, slots, true, lineage, kept, work, redo, messages, zones);
   }
 
   /** Returns this rule for a Job that is a redo, or is none. */
   public InputRule withRedo(boolean isRedo) {
-    return new InputRule(cleaned, slots, updated, lineage, kept, work, isRedo, messages);
+    return new InputRule(cleaned, slots, updated, lineage, kept, work, isRedo, messages, zones);
   }
 
   /** Returns this rule for a Job whose list is a part of a message log. */
   public InputRule withMessages(MessageMark mark) {
-    return new InputRule(cleaned, slots, updated, lineage, kept, work, redo, mark);
+    return new InputRule(cleaned, slots, updated, lineage, kept, work, redo, mark, zones);
+  }
+
+  /** Returns this rule for a Job whose JSON items have time zones. */
+  public InputRule withZones() {
+    return new InputRule(cleaned, slots, updated, lineage, kept, work, redo, messages, true);
   }
 }

@@ -32,7 +32,10 @@ final class FailureLog {
         new LogLimit(
             MAX_ENTRIES_PER_MINUTE,
             afterOneMinute,
-            count -> log.warn("Failed attempts that were left out of this log in the last minute: {}.", count));
+            count ->
+                log.warn(
+                    "Failed attempts that were left out of this log in the last minute: {}.",
+                    count));
     this.items =
         new LogLimit(
             MAX_ENTRIES_PER_MINUTE,

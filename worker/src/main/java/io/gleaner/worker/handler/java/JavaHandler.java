@@ -1,6 +1,5 @@
 package io.gleaner.worker.handler.java;
 
-import io.gleaner.worker.handler.FailedItem;
 import io.gleaner.item.Bytes;
 import io.gleaner.jvm.DaemonThreads;
 import io.gleaner.ledger.AttemptOutcome;
@@ -9,6 +8,7 @@ import io.gleaner.retry.FailureAction;
 import io.gleaner.retry.FailurePolicy;
 import io.gleaner.worker.handler.Assignment;
 import io.gleaner.worker.handler.AttemptFailure;
+import io.gleaner.worker.handler.FailedItem;
 import io.gleaner.worker.handler.PermanentFailure;
 import io.gleaner.worker.handler.Stopwatch;
 import io.gleaner.worker.handler.ThreadedHandler;
@@ -109,7 +109,8 @@ public final class JavaHandler extends ThreadedHandler<JavaAttempt> {
   }
 
   /**
-   * Runs a handler that belongs to the program around the worker. Its failures go to that program's log, and the MDC names its item.
+   * Runs a handler that belongs to the program around the worker. Its failures go to that program's
+   * log, and the MDC names its item.
    *
    * @param unstoppable receives a message with a stack trace when the handler ignores an interrupt
    */

@@ -84,7 +84,8 @@ public final class JobParameters {
             rule.work(),
             rule.redo(),
             rule.messages().log(),
-            rule.messages().round());
+            rule.messages().round(),
+            rule.zones());
     return LedgerParameters.parse(parameters).withInput(input).text();
   }
 
@@ -99,7 +100,8 @@ public final class JobParameters {
         input.kept(),
         input.work(),
         input.redo(),
-        new MessageMark(input.messageLog(), input.round()));
+        new MessageMark(input.messageLog(), input.round()),
+        input.zones());
   }
 
   /** Returns whether a Job takes its items from the messages of a queue. */
