@@ -1,21 +1,26 @@
 package io.gleaner.api;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.gleaner.coordinator.job.session.QueueAccess;
 import io.gleaner.endpoint.Endpoints;
+import io.gleaner.failure.GleanerException;
 import io.gleaner.failure.Notices;
 import io.gleaner.notation.JobName;
 import io.gleaner.queue.amqp.QueueType;
 import io.gleaner.queue.amqp.RealBroker;
+import io.gleaner.worker.handler.WorkHandler;
 import java.lang.management.ManagementFactory;
 import java.net.URI;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Semaphore;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -38,6 +43,33 @@ class RunningWorkerServersIT extends RunningWorkerIT {
     try (QueueAccess queue =
         QueueAccess.to(servers, new JobName(name), QueueType.QUORUM, "test", Notices.NONE)) {
       queue.admin().delete();
+    }
+  }
+
+  @Test
+  void deletingARunningJobRemovesItsQueuesAndAStayingWorkerServesTheNext()
+      throws InterruptedException {
+    CountDownLatch running = new CountDownLatch(1);
+    WorkHandler handler =
+        (context, item) -> {
+          if (item.text().equals("slow")) {
+            running.countDown();
+            new CountDownLatch(1).await();
+          }
+          return item;
+        };
+    Endpoints servers = Endpoints.of(broker().toString(), redis.uri().toString());
+    try (RunningWorker worker = worker(handler).stay().start();
+        Job job = job().items(List.of("slow", "left")).fill();
+        QueueAccess queue =
+            QueueAccess.to(servers, new JobName(name), QueueType.QUORUM, "test", Notices.NONE)) {
+      running.await();
+      job.delete();
+
+      assertThatThrownBy(() -> queue.admin().depth()).isInstanceOf(GleanerException.class);
+      try (Job next = job().items(List.of("next")).fill()) {
+        assertThat(next.results().map(Result::output)).containsExactly("next");
+      }
     }
   }
 

@@ -12,25 +12,23 @@ import io.gleaner.ledger.CommitOutcome;
 import io.gleaner.ledger.LedgerReply;
 import io.gleaner.ledger.LedgerRequest;
 import io.gleaner.worker.handler.FailedItem;
-import io.gleaner.worker.handler.Handler;
 import io.gleaner.worker.state.WorkerEvent;
 import java.util.Objects;
+import java.util.function.Consumer;
 
-/**
- * Tells the handler of each final failure. Only the ledger's replies show which failure is final.
- */
+/** Reports each final failure. Only the ledger's replies show which failure is final. */
 final class FailedItems {
   private static final String NO_ATTEMPT_LEFT =
       "it has no attempts left, and the last one ended without an outcome, as when its worker dies";
 
   private final String job;
   private final ItemNames names;
-  private final Handler handler;
+  private final Consumer<FailedItem> listener;
 
-  FailedItems(String job, ItemNames names, Handler handler) {
+  FailedItems(String job, ItemNames names, Consumer<FailedItem> listener) {
     this.job = job;
     this.names = names;
-    this.handler = handler;
+    this.listener = listener;
   }
 
   void announce(WorkerEvent event) {
@@ -56,6 +54,6 @@ final class FailedItems {
   }
 
   private void tell(long index, Bytes body, String error, String errorTail) {
-    handler.itemFailed(new FailedItem(job, new WorkItem(index, body), names, error, errorTail));
+    listener.accept(new FailedItem(job, new WorkItem(index, body), names, error, errorTail));
   }
 }

@@ -107,7 +107,7 @@ public final class Worker {
     this.ledger = ledger;
     this.queue = queue;
     this.sender = new LedgerSender(ledger, mailbox);
-    this.failedItems = new FailedItems(job, settings.names(), handler);
+    this.failedItems = new FailedItems(job, settings.names(), handler::itemFailed);
     this.slots =
         new Slots(
             job,
