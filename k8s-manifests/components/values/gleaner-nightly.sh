@@ -30,6 +30,22 @@ delete_old_nights() {
   done
 }
 
+# Prints the first night other than $1 whose message log may have messages that have neither succeeded nor failed.
+unfinished_night() {
+  for state in "$top"/*/.state; do
+    folder=${state%/.state}
+    if [ "$folder" = "$top/$1" ] || [ ! -e "$state/on-servers" ] || [ -e "$state/settled" ] || grep -qsx 0 "$state/exit-code"; then
+      continue
+    fi
+    if find "$folder" -maxdepth 2 -type f -exec head -qc 23 {} + | grep -qaF '{"event":"message-log"'; then
+      # The count is 3 if the Job is sealed and none of its items is left.
+      [ "$(XDG_STATE_HOME=$state gleaner status --await-servers=2m -o json "$(cat "$state/on-servers")" 2>/dev/null </dev/null |
+        grep -cE '^  "(total" : [0-9]+|(waiting|running)" : 0),')" = 3 ] || { echo "${folder##*/}" && return; }
+    fi
+    : >"$state/settled"
+  done
+}
+
 gleaner_options=$(gleaner_expand FILL_OPTIONS && gleaner_expand WORKER_OPTIONS) || exit
 gleaner_prepare_coordinator
 
@@ -55,7 +71,16 @@ else
 fi || exit
 eval "$plan"
 
-if "$gleaner_continues"; then
+unfinished=
+case " $* " in *" --from-queue"[\ =]*) unfinished=$(unfinished_night "$(name_of_night)") ;; esac
+
+if [ -n "$unfinished" ]; then
+  night=$unfinished name=$(cat "$top/$unfinished/.state/on-servers")
+  echo "gleaner: the message log of job $name, in the folder $gleaner_job/$night, may have messages that have not run. This night continues that Job." >&2
+  "$gleaner_continues" || set -- "$@" --update
+  "$gleaner_accepts" || set -- "$@" --new-command
+  gleaner_accepts=false
+elif "$gleaner_continues"; then
   night=. name=$gleaner_job
 else
   night=$(name_of_night)

@@ -1,8 +1,11 @@
 package io.gleaner.queue;
 
+import io.gleaner.failure.ErrorKind;
+import io.gleaner.failure.GleanerException;
 import io.gleaner.item.Bytes;
 import java.time.Duration;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A user's queue, to which other programs publish. Gleaner only consumes from it, and never
@@ -41,11 +44,35 @@ public interface SourceQueue extends AutoCloseable {
    * @param id the message's {@code message_id}, or an empty string
    * @param isEnd whether it has the {@link #END_HEADER}
    */
-  record Message(long tag, Bytes body, String id, boolean redelivered, boolean isEnd) {}
+  record Message(
+      long tag,
+      Bytes body,
+      String id,
+      MessageDetails details,
+      boolean redelivered,
+      boolean isEnd) {}
+
+  /** The error of a consumer that was sent a message which the client library cannot parse. */
+  final class UnreadableMessageException extends GleanerException {
+    private static final long serialVersionUID = 1L;
+
+    /** Creates the error for a queue, which assumes that the message is the queue's first. */
+    public UnreadableMessageException(String queue, String reason, @Nullable Throwable cause) {
+      super(
+          ErrorKind.CONFIGURATION,
+          "The first message of the queue %s is unreadable (%s), so the messages behind it stay in the queue. To remove it, open the queue in RabbitMQ's management page, and get one message with the mode \"Automatic ack\". Keep a copy of what it shows, and then repeat this command."
+              .formatted(queue, reason),
+          cause);
+    }
+  }
 
   /** One consumer. The broker delivers again whatever is unacknowledged when it is closed. */
   interface Subscription extends AutoCloseable {
-    /** Returns the messages that have arrived, after waiting at most this long for the first. */
+    /**
+     * Returns the messages that have arrived, after waiting at most this long for the first.
+     *
+     * @throws UnreadableMessageException if any message in the window is unreadable
+     */
     List<Message> poll(Duration timeout);
 
     /** Acknowledges a message and all earlier ones. */
@@ -56,6 +83,12 @@ public interface SourceQueue extends AutoCloseable {
 
     /** Returns whether the broker has confirmed {@link #cancel}, and every message was polled. */
     boolean isDrained();
+
+    /**
+     * Consumes again with another window, once this consumer {@linkplain #isDrained is drained}.
+     * When it returns, the broker has received all earlier acknowledgements.
+     */
+    void resume(int window);
 
     /** Waits until the broker has received all acknowledgements. */
     void finish();

@@ -64,6 +64,17 @@ class FillIT {
   }
 
   @Test
+  void aShiftedListIsRefusedOnAnotherMachineHoweverEarlyTheFirstFillBroke() {
+    Stream<Integer> broken = Stream.of("1", "two").map(Integer::valueOf);
+    assertThatThrownBy(orders().items(broken)::fill).hasMessageContaining("two");
+
+    assertThatThrownBy(orders().stateHome(home.resolve("other")).items(List.of(2, 3))::fill)
+        .hasMessageContaining("This is not the input that this job was started with");
+
+    orders().stateHome(home.resolve("other")).items(List.of(1, 2, 3)).fill().close();
+  }
+
+  @Test
   void aJobThatHasEndedRunsAgainOnlyWithRedoAll() throws Exception {
     orders().items(Stream.of(1, 2)).rate("100/s").fill().close();
     work("echo first {}");

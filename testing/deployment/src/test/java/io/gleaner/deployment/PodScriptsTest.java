@@ -38,6 +38,7 @@ class PodScriptsTest {
      if [ "$1" = overlay-plan-night ]; then exec "$JAVA" -XX:TieredStopAtLevel=1 "$MAIN" "$@"; fi
      echo "${GLEANER_COMPOSE_FROM_BROKER_FILE-}" >"$TOP/from-broker-file"
      if [ "$1" = delete ]; then eval echo "\\${$#}" >>"$TOP/deleted"; exit; fi
+     if [ "$1" = status ]; then cat "$TOP/status"; exit; fi
      printf '%s\\n' "$@" >"$TOP/arguments"
      if [ "$CODE" = wait ]; then trap 'exit 75' TERM; echo started; while :; do sleep 0.05; done; fi
      exit "$CODE"
@@ -153,6 +154,25 @@ class PodScriptsTest {
     assertThat(lines("deleted")).containsExactly("j-20270105-0200", "j-20270107-0200");
     assertThat(lines("results/j/.state/latest")).containsExactly("20270111-0200");
     assertThat(top.resolve(log)).hasContent("a message");
+  }
+
+  @Test
+  void aNightWithMessagesThatHaveNotRunIsContinuedByTheNext() throws Exception {
+    assumeTrue(readsValues, "older images take no messages");
+    value("FILL_OPTIONS", "--from-queue q");
+    String status = "{\n  \"total\" : 5,\n  \"running\" : 0,\n  \"waiting\" : %s,\n}\n";
+    assertThat(start("nightly", "75", "j-nightly-" + FIFTH_OF_JANUARY_2027).waitFor())
+        .isEqualTo(75);
+    Files.writeString(top.resolve("results/j/20270105-0200/log"), "{\"event\":\"message-log\",");
+
+    Files.writeString(top.resolve("status"), status.formatted(5));
+    assertThat(start("nightly", "3", "by-hand").waitFor()).isEqualTo(3);
+    assertThat(lines("arguments")).contains("--job=j-20270105-0200", "--update", "--new-command");
+    assertThat(lines("results/j/.state/latest")).containsExactly("20270105-0200");
+
+    Files.writeString(top.resolve("status"), status.formatted(0));
+    assertThat(start("nightly", "0", "by-hand").waitFor()).isZero();
+    assertThat(lines("arguments")).contains("--job=j-manual-1a2b3c4d").doesNotContain("--update");
   }
 
   @Test

@@ -6,17 +6,17 @@ import com.rabbitmq.client.Connection;
 import com.rabbitmq.client.ConnectionFactory;
 import com.rabbitmq.client.DefaultConsumer;
 import com.rabbitmq.client.Envelope;
+import com.rabbitmq.client.MalformedFrameException;
 import com.rabbitmq.client.ShutdownSignalException;
 import io.gleaner.failure.GleanerException;
-import io.gleaner.item.Bytes;
 import io.gleaner.jvm.DaemonThreads;
 import io.gleaner.queue.SourceQueue;
 import io.gleaner.queue.SourceQueue.Message;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.AbstractExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -30,20 +30,32 @@ import org.jspecify.annotations.Nullable;
  */
 final class SourceConsumer implements SourceQueue.Subscription {
   private static final int MAX_BUFFERED_BYTES = 8 << 20;
-  private static final String TAG = "gleaner-intake";
+  private static final String TAG = "gleaner-intake-";
 
   private final Channel channel;
+  private final String queue;
+  private final Receiver receiver;
   private final Function<Exception, GleanerException> failures;
 
   private List<Message> buffer = new ArrayList<>();
   private long bufferedBytes;
   private boolean cancelled;
   private boolean discarding;
+
+  /** Whether the caller waits for a reply, and so cannot make room in the buffer. */
+  private boolean awaitsReply;
+
+  /** RabbitMQ counts old deliveries against a tag that is used again, so each has a number. */
+  private int consumers;
+
   private @Nullable Exception failure;
 
-  private SourceConsumer(Channel channel, Function<Exception, GleanerException> failures) {
+  private SourceConsumer(
+      Channel channel, String queue, Function<Exception, GleanerException> failures) {
     this.channel = channel;
+    this.queue = queue;
     this.failures = failures;
+    this.receiver = new Receiver();
   }
 
   static SourceConsumer start(
@@ -60,18 +72,58 @@ final class SourceConsumer implements SourceQueue.Subscription {
             .open("intake");
     try {
       Channel channel = AmqpConnections.channel(connection);
-      SourceConsumer consumer = new SourceConsumer(channel, failures);
-      Receiver receiver = consumer.new Receiver();
+      SourceConsumer consumer = new SourceConsumer(channel, queue, failures);
       // A quorum queue may deliver a few more messages after it has confirmed the cancellation.
-      channel.setDefaultConsumer(receiver);
+      channel.setDefaultConsumer(consumer.receiver);
       channel.addShutdownListener(consumer::fail);
-      channel.basicQos(window);
-      String unused = channel.basicConsume(queue, false, TAG, receiver);
+      consumer.resume(window);
       return consumer;
-    } catch (IOException | ShutdownSignalException e) {
+    } catch (IOException | RuntimeException e) {
       connection.abort(AmqpSourceQueue.ABORT_MILLIS);
-      throw failures.apply(e);
+      throw e instanceof GleanerException known ? known : failures.apply(e);
     }
+  }
+
+  @Override
+  public void resume(int window) {
+    consumers++;
+    noteResuming(true);
+    try {
+      channel.basicQos(window);
+      String unused = channel.basicConsume(queue, false, TAG + consumers, receiver);
+    } catch (IOException | ShutdownSignalException e) {
+      throw translate(e);
+    } finally {
+      noteResuming(false);
+    }
+  }
+
+  private synchronized void noteResuming(boolean begins) {
+    cancelled = false;
+    awaitsReply = begins;
+    notifyAll();
+  }
+
+  private GleanerException translate(Exception error) {
+    ShutdownSignalException closed = channel.getConnection().getCloseReason();
+    Throwable cause = closed == null ? null : closed.getCause();
+    return cause != null && isParseError(cause)
+        ? new SourceQueue.UnreadableMessageException(
+            queue, GleanerException.rootMessage(cause), cause)
+        : failures.apply(error);
+  }
+
+  /**
+   * Returns whether the client has given up its connection because of what it was sent. A field
+   * that is cut short gives the same exception as a closed socket, so only its origin tells.
+   */
+  private static boolean isParseError(Throwable cause) {
+    if (cause instanceof MalformedFrameException) {
+      return true;
+    }
+    return Arrays.stream(cause.getStackTrace())
+        .map(StackTraceElement::getClassName)
+        .anyMatch(name -> name.endsWith(".CommandAssembler") || name.endsWith(".ValueReader"));
   }
 
   @Override
@@ -79,7 +131,7 @@ final class SourceConsumer implements SourceQueue.Subscription {
     long deadline = System.nanoTime() + timeout.toNanos();
     try {
       for (long left = timeout.toNanos();
-          buffer.isEmpty() && failure == null && left > 0;
+          buffer.isEmpty() && failure == null && !cancelled && left > 0;
           left = deadline - System.nanoTime()) {
         TimeUnit.NANOSECONDS.timedWait(this, left);
       }
@@ -88,7 +140,7 @@ final class SourceConsumer implements SourceQueue.Subscription {
       fail(e);
     }
     if (failure != null) {
-      throw failures.apply(failure);
+      throw translate(failure);
     }
     List<Message> arrived = buffer;
     buffer = new ArrayList<>();
@@ -99,7 +151,7 @@ final class SourceConsumer implements SourceQueue.Subscription {
 
   private synchronized void add(Message message) {
     try {
-      while (bufferedBytes >= MAX_BUFFERED_BYTES && !discarding) {
+      while (bufferedBytes >= MAX_BUFFERED_BYTES && !discarding && !awaitsReply) {
         wait();
       }
     } catch (InterruptedException e) {
@@ -129,6 +181,7 @@ final class SourceConsumer implements SourceQueue.Subscription {
 
   private synchronized void noteCancelled() {
     cancelled = true;
+    notifyAll();
   }
 
   @Override
@@ -136,18 +189,19 @@ final class SourceConsumer implements SourceQueue.Subscription {
     try {
       channel.basicAck(last.tag(), true);
     } catch (IOException | ShutdownSignalException e) {
-      throw failures.apply(e);
+      throw translate(e);
     }
   }
 
   /** The answer may be behind messages for which the caller has yet to make room. */
   @Override
   public void cancel() {
+    String tag = TAG + consumers;
     DaemonThreads.start(
         "intake-cancel",
         () -> {
           try {
-            channel.basicCancel(TAG);
+            channel.basicCancel(tag);
             noteCancelled();
           } catch (IOException | ShutdownSignalException e) {
             fail(e);
@@ -166,7 +220,7 @@ final class SourceConsumer implements SourceQueue.Subscription {
     try {
       channel.close();
     } catch (IOException | TimeoutException | ShutdownSignalException e) {
-      throw failures.apply(e);
+      throw translate(e);
     }
   }
 
@@ -184,16 +238,7 @@ final class SourceConsumer implements SourceQueue.Subscription {
     @Override
     public void handleDelivery(
         String tag, Envelope envelope, AMQP.BasicProperties properties, byte[] body) {
-      Map<String, Object> headers = properties.getHeaders();
-      String id = properties.getMessageId();
-      add(
-          new Message(
-              envelope.getDeliveryTag(),
-              Bytes.wrap(body),
-              // The client decodes ids as UTF-8, which can make different binary ones equal.
-              id == null || id.indexOf('\uFFFD') >= 0 ? "" : id,
-              envelope.isRedeliver(),
-              headers != null && headers.containsKey(SourceQueue.END_HEADER)));
+      add(SourceMessages.of(envelope, properties, body));
     }
 
     @Override

@@ -6,6 +6,7 @@ import io.gleaner.coordinator.input.ItemCursor;
 import io.gleaner.coordinator.input.ItemDigest.HighWaterMark;
 import io.gleaner.coordinator.input.OtherInputException;
 import io.gleaner.coordinator.input.Spool;
+import io.gleaner.coordinator.items.fill.AnnouncedItems;
 import io.gleaner.coordinator.job.description.JobParameters;
 import io.gleaner.coordinator.job.session.JobFiles;
 import io.gleaner.coordinator.job.session.JobSession;
@@ -59,7 +60,7 @@ record WholeList(NewList list) implements AutoCloseable {
     HighWaterMark published = new HighWaterMark(job.mark(), job.digest());
     boolean isWhole = job.total() >= 0 || (session.spec().sortsItems() && job.mark() > 0);
     return (!isWhole || published.items() == list.mark().items())
-        && beginsWith(published)
+        && beginsWith(isWhole ? published : AnnouncedItems.orLater(session, published))
         && beginsWithCopyIn(files);
   }
 
@@ -72,7 +73,9 @@ record WholeList(NewList list) implements AutoCloseable {
     }
   }
 
-  /** The copy also has the items that were published after the last mark was recorded. */
+  /**
+   * The copy also has the items that a fill of an earlier release has published beyond its mark.
+   */
   private boolean beginsWithCopyIn(JobFiles files) {
     Iterator<WorkItem> items = list.items();
     AtomicBoolean same = new AtomicBoolean(true);

@@ -2,14 +2,17 @@ package io.gleaner.coordinator.messages;
 
 import io.gleaner.coordinator.concurrent.RetryLoop;
 import io.gleaner.coordinator.concurrent.StoppedException;
+import io.gleaner.coordinator.terminal.Texts;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.ledger.LedgerSpec;
 import io.gleaner.queue.SourceQueue;
 import io.gleaner.queue.SourceQueue.Message;
 import io.gleaner.queue.SourceQueue.Subscription;
+import io.gleaner.queue.SourceQueue.UnreadableMessageException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -26,9 +29,6 @@ record Intake(
   /** This many fingerprints take 32 MiB. */
   static final int MAX_IDS = 2_000_000;
 
-  /** The most unacknowledged messages, and so the most that a crash can repeat. */
-  static final int WINDOW = 2_000;
-
   /** How long the broker may take to drop a dead connection, which is three heartbeats. */
   static final Duration DEAD_CONNECTION_TIMEOUT = Duration.ofSeconds(20);
 
@@ -43,36 +43,56 @@ record Intake(
    */
   void takeRound(MessageLog log, Supplier<Optional<EndReason>> earlyEnd, Runnable synced) {
     retry.insistOn(queue::check);
-    EndReason reason = retry.insist(() -> consume(log, earlyEnd, synced));
-    log.write(new LogLine.End(reason, retry.insist(queue::depth).waiting()));
+    Window window = new Window();
+    EndReason reason = retry.insist(() -> consumeReadable(log, window, earlyEnd, synced));
+    SourceQueue.Depth left = retry.insist(queue::depth);
+    log.write(new LogLine.End(reason, left.waiting(), left.consumers()));
+  }
+
+  /**
+   * An unreadable message ends the connection, and so hides the readable ones before it. These are
+   * then taken one by one, until the unreadable one is the first in the queue.
+   */
+  private EndReason consumeReadable(
+      MessageLog log, Window window, Supplier<Optional<EndReason>> earlyEnd, Runnable synced) {
+    while (true) {
+      try {
+        return consume(log, window, earlyEnd, synced);
+      } catch (UnreadableMessageException e) {
+        if (window.size() == 1) {
+          throw e;
+        }
+        window.takeSingly();
+      }
+    }
   }
 
   private EndReason consume(
-      MessageLog log, Supplier<Optional<EndReason>> earlyEnd, Runnable synced) {
-    long waiting = awaitNoConsumer(log.state.mayHaveHiddenConsumer());
+      MessageLog log, Window window, Supplier<Optional<EndReason>> earlyEnd, Runnable synced) {
+    log.awaitRoom();
+    long waiting = awaitNoConsumer(log.state);
     RoundEnd end = new RoundEnd(source, queue, clock, waiting, log.state.hasEndMessage());
     EndReason reason = reasonToEnd(log.state, earlyEnd, end);
     if (reason != null) {
-      if (log.state.mayHaveHiddenConsumer()) {
-        log.write(LogLine.Consumer.STOPPED);
-      }
       return reason;
     }
     log.write(LogLine.Consumer.CONSUMING);
     log.state.seen.beginConsumer();
-    try (Subscription messages = queue.subscribe(WINDOW)) {
+    window.restart();
+    try (Subscription messages = queue.subscribe(window.size())) {
+      IntSupplier nextBatch = () -> takeBatch(messages, log, window, synced);
       while (reason == null && retry.stopToken().pause(Duration.ZERO)) {
-        int count = takeBatch(messages, log, synced);
-        end.afterBatch(count, log.state.hasEndMessage());
+        if (window.wantsOtherSize()) {
+          end.count(drain(messages, log, nextBatch));
+          window.adapt();
+          messages.resume(window.size());
+          log.write(LogLine.Consumer.RESIZED);
+        } else {
+          end.afterBatch(nextBatch.getAsInt(), log.state.hasEndMessage());
+        }
         reason = reasonToEnd(log.state, earlyEnd, end);
       }
-      // Messages that are on their way are taken too: a requeue would count against their limit.
-      log.write(LogLine.Consumer.STOPPING);
-      messages.cancel();
-      int count;
-      do {
-        count = takeBatch(messages, log, synced);
-      } while (count > 0 || !messages.isDrained());
+      int unused = drain(messages, log, nextBatch);
       messages.finish();
     }
     log.write(LogLine.Consumer.STOPPED);
@@ -82,24 +102,41 @@ record Intake(
     return reason;
   }
 
+  /**
+   * Cancels the consumer, and takes the messages that are on their way, because a requeue would
+   * count against their limit. Returns how many there were.
+   */
+  private static int drain(Subscription messages, MessageLog log, IntSupplier nextBatch) {
+    log.write(LogLine.Consumer.STOPPING);
+    messages.cancel();
+    int total = 0;
+    int count;
+    do {
+      count = nextBatch.getAsInt();
+      total += count;
+    } while (count > 0 || !messages.isDrained());
+    return total;
+  }
+
   private @Nullable EndReason reasonToEnd(
       LogState state, Supplier<Optional<EndReason>> earlyEnd, RoundEnd end) {
     Optional<EndReason> early = earlyEnd.get();
     if (early.isPresent()) {
       return early.get();
     }
-    if (state.items() >= LedgerSpec.MAX_ITEMS - 4L * WINDOW) {
+    if (state.items() >= LedgerSpec.MAX_ITEMS - 4L * Window.MAX_MESSAGES) {
       return EndReason.LOG_FULL;
     }
     EndReason reason = end.reason();
     return reason == null && state.seen.idsInRound() >= maxIds ? EndReason.TOO_MANY_IDS : reason;
   }
 
-  private int takeBatch(Subscription messages, MessageLog log, Runnable synced) {
+  private int takeBatch(Subscription messages, MessageLog log, Window window, Runnable synced) {
     List<Message> batch = messages.poll(POLL_INTERVAL);
     if (!batch.isEmpty()) {
       log.durably(() -> batch.forEach(message -> log.append(lineFor(message, log.state))));
       synced.run();
+      batch.forEach(message -> window.count(message.body().size()));
       messages.acknowledgeThrough(batch.get(batch.size() - 1));
     }
     return batch.size();
@@ -130,16 +167,24 @@ record Intake(
    * Waits until no dead filler can hold messages of the queue, and returns how many are waiting.
    * Throws a configuration error if a consumer outlasts that time.
    *
-   * @param hidden whether a consumer may exist that the broker does not count
+   * <p>A quorum queue counts the consumer of a node that has died until that node is back. So as
+   * many consumers may remain as this log has lost.
    */
-  long awaitNoConsumer(boolean hidden) {
+  long awaitNoConsumer(LogState state) {
     long began = clock.getAsLong();
     boolean told = false;
     while (true) {
       SourceQueue.Depth depth = queue.depth();
       long waited = clock.getAsLong() - began;
       boolean expired = waited >= DEAD_CONNECTION_TIMEOUT.toNanos();
-      if (depth.consumers() == 0 && (expired || !hidden)) {
+      if (depth.consumers() == 0 && (expired || !state.mayHaveHiddenConsumer())) {
+        return depth.waiting();
+      }
+      if (depth.consumers() <= state.lostConsumers()
+          && (expired || !state.hasUnstoppedConsumer())) {
+        say(
+            "the broker still counts %s of the queue %s, as it does while the node of a lost connection is down. Going on. If another program consumes the queue, stop it."
+                .formatted(Texts.count(depth.consumers(), "consumer"), source.queue()));
         return depth.waiting();
       }
       GleanerException.refuseIf(

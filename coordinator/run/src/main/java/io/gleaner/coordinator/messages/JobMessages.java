@@ -98,7 +98,7 @@ public final class JobMessages implements AutoCloseable {
   }
 
   private void requireNoConsumer() {
-    long unused = intake().awaitNoConsumer(/* hidden= */ false);
+    long unused = intake().awaitNoConsumer(log == null ? new LogState() : log.state);
   }
 
   private GleanerException missingLog() {
@@ -155,7 +155,7 @@ public final class JobMessages implements AutoCloseable {
     }
     log().recover();
     if (found.ended() && !state().hasEnded(round)) {
-      log().write(new LogLine.End(EndReason.JOB_ENDED, -1));
+      log().write(new LogLine.End(EndReason.JOB_ENDED, -1, 0));
     }
     if (decision == RoundDecision.NEW_ROUND) {
       openRound();

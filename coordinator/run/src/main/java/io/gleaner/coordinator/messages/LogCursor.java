@@ -17,7 +17,7 @@ final class LogCursor implements ItemCursor {
   private final Path path;
   private final LineReader lines;
   private final LongUnaryOperator awaitLines;
-  private final boolean trimsNewline;
+  private final boolean cleans;
   private int roundsLeft;
   private long limit;
   private long lineNumber;
@@ -27,15 +27,15 @@ final class LogCursor implements ItemCursor {
    * Creates a cursor before the first item.
    *
    * @param awaitLines waits until there are synced lines after an offset, and returns their end
-   * @param trimsNewline whether a body that is one line of text loses its final newline
+   * @param cleans whether a body loses the encoding of AMQP 1.0, and the final newline of one line
+   *     of text
    */
-  LogCursor(
-      Path path, LineReader lines, LongUnaryOperator awaitLines, int rounds, boolean trimsNewline) {
+  LogCursor(Path path, LineReader lines, LongUnaryOperator awaitLines, int rounds, boolean cleans) {
     this.path = path;
     this.lines = lines;
     this.awaitLines = awaitLines;
     this.roundsLeft = rounds;
-    this.trimsNewline = trimsNewline;
+    this.cleans = cleans;
   }
 
   @Override
@@ -54,11 +54,15 @@ final class LogCursor implements ItemCursor {
         throw MessageLog.damaged(path, lineNumber);
       }
       if (line instanceof LogLine.Item item) {
-        return new WorkItem(index++, trimsNewline ? trimmed(item.body()) : item.body());
+        return new WorkItem(index++, cleans ? cleaned(item) : item.body());
       }
       roundsLeft -= line instanceof LogLine.End ? 1 : 0;
     }
     return null;
+  }
+
+  private static Bytes cleaned(LogLine.Item item) {
+    return trimmed(item.details().isAmqp10() ? Amqp10Body.unwrap(item.body()) : item.body());
   }
 
   private static Bytes trimmed(Bytes body) {

@@ -30,7 +30,11 @@ final class LogFormat {
 
   private static String members(LogLine line) {
     if (line instanceof LogLine.Item item) {
-      return "{" + body(item.body()) + id(item.id()) + (item.repeat() ? ",\"repeat\":true" : "");
+      return "{"
+          + body(item.body())
+          + id(item.id())
+          + (item.repeat() ? ",\"repeat\":true" : "")
+          + item.details().members();
     }
     if (line instanceof LogLine.Header header) {
       return BEGINNING + text("log", header.log()) + "," + text("job", header.job());
@@ -48,20 +52,26 @@ final class LogFormat {
           + text("file", large.file())
           + id(large.id())
           + ","
-          + fingerprint;
+          + fingerprint
+          + large.details().members();
     }
     if (line instanceof LogLine.EndMessage end) {
       return event(end.stale() ? "stale-end-message" : "end-message")
           + ","
           + body(end.body())
-          + id(end.id());
+          + id(end.id())
+          + end.details().members();
     }
     if (line instanceof LogLine.End end) {
       return event("end")
           + ","
           + text("reason", end.reason().word)
           + ",\"waiting\":"
-          + end.waiting();
+          + end.waiting()
+          + (end.consumers() == 0 ? "" : ",\"consumers\":" + end.consumers());
+    }
+    if (line == LogLine.Consumer.RESIZED) {
+      return event("consuming") + ",\"resized\":true";
     }
     return event(((LogLine.Consumer) line).name().toLowerCase(Locale.ROOT));
   }
@@ -121,8 +131,9 @@ final class LogFormat {
 
   private static @Nullable LogLine lineOf(Map<String, String> members) {
     String id = members.getOrDefault("id", "");
+    LoggedDetails details = LoggedDetails.in(members);
     return switch (members.getOrDefault("event", "")) {
-      case "" -> new LogLine.Item(bodyIn(members), id, members.containsKey("repeat"));
+      case "" -> new LogLine.Item(bodyIn(members), id, details, members.containsKey("repeat"));
       case "message-log" ->
           required(members, "version").equals("1")
               ? new LogLine.Header(required(members, "log"), required(members, "job"))
@@ -133,14 +144,19 @@ final class LogFormat {
           new LogLine.Oversized(
               required(members, "file"),
               id,
+              details,
               HexFormat.fromHexDigitsToLong(required(members, "fingerprint")));
-      case "end-message" -> new LogLine.EndMessage(bodyIn(members), id, /* stale= */ false);
-      case "stale-end-message" -> new LogLine.EndMessage(bodyIn(members), id, /* stale= */ true);
+      case "end-message" ->
+          new LogLine.EndMessage(bodyIn(members), id, details, /* stale= */ false);
+      case "stale-end-message" ->
+          new LogLine.EndMessage(bodyIn(members), id, details, /* stale= */ true);
       case "end" ->
           new LogLine.End(
               EndReason.of(required(members, "reason")),
-              Long.parseLong(required(members, "waiting")));
-      case "consuming" -> LogLine.Consumer.CONSUMING;
+              Long.parseLong(required(members, "waiting")),
+              Integer.parseInt(members.getOrDefault("consumers", "0")));
+      case "consuming" ->
+          members.containsKey("resized") ? LogLine.Consumer.RESIZED : LogLine.Consumer.CONSUMING;
       case "stopping" -> LogLine.Consumer.STOPPING;
       case "stopped" -> LogLine.Consumer.STOPPED;
       default -> null;

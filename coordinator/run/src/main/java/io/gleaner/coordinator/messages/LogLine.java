@@ -13,25 +13,36 @@ sealed interface LogLine {
   /**
    * A message that is an item.
    *
-   * @param repeat whether it was redelivered without an id, and equals a logged message
+   * @param repeat whether it was redelivered, and equals a logged message
    */
-  record Item(Bytes body, String id, boolean repeat) implements LogLine {}
+  record Item(Bytes body, String id, LoggedDetails details, boolean repeat) implements LogLine {
+    long fingerprint() {
+      return SeenMessages.fingerprint(id, body, details);
+    }
+  }
 
   /** A message that was left out, because the log has one with the same id and body. */
   record Duplicate(String id) implements LogLine {}
 
   /** A message whose body is too large for an item, and is in a file beside the log. */
-  record Oversized(String file, String id, long fingerprint) implements LogLine {}
+  record Oversized(String file, String id, LoggedDetails details, long fingerprint)
+      implements LogLine {}
 
   /**
    * A message with the end header.
    *
    * @param stale whether it is the redelivered end message of an earlier round
    */
-  record EndMessage(Bytes body, String id, boolean stale) implements LogLine {}
+  record EndMessage(Bytes body, String id, LoggedDetails details, boolean stale)
+      implements LogLine {}
 
-  /** The end of a round, with the number of messages that still waited, or -1 if unknown. */
-  record End(EndReason reason, long waiting) implements LogLine {}
+  /**
+   * The end of a round.
+   *
+   * @param waiting the number of messages that still waited, or -1 if it is unknown
+   * @param consumers the number of consumers that the broker still counted, if that is known
+   */
+  record End(EndReason reason, long waiting, int consumers) implements LogLine {}
 
   /** A step in the life of a consumer. */
   enum Consumer implements LogLine {
@@ -39,6 +50,8 @@ sealed interface LogLine {
     CONSUMING,
     /** It is about to be cancelled, after which the broker does not count it any more. */
     STOPPING,
+    /** It goes on with another window, and the broker has all its acknowledgements. */
+    RESIZED,
     /** Its connection holds no more messages. */
     STOPPED
   }

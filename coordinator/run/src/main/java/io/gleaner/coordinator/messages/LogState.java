@@ -2,6 +2,7 @@ package io.gleaner.coordinator.messages;
 
 import io.gleaner.coordinator.terminal.Texts;
 import io.gleaner.failure.Notices;
+import io.gleaner.item.Bytes;
 import io.gleaner.queue.SourceQueue.Message;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,7 +23,10 @@ final class LogState {
   private int rounds;
   private long items;
   private long oversized;
-  private boolean stopping;
+  private LogLine.Consumer step = LogLine.Consumer.STOPPED;
+
+  /** How many consumers have ended without stopping, and may still be counted by the broker. */
+  private int lostConsumers;
 
   /** The fingerprint of the latest end message, or 0. */
   private long endMessage;
@@ -54,7 +58,7 @@ final class LogState {
 
   void add(LogLine line) {
     if (line instanceof LogLine.Item item) {
-      seen.add(SeenMessages.fingerprint(item.id(), item.body()), !item.id().isEmpty());
+      seen.add(item.fingerprint(), !item.id().isEmpty());
       items++;
       round.items++;
       round.repeats += item.repeat() ? 1 : 0;
@@ -69,31 +73,69 @@ final class LogState {
       seen.add(large.fingerprint(), !large.id().isEmpty());
       oversized++;
     } else if (line instanceof LogLine.EndMessage end && !end.stale()) {
-      endMessage = SeenMessages.fingerprint(end.id(), end.body());
+      endMessage = SeenMessages.fingerprint(end.id(), end.body(), LoggedDetails.NONE);
       round.hasEndMessage = true;
     } else if (line instanceof LogLine.End end) {
-      round.end = end;
-      itemsAtEnds.add(items);
-      seen.forgetRound();
-    } else if (line instanceof LogLine.Consumer step) {
-      stopping = step == LogLine.Consumer.STOPPING;
-      round.consumers += step == LogLine.Consumer.CONSUMING ? 1 : 0;
+      endRound(end);
+    } else if (line instanceof LogLine.Consumer next) {
+      if (next == LogLine.Consumer.CONSUMING) {
+        forgetConsumer();
+        round.consumers++;
+      } else if (next != LogLine.Consumer.STOPPING) {
+        seen.confirm();
+      }
+      step = next;
     }
+  }
+
+  private void forgetConsumer() {
+    if (hasUnstoppedConsumer()) {
+      seen.loseConsumer();
+      lostConsumers++;
+      step = LogLine.Consumer.STOPPED;
+    }
+  }
+
+  private void endRound(LogLine.End end) {
+    // A round that ends with its Job has not looked at the queue, so the next one must.
+    if (end.waiting() >= 0) {
+      forgetConsumer();
+      lostConsumers = Math.min(lostConsumers, end.consumers());
+    } else {
+      seen.loseConsumer();
+    }
+    if (!end.reason().isEarly) {
+      seen.forgetUnacknowledged();
+    }
+    round.end = end;
+    itemsAtEnds.add(items);
+    seen.forgetRound();
   }
 
   /** Returns the line for a message, whatever its size. */
   LogLine lineFor(Message message) {
-    if (!message.isEnd() && !message.redelivered() && message.id().isEmpty()) {
-      return new LogLine.Item(message.body(), "", /* repeat= */ false);
+    Bytes body = message.body();
+    String id = message.id();
+    LoggedDetails details = LoggedDetails.of(message.details());
+    if (!message.isEnd() && !message.redelivered() && id.isEmpty()) {
+      return new LogLine.Item(body, id, details, /* repeat= */ false);
     }
-    long fingerprint = SeenMessages.fingerprint(message.id(), message.body());
+    // Release 0.6.0 did not log where a message came from.
+    long bare = SeenMessages.fingerprint(id, body, LoggedDetails.NONE);
     if (message.isEnd()) {
-      return new LogLine.EndMessage(message.body(), message.id(), isStale(message, fingerprint));
+      return new LogLine.EndMessage(body, id, details, isStale(message, bare));
     }
-    boolean repeat = message.redelivered() && seen.wasLoggedBefore(fingerprint);
-    return !message.id().isEmpty() && (repeat || seen.isInRound(fingerprint))
-        ? new LogLine.Duplicate(message.id())
-        : new LogLine.Item(message.body(), message.id(), repeat);
+    long whole = SeenMessages.fingerprint(id, body, details);
+    boolean again = message.redelivered();
+    if (!id.isEmpty() && (isDuplicate(whole, again) || (again && isDuplicate(bare, again)))) {
+      return new LogLine.Duplicate(id);
+    }
+    return new LogLine.Item(
+        body, id, details, again && (seen.wasLoggedBefore(whole) || seen.wasLoggedBefore(bare)));
+  }
+
+  private boolean isDuplicate(long fingerprint, boolean redelivered) {
+    return seen.isInRound(fingerprint) || (redelivered && seen.mayBeUnacknowledged(fingerprint));
   }
 
   /**
@@ -143,7 +185,17 @@ final class LogState {
 
   /** Returns whether a consumer that the broker does not count may still hold messages. */
   boolean mayHaveHiddenConsumer() {
-    return stopping;
+    return step == LogLine.Consumer.STOPPING;
+  }
+
+  /** Returns whether the latest consumer has ended without saying that it holds no messages. */
+  boolean hasUnstoppedConsumer() {
+    return step != LogLine.Consumer.STOPPED;
+  }
+
+  /** Returns how many of the consumers that the broker counts may be dead ones of this log. */
+  int lostConsumers() {
+    return lostConsumers + (hasUnstoppedConsumer() ? 1 : 0);
   }
 
   /** Reports the last round, if it has ended. */
@@ -171,7 +223,7 @@ final class LogState {
     }
     if (round.repeats > 0) {
       text.append(
-          " Possible repeats, which were redelivered without a message_id and are kept: %s."
+          " Possible repeats, which were redelivered, equal a logged message and are kept: %s."
               .formatted(Texts.number(round.repeats)));
     }
     if (end.waiting() >= 0) {

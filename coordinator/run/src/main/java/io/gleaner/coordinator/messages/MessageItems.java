@@ -24,7 +24,7 @@ final class MessageItems implements ItemSource {
 
   private final MessageLog log;
   private final int round;
-  private final boolean trimsNewline;
+  private final boolean cleans;
   private final Consumer<WorkItem> listener;
   private final Intake intake;
   private final StopSignal closed;
@@ -48,14 +48,14 @@ final class MessageItems implements ItemSource {
   MessageItems(
       MessageLog log,
       int round,
-      boolean trimsNewline,
+      boolean cleans,
       Consumer<WorkItem> listener,
       Intake intake,
       StopSignal closed,
       Supplier<Optional<EndReason>> earlyEnd) {
     this.log = log;
     this.round = round;
-    this.trimsNewline = trimsNewline;
+    this.cleans = cleans;
     this.listener = listener;
     this.intake = intake;
     this.closed = closed;
@@ -69,7 +69,7 @@ final class MessageItems implements ItemSource {
 
   @Override
   public ItemCursor items() {
-    return new LogCursor(log.path(), log.lines(), this::awaitLines, round, trimsNewline)
+    return new LogCursor(log.path(), log.lines(), this::awaitLines, round, cleans)
         .watchedBy(listener);
   }
 

@@ -13,6 +13,7 @@ import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.Objects;
 
 /**
  * The file with a Job's messages, which is their only copy once they are acknowledged. It is locked
@@ -116,6 +117,22 @@ final class MessageLog implements AutoCloseable {
     write(header);
   }
 
+  /** Waits until the log's disk has room for a good number of messages. */
+  void awaitRoom() {
+    Path folder = Objects.requireNonNull(path().toAbsolutePath().getParent());
+    try {
+      boolean unused =
+          DiskSpace.insist(
+              path(),
+              () -> {
+                DiskSpace.require(folder);
+                return true;
+              });
+    } catch (IOException e) {
+      // The folder takes no new files, which says nothing about the log.
+    }
+  }
+
   /** Appends one line durably. */
   void write(LogLine line) {
     durably(() -> append(line));
@@ -161,7 +178,7 @@ final class MessageLog implements AutoCloseable {
    * Returns the items that a log has now, without locking or changing it. The log must not be open
    * in this process.
    */
-  static ItemCursor peek(Path path, boolean trimsNewline) {
+  static ItemCursor peek(Path path, boolean cleans) {
     if (!Files.isRegularFile(path)) {
       return () -> null;
     }
@@ -172,7 +189,7 @@ final class MessageLog implements AutoCloseable {
               new LineReader(path, channel, 0),
               offset -> LogCursor.UNLIMITED,
               Integer.MAX_VALUE,
-              trimsNewline)
+              cleans)
           .closing(() -> close(path, channel));
     } catch (IOException e) {
       throw FileErrors.opening(path, e);

@@ -23,7 +23,7 @@ record OversizedMessages(Path log) {
    * file can only be what a killed filler has written of the same body.
    */
   LogLine.Oversized save(LogLine.Item message, long number) {
-    long fingerprint = SeenMessages.fingerprint(message.id(), message.body());
+    long fingerprint = message.fingerprint();
     String name = prefix() + number + "-" + HexFormat.of().toHexDigits(fingerprint);
     Path path = log.resolveSibling(name);
     MessageLog.createPrivate(path);
@@ -32,7 +32,7 @@ record OversizedMessages(Path log) {
       file.append(message.body().array());
       file.sync();
     }
-    return new LogLine.Oversized(name, message.id(), fingerprint);
+    return new LogLine.Oversized(name, message.id(), message.details(), fingerprint);
   }
 
   /** Returns the sentences that report the saved bodies, unless the user has removed them all. */

@@ -61,6 +61,17 @@ final class RoundEnd {
     return hasEndMessage && source.until() instanceof Until.EndMessage;
   }
 
+  /** Notes the messages that were taken while the consumer's window was changed. */
+  void count(int messages) {
+    if (messages > 0) {
+      quietSince = clock.getAsLong();
+      stalledSince = quietSince;
+    }
+    if (draining && left != UNKNOWN) {
+      left -= messages;
+    }
+  }
+
   /** Notes that a batch, which may be empty, has been acknowledged. */
   void afterBatch(int count, boolean hasEndMessage) {
     if (count > 0) {
@@ -71,7 +82,7 @@ final class RoundEnd {
       draining = true;
       long waiting = waiting();
       // Up to a window of messages has left the queue, and has yet to arrive.
-      left = waiting == UNKNOWN ? UNKNOWN : waiting + Intake.WINDOW;
+      left = waiting == UNKNOWN ? UNKNOWN : waiting + Window.MAX_MESSAGES;
     } else if (draining) {
       drain(count);
     } else if (count == 0) {

@@ -3,10 +3,13 @@ package io.gleaner.coordinator.messages;
 import io.gleaner.item.Bytes;
 import io.gleaner.item.Fingerprint;
 import java.util.Arrays;
+import java.util.HashSet;
+import java.util.Set;
 
 /**
- * Remembers 64-bit fingerprints of logged messages: all those with an id in the current round, and
- * the latest million of any round. Not thread-safe.
+ * Remembers 64-bit fingerprints of logged messages: all those with an id in the current round, the
+ * latest million of any round, and those whose acknowledgement the broker may have missed. Not
+ * thread-safe.
  */
 final class SeenMessages {
   private static final int MAX_RECENT = 1 << 20;
@@ -25,9 +28,19 @@ final class SeenMessages {
   /** The sorted fingerprints that {@link #recent} had when the consumer started. */
   private long[] redeliverable = {};
 
-  /** Returns the fingerprint of an id, which may be empty, and a body. It is never 0. */
-  static long fingerprint(String id, Bytes body) {
+  /** How many of the latest fingerprints have been added since the broker last confirmed. */
+  private int unconfirmed;
+
+  /** The messages with an id that a consumer may have logged without acknowledging them. */
+  private final Set<Long> unacknowledged = new HashSet<>();
+
+  /** Returns the fingerprint of an id, which may be empty, a body and an origin. It is never 0. */
+  static long fingerprint(String id, Bytes body, LoggedDetails origin) {
     long fingerprint = Fingerprint.add(Fingerprint.of(Bytes.utf8(id)), body);
+    if (!origin.routingKey().isEmpty() || !origin.deathQueues().isEmpty()) {
+      fingerprint = Fingerprint.add(fingerprint, Bytes.utf8(origin.routingKey()));
+      fingerprint = Fingerprint.add(fingerprint, Bytes.utf8(origin.deathQueues()));
+    }
     return fingerprint == 0 ? 1 : fingerprint;
   }
 
@@ -36,6 +49,7 @@ final class SeenMessages {
       recent = Arrays.copyOf(recent, 2 * recent.length);
     }
     recent[(int) (added++ % recent.length)] = fingerprint;
+    unconfirmed = Math.min(unconfirmed + 1, Window.MAX_MESSAGES);
     if (hasId && !isInRound(fingerprint)) {
       if (idCount >= idsOfRound.length / 4 * 3) {
         long[] old = idsOfRound;
@@ -68,6 +82,31 @@ final class SeenMessages {
   void forgetRound() {
     idsOfRound = new long[FIRST_SIZE];
     idCount = 0;
+  }
+
+  /** Notes that the broker has all acknowledgements of the current consumer. */
+  void confirm() {
+    unconfirmed = 0;
+  }
+
+  /** Notes that a consumer has ended without that confirmation. */
+  void loseConsumer() {
+    for (; unconfirmed > 0; unconfirmed--) {
+      long fingerprint = recent[(int) ((added - unconfirmed) % recent.length)];
+      if (isInRound(fingerprint)) {
+        unacknowledged.add(fingerprint);
+      }
+    }
+  }
+
+  /** Returns whether such a message was logged, and the broker may lack its acknowledgement. */
+  boolean mayBeUnacknowledged(long fingerprint) {
+    return unacknowledged.contains(fingerprint);
+  }
+
+  /** Notes that the queue was emptied, so that whatever was unacknowledged has come again. */
+  void forgetUnacknowledged() {
+    unacknowledged.clear();
   }
 
   /** Prepares {@link #wasLoggedBefore} for a new consumer. */

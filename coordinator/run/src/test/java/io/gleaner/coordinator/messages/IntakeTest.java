@@ -9,15 +9,18 @@ import io.gleaner.coordinator.input.ItemCursor;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.failure.Notices;
 import io.gleaner.item.Bytes;
-import io.gleaner.queue.SourceQueue.Message;
+import io.gleaner.queue.MessageDetails;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
@@ -25,6 +28,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 @Timeout(120)
@@ -101,7 +105,7 @@ class IntakeTest {
   }
 
   @Test
-  void anIdCountsWithinItsRoundAndWhenItIsRedelivered() {
+  void anIdCountsOnlyWithinItsRound() {
     queue.publish("a", "1");
     queue.publish("a", "1");
     queue.publish("b", "1");
@@ -109,18 +113,178 @@ class IntakeTest {
     queue.publish("a", "");
     assertThat(round(DRAINED)).contains("took 4 messages", "Duplicates left out: 1.");
 
-    queue.ready.add(new Message(0, Bytes.utf8("b"), "1", true, false));
+    queue.publish("b", "1");
+    queue.lookAt();
     queue.publish("a", "1");
-    assertThat(round(DRAINED)).contains("round 2 took 1 message ", "Duplicates left out: 1.");
 
-    assertThat(items()).containsExactly("a", "b", "a", "a", "a");
+    assertThat(round(DRAINED)).contains("round 2 took 2 messages", "are kept: 1.");
+    assertThat(items()).containsExactly("a", "b", "a", "a", "b", "a");
+  }
+
+  @Test
+  void aLaterRoundDropsOnlyWhatMayLackItsAcknowledgement() {
+    queue.publish("confirmed", "1");
+    queue.publish("in doubt", "2");
+    queue.before =
+        request -> {
+          if (request.equals("acknowledge") && items().size() == 2) {
+            throw new Killed();
+          }
+        };
+    assertThatThrownBy(() -> round(DRAINED)).isInstanceOf(Killed.class);
+    queue.before = request -> {};
+    try (MessageLog log = MessageLog.open(path)) {
+      log.recover();
+      log.write(new LogLine.End(EndReason.JOB_ENDED, -1, 0));
+    }
+    queue.publish("confirmed", "1");
+    queue.lookAt();
+
+    assertThat(round(DRAINED)).contains("took 1 message ", "Duplicates left out: 1.");
+    queue.publish("in doubt", "2");
+    queue.lookAt();
+    var unused = round(DRAINED);
+
+    assertThat(items()).containsExactly("confirmed", "in doubt", "confirmed", "in doubt");
+  }
+
+  @Test
+  void theWholeMessageIsLoggedAndItsOriginTellsItFromAnother() throws IOException {
+    for (String origin : List.of("k billing", "k shipping", "other billing", "k billing")) {
+      String[] words = origin.split(" ", -1);
+      Map<String, Object> headers = new TreeMap<>();
+      headers.put("x-death", List.of(Map.of("queue", words[1])));
+      headers.put("odd", List.of(Bytes.latin1("\377"), Double.NaN, true, "\""));
+      queue.publish(
+          Bytes.utf8("a"), "1", new MessageDetails("e", words[0], Map.of("priority", 3), headers));
+      if (origin.equals("other billing")) {
+        failOnce("finish", new Killed());
+        assertThatThrownBy(() -> round(DRAINED)).isInstanceOf(Killed.class);
+      }
+    }
+
+    assertThat(round(DRAINED)).contains("took 3 messages", "Duplicates left out: 1.");
+    assertThat(Files.readAllLines(path))
+        .contains(
+            """
+            {"body":"a","id":"1","exchange":"e","routingKey":"k","deathQueues":"shipping",\
+            "properties":{"priority":3},"headers":{"odd":[{"base64":"/w=="},"NaN",true,"\\""],\
+            "x-death":[{"queue":"shipping"}]}}""");
+  }
+
+  @Test
+  void anOpenRoundOfRelease060GoesOnWithItsItemsUnchanged() throws IOException {
+    Files.writeString(
+        path,
+        """
+        {"event":"message-log","version":1,"log":"id","job":"j"}
+        {"event":"round","queue":"q"}
+        {"event":"consuming"}
+        {"base64":"AFN3oQFh","id":"1"}
+        """);
+    MessageDetails details = new MessageDetails("", "q", Map.of("type", "amqp-1.0"), Map.of());
+    queue.publish(Bytes.latin1("\0Sw\241\1a"), "1", details);
+    queue.lookAt();
+    queue.publish(Bytes.latin1("\0Sw\241\1b"), "2", details);
+
+    assertThat(round(DRAINED)).contains("took 2 messages", "Duplicates left out: 1.");
+    assertThat(items(true)).containsExactly("\0Sw\241\1a", "b");
+    assertThat(items(false)).containsExactly("\0Sw\241\1a", "\0Sw\241\1b");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "005377a1026162, 6162",
+    "005377b1000000026162, 6162",
+    "005377a000, ''",
+    "00800000000000000077a00161, 61",
+    "005375a00161005375a00162, 6162",
+    "005377a1036162, 005377a1036162",
+    "005377b1ffffffff, 005377b1ffffffff",
+    "0053775401, 0053775401",
+    "0053, 0053"
+  })
+  void onlyStringsAndBinariesOfAmqp10AreUnwrapped(String body, String item) {
+    assertThat(Amqp10Body.unwrap(Bytes.wrap(HexFormat.of().parseHex(body))).array())
+        .isEqualTo(HexFormat.of().parseHex(item));
+  }
+
+  @Test
+  void anUnreadableMessageEndsTheCommandAndCostsTheOthersOneDeliveryAtMost() {
+    queue.batch = Window.MAX_MESSAGES;
+    List<String> before = IntStream.range(0, 100).mapToObj(it -> "before " + it).toList();
+    before.forEach(body -> queue.publish(body, ""));
+    queue.publish(MemorySource.UNREADABLE, "");
+    IntStream.range(0, 500).forEach(it -> queue.publish("behind " + it, ""));
+
+    for (int night = 0; night < 25; night++) {
+      assertThatThrownBy(() -> round(DRAINED)).hasMessageContaining("is unreadable (bad header)");
+    }
+
+    assertThat(items()).isEqualTo(before);
+    assertThat(queue.deliveries.get("behind 0")).isOne();
+    assertThat(queue.ready.remove().body().text()).isEqualTo(MemorySource.UNREADABLE);
+    assertThat(round(DRAINED)).contains("took 600 messages");
+  }
+
+  @Test
+  void theWindowOfEachConsumerStartsAtOneAndDoubles() {
+    queue.batch = Window.MAX_MESSAGES;
+    IntStream.range(0, 5_000).forEach(it -> queue.publish("m" + it, ""));
+    queue.before =
+        request -> {
+          if (request.equals("delivered") && queue.windows.equals(List.of(1, 2, 4))) {
+            throw GleanerException.unreachable("The broker is down.", null);
+          }
+        };
+
+    assertThat(round(DRAINED)).contains("took 5,000 messages");
+    assertThat(queue.windows)
+        .containsExactly(1, 2, 4, 1, 2, 4, 8, 16, 32, 64, 128, 256, 512, 1_024, 2_000);
+  }
+
+  @Test
+  void theWindowShrinksForLargeMessagesAndStaysSmall() {
+    Window window = new Window();
+    for (int bytes : List.of(100, 1 << 20)) {
+      for (int i = 0; i < 10_000; i++) {
+        window.count(bytes);
+        if (window.wantsOtherSize()) {
+          window.adapt();
+        }
+      }
+      assertThat(window.size()).isBetween(bytes == 100 ? 2_000 : 16, bytes == 100 ? 2_000 : 64);
+    }
+  }
+
+  @Test
+  void theConsumerOfALostNodeIsToleratedForAsLongAsItIsCounted() {
+    queue.publish("a", "");
+    queue.before =
+        request -> {
+          if (request.equals("poll") && queue.otherConsumers == 0) {
+            queue.otherConsumers = 1;
+            throw GleanerException.unreachable("The node has died.", null);
+          }
+        };
+    assertThat(round(DRAINED)).contains("took 1 message ");
+    queue.before = request -> {};
+    queue.publish("b", "");
+    assertThat(round(DRAINED)).contains("round 2 took 1 message ");
+    assertThat(said).anyMatch(it -> it.contains("still counts 1 consumer"));
+
+    queue.otherConsumers = 0;
+    var unused = round(DRAINED);
+    queue.otherConsumers = 1;
+
+    assertThatThrownBy(() -> round(DRAINED)).hasMessageContaining("has another consumer");
   }
 
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
   void aBusyQueueThatReportsNoMessagesIsStillEmptied(boolean untilEnd) {
     queue.publishEnd();
-    IntStream.range(0, 3 * Intake.WINDOW).forEach(number -> queue.publish("m" + number, ""));
+    IntStream.range(0, 3 * Window.MAX_MESSAGES).forEach(number -> queue.publish("m" + number, ""));
     queue.emptyAnswers = 5;
 
     assertThat(round(untilEnd ? END : DRAINED)).contains("took 6,000 messages");
@@ -137,14 +301,15 @@ class IntakeTest {
           }
         };
 
-    assertThat(round(DRAINED)).contains("took 2 messages", "Still waiting: 2.");
+    assertThat(round(DRAINED)).contains("took 3 messages", "Still waiting: 3.");
   }
 
   @Test
   void aRedeliveredEndMessageDoesNotEndTheNextRound() {
     queue.publishEnd();
     var unused = round(END);
-    queue.ready.add(new Message(0, Bytes.EMPTY, "", true, true));
+    queue.publishEnd();
+    queue.lookAt();
     long later = queue.nanos + Duration.ofSeconds(10).toNanos();
     queue.before =
         request -> {
@@ -225,8 +390,8 @@ class IntakeTest {
       queue.publish("m", "id" + i);
     }
 
-    assertThat(round(END)).contains("ended early", "message ids", "Still waiting: 4.");
-    assertThat(round(DRAINED)).contains("took 4 messages");
+    assertThat(round(END)).contains("ended early", "message ids", "Still waiting: 3.");
+    assertThat(round(DRAINED)).contains("took 3 messages");
   }
 
   @Test
@@ -250,21 +415,21 @@ class IntakeTest {
   @Test
   void aMessageThatCannotBeSavedIsNotAcknowledged() throws IOException {
     String large = "x".repeat(MAX_ITEM_BYTES + 1);
-    long fingerprint = SeenMessages.fingerprint("", Bytes.utf8(large));
+    long fingerprint = SeenMessages.fingerprint("", Bytes.utf8(large), LoggedDetails.NONE);
     Files.createDirectory(folder.resolve("log.oversized-1-%016x".formatted(fingerprint)));
     queue.publish("a", "");
     queue.publish(large, "");
 
     assertThatThrownBy(() -> round(DRAINED)).hasMessageContaining("oversized-1");
 
-    assertThat(queue.ready).hasSize(2);
-    assertThat(items()).isEmpty();
+    assertThat(queue.ready).hasSize(1);
+    assertThat(items()).containsExactly("a");
   }
 
   @Test
   void onlyOneLineOfTextLosesItsNewline() {
     List<String> bodies = List.of("a\n", "", "\n", "a\nb\n", "\0\n", "\377\n", "\"\\\t");
-    bodies.forEach(it -> queue.ready.add(new Message(0, Bytes.latin1(it), "", false, false)));
+    bodies.forEach(it -> queue.publish(Bytes.latin1(it), "", MessageDetails.NONE));
     var unused = round(DRAINED);
 
     assertThat(items()).isEqualTo(bodies);
@@ -353,9 +518,9 @@ class IntakeTest {
     return items(false);
   }
 
-  private List<String> items(boolean trimsNewline) {
+  private List<String> items(boolean cleans) {
     List<String> items = new ArrayList<>();
-    try (ItemCursor cursor = MessageLog.peek(path, trimsNewline)) {
+    try (ItemCursor cursor = MessageLog.peek(path, cleans)) {
       cursor.watchedBy(item -> items.add(item.body().latin1())).drain();
     }
     return items;

@@ -1,17 +1,30 @@
 package io.gleaner.coordinator.messages;
 
 import io.gleaner.item.Bytes;
+import io.gleaner.queue.MessageDetails;
 import io.gleaner.queue.SourceQueue;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Consumer;
 
 /** A queue in memory, with a clock that advances only while its user waits. */
 final class MemorySource implements SourceQueue {
-  private static final int BATCH = 2;
+  /** The body of a message that ends the connection which it is sent to. */
+  static final String UNREADABLE = "unreadable";
+
+  /** How often each body was sent to a consumer. */
+  final Map<String, Integer> deliveries = new HashMap<>();
+
+  /** The windows that consumers have asked for. */
+  final List<Integer> windows = new ArrayList<>();
+
+  /** The most messages that arrive together. */
+  int batch = 2;
 
   final Deque<Message> ready = new ArrayDeque<>();
   final List<Message> held = new ArrayList<>();
@@ -27,18 +40,29 @@ final class MemorySource implements SourceQueue {
   Consumer<String> before = step -> {};
 
   void publish(String body, String id) {
-    ready.add(new Message(0, Bytes.utf8(body), id, false, false));
+    publish(Bytes.utf8(body), id, MessageDetails.NONE);
+  }
+
+  void publish(Bytes body, String id, MessageDetails details) {
+    ready.add(new Message(0, body, id, details, false, false));
   }
 
   void publishEnd() {
-    ready.add(new Message(0, Bytes.EMPTY, "", false, true));
+    ready.add(new Message(0, Bytes.EMPTY, "", MessageDetails.NONE, false, true));
+  }
+
+  /** Marks the waiting messages as redelivered, as a look at them in the management page does. */
+  void lookAt() {
+    held.addAll(ready);
+    ready.clear();
+    requeue();
   }
 
   /** Puts the unacknowledged messages back at the front. */
   void requeue() {
     while (!held.isEmpty()) {
       Message it = held.remove(held.size() - 1);
-      ready.addFirst(new Message(0, it.body(), it.id(), true, it.isEnd()));
+      ready.addFirst(new Message(0, it.body(), it.id(), it.details(), true, it.isEnd()));
     }
   }
 
@@ -57,14 +81,20 @@ final class MemorySource implements SourceQueue {
   public Subscription subscribe(int window) {
     before.accept("subscribe");
     ownConsumers++;
+    windows.add(window);
     return new Subscription() {
       private boolean cancelled;
 
       @Override
       public List<Message> poll(Duration timeout) {
         before.accept("poll");
-        while (!cancelled && held.size() < BATCH && !ready.isEmpty()) {
+        int room = Math.min(batch, windows.get(windows.size() - 1));
+        while (!cancelled && held.size() < room && !ready.isEmpty()) {
+          deliveries.merge(ready.element().body().latin1(), 1, Integer::sum);
           held.add(ready.remove());
+        }
+        if (held.stream().anyMatch(it -> it.body().latin1().equals(UNREADABLE))) {
+          throw new UnreadableMessageException("q", "bad header", null);
         }
         nanos += held.isEmpty() ? timeout.toNanos() : 0;
         before.accept("delivered");
@@ -86,6 +116,13 @@ final class MemorySource implements SourceQueue {
       @Override
       public boolean isDrained() {
         return cancelled;
+      }
+
+      @Override
+      public void resume(int next) {
+        before.accept("resume");
+        windows.add(next);
+        cancelled = false;
       }
 
       @Override

@@ -171,7 +171,7 @@ class FromQueueServersIT {
     Files.delete(log);
     refused(fill(" --update"), "is missing");
     assertThat(log).doesNotExist();
-    Files.writeString(log, whole.replace("{\"body\":\"b\"}\n", ""));
+    Files.writeString(log, whole.replaceFirst("\\{\"body\":\"b\".*\n", ""));
     refused(fill(" --update"), "is shorter");
     Files.writeString(log, whole.substring(0, whole.indexOf("{\"event\":\"end\"")));
     refused(fill(" --update"), "is shorter");

@@ -37,6 +37,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 /** A program that fills the Job "j" from a queue until the end message, and dies at one step. */
 record KilledFiller(Step fatal) implements Caller, ServerConnector {
@@ -156,7 +157,7 @@ record KilledFiller(Step fatal) implements Caller, ServerConnector {
 
       @Override
       public Subscription subscribe(int window) {
-        return new Watched(KilledFiller.this, queue.subscribe(window));
+        return new Watched(KilledFiller.this, queue.subscribe(window), new AtomicBoolean());
       }
 
       @Override
@@ -166,13 +167,17 @@ record KilledFiller(Step fatal) implements Caller, ServerConnector {
     };
   }
 
-  private record Watched(KilledFiller filler, SourceQueue.Subscription messages)
+  private record Watched(
+      KilledFiller filler, SourceQueue.Subscription messages, AtomicBoolean hasEndMessage)
       implements SourceQueue.Subscription {
     @Override
     public List<SourceQueue.Message> poll(Duration timeout) {
       List<SourceQueue.Message> batch = messages.poll(timeout);
       if (!batch.isEmpty()) {
         filler.reached(Step.RECEIVED);
+      }
+      if (batch.stream().anyMatch(SourceQueue.Message::isEnd)) {
+        hasEndMessage.set(true);
       }
       return batch;
     }
@@ -187,12 +192,19 @@ record KilledFiller(Step fatal) implements Caller, ServerConnector {
     @Override
     public void cancel() {
       messages.cancel();
-      filler.reached(Step.CANCELLED);
+      if (hasEndMessage.get()) {
+        filler.reached(Step.CANCELLED);
+      }
     }
 
     @Override
     public boolean isDrained() {
       return messages.isDrained();
+    }
+
+    @Override
+    public void resume(int window) {
+      messages.resume(window);
     }
 
     @Override

@@ -32,6 +32,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 
@@ -41,7 +42,8 @@ import java.util.function.LongConsumer;
  *
  * <p>Progress is recorded in the ledger as a high-water mark: the number of items that the broker
  * has confirmed. If the process is killed, another filler with the same input resumes from the
- * mark. An item may then be published twice, which is harmless, but is never skipped.
+ * mark. An item may then be published twice, which is harmless, but is never skipped. The input
+ * must also have the {@link AnnouncedItems} beyond the mark, which may have run.
  *
  * <p>A Job that sorts its items does not publish them by ascending index. Its mark therefore covers
  * the whole list from the start, and only the seal shows that all items are published. The same
@@ -227,7 +229,8 @@ public final class Filler {
    * For a sealed or refreshed Job, the input must have exactly those items.
    */
   public void requireSameInput() {
-    HighWaterMark known = planned.orElse(mark);
+    HighWaterMark known =
+        planned.orElseGet(() -> sealed ? mark : AnnouncedItems.orLater(session, mark));
     try (ItemCursor cursor = input.items()) {
       ItemDigest unused = known.check(mark.items() == 0 ? cursor : cursor.watchedBy(this::count));
       if ((planned.isPresent() || sealed) && cursor.next() != null) {
@@ -401,48 +404,72 @@ public final class Filler {
     }
     try (ItemCursor cursor = input.bufferedItems();
         ItemPublisher publisher = publisher()) {
-      ItemDigest digest = mark.check(cursor);
+      ItemDigest read = new ItemDigest();
+      ItemDigest digest = mark.check(cursor.watchedBy(item -> read.add(item.body())));
       try {
-        return publish(cursor, digest, publisher);
+        return publish(cursor, read, digest, publisher);
       } finally {
         confirmed = Math.max(confirmed, publisher.confirmedBelow());
       }
     }
   }
 
-  private FillResult publish(ItemCursor cursor, ItemDigest digest, ItemPublisher publisher) {
+  private FillResult publish(
+      ItemCursor cursor, ItemDigest read, ItemDigest published, ItemPublisher publisher) {
     // Skip items that have finished since an earlier pass, so that they take no room in a full
     // queue.
     BitSet settled = session.read(LedgerReading::settled);
     unconfirmed.clear();
-    boolean ended;
-    do {
-      WorkItem item = cursor.next();
-      if (returnCheck.isDone()) {
-        Background.result(returnCheck);
-      }
-      ended = item == null;
-      if (item != null) {
-        if (item.index() >= LedgerSpec.MAX_ITEMS) {
-          throw GleanerException.configuration(
-              ("The input has more than %s items, the maximum for one job. Job %s has taken"
-                      + " that many and cannot finish: delete it, and split the input among several"
-                      + " jobs.")
-                  .formatted(LedgerSpec.MAX_ITEMS, session.job()));
+    AtomicBoolean stopped = new AtomicBoolean();
+    Consumer<WorkItem> publish =
+        item -> {
+          if (stopped.get()) {
+            return;
+          }
+          if (item.index() >= confirmed && !settled.get(Math.toIntExact(item.index()))) {
+            publisher.publish(item);
+          }
+          published.add(item.body());
+          itemsRead = published.count();
+          moveMark(published, publisher);
+          stopped.set(!retry.stopToken().pause(Duration.ZERO));
+        };
+    Runnable markAll = () -> markAll(published, publisher);
+    WorkItem item;
+    try (AnnouncedItems announced = new AnnouncedItems(session, read, publish, markAll)) {
+      do {
+        item = cursor.next();
+        if (returnCheck.isDone()) {
+          Background.result(returnCheck);
         }
-        if (item.index() >= confirmed && !settled.get(Math.toIntExact(item.index()))) {
-          publisher.publish(item);
+        if (item != null) {
+          requireRoomFor(item);
+          announced.add(item);
         }
-        digest.add(item.body());
-        itemsRead = digest.count();
-        moveMark(digest, publisher);
-      }
-    } while (!ended && retry.stopToken().pause(Duration.ZERO));
-    publisher.flush();
-    if (digest.count() > mark.items()) {
-      advance(digest.mark());
+      } while (item != null && !stopped.get());
+      announced.finish();
     }
-    return new FillResult(digest.count(), ended);
+    markAll.run();
+    return new FillResult(published.count(), !stopped.get());
+  }
+
+  private void requireRoomFor(WorkItem item) {
+    if (item.index() >= LedgerSpec.MAX_ITEMS) {
+      throw GleanerException.configuration(
+          ("The input has more than %s items, the maximum for one job. Job %s has taken"
+                  + " that many and cannot finish: delete it, and split the input among several"
+                  + " jobs.")
+              .formatted(LedgerSpec.MAX_ITEMS, session.job()));
+    }
+  }
+
+  /** Waits until the broker has confirmed all published items, and moves the mark past them. */
+  private void markAll(ItemDigest published, ItemPublisher publisher) {
+    publisher.flush();
+    unconfirmed.clear();
+    if (published.count() > mark.items()) {
+      advance(published.mark());
+    }
   }
 
   /**

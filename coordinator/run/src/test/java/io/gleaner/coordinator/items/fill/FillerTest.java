@@ -7,6 +7,7 @@ import io.gleaner.coordinator.concurrent.StopSignal;
 import io.gleaner.coordinator.concurrent.StopToken;
 import io.gleaner.coordinator.concurrent.StoppedException;
 import io.gleaner.coordinator.input.FileItemSource;
+import io.gleaner.coordinator.input.ItemCursor;
 import io.gleaner.coordinator.input.ItemCut;
 import io.gleaner.coordinator.input.ItemFormat;
 import io.gleaner.coordinator.input.ItemSource;
@@ -36,6 +37,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalLong;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -261,6 +264,34 @@ class FillerTest {
     }
     assertThat(stage.server.state().total).isEqualTo(2_500);
     assertThat(stage.server.state().mark).isEqualTo(2_500);
+  }
+
+  @Test
+  void the_mark_covers_all_items_while_the_input_pauses() {
+    try (JobSession session = stage.open("a")) {
+      ItemSource twenty = MemoryServers.input(20);
+      ItemSource pausing =
+          new ItemSource() {
+            @Override
+            public ItemCursor items() {
+              ItemCursor items = twenty.items();
+              return () -> {
+                WorkItem item = items.next();
+                if (item == null) {
+                  Awaitility.await().until(() -> session.summary().mark() == 20);
+                }
+                return item;
+              };
+            }
+
+            @Override
+            public OptionalLong total() {
+              return OptionalLong.empty();
+            }
+          };
+
+      assertThat(stage.filler(session, pausing).fill(true).items()).isEqualTo(20);
+    }
   }
 
   @Test
