@@ -148,6 +148,10 @@ public final class MemoryLedgerServer {
       quietBefore = quiescent(before);
       applied = rules.apply(before, uid, request, server());
       state = applied.state();
+      if (!before.uid.isEmpty() && state.uid.isEmpty()) {
+        // The streams are deleted with their Job.
+        streams.clear();
+      }
       mostLeases = Math.max(mostLeases, state.leases.size());
       quietAfter = quiescent(state);
       lost = repliesLost;

@@ -109,6 +109,8 @@ public enum StateEntry {
   SET_ASIDE("set-aside", SYNCED, "the files of Jobs with results that the ledger does not know"),
   SAVED_RESULTS("saved-results", SYNCED, "the results of the last five Jobs that a redo replaced"),
   SUSPENDED("suspended", NOTE, "the uid of a suspended Job, until its successor is suspended"),
+  TOLD_OF_ROUNDS(
+      "told-of-rounds", HINT, "a mark that a fill has said that it prints earlier rounds"),
   KEY_COLUMNS("key-columns", CHECKED_NOTE, "the columns that name the rows of a table"),
   STORED_RUN("run.json", HINT, "the command line of the last run"),
   CALL("call", HINT, "the digest of an unnamed run's command line"),

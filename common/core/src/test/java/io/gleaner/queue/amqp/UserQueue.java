@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import java.util.function.Supplier;
+import org.awaitility.Awaitility;
 import org.jspecify.annotations.Nullable;
 
 /** A queue of a user's, as its producers see it. Each call has a connection of its own. */
@@ -37,6 +38,21 @@ public record UserQueue(String broker, String name) implements AutoCloseable {
 
   public void publishEnd() {
     send(List.of(""), /* withIds= */ false, Map.of("gleaner-end", true));
+  }
+
+  /**
+   * Publishes a message whose headers exceed the largest frame. The broker accepts only one that
+   * fits, so it is dead-lettered into this queue, which adds a header.
+   */
+  public void publishUnreadable() {
+    long before = waiting();
+    Map<String, Object> arguments =
+        Map.of("x-message-ttl", 1, "x-dead-letter-exchange", "", "x-dead-letter-routing-key", name);
+    try (UserQueue retry = declare(broker, false, arguments)) {
+      int frameMax = ask(channel -> channel.getConnection().getFrameMax());
+      retry.send(List.of("unreadable"), false, Map.of("trace", "x".repeat(frameMax - 100)));
+      Awaitility.await().until(() -> waiting() > before);
+    }
   }
 
   private void send(List<String> bodies, boolean withIds, @Nullable Map<String, Object> headers) {

@@ -7,11 +7,13 @@ import io.gleaner.coordinator.input.ItemCursor;
 import io.gleaner.coordinator.input.ItemDigest;
 import io.gleaner.coordinator.input.ItemDigest.HighWaterMark;
 import io.gleaner.coordinator.input.Spool;
+import io.gleaner.coordinator.job.description.JobParameters;
 import io.gleaner.coordinator.job.session.JobFiles;
 import io.gleaner.coordinator.job.session.JobSession;
 import io.gleaner.coordinator.job.session.PlanNote;
 import io.gleaner.coordinator.job.session.ResultSources;
 import io.gleaner.coordinator.job.sources.Role;
+import io.gleaner.coordinator.messages.JobMessages;
 import io.gleaner.coordinator.plan.ItemNumbering;
 import io.gleaner.coordinator.results.collect.ResultCheck;
 import io.gleaner.coordinator.results.output.Results;
@@ -67,7 +69,11 @@ record Comparison(
     resultFile.ifPresent(results::name);
     options.requireResults(
         new ResultCheck(session, results).findLost(),
-        results.log().numbering().equals(ItemNumbering.SAME));
+        results.log().numbering().equals(ItemNumbering.SAME),
+        () ->
+            JobParameters.takesMessages(session.spec())
+                ? " " + JobMessages.adviceOnLostFiles(session)
+                : "");
   }
 
   /** Copies the given list, or else the stored one, to a file. */
@@ -93,6 +99,12 @@ record Comparison(
   }
 
   private ItemCursor openList() {
+    if (input.messages().isPresent()) {
+      return input
+          .messages()
+          .get()
+          .readAfter(session, files, refreshes() && options.work().wantsOutput());
+    }
     if (session != null && input.isLeftOut()) {
       if (refreshes()
           && results.log().numbering().equals(ItemNumbering.SAME)
@@ -126,7 +138,8 @@ record Comparison(
   Revision revise(NewList list, List<String> changes) {
     Revision.Past past =
         session == null
-            ? new Revision.Past(files, results.log(), List.of(), new BitSet(), Set.of())
+            ? new Revision.Past(
+                files, results.log(), List.of(), new BitSet(), Set.of(), new BitSet())
             : new Revision.Past(
                 files,
                 results.log(),
@@ -134,7 +147,8 @@ record Comparison(
                 unstored(session, list),
                 changes.isEmpty() && !hasChangedSourceFile()
                     ? begunRedo(session.summary())
-                    : Set.of());
+                    : Set.of(),
+                input.messages().map(MessageList::repeated).orElseGet(BitSet::new));
     return new Revision(
         past,
         list,

@@ -2,6 +2,7 @@ package io.gleaner.coordinator.control;
 
 import io.gleaner.coordinator.items.fill.LostItemsCheck;
 import io.gleaner.coordinator.job.session.JobSession;
+import io.gleaner.coordinator.messages.GivenUpMessages;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.ledger.ItemState;
 import io.gleaner.ledger.JobSummary;
@@ -12,14 +13,16 @@ import java.util.Collection;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * The result of cancelling some items of a Job.
  *
  * @param items the items' indexes, by the state in which they were found
  * @param tooLate true if some of the items are unfinished, but the Job had ended
+ * @param givenUp the items that are messages, and that no later round runs
  */
-public record ItemCancellation(Map<ItemState, BitSet> items, boolean tooLate) {
+public record ItemCancellation(Map<ItemState, BitSet> items, boolean tooLate, BitSet givenUp) {
   /** Limits the time for which one request keeps Redis from serving the workers. */
   private static final int MAX_ITEMS_PER_REQUEST = 1_000;
 
@@ -48,7 +51,28 @@ public record ItemCancellation(Map<ItemState, BitSet> items, boolean tooLate) {
                 && (state == ItemState.RUNNING || state == ItemState.WAITING);
       }
     }
-    return new ItemCancellation(items, tooLate);
+    Optional<GivenUpMessages> messages = GivenUpMessages.of(session);
+    return messages.isPresent()
+        ? giveUp(messages.get(), items)
+        : new ItemCancellation(items, tooLate, new BitSet());
+  }
+
+  /** A message is given up in whatever state it is, and also if its Job has ended. */
+  private static ItemCancellation giveUp(GivenUpMessages messages, Map<ItemState, BitSet> items) {
+    JobSummary job = messages.session().summary();
+    BitSet givenUp = new BitSet();
+    items.forEach((state, indexes) -> givenUp.or(state == ItemState.DONE ? new BitSet() : indexes));
+    if (job.total() >= 0) {
+      // The further items were added by others, and are no messages.
+      givenUp.clear((int) job.mark(), Integer.MAX_VALUE);
+    }
+    messages.add(givenUp);
+    messages.requireSeenByNextRound();
+    items.values().forEach(indexes -> indexes.andNot(givenUp));
+    items.values().removeIf(BitSet::isEmpty);
+    boolean unfinished =
+        items.containsKey(ItemState.RUNNING) || items.containsKey(ItemState.WAITING);
+    return new ItemCancellation(items, job.ended() && unfinished, givenUp);
   }
 
   private static GleanerException unknown(JobSummary job, long index) {

@@ -3,18 +3,23 @@ package io.gleaner.coordinator.control;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.gleaner.coordinator.concurrent.StopSignal;
 import io.gleaner.coordinator.items.fill.Republisher;
+import io.gleaner.coordinator.job.description.JobParameters;
 import io.gleaner.coordinator.job.session.JobSession;
 import io.gleaner.coordinator.job.session.LastSeen;
+import io.gleaner.coordinator.job.session.LaterRound;
 import io.gleaner.coordinator.job.session.QueueAccess;
+import io.gleaner.coordinator.messages.GivenUpMessages;
 import io.gleaner.coordinator.service.objects.ObjectKey;
 import io.gleaner.coordinator.terminal.Texts;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.ledger.JobSummary;
 import io.gleaner.ledger.LedgerReading.PendingStep;
 import io.gleaner.ledger.LedgerReply;
+import io.gleaner.ledger.LedgerSpec;
 import io.gleaner.ledger.Phase;
 import io.gleaner.queue.amqp.QueueType;
 import java.time.Duration;
+import java.util.BitSet;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -37,9 +42,65 @@ public record JobRetry(JobServers servers, QueueType type) {
    * sentence that says what happened.
    */
   public String retry(List<Long> indexes) {
+    StopSignal never = new StopSignal();
+    if (servers
+        .summary("retry", never)
+        .filter(it -> JobParameters.takesMessages(it.spec()))
+        .isPresent()) {
+      try (JobSession session = servers.session("retry", never)) {
+        GivenUpMessages messages = new GivenUpMessages(session);
+        return indexes.isEmpty() ? retryAllBut(messages) : takeBack(messages, indexes);
+      }
+    }
     if (!indexes.isEmpty()) {
       requireFailed(indexes);
     }
+    return putBack(indexes);
+  }
+
+  /** Retries the failed messages that are not given up. */
+  private String retryAllBut(GivenUpMessages messages) {
+    BitSet givenUp = messages.items();
+    if (givenUp.isEmpty()) {
+      return putBack(List.of());
+    }
+    BitSet failed = messages.session().failedItems();
+    failed.andNot(givenUp);
+    // No item has this index, whereas an empty list would mean all of them.
+    String outcome = putBack(failed.isEmpty() ? List.of(LedgerSpec.MAX_ITEMS) : indexesIn(failed));
+    // A Job that had ended has not cancelled the messages that were given up while they waited.
+    LedgerReply unused = messages.session().cancel(indexesIn(givenUp));
+    return outcome + " To take back a message that is given up, name its number.";
+  }
+
+  private static List<Long> indexesIn(BitSet items) {
+    return items.stream().asLongStream().boxed().toList();
+  }
+
+  /** Retries these messages. Those that the Job cannot run now are left to the next round. */
+  private String takeBack(GivenUpMessages messages, List<Long> indexes) {
+    JobSession session = messages.session();
+    Set<Long> givenUp = messages.all();
+    requireFailed(indexes.stream().filter(index -> !givenUp.contains(index)).toList());
+    messages.takeBack(indexes.stream().filter(givenUp::contains).toList());
+    messages.requireSeenByNextRound();
+    Set<Long> inJob = new HashSet<>(indexesIn(session.failedItems()));
+    inJob.addAll(session.read(ledger -> ledger.indexesAwaiting(PendingStep.CANCEL)));
+    boolean roundFollows = LaterRound.read(session).isPresent();
+    List<Long> now =
+        indexes.stream()
+            .filter(index -> !roundFollows && (inJob.contains(index) || !givenUp.contains(index)))
+            .toList();
+    String later =
+        "the next round will run %s again."
+            .formatted(Texts.count(indexes.size() - now.size(), "message"));
+    if (now.isEmpty()) {
+      return later;
+    }
+    return putBack(now) + (now.size() < indexes.size() ? " Besides, " + later : "");
+  }
+
+  private String putBack(List<Long> indexes) {
     if (servers.haveApplied()) {
       return askCoordinator(indexes);
     }

@@ -13,6 +13,8 @@ import io.gleaner.coordinator.job.session.JobSession;
 import io.gleaner.coordinator.messages.JobMessages;
 import io.gleaner.coordinator.messages.MessageSource;
 import io.gleaner.coordinator.messages.RoundDecision;
+import io.gleaner.coordinator.standstill.WatchedJob;
+import io.gleaner.coordinator.watch.progress.JobMetrics;
 import io.gleaner.endpoint.Endpoints;
 import io.gleaner.endpoint.ServerUri;
 import io.gleaner.failure.FrontEnd;
@@ -21,12 +23,18 @@ import io.gleaner.failure.Remedy;
 import io.gleaner.item.Bytes;
 import io.gleaner.ledger.JobSummary;
 import io.gleaner.ledger.LedgerSpec;
+import io.gleaner.metrics.MetricsServer;
 import io.gleaner.notation.JobName;
+import io.gleaner.settings.MetricsOptions;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.BitSet;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** The list of a run or a fill whose items are the messages of a queue. Close it after the run. */
@@ -38,6 +46,7 @@ public final class MessageList implements ListInput, AutoCloseable {
   private InputRule rule;
   private Optional<Duration> deadline = Optional.empty();
   private Consumer<Bytes> firstItem = body -> {};
+  private Function<Supplier<List<WatchedJob>>, @Nullable MetricsServer> metrics = job -> null;
   private @Nullable JobMessages messages;
 
   /**
@@ -58,6 +67,12 @@ public final class MessageList implements ListInput, AutoCloseable {
   public MessageList whenFirstItem(Consumer<Bytes> listener) {
     firstItem = listener;
     return this;
+  }
+
+  /** Serves the metrics of a later round, which is taken before its Job is opened. */
+  public void serveMetrics(MetricsOptions options) {
+    JobMetrics text = new JobMetrics();
+    metrics = job -> options.serve(() -> text.text(job.get()));
   }
 
   /** Throws a configuration error unless both the Job and the input take messages, or neither. */
@@ -200,12 +215,46 @@ public final class MessageList implements ListInput, AutoCloseable {
     rule = stored;
   }
 
-  /** A dry run has not locked the log, and gets only the messages that are in it. */
+  /** Returns the messages that the log has now, for a dry run, which has not locked it. */
   @Override
   public ItemCursor read(boolean hasResults) {
-    return messages == null
-        ? JobMessages.peek(source.log(), rule)
-        : messages.readAll(rule, deadline);
+    return JobMessages.peek(source.log(), rule, /* latestOnly= */ false);
+  }
+
+  /**
+   * Completes the round, and returns the list of the Job that follows that of the session. A dry
+   * run gets only the messages that are in the log.
+   *
+   * @param latestOnly whether only the last of equal messages is an item
+   */
+  ItemCursor readAfter(@Nullable JobSession session, JobFiles files, boolean latestOnly) {
+    JobMessages log = messages;
+    if (log == null || session == null) {
+      return JobMessages.peek(source.log(), rule, latestOnly);
+    }
+    log.takeLaterRound(session, deadline, metrics);
+    log.settleGivenUp(session, files);
+    return log.readAll(rule, latestOnly);
+  }
+
+  /** Returns the positions in that list that must run although an equal item has. */
+  BitSet repeated() {
+    return messages == null ? new BitSet() : messages.repeated();
+  }
+
+  /** Returns whether that list has other messages than the Job, even if they look alike. */
+  boolean hasOtherList() {
+    return locked().hasOtherList();
+  }
+
+  /** Keeps what users have given up in a Job that a redo replaces. */
+  void settleGivenUp(ReplacedJob existing) {
+    locked().settleGivenUp(existing.session(), existing.files());
+  }
+
+  /** Completes the Job that has been opened for an input, if that has messages. */
+  static void noteOpened(ListInput input, JobSession session) {
+    input.messages().ifPresent(list -> list.locked().noteOpened(session));
   }
 
   @Override

@@ -82,9 +82,12 @@ public record NamedJobHome(
       LedgerSpec asked = request.spec().apply(earlier);
       LedgerSpec spec = here.map(it -> it.recordIn(asked)).orElse(asked);
       queue.createFor(servers.job(), calls);
-      return servers.clearKilledRun(
-          JobSession.open(
-              calls, servers.job(), spec, request.newCommand(), servers.caller().holder()));
+      JobSession session =
+          servers.clearKilledRun(
+              JobSession.open(
+                  calls, servers.job(), spec, request.newCommand(), servers.caller().holder()));
+      request.whenOpen().accept(session);
+      return session;
     }
 
     /**

@@ -56,7 +56,12 @@ final class Refill implements AutoCloseable {
 
   /** Returns the request that opens the Job. If it is refused, the existing Job stays as it was. */
   RunRequest request(QueueType type) {
-    return new RunRequest(ROLE, type, /* newCommand= */ false, this::prepare);
+    return new RunRequest(
+        ROLE,
+        type,
+        /* newCommand= */ false,
+        this::prepare,
+        session -> MessageList.noteOpened(input, session));
   }
 
   /** Returns the settings that the name had before this fill, if it had a Job. */
@@ -171,6 +176,7 @@ final class Refill implements AutoCloseable {
   private InputRule startAnew(RerunInquiry inquiry, QueueAccess queue) {
     if (input.messages().isPresent()) {
       MessageList messages = input.messages().get();
+      messages.settleGivenUp(inquiry.existing());
       return startAnew(inquiry.existing(), queue, input.wantedRule(), /* hasItems= */ true)
           .withMessages(messages.mark());
     }

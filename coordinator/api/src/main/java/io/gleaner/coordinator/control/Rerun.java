@@ -72,7 +72,11 @@ public final class Rerun {
   /** Returns the request that opens the Job. If it is refused, the existing Job stays as it was. */
   public RunRequest request(JobServers servers, String role, QueueType type) {
     return new RunRequest(
-        role, type, options.newCommand(), earlier -> spec(prepare(servers, role, earlier)));
+        role,
+        type,
+        options.newCommand(),
+        earlier -> spec(prepare(servers, role, earlier)),
+        session -> MessageList.noteOpened(input, session));
   }
 
   /** Returns the input rule of the Job to open. Every version reads its list as the first did. */
@@ -237,7 +241,11 @@ public final class Rerun {
                 options.mode() != Mode.REFRESH,
                 startsAnew ? "" : session.spec().lineage(session.uid()),
                 kept.doneOutsideLedger(),
-                startsAnew ? "" : session.provenance().inheritance(),
+                // Messages are expected to outlive deployments, so only one round's workers must
+                // agree.
+                startsAnew || input.messages().isPresent()
+                    ? ""
+                    : session.provenance().inheritance(),
                 isRedo,
                 input.messages().map(MessageList::mark).orElse(MessageMark.NONE),
                 rule.zones());
@@ -293,7 +301,10 @@ public final class Rerun {
             ? !job.ended() || (job.view().phase() == Phase.COMPLETE && job.failed() == 0)
             : (!job.ended() && hasRunningWork)
                 || (foreignWorkers && session.provenance().usesNumbers());
-    return sameList && wanted && SpecDifference.isNone(session.spec(), spec(rule));
+    return sameList
+        && wanted
+        && input.messages().filter(MessageList::hasOtherList).isEmpty()
+        && SpecDifference.isNone(session.spec(), spec(rule));
   }
 
   private void leave(

@@ -23,6 +23,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
 
 /**
  * What a run or a fill wants of the results that its Job's name already has.
@@ -194,8 +195,9 @@ public record RerunOptions(
    * and the user has not asked for that.
    *
    * @param numbered whether the ledger has the whole list, so that the gap names positions in it
+   * @param otherWay returns further sentences for the error, each after a space
    */
-  void requireResults(ResultGap gap, boolean numbered) {
+  void requireResults(ResultGap gap, boolean numbered, Supplier<String> otherWay) {
     boolean refreshes = mode == Mode.REFRESH;
 
     boolean named =
@@ -207,13 +209,14 @@ public record RerunOptions(
       return;
     }
     throw GleanerException.configuration(
-        "Job %s cannot be brought up to date without its earlier results. %s To run those items again, %s."
+        "Job %s cannot be brought up to date without its earlier results. %s To run those items again, %s.%s"
             .formatted(
                 gap.job(),
                 gap.describe(),
                 refreshes && (frontEnd == FrontEnd.RUN || frontEnd == FrontEnd.PYTHON)
                     ? "add --redo missing"
-                    : frontEnd.word(Remedy.REDO_MISSING)));
+                    : frontEnd.word(Remedy.REDO_MISSING),
+                otherWay.get()));
   }
 
   /** Returns the notice that a redo is continued instead of begun. */

@@ -13,6 +13,7 @@ import io.gleaner.coordinator.input.ItemSource;
 import io.gleaner.coordinator.input.Spool;
 import io.gleaner.coordinator.items.fill.Filler;
 import io.gleaner.coordinator.job.description.JobDescription;
+import io.gleaner.coordinator.job.description.JobParameters;
 import io.gleaner.coordinator.job.session.CheckpointPlaces;
 import io.gleaner.coordinator.job.session.JobFiles;
 import io.gleaner.coordinator.job.session.JobNotes;
@@ -217,15 +218,18 @@ public final class JobRun implements AutoCloseable {
             Expectations.aboutVariables(variables, "containers").forUserOf(owner.frontEnd()));
       }
     }
+    // Messages are expected to outlive deployments, so each round begins its own record.
+    boolean isNewRound = JobParameters.takesMessages(job.spec()) && session().opened().created();
     SourceChanges changes =
         ResultSources.compare(
-            files(),
-            session().summary(),
-            sources,
-            newCommand,
-            checkpoints,
-            notes,
-            doubt -> owner.notice(doubt.forUserOf(owner.frontEnd())));
+                files(),
+                session().summary(),
+                sources,
+                newCommand || isNewRound,
+                checkpoints,
+                notes,
+                doubt -> owner.notice(doubt.forUserOf(owner.frontEnd())))
+            .only(role -> !isNewRound);
     notes.write();
     if (newCommand) {
       accepting = failedPipes();

@@ -11,7 +11,9 @@ import io.gleaner.coordinator.input.Spool;
 import io.gleaner.coordinator.job.description.JobParameters;
 import io.gleaner.coordinator.job.session.JobFiles;
 import io.gleaner.coordinator.job.session.JobSession;
+import io.gleaner.coordinator.job.session.LaterRound;
 import io.gleaner.coordinator.messages.RoundDecision.JobState;
+import io.gleaner.coordinator.standstill.WatchedJob;
 import io.gleaner.coordinator.terminal.Texts;
 import io.gleaner.failure.ErrorKind;
 import io.gleaner.failure.FrontEnd;
@@ -21,17 +23,21 @@ import io.gleaner.failure.Remedy;
 import io.gleaner.item.Bytes;
 import io.gleaner.item.WorkItem;
 import io.gleaner.ledger.JobSummary;
+import io.gleaner.metrics.MetricsServer;
 import io.gleaner.notation.JobName;
 import io.gleaner.queue.SourceQueue;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.BitSet;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -54,6 +60,8 @@ public final class JobMessages implements AutoCloseable {
 
   private @Nullable MessageLog log;
   private @Nullable MessageItems items;
+  private @Nullable NextList next;
+  private @Nullable LaterRoundReport report;
 
   /** Prepares to take messages, without touching the log or the queue, which it closes. */
   public JobMessages(
@@ -72,8 +80,23 @@ public final class JobMessages implements AutoCloseable {
   }
 
   /** Returns the items that a log has now, for a caller that takes no messages. */
-  public static ItemCursor peek(Path log, InputRule rule) {
-    return MessageLog.peek(log, rule.cleaned());
+  public static ItemCursor peek(Path log, InputRule rule, boolean latestOnly) {
+    MessageSelection selection =
+        MessageSelection.allBut(MessageLog.peekGivenUp(log).givenUp.leftOutOfNext());
+    if (latestOnly) {
+      try (ItemCursor all = MessageLog.peek(log, rule.cleaned())) {
+        selection = selection.latestOnly(all, Long.MAX_VALUE);
+      }
+    }
+    return selection.of(MessageLog.peek(log, rule.cleaned()));
+  }
+
+  /** Returns the sentences that say how to go on after the files of a Job have been lost. */
+  public static String adviceOnLostFiles(JobSession session) {
+    JobSummary job = session.summary();
+    long later = LaterRound.read(session).map(LaterRound::taken).orElse(0L);
+    return "Logged messages that have failed or have not run: %s. To go on with only new messages, run gleaner delete %s, and move the message log away."
+        .formatted(Texts.number(job.filled() - job.done() + later), job.job());
   }
 
   /**
@@ -90,6 +113,7 @@ public final class JobMessages implements AutoCloseable {
       MessageLog.createPrivate(source.log());
     }
     log = intake().retry().insist(() -> MessageLog.open(source.log()));
+    next = new NextList(log);
     String owner = state().header().map(LogLine.Header::job).orElse(job.value());
     GleanerException.refuseIf(
         !owner.equals(job.value()),
@@ -112,11 +136,12 @@ public final class JobMessages implements AutoCloseable {
     RoundDecision decision = RoundDecision.of(JobState.GONE, state().items() > 0, update, redoAll);
     GleanerException.refuseIf(
         decision == RoundDecision.REFUSE_LOST_JOB,
-        "There is no Job %s, but its message log %s has %s, which may have run already. To take only new messages, move the log away. To run the logged ones again, %s."
+        "There is no Job %s, but its message log %s has %s, which may have run already. %s To take only new messages, move the log away. To run all logged ones again, %s."
             .formatted(
                 job,
                 source.log(),
                 Texts.count(state().items(), "message"),
+                state().describeUnfinished(),
                 frontEnd.word(Remedy.REDO_ALL)));
     if (decision == RoundDecision.NEW_ROUND || state().isRoundOpen()) {
       checkQueue();
@@ -127,7 +152,7 @@ public final class JobMessages implements AutoCloseable {
       log().begin(new LogLine.Header(UUID.randomUUID().toString(), job.value()));
     }
     if (decision == RoundDecision.NEW_ROUND) {
-      openRound();
+      openRound(state().items());
     }
     return mark();
   }
@@ -158,7 +183,9 @@ public final class JobMessages implements AutoCloseable {
       log().write(new LogLine.End(EndReason.JOB_ENDED, -1, 0));
     }
     if (decision == RoundDecision.NEW_ROUND) {
-      openRound();
+      // The mark of an unsealed Job may lack messages, so all that are not done count.
+      long listed = found.total() < 0 ? state().items() - found.spec().keptItems() : found.total();
+      openRound(Math.max(0, listed - found.done()));
     } else if (decision == RoundDecision.SHOW_END) {
       reportWaiting();
     } else if (decision == RoundDecision.RESUME && later > 0) {
@@ -192,9 +219,9 @@ public final class JobMessages implements AutoCloseable {
     return round;
   }
 
-  private void openRound() {
+  private void openRound(long unfinished) {
     if (!state().isRoundOpen()) {
-      log().write(new LogLine.Round(source.queue()));
+      log().write(new LogLine.Round(source.queue(), unfinished));
     }
   }
 
@@ -249,12 +276,41 @@ public final class JobMessages implements AutoCloseable {
   }
 
   /**
-   * Returns the whole log as the list for an update. Reading it completes an open round. No Job
-   * watches that round, and none of its items runs yet, so it is announced and limited here.
+   * Completes an open round for an update, and makes it known on the Job that this process leads.
+   * None of its items runs yet, so it is announced and limited here.
    *
    * @param deadline the Job's deadline, if it has one
+   * @param watcher is given the Job's state, and returns what to close when the round has ended
    */
-  public ItemCursor readAll(InputRule rule, Optional<Duration> deadline) {
+  public void takeLaterRound(
+      JobSession session,
+      Optional<Duration> deadline,
+      Function<Supplier<List<WatchedJob>>, @Nullable MetricsServer> watcher) {
+    InputRule rule = JobParameters.inputRule(session.spec().parameters());
+    long known = state().itemsThrough(rule.messages().round());
+    LaterRoundReport round =
+        new LaterRoundReport(session, state().rounds(), () -> log().syncedItems() - known);
+    report = round;
+    announceRound();
+    StopSignal timeout = deadline.map(StopSignal::new).orElseGet(StopSignal::new);
+    Supplier<Optional<EndReason>> earlyEnd =
+        () -> {
+          round.update();
+          return round.isCancelled()
+              ? Optional.of(EndReason.JOB_ENDED)
+              : Optional.of(EndReason.DEADLINE).filter(it -> timeout.requested());
+        };
+    try (MetricsServer serving = watcher.apply(round::watched)) {
+      items(state().rounds(), rule, new BitSet(), earlyEnd).awaitEnd();
+    } catch (GleanerException e) {
+      // The messages that were logged before the error must not stay unseen.
+      round.update();
+      throw e;
+    }
+    round.close();
+  }
+
+  private void announceRound() {
     if (state().isRoundOpen() && !(source.until() instanceof Until.Drained)) {
       notices.say(
           "round %s takes messages from the queue %s until %s. The new and the failed items run after that. To run them now, stop this and repeat it without %s."
@@ -266,8 +322,45 @@ public final class JobMessages implements AutoCloseable {
                       : "an end message comes",
                   frontEnd == FrontEnd.JAVA ? "untilEndMessage() or untilSilence()" : "--until"));
     }
-    StopSignal timeout = deadline.map(StopSignal::new).orElseGet(StopSignal::new);
-    return items(state().rounds(), rule, timeout::requested, EndReason.DEADLINE).items();
+  }
+
+  /** Writes to the log what users have given up in the Job that is about to be replaced. */
+  public void settleGivenUp(JobSession session, JobFiles files) {
+    next().settleGivenUp(session, files);
+  }
+
+  /**
+   * Returns the list for an update, after {@link #takeLaterRound} and {@link #settleGivenUp}.
+   *
+   * @param latestOnly whether only the last of equal messages is an item
+   */
+  public ItemCursor readAll(InputRule rule, boolean latestOnly) {
+    return next().read(rule, latestOnly).watchedBy(this::showIfFirst);
+  }
+
+  /** Returns the positions in that list that must run although an equal item has. */
+  public BitSet repeated() {
+    return next().repeated();
+  }
+
+  /** Returns whether that list has other messages than the Job, even if they look alike. */
+  public boolean hasOtherList() {
+    return next().differs();
+  }
+
+  /** Completes the Job that this command has created or kept. */
+  public void noteOpened(JobSession session) {
+    next().showGivenUp(session);
+    if (report != null) {
+      LaterRound.remove(session);
+      if (report.isCancelled()) {
+        session.cancel();
+      }
+    }
+  }
+
+  private NextList next() {
+    return Objects.requireNonNull(next, "the log is not locked");
   }
 
   /** Shows the log's first item to a listener, when it is first read. */
@@ -284,27 +377,33 @@ public final class JobMessages implements AutoCloseable {
   /** Opens the items of a Job that this process leads. */
   public ItemSource open(JobSession session, JobFiles files) {
     InputRule rule = JobParameters.inputRule(session.spec().parameters());
-    if (!rule.updated()) {
+    if (!NextList.isStored(rule, files)) {
       return items(
-          rule.messages().round(), rule, () -> session.summary().ended(), EndReason.JOB_ENDED);
+          rule.messages().round(),
+          rule,
+          state().givenUp.leftOutOf(session.uid()),
+          () -> Optional.of(EndReason.JOB_ENDED).filter(it -> session.summary().ended()));
     }
-    GleanerException.refuseIf(
-        !Spool.hasEnd(files.items()),
-        "Job %s was updated, and the list of the messages that it has to run is not in %s. Repeat the command with the state folder of that update."
-            .formatted(job, files.folder().path()));
+    if (!Spool.hasEnd(files.items())) {
+      throw GleanerException.configuration(
+          "Job %s was updated, and the list of the messages that it has to run is not in %s. Repeat the command with the state folder of that update. %s"
+              .formatted(job, files.folder().path(), adviceOnLostFiles(session)));
+    }
     return new Spool(files.items());
   }
 
-  private MessageItems items(int round, InputRule rule, BooleanSupplier mustEnd, EndReason why) {
+  private MessageItems items(
+      int round, InputRule rule, BitSet givenUp, Supplier<Optional<EndReason>> earlyEnd) {
     items =
         new MessageItems(
             log(),
             round,
             rule.cleaned(),
+            MessageSelection.allBut(givenUp),
             this::showIfFirst,
             intake(),
             closed,
-            () -> mustEnd.getAsBoolean() ? Optional.of(why) : Optional.empty());
+            earlyEnd);
     return items;
   }
 

@@ -8,16 +8,21 @@ import io.gleaner.item.Bytes;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
+import java.util.BitSet;
 import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.Locale;
 import java.util.Map;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Converts the lines of a message log to JSON and back. Unknown members are ignored. */
 final class LogFormat {
   /** What every log begins with. */
   static final String BEGINNING = "{\"event\":\"message-log\",\"version\":1,";
+
+  /** What a line with the messages that are given up begins with. */
+  static final String GIVEN_UP = "{\"event\":\"given-up\"";
 
   private static final JsonFactory JSON = new JsonFactory();
 
@@ -40,7 +45,16 @@ final class LogFormat {
       return BEGINNING + text("log", header.log()) + "," + text("job", header.job());
     }
     if (line instanceof LogLine.Round round) {
-      return event("round") + "," + text("queue", round.queue());
+      return event("round")
+          + ","
+          + text("queue", round.queue())
+          + ",\"unfinished\":"
+          + round.unfinished();
+    }
+    if (line instanceof LogLine.GivenUp givenUp) {
+      String items =
+          givenUp.items().stream().mapToObj(Integer::toString).collect(Collectors.joining(" "));
+      return GIVEN_UP + "," + text("job", givenUp.job()) + "," + text("items", items);
     }
     if (line instanceof LogLine.Duplicate duplicate) {
       return event("duplicate") + id(duplicate.id());
@@ -138,7 +152,11 @@ final class LogFormat {
           required(members, "version").equals("1")
               ? new LogLine.Header(required(members, "log"), required(members, "job"))
               : null;
-      case "round" -> new LogLine.Round(required(members, "queue"));
+      case "round" ->
+          new LogLine.Round(
+              required(members, "queue"), Long.parseLong(members.getOrDefault("unfinished", "-1")));
+      case "given-up" ->
+          new LogLine.GivenUp(required(members, "job"), indexesIn(required(members, "items")));
       case "duplicate" -> new LogLine.Duplicate(id);
       case "oversized" ->
           new LogLine.Oversized(
@@ -161,6 +179,18 @@ final class LogFormat {
       case "stopped" -> LogLine.Consumer.STOPPED;
       default -> null;
     };
+  }
+
+  private static BitSet indexesIn(String words) {
+    BitSet indexes = new BitSet();
+    for (String word : words.isEmpty() ? new String[0] : words.split(" ", -1)) {
+      int index = Integer.parseInt(word);
+      if (index < 0) {
+        throw new IllegalArgumentException("negative index");
+      }
+      indexes.set(index);
+    }
+    return indexes;
   }
 
   private static Bytes bodyIn(Map<String, String> members) {

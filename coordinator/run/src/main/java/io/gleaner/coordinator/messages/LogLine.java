@@ -1,14 +1,26 @@
 package io.gleaner.coordinator.messages;
 
 import io.gleaner.item.Bytes;
+import java.util.BitSet;
 
 /** One line of a message log. An id is an empty string if the message had none. */
 sealed interface LogLine {
   /** The first line, which names the log and its Job. */
   record Header(String log, String job) implements LogLine {}
 
-  /** The beginning of a round. */
-  record Round(String queue) implements LogLine {}
+  /**
+   * The beginning of a round.
+   *
+   * @param unfinished how many of the earlier messages had not succeeded, or -1 if it is unknown
+   */
+  record Round(String queue, long unfinished) implements LogLine {}
+
+  /**
+   * All messages that are given up, by their indexes among the log's items.
+   *
+   * @param job the uid of the last Job that ignores this line
+   */
+  record GivenUp(String job, BitSet items) implements LogLine {}
 
   /**
    * A message that is an item.

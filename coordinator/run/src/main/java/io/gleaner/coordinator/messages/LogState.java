@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class LogState {
   final SeenMessages seen = new SeenMessages();
+  final GivenUpHistory givenUp = new GivenUpHistory();
 
   /** The number of items in the log at the end of each round that has ended. */
   private final List<Long> itemsAtEnds = new ArrayList<>();
@@ -37,6 +38,7 @@ final class LogState {
   private static final class Tally {
     final String queue;
     long items;
+    long unfinishedBefore;
     long duplicates;
     long repeats;
     int consumers;
@@ -53,7 +55,7 @@ final class LogState {
     if (header == null || line instanceof LogLine.Header) {
       return header == null && line instanceof LogLine.Header;
     }
-    return (line instanceof LogLine.Round) != isRoundOpen();
+    return line instanceof LogLine.GivenUp || (line instanceof LogLine.Round) != isRoundOpen();
   }
 
   void add(LogLine line) {
@@ -67,6 +69,9 @@ final class LogState {
     } else if (line instanceof LogLine.Round next) {
       rounds++;
       round = new Tally(next.queue());
+      round.unfinishedBefore = next.unfinished() < 0 ? items : next.unfinished();
+    } else if (line instanceof LogLine.GivenUp all) {
+      givenUp.add(all);
     } else if (line instanceof LogLine.Duplicate) {
       round.duplicates++;
     } else if (line instanceof LogLine.Oversized large) {
@@ -173,6 +178,17 @@ final class LogState {
   /** Returns the number of items in the rounds up to this one. */
   long itemsThrough(int number) {
     return hasEnded(number) ? itemsAtEnds.get(number - 1) : items;
+  }
+
+  /** Returns the sentence that says how many messages may not have run, as far as the log knows. */
+  String describeUnfinished() {
+    return round.items + round.unfinishedBefore == 0
+        ? "All of them have run or are given up."
+        : "Up to %s of them may not have run: %s of the last round, and at most %s of earlier ones."
+            .formatted(
+                Texts.number(round.items + round.unfinishedBefore),
+                Texts.number(round.items),
+                Texts.number(round.unfinishedBefore));
   }
 
   long oversized() {

@@ -25,6 +25,7 @@ final class MessageItems implements ItemSource {
   private final MessageLog log;
   private final int round;
   private final boolean cleans;
+  private final MessageSelection selection;
   private final Consumer<WorkItem> listener;
   private final Intake intake;
   private final StopSignal closed;
@@ -49,6 +50,7 @@ final class MessageItems implements ItemSource {
       MessageLog log,
       int round,
       boolean cleans,
+      MessageSelection selection,
       Consumer<WorkItem> listener,
       Intake intake,
       StopSignal closed,
@@ -56,6 +58,7 @@ final class MessageItems implements ItemSource {
     this.log = log;
     this.round = round;
     this.cleans = cleans;
+    this.selection = selection;
     this.listener = listener;
     this.intake = intake;
     this.closed = closed;
@@ -69,8 +72,21 @@ final class MessageItems implements ItemSource {
 
   @Override
   public ItemCursor items() {
-    return new LogCursor(log.path(), log.lines(), this::awaitLines, round, cleans)
+    return selection
+        .of(new LogCursor(log.path(), log.lines(), this::awaitLines, round, cleans))
         .watchedBy(listener);
+  }
+
+  /** Takes the rest of the round without reading it. */
+  void awaitEnd() {
+    for (long offset = 0; total.isEmpty(); ) {
+      offset = awaitLines(offset);
+    }
+    Thread thread;
+    synchronized (this) {
+      thread = taking;
+    }
+    Background.join(thread, Duration.ZERO);
   }
 
   private synchronized long awaitLines(long offset) {
@@ -126,7 +142,7 @@ final class MessageItems implements ItemSource {
 
   @Override
   public OptionalLong total() {
-    return total;
+    return total.stream().map(all -> all - selection.skipped().cardinality()).findAny();
   }
 
   /** Stops the intake, which first logs and acknowledges the messages that it has been sent. */

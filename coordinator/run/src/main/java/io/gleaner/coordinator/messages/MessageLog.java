@@ -1,5 +1,6 @@
 package io.gleaner.coordinator.messages;
 
+import io.gleaner.coordinator.input.InputRule;
 import io.gleaner.coordinator.input.ItemCursor;
 import io.gleaner.disk.AppendChannel;
 import io.gleaner.disk.DiskSpace;
@@ -13,7 +14,10 @@ import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.Arrays;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * The file with a Job's messages, which is their only copy once they are acknowledged. It is locked
@@ -29,6 +33,7 @@ final class MessageLog implements AutoCloseable {
   private long intactLength;
 
   private volatile long syncedLength;
+  private volatile long syncedItems;
 
   private MessageLog(AppendChannel file) {
     this.file = file;
@@ -105,6 +110,7 @@ final class MessageLog implements AutoCloseable {
     }
     file.sync();
     syncedLength = file.length();
+    syncedItems = state.items();
   }
 
   /** Writes the first line of an empty log. */
@@ -159,6 +165,7 @@ final class MessageLog implements AutoCloseable {
       throw e;
     }
     syncedLength = file.length();
+    syncedItems = state.items();
   }
 
   Path path() {
@@ -167,6 +174,19 @@ final class MessageLog implements AutoCloseable {
 
   long syncedLength() {
     return syncedLength;
+  }
+
+  /** Returns the number of items in the synced lines. Any thread may call it. */
+  long syncedItems() {
+    return syncedItems;
+  }
+
+  /** Returns the first {@code count} items, which must be synced. It need not be closed. */
+  ItemCursor firstItems(long count, boolean cleans) {
+    ItemCursor all =
+        new LogCursor(path(), lines(), offset -> syncedLength, Integer.MAX_VALUE, cleans);
+    AtomicLong left = new AtomicLong(count);
+    return () -> left.getAndDecrement() > 0 ? all.next() : null;
   }
 
   /** Returns a reader on the locked channel, because closing another would release the lock. */
@@ -193,6 +213,35 @@ final class MessageLog implements AutoCloseable {
           .closing(() -> close(path, channel));
     } catch (IOException e) {
       throw FileErrors.opening(path, e);
+    }
+  }
+
+  /** Returns the list of a Job that reads it straight from a log, or none if it is another log. */
+  static ItemCursor peekListOf(Path path, InputRule rule, String uid) {
+    LogState known = peekGivenUp(path);
+    return known.header().filter(it -> it.log().equals(rule.messages().log())).isEmpty()
+        ? () -> null
+        : MessageSelection.allBut(known.givenUp.leftOutOf(uid)).of(peek(path, rule.cleaned()));
+  }
+
+  /** Reads only the header of a log, and what is given up. The log must not be open here. */
+  static LogState peekGivenUp(Path path) {
+    LogState state = new LogState();
+    if (!Files.isRegularFile(path) || !Files.isReadable(path)) {
+      return state;
+    }
+    byte[] wanted = Bytes.utf8(LogFormat.GIVEN_UP).array();
+    try (FileChannel channel = FileChannel.open(path)) {
+      for (LineReader lines = new LineReader(path, channel, 0); lines.next(); ) {
+        if (lines.offset() == 0 || Arrays.mismatch(lines.line(), wanted) == wanted.length) {
+          Optional.ofNullable(LogFormat.decode(lines.line()))
+              .filter(state::accepts)
+              .ifPresent(state::add);
+        }
+      }
+      return state;
+    } catch (IOException e) {
+      throw FileErrors.reading(path, e);
     }
   }
 

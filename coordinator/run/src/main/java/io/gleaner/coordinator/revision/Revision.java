@@ -67,13 +67,15 @@ public final class Revision {
    * @param uncollected the results that still wait in the ledger, with the indexes of the log
    * @param unstored the indexes of done items whose results an early release did not keep
    * @param begunRedo the marks of the redo that an unfinished run has begun
+   * @param repeated the positions that a refresh runs again, because a new message asks for that
    */
   public record Past(
       JobFiles files,
       ResultLog log,
       List<ItemResult> uncollected,
       BitSet unstored,
-      Set<String> begunRedo) {}
+      Set<String> begunRedo,
+      BitSet repeated) {}
 
   /**
    * Reads the records and looks at the files.
@@ -103,7 +105,10 @@ public final class Revision {
     this.redo = refresh == null ? Redo.NOTHING : refresh.without(past.begunRedo, list.identities());
     redoMarks.addAll(past.begunRedo);
     redoMarks.addAll(redo.marks(list.identities()));
-    this.policy = refresh == null ? work.updating() : work.refreshing(redo::covers);
+    this.policy =
+        refresh == null
+            ? work.updating()
+            : work.refreshing(at -> redo.covers(at) || past.repeated.get(at));
     Iterator<WorkItem> items = list.items();
     Deque<FileState> surveyed = new ArrayDeque<>();
     this.plan =

@@ -113,7 +113,8 @@ public final class Work {
         position -> false);
   }
 
-  boolean wantsOutput() {
+  /** Returns whether each item has a declared output. */
+  public boolean wantsOutput() {
     return handler.values().has(JobSettings.OUTPUT);
   }
 

@@ -1,5 +1,6 @@
 package io.gleaner.coordinator.standstill;
 
+import io.gleaner.coordinator.job.session.LaterRound;
 import io.gleaner.coordinator.standstill.Facts.Idle;
 import io.gleaner.ledger.JobSummary;
 import io.gleaner.ledger.JobSummary.RegisteredWorker;
@@ -55,6 +56,13 @@ public final class Diagnosis {
         .idle()
         .filter(idle -> !mayBeRunning(job, idle.starts()))
         .flatMap(idle -> ofIdleJob(facts, idle, say));
+  }
+
+  /** Returns why the messages of a later round do not run yet, unless it has been cancelled. */
+  public static Optional<Standstill> of(JobSummary job, LaterRound round) {
+    return round.cancelled()
+        ? Optional.empty()
+        : Optional.of(new Explanations(job).laterRound(round));
   }
 
   /** Finds a worker whose error keeps it from returning an item to a Job that has ended. */

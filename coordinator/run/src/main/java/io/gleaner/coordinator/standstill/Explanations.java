@@ -1,6 +1,7 @@
 package io.gleaner.coordinator.standstill;
 
 import io.gleaner.coordinator.job.description.JobParameters;
+import io.gleaner.coordinator.job.session.LaterRound;
 import io.gleaner.coordinator.standstill.Facts.Idle;
 import io.gleaner.coordinator.terminal.Texts;
 import io.gleaner.ledger.FailingHost;
@@ -180,6 +181,22 @@ record Explanations(JobSummary job) {
                             "%s If you know that it is dead, end the wait with: %s"
                                 .formatted(host.describe(), host.declareDeadCommand()))
                     .collect(Collectors.joining("\n  "))));
+  }
+
+  Standstill laterRound(LaterRound round) {
+    String taken = Texts.count(round.taken(), "message");
+    return round.isBeingTaken(job)
+        ? of(
+            Cause.NOT_SEALED,
+            "job %s has taken %s in round %s. They run once that round has ended, which %s is waiting for.",
+            taken,
+            round.number(),
+            round.holder())
+        : of(
+            Cause.NOT_SEALED,
+            "job %s has taken %s in round %s, which was interrupted before they ran. Repeat its run or fill with --from-queue, and leave --until out to run them now.",
+            taken,
+            round.number());
   }
 
   Standstill notSealed() {

@@ -1,6 +1,7 @@
 package io.gleaner.coordinator.standstill;
 
 import io.gleaner.coordinator.concurrent.StopSignal;
+import io.gleaner.coordinator.job.session.LaterRound;
 import io.gleaner.coordinator.job.session.LedgerCalls;
 import io.gleaner.coordinator.standstill.Facts.Idle;
 import io.gleaner.coordinator.standstill.Facts.Probe;
@@ -60,6 +61,11 @@ public record FactReader(
 
   /** Diagnoses the Job from its summary, its reports of waits, and these further facts. */
   Optional<Standstill> lookAt(JobSummary job, Probe probe) {
+    Optional<LaterRound> round =
+        job.ended() ? streams(it -> LaterRound.read(it, job)) : Optional.empty();
+    if (round.isPresent()) {
+      return Diagnosis.of(job, round.get());
+    }
     Waits waits = Waits.NONE;
     boolean isPaused = job.pausedMillis() > 0 || Diagnosis.isBetweenPauses(job);
     if (isPaused || job.soloWaiters().count() > 0) {

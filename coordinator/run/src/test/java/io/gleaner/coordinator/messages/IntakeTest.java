@@ -505,7 +505,7 @@ class IntakeTest {
         log.begin(new LogLine.Header("id", "j"));
       }
       if (!log.state.isRoundOpen()) {
-        log.write(new LogLine.Round("q"));
+        log.write(new LogLine.Round("q", 0));
       }
       new Intake(source, queue, new RetryLoop(clock, notices), () -> queue.nanos, MAX_IDS)
           .takeRound(log, Optional::empty, () -> {});

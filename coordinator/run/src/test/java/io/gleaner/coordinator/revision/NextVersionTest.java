@@ -212,7 +212,7 @@ class NextVersionTest {
                 ItemSource.of(List.of(items)).items(), draft.folder().file("list"), work, false)) {
       Revision revision =
           new Revision(
-              new Revision.Past(job, log, List.of(), new BitSet(), Set.of()),
+              new Revision.Past(job, log, List.of(), new BitSet(), Set.of(), new BitSet()),
               list,
               work,
               refresh,

@@ -9,6 +9,7 @@ import io.gleaner.coordinator.concurrent.StoppedException;
 import io.gleaner.coordinator.control.ControlPlane;
 import io.gleaner.coordinator.control.JobAttachment;
 import io.gleaner.coordinator.control.JobServers;
+import io.gleaner.coordinator.control.LaterRounds;
 import io.gleaner.coordinator.control.Verdict;
 import io.gleaner.coordinator.items.fill.LostItemsCheck;
 import io.gleaner.coordinator.job.session.JobSession;
@@ -148,6 +149,13 @@ public final class WaitCommand extends CommonOptions implements Callable<Integer
   private void awaitRun(JobServers servers, StopSignal stop) {
     // Starting the embedded servers may have used up the timeout, but they answer at once, so it is
     // not applied to them.
+    Optional<JobSummary> cancelled =
+        new LaterRounds(servers).await(servers.own() ? new StopSignal() : stop);
+    if (cancelled.isPresent()) {
+      context.summarize(cancelled.get(), Verdict.sentence(cancelled.get()));
+      verdict = Verdict.exitCode(cancelled.get());
+      return;
+    }
     try (QueueAccess queue = servers.queue("wait");
         JobAttachment attached = servers.attach("wait", servers.own() ? new StopSignal() : stop)) {
       JobSession session = attached.session();

@@ -7,19 +7,27 @@ import io.gleaner.coordinator.concurrent.StopSignal;
 import io.gleaner.coordinator.control.ItemCancellation;
 import io.gleaner.coordinator.control.JobAttachment;
 import io.gleaner.coordinator.control.JobServers;
+import io.gleaner.coordinator.control.LaterRounds;
 import io.gleaner.coordinator.control.Verdict;
+import io.gleaner.coordinator.job.description.JobParameters;
+import io.gleaner.coordinator.job.session.JobFiles;
 import io.gleaner.coordinator.job.session.JobSession;
+import io.gleaner.coordinator.messages.GivenUpMessages;
 import io.gleaner.coordinator.service.client.ObjectNames;
 import io.gleaner.coordinator.service.objects.Kind;
 import io.gleaner.coordinator.service.objects.ObjectKey;
 import io.gleaner.coordinator.terminal.Texts;
 import io.gleaner.failure.ExitCode;
 import io.gleaner.failure.GleanerException;
+import io.gleaner.item.Bytes;
+import io.gleaner.item.ItemNames;
 import io.gleaner.ledger.JobSummary;
 import io.gleaner.ledger.JobView;
 import io.gleaner.notation.JobName;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -36,6 +44,8 @@ import picocli.CommandLine.Spec;
     },
     footer = {"  gleaner cancel tiles", "  gleaner cancel tiles --item 17 42"})
 public final class CancelCommand extends CommonOptions implements Callable<Integer> {
+  private static final int MAX_SHOWN_LENGTH = 200;
+
   @Mixin private final ClusterOptions cluster = new ClusterOptions();
 
   @Parameters(paramLabel = "NAME", description = "The Job's name.")
@@ -48,7 +58,7 @@ public final class CancelCommand extends CommonOptions implements Callable<Integ
       arity = "1..*",
       split = ",",
       description =
-          "Cancel only the items with these numbers, counted from 1. The other items continue.")
+          "Cancel only the items with these numbers, counted from 1. The other items continue. A message of --from-queue is given up, also if it has failed, and no later round runs it.")
   private final List<Long> numbers = new ArrayList<>();
 
   @Spec
@@ -80,6 +90,12 @@ public final class CancelCommand extends CommonOptions implements Callable<Integ
   }
 
   private void cancelJob(JobServers servers) {
+    if (new LaterRounds(servers).cancel().isPresent()) {
+      context.say(
+          "the open round of job %s is cancelled. %s"
+              .formatted(servers.job(), aboutNextRound(servers)));
+      return;
+    }
     try (JobAttachment attached = attach(servers)) {
       JobSession session = attached.session();
       JobSummary before = session.summary();
@@ -102,7 +118,15 @@ public final class CancelCommand extends CommonOptions implements Callable<Integ
       context.say(
           "job %s is cancelled with %s done%s. To reopen it, run: gleaner retry %s"
               .formatted(servers.job(), Texts.count(after.done(), "item"), stopped, servers.job()));
+      if (JobParameters.takesMessages(after.spec())) {
+        context.say("the job's messages are not given up. " + aboutNextRound(servers));
+      }
     }
+  }
+
+  private static String aboutNextRound(JobServers servers) {
+    return "The next round will run the logged messages that have not succeeded. To give one up, run: gleaner cancel %s --item NUMBER"
+        .formatted(servers.job());
   }
 
   private static void requireActiveOrCancelled(JobSummary job) {
@@ -121,8 +145,32 @@ public final class CancelCommand extends CommonOptions implements Callable<Integ
             Verdict.sentence(session.summary()) + " There is nothing to cancel.");
       }
       result.sentences().forEach(context::say);
+      reportGivenUp(servers, session, result.givenUp());
       code = result.missedAny() ? ExitCode.ERROR : ExitCode.COMPLETE;
     }
+  }
+
+  /** Numbers change with each round, so the user is shown the messages themselves. */
+  private void reportGivenUp(JobServers servers, JobSession session, BitSet items) {
+    if (items.isEmpty()) {
+      return;
+    }
+    Map<Integer, Bytes> bodies =
+        new GivenUpMessages(session).bodies(items, new JobFiles(servers.folder(), session.uid()));
+    ItemNames names = JobFiles.itemNames(servers.folder());
+    for (int index : items.stream().toArray()) {
+      Bytes body = bodies.get(index);
+      context.say(
+          "item %s is given up, and no later round runs it%s"
+              .formatted(
+                  index + 1,
+                  body == null
+                      ? ". Its message is not on this machine."
+                      : ": " + names.name(body, MAX_SHOWN_LENGTH)));
+    }
+    context.say(
+        "to take a message back, find its current number with gleaner dead-letters %1$s, and run: gleaner retry %1$s NUMBER"
+            .formatted(servers.job()));
   }
 
   private static JobAttachment attach(JobServers servers) {

@@ -3,9 +3,11 @@ package io.gleaner.coordinator.cli.manage;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.gleaner.config.StateFolder;
 import io.gleaner.coordinator.cli.context.CommonOptions;
 import io.gleaner.coordinator.job.session.JobFiles;
 import io.gleaner.coordinator.job.session.JobSession;
+import io.gleaner.coordinator.messages.GivenUpMessages;
 import io.gleaner.coordinator.terminal.Texts;
 import io.gleaner.item.ItemNames;
 import io.gleaner.ledger.DeadLetter;
@@ -14,7 +16,9 @@ import io.gleaner.ledger.LedgerReading.NumberedDeadLetter;
 import io.gleaner.notation.JobName;
 import java.time.Instant;
 import java.util.Base64;
+import java.util.BitSet;
 import java.util.List;
+import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -41,20 +45,32 @@ public final class DeadLettersCommand extends CommonOptions implements Runnable 
     locator()
         .reading()
         .attach(
-            job,
-            "dead-letters",
-            attached -> list(attached.session(), JobFiles.itemNames(attached.servers().folder())));
+            job, "dead-letters", attached -> list(attached.session(), attached.servers().folder()));
   }
 
-  private void list(JobSession session, ItemNames names) {
+  private void list(JobSession session, StateFolder folder) {
+    ItemNames names = JobFiles.itemNames(folder);
+    Optional<GivenUpMessages> messages = GivenUpMessages.of(session);
+    BitSet givenUp = messages.map(GivenUpMessages::items).orElseGet(BitSet::new);
     List<NumberedDeadLetter> page;
     do {
       page = session.read(ledger -> ledger.deadLetters(from, 1_000));
       for (NumberedDeadLetter letter : page) {
-        context.println(format == Format.JSON ? json(letter) : row(letter, names));
+        boolean isGivenUp = givenUp.get(Math.toIntExact(letter.index()));
+        context.println(
+            format == Format.JSON
+                ? json(letter, isGivenUp)
+                : row(letter, names) + (isGivenUp ? " (given up)" : ""));
         from = letter.index() + 1;
       }
     } while (!page.isEmpty());
+    for (NumberedDeadLetter letter :
+        messages
+            .map(it -> it.withoutDeadLetter(new JobFiles(folder, session.uid())))
+            .orElse(List.of())) {
+      context.println(
+          format == Format.JSON ? json(letter, /* givenUp= */ true) : row(letter, names));
+    }
   }
 
   private static String row(NumberedDeadLetter numbered, ItemNames names) {
@@ -69,7 +85,7 @@ public final class DeadLettersCommand extends CommonOptions implements Runnable 
             Texts.reason(letter.error(), letter.errorTail()));
   }
 
-  private static String json(NumberedDeadLetter numbered) {
+  private static String json(NumberedDeadLetter numbered, boolean givenUp) {
     DeadLetter letter = numbered.letter();
     ObjectNode json = JsonNodeFactory.instance.objectNode();
     json.put("index", numbered.index()).put("number", numbered.index() + 1);
@@ -77,6 +93,9 @@ public final class DeadLettersCommand extends CommonOptions implements Runnable 
     json.put("itemBase64", Base64.getEncoder().encodeToString(letter.body().array()));
     json.put("attempts", letter.attempts()).put("exitCode", letter.exitCode());
     json.put("error", letter.error()).put("errorTail", letter.errorTail());
+    if (givenUp) {
+      json.put("givenUp", true);
+    }
     ArrayNode failures = json.putArray("failures");
     for (FailedAttempt failure : letter.failures()) {
       ObjectNode one = failures.addObject().put("attempt", failure.attempt());

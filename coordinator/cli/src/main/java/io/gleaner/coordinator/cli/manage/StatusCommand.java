@@ -17,6 +17,7 @@ import io.gleaner.coordinator.control.JobServers;
 import io.gleaner.coordinator.control.RunElsewhereException;
 import io.gleaner.coordinator.job.session.JobFiles;
 import io.gleaner.coordinator.job.session.LastProgress;
+import io.gleaner.coordinator.job.session.LaterRound;
 import io.gleaner.coordinator.job.session.LedgerCalls;
 import io.gleaner.coordinator.job.session.ResultSources;
 import io.gleaner.coordinator.job.sources.SourceRecord;
@@ -46,6 +47,7 @@ import java.util.BitSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -122,6 +124,7 @@ public final class StatusCommand extends CommonOptions implements Runnable {
 
   private void show(JobServers servers) {
     Optional<JobSummary> summary;
+    Optional<LaterRound> round;
     Optional<Provenance> provenance;
     QueueState queue;
     Optional<Standstill> standstill;
@@ -138,7 +141,9 @@ public final class StatusCommand extends CommonOptions implements Runnable {
           summary
               .filter(it -> !servers.areCopied() && context.events() == null)
               .flatMap(servers.facts(ledger, () -> seen)::diagnose);
+      round = summary.flatMap(it -> ledger.streams(streams -> LaterRound.read(streams, it)));
     }
+    summary = summary.map(it -> round.map(open -> open.applyTo(it)).orElse(it));
     if (summary.isEmpty()) {
       servers.requireNotApplied("get", Kind.JOB, Kind.CRON_JOB);
     }
@@ -155,6 +160,19 @@ public final class StatusCommand extends CommonOptions implements Runnable {
     }
     Ownership.elsewhere(servers.folder()).ifPresent(owner -> figures.put("node", owner.node()));
     ListCounts counts = new JobFiles(servers.folder(), summary.get().uid()).counts(summary.get());
+    if (round.isPresent()) {
+      figures
+          .putObject("round")
+          .put("number", round.get().number())
+          .put("taken", round.get().taken());
+      counts =
+          new ListCounts(
+              OptionalLong.empty(),
+              counts.filled(),
+              counts.done(),
+              counts.waiting(),
+              counts.kept());
+    }
     boolean silent = servers.areCopied() && !summary.get().ended();
     Optional<BatchRun> queued = summary.filter(it -> !it.ended()).flatMap(servers::queuedRun);
     queued.ifPresent(run -> figures.put(QUEUED_AS, run.id()));

@@ -220,6 +220,9 @@ public final class FillCommand extends CommonOptions implements Callable<Integer
             flags(),
             context.frontEndOfFill());
     MessageList messages = options.items.messages(job, this, options.results.jsonLines());
+    if (messages != null) {
+      messages.serveMetrics(options.metrics);
+    }
     JobServers servers = locator().shared(job);
     try (messages;
         Fill fill =

@@ -14,6 +14,7 @@ import io.gleaner.coordinator.lifecycle.JobRun;
 import io.gleaner.coordinator.lifecycle.RunEnd;
 import io.gleaner.coordinator.lifecycle.RunOwner;
 import io.gleaner.coordinator.lifecycle.notify.EndNotice.EndListener;
+import io.gleaner.coordinator.messages.GivenUpMessages;
 import io.gleaner.coordinator.results.collect.ResultGap;
 import io.gleaner.coordinator.results.output.Results;
 import io.gleaner.coordinator.watch.progress.EarlyFailures;
@@ -29,6 +30,7 @@ import io.gleaner.ledger.JobSummary;
 import io.gleaner.ledger.LedgerSpec;
 import io.gleaner.metrics.MetricsServer;
 import java.nio.file.Path;
+import java.util.BitSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -188,6 +190,9 @@ abstract class Foreground implements RunOwner {
     boolean ended = verdict == ExitCode.COMPLETE || verdict == ExitCode.JOB_FAILED;
     ExitCode checked = ended && shown ? checkResults(verdict) : verdict;
     ExitCode code = ended ? unlessOversized(checked) : checked;
+    if (verdict == ExitCode.JOB_FAILED && messages != null) {
+      adviseOnFailedMessages();
+    }
     run.finish();
     EndListener listener = options.endListener();
     if (listener == null || !ended) {
@@ -206,6 +211,16 @@ abstract class Foreground implements RunOwner {
     context.sayVerbatim(
         "the --on-end notification could not be delivered. To try again, run: " + again.get());
     return ExitCode.ERROR;
+  }
+
+  private void adviseOnFailedMessages() {
+    BitSet failed = run.session().failedItems();
+    failed.andNot(new GivenUpMessages(run.session()).items());
+    if (!failed.isEmpty()) {
+      context.say(
+          "every later round tries the failed messages again. To give one up, name its number, as in: gleaner cancel %s --item %s"
+              .formatted(run.session().job(), failed.nextSetBit(0) + 1));
+    }
   }
 
   /** Reports the messages that were too large to run, and then returns no code of success. */

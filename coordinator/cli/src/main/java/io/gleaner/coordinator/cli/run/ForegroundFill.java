@@ -1,6 +1,8 @@
 package io.gleaner.coordinator.cli.run;
 
 import io.gleaner.config.JobValues;
+import io.gleaner.config.StateEntry;
+import io.gleaner.config.StateFolder;
 import io.gleaner.coordinator.backend.WorkerBackend;
 import io.gleaner.coordinator.cli.context.CliContext;
 import io.gleaner.coordinator.cli.context.Interruption;
@@ -123,6 +125,7 @@ final class ForegroundFill extends Foreground {
     if (!created) {
       skipEarlierReports();
     }
+    warnOfEarlierRounds();
     FollowedWorkers reports = new FollowedWorkers(context);
     followed = reports;
     RunEnd end = run.follow(this, workers);
@@ -158,6 +161,20 @@ final class ForegroundFill extends Foreground {
     return code;
   }
 
+  /** A program behind the pipe would act on the results of each round again in every later one. */
+  private void warnOfEarlierRounds() {
+    StateFolder folder = run.files().folder();
+    String told = StateEntry.TOLD_OF_ROUNDS.fileName();
+    if (options.items.fromQueue()
+        && options.results.toPipe()
+        && run.session().spec().keptItems() > 0
+        && folder.note(told).isEmpty()) {
+      context.say(
+          "on a pipe, fill --follow prints the results of earlier rounds too, now and in every later round. To get only the new results, use gleaner run --update.");
+      folder.write(told, "yes");
+    }
+  }
+
   private boolean startsWithWorkers() {
     return values.startsWorkers() || frontEnd() == FrontEnd.OVERLAY;
   }
@@ -172,7 +189,7 @@ final class ForegroundFill extends Foreground {
   /** Says that results are older than this command, which does not know what has made them. */
   private Optional<String> earlierResults() {
     return Optional.of(fill.found())
-        .filter(job -> job.doneOfList() > 0 && !fill.continuesRedo())
+        .filter(job -> job.doneOfList() > 0 && !fill.continuesRedo() && !options.items.fromQueue())
         .map(
             job ->
                 "job %s was begun earlier, so only its unfinished items ran. %s"

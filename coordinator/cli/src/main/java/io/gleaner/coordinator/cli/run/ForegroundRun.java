@@ -267,8 +267,7 @@ final class ForegroundRun extends Foreground {
       return batch.get().retrySentence();
     }
     if (options.items.fromQueue()) {
-      return "To try again, repeat the run with --refresh and without --until. To accept messages that can never succeed, add --tolerate-failed-items %s."
-          .formatted(job.failed());
+      return "To try again, repeat the run with --refresh and without --until.";
     }
     if (options.items.mayChange()) {
       return "The same command tries again.";

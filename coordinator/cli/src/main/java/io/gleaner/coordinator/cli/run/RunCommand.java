@@ -146,6 +146,9 @@ public final class RunCommand extends CommonOptions implements Callable<Integer>
     items.fitWorkers(backends.takeMaxArgs(), parallelism.requested());
     work.fit(items);
     messages = items.messages(job, this, options.results.jsonLines());
+    if (messages != null) {
+      messages.serveMetrics(options.metrics);
+    }
     // A redo of the logged messages is a refresh that takes no new round.
     items.refresh |= messages != null && finished.redo().all();
     if (items.refresh || (job != null && JobFiles.wereRefreshed(folder(job)))) {

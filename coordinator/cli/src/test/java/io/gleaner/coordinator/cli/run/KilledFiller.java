@@ -29,6 +29,8 @@ import io.gleaner.item.Chunk;
 import io.gleaner.ledger.redis.UpgradeListener;
 import io.gleaner.notation.JobName;
 import io.gleaner.queue.SourceQueue;
+import io.gleaner.queue.SourceQueue.Depth;
+import io.gleaner.queue.SourceQueue.Subscription;
 import io.gleaner.queue.amqp.QueueType;
 import io.gleaner.settings.Settings;
 import java.nio.file.Path;
@@ -58,18 +60,19 @@ record KilledFiller(Step fatal) implements Caller, ServerConnector {
     PUBLISHED
   }
 
-  /** Takes the step, the queue's name and the log. */
+  /** Takes the step, the queue's name, the log, and a further word for a round of an update. */
   public static void main(String[] args) {
-    new KilledFiller(Step.valueOf(args[0])).fill(args[1], Path.of(args[2]));
+    new KilledFiller(Step.valueOf(args[0])).fill(args[1], Path.of(args[2]), args.length > 3);
   }
 
-  private void fill(String queue, Path log) {
+  private void fill(String queue, Path log, boolean update) {
+    Until until = update ? new Until.Drained() : new Until.EndMessage();
     Duration timeout = Duration.ofMinutes(2);
     MessageSource source =
         new MessageSource(
-            queue, Optional.empty(), log, new Until.EndMessage(), SizeLimits.DEFAULT, timeout);
+            queue, Endpoints.sourceBroker(null, env()), log, until, SizeLimits.DEFAULT, timeout);
     MessageList list =
-        new MessageList(source, new InputRule(true, 0, false), false, Optional.empty());
+        new MessageList(source, new InputRule(true, 0, false), update, Optional.empty());
     FillRequest request =
         new FillRequest(
             new JobPolicy(Settings.NONE),
@@ -77,7 +80,7 @@ record KilledFiller(Step fatal) implements Caller, ServerConnector {
             Chunk.SIZE,
             false,
             List.of(),
-            Set.of(),
+            update ? Set.of(FillRequest.Flag.UPDATE) : Set.of(),
             FrontEnd.FILL);
     JobServers servers =
         new JobLocator(this, Endpoints.find(Map.of(), env()), timeout).shared(new JobName("j"));

@@ -461,6 +461,11 @@ public final class JobSession implements AutoCloseable {
     present(calls.send(new LedgerRequest.CheckDeadline(0)));
   }
 
+  /** Returns the name under which this process leads the Job. */
+  public String holder() {
+    return leadership.holder;
+  }
+
   /** Returns whether another process was the Job's leader when this summary was read. */
   public boolean isLedByAnother(JobSummary seen) {
     return !seen.leader().isEmpty() && !seen.leader().equals(leadership.holder);

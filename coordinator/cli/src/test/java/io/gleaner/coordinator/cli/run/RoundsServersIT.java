@@ -1,0 +1,196 @@
+package io.gleaner.coordinator.cli.run;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.gleaner.coordinator.cli.run.SharedJob.Outcome;
+import io.gleaner.ledger.redis.InstalledRedis;
+import io.gleaner.queue.amqp.RealBroker;
+import io.gleaner.queue.amqp.UserQueue;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Operates the rounds of a Job that drains a real RabbitMQ, as a cron line does. */
+@Timeout(180)
+class RoundsServersIT {
+  @TempDir private Path home;
+  private final UserQueue queue = UserQueue.declare(RealBroker.uri(), false, Map.of());
+  private final InstalledRedis redis = InstalledRedis.start();
+  private SharedJob job;
+
+  @BeforeEach
+  void nameJob() {
+    job = SharedJob.on(redis, home).with("GLEANER_FROM_BROKER", queue.broker());
+  }
+
+  @AfterEach
+  void stopServers() {
+    try (queue) {
+      redis.close();
+    }
+  }
+
+  @Test
+  void aMessageThatIsGivenUpStaysListedAndOutOfEveryRoundUntilItIsTakenBack() throws IOException {
+    queue.publish("bad", "good");
+    ok(fill(""));
+    assertThat(work()).containsExactlyInAnyOrder("bad", "good");
+    assertThat(job.gleaner(line("fill") + " --follow").err()).contains("gleaner cancel j --item 1");
+
+    assertThat(ok(job.gleaner("cancel j --item 1")).err()).contains("is given up", ": bad");
+    assertThat(ok(job.gleaner("retry j")).err()).contains("0 items put back");
+    for (String body : List.of("second", "third")) {
+      queue.publish(body);
+      ok(fill(""));
+      assertThat(work()).containsExactly(body);
+      ok(job.gleaner("wait j"));
+      assertThat(job.gleaner("dead-letters j").out()).startsWith("2\tbad\t").endsWith("given up\n");
+    }
+    ok(job.gleaner(line("fill") + " --redo-all"));
+    assertThat(work()).containsExactlyInAnyOrder("good", "second", "third");
+
+    assertThat(ok(job.gleaner("retry j 4")).err()).contains("the next round will run 1 message");
+    assertThat(job.gleaner("dead-letters j").out()).isEmpty();
+    ok(fill(""));
+    assertThat(work()).containsExactly("bad");
+  }
+
+  @Test
+  void aWaitingMessageIsGivenUpButThoseOfACancelledJobRunInTheNextRound() throws IOException {
+    queue.publish("a", "b", "c");
+    ok(fill(""));
+    assertThat(ok(job.gleaner("cancel j --item 1")).err()).contains(": a\n");
+    assertThat(ok(job.gleaner("cancel j")).err()).contains("The next round will run");
+    assertThat(ok(job.gleaner("cancel j --item 3")).err()).contains(": c\n");
+    assertThat(job.gleaner("dead-letters j").out()).contains("1\ta\t", "3\tc\t");
+
+    queue.publish("a");
+    ok(fill(""));
+
+    assertThat(work()).containsExactlyInAnyOrder("a", "b");
+  }
+
+  @Test
+  void aLaterRoundIsCountedAwaitedAndCancelled() throws IOException {
+    queue.publish("a");
+    ok(fill(""));
+    assertThat(work()).containsExactly("a");
+    CompletableFuture<Outcome> filling = SharedJob.inBackground(() -> fill(" --until=end"));
+    queue.publish("b", "c");
+
+    Awaitility.await()
+        .atMost(Duration.ofMinutes(1))
+        .untilAsserted(
+            () ->
+                assertThat(job.gleaner("status j -o json").out())
+                    .contains(
+                        "\"waiting\" : 2", "\"phase\" : \"Active\"", "NotSealed", "\"taken\" : 2"));
+    Outcome waited = job.gleaner("wait j --timeout=1s");
+    assertThat(waited.code()).as(waited.err()).isOne();
+    assertThat(waited.err()).contains("has taken 2 messages in round 2");
+    CompletableFuture<Outcome> waiting = SharedJob.inBackground(() -> job.gleaner("wait j"));
+    assertThat(ok(job.gleaner("cancel j")).err()).contains("the open round of job j is cancelled");
+
+    assertThat(filling.join().err()).contains("ended early");
+    assertThat(waiting.join().code()).isEqualTo(3);
+    assertThat(work()).isEmpty();
+    ok(fill(""));
+    assertThat(work()).containsExactlyInAnyOrder("b", "c");
+  }
+
+  @Test
+  void anUnreadableMessageLeavesTheRoundOpenAndTheMessagesBehindItWaiting() throws IOException {
+    queue.publish("a");
+    ok(fill(""));
+    assertThat(work()).containsExactly("a");
+    queue.publish("b");
+    queue.publishUnreadable();
+    queue.publish("c");
+
+    Outcome refused = fill("");
+
+    assertThat(refused.code()).isEqualTo(2);
+    assertThat(refused.err()).contains("is unreadable", "To remove it");
+    Awaitility.await().until(() -> queue.waiting() == 2);
+    assertThat(job.gleaner("status j").err()).contains("in round 2, which was interrupted");
+  }
+
+  @Test
+  void aRepeatedMessageReplacesItsOutputOnceUnderARefresh() throws IOException {
+    Path script =
+        Files.writeString(
+            home.resolve("pack"), "echo \"$1\" >>%s/ran; wc -l <%1$s/ran >\"$2\"".formatted(home));
+    String run =
+        line("run")
+            + " -p1 --refresh --output=%s/out/{} -- sh %s {} {output}".formatted(home, script);
+    for (String body : List.of("a", "a", "b")) {
+      queue.publish(body);
+      ok(job.gleaner(run));
+    }
+
+    assertThat(Files.readAllLines(home.resolve("ran"))).containsExactly("a", "a", "b");
+    assertThat(Files.readString(home.resolve("out/a")).strip()).isEqualTo("2");
+  }
+
+  @Test
+  void aDeploymentBetweenRoundsGetsNoWarning() throws IOException {
+    Path script = home.resolve("ship.sh");
+    for (int release = 1; release <= 2; release++) {
+      Files.writeString(script, "echo release " + release);
+      queue.publish("order " + release);
+      assertThat(ok(job.gleaner(line("run") + " -p1 --update --quiet -- sh " + script)).err())
+          .isEmpty();
+    }
+  }
+
+  @Test
+  void theRefusalAfterALossSaysWhatHasNotRunAndHowToGoOn() throws IOException {
+    for (String body : List.of("a", "b")) {
+      queue.publish(body);
+      ok(fill(""));
+      assertThat(work()).containsExactly(body);
+    }
+
+    Path folder = home.resolve("gleaner/jobs/j");
+    Files.move(folder, home.resolve("lost"));
+    assertThat(fill("").err()).contains("have not run: 0.", "only new messages");
+    Files.move(folder, home.resolve("empty"));
+    Files.move(home.resolve("lost"), folder);
+    queue.publish("c");
+    ok(fill(""));
+    ok(job.gleaner("delete j"));
+    assertThat(fill("").err()).contains("3 messages", "Up to 1 of them may not have run");
+  }
+
+  private String line(String command) {
+    return "%s --job=j --max-attempts=1 --from-queue=%s --message-log=%s"
+        .formatted(command, queue.name(), home.resolve("j.messages.jsonl"));
+  }
+
+  private Outcome fill(String options) {
+    return job.gleaner(line("fill") + " --update" + options);
+  }
+
+  /** Runs a worker to the Job's end, and returns the items that it ran. The item "bad" fails. */
+  private List<String> work() throws IOException {
+    Path ran = Files.writeString(home.resolve("ran"), "");
+    var unused =
+        job.worker("--", "sh", "-c", "echo \"$1\" >>$0; test \"$1\" != bad", ran.toString(), "{}");
+    return Files.readAllLines(ran);
+  }
+
+  private static Outcome ok(Outcome outcome) {
+    assertThat(outcome.code()).as(outcome.err()).isZero();
+    return outcome;
+  }
+}

@@ -1,0 +1,123 @@
+package io.gleaner.coordinator.job.session;
+
+import io.gleaner.coordinator.job.description.JobParameters;
+import io.gleaner.ledger.ByteStreams;
+import io.gleaner.ledger.JobSummary;
+import io.gleaner.ledger.JobView;
+import io.gleaner.ledger.Phase;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * A round of messages whose Job does not exist yet. Until it does, the ledger has the ended Job of
+ * the round before, and this note on it.
+ *
+ * @param taken how many logged messages are not in that Job's list
+ * @param holder the process that takes the round, by its name as the Job's leader
+ * @param closed whether that process has begun to plan the next Job, and no longer sees requests
+ * @param cancelled whether a user has asked that process to stop
+ */
+public record LaterRound(int number, long taken, String holder, boolean closed, boolean cancelled) {
+  private static final String ROUND = "messages/round";
+  private static final String CANCEL = "messages/cancel";
+
+  /** Returns the round that follows a Job, unless it was interrupted before it took anything. */
+  public static CompletionStage<Optional<LaterRound>> read(ByteStreams streams, JobSummary job) {
+    if (!job.ended() || !JobParameters.takesMessages(job.spec())) {
+      return CompletableFuture.completedFuture(Optional.empty());
+    }
+    return streams
+        .readNote(ROUND)
+        .thenCombine(streams.readNote(CANCEL), LaterRound::parse)
+        .thenApply(round -> round.filter(it -> it.taken > 0 || it.isBeingTaken(job)));
+  }
+
+  /** Returns the round that follows a session's Job. */
+  public static Optional<LaterRound> read(JobSession session) {
+    JobSummary job = session.summary();
+    return session.calls().streams(streams -> read(streams, job));
+  }
+
+  private static Optional<LaterRound> parse(String round, String cancel) {
+    String[] words = round.split(" ", 4);
+    if (words.length < 4) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        new LaterRound(
+            Integer.parseInt(words[0]),
+            Long.parseLong(words[1]),
+            words[3],
+            Boolean.parseBoolean(words[2]),
+            cancel.equals(words[3])));
+  }
+
+  /** Stores the round of a session's process, and returns it with any request to cancel it. */
+  public static LaterRound store(JobSession session, int number, long taken, boolean closed) {
+    String holder = session.holder();
+    session.writeNote(ROUND, "%s %s %s %s".formatted(number, taken, closed, holder));
+    return new LaterRound(number, taken, holder, closed, session.readNote(CANCEL).equals(holder));
+  }
+
+  /** Removes the note, and any request to cancel the round. */
+  public static void remove(JobSession session) {
+    for (String stream : List.of(ROUND, CANCEL)) {
+      var unused = session.calls().streams(streams -> streams.remove(stream));
+    }
+  }
+
+  /** Durably asks the process of this round to stop. */
+  public void cancel(JobSession session) {
+    var unused = session.durably(() -> session.calls().streams(it -> it.writeNote(CANCEL, holder)));
+  }
+
+  /** Returns whether the process of this round is alive. */
+  public boolean isBeingTaken(JobSummary job) {
+    return holder.equals(job.leader());
+  }
+
+  /** Returns whether the Job is about to be replaced, and what is noted on it may be missed. */
+  public boolean isReplacing(JobSummary job) {
+    return closed && isBeingTaken(job);
+  }
+
+  /** Returns the Job as users see it: unsealed, with this round's messages as waiting items. */
+  public JobSummary applyTo(JobSummary job) {
+    long epoch = job.view().epoch();
+    return new JobSummary(
+        job.job(),
+        job.uid(),
+        job.generation(),
+        job.spec(),
+        cancelled
+            ? new JobView(
+                Phase.FAILED,
+                JobView.CANCELLED,
+                /* quiescent= */ true,
+                /* suspended= */ false,
+                epoch)
+            : new JobView(Phase.ACTIVE, "", /* quiescent= */ false, /* suspended= */ false, epoch),
+        job.told(),
+        job.openedAt(),
+        job.filled() + taken,
+        /* total= */ -1,
+        job.done(),
+        job.failed(),
+        job.leased(),
+        job.retries(),
+        job.waitingResults(),
+        job.resultsFrom(),
+        job.waitingResultBytes(),
+        job.pausedMillis(),
+        job.leader(),
+        job.now(),
+        job.workers(),
+        job.cancelled(),
+        job.continuations(),
+        job.failingHosts(),
+        job.estimatedMillis(),
+        job.soloWaiters());
+  }
+}
