@@ -1,7 +1,7 @@
 package io.gleaner.api;
 
 import io.gleaner.failure.ExitCode;
-import io.gleaner.worker.cli.HostedWorker;
+import io.gleaner.worker.hosted.HostedWorker;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;

@@ -7,6 +7,7 @@ import io.gleaner.jvm.DaemonThreads;
 import io.gleaner.ledger.ColumnRecord;
 import io.gleaner.ledger.JobSummary;
 import io.gleaner.ledger.redis.RedisLedger;
+import io.gleaner.worker.setup.WorkerLog;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.BlockingQueue;

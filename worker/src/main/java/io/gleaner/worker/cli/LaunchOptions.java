@@ -8,6 +8,8 @@ import io.gleaner.item.Bytes;
 import io.gleaner.process.RawArguments;
 import io.gleaner.process.ThisHost;
 import io.gleaner.settings.Converters;
+import io.gleaner.worker.setup.WorkerIdentity;
+import io.gleaner.worker.setup.WorkerPlace;
 import io.gleaner.worker.state.WorkerSettings;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -9,6 +9,7 @@ import io.gleaner.settings.HandlerSettings;
 import io.gleaner.worker.handler.Handler;
 import io.gleaner.worker.handler.posix.Environment;
 import io.gleaner.worker.handler.posix.ProgramSearch;
+import io.gleaner.worker.setup.HandlerChoice;
 import java.time.Duration;
 import java.util.List;
 import java.util.regex.Matcher;

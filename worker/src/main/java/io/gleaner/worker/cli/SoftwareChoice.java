@@ -11,11 +11,13 @@ import io.gleaner.worker.handler.Handler;
 import io.gleaner.worker.handler.output.Outputs;
 import io.gleaner.worker.handler.posix.Environment;
 import io.gleaner.worker.handler.posix.HandlerGuard;
+import io.gleaner.worker.setup.HandlerChoice;
 import java.io.PrintStream;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /**
  * The handler of a worker with {@code --software}. The command may be part of the software, so the
@@ -28,7 +30,11 @@ record SoftwareChoice(
     implements HandlerChoice {
   @Override
   public Handler open(
-      String worker, HandlerGuard guard, PrintStream err, AttemptStreams streams, Outputs outputs) {
+      String worker,
+      Supplier<HandlerGuard> guard,
+      PrintStream err,
+      AttemptStreams streams,
+      Outputs outputs) {
     Map<String, String> env = new HashMap<>(Environment.ofThisProcess().toMap());
     Preparation preparation =
         new Preparation(env, sentence -> err.println("gleaner worker: " + sentence));

@@ -6,8 +6,8 @@ import io.gleaner.ledger.Ledger;
 import io.gleaner.settings.HandlerSettings;
 import io.gleaner.worker.handler.Handler;
 import io.gleaner.worker.runtime.Worker;
-import java.io.IOException;
-import java.io.OutputStream;
+import io.gleaner.worker.setup.PreparationWatch;
+import io.gleaner.worker.setup.WorkerLog;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -112,19 +112,11 @@ record StopSignals(
    * closes its end of this process's standard input.
    */
   private void awaitLauncher() {
-    awaitEndOfInput();
+    PreparationWatch.awaitEndOfInput();
     worker.stop(0);
     ExitCode code = await(TIMEOUT_AFTER_LAUNCHER_EXIT);
     if (!ended.isDone()) {
       halt(code);
-    }
-  }
-
-  static void awaitEndOfInput() {
-    try {
-      System.in.transferTo(OutputStream.nullOutputStream());
-    } catch (IOException e) {
-      // Treat a read error like the end of the input.
     }
   }
 

@@ -10,6 +10,7 @@ import io.gleaner.process.ProgramLogging;
 import io.gleaner.process.Signals;
 import io.gleaner.settings.IneffectiveOptions;
 import io.gleaner.worker.handler.posix.OptimizingCompiler;
+import io.gleaner.worker.setup.WorkerRun;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 import java.util.List;

@@ -17,10 +17,6 @@ import io.gleaner.settings.HandlerSettings;
 import io.gleaner.settings.OutputSettings;
 import io.gleaner.settings.SettingFlags;
 import io.gleaner.settings.Settings;
-import io.gleaner.worker.cli.HandlerChoice;
-import io.gleaner.worker.cli.WorkerIdentity;
-import io.gleaner.worker.cli.WorkerPlace;
-import io.gleaner.worker.cli.WorkerRun;
 import io.gleaner.worker.handler.Handler;
 import io.gleaner.worker.handler.Turns;
 import io.gleaner.worker.handler.container.ContainerTrial;
@@ -30,6 +26,10 @@ import io.gleaner.worker.handler.exec.ExecSettings;
 import io.gleaner.worker.handler.exec.OutputFiles;
 import io.gleaner.worker.handler.exec.Provisions;
 import io.gleaner.worker.runtime.Worker;
+import io.gleaner.worker.setup.HandlerChoice;
+import io.gleaner.worker.setup.WorkerIdentity;
+import io.gleaner.worker.setup.WorkerPlace;
+import io.gleaner.worker.setup.WorkerRun;
 import io.gleaner.worker.state.WorkerSettings;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
@@ -172,7 +172,7 @@ final class ThreadLauncher implements WorkerLauncher {
                         ? ContainerTrial.prepare(settings, description.command(), id, err)
                         : null),
             output == null ? null : new OutputFiles(output, item -> List.of(), outputs),
-            guard,
+            guard.get(),
             (attempt, line) -> seen.note(line),
             /* onlyOldCalls= */ false);
   }

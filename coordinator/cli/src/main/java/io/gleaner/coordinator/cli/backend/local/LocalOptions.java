@@ -19,7 +19,7 @@ import io.gleaner.coordinator.job.description.JobDescription;
 import io.gleaner.item.Bytes;
 import io.gleaner.process.Executables;
 import io.gleaner.settings.HandlerSettings;
-import io.gleaner.worker.cli.WorkerRun;
+import io.gleaner.worker.setup.WorkerRun;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

@@ -1,4 +1,4 @@
-package io.gleaner.worker.cli;
+package io.gleaner.worker.setup;
 
 import io.gleaner.item.Bytes;
 import io.gleaner.ledger.redis.RedisLedger;
@@ -26,12 +26,16 @@ import java.util.stream.Stream;
  *
  * @param connection connects to the Job's ledger, for the time it takes to fetch the files
  */
-record FetchingChoice(
+public record FetchingChoice(
     HandlerSettings settings, List<Bytes> command, Supplier<RedisLedger> connection)
     implements HandlerChoice {
   @Override
   public Handler open(
-      String worker, HandlerGuard guard, PrintStream err, AttemptStreams streams, Outputs outputs) {
+      String worker,
+      Supplier<HandlerGuard> guard,
+      PrintStream err,
+      AttemptStreams streams,
+      Outputs outputs) {
     FileFetcher fetcher =
         new FileFetcher(settings.send(), Path.of("").toAbsolutePath(), HandlerGuard.folder(worker));
     UnaryOperator<Bytes> relocation = fetchCommonFiles(fetcher);

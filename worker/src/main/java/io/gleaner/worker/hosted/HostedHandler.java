@@ -1,4 +1,4 @@
-package io.gleaner.worker.cli;
+package io.gleaner.worker.hosted;
 
 import io.gleaner.failure.GleanerException;
 import io.gleaner.settings.HandlerSettings;
@@ -10,6 +10,7 @@ import io.gleaner.worker.handler.WorkHandler;
 import io.gleaner.worker.handler.java.JavaHandler;
 import io.gleaner.worker.handler.output.Outputs;
 import io.gleaner.worker.handler.posix.HandlerGuard;
+import io.gleaner.worker.setup.HandlerChoice;
 import java.io.PrintStream;
 import java.net.URI;
 import java.net.URISyntaxException;
@@ -19,6 +20,7 @@ import java.security.CodeSource;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** A handler object of the program in whose JVM the workers run. This class is thread-safe. */
@@ -94,7 +96,18 @@ public final class HostedHandler {
 
   /** Opens the handler without a guard process, which could not kill a thread. */
   record Choice(HostedHandler hosted, HandlerSettings settings) implements HandlerChoice {
-    Handler open(String worker, PrintStream err, Outputs outputs) {
+    @Override
+    public boolean needsGuard() {
+      return false;
+    }
+
+    @Override
+    public Handler open(
+        String worker,
+        Supplier<HandlerGuard> guard,
+        PrintStream err,
+        AttemptStreams streams,
+        Outputs outputs) {
       JavaHandler java =
           JavaHandler.hosting(
               hosted.handler,
@@ -104,16 +117,6 @@ public final class HostedHandler {
       hosted.opened.removeIf(JavaHandler::isClosed);
       hosted.opened.add(java);
       return HandlerChoice.equip(java, settings, err);
-    }
-
-    @Override
-    public Handler open(
-        String worker,
-        HandlerGuard guard,
-        PrintStream err,
-        AttemptStreams streams,
-        Outputs outputs) {
-      return open(worker, err, outputs);
     }
   }
 }

@@ -1,4 +1,4 @@
-package io.gleaner.worker.cli;
+package io.gleaner.worker.setup;
 
 import io.gleaner.failure.ExitCode;
 import io.gleaner.failure.GleanerException;
@@ -7,6 +7,8 @@ import io.gleaner.ledger.JobSummary;
 import io.gleaner.ledger.Phase;
 import io.gleaner.ledger.redis.RedisLedger;
 import io.gleaner.worker.handler.Handler;
+import java.io.IOException;
+import java.io.OutputStream;
 import java.util.Optional;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CountDownLatch;
@@ -48,16 +50,25 @@ public final class PreparationWatch {
     return over.getCount() > 0;
   }
 
-  /** Listens for SIGTERM and for the end of a launcher, as {@link StopSignals} does later. */
-  void listen(boolean launched) {
+  /** Listens for SIGTERM and for the end of a launcher while the worker prepares its host. */
+  public void listen(boolean launched) {
     Runtime.getRuntime().addShutdownHook(new Thread(this::terminated, "stop-preparing"));
     if (launched) {
       DaemonThreads.start(
           "await-launcher",
           () -> {
-            StopSignals.awaitEndOfInput();
+            awaitEndOfInput();
             abandon(ExitCode.STOPPED);
           });
+    }
+  }
+
+  /** Blocks until the standard input ends, which shows that the worker's launcher has exited. */
+  public static void awaitEndOfInput() {
+    try {
+      System.in.transferTo(OutputStream.nullOutputStream());
+    } catch (IOException e) {
+      // Treat a read error like the end of the input.
     }
   }
 

@@ -1,4 +1,4 @@
-package io.gleaner.worker.cli;
+package io.gleaner.worker.setup;
 
 import io.gleaner.command.CommandReading;
 import io.gleaner.command.WorkFingerprint;
@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * Job has other work. The notes precede the commits on each connection, so a result is never more
  * durable than its note.
  */
-final class WorkReporter implements JobListener, Ledger.Hints {
+public final class WorkReporter implements JobListener, Ledger.Hints {
 
   /** The notes are repeated, because the user may have accepted the results that came before. */
   private static final Duration REPEAT_INTERVAL = Duration.ofSeconds(5);
@@ -41,7 +41,7 @@ final class WorkReporter implements JobListener, Ledger.Hints {
 
   private record Membership(LedgerSpec spec, WorkFingerprint fingerprint, Provenance.Work work) {}
 
-  WorkReporter(WorkerRun run, ByteStreams streams, JobValues values, Notices notices) {
+  public WorkReporter(WorkerRun run, ByteStreams streams, JobValues values, Notices notices) {
     this.run = run;
     this.streams = streams;
     this.values = values;

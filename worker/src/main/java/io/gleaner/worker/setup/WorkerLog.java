@@ -1,4 +1,4 @@
-package io.gleaner.worker.cli;
+package io.gleaner.worker.setup;
 
 import io.gleaner.endpoint.Endpoints;
 import io.gleaner.ledger.Ledger;
@@ -13,7 +13,7 @@ import java.util.function.Consumer;
  * Says when a worker waits for its Job, joins it, regains the ledger and ends. Each step is
  * reported once, even if the worker starts several connections. This class is thread-safe.
  */
-final class WorkerLog implements JobListener, Ledger.Hints {
+public final class WorkerLog implements JobListener, Ledger.Hints {
   private final JobName job;
   private final String worker;
   private final Endpoints servers;
@@ -23,14 +23,14 @@ final class WorkerLog implements JobListener, Ledger.Hints {
   private final AtomicBoolean ledgerLost = new AtomicBoolean();
   private volatile String advice = "";
 
-  WorkerLog(JobName job, String worker, Endpoints servers, Consumer<String> lines) {
+  public WorkerLog(JobName job, String worker, Endpoints servers, Consumer<String> lines) {
     this.job = job;
     this.worker = worker;
     this.servers = servers;
     this.lines = lines;
   }
 
-  void say(String sentence) {
+  public void say(String sentence) {
     lines.accept(sentence);
   }
 
@@ -50,7 +50,7 @@ final class WorkerLog implements JobListener, Ledger.Hints {
   }
 
   /** Sets the sentence that follows the news that the Job had ended. */
-  void adviseOnEndedJob(String sentence) {
+  public void adviseOnEndedJob(String sentence) {
     advice = " " + sentence;
   }
 
@@ -72,7 +72,7 @@ final class WorkerLog implements JobListener, Ledger.Hints {
   }
 
   /** Says why the worker ends, unless that has been said. */
-  void ended(String sentence) {
+  public void ended(String sentence) {
     if (!saidEnd.getAndSet(true)) {
       say(sentence);
     }

@@ -1,4 +1,4 @@
-package io.gleaner.worker.cli;
+package io.gleaner.worker.setup;
 
 import io.gleaner.endpoint.Endpoints;
 import io.gleaner.failure.ExitCode;
@@ -30,6 +30,7 @@ import io.gleaner.worker.transfer.InputFiles;
 import java.io.PrintStream;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** A handler that has been selected from the user's options but has not been opened yet. */
@@ -39,7 +40,18 @@ public interface HandlerChoice {
    * {@code err}.
    */
   Handler open(
-      String worker, HandlerGuard guard, PrintStream err, AttemptStreams streams, Outputs outputs);
+      String worker,
+      Supplier<HandlerGuard> guard,
+      PrintStream err,
+      AttemptStreams streams,
+      Outputs outputs);
+
+  /**
+   * Returns whether the worker must start a guard process, which {@link #open} can then ask for.
+   */
+  default boolean needsGuard() {
+    return true;
+  }
 
   /**
    * Selects a command handler, a stream handler or a Java handler according to the settings. Throws
@@ -62,7 +74,7 @@ public interface HandlerChoice {
                 exec(settings, worker, outputs),
                 HandlerChoice::halt,
                 inputs,
-                guard::pausedNanos);
+                guard.get()::pausedNanos);
         return equip(handler, settings, err);
       };
     }
@@ -109,7 +121,7 @@ public interface HandlerChoice {
               StreamProgram.of(file, words, settings),
               exec(settings, worker, outputs),
               provisions(settings).with(inputs).inside(containers),
-              guard,
+              guard.get(),
               new PrintedStderr(err));
     }
     CommandLine line =
@@ -127,7 +139,7 @@ public interface HandlerChoice {
             output == null
                 ? null
                 : new OutputFiles(output, new ItemInputs(settings, command)::of, outputs),
-            guard,
+            guard.get(),
             new PrintedStderr(err),
             /* onlyOldCalls= */ false);
   }

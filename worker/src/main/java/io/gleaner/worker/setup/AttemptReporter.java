@@ -1,4 +1,4 @@
-package io.gleaner.worker.cli;
+package io.gleaner.worker.setup;
 
 import io.gleaner.item.ItemNames;
 import io.gleaner.ledger.ByteStreams;

@@ -1,4 +1,4 @@
-package io.gleaner.worker.cli;
+package io.gleaner.worker.setup;
 
 import io.gleaner.config.LocalWorkers;
 import io.gleaner.disk.AttemptFolder;

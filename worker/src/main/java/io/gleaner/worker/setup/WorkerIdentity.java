@@ -1,4 +1,4 @@
-package io.gleaner.worker.cli;
+package io.gleaner.worker.setup;
 
 import io.gleaner.endpoint.Endpoints;
 import io.gleaner.ledger.redis.RedisLedger;
@@ -15,12 +15,12 @@ import java.util.UUID;
 public record WorkerIdentity(JobName job, String uid, String id, Endpoints endpoints) {
 
   /** Returns an id for a worker that no run has named. */
-  static String randomId() {
+  public static String randomId() {
     return ThisHost.name() + "-" + UUID.randomUUID().toString().substring(0, 8);
   }
 
   /** Opens a connection to the ledger, which Redis lists under its purpose and the worker's id. */
-  RedisLedger connect(String purpose) {
+  public RedisLedger connect(String purpose) {
     return RedisLedgers.connect(
         endpoints.ledgerUri(), job.value(), "gleaner-" + purpose + "-" + id);
   }

@@ -1,4 +1,4 @@
-package io.gleaner.worker.cli;
+package io.gleaner.worker.setup;
 
 import io.gleaner.failure.Notices;
 import io.gleaner.item.Bytes;
@@ -19,21 +19,21 @@ import java.util.function.BooleanSupplier;
  * command names one of those that the Job has recorded, unless the command asks for the whole item
  * as well. With or without that option, the command's braces are checked against those columns.
  */
-record ColumnUse(HandlerSettings settings, List<Bytes> command, Notices notices) {
+public record ColumnUse(HandlerSettings settings, List<Bytes> command, Notices notices) {
   private static final int MAX_LIST_LENGTH = 200;
 
   /** Returns whether the worker must know the Job's columns before it can open its handler. */
-  static boolean dependsOnJob(HandlerSettings settings, List<Bytes> command) {
+  public static boolean dependsOnJob(HandlerSettings settings, List<Bytes> command) {
     return hasPlaceholders(settings)
         && CommandWords.mayNameColumn(settings.textsWithPlaceholders(command));
   }
 
   /** Only a command that is started for each item has placeholders. */
-  static boolean hasPlaceholders(HandlerSettings settings) {
+  public static boolean hasPlaceholders(HandlerSettings settings) {
     return settings.classpath() == null && !settings.isStream();
   }
 
-  HandlerSettings withColumns() {
+  public HandlerSettings withColumns() {
     return settings.with(JobSettings.COLUMNS, true);
   }
 
@@ -42,7 +42,7 @@ record ColumnUse(HandlerSettings settings, List<Bytes> command, Notices notices)
    * names one of them, and also one that does not exist, or if a new Job's command writes to a file
    * whose name has a misspelt column.
    */
-  HandlerSettings settingsFor(ColumnRecord columns, BooleanSupplier isNewJob) {
+  public HandlerSettings settingsFor(ColumnRecord columns, BooleanSupplier isNewJob) {
     Bytes sample = columns.sample();
     if (sample == null) {
       // Such a Job has ended without any item, so no column is missing.
@@ -102,7 +102,7 @@ record ColumnUse(HandlerSettings settings, List<Bytes> command, Notices notices)
   }
 
   /** Returns a listener that says so if the command gets several lines as one JSON argument. */
-  JobListener batchNotice(ByteStreams streams) {
+  public JobListener batchNotice(ByteStreams streams) {
     return new JobListener() {
       @Override
       public void working() {

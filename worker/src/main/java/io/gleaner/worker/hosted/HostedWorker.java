@@ -1,4 +1,4 @@
-package io.gleaner.worker.cli;
+package io.gleaner.worker.hosted;
 
 import io.gleaner.config.JobValues;
 import io.gleaner.endpoint.Endpoints;
@@ -11,6 +11,12 @@ import io.gleaner.process.ThisHost;
 import io.gleaner.queue.amqp.AmqpConnections;
 import io.gleaner.settings.HandlerSettings;
 import io.gleaner.worker.runtime.Worker;
+import io.gleaner.worker.setup.Staying;
+import io.gleaner.worker.setup.WorkReporter;
+import io.gleaner.worker.setup.WorkerIdentity;
+import io.gleaner.worker.setup.WorkerLog;
+import io.gleaner.worker.setup.WorkerPlace;
+import io.gleaner.worker.setup.WorkerRun;
 import io.gleaner.worker.state.WorkerSettings;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;

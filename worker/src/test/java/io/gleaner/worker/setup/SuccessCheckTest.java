@@ -1,4 +1,4 @@
-package io.gleaner.worker.cli;
+package io.gleaner.worker.setup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,4 +1,4 @@
-package io.gleaner.worker.cli;
+package io.gleaner.worker.setup;
 
 import io.gleaner.config.LocalWorkers;
 import io.gleaner.config.SizeLimits;
@@ -152,8 +152,7 @@ public record WorkerRun(
     try (LocalWorkers.Presence presence =
             place.local() == null ? null : place.local().enter(who.id());
         OperatingSystem.WakeLock awake = OperatingSystem.CURRENT.keepAwake();
-        HandlerGuard guard =
-            handler instanceof HostedHandler.Choice ? null : HandlerGuard.start(who.id());
+        HandlerGuard guard = handler.needsGuard() ? HandlerGuard.start(who.id()) : null;
         Handler opened = open(() -> openHandler(guard, err, streams, outputs), preparation);
         RedisLedger ledger =
             wait.connect(
@@ -187,9 +186,7 @@ public record WorkerRun(
 
   private Handler openHandler(
       @Nullable HandlerGuard guard, PrintStream err, AttemptStreams streams, Outputs outputs) {
-    return handler instanceof HostedHandler.Choice hosted
-        ? hosted.open(who.id(), err, outputs)
-        : handler.open(who.id(), Objects.requireNonNull(guard), err, streams, outputs);
+    return handler.open(who.id(), () -> Objects.requireNonNull(guard), err, streams, outputs);
   }
 
   /**

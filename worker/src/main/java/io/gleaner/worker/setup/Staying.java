@@ -1,4 +1,4 @@
-package io.gleaner.worker.cli;
+package io.gleaner.worker.setup;
 
 import io.gleaner.failure.ExitCode;
 import io.gleaner.failure.JobGoneException;
@@ -16,14 +16,14 @@ import java.util.concurrent.TimeUnit;
  * Serves one Job of a name after another. In between, the worker is not registered, so it is in the
  * way of no command.
  */
-record Staying(WorkerIdentity who, Notices notices) {
+public record Staying(WorkerIdentity who, Notices notices) {
   /** The ledger announces every change, so reading it this often is only a safety net. */
   private static final Duration POLL_INTERVAL = Duration.ofMillis(1_500);
 
   private static final Duration FOREVER = Duration.ofDays(36_500);
 
   /** The steps that differ between a worker's own process and another program. */
-  interface Host {
+  public interface Host {
     /** Runs a new worker until it leaves its Job. */
     ExitCode serveOneJob() throws InterruptedException;
 
@@ -36,12 +36,12 @@ record Staying(WorkerIdentity who, Notices notices) {
   }
 
   /** Returns a wait that outlasts any outage of the servers. */
-  static ServerWait endlessWait(Notices notices) {
+  public static ServerWait endlessWait(Notices notices) {
     return new ServerWait(FOREVER, notices);
   }
 
   /** Returns the exit code once the worker has been stopped, or throws if it cannot go on. */
-  ExitCode serve(Host host) throws InterruptedException {
+  public ExitCode serve(Host host) throws InterruptedException {
     while (true) {
       long openedAt;
       Runnable endWaiting = host.beginWaiting();

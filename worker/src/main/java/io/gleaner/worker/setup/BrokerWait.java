@@ -1,4 +1,4 @@
-package io.gleaner.worker.cli;
+package io.gleaner.worker.setup;
 
 import io.gleaner.failure.GleanerException;
 import io.gleaner.ledger.WaitingWorker;

@@ -1,9 +1,11 @@
-package io.gleaner.worker.cli;
+package io.gleaner.worker.hosted;
 
 import io.gleaner.failure.ExitCode;
 import io.gleaner.ledger.redis.RedisLedger;
 import io.gleaner.reconnect.ServerWait;
 import io.gleaner.worker.runtime.Worker;
+import io.gleaner.worker.setup.PreparationWatch;
+import io.gleaner.worker.setup.WorkerRun;
 import java.io.PrintStream;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
