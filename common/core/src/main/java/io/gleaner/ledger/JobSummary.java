@@ -1,6 +1,7 @@
 package io.gleaner.ledger;
 
 import java.util.List;
+import java.util.Optional;
 
 /**
  * A snapshot of a Job's state and counters. The components follow the order of the reply of {@code
@@ -31,6 +32,7 @@ import java.util.List;
  *     each time the Job is reopened
  * @param endedAt when the Job ended, on the same clock; 0 if it is active, or if a process of 0.6.0
  *     or earlier ended it
+ * @param submission present if the Job was submitted
  */
 public record JobSummary(
     String job,
@@ -59,7 +61,8 @@ public record JobSummary(
     long estimatedMillis,
     SoloWaiters soloWaiters,
     long createdAt,
-    long endedAt) {
+    long endedAt,
+    Optional<Submission> submission) {
   /** Creates the summary of a Job that was never reopened, and whose time of ending is unknown. */
   public JobSummary(
       String job,
@@ -114,12 +117,25 @@ public record JobSummary(
         estimatedMillis,
         soloWaiters,
         openedAt,
-        0);
+        0,
+        Optional.empty());
   }
 
   /** Returns true if the worker may still be running an item, because a lease may be valid. */
   public boolean isLive(RegisteredWorker worker) {
     return !isSilent(worker) || worker.heldItems() > 0;
+  }
+
+  /**
+   * Returns what follows the Job's name in the names of its queues, or nothing if it is a submitted
+   * Job that has given them up.
+   */
+  public Optional<String> queueSuffix() {
+    return submission.isEmpty()
+        ? Optional.of("")
+        : submission
+            .filter(Submission::hasQueues)
+            .map(it -> Submission.queueSuffix(uid, it.queues()));
   }
 
   /** Returns true if any worker {@linkplain #isLive is live}. */

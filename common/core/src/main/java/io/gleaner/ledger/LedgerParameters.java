@@ -21,6 +21,7 @@ public final class LedgerParameters {
   /** The name of the member that {@link #withoutResults} sets. {@code spec.lua} reads it too. */
   public static final String DISCARD_RESULTS = "discardResults";
 
+  private static final String SUBMITTED = "submitted";
   private static final String ITEMS = "items";
   private static final String COMMAND = "command";
   private static final String HANDLER = "handler";
@@ -155,6 +156,16 @@ public final class LedgerParameters {
   /** Makes the ledger keep no results. */
   public LedgerParameters withoutResults() {
     return new LedgerParameters(members.with(DISCARD_RESULTS, true));
+  }
+
+  /** Returns whether the Job was submitted. {@code spec.lua} reads that too. */
+  public boolean isSubmitted() {
+    return members.isTrue(SUBMITTED);
+  }
+
+  /** Marks the Job as submitted, so that it is created only by {@link LedgerRequest.Submit}. */
+  public LedgerParameters asSubmitted() {
+    return new LedgerParameters(members.with(SUBMITTED, true));
   }
 
   /** Returns how the Job reads its input. What is not stored is false, 0 or empty. */

@@ -35,6 +35,9 @@ public sealed interface LedgerReply {
    */
   record NotLeader(String holder, long waitMillis) implements LedgerReply {}
 
+  /** The request had no effect, because the state of the submitted Job does not allow it. */
+  record Declined() implements LedgerReply {}
+
   /** The request was carried out. */
   record Accepted() implements LedgerReply {}
 

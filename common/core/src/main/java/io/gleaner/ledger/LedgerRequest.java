@@ -368,8 +368,69 @@ public sealed interface LedgerRequest {
    */
   record Republished(long leader, List<Long> indexes) implements OfLeader {}
 
-  /** Deletes the Job. A tombstone with its final state remains for workers that reconnect later. */
+  /**
+   * Deletes the Job. A tombstone with its final state remains for workers that reconnect later. A
+   * submitted Job is declined until {@link BeginDeletion}, and while it has any queues.
+   */
   record Delete(long leader) implements OfLeader {}
+
+  /**
+   * A request that concerns a submitted Job. Unless it says otherwise, the reply is {@link
+   * LedgerReply.Accepted}, or {@link LedgerReply.Declined} if its condition does not hold.
+   */
+  sealed interface OfSubmitted extends LedgerRequest {}
+
+  /**
+   * Creates a submitted Job with the id of its first queues, and gives {@code holder} the lead in
+   * the same step. The reply is {@link LedgerReply.Opened}, or {@link LedgerReply.Taken} if a Job
+   * with another uid has the name.
+   *
+   * @param keepMillis see {@link Submission#keepMillis}
+   */
+  record Submit(String uid, LedgerSpec spec, String holder, long leadMillis, long keepMillis)
+      implements OfSubmitted {}
+
+  /**
+   * Takes or renews the right to act on the end of this generation. It can be taken once the Job is
+   * quiescent and no other claim lasts, and until the end is handled or the Job is being deleted.
+   */
+  record ClaimEnd(long generation, String holder, long millis) implements OfSubmitted {}
+
+  /** Ends the holder's claim after a failure, and allows the next one only after the delay. */
+  record PostponeEnd(long generation, String holder, long millis) implements OfSubmitted {}
+
+  /** Records that a worker has acted on the end, unless the Job has been reopened since. */
+  record EndHandled(long generation) implements OfSubmitted {}
+
+  /** Gives the Job the id of new queues if it has none. It is declined if it is being deleted. */
+  record OpenQueues(long leader) implements OfSubmitted {}
+
+  /**
+   * Gives up the Job's queues for good, which the caller deletes after a barrier. The Job must have
+   * queues, and either be being deleted or have no unfinished item, no live worker and no leader.
+   */
+  record RetireQueues() implements OfSubmitted {}
+
+  /** Forgets the retired queues with this id, which the caller has deleted. */
+  record QueuesDeleted(long queues) implements OfSubmitted {}
+
+  /**
+   * Cancels the Job, and marks it so that nothing but its deletion can follow. Only the first such
+   * request is accepted.
+   *
+   * @param generation the generation that has expired; it matters for no other cause
+   */
+  record BeginDeletion(Cause cause, long generation) implements OfSubmitted {
+    /** Why a Job is deleted, which decides the request's condition. */
+    public enum Cause {
+      /** A user has asked for it. There is no condition. */
+      REQUESTED,
+      /** Its submitter is gone. The Job must be unsealed, and have no leader. */
+      ABANDONED,
+      /** Its time is up. The generation's end must be handled, and the Job must have no leader. */
+      EXPIRED
+    }
+  }
 
   /**
    * A grant that a worker lists in its heartbeat because it believes that it holds it.

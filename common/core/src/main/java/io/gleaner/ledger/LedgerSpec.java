@@ -81,6 +81,11 @@ public record LedgerSpec(
     return LedgerParameters.of(this).discardsResults();
   }
 
+  /** Returns whether the Job lives wholly on the servers; see {@link Submission}. */
+  public boolean isSubmitted() {
+    return LedgerParameters.of(this).isSubmitted();
+  }
+
   /** Returns true if the Job starts its longest items first. */
   public boolean sortsItems() {
     return LedgerParameters.of(this).order().isPresent();

@@ -34,6 +34,6 @@ final class GivenItems implements ListInput {
 
   @Override
   public boolean canReadAgain() {
-    return items.preview().isPresent();
+    return items.canReadAgain();
   }
 }

@@ -1,6 +1,10 @@
 package io.gleaner.api;
 
+import io.gleaner.coordinator.submitted.JobPattern;
+import io.gleaner.endpoint.Endpoints;
 import io.gleaner.notation.JobName;
+import java.net.URI;
+import java.util.Map;
 
 /**
  * The entry point of the Java API.
@@ -16,6 +20,38 @@ public final class Gleaner {
   private Gleaner() {}
 
   /**
+   * Creates a client for a service with replicas. It connects when it is first used, so this does
+   * not fail if a server is down.
+   *
+   * @param broker a URI such as {@code amqp://user:password@host}, or the same as {@code ledger} to
+   *     keep the queues in Redis
+   * @param ledger a URI such as {@code redis://:password@host}
+   * @return a client, which must be closed
+   * @throws IllegalArgumentException if a URI is not valid
+   */
+  public static GleanerClient connect(URI broker, URI ledger) {
+    return new GleanerClient(
+        Checked.argument(() -> Endpoints.of(broker.toString(), ledger.toString())));
+  }
+
+  /**
+   * Works like {@link #connect(URI, URI)}, with the servers of {@code GLEANER_BROKER} and {@code
+   * GLEANER_LEDGER}, or of the files that {@code GLEANER_BROKER_FILE} and {@code
+   * GLEANER_LEDGER_FILE} name. A new password in such a file is used without a restart.
+   *
+   * @return a client, which must be closed
+   * @throws IllegalArgumentException if a server is not configured, or its URI is not valid
+   */
+  public static GleanerClient connect() {
+    return new GleanerClient(
+        Checked.argument(() -> Endpoints.find(Map.of(), System.getenv()))
+            .orElseThrow(
+                () ->
+                    new IllegalArgumentException(
+                        "No servers are configured: set GLEANER_BROKER and GLEANER_LEDGER, or call connect(broker, ledger).")));
+  }
+
+  /**
    * Begins to describe a Job with a name. The Job and its results are kept after it is closed.
    * Starting it again with the same items and command runs only what is not finished.
    *
@@ -24,7 +60,7 @@ public final class Gleaner {
    * @throws IllegalArgumentException if the name is not valid
    */
   public static JobBuilder job(String name) {
-    return new JobBuilder(Checked.argument(() -> new JobName(name)));
+    return new JobBuilder(Checked.argument(() -> new JobName(name)), null);
   }
 
   /**
@@ -33,7 +69,7 @@ public final class Gleaner {
    * @return a builder with all settings at their defaults
    */
   public static JobBuilder job() {
-    return new JobBuilder(null);
+    return new JobBuilder(null, null);
   }
 
   /**
@@ -44,7 +80,8 @@ public final class Gleaner {
    * @throws IllegalArgumentException if the name is not valid
    */
   public static WorkerBuilder worker(String job) {
-    return new WorkerBuilder(Checked.argument(() -> new JobName(job)));
+    return new WorkerBuilder(
+        new JobPattern(Checked.argument(() -> new JobName(job)).value()), null);
   }
 
   /**

@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -63,6 +64,24 @@ sealed interface Items {
   default ItemFormat format() {
     return ItemFormat.LINES;
   }
+
+  /** Returns items that are produced only when they are read, and anew each time. */
+  static Items supplied(Supplier<Items> producer) {
+    return new Supplied(producer);
+  }
+
+  /** Returns the items for a Job that reads them at once, and only once. */
+  default Items produced() {
+    return this;
+  }
+
+  /** Returns whether {@link #read} may be called more than once. */
+  default boolean canReadAgain() {
+    return preview().isPresent();
+  }
+
+  /** Closes a stream, whether or not it has been read. */
+  default void release() {}
 
   /** Returns the rule by which a new Job reads these items. */
   default InputRule wantedRule() {
@@ -164,6 +183,11 @@ sealed interface Items {
   /** Items that can be read only once, and are therefore copied to the Job's folder. */
   record Streamed(Stream<?> values) implements Items {
     @Override
+    public void release() {
+      values.close();
+    }
+
+    @Override
     public ItemSource open(JobFiles files, InputRule rule, Notices notices) {
       return new Spool(files.items()).record(read(rule, notices));
     }
@@ -211,8 +235,43 @@ sealed interface Items {
     }
   }
 
+  /** The items of a stream that the caller's code opens on demand. */
+  record Supplied(Supplier<Items> producer) implements Items {
+    @Override
+    public Items produced() {
+      return producer.get();
+    }
+
+    @Override
+    public boolean canReadAgain() {
+      return true;
+    }
+
+    @Override
+    public ItemSource open(JobFiles files, InputRule rule, Notices notices) {
+      return produced().open(files, rule, notices);
+    }
+
+    /** Only a new Job reads such items without having produced them first. */
+    @Override
+    public ItemCursor read(InputRule rule, Notices notices) {
+      Items items = produced();
+      try {
+        return items.read(items.wantedRule(), notices);
+      } catch (RuntimeException e) {
+        items.release();
+        throw e;
+      }
+    }
+  }
+
   /** JSON items that can be read only once. */
   record StreamedJson(Stream<?> values) implements AsJson {
+    @Override
+    public void release() {
+      values.close();
+    }
+
     @Override
     public Items texts(InputRule rule) {
       return new Streamed(

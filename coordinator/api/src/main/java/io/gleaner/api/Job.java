@@ -6,7 +6,8 @@ import java.util.stream.Stream;
 
 /**
  * A handle on a Job, from {@link JobBuilder#start} or {@link JobBuilder#attach}. It is thread-safe,
- * and must be closed.
+ * and must be closed. One that a {@link GleanerClient} has submitted or found needs no closing, has
+ * no {@link #results}, and throws as that class describes.
  *
  * <p>Methods throw {@link JobException} if the Job cannot be run or reached, and {@link
  * IllegalStateException} once the handle is closed. A failed item or a failed Job is not an
@@ -20,6 +21,16 @@ public interface Job extends AutoCloseable {
    * @return the given name, or a generated one for a temporary Job
    */
   String name();
+
+  /**
+   * Returns whether {@link JobBuilder#submit} created the Job when it returned this handle. Of all
+   * replicas that submit the same name, it is true for at most one.
+   *
+   * @return false if the Job existed already, and for a handle from any other method
+   */
+  default boolean created() {
+    return false;
+  }
 
   /**
    * Returns the Job's current progress.

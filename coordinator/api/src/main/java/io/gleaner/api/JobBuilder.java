@@ -27,6 +27,7 @@ import io.gleaner.failure.FrontEnd;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.failure.Notices;
 import io.gleaner.item.Bytes;
+import io.gleaner.ledger.LedgerSpec;
 import io.gleaner.notation.JobName;
 import io.gleaner.notation.Quantities;
 import io.gleaner.retry.FailureRule;
@@ -53,6 +54,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -63,7 +65,10 @@ import org.jspecify.annotations.Nullable;
  */
 public final class JobBuilder {
 
+  private static final Duration MAX_KEEP = Duration.ofDays(36_525);
+
   private final @Nullable JobName name;
+  private final @Nullable GleanerClient client;
   private final Map<String, String> env = new HashMap<>(System.getenv());
   private @Nullable Items items;
   private final QueueSettings queue = new QueueSettings();
@@ -73,6 +78,7 @@ public final class JobBuilder {
   private RerunOptions.Mode mode = RerunOptions.Mode.REPEAT;
   private Redo redo = Redo.NOTHING;
   private boolean newCommand;
+  private long keepMillis = LedgerSpec.UNSET;
   private Settings settings = Settings.NONE;
   private int parallelism = Runtime.getRuntime().availableProcessors();
   private boolean parallelismGiven;
@@ -82,8 +88,10 @@ public final class JobBuilder {
   private @Nullable Consumer<JobSummary> onProgress;
   private Consumer<String> onNotice = notice -> NoticeLog.log(notice, hosted != null);
 
-  JobBuilder(@Nullable JobName name) {
+  JobBuilder(@Nullable JobName name, @Nullable GleanerClient client) {
     this.name = name;
+    this.client = client;
+    this.servers = client == null ? null : client.servers().endpoints();
   }
 
   /**
@@ -113,6 +121,21 @@ public final class JobBuilder {
   }
 
   /**
+   * Takes the items from a stream that is opened only when it is needed, for a list that costs a
+   * query. {@link #submit} does not call the supplier if the Job exists, and calls it again if the
+   * submission must start over.
+   *
+   * @param values is called on the thread that submits, starts or fills the Job. Every stream that
+   *     it returns is closed
+   * @return this builder
+   */
+  public JobBuilder items(Supplier<? extends Stream<?>> values) {
+    Objects.requireNonNull(values);
+    items = Items.supplied(() -> Items.of(values.get()));
+    return this;
+  }
+
+  /**
    * Takes the items from a collection of records or other objects, each of which Jackson writes as
    * JSON. Values of {@code java.time} need no module, and keep their offset and zone.
    *
@@ -133,6 +156,18 @@ public final class JobBuilder {
    */
   public JobBuilder jsonItems(Stream<?> values) {
     items = Items.ofJson(values);
+    return this;
+  }
+
+  /**
+   * Works like {@link #items(Supplier)}, and converts each value to JSON.
+   *
+   * @param values supplies a stream of records, or of other objects that Jackson can write
+   * @return this builder
+   */
+  public JobBuilder jsonItems(Supplier<? extends Stream<?>> values) {
+    Objects.requireNonNull(values);
+    items = Items.supplied(() -> Items.ofJson(values.get()));
     return this;
   }
 
@@ -928,6 +963,22 @@ public final class JobBuilder {
   }
 
   /**
+   * Makes a client's workers delete a {@linkplain #submit submitted} Job this long after its end,
+   * but never before {@link WorkerBuilder#onEnd} has returned. The name can then be submitted
+   * again. By default the Job stays, and so keeps its name from running a second time.
+   *
+   * @param duration from zero to 100 years
+   * @return this builder
+   */
+  public JobBuilder keepFor(Duration duration) {
+    require(
+        !duration.isNegative() && duration.compareTo(MAX_KEEP) <= 0,
+        "keepFor must be between zero and 100 years, not %s.".formatted(duration));
+    keepMillis = duration.toMillis();
+    return this;
+  }
+
+  /**
    * Uses a RabbitMQ and a Redis. The default is those that {@code GLEANER_BROKER} and {@code
    * GLEANER_LEDGER} name. Without any, the Job starts a private {@code redis-server} or {@code
    * valkey-server}, which must be on the {@code PATH}.
@@ -938,6 +989,7 @@ public final class JobBuilder {
    * @throws IllegalArgumentException if a URI is not valid for its server
    */
   public JobBuilder servers(URI broker, URI ledger) {
+    require(client == null, "A client's Job uses the client's servers: leave servers() out.");
     servers = Checked.argument(() -> Endpoints.of(broker.toString(), ledger.toString()));
     return this;
   }
@@ -1093,6 +1145,62 @@ public final class JobBuilder {
   }
 
   /**
+   * Creates a Job that lives wholly on the servers, unless a submitted Job has this name already.
+   * It returns that Job, whether it is running or has ended, without reading the items or comparing
+   * the settings. Every replica of a service may therefore submit the same name; {@link
+   * Job#created} tells whether this call has created it. The workers of {@link
+   * GleanerClient#worker} run its items.
+   *
+   * <p>No item runs before the whole list is in the queue. If the list throws, or this process
+   * dies, nothing has run, and the next caller starts afresh with its own list. A call that finds
+   * another submission under way waits for it. The items are read on the calling thread, and an
+   * exception of theirs is passed on unchanged.
+   *
+   * <p>This writes no file, and the Job keeps no results, so {@link #stateHome} and {@link
+   * #discardResults} have no effect.
+   *
+   * @return a handle. If this builder is from a {@link GleanerClient}, it needs no closing;
+   *     otherwise it has connections of its own, and must be closed
+   * @throws IllegalArgumentException if a setting is invalid, is for workers, or needs a disk or a
+   *     coordinator
+   * @throws ServersUnavailableException if a server stays away, or the broker blocks publishers,
+   *     for 30 seconds
+   * @throws JobException if another kind of Job has the name, the broker cannot hold the list, or
+   *     the thread is interrupted
+   */
+  public Job submit() {
+    try {
+      require(name != null, "Workers find a submitted Job by its name: use Gleaner.job(name).");
+      checkForSubmit();
+      JobSubmission submission =
+          new JobSubmission(
+              Objects.requireNonNull(name),
+              givenItems(),
+              settings,
+              keepMillis,
+              Notices.to(onNotice));
+      return client != null
+          ? submission.submit(client, /* ownsClient= */ false)
+          : submitAlone(submission);
+    } finally {
+      if (items != null) {
+        items.release();
+      }
+    }
+  }
+
+  private Job submitAlone(JobSubmission submission) {
+    GleanerClient own = servers != null ? new GleanerClient(servers) : Gleaner.connect();
+    try {
+      return submission.submit(own, /* ownsClient= */ true);
+    } catch (RuntimeException e) {
+      try (own) {
+        throw e;
+      }
+    }
+  }
+
+  /**
    * Finds the existing Job of this name, whether a Java program, {@code gleaner run} or a manifest
    * created it, and whether or not it is running. Only {@link #servers}, {@link #stateHome} and
    * {@link #onNotice} apply.
@@ -1118,6 +1226,11 @@ public final class JobBuilder {
 
   /** Returns the given items. A Job that takes messages has none in advance. */
   private Items requireItems() {
+    require(keepMillis == LedgerSpec.UNSET, "keepFor() works only with submit().");
+    return givenItems().produced();
+  }
+
+  private Items givenItems() {
     if (queue.name != null) {
       require(items == null, "The items come from itemsFromQueue or from a list, not from both.");
       return Items.of(List.of());
@@ -1141,6 +1254,41 @@ public final class JobBuilder {
     require(
         onProgress == null,
         "fill() does not follow the Job, so it cannot apply onProgress(): call summary() on the Job that it returns.");
+    SettingsCheck.run(
+        settings,
+        List.of(),
+        Naming.METHOD,
+        (method, problem) -> require(false, method + " " + problem));
+  }
+
+  private void checkForSubmit() {
+    List<String> forWorkers = callsForWorkers();
+    require(
+        forWorkers.isEmpty(),
+        "submit() starts no workers, so it cannot apply %s. Configure the workers with GleanerClient.worker()."
+            .formatted(String.join(", ", forWorkers)));
+    List<String> refused =
+        Stream.of(
+                Map.entry("itemsFromQueue()", queue.name != null),
+                Map.entry("fromBroker()", queue.broker != null),
+                Map.entry("messageLog()", queue.log != null),
+                Map.entry("untilEndMessage()", queue.until instanceof Until.EndMessage),
+                Map.entry("untilSilence()", queue.until instanceof Until.Silence),
+                Map.entry("refresh()", mode != RerunOptions.Mode.REPEAT),
+                Map.entry("redo()", !redo.numbers().isEmpty()),
+                Map.entry("redoAll()", redo.all()),
+                Map.entry("newCommand()", newCommand),
+                Map.entry("longestFirst()", settings.has(JobSettings.LONGEST_FIRST)),
+                Map.entry("largestFirst()", settings.has(JobSettings.LARGEST_FIRST)),
+                Map.entry("maxWaitingResultBytes()", settings.has(JobSettings.MAX_WAITING_RESULTS)),
+                Map.entry("onProgress()", onProgress != null))
+            .filter(Map.Entry::getValue)
+            .map(Map.Entry::getKey)
+            .toList();
+    require(
+        refused.isEmpty(),
+        "submit() cannot apply %s, because a submitted Job is created once and has neither a disk nor a coordinator. To run a list again, submit it under another name or delete the Job."
+            .formatted(String.join(", ", refused)));
     SettingsCheck.run(
         settings,
         List.of(),

@@ -5,7 +5,7 @@ import io.gleaner.failure.GleanerException;
 import java.util.function.Supplier;
 
 /** A Job could not be started, reached or continued. The message says why, and what to do. */
-public final class JobException extends RuntimeException {
+public sealed class JobException extends RuntimeException permits ServersUnavailableException {
   private static final long serialVersionUID = 1L;
 
   JobException(String message, Throwable cause) {

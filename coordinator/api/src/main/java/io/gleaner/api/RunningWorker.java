@@ -1,12 +1,13 @@
 package io.gleaner.api;
 
 import io.gleaner.failure.ExitCode;
-import io.gleaner.worker.hosted.HostedWorker;
+import io.gleaner.worker.hosted.ServingWorker;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
 
 /**
  * A worker that runs in this JVM, and keeps the JVM alive until it has ended. Its methods may be
@@ -23,10 +24,22 @@ public final class RunningWorker implements AutoCloseable {
     STOPPED
   }
 
-  private final HostedWorker worker;
+  private final ServingWorker worker;
+  private final Supplier<WorkerState> state;
 
-  RunningWorker(HostedWorker worker) {
+  RunningWorker(ServingWorker worker, Supplier<WorkerState> state) {
     this.worker = worker;
+    this.state = state;
+  }
+
+  /**
+   * Returns what a client's worker is doing. This does not ask the servers, and returns at once.
+   *
+   * @return a snapshot that does not change
+   * @throws UnsupportedOperationException if the worker is not from {@link GleanerClient#worker}
+   */
+  public WorkerState state() {
+    return state.get();
   }
 
   /**
@@ -69,7 +82,8 @@ public final class RunningWorker implements AutoCloseable {
   /**
    * Stops the worker as SIGTERM stops {@code gleaner worker}, and waits for it. Running items get
    * the {@linkplain WorkerBuilder#drain drain period}, and are then interrupted and returned to the
-   * queue. The handler is not closed.
+   * queue. So does a running {@link WorkerBuilder#onEnd}, which another replica then repeats. The
+   * handler is not closed.
    *
    * @throws JobException if a thread of the handler is still running after the grace period. Its
    *     lease is no longer renewed, so another worker may run the same item at the same time

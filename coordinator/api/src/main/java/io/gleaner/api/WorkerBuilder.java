@@ -1,5 +1,7 @@
 package io.gleaner.api;
 
+import io.gleaner.coordinator.inprocess.PatternWorker;
+import io.gleaner.coordinator.submitted.JobPattern;
 import io.gleaner.endpoint.Endpoints;
 import io.gleaner.failure.Notices;
 import io.gleaner.notation.JobName;
@@ -12,8 +14,10 @@ import io.gleaner.settings.SettingsCheck;
 import io.gleaner.worker.handler.WorkHandler;
 import io.gleaner.worker.hosted.HostedHandler;
 import io.gleaner.worker.hosted.HostedWorker;
+import io.gleaner.worker.hosted.Hosting;
 import java.net.URI;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -23,19 +27,25 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Describes a worker that runs in this JVM, and does what {@code gleaner worker} does. It needs a
- * handler and the Job's servers. A builder is not thread-safe.
+ * handler and the Job's servers. One from {@link GleanerClient#worker} serves every submitted Job
+ * that matches its pattern. A builder is not thread-safe.
  */
 public final class WorkerBuilder {
 
-  private final JobName job;
+  private final JobPattern jobs;
+  private final @Nullable GleanerClient client;
+  private final List<WorkerListener> listeners = new ArrayList<>();
+  private @Nullable EndHandler onEnd;
   private @Nullable Endpoints servers;
   private @Nullable HostedHandler handler;
   private Settings settings = Settings.NONE;
   private boolean stays;
   private Consumer<String> onNotice = notice -> NoticeLog.log(notice, /* hosted= */ true);
 
-  WorkerBuilder(JobName job) {
-    this.job = job;
+  WorkerBuilder(JobPattern jobs, @Nullable GleanerClient client) {
+    this.jobs = jobs;
+    this.client = client;
+    this.servers = client == null ? null : client.servers().endpoints();
   }
 
   /**
@@ -47,6 +57,10 @@ public final class WorkerBuilder {
    * @return this builder
    */
   public WorkerBuilder servers(URI broker, URI ledger) {
+    if (client != null) {
+      throw new IllegalArgumentException(
+          "A client's worker uses the client's servers: leave servers() out.");
+    }
     servers = Checked.argument(() -> Endpoints.of(broker.toString(), ledger.toString()));
     return this;
   }
@@ -77,7 +91,8 @@ public final class WorkerBuilder {
   }
 
   /**
-   * Sets how many items run at once. The default is 1.
+   * Sets how many items run at once. The default is 1. For a client's worker, that is the number
+   * over all its Jobs together, and it also limits how many Jobs it is connected to.
    *
    * @param count from 1 to 1,000
    * @return this builder
@@ -88,7 +103,8 @@ public final class WorkerBuilder {
 
   /**
    * Keeps the worker when its Job ends, is suspended or is deleted, like {@code --stay}. It then
-   * waits for the next Job of this name, a retry or a resume, until it is closed.
+   * waits for the next Job of this name, a retry or a resume, until it is closed. A client's worker
+   * always stays.
    *
    * @return this builder
    */
@@ -140,12 +156,56 @@ public final class WorkerBuilder {
   }
 
   /**
+   * Sets what a client's worker does when one of its Jobs has ended, complete or failed. It is
+   * called once the end is durable and no item runs, also for a Job that ended while no worker ran.
+   *
+   * <p>It runs on one replica, at least once, so make it safe to repeat. It is called again if that
+   * replica dies first, and if it throws, after a delay that doubles from one second to ten
+   * minutes. A Job that is {@linkplain Job#retry retried} ends again. One that is {@linkplain
+   * Job#delete deleted} first does not. A worker without this callback counts as having an empty
+   * one, so give it to all workers whose patterns match a Job.
+   *
+   * @param callback may run for several Jobs at once, up to the {@link #concurrency}
+   * @return this builder
+   * @throws IllegalArgumentException if this builder is not from {@link GleanerClient#worker}
+   */
+  public WorkerBuilder onEnd(EndHandler callback) {
+    if (client == null) {
+      throw new IllegalArgumentException(
+          "onEnd() works only for submitted Jobs: use Gleaner.connect().worker(pattern), or call await() on the worker.");
+    }
+    onEnd = Objects.requireNonNull(callback);
+    return this;
+  }
+
+  /**
+   * Adds a listener for the worker's items and Jobs.
+   *
+   * @param listener is called after those that were added earlier
+   * @return this builder
+   */
+  public WorkerBuilder listener(WorkerListener listener) {
+    listeners.add(Objects.requireNonNull(listener));
+    return this;
+  }
+
+  /**
+   * Returns which Jobs the worker serves.
+   *
+   * @return the name or the pattern with which this builder was created
+   */
+  public String pattern() {
+    return jobs.text();
+  }
+
+  /**
    * Starts the worker, and returns while it runs. It waits for a Job that does not exist yet, and
    * outlasts later outages of the servers.
    *
    * @return the handle, which stops the worker when it is closed
    * @throws IllegalArgumentException if a setting is missing or invalid
-   * @throws JobException if a server cannot be reached now, or refuses the login
+   * @throws JobException if a server cannot be reached now, or refuses the login. A client's worker
+   *     logs that instead, shows it in its {@linkplain RunningWorker#state state}, and keeps trying
    */
   public RunningWorker start() {
     if (handler == null) {
@@ -166,11 +226,23 @@ public final class WorkerBuilder {
                 () ->
                     new IllegalArgumentException(
                         "The worker needs the Job's servers: call servers(broker, ledger), or set GLEANER_BROKER and GLEANER_LEDGER."));
-    HostedWorker worker =
-        new HostedWorker(
-            job, endpoints, new HandlerSettings(all), handler.copy(), Notices.to(onNotice));
+    WorkerEvents events = new WorkerEvents(listeners, onEnd == null ? end -> {} : onEnd);
+    Hosting hosting =
+        new Hosting(
+            endpoints, new HandlerSettings(all), handler.copy(), Notices.to(onNotice), events::of);
+    if (client != null) {
+      PatternWorker serving = new PatternWorker(client.servers(), jobs, hosting, events);
+      client.start(serving);
+      return new RunningWorker(serving, () -> WorkerState.of(serving));
+    }
+    HostedWorker worker = new HostedWorker(new JobName(jobs.text()), hosting);
     JobException.translating(() -> worker.start(stays));
-    return new RunningWorker(worker);
+    return new RunningWorker(
+        worker,
+        () -> {
+          throw new UnsupportedOperationException(
+              "Only a client's worker has a state: use Gleaner.connect().worker(pattern), or call await(Duration.ZERO).");
+        });
   }
 
   private <T> WorkerBuilder set(Setting<T> setting, T value) {

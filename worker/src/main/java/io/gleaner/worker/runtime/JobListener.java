@@ -3,6 +3,7 @@ package io.gleaner.worker.runtime;
 import io.gleaner.ledger.Commit;
 import io.gleaner.ledger.CommitOutcome;
 import io.gleaner.ledger.LedgerSpec;
+import java.util.List;
 
 /** Follows the time for which a worker is part of a Job. It is called on the worker's thread. */
 public interface JobListener {
@@ -24,6 +25,12 @@ public interface JobListener {
 
   /** Called when the ledger has accepted a commit that asks to wait. It must not block. */
   default void pausing(Commit commit, CommitOutcome answer) {}
+
+  /** Called when the ledger has accepted the outcomes of attempts. It must not block. */
+  default void committed(List<Commit> commits) {}
+
+  /** Called when an item has become a dead letter, unless it was cancelled. It must not block. */
+  default void itemFailed() {}
 
   /** Called when the worker is about to exit, even if it has never joined. */
   default void leaving() {}

@@ -72,7 +72,7 @@ final class Mailbox implements Ledger.Hints, Consumer<QueueEvent> {
   public void accept(QueueEvent event) {
     if (event instanceof QueueEvent.Up) {
       if (lastProblem.isEmpty()) {
-        LOG.info("The queue is connected.");
+        LOG.debug("The queue is connected.");
       } else {
         // Whoever has seen the warning should also see that it no longer applies.
         LOG.warn("The queue is connected again.");
@@ -92,7 +92,7 @@ final class Mailbox implements Ledger.Hints, Consumer<QueueEvent> {
 
   @Override
   public void connected() {
-    LEDGER_LOG.info("The ledger is connected.");
+    LEDGER_LOG.debug("The ledger is connected.");
     changed();
   }
 

@@ -48,6 +48,7 @@ final class Slots {
 
   private final BitSet taken = new BitSet();
   private int size;
+  private int peak;
   private boolean closed;
 
   /** The mean duration of an item in the latest chunk. */
@@ -126,6 +127,13 @@ final class Slots {
   synchronized void resize(int slots) {
     size = slots;
     startNext();
+  }
+
+  /** Returns the use of the slots, and begins the measurement of the next peak. */
+  synchronized SlotUse use() {
+    SlotUse use = new SlotUse(size, busy.size(), peak);
+    peak = busy.size();
+    return use;
   }
 
   /** Prevents any further handler from starting. Running handlers are not affected. */
@@ -317,6 +325,7 @@ final class Slots {
       this.chunk = chunk;
       taken.set(number);
       busy.add(this);
+      peak = Math.max(peak, busy.size());
     }
 
     void begin(ChunkRun of, int next) {

@@ -15,6 +15,7 @@ import io.gleaner.ledger.WorkerInfo;
 import io.gleaner.queue.ItemConsumer;
 import io.gleaner.queue.Lanes;
 import io.gleaner.worker.handler.AttemptLogs;
+import io.gleaner.worker.handler.FailedItem;
 import io.gleaner.worker.handler.Handler;
 import io.gleaner.worker.handler.output.ResultMemory;
 import io.gleaner.worker.state.AllocationLimits;
@@ -35,6 +36,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /**
  * A worker's event loop. One thread passes events to the {@link WorkerMachine} and performs the
@@ -72,6 +74,7 @@ public final class Worker {
   private ResultMemory memory = new ResultMemory();
   private final List<JobListener> listeners = new ArrayList<>();
   private boolean hasStartedItem;
+  private Level exitLevel = Level.INFO;
   private Consumer<WorkerEffect.Discarded> discards = attempt -> {};
   private long wakeAt = Mailbox.now();
 
@@ -107,7 +110,7 @@ public final class Worker {
     this.ledger = ledger;
     this.queue = queue;
     this.sender = new LedgerSender(ledger, mailbox);
-    this.failedItems = new FailedItems(job, settings.names(), handler::itemFailed);
+    this.failedItems = new FailedItems(job, settings.names(), this::announceFailure);
     this.slots =
         new Slots(
             job,
@@ -170,6 +173,31 @@ public final class Worker {
   /** Makes the worker take no new items while its run is away. May be called from any thread. */
   public void setOrphaned(boolean orphaned) {
     mailbox.post(new WorkerEvent.Orphaned(orphaned));
+  }
+
+  /**
+   * Changes the number of slots. No running item is stopped for that, and a worker without slots
+   * leaves once they have ended. May be called from any thread.
+   */
+  public void resize(int count) {
+    mailbox.post(new WorkerEvent.Resized(count));
+  }
+
+  /** Returns how the slots have been used since the last call. May be called from any thread. */
+  public SlotUse slotUse() {
+    return slots.use();
+  }
+
+  /** Returns whether the worker is connected to its queue. May be called from any thread. */
+  public boolean isConsuming() {
+    return state.isQueueUp();
+  }
+
+  /**
+   * Logs the worker's exit only for debugging, because it is routine. Call it before {@link #run}.
+   */
+  public void leaveQuietly() {
+    exitLevel = Level.DEBUG;
   }
 
   /** Moves the end of the worker's allocation. May be called from any thread. */
@@ -283,7 +311,7 @@ public final class Worker {
     } else if (events.stream().anyMatch(Worker::showsNoJob)) {
       listeners.forEach(JobListener::waiting);
     }
-    events.forEach(this::announcePauses);
+    events.forEach(this::announceCommits);
     events.forEach(failedItems::announce);
     next.effects().forEach(this::carryOut);
     memory.recount(state::uncommittedBytes);
@@ -385,18 +413,36 @@ public final class Worker {
         .orElse(renew);
   }
 
-  private void announcePauses(WorkerEvent event) {
-    if (event instanceof WorkerEvent.Answered answered
-        && answered.request() instanceof LedgerRequest.Exchange exchange
-        && answered.reply() instanceof LedgerReply.Exchanged reply) {
+  private void announceCommits(WorkerEvent event) {
+    if (!(event instanceof WorkerEvent.Answered answered
+        && answered.reply() instanceof LedgerReply.Exchanged reply)) {
+      return;
+    }
+    if (answered.request() instanceof LedgerRequest.Exchange exchange) {
       for (int i = 0; i < exchange.commits().size(); i++) {
         Commit commit = exchange.commits().get(i);
         CommitOutcome answer = reply.commits().get(i);
         if (commit.pauseMillis() > 0 && !(answer instanceof CommitOutcome.Refused)) {
           listeners.forEach(listener -> listener.pausing(commit, answer));
         }
+        announceIfAccepted(List.of(commit), answer);
       }
+    } else if (answered.request() instanceof LedgerRequest.CommitChunk chunk) {
+      announceIfAccepted(chunk.done(), reply.commits().get(0));
     }
+  }
+
+  private void announceIfAccepted(List<Commit> commits, CommitOutcome answer) {
+    if (!(answer instanceof CommitOutcome.Refused
+        || answer instanceof CommitOutcome.NotSealed
+        || answer instanceof CommitOutcome.PartMissing)) {
+      listeners.forEach(listener -> listener.committed(commits));
+    }
+  }
+
+  private void announceFailure(FailedItem item) {
+    handler.itemFailed(item);
+    listeners.forEach(JobListener::itemFailed);
   }
 
   private static boolean commitsSuccess(LedgerRequest request) {
@@ -444,7 +490,7 @@ public final class Worker {
   }
 
   private void leave(WorkerEffect.Exit leave) {
-    LOG.info("{}", leave.sentence());
+    LOG.atLevel(exitLevel).log("{}", leave.sentence());
     boolean deleted = leave.equals(WorkerEffect.Exit.JOB_DELETED);
     if (deleted || leave.equals(WorkerEffect.Exit.JOB_GONE)) {
       throw new JobGoneException(leave.sentence(), deleted);

@@ -166,7 +166,7 @@ public record WorkerRun(
               settings(slots),
               place.firstSlot(),
               ledger,
-              spec -> begin(spec, guard),
+              spec -> begin(spec, ledger, guard),
               opened,
               guard == null ? time -> {} : guard::deadlineIn);
       worker.replenish(memory);
@@ -374,7 +374,7 @@ public record WorkerRun(
   }
 
   /** Prepares the guard and returns the queue's consumer, once the Job's spec is known. */
-  private ItemConsumer begin(LedgerSpec spec, @Nullable HandlerGuard guard) {
+  private ItemConsumer begin(LedgerSpec spec, RedisLedger ledger, @Nullable HandlerGuard guard) {
     // The guard has one deadline for all commands, and must not kill those whose leases last
     // longer.
     if (guard != null
@@ -382,19 +382,21 @@ public record WorkerRun(
             || spec.leaseMillis() > spec.shortLeaseMillis())) {
       guard.pauseAtDeadlines();
     }
-    return consumer(spec);
+    return spec.isSubmitted()
+        ? new SubmittedQueue(ledger, suffix -> consumer(spec, suffix))
+        : consumer(spec, "");
   }
 
-  private ItemConsumer consumer(LedgerSpec spec) {
+  private ItemConsumer consumer(LedgerSpec spec, String queueSuffix) {
     Duration heartbeat = AmqpConnections.heartbeat(Duration.ofMillis(spec.shortLeaseMillis()));
     if (who.endpoints().brokerIsRedis()) {
       Duration silence = heartbeat.multipliedBy(2);
       return new RedisItemConsumer(
-          who.endpoints().brokerUri(), who.job().value(), who.id(), silence);
+          who.endpoints().brokerUri(), who.job().value() + queueSuffix, who.id(), silence);
     }
     return new AmqpItemConsumer(
         AmqpConnections.to(who.endpoints().brokerUri(), heartbeat)
-            .of(who.endpoints().queueOf(who.job()), who.id()));
+            .of(who.endpoints().queueOf(who.job()) + queueSuffix, who.id()));
   }
 
   private Function<WorkItem, Needs> warningOnce(ItemNeeds needs, Size capacity, PrintStream err) {

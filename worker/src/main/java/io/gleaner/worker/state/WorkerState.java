@@ -63,6 +63,11 @@ public final class WorkerState {
     return new WorkerState(this);
   }
 
+  /** Returns whether the worker is connected to its queue. */
+  public boolean isQueueUp() {
+    return lanes.queueUp();
+  }
+
   /** Returns the Job's spec, or null until the worker is registered. */
   public @Nullable LedgerSpec spec() {
     return session.spec();

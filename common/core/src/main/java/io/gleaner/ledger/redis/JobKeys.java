@@ -22,7 +22,7 @@ final class JobKeys {
       throw GleanerException.configuration(
           "a Job's name must not be empty or contain { or }: \"" + job + "\"");
     }
-    isKeyspace = job.contains(":");
+    isKeyspace = job.contains(":") && !job.equals(JobIndex.KEYSPACE);
     prefix = "gleaner:{" + job + "}:";
     ofScripts = Stream.of(SCRIPT_KEYS.split(" ")).map(this::named).toArray(byte[][]::new);
   }
@@ -37,7 +37,8 @@ final class JobKeys {
 
   /**
    * Returns the scripts to load for these keys. A {@link RedisKeyspace}, recognized by the colon in
-   * its name, brings its own scripts and needs only the barrier.
+   * its name, brings its own scripts and needs only the barrier. The connection of the {@link
+   * JobIndex} also serves ledgers.
    */
   List<LuaScript> scripts() {
     return isKeyspace ? List.of(LuaScript.BARRIER) : List.of(LuaScript.values());

@@ -14,8 +14,9 @@ import java.util.stream.Stream;
  * one, a bounded part per call, and records its progress in the ledger. Any process can therefore
  * finish a step that another one began, and several can work on it at once.
  *
- * <p>To change the layout, raise {@link StoredJob#CURRENT_LAYOUT} and the number in {@code
- * lib/job.lua}, and add a script to {@link #STEPS}.
+ * <p>To change the layout, raise {@link StoredJob#CURRENT_LAYOUT} and {@link
+ * StoredJob#SUBMITTED_LAYOUT} above both, also in {@code lib/job.lua}, and add a script to {@link
+ * #STEPS}.
  */
 final class LedgerUpgrade {
   /** Maps each older layout that a release has written to the script that upgrades it. */
@@ -85,7 +86,7 @@ final class LedgerUpgrade {
         ("Job %s was stored by a newer version of Gleaner, and this version cannot read it (layout"
                 + " %s; this version knows up to %s). Nothing was changed. Upgrade Gleaner, or choose"
                 + " another name with --job.")
-            .formatted(job, found.get().layout(), StoredJob.CURRENT_LAYOUT));
+            .formatted(job, found.get().layout(), StoredJob.SUBMITTED_LAYOUT));
     listener.found(found.get(), older);
   }
 

@@ -11,6 +11,7 @@ enum LuaScript {
   OPEN,
   LEAD,
   LEADING,
+  SUBMITTED,
   REGISTER,
   SEEK_STRAGGLER,
   EXCHANGE,

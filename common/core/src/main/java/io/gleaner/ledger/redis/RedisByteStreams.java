@@ -11,10 +11,12 @@ import java.util.stream.Stream;
 /** A Job's streams of bytes in Redis, on the connection of its ledger. */
 final class RedisByteStreams implements ByteStreams {
   private final SessionKeeper keeper;
+  private final JobKeys jobKeys;
   private final Supplier<String> uid;
 
-  RedisByteStreams(SessionKeeper keeper, Supplier<String> uid) {
+  RedisByteStreams(SessionKeeper keeper, JobKeys jobKeys, Supplier<String> uid) {
     this.keeper = keeper;
+    this.jobKeys = jobKeys;
     this.uid = uid;
   }
 
@@ -73,7 +75,7 @@ final class RedisByteStreams implements ByteStreams {
 
   private CompletionStage<ReplyFields> send(ScriptCall call) {
     byte[][] keys =
-        Stream.of("job", "streams", "pieces").map(keeper.keys::named).toArray(byte[][]::new);
+        Stream.of("job", "streams", "pieces").map(jobKeys::named).toArray(byte[][]::new);
     return keeper
         .call(session -> session.connection().script(call.script(), keys, call.arguments()))
         .thenApply(ReplyFields::new);

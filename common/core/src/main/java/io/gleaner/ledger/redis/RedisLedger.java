@@ -16,6 +16,7 @@ import io.gleaner.ledger.ResultPage;
 import io.gleaner.ledger.ServerState;
 import io.gleaner.ledger.SoloWaiters;
 import io.gleaner.ledger.StartReading;
+import io.gleaner.ledger.Submission;
 import io.gleaner.ledger.redis.ReplyDecoder.Answer;
 import io.lettuce.core.KeyValue;
 import io.lettuce.core.pubsub.api.async.RedisPubSubAsyncCommands;
@@ -28,6 +29,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.stream.LongStream;
@@ -59,13 +61,20 @@ public final class RedisLedger implements Ledger, LedgerReading, StartReading {
   private final SessionKeeper keeper;
   private final Runnable onClose;
   private final ClockWatch clock = new ClockWatch();
-  private volatile String uid = "";
+  private final List<Hints> listeners = new CopyOnWriteArrayList<>();
+  private volatile String uid;
 
-  RedisLedger(String job, SessionKeeper keeper, Runnable onClose) {
+  RedisLedger(String job, String uid, JobKeys keys, SessionKeeper keeper, Runnable onClose) {
     this.job = job;
-    this.keys = keeper.keys;
+    this.uid = uid;
+    this.keys = keys;
     this.keeper = keeper;
     this.onClose = onClose;
+  }
+
+  /** Returns the uid that the requests name, or an empty text if it is not known yet. */
+  public String uid() {
+    return uid;
   }
 
   @Override
@@ -112,13 +121,14 @@ public final class RedisLedger implements Ledger, LedgerReading, StartReading {
 
   @Override
   public void subscribe(Hints listener) {
+    listeners.add(listener);
     keeper.subscribe(listener);
   }
 
   @Override
   public void subscribeToResults(Runnable listener) {
     byte[] channel = keys.named("results");
-    keeper.subscribe(
+    subscribe(
         new Hints() {
           @Override
           public void connected() {
@@ -134,11 +144,12 @@ public final class RedisLedger implements Ledger, LedgerReading, StartReading {
 
   @Override
   public ByteStreams streams() {
-    return new RedisByteStreams(keeper, () -> uid);
+    return new RedisByteStreams(keeper, keys, () -> uid);
   }
 
   @Override
   public void close() {
+    listeners.forEach(keeper::unsubscribe);
     onClose.run();
   }
 
@@ -183,7 +194,22 @@ public final class RedisLedger implements Ledger, LedgerReading, StartReading {
             in.number(),
             new SoloWaiters(in.number(), in.array().all(ReplyFields::number), in.number()),
             in.number(),
-            in.number()));
+            in.number(),
+            submission(in.array())));
+  }
+
+  private static Optional<Submission> submission(ReplyFields in) {
+    return in.more()
+        ? Optional.of(
+            new Submission(
+                in.number(),
+                in.array().all(ReplyFields::number),
+                in.flag(),
+                in.number(),
+                in.number(),
+                in.integer(),
+                in.number()))
+        : Optional.empty();
   }
 
   /** Reads one worker of a summary, or nothing if an older release wrote its record. */

@@ -98,7 +98,7 @@ public final class RedisLedgers implements AutoCloseable {
       String job, SessionKeeper keeper, Runnable closing, boolean alone, UpgradeListener listener) {
     try {
       new LedgerUpgrade(keeper, job, alone, listener).run();
-      return new RedisLedger(job, keeper, closing);
+      return new RedisLedger(job, "", keeper.keys, keeper, closing);
     } catch (RuntimeException e) {
       closing.run();
       throw e;
@@ -130,14 +130,25 @@ public final class RedisLedgers implements AutoCloseable {
   /** Connects to one Job's ledger; throws as {@link #connect(URI, String, String)} does. */
   public RedisLedger connect(String job) {
     SessionKeeper keeper = keeper(new JobKeys(job));
-    return upgraded(job, keeper, keeper::close, false, UpgradeListener.NONE);
+    return upgraded(job, keeper, () -> release(keeper), false, UpgradeListener.NONE);
   }
 
   SessionKeeper keeper(JobKeys keys) {
     SessionKeeper keeper = new SessionKeeper(nodes, keys, timers);
     open.add(keeper);
-    keeper.open();
-    return keeper;
+    try {
+      keeper.open();
+      return keeper;
+    } catch (RuntimeException e) {
+      release(keeper);
+      throw e;
+    }
+  }
+
+  /** Closes one connection, and forgets it. */
+  void release(SessionKeeper keeper) {
+    open.remove(keeper);
+    keeper.close();
   }
 
   /** Closes the client and every ledger that was opened here. */

@@ -28,6 +28,7 @@ final class ReplyDecoder {
       case "leading" -> new LedgerReply.Leading(in.number());
       case "notLeader" -> new LedgerReply.NotLeader(in.text(), in.number());
       case "accepted" -> new LedgerReply.Accepted();
+      case "declined" -> new LedgerReply.Declined();
       case "sealRefused" -> new LedgerReply.SealRefused(in.number(), in.number());
       case "registered" ->
           new LedgerReply.Registered(in.text(), LedgerBlobs.spec(in.blob()), in.view());

@@ -45,6 +45,8 @@ final class RequestEncoder {
       return new ScriptCall(LuaScript.LEAD, uid).text(lead.holder()).number(lead.ttlMillis());
     } else if (request instanceof LedgerRequest.OfLeader leading) {
       return leading(uid, leading);
+    } else if (request instanceof LedgerRequest.OfSubmitted submitted) {
+      return submitted(uid, submitted);
     }
     throw new IllegalStateException("no script for " + request);
   }
@@ -98,6 +100,29 @@ final class RequestEncoder {
     } else if (request instanceof LedgerRequest.BuryUnfit bury) {
       call.number(bury.reasons().size());
       bury.reasons().forEach((index, reason) -> call.number(index).text(reason));
+    }
+    return call;
+  }
+
+  /** Encodes a request for {@code submitted.lua}, which has a function named after its class. */
+  private static ScriptCall submitted(String uid, LedgerRequest.OfSubmitted request) {
+    ScriptCall call =
+        new ScriptCall(LuaScript.SUBMITTED, uid).text(request.getClass().getSimpleName());
+    if (request instanceof LedgerRequest.Submit submit) {
+      call.text(submit.uid()).blob(LedgerBlobs.of(submit.spec())).text(submit.holder());
+      call.number(submit.leadMillis()).number(submit.keepMillis());
+    } else if (request instanceof LedgerRequest.ClaimEnd claim) {
+      call.number(claim.generation()).text(claim.holder()).number(claim.millis());
+    } else if (request instanceof LedgerRequest.PostponeEnd postpone) {
+      call.number(postpone.generation()).text(postpone.holder()).number(postpone.millis());
+    } else if (request instanceof LedgerRequest.EndHandled handled) {
+      call.number(handled.generation());
+    } else if (request instanceof LedgerRequest.OpenQueues open) {
+      call.number(open.leader());
+    } else if (request instanceof LedgerRequest.QueuesDeleted deleted) {
+      call.number(deleted.queues());
+    } else if (request instanceof LedgerRequest.BeginDeletion deletion) {
+      call.text(deletion.cause().name()).number(deletion.generation());
     }
     return call;
   }

@@ -270,6 +270,10 @@ final class SessionKeeper implements AutoCloseable {
     }
   }
 
+  void unsubscribe(Ledger.Hints listener) {
+    listeners.remove(listener);
+  }
+
   /** Closes the connection without waiting. The listeners receive no further notifications. */
   @Override
   public void close() {

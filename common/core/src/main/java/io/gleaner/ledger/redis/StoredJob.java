@@ -31,9 +31,12 @@ public record StoredJob(
   /** The layout that this version reads and writes. {@code lib/job.lua} has the same number. */
   public static final int CURRENT_LAYOUT = 8;
 
+  /** The layout of a submitted Job, which releases up to 0.6.0 refuse as that of a newer one. */
+  public static final int SUBMITTED_LAYOUT = 9;
+
   /** Returns true if a newer version of Gleaner stored the Job, so that this one cannot open it. */
   public boolean isNewer() {
-    return layout > CURRENT_LAYOUT;
+    return layout > SUBMITTED_LAYOUT;
   }
 
   /** Returns true if the Job must be upgraded before this version can use it. */

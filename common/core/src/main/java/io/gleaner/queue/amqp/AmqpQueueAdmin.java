@@ -27,7 +27,8 @@ public final class AmqpQueueAdmin implements QueueAdmin {
   private final Notices notices;
   private final QueueNames names;
   private final String place;
-  private @Nullable Connection connection;
+  private final AdminConnection connection;
+  private final boolean ownsConnection;
 
   /**
    * The {@link System#nanoTime} since which the queue has been unresponsive while the broker itself
@@ -43,6 +44,23 @@ public final class AmqpQueueAdmin implements QueueAdmin {
    *     publishers
    */
   public AmqpQueueAdmin(AmqpConnections connections, QueueType type, Notices notices) {
+    this(connections, type, notices, new AdminConnection(connections), /* ownsConnection= */ true);
+  }
+
+  /** Creates an admin that uses a connection of the caller's, and does not close it. */
+  public AmqpQueueAdmin(
+      AmqpConnections connections, QueueType type, Notices notices, AdminConnection shared) {
+    this(connections, type, notices, shared, /* ownsConnection= */ false);
+  }
+
+  private AmqpQueueAdmin(
+      AmqpConnections connections,
+      QueueType type,
+      Notices notices,
+      AdminConnection connection,
+      boolean ownsConnection) {
+    this.connection = connection;
+    this.ownsConnection = ownsConnection;
     this.connections = connections;
     this.type = type;
     this.notices = notices;
@@ -52,7 +70,7 @@ public final class AmqpQueueAdmin implements QueueAdmin {
 
   @Override
   public void connect() {
-    var unused = connected();
+    connection.check();
   }
 
   @Override
@@ -148,8 +166,8 @@ public final class AmqpQueueAdmin implements QueueAdmin {
 
   @Override
   public void close() {
-    if (connection != null) {
-      connection.abort(AmqpConnections.REPLY_MILLIS);
+    if (ownsConnection) {
+      connection.close();
     }
   }
 
@@ -222,7 +240,7 @@ public final class AmqpQueueAdmin implements QueueAdmin {
    * exist. {@code what} describes the request in error messages.
    */
   private long ask(String what, Request request) {
-    Connection current = connected();
+    Connection current = connection.get();
     try {
       Channel channel = AmqpConnections.channel(current);
       long answer = request.put(channel);
@@ -241,14 +259,7 @@ public final class AmqpQueueAdmin implements QueueAdmin {
   }
 
   private BrokerTraits traits() {
-    return BrokerTraits.of(connected().getServerProperties());
-  }
-
-  private synchronized Connection connected() {
-    if (connection == null || !connection.isOpen()) {
-      connection = connections.open("admin");
-    }
-    return connection;
+    return BrokerTraits.of(connection.get().getServerProperties());
   }
 
   private interface Request {

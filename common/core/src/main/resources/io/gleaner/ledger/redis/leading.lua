@@ -29,10 +29,12 @@ local Request = include('request')
 local ResultHeads = include('result-heads')
 local ResultList = include('result-list')
 local Spec = include('spec')
+local Submission = include('submission')
 local WorkerSizes = include('worker-sizes')
 local Workers = include('workers')
 
-local refused = Request.refusal({leaderToken = Args.number()})
+local leaderToken = Args.number()
+local refused = Request.refusal({leaderToken = leaderToken})
 if refused then
   return refused
 end
@@ -80,10 +82,13 @@ function requests.Filled()
 end
 
 -- Records that the input has ended (model: Filling.seal). ARGV: the number of input items.
--- Returns 'sealRefused', the mark and the Job's total if that number differs from the mark.
+-- Returns 'sealRefused', the mark and the Job's total if that number differs from the mark; or 'absent' for a submitted
+-- Job that is being deleted.
 function requests.Seal()
   local total = Args.number()
-  if total ~= Job.mark then
+  if Submission.deleting then
+    return Request.reply('absent')
+  elseif total ~= Job.mark then
     return Request.reply('sealRefused', Job.mark, Job.total)
   end
   -- In a sealed Job the mark is the end of the input, and the total also counts the items found since, so it is set
@@ -253,7 +258,14 @@ end
 -- cancellation of an item that is not a dead letter yet is withdrawn.
 -- ARGV: the number of indexes (0 for all dead letters), the indexes.
 -- Returns 'retrying', the indexes moved and 1 if the Job was reopened; or 'busy' and the number of live workers.
+-- A submitted Job is 'declined' while it has no queues. It also needs an unexpired lead, under which the caller has
+-- written its entry in the index: a worker that has seen no leader may have taken an earlier entry out.
 function requests.Retry()
+  if Submission.exists and (leaderToken == 0 or Submission.deleting or Submission.queues == 0) then
+    return Request.reply('declined')
+  elseif Submission.exists and Clock.now >= Job.leaderUntil then
+    return Request.notLeader()
+  end
   local busy = refusalToReopen()
   if busy then
     return busy
@@ -399,8 +411,11 @@ function requests.Republished()
 end
 
 -- Deletes the Job, and leaves a tombstone with its final state for workers that reconnect later (model:
--- Recovery.delete).
+-- Recovery.delete). A submitted Job is 'declined' until its deletion has begun and its queues are gone.
 function requests.Delete()
+  if Submission.exists and not (Submission.deleting and Submission.queues == 0 and #Submission.retiredQueues == 0) then
+    return Request.reply('declined')
+  end
   local TOMBSTONE_SECONDS = 86400 -- longer than any worker is expected to stay disconnected
   local phase, reason, quiet, suspended, epoch = unpack(Lifecycle.view())
   Job.delete()

@@ -1,12 +1,11 @@
 -- Creates the Job, or opens it if it exists with the same spec (LedgerRequest.Open; model: Filling.create and
--- Filling.reopen).
+-- Filling.reopen). It never creates a submitted Job.
 --
 -- KEYS  see lib/keys.lua
 -- ARGV  uid; the uid to give to a new Job; the spec (see LedgerBlobs)
 -- Returns: the time, 'opened', uid, generation, 1 if the Job was created, mark, digest, total, the view; or the time,
 --          'taken' and the different spec of the existing Job
 local Args = include('args')
-local Clock = include('clock')
 local Hints = include('hints')
 local Job = include('job')
 local Keys = include('keys')
@@ -19,14 +18,8 @@ local function opened(created, digest)
 end
 
 local uid, spec = Args.text(), Args.text()
-if not Job.uid then
-  Job.delete()
-  redis.call('HSET', Keys.JOB, 'digest', '')
-  Job.initialize()
-  Spec.put(spec, Spec.numbersIn(spec))
-  Job.putAll({
-    uid = uid, generation = 1, runId = Request.runId, epoch = 1, openedAt = Clock.now, total = -1, phase = 'ACTIVE'})
-  Clock.keepTime()
+if not Job.uid and not Spec.isSubmitted(spec) then
+  Spec.createJob(uid, spec, Request.runId)
   Hints.changed = true
   return opened(1, '')
 end

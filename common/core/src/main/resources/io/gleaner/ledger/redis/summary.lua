@@ -8,7 +8,7 @@
 --          leader, an array with each worker's id, record, number of extended leases and their end, the number of
 --          cancelled dead letters, that of continuations, the hosts that are paused or left out, the leader's estimate
 --          of the time left, the number of items that wait by themselves, their lowest indexes, the number of
---          stuck items, createdAt and endedAt (see JobSummary).
+--          stuck items, createdAt, endedAt and the submission (see JobSummary).
 local Bulk = include('bulk')
 local Clock = include('clock')
 local EndedItems = include('ended-items')
@@ -18,6 +18,7 @@ local Items = include('items')
 local Job = include('job')
 local Keys = include('keys')
 local Lifecycle = include('lifecycle')
+local Submission = include('submission')
 local Waits = include('waits')
 
 local MAX_INDEXES = 1000 -- SoloWaiters.MAX_INDEXES
@@ -69,4 +70,5 @@ return {
   Clock.micros, 'summary', Job.uid, Job.generation, spec, Lifecycle.view(), told, Job.openedAt, Job.mark, Job.total,
   Job.doneCount, Items.deadCount(), leased, Job.retries, uncollected, Job.resultsFrom, Job.resultBytes, pauseMillis,
   leader, workers, cancelled, Job.continuations, failing, estimate, #solo,
-  {unpack(solo, 1, math.min(#solo, MAX_INDEXES))}, #stuck, Lifecycle.createdAt(), Lifecycle.endedAt()}
+  {unpack(solo, 1, math.min(#solo, MAX_INDEXES))}, #stuck, Lifecycle.createdAt(), Lifecycle.endedAt(),
+  Submission.describe()}

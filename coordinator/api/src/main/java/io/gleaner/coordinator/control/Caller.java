@@ -1,11 +1,10 @@
 package io.gleaner.coordinator.control;
 
+import io.gleaner.coordinator.job.session.JobSession;
 import io.gleaner.failure.FrontEnd;
 import io.gleaner.failure.Notices;
 import io.gleaner.process.ThisHost;
-import java.util.HexFormat;
 import java.util.Map;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -36,8 +35,7 @@ public interface Caller extends Notices {
 
   /** Returns a new, unique name for this process, such as {@code pid 4711 on myhost (1f2e3d4c)}. */
   default String holder() {
-    String unique = HexFormat.of().toHexDigits(ThreadLocalRandom.current().nextInt());
-    return "pid %s on %s (%s)".formatted(ProcessHandle.current().pid(), ThisHost.name(), unique);
+    return JobSession.newHolder();
   }
 
   /**

@@ -81,6 +81,7 @@ public record DryRun(
       }
     }
     try (JobSession session = servers.session(ROLE, never)) {
+      JobSession.requireNotSubmitted(servers.job(), session.spec());
       if (options.mode() != Mode.REFRESH && !options.newCommand()) {
         SpecDifference.checkCommand(servers.job(), session.spec(), options.asked());
       }

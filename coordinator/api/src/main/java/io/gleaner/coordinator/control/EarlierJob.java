@@ -29,6 +29,7 @@ public record EarlierJob(
       QueueAccess queue,
       String role,
       StopToken stop) {
+    stored.ifPresent(job -> JobSession.requireNotSubmitted(servers.job(), job.spec()));
     if (stored.isPresent() && !neverHadItems(servers, stored.get())) {
       return new EarlierJob(stored, Optional.empty(), queue);
     }

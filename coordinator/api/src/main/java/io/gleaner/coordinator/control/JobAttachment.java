@@ -13,6 +13,8 @@ import io.gleaner.coordinator.lifecycle.leftovers.Leftovers;
 import io.gleaner.coordinator.results.place.ResultPlace;
 import io.gleaner.coordinator.service.objects.ObjectKey;
 import io.gleaner.coordinator.standstill.StandstillWatch;
+import io.gleaner.coordinator.submitted.JobRemoval;
+import io.gleaner.coordinator.submitted.SharedServers;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.failure.Notices;
 import io.gleaner.ledger.Installation;
@@ -150,7 +152,10 @@ public record JobAttachment(JobServers servers, JobSession session) implements A
    */
   public void retry() {
     JobSummary job = session.summary();
-    if (job.ended() || !session.isLedByAnother(job) || servers.haveApplied()) {
+    if (job.ended()
+        || job.submission().isPresent()
+        || !session.isLedByAnother(job)
+        || servers.haveApplied()) {
       String unused = new JobRetry(servers, QueueType.QUORUM).retry(List.of());
     } else {
       session.retry();
@@ -164,6 +169,11 @@ public record JobAttachment(JobServers servers, JobSession session) implements A
    * @param force whether to delete a Job that has registered workers
    */
   public void delete(boolean force) {
+    if (session.spec().isSubmitted()) {
+      requireNoTurn(force);
+      deleteSubmitted(/* waits= */ !force);
+      return;
+    }
     Installation.of(servers.caller().env())
         .ifPresent(
             here -> {
@@ -199,6 +209,22 @@ public record JobAttachment(JobServers servers, JobSession session) implements A
    */
   public void stopLeftovers(String cause) {
     Leftovers unused = leftovers().stop(session, cause);
+  }
+
+  /** A client's worker is registered only during its turns, so it cannot be stopped first. */
+  private void requireNoTurn(boolean force) {
+    JobSummary job = session.summary();
+    GleanerException.refuseIf(
+        !force && !job.ended() && job.hasLiveWorkers(),
+        "Job %1$s has workers that are running it: first run gleaner cancel %1$s, or give --force."
+            .formatted(servers.job()));
+  }
+
+  /** Cancels and deletes a submitted Job, and may wait in between until no item runs. */
+  void deleteSubmitted(boolean waits) {
+    try (SharedServers shared = new SharedServers(servers.endpoints(), "delete")) {
+      new JobRemoval(shared, session.calls(), session.summary()).delete(waits, () -> {});
+    }
   }
 
   private void warnOfQueuedRun(String outlook) {

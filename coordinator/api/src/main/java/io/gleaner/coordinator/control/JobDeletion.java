@@ -47,6 +47,11 @@ public final class JobDeletion {
       if (!session.uid().equals(uid)) {
         return false;
       }
+      if (session.spec().isSubmitted()) {
+        job.deleteSubmitted(/* waits= */ true);
+        release.run();
+        return true;
+      }
       job.cancel();
       if (!stop(session)) {
         return false;

@@ -10,6 +10,8 @@ import io.gleaner.coordinator.job.session.LaterRound;
 import io.gleaner.coordinator.job.session.QueueAccess;
 import io.gleaner.coordinator.messages.GivenUpMessages;
 import io.gleaner.coordinator.service.objects.ObjectKey;
+import io.gleaner.coordinator.submitted.SharedServers;
+import io.gleaner.coordinator.submitted.SubmittedRetry;
 import io.gleaner.coordinator.terminal.Texts;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.ledger.JobSummary;
@@ -107,6 +109,11 @@ public record JobRetry(JobServers servers, QueueType type) {
     try (JobSession session = servers.session("retry", new StopSignal());
         QueueAccess queue = servers.queue(type, "retry")) {
       JobSummary seen = session.summary();
+      if (seen.submission().isPresent()) {
+        try (SharedServers shared = new SharedServers(servers.endpoints(), "retry")) {
+          return new SubmittedRetry(shared, session, () -> {}).retry(indexes);
+        }
+      }
       if (seen.view().phase() == Phase.COMPLETE && seen.failed() == 0) {
         return "job %s is complete, and no item has failed.".formatted(servers.job());
       }

@@ -292,6 +292,21 @@ public record JobServers(
     return queue(QueueType.QUORUM, role);
   }
 
+  /** Returns what the queue of a Job of any kind holds. */
+  public QueueState queueState(JobSummary found, String role) {
+    return found
+        .queueSuffix()
+        .map(suffix -> QueueState.read(() -> queue(suffix, role)))
+        .orElseGet(QueueState.NotRead::new);
+  }
+
+  /** Returns access to the queue that has a {@link JobSummary#queueSuffix}. */
+  public QueueAccess queue(String suffix, String role) {
+    return suffix.isEmpty()
+        ? queue(role)
+        : QueueAccess.to(endpoints, job, suffix, QueueType.QUORUM, role, caller);
+  }
+
   /** Returns why the Job stands still now, without writing to a Redis that may refuse that. */
   public Optional<Standstill> diagnose(StopToken stopToken) {
     try (LedgerCalls calls = ledger("status", stopToken)) {
@@ -302,7 +317,11 @@ public record JobServers(
   /** Returns a reader of the facts that explain why the Job stands still. */
   FactReader facts(LedgerCalls ledger) {
     return facts(
-        ledger, () -> own() ? new QueueState.NotRead() : QueueState.read(() -> queue("watch")));
+        ledger,
+        () ->
+            (own() ? Optional.<JobSummary>empty() : ledger.reading().summary())
+                .map(found -> queueState(found, "watch"))
+                .orElseGet(QueueState.NotRead::new));
   }
 
   /** Returns a reader of facts for a caller that looks at the queue itself. */

@@ -97,6 +97,7 @@ final class GleanerCommand {
 
   private void seal(JobSession session, @Nullable Long total) {
     JobName job = session.job();
+    JobSession.requireNotSubmitted(job, session.spec());
     GleanerException.refuseIf(
         JobParameters.takesMessages(session.spec()),
         "Job %s takes its items from a queue, and sealing it could drop messages that were already acknowledged. To end its round, stop its run or fill, and repeat that command without --until."

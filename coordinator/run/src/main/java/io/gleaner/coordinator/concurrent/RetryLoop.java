@@ -29,6 +29,7 @@ public record RetryLoop(StopToken stopToken, Notices notices) {
   public <T> T insist(Supplier<T> call) {
     boolean explained = false;
     Outage outage = null;
+    GleanerException last = null;
     try {
       for (int failures = 1; ; failures++) {
         try {
@@ -41,6 +42,7 @@ public record RetryLoop(StopToken stopToken, Notices notices) {
           if (e.kind() != ErrorKind.TRANSIENT) {
             throw e;
           }
+          last = e;
           // Check for a stop first, because work that is stopping need not report an outage.
           stopToken.goOnOrThrow(Duration.ZERO);
           explained |= DiskSpace.isAwaited();
@@ -50,6 +52,12 @@ public record RetryLoop(StopToken stopToken, Notices notices) {
         }
         stopToken.goOnOrThrow(DELAYS.after(failures, ThreadLocalRandom.current().nextDouble()));
       }
+    } catch (StoppedException e) {
+      // Whoever has given up waiting can then say what for.
+      if (last != null) {
+        e.addSuppressed(last);
+      }
+      throw e;
     } finally {
       if (outage != null) {
         outage.leave();

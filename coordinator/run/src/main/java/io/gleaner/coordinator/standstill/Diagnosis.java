@@ -87,7 +87,10 @@ public final class Diagnosis {
       return Optional.of(say.brokerBlocked());
     } else if (job.hasLostHolder() && job.unfinished() <= heldByLostHosts(job)) {
       return Optional.of(say.lostHost());
-    } else if (!isSealed && (job.unfinished() == 0 || waitsForSeal(job, workers, idle))) {
+    } else if (!isSealed
+        && (job.unfinished() == 0
+            || job.submission().isPresent()
+            || waitsForSeal(job, workers, idle))) {
       return Optional.of(say.notSealed());
     } else if (isSealed && idle.queue() instanceof QueueState.Deleted) {
       // The workers report that too, but cannot say how to get the items back.

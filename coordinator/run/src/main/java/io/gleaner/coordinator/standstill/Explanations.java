@@ -200,6 +200,17 @@ record Explanations(JobSummary job) {
   }
 
   Standstill notSealed() {
+    if (job.submission().isPresent()) {
+      return job.leader().isEmpty()
+          ? of(
+              Cause.NOT_SEALED,
+              "the submitter of job %s has gone before its list was complete, and nothing has run. A worker of its service removes the Job, and the next submit() starts afresh.")
+          : of(
+              Cause.NOT_SEALED,
+              "job %s is being submitted by %s, and has %s so far. None runs before the list is complete.",
+              job.leader(),
+              Texts.count(job.mark(), "item"));
+    }
     if (JobParameters.takesMessages(job.spec())) {
       return job.leader().isEmpty()
           ? of(
@@ -229,10 +240,13 @@ record Explanations(JobSummary job) {
             : DroppedMessages.advice(queue.returned());
     return of(
         Cause.ITEMS_MISSING,
-        "job %1$s has %2$s that %3$s neither in the queue nor with a worker.%4$s To publish the missing items again, repeat the Job's run, or repeat its fill with --missing.",
+        "job %1$s has %2$s that %3$s neither in the queue nor with a worker.%4$s %5$s",
         Texts.count(job.unfinished(), "unfinished item"),
         job.unfinished() == 1 ? "is" : "are",
-        reason);
+        reason,
+        job.submission().isPresent()
+            ? "The Job will fail, because nobody has its list. To run it again, delete it and submit it anew."
+            : "To publish the missing items again, repeat the Job's run, or repeat its fill with --missing.");
   }
 
   Standstill brokerUnreachable(String error) {
@@ -252,6 +266,11 @@ record Explanations(JobSummary job) {
                         .formatted(it.worker(), sentence(it.sentence()))));
     if (idle.queue() instanceof QueueState.Unreachable queue) {
       details.append(" The broker cannot be reached from here: ").append(sentence(queue.error()));
+    }
+    if (job.submission().isPresent()) {
+      details.append(
+          " It was submitted, so it waits for its turn at a worker whose pattern matches its name. Check that such a worker is running, and has a free slot.");
+      return of(Cause.NO_WORKER, "no worker is running for job %s.%s", details);
     }
     details.append(
         idle.howToResume().isEmpty()

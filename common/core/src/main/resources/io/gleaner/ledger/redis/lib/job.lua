@@ -9,6 +9,7 @@ local Job = {}
 
 local LAYOUT = 8 -- the version of the stored format; a Job with another number, or none, belongs to another release
 
+Job.SUBMITTED_LAYOUT = 9 -- the same with the fields of submission.lua, whose rules releases up to 0.6.0 do not know
 Job.MAX_ITEMS = 2147483647 -- LedgerSpec.MAX_ITEMS
 Job.MAX_SHORT_LEASE = 15000
 
@@ -28,7 +29,7 @@ end
 -- Jobs of earlier releases lack these fields.
 Job.draining, Job.failureLimit, Job.expectedUntil = Job.draining or 0, Job.failureLimit or 0, Job.expectedUntil or 0
 Job.continuations = Job.continuations or 0 -- the field is missing until an item has continued from a checkpoint
-if Job.uid and Job.layout ~= LAYOUT then
+if Job.uid and Job.layout ~= LAYOUT and Job.layout ~= Job.SUBMITTED_LAYOUT then
   return redis.error_reply('OTHERVERSION the Job was opened by another version of Gleaner')
 end
 

@@ -1,4 +1,5 @@
 -- Decodes and stores a Job's spec (see LedgerBlobs).
+local Clock = include('clock')
 local Job = include('job')
 local Keys = include('keys')
 
@@ -20,6 +21,21 @@ end
 function Spec.put(spec, numbers)
   redis.call('HSET', Keys.JOB, 'spec', spec)
   Job.putAll(numbers)
+end
+
+-- Returns true for the spec of a submitted Job (LedgerParameters.isSubmitted).
+function Spec.isSubmitted(spec)
+  return struct.unpack('>I4c0', spec):find(',"submitted":true', 1, true) ~= nil
+end
+
+-- Creates an active, unsealed Job (model: Filling.create).
+function Spec.createJob(uid, spec, runId)
+  Job.delete()
+  redis.call('HSET', Keys.JOB, 'digest', '')
+  Job.initialize()
+  Spec.put(spec, Spec.numbersIn(spec))
+  Job.putAll({uid = uid, generation = 1, runId = runId, epoch = 1, openedAt = Clock.now, total = -1, phase = 'ACTIVE'})
+  Clock.keepTime()
 end
 
 return Spec

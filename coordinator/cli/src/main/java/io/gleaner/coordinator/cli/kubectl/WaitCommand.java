@@ -25,6 +25,7 @@ import io.gleaner.failure.GleanerException;
 import io.gleaner.ledger.JobSummary;
 import io.gleaner.ledger.LedgerReading;
 import io.gleaner.notation.JobName;
+import io.gleaner.queue.QueueAdmin;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -162,7 +163,11 @@ public final class WaitCommand extends CommonOptions implements Callable<Integer
       servers.requireRun(session.summary());
       Optional<String> otherWork = session.otherWorkNotice(context.frontEnd());
       Progress progress = told.of(context);
-      LostItemsCheck lost = new LostItemsCheck(queue.admin());
+      boolean isSubmitted = session.spec().isSubmitted();
+      LostItemsCheck lost =
+          isSubmitted
+              ? LostItemsCheck.ofSubmitted(() -> depth(servers, session.summary()))
+              : new LostItemsCheck(queue.admin());
       JobSummary end;
       try (WorkerPool workers = cluster.workers(servers, session, lost)) {
         end = attached.awaitEnd(workers, stop, progress::update);
@@ -175,7 +180,11 @@ public final class WaitCommand extends CommonOptions implements Callable<Integer
       }
       otherWork.ifPresent(context::say);
       context.summarize(end, Verdict.sentence(end));
-      if (end.view().reason().equals(LostItemsCheck.ITEMS_LOST)) {
+      if (isSubmitted && end.view().reason().equals(LostItemsCheck.ITEMS_LOST)) {
+        context.say(
+            "items were in neither the queue nor with a worker. To run the list again, run gleaner delete %s, and submit the Job anew."
+                .formatted(end.job()));
+      } else if (end.view().reason().equals(LostItemsCheck.ITEMS_LOST)) {
         BitSet missing = session.read(LedgerReading::settled);
         missing.flip(0, Math.toIntExact(end.total()));
         context.say(
@@ -185,6 +194,13 @@ public final class WaitCommand extends CommonOptions implements Callable<Integer
       }
       verdict = Verdict.exitCode(end);
       awaitFiles(attached, stop);
+    }
+  }
+
+  /** A retry gives a submitted Job other queues. */
+  private static QueueAdmin.Depth depth(JobServers servers, JobSummary job) {
+    try (QueueAccess queue = servers.queue(job.queueSuffix().orElse(""), "wait")) {
+      return queue.admin().depth();
     }
   }
 

@@ -230,7 +230,7 @@ public record JobList(Map<String, String> env, Optional<Endpoints> configured) {
     JobName job = folder.job();
     try {
       Optional<StoredJob> stored = peek(servers, job);
-      if (stored.isEmpty() || stored.get().layout() != StoredJob.CURRENT_LAYOUT) {
+      if (stored.isEmpty() || stored.get().isOlder() || stored.get().isNewer()) {
         return stored.map(JobList::seen);
       }
       try (RedisLedger ledger =

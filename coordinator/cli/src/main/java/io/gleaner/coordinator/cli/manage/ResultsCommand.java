@@ -92,8 +92,12 @@ public final class ResultsCommand extends CommonOptions implements Callable<Inte
   private void reportUnfinished(JobSummary summary) {
     if (summary.spec().discardsResults()) {
       context.say(
-          "job %s has no results, because it was started with --discard-results. For its progress, run: gleaner status %1$s"
-              .formatted(job));
+          "job %s has no results, because it was %s. For its progress, run: gleaner status %1$s"
+              .formatted(
+                  job,
+                  summary.submission().isPresent()
+                      ? "submitted"
+                      : "started with --discard-results"));
     }
     long open = summary.unfinished();
     List<String> parts = new ArrayList<>();

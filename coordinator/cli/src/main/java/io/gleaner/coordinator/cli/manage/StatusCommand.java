@@ -134,7 +134,7 @@ public final class StatusCommand extends CommonOptions implements Runnable {
           summary.map(it -> ledger.streams(streams -> Provenance.read(streams, it.spec())));
       boolean hasQueue = summary.isPresent() && !servers.own();
       QueueState seen =
-          hasQueue ? QueueState.read(() -> servers.queue("status")) : new QueueState.NotRead();
+          hasQueue ? servers.queueState(summary.get(), "status") : new QueueState.NotRead();
       queue = seen;
       // A copy does not show what the Job is doing now, and a client is about to run the Job.
       standstill =

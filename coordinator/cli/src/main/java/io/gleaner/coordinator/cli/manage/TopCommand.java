@@ -7,6 +7,7 @@ import io.gleaner.coordinator.concurrent.StopSignal;
 import io.gleaner.coordinator.control.ControlPlane;
 import io.gleaner.coordinator.control.JobAttachment;
 import io.gleaner.coordinator.control.JobLocator;
+import io.gleaner.coordinator.control.JobRetry;
 import io.gleaner.coordinator.control.JobServers;
 import io.gleaner.coordinator.control.Verdict;
 import io.gleaner.coordinator.items.fill.Republisher;
@@ -23,6 +24,7 @@ import io.gleaner.failure.GleanerException;
 import io.gleaner.failure.Notices;
 import io.gleaner.ledger.JobSummary;
 import io.gleaner.notation.JobName;
+import io.gleaner.queue.amqp.QueueType;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.time.Duration;
@@ -163,6 +165,9 @@ public final class TopCommand extends CommonOptions implements Runnable {
      * Retries the failed items. The Job's leader publishes them, or this process if there is none.
      */
     private String retry(JobSummary job) {
+      if (job.submission().isPresent()) {
+        return new JobRetry(servers, QueueType.QUORUM).retry(List.of());
+      }
       if (!job.leader().isEmpty()) {
         session.retry();
         return "failed items are put back";

@@ -23,11 +23,13 @@ import io.gleaner.ledger.LedgerReading;
 import io.gleaner.ledger.LedgerReply;
 import io.gleaner.ledger.LedgerRequest;
 import io.gleaner.ledger.LedgerSpec;
+import io.gleaner.queue.FullQueuePolicy;
 import io.gleaner.queue.ItemPublisher;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.BitSet;
 import java.util.Deque;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.FutureTask;
@@ -35,6 +37,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Publishes the items of an input to an open Job's queue, and then seals the Job, which fixes its
@@ -60,7 +64,11 @@ public final class Filler {
   private final JobSession session;
   private final QueueAccess queue;
   private final ItemSource input;
-  private final JobFiles files;
+
+  /** Null if the input can be read only once, so that a pass which fails cannot be repeated. */
+  private final @Nullable JobFiles files;
+
+  private final Supplier<ItemPublisher> messages;
   private final RetryLoop retry;
   private final Audit audit;
   private final CancelledItems cancelled;
@@ -112,16 +120,53 @@ public final class Filler {
       JobFiles files,
       StopToken stopToken,
       Notices notices) {
+    this(
+        session,
+        queue,
+        input,
+        files,
+        () -> queue.waitingPublisher(session, stopToken),
+        new RetryLoop(stopToken, notices));
+  }
+
+  /**
+   * Returns a filler for a Job that this process has just created, and whose queue exists. It reads
+   * the input once and writes no file, so it throws after an outage of the broker.
+   */
+  public static Filler withoutFiles(
+      JobSession session,
+      QueueAccess queue,
+      FullQueuePolicy whenFull,
+      ItemSource input,
+      RetryLoop retry) {
+    Supplier<ItemPublisher> messages =
+        () -> {
+          ItemPublisher publisher = queue.publishers().open(session.uid(), /* awaitsRoom= */ false);
+          publisher.whenFull(whenFull);
+          publisher.whenBlocked(session::noteBlocked);
+          return publisher;
+        };
+    return new Filler(session, queue, input, null, messages, retry);
+  }
+
+  private Filler(
+      JobSession session,
+      QueueAccess queue,
+      ItemSource input,
+      @Nullable JobFiles files,
+      Supplier<ItemPublisher> messages,
+      RetryLoop retry) {
     this.session = session;
     this.queue = queue;
     this.input =
         JobParameters.order(session.spec())
-            .<ItemSource>map(order -> new SortedItems(input, order, files))
+            .<ItemSource>map(order -> new SortedItems(input, order, Objects.requireNonNull(files)))
             .orElse(input);
     this.files = files;
-    this.planned = files.plannedList();
-    this.retry = new RetryLoop(stopToken, notices);
-    this.audit = new Audit(queue.admin());
+    this.messages = messages;
+    this.planned = files == null ? Optional.empty() : files.plannedList();
+    this.retry = retry;
+    this.audit = new Audit(queue.admin()::depth);
     this.cancelled = new CancelledItems(session, input);
     this.columns = new ColumnRecorder(session);
     this.returnCheck =
@@ -213,7 +258,10 @@ public final class Filler {
   }
 
   private FillResult publishRest(boolean seal) {
-    FillResult all = sealed ? new FillResult(mark.items(), true) : retry.insist(this::pass);
+    FillResult all =
+        sealed
+            ? new FillResult(mark.items(), true)
+            : files == null ? pass() : retry.insist(this::pass);
     if (all.complete()) {
       Background.result(returnCheck);
       // A seal that this filler has come upon since it began may not be durable yet.
@@ -253,7 +301,7 @@ public final class Filler {
     long accepted =
         Math.max(
             mark.items(),
-            files.earlier().rewritten() == null ? 0 : files.earlier().standing().length());
+            files().earlier().rewritten() == null ? 0 : files().earlier().standing().length());
     HighWaterMark all = sorted.sort(accepted, retry.stopToken(), this::count);
     checked = -1;
     markWholeList(all);
@@ -285,7 +333,7 @@ public final class Filler {
     }
     // Start the workers before publishing, because a full queue gets room only when they consume.
     declared.run();
-    if (files.mayMissItems()) {
+    if (files != null && files.mayMissItems()) {
       retry.insistOn(() -> restore("The queue had to be recreated: %s"));
     }
     new Republisher(session, queue, retry).resume();
@@ -298,7 +346,7 @@ public final class Filler {
   private void recreateQueueIfLost() {
     queue.admin().deleteIfStuck();
     if (audit.depth().items() < 0) {
-      files.mayMissItems(mark.items() > 0);
+      files().mayMissItems(mark.items() > 0);
       confirmed = 0;
       queue.admin().create();
     }
@@ -311,12 +359,12 @@ public final class Filler {
    */
   private void restore(String sentence) {
     recreateQueueIfLost();
-    if (files.mayMissItems() && !session.summary().ended()) {
+    if (files().mayMissItems() && !session.summary().ended()) {
       // While the mark is ahead, each pass publishes all unfinished items anyway.
       if (!hasUnpublishedBelowMark()) {
         publishMissing(sentence);
       }
-      files.mayMissItems(false);
+      files().mayMissItems(false);
     }
   }
 
@@ -358,9 +406,9 @@ public final class Filler {
 
   private ItemPublisher publisher() {
     int chunk = session.spec().paced() ? 0 : session.spec().chunk();
-    ItemPublisher messages = queue.waitingPublisher(session, retry.stopToken());
     return ChunkingPublisher.of(
-        new WriteAheadPublisher(input, publishing.andThen(columns::publishing), messages), chunk);
+        new WriteAheadPublisher(input, publishing.andThen(columns::publishing), messages.get()),
+        chunk);
   }
 
   /**
@@ -389,7 +437,7 @@ public final class Filler {
       // item has finished.
       audit.reset();
       String why = "Some items were neither in the queue nor with a worker: %s" + audit.cause();
-      files.mayMissItems(true);
+      files().mayMissItems(true);
       auditRetry.insistOn(() -> restore(why));
     }
   }
@@ -554,6 +602,10 @@ public final class Filler {
       sealed = now.total() >= 0;
       throw new OvertakenException();
     }
+  }
+
+  private JobFiles files() {
+    return Objects.requireNonNull(files, "this filler reads its input only once");
   }
 
   /** Ends a pass over the input, which must be compared with the Job again. */

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.StringJoiner;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /**
  * Decides whether some of a Job's items are certainly lost. It is for a process that does not have
@@ -34,11 +35,25 @@ public final class LostItemsCheck implements Function<JobSummary, Optional<Strin
   private static final int MAX_RANGES = 50;
 
   private final Audit audit;
+  private final boolean trustsDeletion;
   private long checkedAt;
 
   /** Creates a check of this queue. */
   public LostItemsCheck(QueueAdmin admin) {
-    this.audit = new Audit(admin);
+    this(admin::depth, /* trustsDeletion= */ false);
+  }
+
+  private LostItemsCheck(Supplier<QueueAdmin.Depth> queue, boolean trustsDeletion) {
+    this.audit = new Audit(queue);
+    this.trustsDeletion = trustsDeletion;
+  }
+
+  /**
+   * Creates a check for a submitted Job. Nobody can create its queue again and fill it, so the
+   * check does not wait long if the queue has been deleted.
+   */
+  public static LostItemsCheck ofSubmitted(Supplier<QueueAdmin.Depth> queue) {
+    return new LostItemsCheck(queue, /* trustsDeletion= */ true);
   }
 
   /**
@@ -52,8 +67,11 @@ public final class LostItemsCheck implements Function<JobSummary, Optional<Strin
     } else if (Math.abs(job.now() - checkedAt) >= CHECK_INTERVAL_MILLIS) {
       checkedAt = job.now();
       try {
-        long enough = Math.max(Audit.toleranceMillis(job), WITHHELD_MILLIS);
-        return audit.missingFor(job) >= enough ? Optional.of(ITEMS_LOST) : Optional.empty();
+        long missing = audit.missingFor(job);
+        long withheld = trustsDeletion && audit.queueIsGone ? 0 : WITHHELD_MILLIS;
+        return missing >= Math.max(Audit.toleranceMillis(job), withheld)
+            ? Optional.of(ITEMS_LOST)
+            : Optional.empty();
       } catch (GleanerException e) {
         if (e.kind() != ErrorKind.TRANSIENT) {
           throw e;
@@ -95,7 +113,8 @@ public final class LostItemsCheck implements Function<JobSummary, Optional<Strin
      */
     private static final long MAX_GAP_MILLIS = 5_000;
 
-    private final QueueAdmin admin;
+    private final Supplier<QueueAdmin.Depth> queue;
+    private boolean queueIsGone;
 
     /** The Job's progress counters at the previous check, or empty before the first check. */
     private List<Long> last = List.of();
@@ -103,8 +122,8 @@ public final class LostItemsCheck implements Function<JobSummary, Optional<Strin
     private long lastCheckAt;
     private long missing;
 
-    Audit(QueueAdmin admin) {
-      this.admin = admin;
+    Audit(Supplier<QueueAdmin.Depth> queue) {
+      this.queue = queue;
     }
 
     /**
@@ -128,11 +147,13 @@ public final class LostItemsCheck implements Function<JobSummary, Optional<Strin
     /** Returns the depth of the queue, with an item count of -1 if the queue does not exist. */
     QueueAdmin.Depth depth() {
       try {
-        return admin.depth();
+        queueIsGone = false;
+        return queue.get();
       } catch (GleanerException e) {
         if (e.kind() != ErrorKind.PERMANENT) {
           throw e;
         }
+        queueIsGone = true;
         return new QueueAdmin.Depth(-1, 0, 0);
       }
     }

@@ -30,7 +30,7 @@ public record Republisher(JobSession session, QueueAccess queue, RetryLoop retry
     long before = session.summary().generation();
     LedgerReply reply = session.asLeaderDurably(token -> new LedgerRequest.Retry(token, indexes));
     if (reply instanceof LedgerReply.Busy busy) {
-      throw GleanerException.configuration(whyBusy(busy.workers()));
+      throw GleanerException.configuration(whyBusy(session, busy.workers()));
     }
     if (!(reply instanceof LedgerReply.Retrying)) {
       throw JobSession.unexpected(reply);
@@ -38,7 +38,11 @@ public record Republisher(JobSession session, QueueAccess queue, RetryLoop retry
     // The reply cannot be used for this: if the request was sent twice, the first one reopened the
     // Job.
     boolean reopened = session.summary().generation() > before;
-    long items = resume();
+    return outcome(session, resume(), reopened);
+  }
+
+  /** Returns the sentence that says how many items a retry has put back. */
+  public static String outcome(JobSession session, long items, boolean reopened) {
     String open = reopened ? "; job " + session.job() + " is open again" : "";
     return "%s item%s put back%s.".formatted(items, items == 1 ? "" : "s", open);
   }
@@ -101,7 +105,8 @@ public record Republisher(JobSession session, QueueAccess queue, RetryLoop retry
     return count;
   }
 
-  private String whyBusy(int workers) {
+  /** Says why an ended Job with this many live workers cannot be reopened yet. */
+  public static String whyBusy(JobSession session, int workers) {
     JobSummary job = session.summary();
     if (workers == 0) {
       return "Job %s has ended, but its Redis has only just started, and waits for workers to reconnect. Try again in %s s."

@@ -22,10 +22,13 @@ import io.gleaner.ledger.LedgerRequest;
 import io.gleaner.ledger.LedgerSpec;
 import io.gleaner.ledger.Provenance;
 import io.gleaner.notation.JobName;
+import io.gleaner.process.ThisHost;
 import java.util.BitSet;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Function;
 import java.util.function.LongFunction;
 import java.util.function.Supplier;
@@ -81,6 +84,7 @@ public final class JobSession implements AutoCloseable {
     LedgerReply reply = openDurably(calls, uid, spec);
     boolean amended = false;
     while (reply instanceof LedgerReply.Taken taken) {
+      requireNotSubmitted(job, taken.spec());
       // A Job keeps its chunks, or its lack of them. The default is to have none if the Job is from
       // before chunks existed, or if its items have their own sizes, which may change on resuming.
       int chunk = taken.spec().chunk();
@@ -137,6 +141,65 @@ public final class JobSession implements AutoCloseable {
         ("A job named %s already exists and was not created by gleaner apply. Remove"
                 + " it with gleaner delete %s, or apply this one under another name.")
             .formatted(job, job));
+  }
+
+  /**
+   * Durably creates a submitted Job, and holds its lead for a short while. Returns nothing if
+   * another Job has the name.
+   *
+   * @param keepMillis see {@link io.gleaner.ledger.Submission#keepMillis}
+   */
+  public static Optional<JobSession> submit(
+      LedgerCalls calls, JobName job, String uid, LedgerSpec spec, long keepMillis) {
+    String holder = newHolder();
+    LedgerRequest request =
+        new LedgerRequest.Submit(uid, spec, holder, Leadership.TTL.toMillis(), keepMillis);
+    if (!(calls.durably(() -> calls.send(request)) instanceof LedgerReply.Opened now)) {
+      return Optional.empty();
+    }
+    // The reply to a repeated request does not say that the first one has created the Job.
+    LedgerReply.Opened opened =
+        new LedgerReply.Opened(
+            uid,
+            now.generation(),
+            /* created= */ true,
+            now.mark(),
+            now.digest(),
+            now.total(),
+            now.view());
+    return Optional.of(new JobSession(calls, job, holder, null, new State(spec, opened)));
+  }
+
+  /**
+   * Returns a session for a Job that has been read, on a ledger that already names its uid. It has
+   * the digest of the input only once it leads the Job.
+   */
+  public static JobSession of(LedgerCalls calls, JobSummary job, String holder) {
+    LedgerReply.Opened opened =
+        new LedgerReply.Opened(
+            job.uid(),
+            job.generation(),
+            /* created= */ false,
+            job.mark(),
+            "",
+            job.total(),
+            job.view());
+    return new JobSession(
+        calls, new JobName(job.job()), holder, null, new State(job.spec(), opened));
+  }
+
+  /** Returns a new name for this process as a Job's leader, which others show to their users. */
+  public static String newHolder() {
+    String unique = HexFormat.of().toHexDigits(ThreadLocalRandom.current().nextInt());
+    return "pid %s on %s (%s)".formatted(ProcessHandle.current().pid(), ThisHost.name(), unique);
+  }
+
+  /** Throws a configuration error if a command would seal, fill or replace a submitted Job. */
+  public static void requireNotSubmitted(JobName job, LedgerSpec stored) {
+    GleanerException.refuseIf(
+        stored.isSubmitted(),
+        "Job %1$s was submitted by a program, so its list cannot be changed, sealed or run from here. Use another name, or first run: gleaner delete %1$s"
+            .formatted(job));
   }
 
   /** Opens a session for an existing Job, or throws a configuration error if there is none. */

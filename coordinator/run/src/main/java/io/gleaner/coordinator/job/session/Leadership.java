@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * acquired when needed, and renewed in the background after {@link #keep}.
  */
 final class Leadership implements AutoCloseable {
-  private static final Duration TTL = Duration.ofSeconds(10);
+  static final Duration TTL = Duration.ofSeconds(10);
   private static final Duration RENEW_INTERVAL = Duration.ofSeconds(3);
   private static final long MIN_WAIT_MILLIS = 100;
   private static final long MAX_WAIT_MILLIS = 1_000;

@@ -4,6 +4,7 @@ import io.gleaner.coordinator.concurrent.StopToken;
 import io.gleaner.endpoint.Endpoints;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.failure.Notices;
+import io.gleaner.ledger.JobSummary;
 import io.gleaner.ledger.LedgerReading;
 import io.gleaner.notation.JobName;
 import io.gleaner.queue.FullQueuePolicy;
@@ -14,6 +15,7 @@ import io.gleaner.queue.amqp.AmqpItemPublisher;
 import io.gleaner.queue.amqp.AmqpQueueAdmin;
 import io.gleaner.queue.amqp.QueueType;
 import io.gleaner.queue.redis.RedisQueue;
+import java.util.function.Function;
 
 /**
  * A coordinator's access to a Job's queue: its administration, for one thread at a time, and a
@@ -28,6 +30,19 @@ public record QueueAccess(QueueAdmin admin, Publishers publishers) implements Au
      * for workers to drain a full queue, because there may be no workers.
      */
     ItemPublisher open(String uid, boolean awaitsRoom);
+
+    /**
+     * Returns publishers for a broker, which make room themselves if they are not to wait for it.
+     */
+    static Publishers of(Function<String, ItemPublisher> forUid) {
+      return (uid, awaitsRoom) -> {
+        ItemPublisher publisher = forUid.apply(uid);
+        if (!awaitsRoom) {
+          publisher.whenFull(() -> FullQueuePolicy.Action.MAKE_ROOM);
+        }
+        return publisher;
+      };
+    }
   }
 
   /**
@@ -36,21 +51,22 @@ public record QueueAccess(QueueAdmin admin, Publishers publishers) implements Au
    */
   public static QueueAccess to(
       Endpoints servers, JobName job, QueueType type, String id, Notices notices) {
+    return to(servers, job, "", type, id, notices);
+  }
+
+  /** Returns access to the queue that has a {@link JobSummary#queueSuffix}. */
+  public static QueueAccess to(
+      Endpoints servers, JobName job, String suffix, QueueType type, String id, Notices notices) {
     if (servers.brokerIsRedis()) {
-      RedisQueue queue = RedisQueue.connect(servers.brokerUri(), job.value(), "gleaner-" + id);
+      RedisQueue queue =
+          RedisQueue.connect(servers.brokerUri(), job.value() + suffix, "gleaner-" + id);
       return new QueueAccess(queue, queue::publisher);
     }
     AmqpConnections connections =
-        AmqpConnections.to(servers.brokerUri()).of(servers.queueOf(job), id);
+        AmqpConnections.to(servers.brokerUri()).of(servers.queueOf(job) + suffix, id);
     return new QueueAccess(
         new AmqpQueueAdmin(connections, type, notices),
-        (uid, awaitsRoom) -> {
-          ItemPublisher publisher = new AmqpItemPublisher(connections, uid, notices);
-          if (!awaitsRoom) {
-            publisher.whenFull(() -> FullQueuePolicy.Action.MAKE_ROOM);
-          }
-          return publisher;
-        });
+        Publishers.of(uid -> new AmqpItemPublisher(connections, uid, notices)));
   }
 
   /**

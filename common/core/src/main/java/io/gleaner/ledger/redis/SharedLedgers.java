@@ -1,0 +1,94 @@
+package io.gleaner.ledger.redis;
+
+import io.gleaner.endpoint.ServerUri;
+import io.gleaner.failure.GleanerException;
+import java.util.Objects;
+import java.util.concurrent.locks.ReentrantLock;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reaches the ledgers of many Jobs, and their {@link JobIndex}, over one connection. That
+ * connection is made on first use, and then replaced whenever it breaks. In a Redis Cluster, where
+ * Jobs lie on different nodes, each ledger has a connection of its own while it is open.
+ *
+ * <p>These ledgers receive no hints about their Jobs, and their barriers do not notice that Redis
+ * has lost confirmed writes. A worker therefore needs a connection from {@link RedisLedgers}.
+ *
+ * <p>This class is thread-safe.
+ */
+public final class SharedLedgers implements AutoCloseable {
+  private final RedisLedgers owner;
+  private final ReentrantLock connecting = new ReentrantLock();
+  private volatile @Nullable Shared shared;
+  private volatile boolean closed;
+
+  private record Shared(SessionKeeper keeper, JobIndex index, boolean isCluster) {}
+
+  /** Prepares to connect, and throws a configuration error if the URI is invalid. */
+  public SharedLedgers(ServerUri uri, String clientName) {
+    owner = new RedisLedgers(RedisOptions.of(uri.initial(), clientName), uri);
+  }
+
+  /** Returns the index, or throws as {@link RedisLedgers#connect(String)} does. */
+  public JobIndex index() {
+    return connected().index;
+  }
+
+  /**
+   * Returns the ledger of one Job, which the caller closes. Throws as {@link
+   * RedisLedgers#connect(String)} does.
+   *
+   * @param uid the uid that all requests name, or empty if the ledger is only read
+   */
+  public RedisLedger ledger(String job, String uid) {
+    Shared current = connected();
+    JobKeys keys = new JobKeys(job);
+    if (!current.isCluster) {
+      return new RedisLedger(job, uid, keys, current.keeper, () -> {});
+    }
+    SessionKeeper own = owner.keeper(keys);
+    return new RedisLedger(job, uid, keys, own, () -> owner.release(own));
+  }
+
+  private Shared connected() {
+    Shared known = shared;
+    if (known != null) {
+      return known;
+    }
+    try {
+      connecting.lockInterruptibly();
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw GleanerException.unreachable("Interrupted while connecting to Redis.", e);
+    }
+    try {
+      known = shared == null ? connect() : shared;
+      shared = known;
+      return known;
+    } finally {
+      connecting.unlock();
+    }
+  }
+
+  private Shared connect() {
+    if (closed) {
+      throw GleanerException.unreachable("the ledger is closed", null);
+    }
+    SessionKeeper keeper = owner.keeper(new JobKeys(JobIndex.KEYSPACE));
+    try {
+      String cluster =
+          keeper.await(keeper.call(it -> it.connection().info())).get("cluster_enabled");
+      return new Shared(keeper, new JobIndex(keeper), Objects.equals(cluster, "1"));
+    } catch (RuntimeException e) {
+      owner.release(keeper);
+      throw e;
+    }
+  }
+
+  /** Closes every connection. */
+  @Override
+  public void close() {
+    closed = true;
+    owner.close();
+  }
+}

@@ -1,0 +1,234 @@
+package io.gleaner.api;
+
+import io.gleaner.coordinator.concurrent.RetryLoop;
+import io.gleaner.coordinator.concurrent.StopSignal;
+import io.gleaner.coordinator.concurrent.StoppedException;
+import io.gleaner.coordinator.control.ItemCancellation;
+import io.gleaner.coordinator.job.session.JobSession;
+import io.gleaner.coordinator.submitted.BoundedCalls;
+import io.gleaner.coordinator.submitted.EndWait;
+import io.gleaner.coordinator.submitted.JobRemoval;
+import io.gleaner.coordinator.submitted.SubmittedRetry;
+import io.gleaner.failure.GleanerException;
+import io.gleaner.failure.Notices;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.BiConsumer;
+import java.util.function.BiFunction;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+
+/**
+ * A {@link GleanerClient}'s handle on the Job with one uid. It holds no connection, file or lead
+ * between its calls.
+ */
+final class ClientJob implements Job {
+  private final GleanerClient client;
+
+  /** The Job as it was when this handle was created. */
+  private final io.gleaner.ledger.JobSummary job;
+
+  private final boolean created;
+  private final boolean ownsClient;
+
+  ClientJob(
+      GleanerClient client, io.gleaner.ledger.JobSummary job, boolean created, boolean ownsClient) {
+    this.client = client;
+    this.job = job;
+    this.created = created;
+    this.ownsClient = ownsClient;
+  }
+
+  @Override
+  public String name() {
+    return job.job();
+  }
+
+  @Override
+  public boolean created() {
+    return created;
+  }
+
+  @Override
+  public JobSummary summary() {
+    return new JobSummary(ask((session, call) -> session.summary()));
+  }
+
+  @Override
+  public Optional<Standstill> standstill() {
+    return ask((session, call) -> {
+          var now = session.summary();
+          return client.servers().facts(session.calls(), now).diagnose(now);
+        })
+        .map(Standstill::new);
+  }
+
+  @Override
+  public Stream<Result> results() {
+    throw JobException.of(
+        GleanerException.configuration(
+            (job.submission().isPresent()
+                    ? "Job %s was submitted, so it keeps no results. Call failures() for its failed items."
+                    : "A client collects no results. To read those of Job %1$s, call job(\"%1$s\").attach().")
+                .formatted(name())));
+  }
+
+  @Override
+  public Stream<Result> resultsInOrder() {
+    return results();
+  }
+
+  @Override
+  public Stream<Result> failures() {
+    return Failures.stream(
+        from ->
+            ask((session, call) -> session.read(it -> Failures.page(it, name(), job.uid(), from))));
+  }
+
+  @Override
+  public JobSummary await() throws InterruptedException {
+    return await(new StopSignal()).orElseThrow();
+  }
+
+  @Override
+  public Optional<JobSummary> await(Duration timeout) throws InterruptedException {
+    return await(new StopSignal(timeout));
+  }
+
+  private Optional<JobSummary> await(StopSignal timeout) throws InterruptedException {
+    RetryLoop retry =
+        new RetryLoop(
+            pause -> !client.isClosed() && (pause.isZero() || timeout.pause(pause)),
+            Notices.to(notice -> NoticeLog.log(notice, /* hosted= */ false)));
+    try (JobSession session = client.servers().session(job, retry)) {
+      return Optional.of(new JobSummary(EndWait.await(session)));
+    } catch (StoppedException e) {
+      if (Thread.interrupted()) {
+        throw new InterruptedException();
+      } else if (client.isClosed()) {
+        throw GleanerClient.closedError();
+      }
+      return Optional.empty();
+    } catch (GleanerException e) {
+      throw JobException.of(e);
+    }
+  }
+
+  @Override
+  public void suspend() {
+    control(
+        (session, call) -> {
+          if (!session.summary().ended()) {
+            session.suspend(true);
+          }
+        },
+        Job::suspend);
+  }
+
+  @Override
+  public void suspendAfterRunningItems() {
+    control((session, call) -> session.drain(), Job::suspendAfterRunningItems);
+  }
+
+  @Override
+  public void resume() {
+    control((session, call) -> session.suspend(false), Job::resume);
+  }
+
+  @Override
+  public void cancel() {
+    control((session, call) -> session.cancel(), Job::cancel);
+  }
+
+  @Override
+  public void cancelItems(long... indexes) {
+    List<Long> checked = StartedJob.checked(indexes);
+    control(
+        (session, call) -> {
+          ItemCancellation unused = ItemCancellation.of(session, checked);
+        },
+        attached -> attached.cancelItems(indexes));
+  }
+
+  @Override
+  public void scale(int parallelism) {
+    control(
+        (session, call) -> {
+          throw GleanerException.configuration(
+              "Job %s was submitted, so it has no run to scale. Start more or fewer workers."
+                  .formatted(name()));
+        },
+        attached -> attached.scale(parallelism));
+  }
+
+  @Override
+  public void retry() {
+    control(
+        (session, call) -> {
+          String unused =
+              new SubmittedRetry(client.servers(), session, call::progressed).retry(List.of());
+        },
+        Job::retry);
+  }
+
+  @Override
+  public void delete() {
+    boolean exists =
+        job.submission().isPresent()
+            || client
+                .call(call -> call.retry().insist(() -> client.servers().read(name())))
+                .filter(it -> it.uid().equals(job.uid()))
+                .isPresent();
+    if (exists) {
+      control(
+          (session, call) ->
+              new JobRemoval(client.servers(), session.calls(), job)
+                  .delete(/* waits= */ true, call::progressed),
+          Job::delete);
+    }
+  }
+
+  @Override
+  public void close() {
+    if (ownsClient) {
+      client.close();
+    }
+  }
+
+  /**
+   * Another kind of Job may have a run, files or an applied object, which an attached handle knows.
+   */
+  private void control(
+      BiConsumer<JobSession, BoundedCalls.Call> ofSubmitted, Consumer<Job> ofOtherKind) {
+    boolean unused =
+        ask(
+            (session, call) -> {
+              if (job.submission().isPresent()) {
+                ofSubmitted.accept(session, call);
+                return true;
+              }
+              var unusedBefore = session.summary();
+              try (Job attached = client.job(name()).attach()) {
+                // This throws if the name has passed to a later Job.
+                var unusedAfter = session.summary();
+                ofOtherKind.accept(attached);
+              }
+              return true;
+            });
+  }
+
+  private <T> T ask(BiFunction<JobSession, BoundedCalls.Call, T> question) {
+    return client.call(
+        call -> {
+          try (JobSession session = client.servers().session(job, call.retry())) {
+            return question.apply(session, call);
+          }
+        });
+  }
+
+  @Override
+  public String toString() {
+    return "job " + name();
+  }
+}

@@ -1,0 +1,109 @@
+package io.gleaner.api;
+
+import com.fasterxml.jackson.annotation.JsonValue;
+import io.gleaner.coordinator.inprocess.PatternWorker;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/**
+ * The state of a client's worker at one moment, for example for a health check. It is immutable,
+ * and Jackson 2 and 3 write it as a JSON object with one member for each accessor.
+ */
+public final class WorkerState {
+  /** What a worker is doing. */
+  public enum Phase {
+    /** It has not reached RabbitMQ or Redis, or has lost one of them, and keeps trying. */
+    DISCONNECTED,
+    /** It is connected, and no Job is in its turn. */
+    IDLE,
+    /** It is connected, and serves at least one Job. */
+    WORKING,
+    /** It is being closed, has been closed, or has failed. */
+    STOPPED
+  }
+
+  private final Phase phase;
+  private final String problem;
+  private final List<String> jobs;
+  private final SortedMap<String, Standstill> standstills;
+
+  private WorkerState(
+      Phase phase, String problem, List<String> jobs, SortedMap<String, Standstill> standstills) {
+    this.phase = phase;
+    this.problem = problem;
+    this.jobs = jobs;
+    this.standstills = Collections.unmodifiableSortedMap(standstills);
+  }
+
+  static WorkerState of(PatternWorker worker) {
+    String problem = worker.isClosing() ? "" : worker.problem();
+    List<String> jobs = worker.served();
+    SortedMap<String, Standstill> standstills = new TreeMap<>();
+    worker.standstills().forEach((job, it) -> standstills.put(job, new Standstill(it)));
+    Phase connected = jobs.isEmpty() ? Phase.IDLE : Phase.WORKING;
+    Phase running = problem.isEmpty() ? connected : Phase.DISCONNECTED;
+    return new WorkerState(
+        worker.isClosing() ? Phase.STOPPED : running, problem, jobs, standstills);
+  }
+
+  /**
+   * Returns what the worker is doing.
+   *
+   * @return the phase
+   */
+  public Phase phase() {
+    return phase;
+  }
+
+  /**
+   * Returns why the worker is disconnected. The text contains no password.
+   *
+   * @return a sentence, or an empty string in any other phase
+   */
+  public String problem() {
+    return problem;
+  }
+
+  /**
+   * Returns the Jobs that are in their turn at this worker.
+   *
+   * @return their names
+   */
+  public List<String> jobs() {
+    return jobs;
+  }
+
+  /**
+   * Returns the Jobs of which this worker could start no item for ten seconds or more, if the cause
+   * is known.
+   *
+   * @return the cause for each Job's name
+   */
+  public Map<String, Standstill> standstills() {
+    return standstills;
+  }
+
+  @JsonValue
+  @SuppressWarnings("UnusedMethod") // Jackson calls it.
+  private Map<String, Object> toJson() {
+    SortedMap<String, Object> causes = new TreeMap<>();
+    standstills.forEach(
+        (job, it) ->
+            causes.put(job, new TreeMap<>(Map.of("cause", it.cause(), "message", it.message()))));
+    Map<String, Object> json = new LinkedHashMap<>();
+    json.put("phase", phase.name());
+    json.put("problem", problem);
+    json.put("jobs", jobs);
+    json.put("standstills", causes);
+    return json;
+  }
+
+  @Override
+  public String toString() {
+    return phase + (problem.isEmpty() ? "" : ": " + problem) + (jobs.isEmpty() ? "" : " " + jobs);
+  }
+}

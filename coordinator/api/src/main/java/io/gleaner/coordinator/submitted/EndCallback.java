@@ -1,0 +1,116 @@
+package io.gleaner.coordinator.submitted;
+
+import io.gleaner.coordinator.concurrent.Background;
+import io.gleaner.coordinator.concurrent.RetryLoop;
+import io.gleaner.coordinator.concurrent.StopSignal;
+import io.gleaner.coordinator.job.session.JobSession;
+import io.gleaner.coordinator.job.session.LedgerCalls;
+import io.gleaner.failure.GleanerException;
+import io.gleaner.ledger.JobSummary;
+import io.gleaner.ledger.LedgerReading;
+import io.gleaner.ledger.LedgerReply;
+import io.gleaner.ledger.LedgerRequest;
+import io.gleaner.ledger.Phase;
+import io.gleaner.reconnect.ExponentialBackoff;
+import java.time.Duration;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Calls a worker's {@code onEnd} for a Job that has ended, on one replica and at least once. The
+ * caller holds a claim, which it renews like a lease. That is not the Job's lead, so the callback
+ * may itself retry or delete the Job.
+ */
+record EndCallback(SharedServers servers, Upkeep.Listener listener) {
+  private static final Logger LOG = LoggerFactory.getLogger(EndCallback.class);
+  private static final ExponentialBackoff DELAYS =
+      new ExponentialBackoff(Duration.ofSeconds(1), Duration.ofMinutes(10));
+
+  /** Acts on the end of a Job that was seen to be over, unless another replica does. */
+  void run(JobSummary seen, RetryLoop retry) {
+    String holder = JobSession.newHolder();
+    long millis = seen.spec().shortLeaseMillis();
+    LedgerRequest claim = new LedgerRequest.ClaimEnd(seen.generation(), holder, millis);
+    try (LedgerCalls ledger = servers.ledger(seen.job(), seen.uid(), retry)) {
+      if (!(ledger.send(claim) instanceof LedgerReply.Accepted)) {
+        return;
+      }
+      StopSignal returned = new StopSignal();
+      Background.repeat(
+          "gleaner-end-claim", Duration.ofMillis(millis / 3), returned, () -> renew(ledger, claim));
+      LedgerRequest outcome;
+      try {
+        Optional<JobSummary> end = ledger.durably(() -> claimed(ledger, claim, seen));
+        if (end.isEmpty()) {
+          return;
+        }
+        outcome = call(end.get(), holder, ledger);
+      } finally {
+        returned.request();
+      }
+      LedgerRequest request = outcome;
+      var unused = ledger.durably(() -> ledger.send(request));
+    }
+  }
+
+  /** Returns the Job if this replica has the claim of the end that it has seen. */
+  private static Optional<JobSummary> claimed(
+      LedgerCalls ledger, LedgerRequest claim, JobSummary seen) {
+    return ledger.send(claim) instanceof LedgerReply.Accepted
+        ? ledger
+            .read(LedgerReading::summary)
+            .filter(now -> now.uid().equals(seen.uid()) && now.generation() == seen.generation())
+        : Optional.empty();
+  }
+
+  private static void renew(LedgerCalls ledger, LedgerRequest claim) {
+    try {
+      var unused = ledger.send(claim);
+    } catch (GleanerException e) {
+      LOG.debug("the claim of a Job's end cannot be renewed", e);
+    }
+  }
+
+  /** Runs the callback, and returns the request that records how it went. */
+  private LedgerRequest call(JobSummary end, String holder, LedgerCalls ledger) {
+    int failures = end.submission().orElseThrow().endFailures();
+    try {
+      if (failures == 0) {
+        announce(end);
+      }
+      listener.actOnEnd(end);
+      return new LedgerRequest.EndHandled(end.generation());
+    } catch (Throwable e) {
+      // The user's code may throw anything, and that must not end the worker.
+      boolean wasStopped = !ledger.retry().stopToken().pause(Duration.ZERO);
+      Duration delay = wasStopped ? Duration.ZERO : DELAYS.after(failures + 1);
+      if (!wasStopped) {
+        LOG.warn(
+            "onEnd has failed for Job {}, and is called again in {} s.",
+            end.job(),
+            delay.toSeconds(),
+            e);
+      }
+      return new LedgerRequest.PostponeEnd(end.generation(), holder, delay.toMillis());
+    } finally {
+      // The outcome must be recorded even if the callback was interrupted.
+      boolean unused = Thread.interrupted();
+    }
+  }
+
+  private void announce(JobSummary end) {
+    if (end.view().phase() == Phase.COMPLETE) {
+      LOG.info("Job {} is complete: {} succeeded, {} failed.", end.job(), end.done(), end.failed());
+    } else {
+      LOG.warn(
+          "Job {} has failed ({}): {} succeeded, {} failed, {} unfinished.",
+          end.job(),
+          end.view().reason(),
+          end.done(),
+          end.failed(),
+          end.unfinished());
+    }
+    listener.ended(end);
+  }
+}

@@ -1,0 +1,100 @@
+package io.gleaner.coordinator.submitted;
+
+import io.gleaner.coordinator.items.fill.LostItemsCheck;
+import io.gleaner.coordinator.job.session.LedgerCalls;
+import io.gleaner.coordinator.job.session.QueueAccess;
+import io.gleaner.coordinator.standstill.Cause;
+import io.gleaner.coordinator.standstill.Standstill;
+import io.gleaner.failure.Notices;
+import io.gleaner.ledger.JobSummary;
+import io.gleaner.ledger.LedgerReading;
+import io.gleaner.ledger.LedgerRequest;
+import io.gleaner.queue.QueueAdmin;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Watches one submitted Job of which no item starts. It finds out why, and fails the Job if its
+ * items are lost, because nobody has the list to publish them again. One thread at a time may use
+ * it.
+ */
+final class JobAudit {
+  private static final Logger LOG = LoggerFactory.getLogger(JobAudit.class);
+  private static final long CHECK_INTERVAL_MILLIS = 3_000;
+  private static final long DIAGNOSIS_INTERVAL_MILLIS = 10_000;
+
+  private final SharedServers servers;
+  private final List<Long> progress;
+  private final LostItemsCheck lost;
+  private volatile long checkedAt;
+  private long diagnosedAt;
+  private volatile Optional<Standstill> standstill = Optional.empty();
+
+  /** Begins to watch a Job in this state. */
+  JobAudit(SharedServers servers, JobSummary job) {
+    this.servers = servers;
+    this.progress = progressOf(job);
+    long queues = job.submission().orElseThrow().queues();
+    this.lost =
+        LostItemsCheck.ofSubmitted(() -> depth(() -> servers.queue(job, queues, Notices.NONE)));
+    this.checkedAt = job.now();
+    this.diagnosedAt = job.now();
+  }
+
+  private static QueueAdmin.Depth depth(Supplier<QueueAccess> connect) {
+    try (QueueAccess queue = connect.get()) {
+      return queue.admin().depth();
+    }
+  }
+
+  private static List<Long> progressOf(JobSummary job) {
+    return List.of(job.generation(), job.done(), job.failed());
+  }
+
+  /** Returns whether no item has ended since this audit began. */
+  boolean appliesTo(JobSummary job) {
+    return !job.ended() && !job.view().suspended() && progress.equals(progressOf(job));
+  }
+
+  boolean isDue(JobSummary job) {
+    return job.now() - checkedAt >= CHECK_INTERVAL_MILLIS;
+  }
+
+  Optional<Standstill> standstill() {
+    return standstill;
+  }
+
+  void check(JobSummary job, LedgerCalls ledger, Upkeep.Listener listener) {
+    checkedAt = job.now();
+    Optional<String> reason = lost.apply(job);
+    // The look at the queue may have taken long.
+    if (reason.isPresent()
+        && ledger.read(LedgerReading::summary).filter(this::appliesTo).isPresent()) {
+      LOG.error(
+          "Job {} has {} unfinished items that are neither in its queue nor with a worker, so it fails. To run its list again, delete the Job and submit it anew.",
+          job.job(),
+          job.unfinished());
+      var unused = ledger.durably(() -> ledger.send(new LedgerRequest.Fail(0, reason.get())));
+    } else if (job.now() - diagnosedAt >= DIAGNOSIS_INTERVAL_MILLIS) {
+      diagnosedAt = job.now();
+      diagnose(job, ledger, listener);
+    }
+  }
+
+  private void diagnose(JobSummary job, LedgerCalls ledger, Upkeep.Listener listener) {
+    Optional<Standstill> found = servers.facts(ledger, job).diagnose(job);
+    if (found.filter(it -> it.cause() == Cause.NO_WORKER).isPresent()) {
+      // The Job is only between two turns.
+      return;
+    }
+    if (found.isPresent()
+        && !found.map(Standstill::cause).equals(standstill.map(Standstill::cause))) {
+      LOG.warn("Job {} stands still: {}", job.job(), found.get().message());
+      listener.stoodStill(job.job(), found.get());
+    }
+    standstill = found;
+  }
+}

@@ -1,0 +1,121 @@
+package io.gleaner.coordinator.submitted;
+
+import io.gleaner.coordinator.job.session.LedgerCalls;
+import io.gleaner.coordinator.job.session.QueueAccess;
+import io.gleaner.ledger.JobSummary;
+import io.gleaner.ledger.LedgerReading;
+import io.gleaner.ledger.LedgerReply;
+import io.gleaner.ledger.LedgerRequest;
+import io.gleaner.ledger.LedgerRequest.BeginDeletion;
+import io.gleaner.ledger.Submission;
+import io.gleaner.ledger.redis.JobIndex;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Deletes a submitted Job, or only its queues. The ledger records each step before it is taken, so
+ * any process can finish what another has begun, and one that is late deletes nothing that is in
+ * use.
+ *
+ * @param ledger a ledger that names the uid of {@code job}
+ */
+public record JobRemoval(SharedServers servers, LedgerCalls ledger, JobSummary job) {
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
+
+  /**
+   * Cancels and deletes the Job, unless it is gone already.
+   *
+   * @param waits whether to wait until no item runs
+   * @param waiting is run each time that the Job is found to be still stopping
+   */
+  public void delete(boolean waits, Runnable waiting) {
+    boolean unused = ledger.durably(() -> begin(BeginDeletion.Cause.REQUESTED));
+    finish(waits, waiting);
+  }
+
+  /**
+   * Marks the Job for deletion, and returns false if the ledger declines or another has done so.
+   */
+  boolean begin(BeginDeletion.Cause cause) {
+    return ledger.send(new BeginDeletion(cause, job.generation())) instanceof LedgerReply.Accepted;
+  }
+
+  /** Deletes the Job if it is marked for deletion. The parameters are those of {@link #delete}. */
+  void finish(boolean waits, Runnable waiting) {
+    for (Optional<JobSummary> now = current(); now.isPresent(); now = current()) {
+      if (!now.get().submission().orElseThrow().deleting()) {
+        // A crash of Redis has lost the mark.
+        return;
+      }
+      if (waits && !hasStopped(now.get())) {
+        waiting.run();
+        ledger.retry().stopToken().goOnOrThrow(POLL_INTERVAL);
+      } else {
+        var unusedRetired = ledger.send(new LedgerRequest.RetireQueues());
+        deleteRetiredQueues();
+        var unusedDeleted = ledger.send(new LedgerRequest.Delete(0));
+      }
+    }
+    if (ledger.durably(this::current).isEmpty()) {
+      ledger
+          .retry()
+          .insistOn(() -> servers.index().remove(new JobIndex.Entry(job.job(), job.uid())));
+    } else {
+      finish(waits, waiting);
+    }
+  }
+
+  /** Returns whether no item of an ended Job runs, and its workers have left. */
+  static boolean hasStopped(JobSummary job) {
+    // No worker has ever seen a Job that is not sealed.
+    return job.total() < 0 || (job.view().isOver() && !job.hasLiveWorkers());
+  }
+
+  /** Deletes the queues of a Job that has no unfinished item, unless another process does so. */
+  void releaseQueues() {
+    if (ledger.send(new LedgerRequest.RetireQueues()) instanceof LedgerReply.Accepted) {
+      deleteRetiredQueues();
+    }
+  }
+
+  /** Deletes the queues that the Job has durably given up. */
+  void deleteRetiredQueues() {
+    List<Long> retired =
+        ledger
+            .durably(this::current)
+            .flatMap(JobSummary::submission)
+            .map(Submission::retiredQueues)
+            .orElse(List.of());
+    for (long queues : retired) {
+      deleteQueues(queues);
+      var unused = ledger.send(new LedgerRequest.QueuesDeleted(queues));
+    }
+  }
+
+  /** Deletes queues that this process has declared, if the Job no longer uses them. */
+  void deleteIfGivenUp(long queues) {
+    if (!uses(current(), queues) && !uses(ledger.durably(this::current), queues)) {
+      deleteQueues(queues);
+    }
+  }
+
+  private static boolean uses(Optional<JobSummary> job, long queues) {
+    return job.flatMap(JobSummary::submission).filter(it -> it.queues() == queues).isPresent();
+  }
+
+  private void deleteQueues(long queues) {
+    ledger
+        .retry()
+        .insistOn(
+            () -> {
+              try (QueueAccess queue = servers.queue(job, queues, ledger.retry().notices())) {
+                queue.admin().delete();
+              }
+            });
+  }
+
+  private Optional<JobSummary> current() {
+    return ledger.read(LedgerReading::summary).filter(it -> it.uid().equals(job.uid()));
+  }
+}

@@ -1,0 +1,305 @@
+package io.gleaner.coordinator.submitted;
+
+import io.gleaner.coordinator.concurrent.Background;
+import io.gleaner.coordinator.concurrent.RetryLoop;
+import io.gleaner.coordinator.concurrent.StopSignal;
+import io.gleaner.coordinator.standstill.Standstill;
+import io.gleaner.failure.ErrorKind;
+import io.gleaner.failure.GleanerException;
+import io.gleaner.jvm.DaemonThreads;
+import io.gleaner.ledger.JobSummary;
+import io.gleaner.ledger.Ledger;
+import io.gleaner.ledger.redis.JobIndex;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Follows the submitted Jobs that match a worker's pattern. It offers the open ones to the worker's
+ * slots, and passes all to its {@link Upkeep}. It outlasts any outage of the servers.
+ */
+public final class JobWatcher {
+  private static final Logger LOG = LoggerFactory.getLogger(JobWatcher.class);
+
+  /** Additions to the index wake the watcher, so this is only a safety net for new Jobs. */
+  private static final long POLL_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+  /** After something has happened to a Job, the next step usually follows within this time. */
+  private static final long FOLLOW_UP_NANOS = TimeUnit.MILLISECONDS.toNanos(25);
+
+  /** Many Jobs are each read less often, so that they cause at most 100 reads a second. */
+  private static final long NANOS_PER_JOB = TimeUnit.MILLISECONDS.toNanos(10);
+
+  /** How long an entry of the index may wait for its Job to be created. */
+  private static final long CREATION_MICROS = TimeUnit.MINUTES.toMicros(1);
+
+  private static final Duration BROKER_CHECK_INTERVAL = Duration.ofSeconds(3);
+
+  private final SharedServers servers;
+  private final JobPattern pattern;
+  private final Slots slots;
+  private final Upkeep upkeep;
+  private final IndexReader reader = new IndexReader();
+  private final Map<String, Watched> jobs = new ConcurrentHashMap<>();
+  private final Semaphore wakeUps = new Semaphore(0);
+  private final StopSignal stopped = new StopSignal();
+  private final Health ledger = new Health("Redis");
+  private final Health broker = new Health("the broker");
+  private @Nullable Runnable unsubscribe;
+
+  /** The part of a worker that runs items. */
+  public interface Slots {
+    /** Gives the latest state of a Job. */
+    void offer(JobSummary job);
+
+    /** Says that a Job is gone, or needs nothing more. */
+    void withdraw(String uid);
+
+    /** Returns whether a Job is in its turn. */
+    boolean isServed(String uid);
+
+    /** Returns whether a Job has items for this worker, of which none starts. */
+    boolean isStalled(String uid);
+  }
+
+  /** One Job, from the time that its entry became due. */
+  private static final class Watched {
+    final Upkeep.Progress progress = new Upkeep.Progress();
+    volatile JobIndex.Stamped entry;
+    volatile long lookAt = System.nanoTime();
+
+    /** The time between two looks, which doubles from the last event on. */
+    volatile long interval = POLL_NANOS;
+
+    boolean hasExisted;
+    boolean hadEnded;
+
+    Watched(JobIndex.Stamped entry) {
+      this.entry = entry;
+    }
+  }
+
+  /** Whether one server works. Each change is logged once. */
+  private static final class Health {
+    private final String server;
+    private volatile @Nullable String problem;
+
+    Health(String server) {
+      this.server = server;
+    }
+
+    String problem() {
+      String known = problem;
+      return known == null ? "The worker has not reached %s yet.".formatted(server) : known;
+    }
+
+    void works() {
+      if (problem != null && !problem().isEmpty()) {
+        LOG.info("The worker has reached {}.", server);
+      }
+      problem = "";
+    }
+
+    void fails(GleanerException error) {
+      String sentence = RetryLoop.sentence(error);
+      boolean isNew = problem == null || problem().isEmpty();
+      if (error.kind() != ErrorKind.TRANSIENT && !sentence.equals(problem)) {
+        LOG.error("{} The worker keeps trying.", sentence);
+      } else if (isNew) {
+        LOG.warn("{} The worker keeps trying.", sentence);
+      }
+      problem = sentence;
+    }
+  }
+
+  /** Creates a watcher without starting it. */
+  public JobWatcher(SharedServers servers, JobPattern pattern, Slots slots, Upkeep upkeep) {
+    this.servers = servers;
+    this.pattern = pattern;
+    this.slots = slots;
+    this.upkeep = upkeep;
+  }
+
+  /** Starts the watcher's threads. */
+  public void start() {
+    DaemonThreads.start("gleaner-watch-" + pattern, this::watch);
+    Thread unused =
+        Background.run(
+            "gleaner-watch-broker",
+            () -> {
+              do {
+                checkBroker();
+              } while (stopped.pause(BROKER_CHECK_INTERVAL));
+            },
+            error -> LOG.error("The broker cannot be checked any more.", error));
+  }
+
+  /** Makes the threads end soon. */
+  public void stop() {
+    stopped.request();
+    wakeUps.release();
+  }
+
+  /** Returns why the worker cannot use a server, or an empty text if it can use both. */
+  public String problem() {
+    return ledger.problem().isEmpty() ? broker.problem() : ledger.problem();
+  }
+
+  /** Returns the Jobs that stand still, by name. */
+  public SortedMap<String, Standstill> standstills() {
+    SortedMap<String, Standstill> found = new TreeMap<>();
+    jobs.values()
+        .forEach(
+            job ->
+                job.progress.standstill().ifPresent(it -> found.put(job.entry.entry().job(), it)));
+    return found;
+  }
+
+  /** Reads a Job again at once, because something has happened to it. Any thread may call this. */
+  public void lookAgain(String uid) {
+    Watched job = jobs.get(uid);
+    if (job != null) {
+      job.interval = FOLLOW_UP_NANOS;
+      job.lookAt = System.nanoTime();
+      wakeUps.release();
+    }
+  }
+
+  private void checkBroker() {
+    try {
+      servers.checkBroker();
+      broker.works();
+    } catch (GleanerException e) {
+      if (!stopped.requested()) {
+        broker.fails(e);
+      }
+    }
+  }
+
+  private void watch() {
+    try {
+      while (!stopped.requested()) {
+        long pause = POLL_NANOS;
+        try {
+          pause = round();
+          ledger.works();
+        } catch (GleanerException e) {
+          if (!stopped.requested()) {
+            ledger.fails(e);
+          }
+        }
+        boolean unused = wakeUps.tryAcquire(pause, TimeUnit.NANOSECONDS);
+        wakeUps.drainPermits();
+      }
+    } catch (InterruptedException e) {
+      throw new IllegalStateException("this private thread must never be interrupted", e);
+    } finally {
+      if (unsubscribe != null) {
+        unsubscribe.run();
+      }
+    }
+  }
+
+  /** Reads the index and the Jobs that are due, and returns the time until the next round. */
+  private long round() {
+    JobIndex index = servers.index();
+    if (unsubscribe == null) {
+      unsubscribe =
+          index.subscribe(
+              new Ledger.Hints() {
+                @Override
+                public void changed() {
+                  wakeUps.release();
+                }
+              });
+    }
+    IndexReader.Changes changes = reader.read(index);
+    if (changes.wasLost()) {
+      reportLoss();
+    }
+    changes.entries().stream()
+        .filter(it -> pattern.matches(it.entry().job()))
+        .forEach(this::follow);
+    List<Watched> due =
+        jobs.values().stream()
+            .filter(job -> System.nanoTime() - job.lookAt >= 0)
+            .sorted(Comparator.comparingLong(job -> job.entry.stamp()))
+            .toList();
+    GleanerException failure = null;
+    for (Watched job : due) {
+      try {
+        look(job, changes.nowMicros());
+      } catch (GleanerException e) {
+        // In a cluster, the other Jobs may be on nodes that work.
+        failure = e;
+      }
+    }
+    if (failure != null) {
+      throw failure;
+    }
+    long now = System.nanoTime();
+    return jobs.values().stream().mapToLong(job -> job.lookAt - now).reduce(POLL_NANOS, Math::min);
+  }
+
+  private void reportLoss() {
+    LOG.error(
+        "Redis has lost its data, and with it all submitted Jobs. This worker had been following {}. Submit them again, and delete their queues from the broker. The worker serves the next Jobs.",
+        jobs.values().stream().map(job -> job.entry.entry().job()).distinct().sorted().toList());
+  }
+
+  private void follow(JobIndex.Stamped entry) {
+    Watched known = jobs.get(entry.entry().uid());
+    if (known == null) {
+      jobs.put(entry.entry().uid(), new Watched(entry));
+    } else if (!known.entry.equals(entry)) {
+      known.entry = entry;
+      known.lookAt = System.nanoTime();
+    }
+  }
+
+  private void look(Watched watched, long nowMicros) {
+    JobIndex.Stamped entry = watched.entry;
+    String uid = entry.entry().uid();
+    long longest =
+        slots.isServed(uid) ? POLL_NANOS : Math.max(POLL_NANOS, jobs.size() * NANOS_PER_JOB);
+    long interval = Math.min(watched.interval, longest);
+    watched.lookAt = System.nanoTime() + interval;
+    watched.interval = 2 * interval;
+    if (watched.progress.isSettledAt(entry)) {
+      forget(uid);
+      return;
+    }
+    Optional<JobSummary> job = servers.read(entry.entry().job()).filter(it -> it.uid().equals(uid));
+    if (job.isPresent()) {
+      watched.hasExisted = true;
+      if (job.get().ended() && !watched.hadEnded) {
+        // The steps after an end follow each other quickly.
+        lookAgain(uid);
+      }
+      watched.hadEnded = job.get().ended();
+      slots.offer(job.get());
+      upkeep.attend(entry, job.get(), slots.isStalled(uid), watched.progress);
+    } else if (nowMicros - entry.stamp() >= CREATION_MICROS) {
+      servers.index().removeUnchanged(entry);
+      forget(uid);
+    } else if (watched.hasExisted) {
+      // Whoever has deleted the Job removes its entry, or else a later full read finds that.
+      forget(uid);
+    }
+  }
+
+  private void forget(String uid) {
+    jobs.remove(uid);
+    slots.withdraw(uid);
+  }
+}

@@ -1,0 +1,200 @@
+package io.gleaner.coordinator.submitted;
+
+import io.gleaner.coordinator.concurrent.RetryLoop;
+import io.gleaner.coordinator.job.session.JobSession;
+import io.gleaner.coordinator.job.session.LedgerCalls;
+import io.gleaner.coordinator.job.session.QueueAccess;
+import io.gleaner.coordinator.standstill.FactReader;
+import io.gleaner.coordinator.standstill.QueueState;
+import io.gleaner.endpoint.Endpoints;
+import io.gleaner.failure.Notices;
+import io.gleaner.ledger.JobSummary;
+import io.gleaner.ledger.Submission;
+import io.gleaner.ledger.redis.JobIndex;
+import io.gleaner.ledger.redis.RedisLedger;
+import io.gleaner.ledger.redis.SharedLedgers;
+import io.gleaner.notation.JobName;
+import io.gleaner.queue.QueueAdmin;
+import io.gleaner.queue.amqp.AdminConnection;
+import io.gleaner.queue.amqp.AmqpConnections;
+import io.gleaner.queue.amqp.AmqpItemPublisher;
+import io.gleaner.queue.amqp.AmqpQueueAdmin;
+import io.gleaner.queue.amqp.QueueType;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One connection to Redis and one to the broker, through which any number of Jobs are reached. They
+ * are made on first use. Only publishing opens a further one, because an alarm of the broker blocks
+ * the connections that publish. This class is thread-safe.
+ */
+public final class SharedServers implements AutoCloseable {
+  private final Endpoints endpoints;
+  private final SharedLedgers ledgers;
+  private final @Nullable Broker broker;
+  private final AtomicBoolean redeliveryVerified = new AtomicBoolean();
+
+  private record Broker(AmqpConnections connections, AdminConnection admin) {}
+
+  /**
+   * Prepares to connect, and throws a configuration error if a URI is invalid.
+   *
+   * @param role names the connections on the servers
+   */
+  public SharedServers(Endpoints endpoints, String role) {
+    this.endpoints = endpoints;
+    if (endpoints.brokerIsRedis()) {
+      broker = null;
+    } else {
+      AmqpConnections connections = AmqpConnections.to(endpoints.brokerUri()).of("-", role);
+      broker = new Broker(connections, new AdminConnection(connections));
+    }
+    this.ledgers = new SharedLedgers(endpoints.ledgerUri(), "gleaner-" + role);
+  }
+
+  public Endpoints endpoints() {
+    return endpoints;
+  }
+
+  /** Returns the index of submitted Jobs, or throws if Redis has never been reached. */
+  public JobIndex index() {
+    return ledgers.index();
+  }
+
+  /** Throws unless the broker accepts a connection. */
+  public void checkBroker() {
+    if (broker != null) {
+      broker.admin.check();
+    }
+  }
+
+  /** Reads the Job of a name, without retrying. */
+  public Optional<JobSummary> read(String job) {
+    try (RedisLedger ledger = ledgers.ledger(job, "")) {
+      return ledger.summary();
+    }
+  }
+
+  /** Returns false for a submitted Job whose list is incomplete, or that is being deleted. */
+  public static boolean isVisible(JobSummary job) {
+    return job.submission().map(it -> job.total() >= 0 && !it.deleting()).orElse(true);
+  }
+
+  /**
+   * Returns the visible submitted Jobs that match, the newest first.
+   *
+   * @param answered is run after each reply
+   */
+  public List<JobSummary> list(JobPattern pattern, int limit, RetryLoop retry, Runnable answered) {
+    if (pattern.isName()) {
+      return retry.insist(() -> read(pattern.text())).stream()
+          .filter(job -> job.submission().isPresent() && isVisible(job))
+          .limit(limit)
+          .toList();
+    }
+    List<JobSummary> jobs = new ArrayList<>();
+    for (long next = Long.MAX_VALUE; next > 0 && jobs.size() < limit; ) {
+      long before = next;
+      JobIndex.Page page = retry.insist(() -> index().newestBefore(before));
+      for (JobIndex.Stamped each : page.entries()) {
+        JobIndex.Entry entry = each.entry();
+        if (jobs.size() < limit && pattern.matches(entry.job())) {
+          retry
+              .insist(() -> read(entry.job()))
+              .filter(job -> job.uid().equals(entry.uid()) && isVisible(job))
+              .ifPresent(jobs::add);
+        }
+        answered.run();
+      }
+      next = page.isFull() ? page.lastStamp() : 0;
+    }
+    jobs.sort(Comparator.comparingLong(JobSummary::createdAt).reversed());
+    return List.copyOf(jobs);
+  }
+
+  /** Returns the ledger of the Job with this uid, which the caller closes. */
+  public LedgerCalls ledger(String job, String uid, RetryLoop retry) {
+    RedisLedger ledger = retry.insist(() -> ledgers.ledger(job, uid));
+    return new LedgerCalls(ledger, /* alone= */ false, retry.stopToken(), retry.notices());
+  }
+
+  /** Returns a session with a Job that has been read, which the caller closes. */
+  public JobSession session(JobSummary job, RetryLoop retry) {
+    return JobSession.of(ledger(job.job(), job.uid(), retry), job, JobSession.newHolder());
+  }
+
+  /** Returns the reader of the facts that explain why a Job stands still. */
+  public FactReader facts(LedgerCalls ledger, JobSummary job) {
+    return new FactReader(
+        ledger,
+        () ->
+            job.queueSuffix()
+                .map(suffix -> QueueState.read(() -> queue(job.job(), suffix, Notices.NONE)))
+                .orElseGet(QueueState.NotRead::new),
+        found -> "");
+  }
+
+  /** Returns the queues of a submitted Job that have this id. */
+  public QueueAccess queue(JobSummary job, long queues, Notices notices) {
+    return queue(job.job(), Submission.queueSuffix(job.uid(), queues), notices);
+  }
+
+  private QueueAccess queue(String job, String suffix, Notices notices) {
+    JobName name = new JobName(job);
+    if (broker == null) {
+      return QueueAccess.to(endpoints, name, suffix, QueueType.QUORUM, "client", notices);
+    }
+    AmqpConnections connections =
+        broker.connections.of(endpoints.queueOf(name) + suffix, broker.connections.id());
+    return new QueueAccess(
+        new VerifiedOnce(
+            new AmqpQueueAdmin(connections, QueueType.QUORUM, notices, broker.admin),
+            redeliveryVerified),
+        QueueAccess.Publishers.of(uid -> new AmqpItemPublisher(connections, uid, notices)));
+  }
+
+  /** Closes the connections. */
+  @Override
+  public void close() {
+    try (ledgers) {
+      if (broker != null) {
+        broker.admin.close();
+      }
+    }
+  }
+
+  /** Tests redelivery only until that has passed once, because it costs as much as a small Job. */
+  private record VerifiedOnce(QueueAdmin admin, AtomicBoolean verified) implements QueueAdmin {
+    @Override
+    public void verifyRedelivery() {
+      if (!verified.get()) {
+        admin.verifyRedelivery();
+        verified.set(true);
+      }
+    }
+
+    @Override
+    public boolean create() {
+      return admin.create();
+    }
+
+    @Override
+    public Depth depth() {
+      return admin.depth();
+    }
+
+    @Override
+    public void delete() {
+      admin.delete();
+    }
+
+    @Override
+    public void close() {
+      admin.close();
+    }
+  }
+}

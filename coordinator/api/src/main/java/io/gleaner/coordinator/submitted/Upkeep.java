@@ -1,0 +1,255 @@
+package io.gleaner.coordinator.submitted;
+
+import io.gleaner.coordinator.concurrent.RetryLoop;
+import io.gleaner.coordinator.concurrent.StopSignal;
+import io.gleaner.coordinator.concurrent.StoppedException;
+import io.gleaner.coordinator.job.session.JobSession;
+import io.gleaner.coordinator.job.session.LedgerCalls;
+import io.gleaner.coordinator.standstill.Standstill;
+import io.gleaner.failure.ErrorKind;
+import io.gleaner.failure.GleanerException;
+import io.gleaner.failure.Notices;
+import io.gleaner.jvm.DaemonThreads;
+import io.gleaner.ledger.JobSummary;
+import io.gleaner.ledger.LedgerReading;
+import io.gleaner.ledger.LedgerRequest;
+import io.gleaner.ledger.LedgerRequest.BeginDeletion;
+import io.gleaner.ledger.redis.JobIndex;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Does a worker's {@linkplain Chore chores}, and acts on the ends of Jobs. Each has threads of its
+ * own, so that neither a slow callback nor an absent broker holds up the other.
+ */
+public final class Upkeep {
+  private static final Logger LOG = LoggerFactory.getLogger(Upkeep.class);
+  private static final int CHORE_THREADS = 2;
+
+  /** How long a chore waits for the servers before it lets the next one try. */
+  private static final Duration CHORE_PATIENCE = Duration.ofSeconds(15);
+
+  /** How long a worker leaves work to the process that has begun it. */
+  private static final long TAKEOVER_MILLIS = 5_000;
+
+  private static final long ERROR_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(30);
+  private static final Duration RECORD_TIMEOUT = Duration.ofSeconds(1);
+
+  private final SharedServers servers;
+  private final Listener listener;
+  private final ThreadPoolExecutor chores = pool("gleaner-upkeep", CHORE_THREADS);
+  private final ThreadPoolExecutor ends;
+  private final StopSignal stopped = new StopSignal();
+
+  /** The program's code. Its methods are called on several threads. */
+  public interface Listener {
+    /** Acts on the durable end of a Job. It is called again if it throws. */
+    void actOnEnd(JobSummary end) throws Exception;
+
+    /** Reports an end before the first call of {@link #actOnEnd}. It must not throw. */
+    void ended(JobSummary end);
+
+    /** Reports that a Job stands still, or does so for another cause. It must not throw. */
+    void stoodStill(String job, Standstill standstill);
+  }
+
+  /** What one worker is doing for one Job. Only the watcher's thread calls its methods. */
+  static final class Progress {
+    private final AtomicBoolean choreRuns = new AtomicBoolean();
+    private final AtomicBoolean endRuns = new AtomicBoolean();
+    private volatile @Nullable JobAudit audit;
+    private volatile JobIndex.@Nullable Stamped settled;
+    private volatile long pausedUntilNanos = System.nanoTime();
+    private Optional<Chore> lastDue = Optional.empty();
+    private long dueSince;
+
+    /** Returns whether the Job needs nothing more until this entry in the index changes. */
+    boolean isSettledAt(JobIndex.Stamped entry) {
+      return entry.equals(settled);
+    }
+
+    /** May be called from any thread. */
+    Optional<Standstill> standstill() {
+      return Optional.ofNullable(audit).flatMap(JobAudit::standstill);
+    }
+  }
+
+  /**
+   * Creates the pools without starting a thread.
+   *
+   * @param maxCallbacks how many calls of {@link Listener#actOnEnd} may run at once
+   */
+  public Upkeep(SharedServers servers, Listener listener, int maxCallbacks) {
+    this.servers = servers;
+    this.listener = listener;
+    this.ends = pool("gleaner-on-end", maxCallbacks);
+  }
+
+  private static ThreadPoolExecutor pool(String name, int size) {
+    ThreadPoolExecutor pool =
+        new ThreadPoolExecutor(
+            size,
+            size,
+            5,
+            TimeUnit.SECONDS,
+            new LinkedBlockingQueue<>(),
+            DaemonThreads.named(name),
+            new ThreadPoolExecutor.DiscardPolicy());
+    pool.allowCoreThreadTimeOut(true);
+    return pool;
+  }
+
+  /**
+   * Begins whatever a Job needs and is not under way.
+   *
+   * @param entry the Job's entry as it was before {@code job} was read
+   */
+  void attend(JobIndex.Stamped entry, JobSummary job, boolean stalled, Progress progress) {
+    JobAudit audit = progress.audit;
+    if (audit == null || !audit.appliesTo(job)) {
+      audit = stalled ? new JobAudit(servers, job) : null;
+      progress.audit = audit;
+    }
+    if (System.nanoTime() - progress.pausedUntilNanos < 0) {
+      return;
+    }
+    if (Chore.isEndDue(job)) {
+      RetryLoop retry = new RetryLoop(stopped, Notices.NONE);
+      Runnable callback = () -> new EndCallback(servers, listener).run(job, retry);
+      begin(ends, progress.endRuns, job, progress, callback);
+    }
+    Optional<Chore> due = Chore.of(job, audit != null && audit.isDue(job));
+    if (!due.equals(progress.lastDue)) {
+      progress.lastDue = due;
+      progress.dueSince = job.now();
+    }
+    due.filter(it -> !it.mayBeUnderWay() || job.now() - progress.dueSince >= TAKEOVER_MILLIS)
+        .ifPresent(
+            chore ->
+                begin(
+                    chores,
+                    progress.choreRuns,
+                    job,
+                    progress,
+                    () -> carryOut(chore, entry, job, progress)));
+  }
+
+  private void begin(
+      ThreadPoolExecutor pool,
+      AtomicBoolean runs,
+      JobSummary job,
+      Progress progress,
+      Runnable work) {
+    if (runs.getAndSet(true)) {
+      return;
+    }
+    pool.execute(
+        () -> {
+          try {
+            work.run();
+          } catch (RuntimeException e) {
+            report(job, e, progress);
+          } finally {
+            runs.set(false);
+          }
+        });
+  }
+
+  private void report(JobSummary job, RuntimeException error, Progress progress) {
+    // The watcher reports outages once for all Jobs.
+    if (error instanceof StoppedException
+        || (error instanceof GleanerException known && known.kind() == ErrorKind.TRANSIENT)) {
+      LOG.debug("Job {} is attended to later", job.job(), error);
+    } else if (!stopped.requested()) {
+      LOG.error("Job {} cannot be attended to now, and is tried again.", job.job(), error);
+      progress.pausedUntilNanos = System.nanoTime() + ERROR_PAUSE_NANOS;
+    }
+  }
+
+  private void carryOut(Chore chore, JobIndex.Stamped entry, JobSummary job, Progress progress) {
+    StopSignal patience = new StopSignal(CHORE_PATIENCE);
+    RetryLoop retry =
+        new RetryLoop(pause -> stopped.pause(pause) && !patience.requested(), Notices.NONE);
+    try (JobSession session = servers.session(job, retry)) {
+      LedgerCalls ledger = session.calls();
+      JobRemoval removal = new JobRemoval(servers, ledger, job);
+      switch (chore) {
+        case REMOVE_ABANDONED -> removeAbandoned(removal);
+        case FINISH_DELETION -> removal.finish(/* waits= */ false, () -> {});
+        case FINISH_RETRY -> {
+          long unused = new SubmittedRetry(servers, session, () -> {}).resume();
+        }
+        case CHECK_DEADLINE -> {
+          var unused = ledger.send(new LedgerRequest.CheckDeadline(0));
+        }
+        case AUDIT ->
+            Optional.ofNullable(progress.audit).ifPresent(it -> it.check(job, ledger, listener));
+        case RELEASE_QUEUES -> removal.releaseQueues();
+        case FINISH_RELEASE -> removal.deleteRetiredQueues();
+        case EXPIRE -> {
+          if (removal.begin(BeginDeletion.Cause.EXPIRED)) {
+            removal.finish(/* waits= */ false, () -> {});
+          }
+        }
+        case SETTLE -> progress.settled = settle(entry, ledger) ? entry : null;
+      }
+    }
+  }
+
+  private static void removeAbandoned(JobRemoval removal) {
+    if (removal.begin(BeginDeletion.Cause.ABANDONED)) {
+      LOG.warn(
+          "The submitter of Job {} has gone before its list was complete. Nothing has run, and the Job is removed so that it can be submitted again.",
+          removal.job().job());
+      removal.finish(/* waits= */ false, () -> {});
+    }
+  }
+
+  private boolean settle(JobIndex.Stamped entry, LedgerCalls ledger) {
+    Optional<JobSummary> job =
+        ledger
+            .durably(() -> ledger.read(LedgerReading::summary))
+            .filter(it -> it.uid().equals(entry.entry().uid()))
+            .filter(it -> Chore.of(it, /* stalled= */ false).equals(Optional.of(Chore.SETTLE)));
+    job.map(Chore::millisToKeep)
+        .ifPresent(
+            keep ->
+                keep.ifPresentOrElse(
+                    millis -> servers.index().postpone(entry, Duration.ofMillis(millis)),
+                    () -> servers.index().settle(entry)));
+    return job.isPresent();
+  }
+
+  /** Begins nothing more. Chores stop at once, and callbacks that run go on. */
+  public void stop() {
+    chores.getQueue().clear();
+    ends.getQueue().clear();
+    chores.shutdown();
+    ends.shutdown();
+  }
+
+  /**
+   * Waits after {@link #stop} for the callbacks that are running, and then interrupts them. Another
+   * replica repeats those that have not returned.
+   */
+  public void awaitStop(Duration drain, Duration grace) throws InterruptedException {
+    try {
+      if (!ends.awaitTermination(drain.toNanos(), TimeUnit.NANOSECONDS)) {
+        stopped.request();
+        var unused = ends.shutdownNow();
+        boolean unusedEnded = ends.awaitTermination(grace.toNanos(), TimeUnit.NANOSECONDS);
+      }
+      boolean unused = chores.awaitTermination(RECORD_TIMEOUT.toNanos(), TimeUnit.NANOSECONDS);
+    } finally {
+      stopped.request();
+      var unused = chores.shutdownNow();
+    }
+  }
+}

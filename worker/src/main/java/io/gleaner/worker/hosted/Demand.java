@@ -1,0 +1,94 @@
+package io.gleaner.worker.hosted;
+
+import io.gleaner.ledger.JobSummary;
+import io.gleaner.reconnect.ExponentialBackoff;
+import java.time.Duration;
+
+/**
+ * Estimates how many slots a Job can use in this worker. The ledger says how many items are left,
+ * but not whether they can start: they may wait for a retry, a pause or a rate limit. The estimate
+ * therefore also follows how many slots the Job has really used. Times are in milliseconds.
+ */
+final class Demand {
+  /** A Job that leaves slots idle for this long does not need them. */
+  static final long WINDOW_MILLIS = 1_000;
+
+  /** How long a Job that has run nothing asks for no slot, before it is tried again with one. */
+  private static final ExponentialBackoff RESTS =
+      new ExponentialBackoff(Duration.ofSeconds(1), Duration.ofSeconds(8));
+
+  private long items;
+  private int limit = Integer.MAX_VALUE;
+  private long windowStart;
+  private int windowPeak;
+  private int rests;
+  private long restsUntil = Long.MIN_VALUE;
+
+  /** Returns whether workers may start items of a submitted Job. */
+  static boolean isOpen(JobSummary job) {
+    return job.total() >= 0 && !job.ended() && !job.view().suspended() && !job.view().draining();
+  }
+
+  /**
+   * Takes the number of items from a summary.
+   *
+   * @param worker the id under which this worker is registered with the Job, or empty
+   */
+  void update(JobSummary job, String worker) {
+    long elsewhere =
+        job.responsiveWorkers().stream()
+            .filter(it -> !it.info().id().equals(worker))
+            .mapToLong(it -> it.info().running())
+            .sum();
+    items = isOpen(job) ? job.unfinished() - Math.min(job.leased(), elsewhere) : 0;
+  }
+
+  /** Asks for nothing until the next {@link #update}. */
+  void forgetItems() {
+    items = 0;
+  }
+
+  int slots(long now) {
+    return now < restsUntil ? 0 : (int) Math.min(limit, items);
+  }
+
+  /** Returns whether the Job has items for this worker, but none ran when it last had a slot. */
+  boolean isStalled() {
+    return rests > 0 && items > 0;
+  }
+
+  /** Forgets the use so far, because the Job has not had its present slots for long enough. */
+  void restartWindow(long now) {
+    windowStart = now;
+    windowPeak = 0;
+  }
+
+  /**
+   * Records how many of its slots the Job has used at once since the last call.
+   *
+   * @return true if the Job begins to rest
+   */
+  boolean observe(int peak, int slots, long now) {
+    windowPeak = Math.max(windowPeak, peak);
+    if (peak > 0) {
+      rests = 0;
+      restsUntil = Long.MIN_VALUE;
+    }
+    if (peak < slots && now - windowStart < WINDOW_MILLIS) {
+      return false;
+    }
+    boolean beginsRest = windowPeak == 0 && now >= restsUntil;
+    if (beginsRest) {
+      rest(now);
+    }
+    // The one spare slot shows when the Job can use more again.
+    limit = peak >= slots ? Integer.MAX_VALUE : windowPeak + 1;
+    restartWindow(now);
+    return beginsRest;
+  }
+
+  void rest(long now) {
+    restsUntil = now + RESTS.after(++rests).toMillis();
+    limit = 1;
+  }
+}

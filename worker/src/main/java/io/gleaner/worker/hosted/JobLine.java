@@ -1,0 +1,307 @@
+package io.gleaner.worker.hosted;
+
+import io.gleaner.failure.GleanerException;
+import io.gleaner.jvm.DaemonThreads;
+import io.gleaner.ledger.JobSummary;
+import io.gleaner.notation.JobName;
+import io.gleaner.worker.runtime.SlotUse;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Lets submitted Jobs take turns at one set of slots. The Jobs wait in a line, of which {@link
+ * SlotShares} serves the first, each with a {@link Turn}. While others wait, a Job goes to the end
+ * of the line after a few seconds. A slot passes to another Job only when its item has ended, so
+ * neither the running handlers nor the turns ever outnumber the slots.
+ *
+ * <p>This class is thread-safe.
+ */
+public final class JobLine {
+  private static final Logger LOG = LoggerFactory.getLogger(JobLine.class);
+
+  private static final long TURN_MILLIS = 3_000;
+
+  /**
+   * A Job that has given up slots gets none for this long, so that short Jobs cannot make it flap.
+   */
+  private static final long REGROW_MILLIS = 1_000;
+
+  /** A turn that has not reached its queue after this time counts as idle. */
+  private static final long CONNECT_MILLIS = 10_000;
+
+  /** How often the slots are looked at while some are to change hands, and otherwise. */
+  private static final long FAST_TICK_MILLIS = 10;
+
+  private static final long SLOW_TICK_MILLIS = 100;
+
+  private final Hosting hosting;
+  private final Consumer<String> whenTurnEnds;
+  private final int slots;
+
+  /** The Jobs by uid, in the order of the line. */
+  private final Map<String, Place> line = new LinkedHashMap<>();
+
+  private boolean closed;
+  private volatile long stoppedAtNanos;
+
+  /** A Job's place in the line. */
+  private static final class Place {
+    final JobName job;
+    final String uid;
+    final Demand demand = new Demand();
+    @Nullable Turn turn;
+
+    /** The queues that the Job had when its turn began, and those that it has now. */
+    String turnQueues = "";
+
+    String queues = "";
+    boolean withdrawn;
+    long startedAt;
+    long movedBackAt;
+    long growsFrom = Long.MIN_VALUE;
+
+    /** The slots that no other Job can have yet, and whether the turn has applied its last size. */
+    int held;
+
+    boolean resized;
+
+    Place(JobName job, String uid) {
+      this.job = job;
+      this.uid = uid;
+    }
+
+    int slots() {
+      return turn == null ? 0 : turn.slots();
+    }
+  }
+
+  /**
+   * Creates an empty line.
+   *
+   * @param whenTurnEnds gets the Job's uid. The Job has no further turn until it is offered again.
+   */
+  public JobLine(Hosting hosting, Consumer<String> whenTurnEnds) {
+    this.hosting = hosting;
+    this.whenTurnEnds = whenTurnEnds;
+    this.slots = hosting.handling().concurrency();
+  }
+
+  /** Starts the thread that hands out the slots. */
+  public void start() {
+    DaemonThreads.start("gleaner-turns", this::run);
+  }
+
+  /** Tells the line the latest state of a Job, which joins it at the end if it is new. */
+  public synchronized void offer(JobSummary job) {
+    if (!Demand.isOpen(job)) {
+      withdraw(job.uid());
+      return;
+    }
+    Place place = line.computeIfAbsent(job.uid(), uid -> new Place(new JobName(job.job()), uid));
+    place.withdrawn = false;
+    place.queues = job.queueSuffix().orElse("");
+    place.demand.update(job, place.turn == null ? "" : place.turn.workerId());
+    notifyAll();
+  }
+
+  /** Gives a Job no further turn. A worker that is in its turn learns from the ledger why. */
+  public synchronized void withdraw(String uid) {
+    Place place = line.get(uid);
+    if (place != null && place.turn == null) {
+      line.remove(uid);
+    } else if (place != null) {
+      place.withdrawn = true;
+      place.demand.forgetItems();
+    }
+  }
+
+  /** Returns whether a Job is in its turn. */
+  public synchronized boolean isServed(String uid) {
+    Place place = line.get(uid);
+    return place != null && place.turn != null;
+  }
+
+  /** Returns whether a Job has items for this worker, but none ran when it last had a slot. */
+  public synchronized boolean isStalled(String uid) {
+    Place place = line.get(uid);
+    return place != null && place.demand.isStalled();
+  }
+
+  /** Returns the names of the Jobs that are in their turn. */
+  public synchronized List<String> served() {
+    return line.values().stream().filter(it -> it.turn != null).map(it -> it.job.value()).toList();
+  }
+
+  private synchronized void run() {
+    try {
+      while (!closed) {
+        boolean settled = step(TimeUnit.NANOSECONDS.toMillis(System.nanoTime()));
+        wait(line.isEmpty() ? 0 : settled ? SLOW_TICK_MILLIS : FAST_TICK_MILLIS);
+      }
+    } catch (InterruptedException e) {
+      throw new IllegalStateException("this private thread must never be interrupted", e);
+    }
+  }
+
+  /** Moves the slots towards their shares, and returns true if every Job has its share. */
+  private boolean step(long now) {
+    List.copyOf(line.values()).forEach(place -> observe(place, now));
+    List<Place> places = List.copyOf(line.values());
+    int[] shares = divide(places, now);
+    boolean someWait = false;
+    for (int i = 0; i < shares.length; i++) {
+      someWait |= shares[i] == 0 && places.get(i).demand.slots(now) > 0;
+    }
+    if (someWait) {
+      for (int i = 0; i < shares.length; i++) {
+        Place place = places.get(i);
+        if (shares[i] > 0 && place.slots() > 0 && now - place.movedBackAt >= TURN_MILLIS) {
+          moveBack(place, now);
+        }
+      }
+      places = List.copyOf(line.values());
+      shares = divide(places, now);
+    }
+    return apply(places, shares, now);
+  }
+
+  private int[] divide(List<Place> places, long now) {
+    return SlotShares.divide(
+        slots,
+        places.stream()
+            .map(it -> new SlotShares.Request(it.demand.slots(now), it.slots()))
+            .toList());
+  }
+
+  private void moveBack(Place place, long now) {
+    line.remove(place.uid);
+    line.put(place.uid, place);
+    place.movedBackAt = now;
+  }
+
+  private void observe(Place place, long now) {
+    Turn turn = place.turn;
+    if (turn == null) {
+      return;
+    }
+    if (turn.ended().isDone()) {
+      end(place, turn, now);
+      return;
+    }
+    SlotUse use = turn.use();
+    place.resized = use.size() == turn.slots();
+    place.held = Math.max(turn.slots(), Math.max(use.size(), use.busy()));
+    boolean isConnecting = !turn.isConsuming() && now - place.startedAt < CONNECT_MILLIS;
+    if (turn.slots() == 0 || isConnecting) {
+      place.demand.restartWindow(now);
+    } else if (place.demand.observe(use.peak(), turn.slots(), now)) {
+      moveBack(place, now);
+    }
+  }
+
+  private void end(Place place, Turn turn, long now) {
+    place.turn = null;
+    place.held = 0;
+    place.demand.forgetItems();
+    try {
+      var unused = turn.ended().join();
+    } catch (CompletionException e) {
+      Throwable error = Objects.requireNonNullElse(e.getCause(), e);
+      if (error instanceof GleanerException) {
+        LOG.error(
+            "Job {} cannot be worked on, and is tried again: {}", place.job, error.getMessage());
+      } else {
+        LOG.error("Job {} cannot be worked on, and is tried again.", place.job, error);
+      }
+      place.demand.rest(now);
+      moveBack(place, now);
+    }
+    if (place.withdrawn) {
+      line.remove(place.uid);
+    }
+    whenTurnEnds.accept(place.uid);
+  }
+
+  private boolean apply(List<Place> places, int[] shares, long now) {
+    int free = slots - places.stream().mapToInt(it -> it.held).sum();
+    long turns = places.stream().filter(it -> it.turn != null).count();
+    boolean settled = true;
+    for (int i = 0; i < shares.length; i++) {
+      Place place = places.get(i);
+      Turn turn = place.turn;
+      // A worker that has been frozen through a retry would wait at the queues of before.
+      int share = turn != null && !place.queues.equals(place.turnQueues) ? 0 : shares[i];
+      int wanted = Math.min(share, place.held + free);
+      settled &= share == place.slots();
+      if (turn == null && wanted > 0 && turns < slots) {
+        turns++;
+        begin(place, wanted, now);
+      } else if (turn != null && place.resized && wanted != turn.slots()) {
+        resize(place, turn, wanted, now);
+      }
+      free -= Math.max(0, place.slots() - place.held);
+    }
+    return settled;
+  }
+
+  private void begin(Place place, int wanted, long now) {
+    Turn turn = new Turn(hosting, place.job, place.uid, wanted);
+    place.turn = turn;
+    place.turnQueues = place.queues;
+    place.startedAt = now;
+    place.movedBackAt = now;
+    place.demand.restartWindow(now);
+    var unused = turn.ended().whenComplete((code, error) -> wake());
+    turn.start();
+  }
+
+  private static void resize(Place place, Turn turn, int wanted, long now) {
+    boolean grows = wanted > turn.slots();
+    if (grows && now < place.growsFrom) {
+      return;
+    }
+    if (!turn.resize(wanted)) {
+      if (wanted == 0 && now - place.startedAt >= CONNECT_MILLIS) {
+        turn.abandonIfConnecting();
+      }
+    } else if (grows) {
+      place.demand.restartWindow(now);
+    } else {
+      place.growsFrom = now + REGROW_MILLIS;
+    }
+  }
+
+  private synchronized void wake() {
+    notifyAll();
+  }
+
+  /** Begins no further turn, and asks the workers to stop as SIGTERM does. */
+  public synchronized void stop() {
+    closed = true;
+    stoppedAtNanos = System.nanoTime();
+    notifyAll();
+    turns().forEach(Turn::stop);
+  }
+
+  /** Waits after {@link #stop}, and interrupts the workers that take too long. */
+  public void awaitStop() {
+    List<Turn> turns = turns();
+    hosting.awaitStop(
+        stoppedAtNanos,
+        CompletableFuture.allOf(turns.stream().map(Turn::ended).toArray(CompletableFuture[]::new)),
+        () -> turns.forEach(Turn::interrupt));
+  }
+
+  private synchronized List<Turn> turns() {
+    return line.values().stream().map(it -> it.turn).filter(Objects::nonNull).toList();
+  }
+}

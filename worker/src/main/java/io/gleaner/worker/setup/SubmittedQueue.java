@@ -1,0 +1,105 @@
+package io.gleaner.worker.setup;
+
+import io.gleaner.failure.GleanerException;
+import io.gleaner.jvm.DaemonThreads;
+import io.gleaner.ledger.JobSummary;
+import io.gleaner.ledger.redis.RedisLedger;
+import io.gleaner.queue.ItemConsumer;
+import io.gleaner.queue.Lanes;
+import io.gleaner.queue.QueueEvent;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Consumes the items of a submitted Job. It reads the name of the queue from the ledger, and
+ * connects only after a barrier has confirmed the seal. An item could otherwise run in a submission
+ * that a crash of Redis turns into an abandoned one.
+ */
+final class SubmittedQueue implements ItemConsumer {
+  private static final Logger LOG = LoggerFactory.getLogger(SubmittedQueue.class);
+  private static final Duration RETRY_INTERVAL = Duration.ofMillis(250);
+
+  private final RedisLedger ledger;
+  private final Function<String, ItemConsumer> consumers;
+  private volatile @Nullable ItemConsumer consumer;
+  private volatile boolean closed;
+
+  /**
+   * Prepares to consume the items of the Job with which the worker has registered.
+   *
+   * @param consumers creates the consumer for a {@link JobSummary#queueSuffix}
+   */
+  SubmittedQueue(RedisLedger ledger, Function<String, ItemConsumer> consumers) {
+    this.ledger = ledger;
+    this.consumers = consumers;
+  }
+
+  @Override
+  public void start(Consumer<QueueEvent> listener) {
+    DaemonThreads.start(
+        "gleaner-find-queue",
+        () -> {
+          while (!closed && !durableSuffix().map(it -> connect(it, listener)).orElse(false)) {
+            LockSupport.parkNanos(RETRY_INTERVAL.toNanos());
+          }
+        });
+  }
+
+  private Optional<String> durableSuffix() {
+    try {
+      // The worker has had a reply already, so the barrier is void if the connection is a new one.
+      Optional<String> suffix =
+          ledger
+              .summary()
+              .filter(job -> job.uid().equals(ledger.uid()) && job.total() >= 0 && !job.ended())
+              .flatMap(JobSummary::queueSuffix);
+      if (suffix.isPresent()) {
+        ledger.barrier().toCompletableFuture().join();
+      }
+      return suffix;
+    } catch (GleanerException | CompletionException e) {
+      // The worker reports the problems of this connection itself.
+      LOG.debug("the name of the queue cannot be read", e);
+      return Optional.empty();
+    }
+  }
+
+  private synchronized boolean connect(String suffix, Consumer<QueueEvent> listener) {
+    if (!closed) {
+      ItemConsumer created = consumers.apply(suffix);
+      consumer = created;
+      created.start(listener);
+    }
+    return true;
+  }
+
+  @Override
+  public void withLanes(Consumer<Lanes> call) {
+    ItemConsumer current = consumer;
+    if (current != null) {
+      current.withLanes(call);
+    }
+  }
+
+  @Override
+  public String error() {
+    ItemConsumer current = consumer;
+    return current == null ? "" : current.error();
+  }
+
+  @Override
+  public synchronized void close() {
+    closed = true;
+    ItemConsumer current = consumer;
+    if (current != null) {
+      current.close();
+    }
+  }
+}
