@@ -96,6 +96,7 @@ final class ClientJob implements Job {
     return await(new StopSignal(timeout));
   }
 
+  @SuppressWarnings("UnusedException") // A StoppedException only says that the wait is over.
   private Optional<JobSummary> await(StopSignal timeout) throws InterruptedException {
     RetryLoop retry =
         new RetryLoop(

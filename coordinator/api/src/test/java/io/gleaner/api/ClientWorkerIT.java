@@ -1,5 +1,6 @@
 package io.gleaner.api;
 
+import java.io.IOException;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gleaner.api.JobSummary.State;
@@ -94,7 +95,8 @@ class ClientWorkerIT extends ClientFixture {
             .handler(
                 (context, item) -> {
                   ran.add(item.text());
-                  return item.text().equals("fails") ? null : Bytes.EMPTY;
+                  if (item.text().equals("fails")) { throw new IOException("later"); }
+ return Bytes.EMPTY;
                 })
             .start();
     await(() -> ran.size() == 1);
@@ -140,7 +142,7 @@ class ClientWorkerIT extends ClientFixture {
                 end -> {
                   existed.add(client.find(name).isPresent());
                   if (existed.size() == 1) {
-                    throw new java.io.IOException("the mail server is down");
+                    throw new IOException("the mail server is down");
                   }
                   ends.add(end);
                 })
@@ -317,12 +319,12 @@ class ClientWorkerIT extends ClientFixture {
             .concurrency(4)
             .listener(counting)
             .onEnd(ends::add)
-            .handler((context, item) -> item.text().equals("1") ? null : Bytes.EMPTY)
+            .handler((context, item) -> { if (item.text().equals("1")) { throw new IOException("broken"); } return Bytes.EMPTY; })
             .start();
 
     client.job(name).items(ids(3_000)).maxAttempts(2).retryDelay(Duration.ZERO).submit();
 
-    await(() -> ends.size() == 1 && counts.get("succeeded") == 2_999);
+    await(() -> ends.size() == 1 && counts.getOrDefault("succeeded", 0) == 2_999);
     assertThat(counts)
         .isEqualTo(Map.of("succeeded", 2_999, "attempts", 2, "failed", 1, "FAILED", 1));
   }

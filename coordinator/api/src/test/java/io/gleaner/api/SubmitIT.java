@@ -89,7 +89,7 @@ class SubmitIT extends ClientFixture {
   void aListThatThrowsRunsNothingAndLeavesNothing() throws InterruptedException {
     RunningWorker unused = worker(client).start();
     RuntimeException failure = new IllegalStateException("the query has failed");
-    AtomicReference<io.gleaner.ledger.JobSummary> tried = new AtomicReference<>();
+    CompletableFuture<io.gleaner.ledger.JobSummary> tried = new CompletableFuture<>();
     List<Thread> readers = new CopyOnWriteArrayList<>();
     Supplier<Stream<String>> failing =
         () ->
@@ -100,7 +100,7 @@ class SubmitIT extends ClientFixture {
                         return "old" + i;
                       }
                       readers.add(Thread.currentThread());
-                      tried.set(stored(name));
+                      tried.complete(stored(name));
                       throw failure;
                     })
                 .onClose(() -> readers.add(Thread.currentThread()));
@@ -109,7 +109,7 @@ class SubmitIT extends ClientFixture {
 
     assertThat(readers).containsExactly(Thread.currentThread(), Thread.currentThread());
     assertThat(isStored(name)).isFalse();
-    assertThat(queuesExist(tried.get())).isFalse();
+    assertThat(queuesExist(tried.join())).isFalse();
     client.job(name).items(List.of("new")).submit().await();
     assertThat(ran).containsExactly("new");
   }
