@@ -1,6 +1,5 @@
 package io.gleaner.api;
 
-import java.io.IOException;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gleaner.api.JobSummary.State;
@@ -11,6 +10,7 @@ import io.gleaner.ledger.LedgerRequest;
 import io.gleaner.ledger.redis.JobIndex;
 import io.gleaner.worker.handler.PermanentFailure;
 import io.gleaner.worker.handler.WorkHandler;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -95,8 +95,10 @@ class ClientWorkerIT extends ClientFixture {
             .handler(
                 (context, item) -> {
                   ran.add(item.text());
-                  if (item.text().equals("fails")) { throw new IOException("later"); }
- return Bytes.EMPTY;
+                  if (item.text().equals("fails")) {
+                    throw new IOException("later");
+                  }
+                  return Bytes.EMPTY;
                 })
             .start();
     await(() -> ran.size() == 1);
@@ -319,7 +321,13 @@ class ClientWorkerIT extends ClientFixture {
             .concurrency(4)
             .listener(counting)
             .onEnd(ends::add)
-            .handler((context, item) -> { if (item.text().equals("1")) { throw new IOException("broken"); } return Bytes.EMPTY; })
+            .handler(
+                (context, item) -> {
+                  if (item.text().equals("1")) {
+                    throw new IOException("broken");
+                  }
+                  return Bytes.EMPTY;
+                })
             .start();
 
     client.job(name).items(ids(3_000)).maxAttempts(2).retryDelay(Duration.ZERO).submit();

@@ -64,7 +64,9 @@ class SubmittedJobIT {
     assertThat(gleaner("status j").err()).contains("waits for its turn");
     assertThat(SharedJob.on(redis, home).worker("--", "test", "{}", "=", "a").code()).isEqualTo(3);
     try (RunningWorker upkeep = client.worker("j").handler((context, item) -> item).start()) {
-      await().atMost(Duration.ofMinutes(1)).until(() -> redis.tell("ZCARD gleaner:{submitted:index}:due").contains("0"));
+      await()
+          .atMost(Duration.ofMinutes(1))
+          .until(() -> redis.tell("ZCARD gleaner:{submitted:index}:due").contains("0"));
     }
     assertThat(gleaner("status j").code()).isZero();
     assertThat(gleaner("dead-letters j").out()).contains("b");
