@@ -7,23 +7,22 @@ local Submission = {}
 
 Submission.exists = Job.uid and Job.layout == Job.SUBMITTED_LAYOUT
 
-if Submission.exists then
-  local queues, retired, deleting, keepMillis, generation, holder, claimedUntil, failures = unpack(redis.call(
+local queues, retired, deleting, keepMillis, generation, holder, claimedUntil, failures = unpack(
+  Submission.exists and redis.call(
     'HMGET', Keys.JOB, 'queues', 'retiredQueues', 'deleting', 'keepMillis', 'endGeneration', 'endHolder',
-    'endClaimedUntil', 'endFailures'))
-  Submission.queues = tonumber(queues) -- the id of the queues in use, or 0
-  Submission.retiredQueues = {} -- the ids of the queues that are yet to be deleted, as text
-  for id in string.gmatch(retired or '', '%d+') do
-    table.insert(Submission.retiredQueues, id)
-  end
-  Submission.deleting = deleting == '1'
-  Submission.keepMillis = tonumber(keepMillis)
-  -- A claim of the end applies only to the generation in which it was made.
-  local isCurrent = tonumber(generation) == Job.generation
-  Submission.endHolder = isCurrent and holder or ''
-  Submission.endClaimedUntil = isCurrent and tonumber(claimedUntil) or 0
-  Submission.endFailures = isCurrent and tonumber(failures) or 0
+    'endClaimedUntil', 'endFailures') or {})
+Submission.queues = tonumber(queues) -- the id of the queues in use, or 0
+Submission.retiredQueues = {} -- the ids of the queues that are yet to be deleted, as text
+for id in string.gmatch(retired or '', '%d+') do
+  table.insert(Submission.retiredQueues, id)
 end
+Submission.deleting = deleting == '1'
+Submission.keepMillis = tonumber(keepMillis)
+-- A claim of the end applies only to the generation in which it was made.
+local isCurrent = tonumber(generation) == Job.generation
+Submission.endHolder = isCurrent and holder or ''
+Submission.endClaimedUntil = isCurrent and tonumber(claimedUntil) or 0
+Submission.endFailures = isCurrent and tonumber(failures) or 0
 
 -- Returns true if workers must not see the Job, because its list is incomplete or it is being deleted.
 function Submission.isHidden()
@@ -35,12 +34,12 @@ function Submission.describe()
   if not Submission.exists then
     return {}
   end
-  local retired = {}
+  local ids = {}
   for i, id in ipairs(Submission.retiredQueues) do
-    retired[i] = tonumber(id)
+    ids[i] = tonumber(id)
   end
   return {
-    Submission.queues, retired, Submission.deleting and 1 or 0, Submission.keepMillis, Submission.endClaimedUntil,
+    Submission.queues, ids, Submission.deleting and 1 or 0, Submission.keepMillis, Submission.endClaimedUntil,
     Submission.endFailures, redis.call('HLEN', Keys.REPUBLISH)}
 end
 

@@ -50,7 +50,7 @@ class SubmittedJobIT {
             "fill --job j --missing ::: a",
             "run --job j -- echo ::: b",
             "run --job j --refresh -- echo ::: b",
-            "run --job j --dry-run -- echo ::: b")) {
+            "run --job j --refresh --dry-run -- echo ::: b")) {
       Outcome refused = gleaner(line);
       assertThat(refused.err()).as(line).contains("was submitted", "gleaner delete j");
       assertThat(refused.code()).as(line).isEqualTo(2);
