@@ -1055,6 +1055,15 @@ public final class JobBuilder {
    */
   public Job start() {
     Items given = requireItems();
+    try {
+      return start(given);
+    } catch (RuntimeException e) {
+      given.release();
+      throw e;
+    }
+  }
+
+  private Job start(Items given) {
     MessageList messages = messages();
     // A redo of the logged messages is a refresh that takes no new round.
     RerunOptions.Mode mode = messages != null && redo.all() ? RerunOptions.Mode.REFRESH : this.mode;
@@ -1130,6 +1139,14 @@ public final class JobBuilder {
     require(name != null, "Workers find a filled Job by its name: use Gleaner.job(name).");
     JobName known = Objects.requireNonNull(name);
     Items given = requireItems();
+    try {
+      return fill(known, given);
+    } finally {
+      given.release();
+    }
+  }
+
+  private Job fill(JobName known, Items given) {
     MessageList messages = messages();
     checkForFill();
     JobLocator locator = JobException.translating(this::locator);

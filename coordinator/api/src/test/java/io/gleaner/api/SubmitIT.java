@@ -230,6 +230,11 @@ class SubmitIT extends ClientFixture {
         .hasMessageContaining("handler()");
     assertThatThrownBy(() -> client.job(name).items(ids(1)).keepFor(Duration.ZERO).fill())
         .hasMessageContaining("keepFor()");
+    AtomicInteger closed = new AtomicInteger();
+    JobBuilder withoutHandler =
+        client.job(name).items(() -> Stream.of("a").onClose(closed::incrementAndGet));
+    assertThatThrownBy(withoutHandler::start).hasMessageContaining("nothing to run");
+    assertThat(closed).hasValue(1);
     assertThatThrownBy(() -> client.worker("a*b")).isInstanceOf(IllegalArgumentException.class);
     assertThat(isStored(name)).isFalse();
   }

@@ -227,7 +227,7 @@ public final class Upkeep {
     return job.isPresent();
   }
 
-  /** Begins nothing more. Chores stop at once, and callbacks that run go on. */
+  /** Begins nothing more, and lets the chores and callbacks that are running go on. */
   public void stop() {
     chores.getQueue().clear();
     ends.getQueue().clear();

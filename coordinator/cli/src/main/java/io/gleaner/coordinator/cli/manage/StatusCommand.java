@@ -16,6 +16,7 @@ import io.gleaner.coordinator.control.JobAttachment;
 import io.gleaner.coordinator.control.JobServers;
 import io.gleaner.coordinator.control.RunElsewhereException;
 import io.gleaner.coordinator.job.session.JobFiles;
+import io.gleaner.coordinator.job.session.JobSession;
 import io.gleaner.coordinator.job.session.LastProgress;
 import io.gleaner.coordinator.job.session.LaterRound;
 import io.gleaner.coordinator.job.session.LedgerCalls;
@@ -156,6 +157,10 @@ public final class StatusCommand extends CommonOptions implements Runnable {
     long step = summary.get().spec().stepMicros();
     figures.put("rate", step == 0 ? null : Quantities.rate(step));
     if (context.events() != null) {
+      if (summary.get().submission().isPresent()) {
+        // After a usage error, the Python package would delete the Job in order to start it anew.
+        throw GleanerException.permanent(JobSession.refusalOfSubmitted(servers.job()));
+      }
       addForClient(figures, servers, summary.get());
     }
     Ownership.elsewhere(servers.folder()).ifPresent(owner -> figures.put("node", owner.node()));

@@ -8,6 +8,7 @@ import io.gleaner.api.GleanerClient;
 import io.gleaner.api.Job;
 import io.gleaner.api.JobSummary;
 import io.gleaner.api.RunningWorker;
+import io.gleaner.coordinator.watch.progress.ClientEvents;
 import io.gleaner.coordinator.cli.run.SharedJob.Outcome;
 import io.gleaner.ledger.redis.InstalledRedis;
 import java.nio.file.Path;
@@ -55,6 +56,9 @@ class SubmittedJobIT {
       assertThat(refused.err()).as(line).contains("was submitted", "gleaner delete j");
       assertThat(refused.code()).as(line).isEqualTo(2);
     }
+    Outcome forPython = gleaner("status " + ClientEvents.OPTION + " j --output=json");
+    assertThat(forPython.err()).contains("gleaner delete j");
+    assertThat(forPython.code()).isEqualTo(1);
     assertThat(job.summary().total()).hasValue(1);
   }
 

@@ -196,10 +196,13 @@ public final class JobSession implements AutoCloseable {
 
   /** Throws a configuration error if a command would seal, fill or replace a submitted Job. */
   public static void requireNotSubmitted(JobName job, LedgerSpec stored) {
-    GleanerException.refuseIf(
-        stored.isSubmitted(),
-        "Job %1$s was submitted by a program, so its list cannot be changed, sealed or run from here. Use another name, or first run: gleaner delete %1$s"
-            .formatted(job));
+    GleanerException.refuseIf(stored.isSubmitted(), refusalOfSubmitted(job));
+  }
+
+  /** Returns the message of {@link #requireNotSubmitted}. */
+  public static String refusalOfSubmitted(JobName job) {
+    return "Job %1$s was submitted by a program, so its list cannot be changed, sealed or run from here. Use another name, or first run: gleaner delete %1$s"
+        .formatted(job);
   }
 
   /** Opens a session for an existing Job, or throws a configuration error if there is none. */
