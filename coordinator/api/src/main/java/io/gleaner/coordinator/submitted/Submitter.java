@@ -187,8 +187,9 @@ public final class Submitter {
     long queues = job.submission().orElseThrow().queues();
     try (QueueAccess queue = servers.queue(job, queues, retry.notices())) {
       retry.insist(queue.admin()::create);
+      QueueAccess counted = CountingPublisher.around(queue, order.job, retry);
       Filler filler =
-          Filler.withoutFiles(session, queue, failWhenFull(), order.items.source(call), retry);
+          Filler.withoutFiles(session, counted, failWhenFull(), order.items.source(call), retry);
       filler.recordColumns(order.kind);
       // A write that an alarm of the broker blocks cannot be interrupted, and only the deletion of
       // this try may end that alarm.
