@@ -25,6 +25,7 @@ class BenchmarkArchitectureTest {
         .should()
         .dependOnClassesThat()
         .resideInAnyPackage(
+            "io.gleaner.api..",
             "io.gleaner.item..",
             "io.gleaner.ledger..",
             "io.gleaner.queue..",

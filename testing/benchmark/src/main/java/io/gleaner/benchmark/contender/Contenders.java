@@ -33,6 +33,7 @@ public final class Contenders {
       case DRAIN -> new QueueRates(site).drain();
       case SLEEPS -> new SleepingItems(site).all();
       case INTAKE -> new Intakes(site).all();
+      case SUBMITTED -> new SubmittedJobs(site).all();
       case WORKERS, QUIET -> throw new IllegalArgumentException(measure + " has no peers");
     };
   }
@@ -45,7 +46,18 @@ public final class Contenders {
       case REFRESH -> Refreshes.versions();
       case SSH, SOFTWARE, DISTANCE, TRANSFER, UNEVEN -> site.sshNote();
       case KUBERNETES -> new KubernetesRuns(site).images();
-      case WHOLE, RUN, OUTPUT, MEMORY, CONTAINER, FILL, DRAIN, SLEEPS, INTAKE, WORKERS, QUIET ->
+      case WHOLE,
+          RUN,
+          OUTPUT,
+          MEMORY,
+          CONTAINER,
+          FILL,
+          DRAIN,
+          SLEEPS,
+          INTAKE,
+          SUBMITTED,
+          WORKERS,
+          QUIET ->
           Optional.empty();
     };
   }

@@ -120,6 +120,14 @@ The last columns give the CPU time of the servers for one item. Figures without 
 """
 A quorum queue holds persistent messages of 64 bytes. `gleaner fill --from-queue` syncs them to its log, publishes them to the Job's queue and seals the Job. PerfTest only consumes them. \
 Both are timed from their start. A run counts only if every message has become an item, and if the filler has stayed within the 512 MiB that the manifests allow. The last two rows run once."""),
+  SUBMITTED(
+      "Submitted Jobs",
+"""
+One JVM with a heap of 256 MiB has two clients. One submits the Jobs, and the other has a worker with eight slots and an empty handler. \
+The idle worker has already served one Job. \
+The small Jobs are submitted one after another, and are timed until each has had its `onEnd` and its queues are deleted. \
+The large Job's worker starts at the seal, as does that of the filled Job, which also keeps no results. \
+A run counts only if every Job that has a worker is complete. The second and the last row run once."""),
   WORKERS(
       "Many workers on RabbitMQ",
 """
@@ -191,7 +199,7 @@ Without resource requests, eight items run. With the requests of the previous se
 
   /** Returns true if the measure runs on a RabbitMQ and a Redis that the benchmark has started. */
   public boolean usesServers() {
-    return Set.of(CELERY, FILL, DRAIN, SLEEPS, INTAKE, WORKERS, QUIET).contains(this);
+    return Set.of(CELERY, FILL, DRAIN, SLEEPS, INTAKE, SUBMITTED, WORKERS, QUIET).contains(this);
   }
 
   /** Returns how often each program runs, given the value of {@code --repetitions}. */
