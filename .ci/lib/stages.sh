@@ -44,8 +44,8 @@ stage_servers() {
 }
 
 stage_faults() {
-  .ci/install haproxy
-  require haproxy
+  .ci/install haproxy postgresql
+  require haproxy,postgres,namespaces
   start_servers
   check junit_named '*FaultIT' ''
   use_python

@@ -46,6 +46,11 @@ public final class NativeBackend {
     ((NativeRabbitMq) backend.broker()).changePassword(password);
   }
 
+  /** Runs rabbitmqctl for a broker from {@link #create}, and returns its output. */
+  public static String controlBroker(Backend backend, String... arguments) {
+    return ((NativeRabbitMq) backend.broker()).control("", arguments);
+  }
+
   private static Optional<Path> rabbit() {
     return Files.isExecutable(BEHIND_DEBIANS_WRAPPER)
         ? Optional.of(BEHIND_DEBIANS_WRAPPER)

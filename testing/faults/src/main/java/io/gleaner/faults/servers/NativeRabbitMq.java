@@ -76,7 +76,8 @@ final class NativeRabbitMq extends NativeProcess {
     control("", "close_all_connections", "the password has changed");
   }
 
-  private void control(String input, String... arguments) {
+  /** Runs rabbitmqctl with this standard input, and returns its output. */
+  String control(String input, String... arguments) {
     List<String> command = new ArrayList<>(List.of(arguments));
     command.add(0, Path.of(program).resolveSibling("rabbitmqctl").toString());
     Path log = folder.resolve("rabbitmqctl.log");
@@ -91,6 +92,7 @@ final class NativeRabbitMq extends NativeProcess {
       if (process.onExit().join().exitValue() != 0) {
         throw new IllegalStateException("rabbitmqctl failed: " + Files.readString(log));
       }
+      return Files.readString(log);
     } catch (IOException e) {
       throw new UncheckedIOException("cannot run rabbitmqctl", e);
     }
