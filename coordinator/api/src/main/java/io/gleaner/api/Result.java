@@ -1,5 +1,6 @@
 package io.gleaner.api;
 
+import com.fasterxml.jackson.annotation.JsonValue;
 import io.gleaner.coordinator.store.ResultOutput;
 import io.gleaner.coordinator.terminal.Texts;
 import io.gleaner.failure.GleanerException;
@@ -8,11 +9,19 @@ import io.gleaner.ledger.ItemResult;
 import java.io.IOException;
 import java.io.InputStream;
 import java.time.Duration;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 
-/** The outcome of one item. It is immutable. */
+/**
+ * The outcome of one item. It is immutable.
+ *
+ * <p>Jackson 2 and 3 write it as a JSON object with the members {@code index}, {@code item}, {@code
+ * succeeded}, {@code output}, {@code error}, {@code errorOutput}, {@code exitCode}, {@code
+ * attempt}, {@code host} and {@code durationMillis}.
+ */
 public final class Result {
   private static final int MAX_ARRAY_BYTES = Integer.MAX_VALUE - 8;
 
@@ -219,6 +228,22 @@ public final class Result {
   public Optional<Duration> cpuTime() {
     long millis = result.usage().cpuMillis();
     return millis < 0 ? Optional.empty() : Optional.of(Duration.ofMillis(millis));
+  }
+
+  @JsonValue
+  Map<String, Object> toJson() {
+    Map<String, Object> json = new LinkedHashMap<>();
+    json.put("index", index());
+    json.put("item", item());
+    json.put("succeeded", succeeded());
+    json.put("output", output());
+    json.put("error", error());
+    json.put("errorOutput", errorOutput());
+    json.put("exitCode", exitCode());
+    json.put("attempt", attempt());
+    json.put("host", host());
+    json.put("durationMillis", duration().toMillis());
+    return json;
   }
 
   @Override

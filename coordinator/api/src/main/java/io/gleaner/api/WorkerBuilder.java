@@ -229,7 +229,12 @@ public final class WorkerBuilder {
     WorkerEvents events = new WorkerEvents(listeners, onEnd == null ? end -> {} : onEnd);
     Hosting hosting =
         new Hosting(
-            endpoints, new HandlerSettings(all), handler.copy(), Notices.to(onNotice), events::of);
+            endpoints,
+            client == null ? null : client.servers().ledgers(),
+            new HandlerSettings(all),
+            handler.copy(),
+            Notices.to(onNotice),
+            events::of);
     if (client != null) {
       PatternWorker serving = new PatternWorker(client.servers(), jobs, hosting, events);
       client.start(serving);

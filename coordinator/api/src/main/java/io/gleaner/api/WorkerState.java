@@ -88,8 +88,7 @@ public final class WorkerState {
   }
 
   @JsonValue
-  @SuppressWarnings("UnusedMethod") // Jackson calls it.
-  private Map<String, Object> toJson() {
+  Map<String, Object> toJson() {
     SortedMap<String, Object> causes = new TreeMap<>();
     standstills.forEach(
         (job, it) ->

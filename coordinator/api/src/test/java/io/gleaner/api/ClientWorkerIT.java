@@ -336,4 +336,19 @@ class ClientWorkerIT extends ClientFixture {
     assertThat(counts)
         .isEqualTo(Map.of("succeeded", 2_999, "attempts", 2, "failed", 1, "FAILED", 1));
   }
+
+  @Test
+  @Tag("queue-independent")
+  void aClientThatIsClosedWhileItConnectsLeavesNoWatcher() {
+    for (int i = 0; i < 10; i++) {
+      try (GleanerClient brief = replica()) {
+        RunningWorker unused = worker(brief).start();
+      }
+    }
+
+    await(
+        () ->
+            Thread.getAllStackTraces().keySet().stream()
+                .noneMatch(thread -> thread.getName().contains(prefix)));
+  }
 }

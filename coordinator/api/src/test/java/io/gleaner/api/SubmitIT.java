@@ -3,6 +3,7 @@ package io.gleaner.api;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.gleaner.item.Bytes;
 import io.gleaner.ledger.LedgerRequest;
 import io.gleaner.worker.handler.PermanentFailure;
@@ -303,9 +304,9 @@ class SubmitIT extends ClientFixture {
     var first = stored(name);
     running.await();
     await(() -> job.summary().failed() == 1);
-    assertThat(replica().find(name).orElseThrow().failures())
-        .singleElement()
-        .satisfies(it -> assertThat(it.toString()).contains("bad", "no address"));
+    List<Result> failures = replica().find(name).orElseThrow().failures().toList();
+    assertThat(new JsonMapper().writeValueAsString(failures))
+        .contains("\"item\":\"bad\"", "\"error\":\"no address\"", "PermanentFailure");
 
     job.delete();
 

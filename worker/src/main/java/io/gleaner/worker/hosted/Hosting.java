@@ -2,6 +2,7 @@ package io.gleaner.worker.hosted;
 
 import io.gleaner.endpoint.Endpoints;
 import io.gleaner.failure.Notices;
+import io.gleaner.ledger.redis.SharedLedgers;
 import io.gleaner.notation.JobName;
 import io.gleaner.process.ThisHost;
 import io.gleaner.settings.HandlerSettings;
@@ -15,15 +16,18 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What a program gives to a worker that runs in its JVM.
  *
+ * @param ledgers the Redis client of the program, or null if each worker is to have its own
  * @param handling settings that include those of {@link HostedHandler#addTo}
  * @param listeners creates the program's listener for the Job of a name
  */
 public record Hosting(
     Endpoints servers,
+    @Nullable SharedLedgers ledgers,
     HandlerSettings handling,
     HostedHandler handler,
     Notices notices,
@@ -35,7 +39,7 @@ public record Hosting(
 
   /** Returns the identity of a new worker. An empty uid stands for any Job of the name. */
   WorkerIdentity identity(JobName job, String uid) {
-    return new WorkerIdentity(job, uid, WorkerIdentity.randomId(), servers);
+    return new WorkerIdentity(job, uid, WorkerIdentity.randomId(), servers, ledgers);
   }
 
   /** Describes a worker that begins with this many slots. */

@@ -51,6 +51,7 @@ public final class JobLine {
   private final Map<String, Place> line = new LinkedHashMap<>();
 
   private boolean closed;
+  private long changedAt;
   private volatile long stoppedAtNanos;
 
   /** A Job's place in the line. */
@@ -144,8 +145,11 @@ public final class JobLine {
   private synchronized void run() {
     try {
       while (!closed) {
-        boolean settled = step(TimeUnit.NANOSECONDS.toMillis(System.nanoTime()));
-        wait(line.isEmpty() ? 0 : settled ? SLOW_TICK_MILLIS : FAST_TICK_MILLIS);
+        long now = TimeUnit.NANOSECONDS.toMillis(System.nanoTime());
+        boolean settled = step(now);
+        // A slot whose item is long changes hands much later.
+        boolean changesSoon = !settled && now - changedAt < REGROW_MILLIS;
+        wait(line.isEmpty() ? 0 : changesSoon ? FAST_TICK_MILLIS : SLOW_TICK_MILLIS);
       }
     } catch (InterruptedException e) {
       throw new IllegalStateException("this private thread must never be interrupted", e);
@@ -255,6 +259,7 @@ public final class JobLine {
 
   private void begin(Place place, int wanted, long now) {
     Turn turn = new Turn(hosting, place.job, place.uid, wanted);
+    changedAt = now;
     place.turn = turn;
     place.turnQueues = place.queues;
     place.startedAt = now;
@@ -264,7 +269,7 @@ public final class JobLine {
     turn.start();
   }
 
-  private static void resize(Place place, Turn turn, int wanted, long now) {
+  private void resize(Place place, Turn turn, int wanted, long now) {
     boolean grows = wanted > turn.slots();
     if (grows && now < place.growsFrom) {
       return;
@@ -276,6 +281,7 @@ public final class JobLine {
     } else if (grows) {
       place.demand.restartWindow(now);
     } else {
+      changedAt = now;
       place.growsFrom = now + REGROW_MILLIS;
     }
   }

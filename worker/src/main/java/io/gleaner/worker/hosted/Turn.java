@@ -2,6 +2,7 @@ package io.gleaner.worker.hosted;
 
 import io.gleaner.failure.ExitCode;
 import io.gleaner.failure.JobGoneException;
+import io.gleaner.failure.Notices;
 import io.gleaner.jvm.DaemonThreads;
 import io.gleaner.notation.JobName;
 import io.gleaner.worker.runtime.SlotUse;
@@ -106,10 +107,10 @@ final class Turn {
   }
 
   private void work() {
-    try (PrintStream err = NoticeStream.to(hosting.notices())) {
+    Notices notices = Notices.to(it -> hosting.notices().say("Job " + who.job() + ": " + it));
+    try (PrintStream err = NoticeStream.to(notices)) {
       ended.complete(
-          threadWorker.run(
-              Staying.endlessWait(hosting.notices()), err, (ready, ledger) -> adopt(ready)));
+          threadWorker.run(Staying.endlessWait(notices), err, (ready, ledger) -> adopt(ready)));
     } catch (InterruptedException | CancellationException | JobGoneException e) {
       end(null);
     } catch (RuntimeException e) {

@@ -3,16 +3,24 @@ package io.gleaner.worker.setup;
 import io.gleaner.endpoint.Endpoints;
 import io.gleaner.ledger.redis.RedisLedger;
 import io.gleaner.ledger.redis.RedisLedgers;
+import io.gleaner.ledger.redis.SharedLedgers;
 import io.gleaner.notation.JobName;
 import io.gleaner.process.ThisHost;
 import java.util.UUID;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Names a worker, its Job and the Job's servers.
  *
  * @param uid the uid of the only Job that the worker may join, or empty for any Job of that name
+ * @param ledgers the Redis client that the worker shares with others, or null for one of its own
  */
-public record WorkerIdentity(JobName job, String uid, String id, Endpoints endpoints) {
+public record WorkerIdentity(
+    JobName job, String uid, String id, Endpoints endpoints, @Nullable SharedLedgers ledgers) {
+  /** Names a worker that has a Redis client of its own. */
+  public WorkerIdentity(JobName job, String uid, String id, Endpoints endpoints) {
+    this(job, uid, id, endpoints, null);
+  }
 
   /** Returns an id for a worker that no run has named. */
   public static String randomId() {
@@ -21,6 +29,9 @@ public record WorkerIdentity(JobName job, String uid, String id, Endpoints endpo
 
   /** Opens a connection to the ledger, which Redis lists under its purpose and the worker's id. */
   public RedisLedger connect(String purpose) {
+    if (ledgers != null) {
+      return ledgers.connect(job.value());
+    }
     return RedisLedgers.connect(
         endpoints.ledgerUri(), job.value(), "gleaner-" + purpose + "-" + id);
   }

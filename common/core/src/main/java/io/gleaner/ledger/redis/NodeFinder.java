@@ -6,7 +6,6 @@ import io.gleaner.failure.ErrorKind;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.reconnect.ExponentialBackoff;
 import io.lettuce.core.RedisURI;
-import io.lettuce.core.codec.ByteArrayCodec;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -196,10 +195,7 @@ record NodeFinder(PubSubClient client, RedisOptions options, @Nullable ServerUri
   }
 
   private CompletableFuture<Connection> open(RedisURI uri) {
-    return client
-        .connectPubSubAsync(ByteArrayCodec.INSTANCE, uri)
-        .toCompletableFuture()
-        .thenApply(Connection::new);
+    return client.open(uri).thenApply(Connection::new);
   }
 
   RedisErrors errors(Host node, boolean named) {

@@ -11,12 +11,14 @@ import io.lettuce.core.RedisURI;
 import io.lettuce.core.SocketOptions;
 import io.lettuce.core.SslOptions;
 import io.lettuce.core.TimeoutOptions;
+import io.lettuce.core.codec.ByteArrayCodec;
 import io.lettuce.core.codec.RedisCodec;
 import io.lettuce.core.event.Event;
 import io.lettuce.core.event.EventBus;
 import io.lettuce.core.protocol.ProtocolVersion;
 import io.lettuce.core.pubsub.PubSubEndpoint;
 import io.lettuce.core.pubsub.RedisPubSubReactiveCommandsImpl;
+import io.lettuce.core.pubsub.StatefulRedisPubSubConnection;
 import io.lettuce.core.pubsub.StatefulRedisPubSubConnectionImpl;
 import io.lettuce.core.pubsub.api.sync.RedisPubSubCommands;
 import io.lettuce.core.resource.ClientResources;
@@ -27,7 +29,10 @@ import java.net.SocketAddress;
 import java.net.UnixDomainSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
@@ -55,6 +60,7 @@ final class PubSubClient extends RedisClient {
         public void publish(Event event) {}
       };
 
+  private final Set<CompletableFuture<?>> connecting = ConcurrentHashMap.newKeySet();
   private volatile @Nullable Path socket;
 
   PubSubClient(ClientResources resources, RedisOptions options) {
@@ -66,6 +72,23 @@ final class PubSubClient extends RedisClient {
   void configure(RedisOptions options) {
     socket = options.socket();
     setOptions(clientOptions(options));
+  }
+
+  /** Opens a connection, and remembers the attempt while it lasts. */
+  CompletableFuture<StatefulRedisPubSubConnection<byte[], byte[]>> open(RedisURI uri) {
+    var attempt = connectPubSubAsync(ByteArrayCodec.INSTANCE, uri).toCompletableFuture();
+    connecting.add(attempt);
+    var unused = attempt.whenComplete((connection, error) -> connecting.remove(attempt));
+    return attempt;
+  }
+
+  /** Waits for the connections that are being opened, for which a shutdown would log errors. */
+  void awaitConnecting(Duration limit) {
+    boolean unused =
+        CompletableFuture.allOf(connecting.toArray(CompletableFuture[]::new))
+            .handle((all, error) -> true)
+            .completeOnTimeout(false, limit.toNanos(), TimeUnit.NANOSECONDS)
+            .join();
   }
 
   private static ClientOptions clientOptions(RedisOptions options) {

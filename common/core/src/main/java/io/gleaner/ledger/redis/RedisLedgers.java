@@ -10,6 +10,7 @@ import io.netty.util.concurrent.DefaultEventExecutorGroup;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.netty.util.concurrent.EventExecutorGroup;
 import java.net.URI;
+import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
@@ -149,6 +150,12 @@ public final class RedisLedgers implements AutoCloseable {
   void release(SessionKeeper keeper) {
     open.remove(keeper);
     keeper.close();
+  }
+
+  /** Closes the ledgers, and waits for the connections that are still being opened. */
+  void quiesce(Duration limit) {
+    open.forEach(SessionKeeper::close);
+    nodes.client().awaitConnecting(limit);
   }
 
   /** Closes the client and every ledger that was opened here. */

@@ -2,7 +2,9 @@ package io.gleaner.ledger.redis;
 
 import io.gleaner.endpoint.ServerUri;
 import io.gleaner.failure.GleanerException;
+import java.time.Duration;
 import java.util.Objects;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
@@ -12,11 +14,13 @@ import org.jspecify.annotations.Nullable;
  * Jobs lie on different nodes, each ledger has a connection of its own while it is open.
  *
  * <p>These ledgers receive no hints about their Jobs, and their barriers do not notice that Redis
- * has lost confirmed writes. A worker therefore needs a connection from {@link RedisLedgers}.
+ * has lost confirmed writes. A worker therefore uses {@link #connect}.
  *
  * <p>This class is thread-safe.
  */
 public final class SharedLedgers implements AutoCloseable {
+  private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(3);
+
   private final RedisLedgers owner;
   private final ReentrantLock connecting = new ReentrantLock();
   private volatile @Nullable Shared shared;
@@ -50,6 +54,14 @@ public final class SharedLedgers implements AutoCloseable {
     return new RedisLedger(job, uid, keys, own, () -> owner.release(own));
   }
 
+  /**
+   * Connects to one Job's ledger as {@link RedisLedgers#connect(String)} does. The connection is
+   * the caller's own, and shares only the threads.
+   */
+  public RedisLedger connect(String job) {
+    return owner.connect(job);
+  }
+
   private Shared connected() {
     Shared known = shared;
     if (known != null) {
@@ -62,7 +74,7 @@ public final class SharedLedgers implements AutoCloseable {
       throw GleanerException.unreachable("Interrupted while connecting to Redis.", e);
     }
     try {
-      known = shared == null ? connect() : shared;
+      known = shared == null ? open() : shared;
       shared = known;
       return known;
     } finally {
@@ -70,7 +82,7 @@ public final class SharedLedgers implements AutoCloseable {
     }
   }
 
-  private Shared connect() {
+  private Shared open() {
     if (closed) {
       throw GleanerException.unreachable("the ledger is closed", null);
     }
@@ -89,6 +101,19 @@ public final class SharedLedgers implements AutoCloseable {
   @Override
   public void close() {
     closed = true;
+    boolean interrupted = Thread.interrupted();
+    try {
+      // The first connection takes a while to set up, before it counts as being opened.
+      if (connecting.tryLock(CLOSE_TIMEOUT.toNanos(), TimeUnit.NANOSECONDS)) {
+        connecting.unlock();
+      }
+    } catch (InterruptedException e) {
+      interrupted = true;
+    }
+    owner.quiesce(CLOSE_TIMEOUT);
     owner.close();
+    if (interrupted) {
+      Thread.currentThread().interrupt();
+    }
   }
 }

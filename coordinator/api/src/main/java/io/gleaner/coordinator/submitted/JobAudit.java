@@ -15,6 +15,7 @@ import java.util.Optional;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /**
  * Watches one submitted Job of which no item starts. It finds out why, and fails the Job if its
@@ -92,7 +93,9 @@ final class JobAudit {
     }
     if (found.isPresent()
         && !found.map(Standstill::cause).equals(standstill.map(Standstill::cause))) {
-      LOG.warn("Job {} stands still: {}", job.job(), found.get().message());
+      // A pause is what the Job's own rule asks for.
+      LOG.atLevel(found.get().cause() == Cause.PAUSED ? Level.INFO : Level.WARN)
+          .log("Job {} stands still: {}", job.job(), found.get().message());
       listener.stoodStill(job.job(), found.get());
     }
     standstill = found;

@@ -55,6 +55,7 @@ public final class JobWatcher {
   private final StopSignal stopped = new StopSignal();
   private final Health ledger = new Health("Redis");
   private final Health broker = new Health("the broker");
+  private volatile @Nullable Thread thread;
   private @Nullable Runnable unsubscribe;
 
   /** The part of a worker that runs items. */
@@ -132,7 +133,7 @@ public final class JobWatcher {
 
   /** Starts the watcher's threads. */
   public void start() {
-    DaemonThreads.start("gleaner-watch-" + pattern, this::watch);
+    thread = DaemonThreads.start("gleaner-watch-" + pattern, this::watch);
     Thread unused =
         Background.run(
             "gleaner-watch-broker",
@@ -147,7 +148,7 @@ public final class JobWatcher {
   /** Makes the threads end soon. */
   public void stop() {
     stopped.request();
-    wakeUps.release();
+    Optional.ofNullable(thread).ifPresent(Thread::interrupt);
   }
 
   /** Returns why the worker cannot use a server, or an empty text if it can use both. */
@@ -202,7 +203,7 @@ public final class JobWatcher {
         wakeUps.drainPermits();
       }
     } catch (InterruptedException e) {
-      throw new IllegalStateException("this private thread must never be interrupted", e);
+      // The watcher has been stopped.
     } finally {
       if (unsubscribe != null) {
         unsubscribe.run();

@@ -60,6 +60,10 @@ public final class SharedServers implements AutoCloseable {
     return endpoints;
   }
 
+  public SharedLedgers ledgers() {
+    return ledgers;
+  }
+
   /** Returns the index of submitted Jobs, or throws if Redis has never been reached. */
   public JobIndex index() {
     return ledgers.index();

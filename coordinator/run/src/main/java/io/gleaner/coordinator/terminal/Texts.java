@@ -45,11 +45,13 @@ public final class Texts {
 
   /**
    * Returns the final phase of a Job that has ended. Otherwise returns "Running", "Suspended", or
-   * "Interrupted" if it has neither a coordinator nor workers.
+   * "Interrupted" if it has neither a coordinator nor workers. A submitted Job needs no
+   * coordinator, and is "Waiting" between its turns.
    */
   public static String status(JobSummary job) {
     boolean deserted = job.leader().isEmpty() && job.workers().isEmpty();
-    String active = job.view().suspended() ? "Suspended" : deserted ? "Interrupted" : "Running";
+    String idle = job.submission().isPresent() && job.total() >= 0 ? "Waiting" : "Interrupted";
+    String active = job.view().suspended() ? "Suspended" : deserted ? idle : "Running";
     return job.ended() ? job.view().phase().text() : active;
   }
 

@@ -228,7 +228,10 @@ public final class AttachCommand extends CommonOptions implements Callable<Integ
 
     /** Throws once the Job has been without a run and without workers for a while. */
     private void requireRun(JobServers servers, JobSession current, JobSummary state) {
-      if (current.isLedByAnother(state) || state.hasLiveWorkers()) {
+      // A submitted Job has no worker between its turns.
+      if (current.isLedByAnother(state)
+          || state.hasLiveWorkers()
+          || state.submission().isPresent()) {
         runSeenAt = System.nanoTime();
       } else if (System.nanoTime() - runSeenAt > RUN_TIMEOUT.toNanos()) {
         runSeenAt = System.nanoTime();

@@ -146,7 +146,7 @@ public record JobList(Map<String, String> env, Optional<Endpoints> configured) {
   /** Returns the names of the Jobs that are running or suspended. */
   List<String> running() {
     return entries().stream()
-        .filter(it -> Set.of(RUNNING, "Suspended").contains(it.seen().status()))
+        .filter(it -> Set.of(RUNNING, "Suspended", "Waiting").contains(it.seen().status()))
         .map(it -> it.folder().job().value())
         .toList();
   }

@@ -296,7 +296,7 @@ public final class StatusCommand extends CommonOptions implements Runnable {
       rows.add(List.of("node", job.path("node").asText()));
     }
     String phase = job.path("phase").asText();
-    boolean stands = Set.of("Suspended", "Interrupted", "Silent").contains(status);
+    boolean stands = Set.of("Suspended", "Interrupted", "Silent", "Waiting").contains(status);
     String reason = stands ? status.toLowerCase(Locale.ROOT) : job.path("reason").asText();
     if (job.path("finishing").asBoolean()) {
       reason = "finishing its running items, then suspended";

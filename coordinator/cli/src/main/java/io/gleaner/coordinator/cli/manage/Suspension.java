@@ -45,6 +45,6 @@ public class Suspension extends CommonOptions {
    * Returns whether the Job was made by a fill, so that nothing of Gleaner's starts its workers.
    */
   static boolean hasSeparateWorkers(JobSession session) {
-    return !JobParameters.namesWork(session.spec());
+    return !JobParameters.namesWork(session.spec()) && !session.spec().isSubmitted();
   }
 }

@@ -69,7 +69,9 @@ final class Restart {
             found -> {
               change.accept(found);
               job = found.summary("run", new StopSignal()).orElse(null);
-              running = found.haveApplied() || (job != null && found.hasRun(job));
+              running =
+                  found.haveApplied()
+                      || (job != null && (found.hasRun(job) || job.submission().isPresent()));
               queued = job != null && !job.ended() && found.queuedRun(job).isPresent();
             });
     if (job == null || running || queued) {

@@ -66,6 +66,8 @@ class SubmittedJobIT {
   void anOrdinaryWorkerRunsItAndARetryWorksAfterItsQueuesAreGone() {
     Job job = client.job("j").items(List.of("a", "b")).maxAttempts(1).submit();
     assertThat(gleaner("status j").err()).contains("waits for its turn");
+    assertThat(gleaner("status --servers").out()).contains("Waiting");
+    assertThat(gleaner("suspend j").err() + gleaner("resume j").err()).doesNotContain("--stay");
     assertThat(SharedJob.on(redis, home).worker("--", "test", "{}", "=", "a").code()).isEqualTo(3);
     try (RunningWorker upkeep = client.worker("j").handler((context, item) -> item).start()) {
       await()
