@@ -109,5 +109,11 @@
       <artifactId>testcontainers-rabbitmq</artifactId>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <!-- The model of the ledger, from the tests of core, needs it. -->
+      <groupId>org.pcollections</groupId>
+      <artifactId>pcollections</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 </project>

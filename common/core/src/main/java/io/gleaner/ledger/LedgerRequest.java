@@ -383,7 +383,7 @@ public sealed interface LedgerRequest {
   /**
    * Creates a submitted Job with the id of its first queues, and gives {@code holder} the lead in
    * the same step. The reply is {@link LedgerReply.Opened}, or {@link LedgerReply.Taken} if a Job
-   * with another uid has the name.
+   * with another uid has the name. It is declined if a Job with this uid has just been deleted.
    *
    * @param keepMillis see {@link Submission#keepMillis}
    */
@@ -402,7 +402,10 @@ public sealed interface LedgerRequest {
   /** Records that a worker has acted on the end, unless the Job has been reopened since. */
   record EndHandled(long generation) implements OfSubmitted {}
 
-  /** Gives the Job the id of new queues if it has none. It is declined if it is being deleted. */
+  /**
+   * Gives the Job the id of new queues if it has none. It is declined if the Job is being deleted,
+   * or if the lead has expired.
+   */
   record OpenQueues(long leader) implements OfSubmitted {}
 
   /**

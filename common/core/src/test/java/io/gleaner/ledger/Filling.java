@@ -42,7 +42,7 @@ final class Filling {
     return new Accepted();
   }
 
-  private static Opened opened(LedgerDraft draft, boolean created) {
+  static Opened opened(LedgerDraft draft, boolean created) {
     return new Opened(
         draft.state.uid,
         draft.state.generation,

@@ -33,6 +33,7 @@ final class JobEnd {
     if (!draft.state.phase.terminal()) {
       draft.state.phase = Phase.FAILED;
       draft.state.reason = reason;
+      draft.state.endedAt = draft.now;
     }
   }
 
@@ -58,6 +59,7 @@ final class JobEnd {
         fail(draft, FAILED_ITEMS);
       } else if (!draft.state.phase.terminal()) {
         draft.state.phase = Phase.COMPLETE;
+        draft.state.endedAt = draft.now;
       }
     }
   }

@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Test;
  * extends this class. It covers restarts, retries, deletion and hints, and inherits the other
  * topics.
  */
-public abstract class LedgerContract extends BacklogRules {
+public abstract class LedgerContract extends SubmissionRules {
   @Test
   void afterARestartNothingIsDoneUntilItIsRecoveredAndThenItSettles() {
     Ledger ledger = opened(SPEC);

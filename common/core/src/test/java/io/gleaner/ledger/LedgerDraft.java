@@ -79,6 +79,10 @@ final class LedgerDraft {
     keepTime();
   }
 
+  long createdAt() {
+    return state.createdAt == 0 ? state.openedAt : state.createdAt;
+  }
+
   boolean settling() {
     return now < state.settlingUntil;
   }

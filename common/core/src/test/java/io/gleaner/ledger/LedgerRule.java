@@ -1,5 +1,8 @@
 package io.gleaner.ledger;
 
+import java.util.EnumSet;
+import java.util.Set;
+
 /**
  * The ledger's rules that the model checker has shown to be necessary. The scripts always apply all
  * of them. A test removes one rule from the model and expects an invariant to break.
@@ -124,5 +127,42 @@ public enum LedgerRule {
   /** A host that is held back runs the items that no other host can hold. */
   THE_ONLY_LARGE_HOST_WORKS,
   /** A Job is not quiescent while a live worker has a grant that it has not returned. */
-  QUIESCENCE
+  QUIESCENCE,
+  /** A worker cannot register with a submitted Job that is unsealed or is being deleted. */
+  UNSEALED_JOBS_ARE_HIDDEN,
+  /** A repeated submission does not create its Job again after that has been deleted. */
+  DELETED_JOBS_STAY_DELETED,
+  /** A submitted Job cannot be sealed once its deletion has begun. */
+  DELETION_PREVENTS_THE_SEAL,
+  /** Only an unsealed Job can be removed as abandoned. */
+  SEALED_JOBS_ARE_NOT_ABANDONED,
+  /** A Job is not abandoned while its submitter may hold the lead. */
+  ABANDONMENT_RESPECTS_THE_LEAD,
+  /** A Job expires only in the generation whose time the caller has seen to be up. */
+  EXPIRY_NAMES_THE_GENERATION,
+  /** A Job does not expire while a retry holds its lead. */
+  EXPIRY_RESPECTS_THE_LEAD,
+  /** A submitted Job is deleted only after its queues, whose ids nothing else records. */
+  QUEUES_ARE_DELETED_FIRST,
+  /** A Job keeps its queues while it has an unfinished item. */
+  UNFINISHED_ITEMS_KEEP_THE_QUEUES,
+  /** A Job keeps its queues while a retry may hold its lead. */
+  LEADERS_KEEP_THE_QUEUES,
+  /** New queues need an unexpired lead, under which the Job's entry in the index was written. */
+  NEW_QUEUES_NEED_THE_LEAD,
+  /** A retry needs an unexpired lead, under which the Job's entry in the index was written. */
+  RETRIES_NEED_THE_LEAD,
+  /** A Job that is being deleted cannot be reopened. */
+  DELETION_PREVENTS_RETRIES,
+  /** The end of a Job can be claimed only while the Job is quiescent. */
+  ONLY_QUIET_ENDS_ARE_CLAIMED,
+  /** The end of a Job cannot be claimed while another worker's claim lasts. */
+  ENDS_HAVE_ONE_CLAIM,
+  /** The mark of a handled end applies only to the generation that the worker has seen. */
+  HANDLED_ENDS_NAME_THE_GENERATION;
+
+  /** Returns the rules that concern only submitted Jobs, which have a model of their own. */
+  public static Set<LedgerRule> ofSubmittedJobs() {
+    return EnumSet.range(UNSEALED_JOBS_ARE_HIDDEN, HANDLED_ENDS_NAME_THE_GENERATION);
+  }
 }

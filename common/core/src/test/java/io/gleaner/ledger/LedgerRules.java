@@ -13,9 +13,9 @@ import java.util.Set;
  * a reply. The Redis scripts are tested against it.
  *
  * <p>Three checks come first. Every request except {@link LedgerRequest.Open}, {@link
- * LedgerRequest.Recover} and {@link LedgerRequest.Register} must name the Job by its uid. Every
- * request except {@link LedgerRequest.Recover} is refused if Redis has restarted since the ledger
- * was last used. The Job fails if its deadline has passed.
+ * LedgerRequest.Submit}, {@link LedgerRequest.Recover} and {@link LedgerRequest.Register} must name
+ * the Job by its uid. Every request except {@link LedgerRequest.Recover} is refused if Redis has
+ * restarted since the ledger was last used. The Job fails if its deadline has passed.
  */
 public final class LedgerRules {
   private final Set<LedgerRule> rules;
@@ -49,11 +49,17 @@ public final class LedgerRules {
   }
 
   private static LedgerReply answer(LedgerDraft draft, String uid, LedgerRequest request) {
-    if (request instanceof LedgerRequest.Open open && draft.state.uid.isEmpty()) {
+    if (request instanceof LedgerRequest.Open open
+        && !draft.state.present()
+        && !open.spec().isSubmitted()) {
       return Filling.create(draft, open);
+    }
+    if (request instanceof LedgerRequest.Submit submit && !submit.uid().equals(draft.state.uid)) {
+      return new Submitting(draft).create(submit);
     }
     boolean mayNotKnow =
         request instanceof LedgerRequest.Open
+            || request instanceof LedgerRequest.Submit
             || request instanceof LedgerRequest.Register
             || request instanceof LedgerRequest.Recover;
     if (draft.state.uid.isEmpty()
@@ -81,7 +87,7 @@ public final class LedgerRules {
     if (leader != 0 && leader != draft.state.leader.token()) {
       return notLeader(draft);
     }
-    return dispatch(draft, request);
+    return new Submitting(draft).refusal(request).orElseGet(() -> dispatch(draft, request));
   }
 
   private static LedgerReply dispatch(LedgerDraft draft, LedgerRequest request) {
@@ -172,12 +178,17 @@ public final class LedgerRules {
       return new Accepted();
     } else if (request instanceof LedgerRequest.Delete) {
       return Recovery.delete(draft);
+    } else if (request instanceof LedgerRequest.OfSubmitted submitted) {
+      return new Submitting(draft).answer(submitted);
     }
     throw new IllegalStateException("no rule for " + request);
   }
 
   /** Returns the token of a leader-only request, or 0 for any other request. */
   private static long leaderToken(LedgerRequest request) {
+    if (request instanceof LedgerRequest.OpenQueues open) {
+      return open.leader();
+    }
     return request instanceof LedgerRequest.OfLeader leading ? leading.leader() : 0;
   }
 

@@ -41,6 +41,12 @@ public final class LedgerState implements Cloneable {
   /** When the Job was created or last reopened, in milliseconds on the ledger's clock. */
   public long openedAt;
 
+  /** When the Job was created, or 0 until reopening it has moved {@link #openedAt}. */
+  public long createdAt;
+
+  /** When the Job last ended, or 0 if it never has. */
+  public long endedAt;
+
   /** The broker has confirmed every item whose index is below the mark. */
   public long mark;
 
@@ -229,6 +235,24 @@ public final class LedgerState implements Cloneable {
    */
   public long retries;
 
+  /** Whether the Job was submitted. The fields down to {@link #endClaim} are only for such Jobs. */
+  public boolean submitted;
+
+  /** The id of the queues in use, or {@link Submission#NO_QUEUES}. */
+  public long queues;
+
+  /** The ids of the queues that the Job has given up, and that may still exist. */
+  public PVector<Long> retiredQueues = TreePVector.empty();
+
+  /** Whether the Job's deletion has begun. */
+  public boolean deleting;
+
+  /** How long the Job is kept after its end, or {@link LedgerSpec#UNSET}. */
+  public long keepMillis;
+
+  /** The latest claim of an end, which may be that of an earlier generation. */
+  public EndClaim endClaim = EndClaim.NONE;
+
   /** The verdict of a deleted Job and its uid. */
   public @Nullable Tombstone tombstone;
 
@@ -290,6 +314,18 @@ public final class LedgerState implements Cloneable {
   public record Leader(String holder, long token, long until) {
     /** Nobody leads. */
     public static final Leader NOBODY = new Leader("", 0, 0);
+  }
+
+  /**
+   * The right to act on the end of one generation of a submitted Job.
+   *
+   * @param holder the worker that has it, or empty during the delay after a failure
+   * @param until the time before which no other worker may take it
+   * @param failures how often acting on this end has failed
+   */
+  public record EndClaim(long generation, String holder, long until, int failures) {
+    /** Nobody has claimed the end. */
+    public static final EndClaim NONE = new EndClaim(0, "", 0, 0);
   }
 
   /**

@@ -5,10 +5,10 @@ import io.gleaner.item.WorkItem;
 import io.gleaner.ledger.LedgerReading.LeasedItem;
 import java.util.ArrayList;
 import java.util.BitSet;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -100,11 +100,15 @@ public final class MemoryLedger implements Ledger, LedgerReading, StartReading {
 
   @Override
   public Optional<JobSummary> summary() {
-    LedgerState state = read();
+    return summaryOf(read(), server.server());
+  }
+
+  /** Returns the summary of the Job in a state, if there is one. */
+  public static Optional<JobSummary> summaryOf(LedgerState state, RedisInstance redis) {
     if (!state.present()) {
       return Optional.empty();
     }
-    LedgerDraft draft = new LedgerDraft(state, server.server(), Set.of(LedgerRule.values()));
+    LedgerDraft draft = new LedgerDraft(state, redis, EnumSet.allOf(LedgerRule.class));
     return Optional.of(
         new JobSummary(
             "memory",
@@ -131,7 +135,10 @@ public final class MemoryLedger implements Ledger, LedgerReading, StartReading {
             state.continuations,
             new Hosts(draft).failing(),
             draft.now < state.leader.until() ? state.estimate : -1,
-            Waits.soloWaiters(state)));
+            Waits.soloWaiters(state),
+            draft.createdAt(),
+            state.phase.terminal() ? state.endedAt : 0,
+            new Submitting(draft).describe()));
   }
 
   @Override

@@ -212,6 +212,7 @@ public final class MemoryLedgerServer {
             || before.spec.stepMicros() != after.spec.stepMicros()
             || (before.total < 0 && after.total >= 0)
             || before.epoch != after.epoch
+            || before.deleting != after.deleting
             || !before.uid.equals(after.uid);
     if (changed) {
       all.forEach(connection -> connection.hint(Ledger.Hints::changed));

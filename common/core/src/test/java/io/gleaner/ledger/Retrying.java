@@ -72,6 +72,7 @@ final class Retrying {
     draft.state.reason = "";
     draft.state.generation++;
     draft.state.epoch++;
+    draft.state.createdAt = draft.createdAt();
     draft.state.openedAt = draft.now;
   }
 }

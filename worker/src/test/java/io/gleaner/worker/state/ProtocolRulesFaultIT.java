@@ -28,6 +28,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gleaner.ledger.LedgerRule;
 import io.gleaner.ledger.LedgerRules;
+import java.util.EnumSet;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -277,7 +278,8 @@ class ProtocolRulesFaultIT {
   @Test
   void everyRuleIsRemovedByATest() {
     assertThat(Stream.concat(ledgerRules(), slowLedgerRules()).map(row -> row.get()[0]))
-        .containsExactlyInAnyOrder((Object[]) LedgerRule.values());
+        .containsExactlyInAnyOrder(
+            EnumSet.complementOf(EnumSet.copyOf(LedgerRule.ofSubmittedJobs())).toArray());
     assertThat(workerRules().map(row -> row.get()[0]))
         .containsExactlyInAnyOrder((Object[]) WorkerRule.values());
   }

@@ -261,10 +261,10 @@ end
 -- A submitted Job is 'declined' while it has no queues. It also needs an unexpired lead, under which the caller has
 -- written its entry in the index: a worker that has seen no leader may have taken an earlier entry out.
 function requests.Retry()
-  if Submission.exists and (leaderToken == 0 or Submission.deleting or Submission.queues == 0) then
-    return Request.reply('declined')
-  elseif Submission.exists and Clock.now >= Job.leaderUntil then
+  if Submission.exists and leaderToken ~= 0 and Clock.now >= Job.leaderUntil then
     return Request.notLeader()
+  elseif Submission.exists and (leaderToken == 0 or Submission.deleting or Submission.queues == 0) then
+    return Request.reply('declined')
   end
   local busy = refusalToReopen()
   if busy then

@@ -22,11 +22,14 @@ local name = Args.text()
 
 -- Creates the Job and gives its lead to the caller. ARGV: the uid of the new Job, its spec, the caller's name, the
 -- milliseconds of the lead, and the milliseconds for which to keep the Job after its end, or -1.
--- Returns as open.lua does, and 'taken' for any Job with another uid.
+-- Returns as open.lua does, and 'taken' for any Job with another uid. A repeated request is 'declined' if its Job has
+-- been deleted meanwhile, because whoever did that may be about to remove its entry from the index.
 if name == 'Submit' then
   local uid, spec, holder, leadMillis, keepMillis = Args.text(), Args.text(), Args.text(), Args.number(), Args.number()
   local created = not Job.uid
-  if created then
+  if created and redis.call('HGET', Keys.TOMBSTONE, 'uid') == uid then
+    return {Clock.redisMicros, 'declined'}
+  elseif created then
     Spec.createJob(uid, spec, Request.runId)
     local token = Clock.newToken()
     Job.putAll({
@@ -92,11 +95,14 @@ function requests.EndHandled()
 end
 
 -- Gives the Job the id of new queues, unless it has some. ARGV: the leader token, which has been read already.
+-- The lead must be unexpired, as for Retry in leading.lua, so that a worker finds the queues if the caller dies.
 function requests.OpenQueues()
-  if Submission.queues == 0 and not Submission.deleting then
+  if Submission.deleting or Clock.now >= Job.leaderUntil then
+    return false
+  elseif Submission.queues == 0 then
     Job.put('queues', Clock.newToken())
   end
-  return not Submission.deleting
+  return true
 end
 
 local function hasNoUseForQueues()

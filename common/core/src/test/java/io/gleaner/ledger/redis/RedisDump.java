@@ -28,6 +28,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.function.Function;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.pcollections.PSortedMap;
 import org.pcollections.PSortedSet;
@@ -58,6 +59,8 @@ final class RedisDump {
     state.runId = text("runId");
     state.epoch = number("epoch");
     state.openedAt = number("openedAt");
+    state.createdAt = number("createdAt");
+    state.endedAt = number("endedAt");
     state.mark = number("mark");
     state.digest = text("digest");
     state.reason = text("reason");
@@ -87,6 +90,7 @@ final class RedisDump {
     waiters(state);
     hosts(state);
     backlog(state);
+    submission(state);
     state.republish = byIndex("republish", Bytes::wrap);
     state.found = found();
     state.workers = workers();
@@ -102,6 +106,25 @@ final class RedisDump {
       state.phase = Phase.valueOf(text("phase"));
     }
     return state;
+  }
+
+  private void submission(LedgerState state) {
+    state.submitted = number("layout") == StoredJob.SUBMITTED_LAYOUT;
+    state.queues = number("queues");
+    state.retiredQueues =
+        TreePVector.from(
+            Stream.of(text("retiredQueues").split(" ", -1))
+                .filter(id -> !id.isEmpty())
+                .map(Long::valueOf)
+                .toList());
+    state.deleting = number("deleting") == 1;
+    state.keepMillis = number("keepMillis");
+    state.endClaim =
+        new LedgerState.EndClaim(
+            number("endGeneration"),
+            text("endHolder"),
+            number("endClaimedUntil"),
+            (int) number("endFailures"));
   }
 
   private PSortedSet<Long> bits(String key) {

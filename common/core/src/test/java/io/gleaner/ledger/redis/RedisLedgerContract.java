@@ -1,7 +1,11 @@
 package io.gleaner.ledger.redis;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.gleaner.ledger.Ledger;
 import io.gleaner.ledger.LedgerContract;
+import io.gleaner.ledger.LedgerRequest;
+import io.gleaner.ledger.SubmissionTraffic;
 import io.lettuce.core.RedisClient;
 import io.lettuce.core.api.sync.RedisCommands;
 import io.lettuce.core.codec.ByteArrayCodec;
@@ -10,6 +14,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
 
 /** Runs the ledger's contract on the Redis server that a subclass names. */
 abstract class RedisLedgerContract extends LedgerContract {
@@ -36,6 +41,19 @@ abstract class RedisLedgerContract extends LedgerContract {
     redis.del(keys.ofBarrier());
     client.shutdown(0, 0, TimeUnit.SECONDS);
     ledgers.close();
+  }
+
+  /** Release 0.6.0 refuses every layout above 8, in Java and in its scripts. */
+  @Test
+  void aSubmittedJobHasALayoutThatEarlierReleasesRefuse() {
+    try (Ledger ledger = connect()) {
+      LedgerRequest submit =
+          new LedgerRequest.Submit("uid", SubmissionTraffic.specWithLease(LEASE), "a", LEASE, -1);
+      ledger.send(submit).toCompletableFuture().join();
+    }
+    assertThat(redis.hget(keys.named("job"), "layout".getBytes(StandardCharsets.US_ASCII)))
+        .asString(StandardCharsets.US_ASCII)
+        .isEqualTo("9");
   }
 
   @Override

@@ -41,6 +41,7 @@ class RedisLedgerServersIT extends RedisLedgerContract {
         Stream.of(
             LedgerRequest.class,
             LedgerRequest.OfLeader.class,
+            LedgerRequest.OfSubmitted.class,
             LedgerReply.class,
             ClaimOutcome.class,
             CommitOutcome.class,

@@ -13,6 +13,7 @@ import io.gleaner.ledger.LedgerSpec;
 import io.gleaner.ledger.LedgerState;
 import io.gleaner.ledger.LedgerTraffic;
 import io.gleaner.ledger.RedisInstance;
+import io.gleaner.ledger.SubmissionTraffic;
 import io.gleaner.ledger.WaitTraffic;
 import io.gleaner.ledger.redis.ReplyDecoder.Answer;
 import io.lettuce.core.RedisClient;
@@ -41,11 +42,14 @@ import java.util.function.Supplier;
 final class ScriptReplay implements AutoCloseable {
   private static final int CLIENTS = 3;
   private static final int STEPS = 120;
+  private static final int SUBMISSION_STEPS = 400;
 
   /** How many further Jobs begin with items that an earlier version has done. */
   private static final int REFRESHED_JOBS = 4;
 
-  /** How many further Jobs have items that keep asking to wait, and how many commit in parts. */
+  /**
+   * How many further Jobs have items that keep asking to wait, commit in parts, or are submitted.
+   */
   private static final int SPECIAL_JOBS = 4;
 
   /** The maximum number of extra seeds that are tried in order to cover every wanted kind. */
@@ -76,8 +80,10 @@ final class ScriptReplay implements AutoCloseable {
     for (long seed = first; seed < first + SPECIAL_JOBS; seed++) {
       play(seed, Run::waits);
       play(seed, Run::parts);
+      play(seed, Run::submissions);
     }
     assertThat(seen).containsKeys("WaitsAlone", "HandOver", "PartMissing");
+    assertThat(seen).containsKeys(SubmissionTraffic.outcomes());
     Set<String> wanted = Set.of(kinds);
     for (long seed = first; seed < first + seeds || !seen.keySet().containsAll(wanted); seed++) {
       assertThat(seed)
@@ -103,6 +109,7 @@ final class ScriptReplay implements AutoCloseable {
   private void count(LedgerRequest request, LedgerReply reply) {
     seen.merge(request.getClass().getSimpleName(), 1, Integer::sum);
     seen.merge(reply.getClass().getSimpleName(), 1, Integer::sum);
+    seen(request.getClass().getSimpleName() + " " + reply.getClass().getSimpleName());
     if (reply instanceof LedgerReply.Exchanged exchanged) {
       exchanged
           .commits()
@@ -188,9 +195,7 @@ final class ScriptReplay implements AutoCloseable {
       for (int step = 1; step < STEPS; step++) {
         int client = random.nextInt(CLIENTS);
         if (state.present() && random.nextInt(60) == 0) {
-          state = state.copy();
-          state.runId = "another process";
-          redis.hset(keys.named("job"), utf8("runId"), utf8("another process"));
+          pretendRestart();
         }
         LedgerReply reply = step(client, traffic.next(client, spec));
         // Usually recover or reopen the Job, because most later requests would otherwise be
@@ -220,6 +225,32 @@ final class ScriptReplay implements AutoCloseable {
     private void parts() {
       ChunkTraffic chunks = new ChunkTraffic(random);
       follow(chunks.opening(), chunks::next, chunks::learn);
+    }
+
+    private void submissions() {
+      SubmissionTraffic submissions = new SubmissionTraffic(random);
+      for (int step = 1; step <= SUBMISSION_STEPS; step++) {
+        if (state.present() && random.nextInt(60) == 0) {
+          pretendRestart();
+        }
+        if (step(0, submissions.next(state)) instanceof LedgerReply.Restarted) {
+          step(0, new LedgerRequest.Recover(false));
+        }
+        if (step % 4 == 0) {
+          assertThat(RedisDump.read(redis, keys)).as("%s", trace).isEqualTo(state);
+        }
+        if (state.present()) {
+          pass(1_000_000);
+        } else {
+          anew(clients.get(0));
+        }
+      }
+    }
+
+    private void pretendRestart() {
+      state = state.copy();
+      state.runId = "another process";
+      redis.hset(keys.named("job"), utf8("runId"), utf8("another process"));
     }
 
     private void follow(

@@ -30,8 +30,19 @@ public record JobRemoval(SharedServers servers, LedgerCalls ledger, JobSummary j
    * @param waiting is run each time that the Job is found to be still stopping
    */
   public void delete(boolean waits, Runnable waiting) {
-    boolean unused = ledger.durably(() -> begin(BeginDeletion.Cause.REQUESTED));
+    boolean unused = ledger.durably(this::beginInSightOfWorkers);
     finish(waits, waiting);
+  }
+
+  /**
+   * Workers no longer look at a settled Job, so its entry must become due if they are to finish a
+   * deletion that this process leaves. One of them may settle the first entry before the mark.
+   */
+  private boolean beginInSightOfWorkers() {
+    ledger.retry().insistOn(() -> servers.index().add(entry()));
+    boolean begun = begin(BeginDeletion.Cause.REQUESTED);
+    ledger.retry().insistOn(() -> servers.index().add(entry()));
+    return begun;
   }
 
   /**
@@ -57,12 +68,13 @@ public record JobRemoval(SharedServers servers, LedgerCalls ledger, JobSummary j
         var unusedDeleted = ledger.send(new LedgerRequest.Delete(0));
       }
     }
-    if (ledger.durably(this::current).isEmpty()) {
-      ledger
-          .retry()
-          .insistOn(() -> servers.index().remove(new JobIndex.Entry(job.job(), job.uid())));
-    } else {
+    LedgerReply reply = ledger.durably(() -> ledger.send(new LedgerRequest.Delete(0)));
+    if (!(reply instanceof LedgerReply.Absent absent)) {
       finish(waits, waiting);
+    } else if (absent.verdict() != null) {
+      // Without a tombstone, a crash of Redis may have lost the Job, and its submitter may create
+      // it again. A worker then removes the entry if it stays unchanged.
+      ledger.retry().insistOn(() -> servers.index().remove(entry()));
     }
   }
 
@@ -113,6 +125,10 @@ public record JobRemoval(SharedServers servers, LedgerCalls ledger, JobSummary j
                 queue.admin().delete();
               }
             });
+  }
+
+  private JobIndex.Entry entry() {
+    return new JobIndex.Entry(job.job(), job.uid());
   }
 
   private Optional<JobSummary> current() {

@@ -16,10 +16,13 @@ import io.gleaner.ledger.Submission;
 import io.gleaner.ledger.redis.JobIndex;
 import io.gleaner.queue.ItemPublisher;
 import java.time.Duration;
-import java.util.HashSet;
+import java.util.HashMap;
 import java.util.List;
-import java.util.Set;
+import java.util.Map;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Puts the failed items of a submitted Job back, into new queues if it has given up its old ones.
@@ -27,13 +30,16 @@ import java.util.function.Consumer;
  * if the lead was lost meanwhile.
  */
 public final class SubmittedRetry {
+  private static final Logger LOG = LoggerFactory.getLogger(SubmittedRetry.class);
   private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
 
   private final SharedServers servers;
   private final JobSession session;
   private final RetryLoop retry;
   private final Runnable progressed;
-  private final Set<Long> declared = new HashSet<>();
+
+  /** The ids of the queues that this process has declared, each with the Job as it was then. */
+  private final Map<Long, JobSummary> declared = new HashMap<>();
 
   /**
    * Prepares a retry. The session keeps the Job's lead afterwards, until it is closed.
@@ -52,6 +58,10 @@ public final class SubmittedRetry {
    * it has ended. Returns a sentence for the user.
    */
   public String retry(List<Long> indexes) {
+    return leavingNoQueues(() -> putBack(indexes));
+  }
+
+  private String putBack(List<Long> indexes) {
     JobSummary before = session.summary();
     GleanerException.refuseIf(
         !SharedServers.isVisible(before),
@@ -75,7 +85,7 @@ public final class SubmittedRetry {
       reply = session.asLeaderDurably(token -> prepare(token, indexes));
     }
     boolean reopened = session.summary().generation() > before.generation();
-    return Republisher.outcome(session, resume(), reopened);
+    return Republisher.outcome(session, publishAll(), reopened);
   }
 
   private LedgerRequest prepare(long token, List<Long> indexes) {
@@ -87,6 +97,10 @@ public final class SubmittedRetry {
 
   /** Publishes the items that a retry has put back, and returns how many there were. */
   public long resume() {
+    return leavingNoQueues(this::publishAll);
+  }
+
+  private long publishAll() {
     long pending = submission().toRepublish();
     if (pending > 0) {
       session.lead();
@@ -97,9 +111,24 @@ public final class SubmittedRetry {
     }
     // The earlier addition has woken the workers before there was anything to do.
     retry.insistOn(() -> servers.index().add(entry()));
-    JobRemoval removal = new JobRemoval(servers, session.calls(), session.summary());
-    declared.forEach(removal::deleteIfGivenUp);
     return pending;
+  }
+
+  /**
+   * This process may declare queues after another has deleted them. That is most likely if the work
+   * fails because the Job is being deleted.
+   */
+  private <T> T leavingNoQueues(Supplier<T> work) {
+    try {
+      return work.get();
+    } finally {
+      try {
+        declared.forEach(
+            (queues, job) -> new JobRemoval(servers, session.calls(), job).deleteIfGivenUp(queues));
+      } catch (GleanerException e) {
+        LOG.debug("the retry of Job {} may have left unused queues", session.job(), e);
+      }
+    }
   }
 
   private LedgerRequest publishSome(long token) {
@@ -121,7 +150,7 @@ public final class SubmittedRetry {
     JobSummary job = session.summary();
     Submission submission = job.submission().orElseThrow();
     if (submission.hasQueues()) {
-      declared.add(submission.queues());
+      declared.put(submission.queues(), job);
       retry.insistOn(
           () -> {
             try (QueueAccess queue = servers.queue(job, submission.queues(), retry.notices())) {

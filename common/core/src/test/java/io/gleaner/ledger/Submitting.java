@@ -1,0 +1,226 @@
+package io.gleaner.ledger;
+
+import static io.gleaner.ledger.LedgerRule.ABANDONMENT_RESPECTS_THE_LEAD;
+import static io.gleaner.ledger.LedgerRule.DELETED_JOBS_STAY_DELETED;
+import static io.gleaner.ledger.LedgerRule.DELETION_PREVENTS_RETRIES;
+import static io.gleaner.ledger.LedgerRule.DELETION_PREVENTS_THE_SEAL;
+import static io.gleaner.ledger.LedgerRule.ENDS_HAVE_ONE_CLAIM;
+import static io.gleaner.ledger.LedgerRule.EXPIRY_NAMES_THE_GENERATION;
+import static io.gleaner.ledger.LedgerRule.EXPIRY_RESPECTS_THE_LEAD;
+import static io.gleaner.ledger.LedgerRule.HANDLED_ENDS_NAME_THE_GENERATION;
+import static io.gleaner.ledger.LedgerRule.LEADERS_KEEP_THE_QUEUES;
+import static io.gleaner.ledger.LedgerRule.NEW_QUEUES_NEED_THE_LEAD;
+import static io.gleaner.ledger.LedgerRule.ONLY_QUIET_ENDS_ARE_CLAIMED;
+import static io.gleaner.ledger.LedgerRule.QUEUES_ARE_DELETED_FIRST;
+import static io.gleaner.ledger.LedgerRule.RETRIES_NEED_THE_LEAD;
+import static io.gleaner.ledger.LedgerRule.SEALED_JOBS_ARE_NOT_ABANDONED;
+import static io.gleaner.ledger.LedgerRule.UNFINISHED_ITEMS_KEEP_THE_QUEUES;
+import static io.gleaner.ledger.LedgerRule.UNSEALED_JOBS_ARE_HIDDEN;
+import static io.gleaner.ledger.Submission.NO_QUEUES;
+
+import io.gleaner.ledger.LedgerReply.Absent;
+import io.gleaner.ledger.LedgerReply.Accepted;
+import io.gleaner.ledger.LedgerReply.Declined;
+import io.gleaner.ledger.LedgerState.EndClaim;
+import java.util.List;
+import java.util.Optional;
+
+/** Handles the requests of submitted Jobs, and the conditions that these add to other requests. */
+final class Submitting {
+  private final LedgerDraft draft;
+  private final LedgerState state;
+
+  Submitting(LedgerDraft draft) {
+    this.draft = draft;
+    this.state = draft.state;
+  }
+
+  /** Answers a submission whose uid is not that of an existing Job. */
+  LedgerReply create(LedgerRequest.Submit submit) {
+    if (state.present()) {
+      return new LedgerReply.Taken(state.spec);
+    }
+    LedgerState.Tombstone tombstone = state.tombstone;
+    if (tombstone != null
+        && tombstone.uid().equals(submit.uid())
+        && draft.has(DELETED_JOBS_STAY_DELETED)) {
+      return new Declined();
+    }
+    LedgerReply opened = Filling.create(draft, new LedgerRequest.Open(submit.uid(), submit.spec()));
+    state.submitted = true;
+    state.queues = draft.newToken();
+    state.keepMillis = submit.keepMillis();
+    state.leader =
+        new LedgerState.Leader(submit.holder(), state.queues, draft.now + submit.leadMillis());
+    return opened;
+  }
+
+  /** Returns the reply with which a submitted Job refuses a request that other Jobs accept. */
+  Optional<LedgerReply> refusal(LedgerRequest request) {
+    if (!state.submitted) {
+      return Optional.empty();
+    } else if (request instanceof LedgerRequest.Register) {
+      return when(isHidden() && draft.has(UNSEALED_JOBS_ARE_HIDDEN), new Absent(null));
+    } else if (request instanceof LedgerRequest.Seal) {
+      return when(state.deleting && draft.has(DELETION_PREVENTS_THE_SEAL), new Absent(null));
+    } else if (request instanceof LedgerRequest.Delete) {
+      boolean hasQueues = state.queues != NO_QUEUES || !state.retiredQueues.isEmpty();
+      return when(
+          !state.deleting || (hasQueues && draft.has(QUEUES_ARE_DELETED_FIRST)), new Declined());
+    } else if (request instanceof LedgerRequest.Retry retry) {
+      if (retry.leader() != 0 && !hasLeader() && draft.has(RETRIES_NEED_THE_LEAD)) {
+        return Optional.of(LedgerRules.notLeader(draft));
+      }
+      boolean isBarred = state.deleting && draft.has(DELETION_PREVENTS_RETRIES);
+      return when(retry.leader() == 0 || isBarred || state.queues == NO_QUEUES, new Declined());
+    }
+    return Optional.empty();
+  }
+
+  private static Optional<LedgerReply> when(boolean refused, LedgerReply reply) {
+    return refused ? Optional.of(reply) : Optional.empty();
+  }
+
+  LedgerReply answer(LedgerRequest.OfSubmitted request) {
+    if (request instanceof LedgerRequest.Submit) {
+      return Filling.opened(draft, false);
+    }
+    return state.submitted && accepts(request) ? new Accepted() : new Declined();
+  }
+
+  private boolean accepts(LedgerRequest.OfSubmitted request) {
+    if (request instanceof LedgerRequest.ClaimEnd claim) {
+      return claimEnd(claim);
+    } else if (request instanceof LedgerRequest.PostponeEnd postpone) {
+      return postponeEnd(postpone);
+    } else if (request instanceof LedgerRequest.EndHandled handled) {
+      return endHandled(handled.generation());
+    } else if (request instanceof LedgerRequest.OpenQueues) {
+      return openQueues();
+    } else if (request instanceof LedgerRequest.RetireQueues) {
+      return retireQueues();
+    } else if (request instanceof LedgerRequest.QueuesDeleted deleted) {
+      state.retiredQueues = state.retiredQueues.minusAll(List.of(deleted.queues()));
+      return true;
+    } else if (request instanceof LedgerRequest.BeginDeletion deletion) {
+      return beginDeletion(deletion);
+    }
+    throw new IllegalStateException("no rule for " + request);
+  }
+
+  private boolean claimEnd(LedgerRequest.ClaimEnd claim) {
+    EndClaim before = currentClaim();
+    boolean isDue =
+        claim.generation() == state.generation && state.told != state.generation && !isHidden();
+    boolean isFree =
+        (draft.now >= before.until() || !draft.has(ENDS_HAVE_ONE_CLAIM))
+            && (draft.quiescent() || !draft.has(ONLY_QUIET_ENDS_ARE_CLAIMED));
+    if (!isDue || !(isFree || before.holder().equals(claim.holder()))) {
+      return false;
+    }
+    state.endClaim =
+        new EndClaim(
+            state.generation, claim.holder(), draft.now + claim.millis(), before.failures());
+    return true;
+  }
+
+  private boolean postponeEnd(LedgerRequest.PostponeEnd postpone) {
+    EndClaim before = currentClaim();
+    if (postpone.generation() != state.generation || !before.holder().equals(postpone.holder())) {
+      return false;
+    }
+    state.endClaim =
+        new EndClaim(state.generation, "", draft.now + postpone.millis(), before.failures() + 1);
+    return true;
+  }
+
+  private boolean endHandled(long generation) {
+    boolean isStale = generation != state.generation && draft.has(HANDLED_ENDS_NAME_THE_GENERATION);
+    if (isStale || !state.phase.terminal()) {
+      return false;
+    }
+    state.told = state.generation;
+    return true;
+  }
+
+  private boolean openQueues() {
+    if (state.deleting || (!hasLeader() && draft.has(NEW_QUEUES_NEED_THE_LEAD))) {
+      return false;
+    }
+    if (state.queues == NO_QUEUES) {
+      state.queues = draft.newToken();
+    }
+    return true;
+  }
+
+  private boolean retireQueues() {
+    if (state.queues == NO_QUEUES || !(state.deleting || hasNoUseForQueues())) {
+      return false;
+    }
+    state.retiredQueues = state.retiredQueues.plus(state.queues);
+    state.queues = NO_QUEUES;
+    return true;
+  }
+
+  private boolean hasNoUseForQueues() {
+    boolean isFinished =
+        state.done.size() + state.dead.size() == state.total && state.republish.isEmpty();
+    return (isFinished || !draft.has(UNFINISHED_ITEMS_KEEP_THE_QUEUES))
+        && draft.quiescent()
+        && state.workers.keySet().stream().noneMatch(draft::live)
+        && !(mayHaveLeader() && draft.has(LEADERS_KEEP_THE_QUEUES));
+  }
+
+  private boolean beginDeletion(LedgerRequest.BeginDeletion deletion) {
+    boolean allowed =
+        switch (deletion.cause()) {
+          case REQUESTED -> true;
+          case ABANDONED ->
+              (state.total < 0 || !draft.has(SEALED_JOBS_ARE_NOT_ABANDONED))
+                  && !(mayHaveLeader() && draft.has(ABANDONMENT_RESPECTS_THE_LEAD));
+          case EXPIRED ->
+              (deletion.generation() == state.generation || !draft.has(EXPIRY_NAMES_THE_GENERATION))
+                  && state.told == state.generation
+                  && !(hasLeader() && draft.has(EXPIRY_RESPECTS_THE_LEAD));
+        };
+    if (!allowed || state.deleting) {
+      return false;
+    }
+    JobEnd.fail(draft, JobView.CANCELLED);
+    state.deleting = true;
+    state.suspended = false;
+    return true;
+  }
+
+  /** Returns the part of the summary that only a submitted Job has. */
+  Optional<Submission> describe() {
+    return state.submitted
+        ? Optional.of(
+            new Submission(
+                state.queues,
+                state.retiredQueues,
+                state.deleting,
+                state.keepMillis,
+                currentClaim().until(),
+                currentClaim().failures(),
+                state.republish.size()))
+        : Optional.empty();
+  }
+
+  private EndClaim currentClaim() {
+    return state.endClaim.generation() == state.generation ? state.endClaim : EndClaim.NONE;
+  }
+
+  private boolean isHidden() {
+    return state.total < 0 || state.deleting;
+  }
+
+  private boolean hasLeader() {
+    return draft.now < state.leader.until();
+  }
+
+  /** A restart of Redis ends the lead, so its holder gets the time of settling to take it again. */
+  private boolean mayHaveLeader() {
+    return hasLeader() || draft.settling();
+  }
+}

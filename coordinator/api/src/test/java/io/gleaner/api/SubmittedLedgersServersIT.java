@@ -1,0 +1,85 @@
+package io.gleaner.api;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.gleaner.item.Bytes;
+import io.gleaner.ledger.redis.InstalledRedis;
+import io.gleaner.queue.amqp.RealBroker;
+import java.io.IOException;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.Test;
+
+/** The whole life of a submitted Job, on ledgers that restrict what the index may do. */
+class SubmittedLedgersServersIT extends ClientFixture {
+  @Override
+  URI broker() {
+    return URI.create(RealBroker.uri());
+  }
+
+  @Test
+  void theDocumentedUserNeedsNoOtherPermission() throws IOException {
+    String page = Files.readString(Path.of("../../docs/guides/security.md"));
+    int start = page.indexOf("ACL SETUSER gleaner on");
+    String command = page.substring(start, page.indexOf("```", start)).replaceAll("\\s+", " ");
+    try (InstalledRedis ledger = InstalledRedis.start()) {
+      assertThat(ledger.tell(command)).isEqualTo("+OK");
+      if (!ledger.hasWaitAof()) {
+        assertThat(ledger.tell("ACL SETUSER gleaner +config|get")).isEqualTo("+OK");
+      }
+      submitRetryAndDelete(
+          URI.create("redis://gleaner:password@127.0.0.1:" + ledger.port() + "/3"), name);
+      assertThat(ledger.tell("ACL LOG")).as("the number of refused commands").isEqualTo("*0");
+    }
+  }
+
+  @Test
+  void aJobMayLieOnAnotherNodeOfAClusterThanTheIndex() {
+    try (InstalledRedis low = InstalledRedis.start("--cluster-enabled", "yes");
+        InstalledRedis high = InstalledRedis.start("--cluster-enabled", "yes")) {
+      assertThat(low.tell("CLUSTER ADDSLOTSRANGE 0 8191")).isEqualTo("+OK");
+      assertThat(high.tell("CLUSTER ADDSLOTSRANGE 8192 16383")).isEqualTo("+OK");
+      assertThat(low.tell("CLUSTER MEET 127.0.0.1 " + high.port())).isEqualTo("+OK");
+      // The hash slot of b is below 8192, and that of a is above.
+      await(() -> low.tell("EXISTS b").equals(":0") && high.tell("EXISTS a").equals(":0"));
+      submitRetryAndDelete(low.uri(), "a");
+      submitRetryAndDelete(low.uri(), "b");
+    }
+  }
+
+  private void submitRetryAndDelete(URI ledger, String jobName) {
+    AtomicBoolean broken = new AtomicBoolean(true);
+    List<JobSummary> ends = new CopyOnWriteArrayList<>();
+    try (GleanerClient replica = Gleaner.connect(broker(), ledger)) {
+      RunningWorker unused =
+          replica
+              .worker(jobName)
+              .handler(
+                  (context, item) -> {
+                    if (broken.get()) {
+                      throw new IllegalStateException("broken");
+                    }
+                    return Bytes.EMPTY;
+                  })
+              .onEnd(ends::add)
+              .start();
+      Job job = replica.job(jobName).items(ids(2)).maxAttempts(1).submit();
+      await(() -> replica.servers().index().dueSince(0).entries().isEmpty());
+      assertThat(job.failures()).hasSize(2);
+
+      broken.set(false);
+      job.retry();
+      await(() -> replica.servers().index().dueSince(0).entries().isEmpty());
+      assertThat(ends).extracting(JobSummary::failed).containsExactly(2L, 0L);
+      assertThat(replica.jobs(jobName + "*")).extracting(JobSummary::name).containsExactly(jobName);
+
+      job.delete();
+      assertThat(replica.find(jobName)).isEmpty();
+      assertThat(replica.servers().index().newestBefore(Long.MAX_VALUE).entries()).isEmpty();
+    }
+  }
+}

@@ -1,0 +1,39 @@
+package io.gleaner.coordinator.submitted;
+
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * One case of the model. Every process may freeze or die at any step.
+ *
+ * @param submitters how many submitters compete; with 0, the Job is already sealed
+ * @param caretakers how many workers do the chores and call onEnd
+ */
+record Scenario(int submitters, int caretakers, Set<Feature> features) {
+  /** What may happen besides. Each happens at most once. */
+  enum Feature {
+    /** A user retries the Job. */
+    RETRY,
+    /** A user cancels the Job. */
+    CANCEL,
+    /** A user deletes the Job. */
+    DELETE,
+    /** The Job is kept for no time after its end. */
+    EXPIRY,
+    /** The Redis of the Job crashes, and loses any of the writes since its last barrier. */
+    CRASH,
+    /** The Redis of the index does so. In a cluster, that is another one. */
+    INDEX_CRASH
+  }
+
+  static Scenario of(int submitters, int caretakers, Feature... features) {
+    Set<Feature> all = EnumSet.noneOf(Feature.class);
+    all.addAll(List.of(features));
+    return new Scenario(submitters, caretakers, all);
+  }
+
+  boolean has(Feature feature) {
+    return features.contains(feature);
+  }
+}
