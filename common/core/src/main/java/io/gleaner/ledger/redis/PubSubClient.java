@@ -29,7 +29,7 @@ import java.net.SocketAddress;
 import java.net.UnixDomainSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Set;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
@@ -60,7 +60,7 @@ final class PubSubClient extends RedisClient {
         public void publish(Event event) {}
       };
 
-  private final Set<CompletableFuture<?>> connecting = ConcurrentHashMap.newKeySet();
+  private final Map<Object, CompletableFuture<?>> connecting = new ConcurrentHashMap<>();
   private volatile @Nullable Path socket;
 
   PubSubClient(ClientResources resources, RedisOptions options) {
@@ -77,15 +77,16 @@ final class PubSubClient extends RedisClient {
   /** Opens a connection, and remembers the attempt while it lasts. */
   CompletableFuture<StatefulRedisPubSubConnection<byte[], byte[]>> open(RedisURI uri) {
     var attempt = connectPubSubAsync(ByteArrayCodec.INSTANCE, uri).toCompletableFuture();
-    connecting.add(attempt);
-    var unused = attempt.whenComplete((connection, error) -> connecting.remove(attempt));
+    Object key = new Object();
+    connecting.put(key, attempt);
+    var unused = attempt.whenComplete((connection, error) -> connecting.remove(key));
     return attempt;
   }
 
   /** Waits for the connections that are being opened, for which a shutdown would log errors. */
   void awaitConnecting(Duration limit) {
     boolean unused =
-        CompletableFuture.allOf(connecting.toArray(CompletableFuture[]::new))
+        CompletableFuture.allOf(connecting.values().toArray(CompletableFuture[]::new))
             .handle((all, error) -> true)
             .completeOnTimeout(false, limit.toNanos(), TimeUnit.NANOSECONDS)
             .join();
