@@ -339,9 +339,17 @@ public sealed interface LedgerRequest {
   /**
    * Marks items as cancelled. The worker that runs a marked item, or claims it next, makes it a
    * dead letter. An item that finishes before its worker hears of the mark keeps its outcome.
-   * Nothing is marked if the Job has ended or one of the items is unknown.
+   * Nothing is marked if one of the items is unknown.
+   *
+   * @param evenIfEnded whether the items of a Job that has ended are marked too, so that they do
+   *     not start if it is reopened
    */
-  record Cancel(List<Long> indexes) implements LedgerRequest {}
+  record Cancel(List<Long> indexes, boolean evenIfEnded) implements LedgerRequest {
+    /** Marks nothing if the Job has ended. */
+    public Cancel(List<Long> indexes) {
+      this(indexes, /* evenIfEnded= */ false);
+    }
+  }
 
   /**
    * Makes dead letters of those of these items that are marked as cancelled and have no lease, so

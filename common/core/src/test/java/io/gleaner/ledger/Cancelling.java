@@ -10,7 +10,8 @@ final class Cancelling {
 
   static LedgerReply cancel(LedgerDraft draft, LedgerRequest.Cancel cancel) {
     List<ItemState> states = cancel.indexes().stream().map(index -> stateOf(draft, index)).toList();
-    if (!draft.state.phase.terminal() && !states.contains(ItemState.UNKNOWN)) {
+    if ((cancel.evenIfEnded() || !draft.state.phase.terminal())
+        && !states.contains(ItemState.UNKNOWN)) {
       List<Long> unfinished =
           cancel.indexes().stream().filter(index -> !draft.terminal(index)).toList();
       draft.state.cancelling = draft.state.cancelling.plusAll(unfinished);

@@ -135,6 +135,17 @@ abstract class ControlRules extends EndingRules {
   }
 
   @Test
+  void anItemOfAnEndedJobIsMarkedOnlyOnRequestAndStaysSoThroughARetryOfOthers() {
+    Ledger ledger = sealedJob(SPEC, 3);
+    ask(ledger, new LedgerRequest.Fail(0, JobView.CANCELLED));
+    cancel(ledger, 0L);
+    ask(ledger, new LedgerRequest.Cancel(List.of(1L), /* evenIfEnded= */ true));
+    ask(ledger, new LedgerRequest.Retry(0, List.of(2L)));
+    granted(ledger, "a", 0);
+    bury(ledger, 1);
+  }
+
+  @Test
   void anItemThatTheEndOfItsJobInterruptedLosesNoAttempt() {
     Ledger ledger = sealedJob(Specs.of("p", LEASE, ONE_ATTEMPT, -1, -1, -1, -1, false), 1);
     Grant grant = granted(ledger, "a", 0);

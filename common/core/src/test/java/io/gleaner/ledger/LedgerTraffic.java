@@ -130,7 +130,7 @@ public final class LedgerTraffic {
     if (random.nextInt(16) == 0) {
       // Half of these name items that the client holds, which are rare among random ones.
       List<Long> own = held(client).stream().map(held -> held.grant().index()).toList();
-      return new LedgerRequest.Cancel(random.nextBoolean() ? own : some());
+      return new LedgerRequest.Cancel(random.nextBoolean() ? own : some(), kind % 2 == 0);
     }
     if (kind < 12) {
       for (LedgerRequest.Held held : held(client)) {

@@ -36,7 +36,9 @@ final class RequestEncoder {
     } else if (request instanceof LedgerRequest.Leave leave) {
       return new ScriptCall(LuaScript.LEAVE, uid).text(id(leave.worker()));
     } else if (request instanceof LedgerRequest.Cancel cancel) {
-      return new ScriptCall(LuaScript.CANCEL, uid).numbers(cancel.indexes());
+      return new ScriptCall(LuaScript.CANCEL, uid)
+          .numbers(cancel.indexes())
+          .flag(cancel.evenIfEnded());
     } else if (request instanceof LedgerRequest.Open open) {
       return new ScriptCall(LuaScript.OPEN, uid).text(open.uid()).blob(LedgerBlobs.of(open.spec()));
     } else if (request instanceof LedgerRequest.Recover recover) {

@@ -3,9 +3,9 @@
 -- through the leader (BuryCancelled).
 --
 -- KEYS  see lib/keys.lua
--- ARGV  uid; the number of indexes, the indexes
--- Returns: the time, 'cancelling', the state of each item (see ItemState), the view. Nothing is marked if the Job has
---          ended or an index is unknown.
+-- ARGV  uid; the number of indexes, the indexes; whether to mark them even if the Job has ended
+-- Returns: the time, 'cancelling', the state of each item (see ItemState), the view. Nothing is marked if an index is
+--          unknown.
 local Args = include('args')
 local Chunks = include('chunks')
 local Clock = include('clock')
@@ -40,7 +40,8 @@ local function stateOf(index)
   return known and 'WAITING' or 'UNKNOWN'
 end
 
-local indexes, states, allowed = Args.texts(), {}, not Job.hasEnded()
+local indexes, states = Args.texts(), {}
+local allowed = Args.flag() or not Job.hasEnded()
 for i, index in ipairs(indexes) do
   states[i] = stateOf(index)
   allowed = allowed and states[i] ~= 'UNKNOWN'

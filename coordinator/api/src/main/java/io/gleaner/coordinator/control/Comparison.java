@@ -25,6 +25,7 @@ import io.gleaner.coordinator.revision.RepeatedJob;
 import io.gleaner.coordinator.revision.Revision;
 import io.gleaner.failure.Advice;
 import io.gleaner.failure.ErrorKind;
+import io.gleaner.failure.FrontEnd;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.failure.Remedy;
 import io.gleaner.item.WorkItem;
@@ -78,7 +79,7 @@ record Comparison(
 
   /** Copies the given list, or else the stored one, to a file. */
   NewList readList(Path copy) {
-    return copyList(this::openList, copy, options, stop);
+    return copyList(input, this::openList, copy, options, stop);
   }
 
   /**
@@ -86,10 +87,17 @@ record Comparison(
    * pipe cannot be interrupted.
    */
   static NewList copyList(
-      Supplier<ItemCursor> list, Path copy, RerunOptions options, StopToken stop) {
-    boolean refreshes = options.mode() == Mode.REFRESH;
+      ListInput input, Supplier<ItemCursor> list, Path copy, RerunOptions options, StopToken stop) {
+    Optional<String> sameOutput =
+        Optional.of(
+                input.messages().isEmpty()
+                    ? "Remove one"
+                    : options.frontEnd() == FrontEnd.JAVA
+                        ? "Run them from the command line with --update"
+                        : "Use --update instead of --refresh from now on, which runs both")
+            .filter(advice -> options.mode() == Mode.REFRESH);
     FutureTask<NewList> reading =
-        new FutureTask<>(() -> NewList.read(list.get(), copy, options.work(), refreshes));
+        new FutureTask<>(() -> NewList.read(list.get(), copy, options.work(), sameOutput));
     Thread reader = Background.run("list", reading, failure -> {});
     while (!reading.isDone()) {
       Background.join(reader, POLL_INTERVAL);

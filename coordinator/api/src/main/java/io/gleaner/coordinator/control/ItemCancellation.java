@@ -2,6 +2,7 @@ package io.gleaner.coordinator.control;
 
 import io.gleaner.coordinator.items.fill.LostItemsCheck;
 import io.gleaner.coordinator.job.session.JobSession;
+import io.gleaner.coordinator.job.session.LaterRound;
 import io.gleaner.coordinator.messages.GivenUpMessages;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.ledger.ItemState;
@@ -23,8 +24,9 @@ import java.util.Optional;
  * @param givenUp the items that are messages, and that no later round runs
  */
 public record ItemCancellation(Map<ItemState, BitSet> items, boolean tooLate, BitSet givenUp) {
-  /** Limits the time for which one request keeps Redis from serving the workers. */
-  private static final int MAX_ITEMS_PER_REQUEST = 1_000;
+  /** Says when a message of an open or a cancelled round can be given up. */
+  public static final String NOT_YET_AN_ITEM =
+      "A message of an open or cancelled round can be given up only once a fill or a run has queued it for the workers, who may start it at once.";
 
   /**
    * Cancels the items with these indexes, none of which may be negative. Throws a configuration
@@ -36,14 +38,15 @@ public record ItemCancellation(Map<ItemState, BitSet> items, boolean tooLate, Bi
         indexes.stream().distinct().sorted((a, b) -> Long.compare(b, a)).toList();
     Map<ItemState, BitSet> items = new EnumMap<>(ItemState.class);
     boolean tooLate = false;
-    for (int from = 0; from < descending.size(); from += MAX_ITEMS_PER_REQUEST) {
+    for (int from = 0; from < descending.size(); from += JobSession.MAX_CANCELLED_PER_REQUEST) {
       List<Long> some =
-          descending.subList(from, Math.min(descending.size(), from + MAX_ITEMS_PER_REQUEST));
+          descending.subList(
+              from, Math.min(descending.size(), from + JobSession.MAX_CANCELLED_PER_REQUEST));
       LedgerReply.Cancelling reply = session.cancel(some);
       for (int i = 0; i < some.size(); i++) {
         ItemState state = reply.items().get(i);
         if (state == ItemState.UNKNOWN) {
-          throw unknown(session.summary(), some.get(i));
+          throw unknown(session, some.get(i));
         }
         items.computeIfAbsent(state, unused -> new BitSet()).set(Math.toIntExact(some.get(i)));
         tooLate |=
@@ -75,7 +78,20 @@ public record ItemCancellation(Map<ItemState, BitSet> items, boolean tooLate, Bi
     return new ItemCancellation(items, job.ended() && unfinished, givenUp);
   }
 
-  private static GleanerException unknown(JobSummary job, long index) {
+  private static GleanerException unknown(JobSession session, long index) {
+    JobSummary job = session.summary();
+    Optional<GivenUpMessages> messages = GivenUpMessages.of(session);
+    if (messages.filter(it -> it.ofEarlierRounds().contains(index)).isPresent()) {
+      return GleanerException.configuration(
+          "Item %s of Job %s is already given up. Nothing was cancelled."
+              .formatted(index + 1, job.job()));
+    }
+    if (messages.isPresent()
+        && ((job.ended() && job.total() < 0) || LaterRound.read(session).isPresent())) {
+      return GleanerException.configuration(
+          "Job %s has no item %s yet. %s Nothing was cancelled."
+              .formatted(job.job(), index + 1, NOT_YET_AN_ITEM));
+    }
     String known = job.total() < 0 ? "only %s have been read so far" : "it has %s";
     return GleanerException.configuration(
         "Job %s has no item %s: %s. Nothing was cancelled."

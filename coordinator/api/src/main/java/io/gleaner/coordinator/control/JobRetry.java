@@ -17,7 +17,6 @@ import io.gleaner.failure.GleanerException;
 import io.gleaner.ledger.JobSummary;
 import io.gleaner.ledger.LedgerReading.PendingStep;
 import io.gleaner.ledger.LedgerReply;
-import io.gleaner.ledger.LedgerSpec;
 import io.gleaner.ledger.Phase;
 import io.gleaner.queue.amqp.QueueType;
 import java.time.Duration;
@@ -62,17 +61,15 @@ public record JobRetry(JobServers servers, QueueType type) {
 
   /** Retries the failed messages that are not given up. */
   private String retryAllBut(GivenUpMessages messages) {
-    BitSet givenUp = messages.items();
-    if (givenUp.isEmpty()) {
-      return putBack(List.of());
-    }
-    BitSet failed = messages.session().failedItems();
-    failed.andNot(givenUp);
-    // No item has this index, whereas an empty list would mean all of them.
-    String outcome = putBack(failed.isEmpty() ? List.of(LedgerSpec.MAX_ITEMS) : indexesIn(failed));
-    // A Job that had ended has not cancelled the messages that were given up while they waited.
-    LedgerReply unused = messages.session().cancel(indexesIn(givenUp));
-    return outcome + " To take back a message that is given up, name its number.";
+    JobSession session = messages.session();
+    String outcome =
+        LaterRound.read(session).isPresent()
+            ? "job %s has begun its next round, which will run the failed messages again."
+                .formatted(servers.job())
+            : putBack(session.toRetry(List.of()));
+    return messages.items().isEmpty()
+        ? outcome
+        : outcome + " To take back a message that is given up, name its number.";
   }
 
   private static List<Long> indexesIn(BitSet items) {

@@ -229,12 +229,14 @@ public final class MessageList implements ListInput, AutoCloseable {
    */
   ItemCursor readAfter(@Nullable JobSession session, JobFiles files, boolean latestOnly) {
     JobMessages log = messages;
-    if (log == null || session == null) {
+    if (session == null) {
       return JobMessages.peek(source.log(), rule, latestOnly);
     }
+    if (log == null) {
+      return JobMessages.peekAfter(session, files, source.log(), rule, latestOnly);
+    }
     log.takeLaterRound(session, deadline, metrics);
-    log.settleGivenUp(session, files);
-    return log.readAll(rule, latestOnly);
+    return log.readAll(session, files, rule, latestOnly);
   }
 
   /** Returns the positions in that list that must run although an equal item has. */

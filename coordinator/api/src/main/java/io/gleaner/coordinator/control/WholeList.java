@@ -29,6 +29,7 @@ record WholeList(NewList list) implements AutoCloseable {
     try {
       return new WholeList(
           Comparison.copyList(
+              input,
               () -> input.read(hasResults),
               Rerun.listIn(files.newDraft()),
               existing.options(),

@@ -1,5 +1,7 @@
 package io.gleaner.coordinator.messages;
 
+import static io.gleaner.coordinator.job.session.NumberedNotes.indexIn;
+
 import io.gleaner.coordinator.input.InputRule;
 import io.gleaner.coordinator.input.ItemCursor;
 import io.gleaner.coordinator.input.Spool;
@@ -7,6 +9,7 @@ import io.gleaner.coordinator.job.description.JobParameters;
 import io.gleaner.coordinator.job.session.JobFiles;
 import io.gleaner.coordinator.job.session.JobSession;
 import io.gleaner.coordinator.job.session.LaterRound;
+import io.gleaner.coordinator.job.session.NumberedNotes;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.item.Bytes;
 import io.gleaner.item.WorkItem;
@@ -20,7 +23,6 @@ import java.util.BitSet;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -37,9 +39,6 @@ public record GivenUpMessages(JobSession session) {
   /** The error that a message which is given up shows instead of that of an attempt. */
   private static final String REASON = "given up";
 
-  /** One note for each item of this Job that is given up. */
-  private static final String ITEMS = "given-up/item/";
-
   /** The bodies of the messages that earlier rounds have given up, by their indexes in the log. */
   private static final String EARLIER = "given-up/earlier/";
 
@@ -47,7 +46,6 @@ public record GivenUpMessages(JobSession session) {
   private static final String TAKEN_BACK = "given-up/back/";
 
   private static final String LOG = "messages/log";
-  private static final int PAGE = 100;
 
   /** Returns the notes of a Job, if it takes messages. */
   public static Optional<GivenUpMessages> of(JobSession session) {
@@ -55,14 +53,16 @@ public record GivenUpMessages(JobSession session) {
         .filter(notes -> JobParameters.takesMessages(session.spec()));
   }
 
-  /** Durably gives up these items of the Job. */
+  /** Durably gives up these items of the Job, so that they do not start even if it is reopened. */
   public void add(BitSet items) {
-    durably(() -> items.stream().forEach(index -> session.writeNote(name(ITEMS, index), "")));
+    durably(() -> items.stream().forEach(index -> itemNotes().write(index, "")));
+    // The marks come last, because a retry of all items withdraws those that have no note.
+    session.cancelEvenIfEnded(items.stream().asLongStream().boxed().toList());
   }
 
   /** Returns the items of the Job that are given up, without any that has succeeded after all. */
   public BitSet items() {
-    BitSet items = indexes(ITEMS);
+    BitSet items = itemNotes().indexes();
     if (!items.isEmpty()) {
       BitSet done = session.endedItems();
       done.andNot(session.failedItems());
@@ -97,13 +97,18 @@ public record GivenUpMessages(JobSession session) {
     BitSet takenBack = takenBack();
     Map<Long, ByteStreams.State> earlier = new TreeMap<>();
     long index = session.summary().filled();
-    for (ByteStreams.State note : notes(EARLIER)) {
+    for (ByteStreams.State note : notes(EARLIER).all()) {
       if (!takenBack.get(indexIn(note))) {
         earlier.put(index, note);
       }
       index++;
     }
     return earlier;
+  }
+
+  /** Returns the indexes, as users see them, of the messages that earlier rounds have given up. */
+  public Set<Long> ofEarlierRounds() {
+    return earlier().keySet();
   }
 
   /** Returns the indexes of all messages that are given up, as users see them. */
@@ -121,9 +126,9 @@ public record GivenUpMessages(JobSession session) {
           for (long index : indexes) {
             ByteStreams.State note = earlier.get(index);
             if (note != null) {
-              session.writeNote(name(TAKEN_BACK, indexIn(note)), "");
+              notes(TAKEN_BACK).write(indexIn(note), "");
             } else {
-              var unused = session.calls().streams(it -> it.remove(name(ITEMS, index)));
+              itemNotes().remove(index);
             }
           }
         });
@@ -140,13 +145,12 @@ public record GivenUpMessages(JobSession session) {
 
   /** Returns the indexes in the log of the messages of earlier rounds that are taken back. */
   BitSet takenBack() {
-    return indexes(TAKEN_BACK);
+    return notes(TAKEN_BACK).indexes();
   }
 
   /** Notes a message that an earlier round has given up. */
   void inherit(WorkItem logged) {
-    session.writeNote(
-        name(EARLIER, logged.index()), Base64.getEncoder().encodeToString(logged.body().array()));
+    notes(EARLIER).write(logged.index(), Base64.getEncoder().encodeToString(logged.body().array()));
   }
 
   /** Notes where the log is, for commands that want to show a message which is still waiting. */
@@ -211,30 +215,11 @@ public record GivenUpMessages(JobSession session) {
             });
   }
 
-  private BitSet indexes(String prefix) {
-    BitSet indexes = new BitSet();
-    notes(prefix).forEach(note -> indexes.set(indexIn(note)));
-    return indexes;
+  private NumberedNotes itemNotes() {
+    return NumberedNotes.ofGivenUpItems(session);
   }
 
-  private List<ByteStreams.State> notes(String prefix) {
-    List<ByteStreams.State> notes = new ArrayList<>();
-    while (true) {
-      String after = notes.isEmpty() ? "" : notes.get(notes.size() - 1).name();
-      List<ByteStreams.State> page = session.calls().streams(it -> it.list(prefix, after, PAGE));
-      notes.addAll(page);
-      if (page.size() < PAGE) {
-        return notes;
-      }
-    }
-  }
-
-  /** The leading zeros keep the notes in the order of their indexes. */
-  private static String name(String prefix, long index) {
-    return prefix + String.format(Locale.ROOT, "%010d", index);
-  }
-
-  private static int indexIn(ByteStreams.State note) {
-    return Integer.parseInt(note.name().substring(note.name().lastIndexOf('/') + 1));
+  private NumberedNotes notes(String prefix) {
+    return new NumberedNotes(session, prefix);
   }
 }

@@ -81,8 +81,17 @@ public final class JobMessages implements AutoCloseable {
 
   /** Returns the items that a log has now, for a caller that takes no messages. */
   public static ItemCursor peek(Path log, InputRule rule, boolean latestOnly) {
-    MessageSelection selection =
-        MessageSelection.allBut(MessageLog.peekGivenUp(log).givenUp.leftOutOfNext());
+    return peek(log, rule, MessageLog.peekGivenUp(log).givenUp.leftOutOfNext(), latestOnly);
+  }
+
+  /** Returns those of these items that the Job after a session's would have. */
+  public static ItemCursor peekAfter(
+      JobSession session, JobFiles files, Path log, InputRule rule, boolean latestOnly) {
+    return peek(log, rule, NextList.peekLeftOut(log, session, files), latestOnly);
+  }
+
+  private static ItemCursor peek(Path log, InputRule rule, BitSet leftOut, boolean latestOnly) {
+    MessageSelection selection = MessageSelection.allBut(leftOut);
     if (latestOnly) {
       try (ItemCursor all = MessageLog.peek(log, rule.cleaned())) {
         selection = selection.latestOnly(all, Long.MAX_VALUE);
@@ -330,12 +339,13 @@ public final class JobMessages implements AutoCloseable {
   }
 
   /**
-   * Returns the list for an update, after {@link #takeLaterRound} and {@link #settleGivenUp}.
+   * Returns the list for an update, after {@link #takeLaterRound}.
    *
    * @param latestOnly whether only the last of equal messages is an item
    */
-  public ItemCursor readAll(InputRule rule, boolean latestOnly) {
-    return next().read(rule, latestOnly).watchedBy(this::showIfFirst);
+  public ItemCursor readAll(
+      JobSession session, JobFiles files, InputRule rule, boolean latestOnly) {
+    return next().read(session, files, rule, latestOnly).watchedBy(this::showIfFirst);
   }
 
   /** Returns the positions in that list that must run although an equal item has. */

@@ -33,6 +33,10 @@ final class LogFormat {
     return (members(line) + "}\n").getBytes(StandardCharsets.UTF_8);
   }
 
+  private static String words(BitSet indexes) {
+    return indexes.stream().mapToObj(Integer::toString).collect(Collectors.joining(" "));
+  }
+
   private static String members(LogLine line) {
     if (line instanceof LogLine.Item item) {
       return "{"
@@ -52,9 +56,14 @@ final class LogFormat {
           + round.unfinished();
     }
     if (line instanceof LogLine.GivenUp givenUp) {
-      String items =
-          givenUp.items().stream().mapToObj(Integer::toString).collect(Collectors.joining(" "));
-      return GIVEN_UP + "," + text("job", givenUp.job()) + "," + text("items", items);
+      return GIVEN_UP
+          + ","
+          + text("job", givenUp.job())
+          + ","
+          + text("items", words(givenUp.items()))
+          + (givenUp.superseded().isEmpty()
+              ? ""
+              : "," + text("superseded", words(givenUp.superseded())));
     }
     if (line instanceof LogLine.Duplicate duplicate) {
       return event("duplicate") + id(duplicate.id());
@@ -156,7 +165,10 @@ final class LogFormat {
           new LogLine.Round(
               required(members, "queue"), Long.parseLong(members.getOrDefault("unfinished", "-1")));
       case "given-up" ->
-          new LogLine.GivenUp(required(members, "job"), indexesIn(required(members, "items")));
+          new LogLine.GivenUp(
+              required(members, "job"),
+              indexesIn(required(members, "items")),
+              indexesIn(members.getOrDefault("superseded", "")));
       case "duplicate" -> new LogLine.Duplicate(id);
       case "oversized" ->
           new LogLine.Oversized(

@@ -16,11 +16,13 @@ sealed interface LogLine {
   record Round(String queue, long unfinished) implements LogLine {}
 
   /**
-   * All messages that are given up, by their indexes among the log's items.
+   * All messages that Jobs leave out, by their indexes among the log's items.
    *
    * @param job the uid of the last Job that ignores this line
+   * @param items those that a user has given up
+   * @param superseded those whose place a later, equal message has taken
    */
-  record GivenUp(String job, BitSet items) implements LogLine {}
+  record GivenUp(String job, BitSet items, BitSet superseded) implements LogLine {}
 
   /**
    * A message that is an item.

@@ -7,6 +7,7 @@ import io.gleaner.coordinator.job.session.JobFiles;
 import io.gleaner.coordinator.job.session.JobSession;
 import io.gleaner.item.Bytes;
 import io.gleaner.item.WorkItem;
+import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.BitSet;
 import java.util.Collection;
@@ -14,6 +15,7 @@ import java.util.Deque;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 
 /**
  * Makes the list of the next Job from a locked log, while this process leads the current Job. It
@@ -35,26 +37,72 @@ final class NextList {
 
   /** Writes to the log what users have given up or taken back in the current Job. */
   void settleGivenUp(JobSession session, JobFiles files) {
+    record(
+        new LogLine.GivenUp(
+            session.uid(), givenUp(session, files), superseded(log.state, session, files)));
+  }
+
+  private void record(LogLine.GivenUp line) {
+    if (log.state.givenUp.isChangedBy(line)) {
+      log.write(line);
+    }
+  }
+
+  private long known(JobSession session) {
+    return log.state.itemsThrough(
+        JobParameters.inputRule(session.spec().parameters()).messages().round());
+  }
+
+  private BitSet givenUp(JobSession session, JobFiles files) {
+    long known = known(session);
+    return givenUp(log.state, session, files, rule -> log.firstItems(known, rule.cleaned()));
+  }
+
+  /**
+   * Returns the indexes in the log of the messages that are given up once the current Job ends.
+   *
+   * @param logged opens the logged messages from which that Job was made
+   */
+  private static BitSet givenUp(
+      LogState state, JobSession session, JobFiles files, Function<InputRule, ItemCursor> logged) {
     GivenUpMessages notes = new GivenUpMessages(session);
-    InputRule rule = JobParameters.inputRule(session.spec().parameters());
-    long known = log.state.itemsThrough(rule.messages().round());
-    BitSet inherited = log.state.givenUp.leftOutOf(session.uid());
+    BitSet inherited = state.givenUp.leftOutOf(session.uid());
     Collection<Bytes> bodies =
         notes
             .bodies(
-                notes.items(),
-                files,
-                it -> MessageSelection.allBut(inherited).of(log.firstItems(known, it.cleaned())))
+                notes.items(), files, it -> MessageSelection.allBut(inherited).of(logged.apply(it)))
             .values();
     BitSet next = (BitSet) inherited.clone();
     next.andNot(notes.takenBack());
     if (!bodies.isEmpty()) {
-      next.or(lastWith(bodies, log.firstItems(known, rule.cleaned()), inherited));
+      try (ItemCursor all = logged.apply(JobParameters.inputRule(session.spec().parameters()))) {
+        next.or(lastWith(bodies, all, union(inherited, superseded(state, session, files))));
+      }
     }
-    if (!next.equals(log.state.givenUp.leftOutOfNext())) {
-      log.write(new LogLine.GivenUp(session.uid(), next));
-    }
-    differs = !next.equals(inherited) || log.state.items() > known;
+    return next;
+  }
+
+  /**
+   * Returns what the current Job has left out as superseded. One that reads the log has them all.
+   */
+  private static BitSet superseded(LogState state, JobSession session, JobFiles files) {
+    return isStored(JobParameters.inputRule(session.spec().parameters()), files)
+        ? state.givenUp.supersededIn(session.uid())
+        : new BitSet();
+  }
+
+  private static BitSet union(BitSet some, BitSet others) {
+    BitSet all = (BitSet) some.clone();
+    all.or(others);
+    return all;
+  }
+
+  /** Returns what the Job after this one would leave out, from a log that is not open here. */
+  static BitSet peekLeftOut(Path log, JobSession session, JobFiles files) {
+    LogState state = MessageLog.peekGivenUp(log);
+    return union(
+        givenUp(state, session, files, rule -> MessageLog.peek(log, rule.cleaned())),
+        superseded(state, session, files));
   }
 
   /**
@@ -77,20 +125,25 @@ final class NextList {
   }
 
   /**
-   * Returns the list. The log's last round must have ended.
+   * Returns the list, and writes to the log what it leaves out. The log's last round must have
+   * ended.
    *
    * @param current the rule of the current Job
    * @param latestOnly see {@link MessageSelection#latestOnly}
    */
-  ItemCursor read(InputRule current, boolean latestOnly) {
+  ItemCursor read(JobSession session, JobFiles files, InputRule current, boolean latestOnly) {
     long all = log.state.items();
-    MessageSelection selection = MessageSelection.allBut(log.state.givenUp.leftOutOfNext());
+    long known = known(session);
+    BitSet givenUp = givenUp(session, files);
+    BitSet superseded = superseded(log.state, session, files);
+    BitSet leftOut = union(givenUp, superseded);
+    MessageSelection selection = MessageSelection.allBut(leftOut);
     if (latestOnly) {
-      selection =
-          selection.latestOnly(
-              log.firstItems(all, current.cleaned()),
-              log.state.itemsThrough(current.messages().round()));
+      selection = selection.latestOnly(log.firstItems(all, current.cleaned()), known);
+      selection.skipped().stream().filter(at -> !leftOut.get(at)).forEach(superseded::set);
     }
+    record(new LogLine.GivenUp(session.uid(), givenUp, superseded));
+    differs = !givenUp.equals(log.state.givenUp.leftOutOf(session.uid())) || all > known;
     repeated = selection.repeated();
     return selection.of(log.firstItems(all, current.cleaned()));
   }

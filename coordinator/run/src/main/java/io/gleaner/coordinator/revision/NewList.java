@@ -16,6 +16,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.NoSuchElementException;
 import java.util.Objects;
+import java.util.Optional;
 
 /**
  * A whole list, copied to a file so that it can be read several times, with the identities of its
@@ -36,13 +37,14 @@ public final class NewList implements AutoCloseable {
   /**
    * Reads a list to its end, and closes the cursor with the copy.
    *
-   * @param distinctOutputs whether to throw a configuration error if two items have the same output
+   * @param sameOutput if present, two items with the same output are a configuration error, which
+   *     begins its advice with these words
    */
-  public static NewList read(ItemCursor input, Path file, Work work, boolean distinctOutputs) {
+  public static NewList read(ItemCursor input, Path file, Work work, Optional<String> sameOutput) {
     NewList list = new NewList(file);
     try (ItemCursor items = list.spool.record(input).bufferedItems()) {
       for (WorkItem item = items.next(); item != null; item = items.next()) {
-        list.add(item, work, distinctOutputs);
+        list.add(item, work, sameOutput);
       }
       return list;
     } catch (RuntimeException e) {
@@ -52,19 +54,20 @@ public final class NewList implements AutoCloseable {
     }
   }
 
-  private void add(WorkItem item, Work work, boolean distinctOutputs) {
+  private void add(WorkItem item, Work work, Optional<String> sameOutput) {
     work.requireKey(item);
     Bytes name = work.files().output(item);
     long output = name == null ? 0 : StampJournal.fingerprint(name);
     if (name != null) {
       int other = outputs.peek(output);
-      if (distinctOutputs && other != FingerprintIndex.ABSENT) {
+      if (sameOutput.isPresent() && other != FingerprintIndex.ABSENT) {
         throw GleanerException.configuration(
-            "Both %s and %s have the output %s, so they could never be up to date together. Remove one, or put what tells them apart into the name of the output."
+            "Both %s and %s have the output %s, so they could never be up to date together. %s, or put what tells them apart into the name of the output."
                 .formatted(
                     work.names().describe(other, item(other).body()),
                     work.names().describe(item.index(), item.body()),
-                    Explanation.shown(name)));
+                    Explanation.shown(name),
+                    sameOutput.get()));
       }
       outputs.add(output, identities.size());
     }

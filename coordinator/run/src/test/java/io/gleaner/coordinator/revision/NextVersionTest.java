@@ -28,6 +28,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
@@ -209,7 +210,10 @@ class NextVersionTest {
     try (ResultLog log = job.openLog(job.results());
         NewList list =
             NewList.read(
-                ItemSource.of(List.of(items)).items(), draft.folder().file("list"), work, false)) {
+                ItemSource.of(List.of(items)).items(),
+                draft.folder().file("list"),
+                work,
+                Optional.empty())) {
       Revision revision =
           new Revision(
               new Revision.Past(job, log, List.of(), new BitSet(), Set.of(), new BitSet()),

@@ -45,6 +45,8 @@ import picocli.CommandLine.Spec;
     footer = {"  gleaner cancel tiles", "  gleaner cancel tiles --item 17 42"})
 public final class CancelCommand extends CommonOptions implements Callable<Integer> {
   private static final int MAX_SHOWN_LENGTH = 200;
+  private static final String NEXT_ROUND =
+      "The next round will run the logged messages that have not succeeded.";
 
   @Mixin private final ClusterOptions cluster = new ClusterOptions();
 
@@ -92,8 +94,8 @@ public final class CancelCommand extends CommonOptions implements Callable<Integ
   private void cancelJob(JobServers servers) {
     if (new LaterRounds(servers).cancel().isPresent()) {
       context.say(
-          "the open round of job %s is cancelled. %s"
-              .formatted(servers.job(), aboutNextRound(servers)));
+          "the open round of job %s is cancelled. %s %s"
+              .formatted(servers.job(), NEXT_ROUND, ItemCancellation.NOT_YET_AN_ITEM));
       return;
     }
     try (JobAttachment attached = attach(servers)) {
@@ -119,14 +121,11 @@ public final class CancelCommand extends CommonOptions implements Callable<Integ
           "job %s is cancelled with %s done%s. To reopen it, run: gleaner retry %s"
               .formatted(servers.job(), Texts.count(after.done(), "item"), stopped, servers.job()));
       if (JobParameters.takesMessages(after.spec())) {
-        context.say("the job's messages are not given up. " + aboutNextRound(servers));
+        context.say(
+            "the job's messages are not given up. %s To give one up, run: gleaner cancel %s --item NUMBER"
+                .formatted(NEXT_ROUND, servers.job()));
       }
     }
-  }
-
-  private static String aboutNextRound(JobServers servers) {
-    return "The next round will run the logged messages that have not succeeded. To give one up, run: gleaner cancel %s --item NUMBER"
-        .formatted(servers.job());
   }
 
   private static void requireActiveOrCancelled(JobSummary job) {

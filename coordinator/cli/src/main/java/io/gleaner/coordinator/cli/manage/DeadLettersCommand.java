@@ -69,19 +69,30 @@ public final class DeadLettersCommand extends CommonOptions implements Runnable 
             .map(it -> it.withoutDeadLetter(new JobFiles(folder, session.uid())))
             .orElse(List.of())) {
       context.println(
-          format == Format.JSON ? json(letter, /* givenUp= */ true) : row(letter, names));
+          format == Format.JSON
+              ? json(letter, /* givenUp= */ true)
+              : row(letter, "attempts not recorded", names));
     }
   }
 
   private static String row(NumberedDeadLetter numbered, ItemNames names) {
     DeadLetter letter = numbered.letter();
-    return "%s\t%s\t%s, exit %s%s\t%s"
+    String attempts =
+        "%s, exit %s%s"
+            .formatted(
+                Texts.count(letter.attempts(), "attempt"),
+                letter.exitCode(),
+                Texts.onHosts(letter.hosts()));
+    return row(numbered, attempts, names);
+  }
+
+  private static String row(NumberedDeadLetter numbered, String attempts, ItemNames names) {
+    DeadLetter letter = numbered.letter();
+    return "%s\t%s\t%s\t%s"
         .formatted(
             numbered.index() + 1,
             names.name(letter.body(), 80),
-            Texts.count(letter.attempts(), "attempt"),
-            letter.exitCode(),
-            Texts.onHosts(letter.hosts()),
+            attempts,
             Texts.reason(letter.error(), letter.errorTail()));
   }
 

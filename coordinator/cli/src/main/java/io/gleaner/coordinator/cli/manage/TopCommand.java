@@ -11,6 +11,7 @@ import io.gleaner.coordinator.control.JobRetry;
 import io.gleaner.coordinator.control.JobServers;
 import io.gleaner.coordinator.control.Verdict;
 import io.gleaner.coordinator.items.fill.Republisher;
+import io.gleaner.coordinator.job.description.JobParameters;
 import io.gleaner.coordinator.job.session.JobSession;
 import io.gleaner.coordinator.job.session.QueueAccess;
 import io.gleaner.coordinator.service.objects.ObjectKey;
@@ -165,7 +166,8 @@ public final class TopCommand extends CommonOptions implements Runnable {
      * Retries the failed items. The Job's leader publishes them, or this process if there is none.
      */
     private String retry(JobSummary job) {
-      if (job.submission().isPresent()) {
+      if (job.submission().isPresent()
+          || (job.ended() && JobParameters.takesMessages(job.spec()))) {
         return new JobRetry(servers, QueueType.QUORUM).retry(List.of());
       }
       if (!job.leader().isEmpty()) {

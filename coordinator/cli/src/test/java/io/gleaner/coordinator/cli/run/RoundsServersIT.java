@@ -54,8 +54,10 @@ class RoundsServersIT {
       ok(fill(""));
       assertThat(work()).containsExactly(body);
       ok(job.gleaner("wait j"));
-      assertThat(job.gleaner("dead-letters j").out()).startsWith("2\tbad\t").endsWith("given up\n");
+      assertThat(job.gleaner("dead-letters j").out())
+          .isEqualTo("2\tbad\tattempts not recorded\tgiven up\n");
     }
+    assertThat(job.gleaner("cancel j --item 2").err()).contains("already given up");
     ok(job.gleaner(line("fill") + " --redo-all"));
     assertThat(work()).containsExactlyInAnyOrder("good", "second", "third");
 
@@ -81,6 +83,35 @@ class RoundsServersIT {
   }
 
   @Test
+  void aMessageThatIsGivenUpInAnEndedJobDoesNotStartWhenThatIsReopened() throws IOException {
+    queue.publish("bad", "a", "unwanted");
+    ok(fill(" --max-failed-items=0"));
+    ok(job.gleaner("cancel j"));
+    ok(job.gleaner("cancel j --item 1 3"));
+
+    assertThat(ok(job.gleaner("retry j 1")).err()).contains("is open again");
+    ok(job.gleaner("cancel j --item 1"));
+    // This asks the ledger to retry all failed items.
+    ok(job.gleaner("retry j"));
+    ok(fill(" --max-failed-items=0"));
+
+    assertThat(work()).containsExactly("a");
+    assertThat(job.gleaner("dead-letters j").out()).contains("3\tunwanted\t");
+  }
+
+  @Test
+  void aDryRunLeavesOutAMessageThatHasJustBeenGivenUp() {
+    queue.publish("bad", "worse");
+    String run = line("run") + " -p1 --update %s -- false {}";
+    assertThat(job.gleaner(run.formatted("--quiet")).code()).isEqualTo(3);
+    ok(job.gleaner("cancel j --item 1"));
+
+    assertThat(ok(job.gleaner(run.formatted("--dry-run"))).out())
+        .contains("worse")
+        .doesNotContain("bad");
+  }
+
+  @Test
   void aLaterRoundIsCountedAwaitedAndCancelled() throws IOException {
     queue.publish("a");
     ok(fill(""));
@@ -95,11 +126,14 @@ class RoundsServersIT {
                 assertThat(job.gleaner("status j -o json").out())
                     .contains(
                         "\"waiting\" : 2", "\"phase\" : \"Active\"", "NotSealed", "\"taken\" : 2"));
+    assertThat(ok(job.gleaner("retry j")).err()).contains("next round, which will run the failed");
+    assertThat(job.gleaner("cancel j --item 3").err()).contains("no item 3 yet", "has queued it");
     Outcome waited = job.gleaner("wait j --timeout=1s");
     assertThat(waited.code()).as(waited.err()).isOne();
     assertThat(waited.err()).contains("has taken 2 messages in round 2");
     CompletableFuture<Outcome> waiting = SharedJob.inBackground(() -> job.gleaner("wait j"));
-    assertThat(ok(job.gleaner("cancel j")).err()).contains("the open round of job j is cancelled");
+    // The round's Job may exist by the time that the command reports, and is then named instead.
+    assertThat(ok(job.gleaner("cancel j")).err()).contains("j is cancelled", "The next round will");
 
     assertThat(filling.join().err()).contains("ended early");
     assertThat(waiting.join().code()).isEqualTo(3);
@@ -140,6 +174,29 @@ class RoundsServersIT {
 
     assertThat(Files.readAllLines(home.resolve("ran"))).containsExactly("a", "a", "b");
     assertThat(Files.readString(home.resolve("out/a")).strip()).isEqualTo("2");
+
+    queue.publish("c");
+    ok(job.gleaner(run.replace("--refresh", "--update")));
+    assertThat(Files.readAllLines(home.resolve("ran"))).containsExactly("a", "a", "b", "c");
+  }
+
+  @Test
+  void anUpdateRunsAllMessagesOfARoundThatARefreshHasRefused() throws IOException {
+    Path script =
+        Files.writeString(
+            home.resolve("pack"), "echo \"$1\" | tee -a %s/ran >\"$2\"".formatted(home));
+    String run =
+        line("run")
+            + " -p1 --refresh --output=%s/out/{/} -- sh %s {} {output}".formatted(home, script);
+    queue.publish("x/a");
+    ok(job.gleaner(run));
+    queue.publish("x/a", "y/a");
+
+    assertThat(job.gleaner(run).err()).contains("Use --update instead of --refresh");
+    ok(job.gleaner(run.replace("--refresh", "--update")));
+
+    assertThat(Files.readAllLines(home.resolve("ran")))
+        .containsExactlyInAnyOrder("x/a", "x/a", "y/a");
   }
 
   @Test

@@ -28,7 +28,8 @@ public record Republisher(JobSession session, QueueAccess queue, RetryLoop retry
    */
   public String retry(List<Long> indexes) {
     long before = session.summary().generation();
-    LedgerReply reply = session.asLeaderDurably(token -> new LedgerRequest.Retry(token, indexes));
+    List<Long> named = session.toRetry(indexes);
+    LedgerReply reply = session.asLeaderDurably(token -> new LedgerRequest.Retry(token, named));
     if (reply instanceof LedgerReply.Busy busy) {
       throw GleanerException.configuration(whyBusy(session, busy.workers()));
     }

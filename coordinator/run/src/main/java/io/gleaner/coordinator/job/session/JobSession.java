@@ -1,6 +1,7 @@
 package io.gleaner.coordinator.job.session;
 
 import io.gleaner.config.StateFolder;
+import io.gleaner.coordinator.job.description.JobParameters;
 import io.gleaner.coordinator.owner.FolderInUseException;
 import io.gleaner.coordinator.owner.StateLock;
 import io.gleaner.failure.ErrorKind;
@@ -41,6 +42,9 @@ import org.jspecify.annotations.Nullable;
  * Thread-safe.
  */
 public final class JobSession implements AutoCloseable {
+  /** Limits the time for which one request keeps Redis from serving the workers. */
+  public static final int MAX_CANCELLED_PER_REQUEST = 1_000;
+
   private final LedgerCalls calls;
   private final JobName job;
   private final Leadership leadership;
@@ -396,6 +400,37 @@ public final class JobSession implements AutoCloseable {
     throw unexpected(reply);
   }
 
+  /** Durably marks items as cancelled, so that they do not start even if the Job is reopened. */
+  public void cancelEvenIfEnded(List<Long> indexes) {
+    for (int from = 0; from < indexes.size(); from += MAX_CANCELLED_PER_REQUEST) {
+      List<Long> some =
+          indexes.subList(from, Math.min(indexes.size(), from + MAX_CANCELLED_PER_REQUEST));
+      durably(() -> present(calls.send(new LedgerRequest.Cancel(some, /* evenIfEnded= */ true))));
+    }
+  }
+
+  /**
+   * Returns the indexes that a {@link LedgerRequest.Retry} of these items must name. An empty list
+   * means all failed and cancelled items, except for the messages that are given up.
+   */
+  public List<Long> toRetry(List<Long> indexes) {
+    if (!indexes.isEmpty() || !JobParameters.takesMessages(spec())) {
+      return indexes;
+    }
+    BitSet givenUp = NumberedNotes.ofGivenUpItems(this).indexes();
+    if (givenUp.isEmpty()) {
+      return indexes;
+    }
+    BitSet wanted = failedItems();
+    read(ledger -> ledger.indexesAwaiting(LedgerReading.PendingStep.CANCEL))
+        .forEach(index -> wanted.set(Math.toIntExact(index)));
+    wanted.andNot(givenUp);
+    // No item has this index, whereas an empty list would mean all of them.
+    return wanted.isEmpty()
+        ? List.of(LedgerSpec.MAX_ITEMS)
+        : wanted.stream().asLongStream().boxed().toList();
+  }
+
   /**
    * Durably asks the Job's leader to put all failed items back into the queue, which it does within
    * a second or two.
@@ -409,7 +444,8 @@ public final class JobSession implements AutoCloseable {
    * ledger's reply.
    */
   public LedgerReply retry(List<Long> indexes) {
-    return durably(() -> present(calls.send(new LedgerRequest.Retry(0, indexes))));
+    List<Long> named = toRetry(indexes);
+    return durably(() -> present(calls.send(new LedgerRequest.Retry(0, named))));
   }
 
   /**
