@@ -48,14 +48,19 @@ public final class ItemDigest {
     return count;
   }
 
+  /** Returns the checksum of the items so far. */
+  public long checksum() {
+    return sums[0].getValue() << Integer.SIZE | sums[1].getValue();
+  }
+
   /** Returns the checksum of the items so far, as 16 hexadecimal digits. */
   String hex() {
-    return HexFormat.of().toHexDigits(sums[0].getValue() << Integer.SIZE | sums[1].getValue());
+    return mark().digest();
   }
 
   /** Returns the number and the checksum of the items so far. */
   public HighWaterMark mark() {
-    return new HighWaterMark(count, hex());
+    return HighWaterMark.of(count, checksum());
   }
 
   /**
@@ -66,6 +71,11 @@ public final class ItemDigest {
   public record HighWaterMark(long items, String digest) {
     /** Release c732534 stored a SHA-256 of the same bytes instead. The next mark replaces it. */
     private static final int SHA_256_DIGITS = 64;
+
+    /** Returns the mark for a number of items and their {@link ItemDigest#checksum}. */
+    public static HighWaterMark of(long items, long checksum) {
+      return new HighWaterMark(items, HexFormat.of().toHexDigits(checksum));
+    }
 
     /**
      * Reads the items up to the mark off a cursor that stands at the first one, and returns their

@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
-import java.util.function.Consumer;
+import java.util.function.ObjLongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,12 +35,13 @@ public final class AnnouncedItems implements AutoCloseable {
 
   private final JobSession session;
   private final ItemDigest read;
-  private final Consumer<WorkItem> publisher;
+  private final ObjLongConsumer<WorkItem> publisher;
   private final Runnable whenIdle;
   private final long recordedEarlier;
   private final ReentrantLock lock = new ReentrantLock();
   private final Condition changed = lock.newCondition();
   private final List<WorkItem> held = new ArrayList<>();
+  private final long[] heldChecksums = new long[MAX_HELD_ITEMS];
   private final Thread watcher;
   private long heldBytes;
   private long releasedAt = System.nanoTime() - MAX_HELD_NANOS;
@@ -51,11 +52,12 @@ public final class AnnouncedItems implements AutoCloseable {
    * Begins a pass over the input.
    *
    * @param read the digest of the items that come before the first one to be added
-   * @param publisher gets each item once the record covers it
+   * @param publisher gets each item once the record covers it, with the checksum of the input up to
+   *     and including that item
    * @param whenIdle is called when all items are released, and the input has paused for a while
    */
   AnnouncedItems(
-      JobSession session, ItemDigest read, Consumer<WorkItem> publisher, Runnable whenIdle) {
+      JobSession session, ItemDigest read, ObjLongConsumer<WorkItem> publisher, Runnable whenIdle) {
     this.session = session;
     this.read = read;
     this.publisher = publisher;
@@ -80,9 +82,10 @@ public final class AnnouncedItems implements AutoCloseable {
       if (held.isEmpty()) {
         changed.signal();
       }
+      read.add(item.body());
+      heldChecksums[held.size()] = read.checksum();
       held.add(item);
       heldBytes += item.body().size();
-      read.add(item.body());
       if (held.size() >= MAX_HELD_ITEMS
           || heldBytes >= MAX_HELD_BYTES
           || System.nanoTime() - releasedAt >= MAX_HELD_NANOS) {
@@ -112,7 +115,9 @@ public final class AnnouncedItems implements AutoCloseable {
         HighWaterMark all = read.mark();
         session.writeNote(STREAM, all.items() + " " + all.digest());
       }
-      held.forEach(publisher);
+      for (int i = 0; i < held.size(); i++) {
+        publisher.accept(held.get(i), heldChecksums[i]);
+      }
     } catch (RuntimeException e) {
       failure = e;
       throw e;

@@ -37,6 +37,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
+import java.util.function.ObjLongConsumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -452,32 +453,31 @@ public final class Filler {
     }
     try (ItemCursor cursor = input.bufferedItems();
         ItemPublisher publisher = publisher()) {
-      ItemDigest read = new ItemDigest();
-      ItemDigest digest = mark.check(cursor.watchedBy(item -> read.add(item.body())));
+      ItemDigest read = mark.check(cursor);
       try {
-        return publish(cursor, read, digest, publisher);
+        return publish(cursor, read, publisher);
       } finally {
         confirmed = Math.max(confirmed, publisher.confirmedBelow());
       }
     }
   }
 
-  private FillResult publish(
-      ItemCursor cursor, ItemDigest read, ItemDigest published, ItemPublisher publisher) {
+  private FillResult publish(ItemCursor cursor, ItemDigest read, ItemPublisher publisher) {
     // Skip items that have finished since an earlier pass, so that they take no room in a full
     // queue.
     BitSet settled = session.read(LedgerReading::settled);
     unconfirmed.clear();
     AtomicBoolean stopped = new AtomicBoolean();
-    Consumer<WorkItem> publish =
-        item -> {
+    Published published = new Published(read);
+    ObjLongConsumer<WorkItem> publish =
+        (item, checksum) -> {
           if (stopped.get()) {
             return;
           }
           if (item.index() >= confirmed && !settled.get(Math.toIntExact(item.index()))) {
             publisher.publish(item);
           }
-          published.add(item.body());
+          published.add(checksum);
           itemsRead = published.count();
           moveMark(published, publisher);
           stopped.set(!retry.stopToken().pause(Duration.ZERO));
@@ -512,7 +512,7 @@ public final class Filler {
   }
 
   /** Waits until the broker has confirmed all published items, and moves the mark past them. */
-  private void markAll(ItemDigest published, ItemPublisher publisher) {
+  private void markAll(Published published, ItemPublisher publisher) {
     publisher.flush();
     unconfirmed.clear();
     if (published.count() > mark.items()) {
@@ -525,7 +525,7 @@ public final class Filler {
    * a second if items arrive slowly. A digest is valid for one exact item count, so it is taken
    * when the items are published and held until the broker has confirmed them.
    */
-  private void moveMark(ItemDigest published, ItemPublisher publisher) {
+  private void moveMark(Published published, ItemPublisher publisher) {
     long now = System.nanoTime();
     HighWaterMark last = unconfirmed.isEmpty() ? mark : unconfirmed.getLast();
     boolean many = published.count() - last.items() >= ITEMS_PER_MARK;
@@ -606,6 +606,30 @@ public final class Filler {
 
   private JobFiles files() {
     return Objects.requireNonNull(files, "this filler reads its input only once");
+  }
+
+  /** The number and the checksum of the items that a pass has published, or did not have to. */
+  private static final class Published {
+    private long count;
+    private long checksum;
+
+    Published(ItemDigest earlier) {
+      count = earlier.count();
+      checksum = earlier.checksum();
+    }
+
+    void add(long checksumWithItem) {
+      count++;
+      checksum = checksumWithItem;
+    }
+
+    long count() {
+      return count;
+    }
+
+    HighWaterMark mark() {
+      return HighWaterMark.of(count, checksum);
+    }
   }
 
   /** Ends a pass over the input, which must be compared with the Job again. */
