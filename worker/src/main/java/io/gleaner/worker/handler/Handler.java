@@ -36,6 +36,20 @@ public interface Handler extends AutoCloseable {
    */
   default void takeBack(int slot) {}
 
+  /** Returns true if {@link #withdraw} gives back every item that has not begun. */
+  default boolean canWithdraw() {
+    return false;
+  }
+
+  /**
+   * Withdraws the items that the slot took from {@link Assignment#ahead} and has not begun, and
+   * returns their number. They are the last of those items, and never begin. Any thread may call
+   * this, also during an attempt. It does not wait, and disturbs no item that has begun.
+   */
+  default int withdraw(int slot) {
+    return 0;
+  }
+
   /**
    * Returns a problem that the user must fix before any item can run, or null if none has been
    * detected. Once there is such a problem, a failed attempt is not the item's fault.
