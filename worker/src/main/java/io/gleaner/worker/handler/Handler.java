@@ -45,6 +45,9 @@ public interface Handler extends AutoCloseable {
    * Withdraws the items that the slot took from {@link Assignment#ahead} and has not begun, and
    * returns their number. They are the last of those items, and never begin. Any thread may call
    * this, also during an attempt. It does not wait, and disturbs no item that has begun.
+   *
+   * <p>A handler that can withdraw takes those items only within {@link #start}. The number is
+   * therefore exact if the caller never runs the two methods for one slot at the same time.
    */
   default int withdraw(int slot) {
     return 0;

@@ -132,6 +132,11 @@ public abstract class ThreadedHandler<R extends RunningAttempt> implements Handl
     needs = stated.isPerItem() ? stated : null;
   }
 
+  /** Returns false if a setting makes every attempt run without {@link Assignment#ahead}. */
+  protected final boolean allowsPipelining() {
+    return checkpoints == null && needs == null;
+  }
+
   @Override
   public final void paceBy(Turns given) {
     turns = given;

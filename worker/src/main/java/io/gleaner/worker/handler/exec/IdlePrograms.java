@@ -44,6 +44,12 @@ final class IdlePrograms implements AutoCloseable {
     return child != null && child.isAhead();
   }
 
+  /** Returns true if the slot has a program that has asked for pipelining. */
+  boolean wantsAhead(int slot) {
+    StreamChild child = programs.get(slot);
+    return child != null && child.wantsAhead();
+  }
+
   /** Removes and returns the slot's program, which the caller must end or put back. */
   @Nullable StreamChild take(int slot) {
     return programs.remove(slot);

@@ -18,6 +18,8 @@ final class RunnerLines {
   private static final byte[] INDEX = ascii("{\"index\":");
   private static final byte[] ITEM = ascii(",\"itemBase64\":\"");
   private static final byte[] NOTHING = {};
+  private static final byte[] MARK = ascii(" ");
+  private static final byte[] MARK_AFTER_CUT = ascii("\n ");
   private static final byte[] REQUEST_END = ascii("\"}\n");
   private static final byte[] RESULT = ascii(",\"ok\":true,\"resultBase64\":\"");
   private static final byte[] REPLY_END = ascii("\",\"ahead\":true}");
@@ -30,12 +32,26 @@ final class RunnerLines {
    * and the item, and between them the checkpoint folder if there is one.
    */
   static byte[] request(Assignment first, List<Assignment> others) {
-    int capacity = maxLength(first);
+    return write(NOTHING, first, others);
+  }
+
+  /**
+   * Returns the {@link #request} for a runner that serves one slot. A space marks the first line,
+   * because the runner may be skipping the rest of the previous request.
+   *
+   * @param afterCut whether the previous request was left unfinished, perhaps within a line
+   */
+  static byte[] markedRequest(Assignment first, List<Assignment> others, boolean afterCut) {
+    return write(afterCut ? MARK_AFTER_CUT : MARK, first, others);
+  }
+
+  private static byte[] write(byte[] prefix, Assignment first, List<Assignment> others) {
+    int capacity = prefix.length + maxLength(first);
     for (Assignment other : others) {
       capacity += maxLength(other);
     }
     byte[] lines = new byte[capacity];
-    int end = write(first, lines, 0);
+    int end = write(first, lines, put(prefix, lines, 0));
     for (Assignment other : others) {
       end = write(other, lines, end);
     }

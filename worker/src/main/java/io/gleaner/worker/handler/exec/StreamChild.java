@@ -10,6 +10,7 @@ import io.gleaner.worker.handler.output.OutputBuffer;
 import io.gleaner.worker.handler.output.Outputs;
 import io.gleaner.worker.handler.posix.Child;
 import io.gleaner.worker.handler.posix.ExitStatus;
+import io.gleaner.worker.handler.posix.PermitPipe;
 import io.gleaner.worker.handler.posix.Pipes;
 import io.gleaner.worker.resources.Allocation;
 import java.time.Duration;
@@ -56,9 +57,6 @@ final class StreamChild {
   /** True if the program exceeded the item timeout and was signalled. */
   boolean timedOut;
 
-  /** True if the program's last reply asked for pipelining. */
-  boolean wantsAhead;
-
   /**
    * True if the program exited without reading any input, so that no item can have caused the exit.
    */
@@ -66,6 +64,15 @@ final class StreamChild {
 
   /** True once a timer has signalled the program. A later reply may stand for unfinished work. */
   private boolean signalled;
+
+  /** True if the program's last reply asked for pipelining. */
+  private boolean wantsAhead;
+
+  /** The permits for items that are sent ahead, or null if the program needs none. */
+  private final @Nullable PermitPipe permits;
+
+  /** The items that follow the first one of the current request, if they need permits. */
+  private @Nullable CallsAhead calls;
 
   private final String worker;
   private byte[] request = {};
@@ -81,8 +88,13 @@ final class StreamChild {
   private final boolean isRunner;
 
   StreamChild(
-      PipedProgram program, Allocation allocation, ExecSettings settings, boolean isRunner) {
+      PipedProgram program,
+      Allocation allocation,
+      ExecSettings settings,
+      boolean isRunner,
+      @Nullable PermitPipe permits) {
     this.isRunner = isRunner;
+    this.permits = permits;
     this.program = program;
     this.allocation = allocation;
     this.worker = settings.worker();
@@ -116,11 +128,49 @@ final class StreamChild {
   }
 
   /**
-   * Returns true if the program has received pipelined items whose replies have not been consumed
-   * yet.
+   * Returns true if the program has received pipelined items that have not been withdrawn, and
+   * whose replies have not been consumed yet.
    */
   boolean isAhead() {
-    return unanswered > 0;
+    return outstanding() > 0;
+  }
+
+  private int outstanding() {
+    CallsAhead sent = calls;
+    return sent == null ? unanswered : unanswered - sent.revoked();
+  }
+
+  /** Returns true if the program's last reply asked for pipelining. */
+  boolean wantsAhead() {
+    return wantsAhead;
+  }
+
+  /**
+   * Sets the items that the next request sends ahead, if the program needs permits. No reply may be
+   * outstanding.
+   */
+  void offer(@Nullable CallsAhead next) {
+    endRequest();
+    calls = next;
+  }
+
+  /**
+   * Notes whether the latest reply has asked for pipelining. If the Python runner does not ask, as
+   * after a failed call, it skips the rest of the request.
+   */
+  void replied(boolean asksForMore) {
+    wantsAhead = asksForMore;
+    if (isRunner && !asksForMore) {
+      endRequest();
+    }
+  }
+
+  private void endRequest() {
+    if (calls != null) {
+      calls.revoke();
+      calls = null;
+    }
+    unanswered = 0;
   }
 
   /**
@@ -147,10 +197,10 @@ final class StreamChild {
       Assignment assignment, ProcessAttempt attempt, ItemStderr errors, ItemTimeout alarm) {
     lastErrors = errors;
     if (!isAhead()) {
-      List<Assignment> others = wantsAhead ? assignment.ahead().get() : List.of();
+      List<Assignment> others = wantsAhead ? itemsAhead(assignment) : List.of();
       request =
           isRunner
-              ? RunnerLines.request(assignment, others)
+              ? RunnerLines.markedRequest(assignment, others, written < request.length)
               : StreamLines.request(assignment, others, worker);
       written = 0;
       unanswered = 1 + others.size();
@@ -158,6 +208,13 @@ final class StreamChild {
     unanswered--;
     byte[] line = answer();
     return line == null ? awaitAnswer(assignment, attempt, errors, alarm) : line;
+  }
+
+  private List<Assignment> itemsAhead(Assignment assignment) {
+    if (permits == null) {
+      return assignment.ahead().get();
+    }
+    return calls == null ? List.of() : calls.send(permits);
   }
 
   /**
@@ -172,10 +229,10 @@ final class StreamChild {
 
   /**
    * Returns the next complete reply line, or null if there is none to use. The last outstanding
-   * reply is accepted only after the whole request has been written.
+   * reply of a user's program is accepted only after the whole request has been written.
    */
   private byte @Nullable [] answer() {
-    boolean early = written < request.length && !isAhead();
+    boolean early = !isRunner && written < request.length && !isAhead();
     return signalled || early || lineTooLong() ? null : lines.next();
   }
 
@@ -191,8 +248,9 @@ final class StreamChild {
       if (silence.dueSignal() == Child.TERM) {
         errors.warn("no answer yet: does the program flush its output after each line?");
       }
-      if (unanswered > BATCHING_THRESHOLD && written == request.length) {
-        LockSupport.parkNanos(Math.max(BATCHING_PAUSE_NANOS, unanswered * PAUSE_NANOS_PER_REPLY));
+      int outstanding = outstanding();
+      if (outstanding > BATCHING_THRESHOLD && written == request.length) {
+        LockSupport.parkNanos(Math.max(BATCHING_PAUSE_NANOS, outstanding * PAUSE_NANOS_PER_REPLY));
       }
       program.pipes.watch(STDIN, written < request.length);
       program.await(
@@ -306,7 +364,9 @@ final class StreamChild {
    */
   ExitStatus end() {
     try (allocation;
+        permits;
         program) {
+      endRequest();
       ExitStatus status = program.finish();
       readNothing = !hasReplied && program.unread() == written;
       return status;

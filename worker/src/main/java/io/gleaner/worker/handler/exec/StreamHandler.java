@@ -14,7 +14,9 @@ import io.gleaner.worker.scratch.LeftFiles;
 import io.gleaner.worker.transfer.InputFiles;
 import java.io.IOException;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -39,6 +41,9 @@ public final class StreamHandler extends ThreadedHandler<ProcessAttempt> {
   private final StreamLauncher launcher;
   private final StreamOutcomes outcomes;
   private final SharedPrograms shared;
+
+  /** For each slot, the latest items that it has taken and that can be withdrawn. */
+  private final Map<Integer, CallsAhead> callsAhead = new ConcurrentHashMap<>();
 
   /**
    * Creates the handler without starting any process. Placeholders in {@code words} are not
@@ -88,7 +93,42 @@ public final class StreamHandler extends ThreadedHandler<ProcessAttempt> {
 
   @Override
   protected ProcessAttempt attempt(Assignment assignment) {
+    if (canWithdraw() && !isAhead(assignment.slot())) {
+      takeAhead(assignment);
+    }
     return new ProcessAttempt(settings.warning(), assignment, logs(), outsideSignals());
+  }
+
+  /**
+   * Takes further items for the slot's runner. This happens on the thread that starts the attempt,
+   * so that there is no moment at which {@link #withdraw} misses items that have been handed out.
+   */
+  private void takeAhead(Assignment assignment) {
+    int slot = assignment.slot();
+    List<Assignment> taken =
+        idle.wantsAhead(slot) && allowsPipelining() && !waitsForFiles(assignment.item())
+            ? assignment.ahead().get()
+            : List.of();
+    if (taken.isEmpty()) {
+      callsAhead.remove(slot);
+    } else {
+      callsAhead.put(slot, new CallsAhead(taken, this::waitsForFiles));
+    }
+  }
+
+  private boolean waitsForFiles(Bytes item) {
+    return provisions.inputs() != null && command.hasInputFiles(item);
+  }
+
+  @Override
+  public boolean canWithdraw() {
+    return launcher.usesPermits();
+  }
+
+  @Override
+  public int withdraw(int slot) {
+    CallsAhead calls = callsAhead.get(slot);
+    return calls == null ? 0 : calls.withdraw();
   }
 
   @Override
@@ -176,9 +216,12 @@ public final class StreamHandler extends ThreadedHandler<ProcessAttempt> {
     ExitStatus status = null;
     try {
       run.attach(child.program.process);
+      if (!child.isAhead()) {
+        child.offer(callsAhead.get(attempt.assignment().slot()));
+      }
       reply.await(child, attempt.errors(), alarm);
       outcomes.observe(reply, attempt);
-      child.wantsAhead = reply.wantsAhead();
+      child.replied(reply.wantsAhead());
     } finally {
       run.detach();
       if (reply.isBroken() || run.stopRequested()) {

@@ -5,6 +5,7 @@ import io.gleaner.worker.handler.Assignment;
 import io.gleaner.worker.handler.Turns;
 import io.gleaner.worker.handler.container.Container;
 import io.gleaner.worker.handler.container.Containers;
+import io.gleaner.worker.handler.posix.PermitPipe;
 import io.gleaner.worker.handler.posix.Pipes;
 import io.gleaner.worker.handler.posix.ProcessGuard;
 import io.gleaner.worker.handler.posix.SpawnException;
@@ -13,6 +14,7 @@ import io.gleaner.worker.resources.Allocation;
 import io.gleaner.worker.resources.Allocator;
 import java.io.IOException;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -26,6 +28,7 @@ final class StreamLauncher {
   private final IdlePrograms idle;
   private final Supplier<Turns> turns;
   private final Spawner spawner;
+  private final boolean usesPermits;
   private final Shortage shortage = new Shortage();
 
   StreamLauncher(
@@ -46,6 +49,13 @@ final class StreamLauncher {
     this.spawner =
         Spawner.forCommands(
             provisions.variables().without(settings.environment()), /* onlyOldCalls= */ false);
+    this.usesPermits =
+        command.isRunner() && provisions.containers() == null && PermitPipe.isSupported();
+  }
+
+  /** Returns whether the programs need a permit to begin an item that was sent ahead. */
+  boolean usesPermits() {
+    return usesPermits;
   }
 
   /** Returns what paces the attempts that have been delayed. */
@@ -69,11 +79,17 @@ final class StreamLauncher {
       allocation.close();
       return null;
     }
+    Consumer<String> warning = text -> stderr.line(assignment, text);
+    PermitPipe permits = null;
     try {
       List<Bytes> variables = provisions.variables().of(assignment, null, allocation);
       variables.addAll(settings.variables(assignment.job()));
       variables.addAll(command.variables());
       variables.addAll(further);
+      if (usesPermits) {
+        permits = shortage.retry(run, warning, PermitPipe::create);
+        variables.add(StreamProgram.useOf(permits));
+      }
       Pipes pipes = PipedProgram.newPipes();
       Containers containers = provisions.containers();
       Container container =
@@ -83,15 +99,18 @@ final class StreamLauncher {
       PipedProgram program =
           shortage.retry(
               run,
-              text -> stderr.line(assignment, text),
+              warning,
               () ->
                   container != null
                       ? PipedProgram.start(container, guard, pipes, true)
                       : PipedProgram.start(
                           spawner, guard, pipes, command.file(), command.words(), variables, true));
       allocation.watch(program.process);
-      return new StreamChild(program, allocation, settings, command.isRunner());
+      return new StreamChild(program, allocation, settings, command.isRunner(), permits);
     } catch (SpawnException | IOException | RuntimeException e) {
+      if (permits != null) {
+        permits.close();
+      }
       allocation.close();
       throw e;
     }

@@ -129,6 +129,8 @@ final class Libc {
 
     static native int fcntl(int fd, int command, int argument);
 
+    static native int open(Pointer path, int flags);
+
     static native int execv(Pointer path, Pointer argv);
 
     static native int pipe2(Pointer fds, int flags);

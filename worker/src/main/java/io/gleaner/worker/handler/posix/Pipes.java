@@ -19,7 +19,7 @@ public final class Pipes {
   private static final int EVENTS = 4;
   private static final int RESULTS = 6;
   private static final int BUFFER = 64 * 1024;
-  private static final int O_CLOEXEC = 0x80000;
+  static final int O_CLOEXEC = 0x80000;
   private static final int FIRST_AFTER_STANDARD = 3;
 
   private final int[] fds;
@@ -167,7 +167,7 @@ public final class Pipes {
    * Creates a pipe and returns its read end and write end. Children that other threads start do not
    * inherit them.
    */
-  private static int[] newPipe() throws SpawnException {
+  static int[] newPipe() throws SpawnException {
     while (true) {
       try (Memory pair = new Memory(2 * Integer.BYTES)) {
         int failed = Libc.MACOS ? Libc.pipe(pair) : Libc.Linux.pipe2(pair, O_CLOEXEC);

@@ -12,6 +12,7 @@ import contextlib
 import faulthandler
 import functools
 import importlib
+import io
 import json
 import os
 import re
@@ -20,7 +21,7 @@ import time
 import traceback
 import warnings
 from binascii import a2b_base64, b2a_base64
-from collections.abc import Iterable, Iterator
+from collections.abc import Callable, Iterable, Iterator
 from fcntl import ioctl
 from termios import FIONREAD
 from types import CoroutineType
@@ -40,7 +41,10 @@ LOG_TIMEOUT_SECONDS = 0.5
 WRITTEN_AS_TEXT = ("datetime.", "decimal.", "uuid.", "pandas.Period", "pandas.Interval")
 ITEM = b',"itemBase64":"'
 QUOTE = ord('"')
+SUCCESS = b',"ok":true'
 RESULT = b',"resultBase64":"'
+# Marks the request that the worker waits for. Those that follow it were sent ahead.
+FIRST = ord(" ")
 
 
 class Task(Protocol):
@@ -339,20 +343,46 @@ def await_log(log: int) -> None:
         time.sleep(0.0001)
 
 
-def serve(task: Task, requests: BinaryIO, replies: BinaryIO, log: int) -> None:
+def open_permits() -> Callable[[], object] | None:
+    """Returns a function that says whether the next call that was sent ahead may begin.
+
+    Returns None if the worker's pipe of permits is out of reach, so that nothing may be sent ahead.
+    """
+    path, _, target = os.environ.pop("GLEANER_PYTHON_PERMITS", "").partition(" ")
+    if not path:
+        return lambda: True
+    with contextlib.suppress(OSError):
+        if os.readlink(path) == target:
+            pipe = os.open(path, os.O_RDONLY | os.O_NONBLOCK)
+            # Unlike os.read, this returns None if the pipe is empty.
+            return functools.partial(io.FileIO(pipe, closefd=False).readinto, bytearray(1))
+    return None
+
+
+def serve(
+    task: Task,
+    requests: BinaryIO,
+    replies: BinaryIO,
+    log: int,
+    take_permit: Callable[[], object] | None,
+) -> None:
     """Answers requests until they end. Each reply is flushed, so a crash costs only one item."""
     call, last, write = task.call, task.max_items, replies.write
-    usual_end = b'"}\n' if last else b'","ahead":true}\n'
+    take_permit = None if last else take_permit
     unread, nothing = bytearray(4), bytearray(4)
+    permitted: object = False
     for count, request in enumerate(requests, 1):
+        if not permitted and request[0] != FIRST:
+            continue
         # RunnerLines writes {"index":N,"itemBase64":"ITEM"}, with any checkpoint folder in between,
         # and a reply begins the same way. A JSON parser would take longer than a short call.
         start, _, item = request.partition(ITEM)
+        start = start.lstrip()
         if start[-1] == QUOTE:
             start, _, folder = start.partition(b',"checkpointBase64":"')
             os.environb[b"GLEANER_CHECKPOINT"] = a2b_base64(folder[:-1])
         try:
-            result, fields = call(a2b_base64(item[:-3])), b',"ok":true'
+            result, fields = call(a2b_base64(item[:-3])), SUCCESS
         except BaseException as error:
             result, fields = fail(task, error, log)
             if reason := getattr(task, "unfit", None):  # Only newer pickled tasks have it.
@@ -361,7 +391,11 @@ def serve(task: Task, requests: BinaryIO, replies: BinaryIO, log: int) -> None:
         ioctl(log, FIONREAD, unread)
         if unread != nothing:
             await_log(log)
-        end = b'","gleaner.last":true}\n' if count == last else usual_end
+        if take_permit and fields is SUCCESS:
+            # The permit is taken before the reply, after which the worker may issue new ones.
+            permitted, end = take_permit(), b'","ahead":true}\n'
+        else:
+            permitted, end = False, b'","gleaner.last":true}\n' if count == last else b'"}\n'
         if len(result) <= PIECE_BYTES:
             write(b"".join((start, fields, RESULT, b2a_base64(result, newline=False), end)))
         else:
@@ -381,7 +415,7 @@ async def answer(task: Task, log: int, request: bytes) -> Iterator[bytes]:
     """Returns the parts of a reply in a shared process. Neither line has a newline."""
     start, _, item = request.partition(ITEM)
     try:
-        result, fields = await task.call_async(a2b_base64(item[:-2])), b',"ok":true'
+        result, fields = await task.call_async(a2b_base64(item[:-2])), SUCCESS
     except BaseException as error:
         result, fields = fail(task, error, log)
         if reason := getattr(task, "unfit", None):
@@ -418,6 +452,7 @@ def main() -> None:
         handler, item_format = sys.argv[1:]
         del sys.argv[1:]
         server = offered_server(requests, replies)
+        take_permit = open_permits()
         try:
             task = load(handler, item_format)
         except BaseException as error:
@@ -433,7 +468,7 @@ def main() -> None:
         if is_shared:
             server.serve(task.loop(), functools.partial(answer, task, log))
         else:
-            serve(task, requests, replies, log)
+            serve(task, requests, replies, log, take_permit)
 
 
 if __name__ == "__main__":
