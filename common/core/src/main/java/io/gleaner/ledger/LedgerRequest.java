@@ -46,6 +46,9 @@ public sealed interface LedgerRequest {
    */
   record Amend(long leader, LedgerSpec spec) implements OfLeader {}
 
+  /** Changes only {@link LedgerSpec#stepMicros}, so that it cannot undo another change. */
+  record SetRate(long leader, long stepMicros) implements OfLeader {}
+
   /**
    * Acquires or renews the lead for {@code ttlMillis}. Only the leader may fill and coordinate the
    * Job.

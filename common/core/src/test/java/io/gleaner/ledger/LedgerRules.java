@@ -131,6 +131,9 @@ public final class LedgerRules {
       return Filling.reopen(draft, open);
     } else if (request instanceof LedgerRequest.Amend amend) {
       return Filling.amend(draft, amend.spec());
+    } else if (request instanceof LedgerRequest.SetRate rate) {
+      draft.state.spec = draft.state.spec.withStepMicros(rate.stepMicros());
+      return new Accepted();
     } else if (request instanceof LedgerRequest.Lead lead) {
       return Filling.lead(draft, lead);
     } else if (request instanceof LedgerRequest.StepDown) {

@@ -200,7 +200,12 @@ public final class LedgerTraffic {
           random.nextInt(3) == 0
               ? new LedgerRequest.Drain(token)
               : new LedgerRequest.Suspend(token, random.nextInt(3) == 0);
-      case 14 -> new LedgerRequest.Amend(token, random.nextInt(4) == 0 ? spec() : amended(spec));
+      case 14 ->
+          switch (random.nextInt(4)) {
+            case 0 -> new LedgerRequest.Amend(token, spec());
+            case 1 -> new LedgerRequest.SetRate(token, amended(spec).stepMicros());
+            default -> new LedgerRequest.Amend(token, amended(spec));
+          };
       case 15 -> new LedgerRequest.Discard(token, random.nextInt(2 * ITEMS));
       case 16, 17 -> new LedgerRequest.Retry(token, some());
       case 18 -> new LedgerRequest.Republished(token, some());

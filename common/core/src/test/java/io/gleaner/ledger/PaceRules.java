@@ -89,6 +89,24 @@ abstract class PaceRules extends OneOfTwoRules {
   }
 
   @Test
+  void theRateAloneCanBeChanged() {
+    Ledger ledger = opened(SPEC);
+    HeardHints heard = new HeardHints();
+    connectedAndSubscribed(heard);
+    heard.await("connected");
+
+    ask(ledger, new LedgerRequest.SetRate(0, PACED.stepMicros()));
+
+    heard.await("changed");
+    assertThat(ask(ledger, new LedgerRequest.Open("uid-1", SPEC)))
+        .isEqualTo(new LedgerReply.Taken(PACED));
+    granted(ledger, "a", 1);
+    assertTooSoon(claimed(ledger, "a", claim(2)), STEP);
+    ask(ledger, new LedgerRequest.SetRate(0, 0));
+    granted(ledger, "a", 2);
+  }
+
+  @Test
   void anIgnoredFailureMayStopAllStartsForAWhile() {
     Ledger ledger = opened(SPEC);
     Commit ignored = failed(granted(ledger, "a", 1), 1, AttemptOutcome.Kind.IGNORED);

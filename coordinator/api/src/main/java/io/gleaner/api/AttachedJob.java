@@ -11,6 +11,7 @@ import io.gleaner.coordinator.control.JobLocator;
 import io.gleaner.coordinator.control.JobServers;
 import io.gleaner.coordinator.control.ResultAccess;
 import io.gleaner.coordinator.control.ResultReader;
+import io.gleaner.coordinator.lifecycle.RateChange;
 import io.gleaner.coordinator.store.ResultLog;
 import io.gleaner.failure.ExitCode;
 import io.gleaner.notation.JobName;
@@ -233,6 +234,12 @@ final class AttachedJob implements Job {
   public void cancelItems(long... indexes) {
     List<Long> checked = StartedJob.checked(indexes);
     ItemCancellation unused = ask(locator, job -> ItemCancellation.of(job.session(), checked));
+  }
+
+  @Override
+  public void setRate(String rate) {
+    RateChange change = Checked.argument(() -> RateChange.parse(rate));
+    control(job -> change.applyTo(job.session()));
   }
 
   @Override

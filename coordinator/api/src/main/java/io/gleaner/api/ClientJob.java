@@ -5,6 +5,7 @@ import io.gleaner.coordinator.concurrent.StopSignal;
 import io.gleaner.coordinator.concurrent.StoppedException;
 import io.gleaner.coordinator.control.ItemCancellation;
 import io.gleaner.coordinator.job.session.JobSession;
+import io.gleaner.coordinator.lifecycle.RateChange;
 import io.gleaner.coordinator.submitted.BoundedCalls;
 import io.gleaner.coordinator.submitted.EndWait;
 import io.gleaner.coordinator.submitted.JobRemoval;
@@ -150,6 +151,12 @@ final class ClientJob implements Job {
           ItemCancellation unused = ItemCancellation.of(session, checked);
         },
         attached -> attached.cancelItems(indexes));
+  }
+
+  @Override
+  public void setRate(String rate) {
+    RateChange change = Checked.argument(() -> RateChange.parse(rate));
+    control((session, call) -> change.applyTo(session), attached -> attached.setRate(rate));
   }
 
   @Override

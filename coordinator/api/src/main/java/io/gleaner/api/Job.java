@@ -156,6 +156,20 @@ public interface Job extends AutoCloseable {
   void scale(int parallelism);
 
   /**
+   * Changes how often attempts start, across all workers, like {@link JobBuilder#rate}. It works on
+   * any unfinished Job, and interrupts no item. The rate holds until the Job is next started or
+   * filled.
+   *
+   * @param rate a number per second, minute or hour, such as {@code 200/s}, or {@code none} to lift
+   *     the limit
+   * @throws IllegalArgumentException if the text is neither
+   * @throws JobException if the Job has ended
+   */
+  default void setRate(String rate) {
+    throw new UnsupportedOperationException("setRate");
+  }
+
+  /**
    * Puts all failed items back into the queue with fresh attempts, and reopens the Job if it has
    * ended. A handle from {@link JobBuilder#start} runs them, so that {@link #await()} waits for
    * them. After {@link JobBuilder#attach}, they wait for the Job's own run, or for the next one.

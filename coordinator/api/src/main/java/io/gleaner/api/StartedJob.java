@@ -22,6 +22,7 @@ import io.gleaner.coordinator.job.session.JobFiles;
 import io.gleaner.coordinator.job.session.JobSession;
 import io.gleaner.coordinator.lifecycle.JobHome;
 import io.gleaner.coordinator.lifecycle.JobRun;
+import io.gleaner.coordinator.lifecycle.RateChange;
 import io.gleaner.coordinator.lifecycle.RunEnd;
 import io.gleaner.coordinator.lifecycle.RunOwner;
 import io.gleaner.coordinator.lifecycle.ScaleClient;
@@ -360,6 +361,12 @@ final class StartedJob implements Job, ResultIterator.Source {
   @Override
   public void resume() {
     JobException.translating(() -> session().suspend(false));
+  }
+
+  @Override
+  public void setRate(String rate) {
+    RateChange change = Checked.argument(() -> RateChange.parse(rate));
+    JobException.translating(() -> change.applyTo(session()));
   }
 
   @Override

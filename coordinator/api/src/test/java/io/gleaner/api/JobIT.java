@@ -527,6 +527,20 @@ public class JobIT {
   }
 
   @Test
+  void theRateIsChangedThroughARunsOwnHandleAndThroughAnAttachedOne() throws Exception {
+    try (Job job = script("true").items(List.of(1, 2, 3)).rate("1/h").start();
+        Job attached = named().attach()) {
+      await().until(() -> job.summary().succeeded() == 1);
+
+      job.setRate("2/h");
+      attached.setRate("none");
+
+      assertThat(job.await().succeeded()).isEqualTo(3);
+      assertThatThrownBy(() -> job.setRate("5/s")).hasMessageContaining("has ended");
+    }
+  }
+
+  @Test
   void aRunIsScaledThroughItsOwnHandleAndThroughAnAttachedOne() throws Exception {
     String waiting = "touch $0/started-$1; until [ -e $0/go ]; do sleep 0.05; done";
     try (Job job = script(waiting).items(List.of(1, 2, 3)).parallelism(1).start();

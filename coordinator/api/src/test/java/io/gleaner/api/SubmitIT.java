@@ -86,6 +86,24 @@ class SubmitIT extends ClientFixture {
   }
 
   @Test
+  void anyReplicaChangesTheRateOfAJobWhoseQueueHoldsChunks() throws InterruptedException {
+    Job job = client.job(name).items(ids(3_000)).submit();
+    Job elsewhere = replica().find(name).orElseThrow();
+
+    elsewhere.setRate("1/h");
+    assertThat(client.job(name).items(ids(3_000)).submit().created()).isFalse();
+    RunningWorker unused = worker(client).concurrency(4).start();
+    await(() -> job.summary().succeeded() > 0);
+    assertThat(ran).hasSize(1);
+
+    elsewhere.setRate("2000/s");
+    assertThat(job.await().succeeded()).isEqualTo(3_000);
+    assertThat(ran).hasSize(3_000).doesNotHaveDuplicates();
+    assertThatThrownBy(() -> job.setRate("none")).hasMessageContaining("has ended");
+    assertThatThrownBy(() -> job.setRate("fast")).isInstanceOf(IllegalArgumentException.class);
+  }
+
+  @Test
   void aListThatThrowsRunsNothingAndLeavesNothing() throws InterruptedException {
     RunningWorker unused = worker(client).start();
     RuntimeException failure = new IllegalStateException("the query has failed");

@@ -64,6 +64,8 @@ final class RequestEncoder {
             .text(request.getClass().getSimpleName());
     if (request instanceof LedgerRequest.Amend amend) {
       call.blob(LedgerBlobs.of(amend.spec()));
+    } else if (request instanceof LedgerRequest.SetRate rate) {
+      call.number(rate.stepMicros());
     } else if (request instanceof LedgerRequest.Filled filled) {
       call.number(filled.mark()).text(filled.digest());
     } else if (request instanceof LedgerRequest.Keep keep) {

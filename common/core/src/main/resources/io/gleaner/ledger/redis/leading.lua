@@ -57,6 +57,15 @@ function requests.Amend()
   Lifecycle.endIfOver()
 end
 
+-- Changes only the rate, which is the spec's last field. ARGV: the microseconds between two starts.
+function requests.SetRate()
+  local step = Args.number()
+  local field = struct.pack('>i8', step)
+  local spec = redis.call('HGET', Keys.JOB, 'spec'):sub(1, -#field - 1) .. field
+  Hints.changed = Hints.changed or step ~= Job.step
+  Spec.put(spec, {step = step})
+end
+
 -- Gives up the lead.
 function requests.StepDown()
   Job.putAll({leaderHolder = '', leaderToken = 0, leaderUntil = 0})

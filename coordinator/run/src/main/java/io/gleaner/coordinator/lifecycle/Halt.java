@@ -76,15 +76,18 @@ public record Halt(boolean waits, long failures, boolean percent) {
         : failed >= failures;
   }
 
+  /** Returns whether a rule keeps the Job from starting items while the running ones finish. */
+  static boolean holds(JobSummary job) {
+    return job.spec().stepMicros() == NO_STARTS_MICROS;
+  }
+
   /** Applies the rule to the Job as it was just seen. Cancelled items do not count as failures. */
   public void enforce(JobSession session, JobSummary job, OptionalLong total) {
     if (job.ended() || !isReached(job.failed() - job.cancelled(), total)) {
       return;
     }
-    boolean held = job.spec().stepMicros() == NO_STARTS_MICROS;
-    if (waits && !held) {
-      session.asLeader(
-          token -> new LedgerRequest.Amend(token, session.spec().withStepMicros(NO_STARTS_MICROS)));
+    if (waits && !holds(job)) {
+      session.asLeader(token -> new LedgerRequest.SetRate(token, NO_STARTS_MICROS));
       session.tell("--halt: starting no more items, and waiting for those that are running.");
     } else if (!waits || job.running() == 0) {
       // The next run that opens the Job restores its own interval between starts.

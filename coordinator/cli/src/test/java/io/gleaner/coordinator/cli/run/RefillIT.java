@@ -65,6 +65,25 @@ class RefillIT {
   }
 
   @Test
+  void scaleSetsARateThatHoldsUntilTheNextFill() {
+    fill("::: a b c");
+
+    assertThat(job.gleaner("scale j --rate=1/h").err()).contains("job j is limited to 1/h.");
+    assertThat(job.gleaner("status j").out()).contains("at most 1/h");
+    assertThat(fill("::: a b c")).contains("--rate from 1/h to none");
+
+    assertThat(job.gleaner("scale j --rate=1/h").code()).isZero();
+    CompletableFuture<Outcome> working = SharedJob.inBackground(() -> job.worker("--", "echo"));
+    await(it -> it.done() == 1);
+    assertThat(job.gleaner("scale j --rate=none").err()).contains("job j has no rate limit.");
+    assertThat(working.join().code()).isZero();
+
+    Outcome late = job.gleaner("scale j --rate=5/s");
+    assertThat(late.code()).isEqualTo(1);
+    assertThat(late.err()).contains("has ended");
+  }
+
+  @Test
   void missingKeepsTheSettingsThatItIsNotGiven() {
     fill(
         "--rate=100/m --max-attempts=7 --retry-delay=2m --on-exit=9=Ignore --max-failed-items=4"

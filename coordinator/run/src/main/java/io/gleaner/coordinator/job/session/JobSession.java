@@ -30,6 +30,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import java.util.function.LongFunction;
 import java.util.function.Supplier;
@@ -54,7 +55,13 @@ public final class JobSession implements AutoCloseable {
 
   private volatile State state;
 
-  private record Wanted(LedgerSpec spec, boolean newCommand) {}
+  /** The settings of a command, and whether they have been stored under its lead. */
+  private record Wanted(LedgerSpec spec, boolean newCommand, AtomicBoolean wasApplied) {
+    /** Returns the settings to store. Once they were applied, a changed rate is left as it is. */
+    LedgerSpec replacing(LedgerSpec stored) {
+      return wasApplied.get() ? spec.withStepMicros(stored.stepMicros()) : spec;
+    }
+  }
 
   private record State(LedgerSpec spec, LedgerReply.Opened opened) {}
 
@@ -102,8 +109,8 @@ public final class JobSession implements AutoCloseable {
     if (!(reply instanceof LedgerReply.Opened opened)) {
       throw unexpected(reply);
     }
-    JobSession session =
-        new JobSession(calls, job, holder, new Wanted(spec, newCommand), new State(spec, opened));
+    Wanted wanted = new Wanted(spec, newCommand, new AtomicBoolean());
+    JobSession session = new JobSession(calls, job, holder, wanted, new State(spec, opened));
     if (amended && !session.takeLead()) {
       throw gone(job);
     }
@@ -137,8 +144,14 @@ public final class JobSession implements AutoCloseable {
             .filter(found -> found.uid().equals(uid))
             .map(JobSummary::spec)
             .orElse(asked);
-    if (openDurably(calls, uid, spec) instanceof LedgerReply.Opened opened
-        && opened.uid().equals(uid)) {
+    LedgerReply reply = openDurably(calls, uid, spec);
+    while (reply instanceof LedgerReply.Taken changed
+        && changed.spec().equals(spec.withStepMicros(changed.spec().stepMicros()))) {
+      // Somebody has changed the rate since it was read.
+      spec = changed.spec();
+      reply = openDurably(calls, uid, spec);
+    }
+    if (reply instanceof LedgerReply.Opened opened && opened.uid().equals(uid)) {
       return new JobSession(calls, job, holder, null, new State(spec, opened));
     }
     throw GleanerException.configuration(
@@ -219,10 +232,14 @@ public final class JobSession implements AutoCloseable {
     }
     // The connection learns the Job's uid only from an Open request, which does not change an
     // existing Job.
-    if (calls.send(new LedgerRequest.Open(found.uid(), found.spec()))
-            instanceof LedgerReply.Opened now
-        && now.uid().equals(found.uid())) {
-      JobSession session = new JobSession(calls, job, holder, null, new State(found.spec(), now));
+    LedgerSpec spec = found.spec();
+    LedgerReply reply = calls.send(new LedgerRequest.Open(found.uid(), spec));
+    while (reply instanceof LedgerReply.Taken changed) {
+      spec = changed.spec();
+      reply = calls.send(new LedgerRequest.Open(found.uid(), spec));
+    }
+    if (reply instanceof LedgerReply.Opened now && now.uid().equals(found.uid())) {
+      JobSession session = new JobSession(calls, job, holder, null, new State(spec, now));
       if (!now.created()) {
         return session;
       }
@@ -315,11 +332,13 @@ public final class JobSession implements AutoCloseable {
             && !leadership.hasWaited()
             && now.opened.mark() == 0
             && now.opened.total() < 0;
-    LedgerSpec spec = now.spec;
-    if (wanted != null && !wanted.spec.equals(now.spec)) {
-      SpecDifference.check(job, now.spec, wanted.spec, wanted.newCommand);
-      asLeaderDurably(token -> new LedgerRequest.Amend(token, wanted.spec));
-      spec = wanted.spec;
+    LedgerSpec spec = wanted == null ? now.spec : wanted.replacing(now.spec);
+    if (wanted != null) {
+      if (!spec.equals(now.spec)) {
+        SpecDifference.check(job, now.spec, spec, wanted.newCommand);
+        asLeaderDurably(token -> new LedgerRequest.Amend(token, spec));
+      }
+      wanted.wasApplied.set(true);
     }
     state = new State(spec, isUntouched ? opened() : now.opened);
     return true;
@@ -370,6 +389,11 @@ public final class JobSession implements AutoCloseable {
    */
   public void suspend(boolean suspended) {
     durably(() -> present(calls.send(new LedgerRequest.Suspend(0, suspended))));
+  }
+
+  /** Durably changes the time between two starts, without leadership. 0 lifts the rate limit. */
+  public void setRate(long stepMicros) {
+    durably(() -> present(calls.send(new LedgerRequest.SetRate(0, stepMicros))));
   }
 
   /**

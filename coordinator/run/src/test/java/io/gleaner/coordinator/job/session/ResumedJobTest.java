@@ -29,6 +29,25 @@ class ResumedJobTest {
   }
 
   @Test
+  void aChangedRateHoldsUntilTheNextRun() {
+    LedgerSpec spec = Specs.of(ITEMS).withStepMicros(1_000);
+    try (JobSession run = stage.open("runner", spec, false);
+        JobSession user = stage.attach("user")) {
+      run.lead();
+      user.setRate(5_000);
+
+      run.lead();
+      run.refreshed().lead();
+
+      assertThat(user.summary().spec()).isEqualTo(spec.withStepMicros(5_000));
+    }
+    open(spec, false);
+    try (JobSession session = stage.attach("reader")) {
+      assertThat(session.summary().spec()).isEqualTo(spec);
+    }
+  }
+
+  @Test
   void anotherCommandNeedsAWord() {
     String uid = open(Specs.of(ITEMS), false);
     LedgerSpec other = Specs.of(ITEMS.replace("cat", "tac"));
