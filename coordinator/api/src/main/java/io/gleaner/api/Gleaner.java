@@ -43,8 +43,19 @@ public final class Gleaner {
    * @throws IllegalArgumentException if a server is not configured, or its URI is not valid
    */
   public static GleanerClient connect() {
+    return connect(System.getenv());
+  }
+
+  /**
+   * Works like {@link #connect()}, for a program that has its own source of configuration.
+   *
+   * @param variables is read instead of the environment, and has the same four keys
+   * @return a client, which must be closed
+   * @throws IllegalArgumentException if a server is not configured, or its URI is not valid
+   */
+  public static GleanerClient connect(Map<String, String> variables) {
     return new GleanerClient(
-        Checked.argument(() -> Endpoints.find(Map.of(), System.getenv()))
+        Checked.argument(() -> Endpoints.find(Map.of(), variables))
             .orElseThrow(
                 () ->
                     new IllegalArgumentException(

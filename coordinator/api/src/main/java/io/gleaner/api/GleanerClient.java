@@ -3,6 +3,7 @@ package io.gleaner.api;
 import io.gleaner.coordinator.inprocess.PatternWorker;
 import io.gleaner.coordinator.submitted.BoundedCalls;
 import io.gleaner.coordinator.submitted.JobPattern;
+import io.gleaner.coordinator.submitted.ServerProbe;
 import io.gleaner.coordinator.submitted.SharedServers;
 import io.gleaner.endpoint.Endpoints;
 import io.gleaner.failure.ErrorKind;
@@ -12,6 +13,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -25,14 +27,16 @@ import org.jspecify.annotations.Nullable;
  * gleaner.job("export-17").items(ids).submit();
  * }</pre>
  *
- * <p>Every call of a client and of its Jobs, except {@link Job#await()}, throws a {@link
- * ServersUnavailableException} if a server that it needs stays away for 30 seconds. If its thread
- * is interrupted, it throws a {@link JobException} and leaves the interrupt status set. Once the
- * client is closed, it throws an {@link IllegalStateException}.
+ * <p>Every call of a client and of its Jobs, except {@link Job#await()} and {@link #checkServers},
+ * throws a {@link ServersUnavailableException} if a server that it needs stays away for 30 seconds.
+ * If its thread is interrupted, it throws a {@link JobException} and leaves the interrupt status
+ * set. Once the client is closed, it throws an {@link IllegalStateException}.
  */
 public final class GleanerClient implements AutoCloseable {
   private final SharedServers servers;
   private final BoundedCalls calls;
+  private final ServerProbe brokerProbe;
+  private final ServerProbe ledgerProbe;
   private final List<PatternWorker> workers = new ArrayList<>();
   private boolean closing;
   private volatile boolean closed;
@@ -46,6 +50,9 @@ public final class GleanerClient implements AutoCloseable {
         JobException.translating(
             () -> Checked.argument(() -> new SharedServers(endpoints, "client")));
     this.calls = new BoundedCalls(patience);
+    this.ledgerProbe = new ServerProbe("Redis", servers::checkLedger);
+    this.brokerProbe =
+        endpoints.brokerIsRedis() ? ledgerProbe : new ServerProbe("RabbitMQ", servers::checkBroker);
   }
 
   /**
@@ -115,6 +122,23 @@ public final class GleanerClient implements AutoCloseable {
     return call(call -> servers.list(names, limit, call.retry(), call::progressed)).stream()
         .map(JobSummary::new)
         .toList();
+  }
+
+  /**
+   * Checks whether this client can use its servers, for example for a health check. It returns
+   * within three seconds, and does not throw if a server is away.
+   *
+   * @return the state of the broker, and then that of the ledger
+   */
+  public List<ServerState> checkServers() {
+    if (closed) {
+      throw closedError();
+    }
+    CompletableFuture<String> broker = brokerProbe.problem();
+    CompletableFuture<String> ledger = ledgerProbe.problem();
+    return List.of(
+        new ServerState("broker", servers.endpoints().brokerUri(), broker.join()),
+        new ServerState("ledger", servers.endpoints().ledgerUri(), ledger.join()));
   }
 
   /**

@@ -39,6 +39,7 @@ public final class WorkerBuilder {
   private @Nullable Endpoints servers;
   private @Nullable HostedHandler handler;
   private Settings settings = Settings.NONE;
+  private @Nullable Duration closeLimit;
   private boolean stays;
   private Consumer<String> onNotice = notice -> NoticeLog.log(notice, /* hosted= */ true);
 
@@ -144,6 +145,23 @@ public final class WorkerBuilder {
   }
 
   /**
+   * Shortens the {@link #drain} and {@link #grace} periods if necessary, so that the worker closes
+   * within the time that a framework allows for a shutdown. Closing can take longer if a server is
+   * away.
+   *
+   * @param limit zero or more. Two seconds of it are kept for returning items to the queue.
+   * @return this builder
+   * @throws IllegalArgumentException if the limit is negative
+   */
+  public WorkerBuilder closeWithin(Duration limit) {
+    if (limit.isNegative()) {
+      throw new IllegalArgumentException("closeWithin must not be negative.");
+    }
+    closeLimit = limit;
+    return this;
+  }
+
+  /**
    * Receives what {@code gleaner worker} would print, such as failed attempts. By default this is
    * logged at level INFO, and failed attempts, which are also logged as warnings, at DEBUG.
    *
@@ -231,7 +249,8 @@ public final class WorkerBuilder {
         new Hosting(
             endpoints,
             client == null ? null : client.servers().ledgers(),
-            new HandlerSettings(all),
+            new HandlerSettings(
+                closeLimit == null ? all : StopPeriods.fit(all, closeLimit, pattern())),
             handler.copy(),
             Notices.to(onNotice),
             events::of);

@@ -76,6 +76,11 @@ public final class SharedServers implements AutoCloseable {
     }
   }
 
+  /** Throws unless Redis answers a read of the index. */
+  public void checkLedger() {
+    var unused = index().newestBefore(1);
+  }
+
   /** Reads the Job of a name, without retrying. */
   public Optional<JobSummary> read(String job) {
     try (RedisLedger ledger = ledgers.ledger(job, "")) {
