@@ -20,6 +20,7 @@
     <module>kubernetes</module>
     <module>api</module>
     <module>cli</module>
+    <module>spring</module>
   </modules>
 
   <dependencies>

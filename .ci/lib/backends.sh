@@ -70,7 +70,7 @@ start_engines() {
   require software
 }
 
-# The test of the AOT cache needs Java 25. Without an installed one, it is skipped.
+# The tests of the AOT cache and of virtual threads need Java 25. Without an installed one, they are skipped.
 use_java_25() {
   local release
   release=$(grep -ls '^JAVA_VERSION="25' /usr/lib/jvm/*/release | head -n 1) || true

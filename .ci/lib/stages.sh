@@ -60,6 +60,8 @@ stage_examples() {
   start_servers
   GLEANER_BROKER=$GLEANER_TEST_BROKER GLEANER_LEDGER=$GLEANER_TEST_LEDGER check testing/java-example -Pprebuilt
   command -v curl >/dev/null || .ci/install curl
+  use_java_25
+  check testing/spring-boot/run -Pprebuilt
   use_python
   check pytest examples
   check pytest_on_rabbitmq examples

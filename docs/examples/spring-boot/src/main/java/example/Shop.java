@@ -1,31 +1,32 @@
 package example;
 
-import io.gleaner.api.Gleaner;
-import io.gleaner.api.Job;
-import io.gleaner.api.JobSummary;
-import java.util.List;
-import org.springframework.boot.ApplicationRunner;
+import io.gleaner.api.GleanerClient;
+import io.gleaner.api.WorkerBuilder;
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.autoconfigure.SpringBootApplication;
 import org.springframework.context.annotation.Bean;
-import org.springframework.jdbc.core.simple.JdbcClient;
+import org.springframework.scheduling.annotation.EnableScheduling;
 
+/** A service whose replicas all run the same three workers. */
 @SpringBootApplication
+@EnableScheduling
 public class Shop {
   public static void main(String[] args) {
     SpringApplication.run(Shop.class, args);
   }
 
   @Bean
-  ApplicationRunner fillLogins(JdbcClient database, Logins logins) {
-    return arguments -> {
-      List<Long> ids = database.sql("SELECT id FROM users ORDER BY id").query(Long.class).list();
-      try (Job job = Gleaner.job("logins").items(ids).handler(logins).discardResults().start()) {
-        JobSummary end = job.await();
-        if (end.state() != JobSummary.State.COMPLETE) {
-          throw new IllegalStateException(end.toString());
-        }
-      }
-    };
+  WorkerBuilder loginWorker(GleanerClient gleaner, Logins logins) {
+    return gleaner.worker("logins").concurrency(4).handler(logins);
+  }
+
+  @Bean
+  WorkerBuilder exportWorker(GleanerClient gleaner, Export export) {
+    return gleaner.worker("export-*").concurrency(8).handler(export).onEnd(export::finish);
+  }
+
+  @Bean
+  WorkerBuilder totalsWorker(GleanerClient gleaner, Totals totals) {
+    return gleaner.worker("totals-*").concurrency(2).jsonHandler(Totals.Day.class, totals);
   }
 }

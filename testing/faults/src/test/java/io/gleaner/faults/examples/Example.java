@@ -44,6 +44,7 @@ record Example(String where, String line) {
               Pattern.compile(
                   "^packaging/distribution/|^sh install |^python/build-wheel|^pip install "),
               "a release: ReleaseE2E"),
+          Map.entry(Pattern.compile("^packaging/maven/"), "a Maven release: MavenReleaseE2E"),
           Map.entry(Pattern.compile(" --ssh(-file)? | -S "), "SSH hosts: SshE2E"),
           Map.entry(Pattern.compile(" lookup\\.(sh|py)\\b"), "a web service: test_web_services.py"),
           Map.entry(Pattern.compile("\\b[Bb]ackfill\\b"), "a database: BackfillE2E"),

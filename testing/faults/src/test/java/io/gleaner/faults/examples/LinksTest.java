@@ -118,12 +118,20 @@ class LinksTest {
             Files.readString(docs.resolve("examples/java/src/main/java/example/Checksums.java")));
     assertThat(Files.readString(docs.resolve("examples/java/src/main/java/example/Total.java")))
         .endsWith(Example.file(page, "java", "class Total"));
-    Path service = docs.resolve("examples/spring-boot/src/main/java/example");
-    assertThat(Files.readString(service.resolve("Logins.java")))
-        .endsWith(Example.file(page, "java", "class Logins"));
-    assertThat(Files.readString(service.resolve("Shop.java")))
-        .containsIgnoringWhitespaces(Example.file(page, "java", "ApplicationRunner"));
     assertThat(Files.readString(docs.resolve("examples/java/pom.xml")))
         .containsIgnoringWhitespaces(Example.file(page, "xml", "gleaner-api"));
+  }
+
+  @Test
+  void the_spring_boot_page_shows_the_code_of_the_example_service() throws IOException {
+    Path page = ExampleFolder.ROOT.resolve("docs/guides/spring-boot.md");
+    Path project = ExampleFolder.ROOT.resolve("docs/examples/spring-boot");
+
+    assertThat(Files.readString(project.resolve("src/main/java/example/Logins.java")))
+        .endsWith(Example.file(page, "java", "class Logins"));
+    assertThat(Files.readString(project.resolve("src/main/java/example/Shop.java")))
+        .containsIgnoringWhitespaces(Example.file(page, "java", "exportWorker"));
+    assertThat(Files.readString(project.resolve("pom.xml")))
+        .containsIgnoringWhitespaces(Example.file(page, "xml", "gleaner-spring-boot-starter"));
   }
 }
