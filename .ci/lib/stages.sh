@@ -20,7 +20,8 @@ stage_lint() {
 stage_unit() {
   use_python
   use_fetched_server
-  require rabbitmq
+  command -v promtool >/dev/null || .ci/install prometheus
+  require rabbitmq,prometheus
   check junit
 }
 
@@ -81,7 +82,8 @@ stage_runs() {
   command -v sqlite3 >/dev/null || .ci/install sqlite3
   command -v make >/dev/null || .ci/install make
   command -v jq >/dev/null || .ci/install jq
-  require browser
+  command -v prometheus >/dev/null || .ci/install prometheus
+  require browser,prometheus
   use_java_25
   check testing/smoke "$GLEANER_PROGRAM"
   start_servers

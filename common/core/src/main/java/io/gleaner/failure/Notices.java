@@ -3,7 +3,7 @@ package io.gleaner.failure;
 import java.util.function.Consumer;
 
 /**
- * Receives sentences for the user, at two levels. Both methods may be called from any thread. This
+ * Receives sentences for the user, at two levels. Its methods may be called from any thread. This
  * is deliberately not a functional interface, because a lambda would merge the levels unnoticed.
  */
 public interface Notices {
@@ -15,6 +15,11 @@ public interface Notices {
 
   /** Reports something that a correct run prints too. {@code --quiet} leaves it out. */
   void remark(String sentence);
+
+  /** Returns how advice for this user is worded. */
+  default FrontEnd frontEnd() {
+    return FrontEnd.RUN;
+  }
 
   /** Returns notices that go to one receiver, whatever their level. */
   static Notices to(Consumer<String> receiver) {

@@ -23,7 +23,7 @@ record Kustomize(List<String> command) {
         : Optional.empty();
   }
 
-  private static boolean onPath(String program) {
+  static boolean onPath(String program) {
     for (String folder : System.getenv().getOrDefault("PATH", "").split(":", -1)) {
       if (Files.isExecutable(Path.of(folder, program))) {
         return true;

@@ -19,18 +19,39 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** Finds all Jobs in a Redis database, or on all primaries of a cluster. It changes nothing. */
-record JobScan(NodeFinder nodes) {
+final class JobScan {
   private static final Pattern JOB_KEY = Pattern.compile("gleaner:\\{([^{}]+)}:job");
   private static final int KEYS_PER_CALL = 1_000;
 
-  /** Returns the Jobs whose keys the user may read, by name. */
-  SortedMap<String, StoredJob> run() {
-    SortedMap<String, StoredJob> jobs = new TreeMap<>();
+  private final NodeFinder nodes;
+  private final List<CompletableFuture<Connection>> opened = new CopyOnWriteArrayList<>();
+
+  private JobScan(NodeFinder nodes) {
+    this.nodes = nodes;
+  }
+
+  /** Returns the Jobs whose keys the user may read, and closes the connections that it has used. */
+  static JobListing run(NodeFinder nodes) {
+    JobScan scan = new JobScan(nodes);
+    try {
+      return scan.scanPrimaries();
+    } finally {
+      scan.opened.forEach(
+          connection -> {
+            var unused = connection.thenAccept(Connection::close);
+          });
+    }
+  }
+
+  private JobListing scanPrimaries() {
+    SortedMap<String, ListedJob> jobs = new TreeMap<>();
+    int calls = 0;
     for (Host node : primaries()) {
       Connection connection = await(open(node), node);
       ScanArgs wanted = ScanArgs.Builder.matches("gleaner:{*}:job").limit(KEYS_PER_CALL);
@@ -42,9 +63,10 @@ record JobScan(NodeFinder nodes) {
         read(connection, page.getKeys())
             .forEach((name, job) -> await(job, node).ifPresent(found -> jobs.put(name, found)));
         cursor = page;
+        calls++;
       }
     }
-    return jobs;
+    return new JobListing(jobs, calls);
   }
 
   private List<Host> primaries() {
@@ -93,16 +115,16 @@ record JobScan(NodeFinder nodes) {
   }
 
   /** Starts to read the Jobs of some keys, all at once. */
-  private static Map<String, CompletableFuture<Optional<StoredJob>>> read(
+  private static Map<String, CompletableFuture<Optional<ListedJob>>> read(
       Connection connection, List<byte[]> keys) {
-    Map<String, CompletableFuture<Optional<StoredJob>>> reads = new HashMap<>();
+    Map<String, CompletableFuture<Optional<ListedJob>>> reads = new HashMap<>();
     for (byte[] key : keys) {
       Matcher name = JOB_KEY.matcher(Bytes.wrap(key).text());
       if (name.matches() && JobName.isValid(name.group(1))) {
         // SCAN also shows the keys of other users.
         reads.put(
             name.group(1),
-            StoredJob.read(connection, new JobKeys(name.group(1)))
+            ListedJob.read(connection, new JobKeys(name.group(1)))
                 .exceptionallyCompose(
                     error ->
                         isForbidden(error)
@@ -132,7 +154,10 @@ record JobScan(NodeFinder nodes) {
   }
 
   private CompletableFuture<Connection> open(Host node) {
-    return nodes.open(node, nodes.options().timeout());
+    CompletableFuture<Connection> connection = nodes.open(node, nodes.options().timeout());
+    opened.add(connection);
+    // A timeout of the caller must not keep a late connection from being closed.
+    return connection.copy();
   }
 
   private <T> CompletableFuture<T> timed(CompletableFuture<T> reply) {

@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
@@ -91,8 +92,14 @@ public final class RedisLedgers implements AutoCloseable {
    */
   public static SortedMap<String, StoredJob> list(URI uri, String clientName) {
     try (RedisLedgers own = new RedisLedgers(RedisOptions.of(uri, clientName))) {
-      return new JobScan(own.nodes).run();
+      SortedMap<String, StoredJob> jobs = new TreeMap<>();
+      own.scan().jobs().forEach((name, job) -> jobs.put(name, job.stored()));
+      return jobs;
     }
+  }
+
+  JobListing scan() {
+    return JobScan.run(nodes.current());
   }
 
   private static RedisLedger upgraded(

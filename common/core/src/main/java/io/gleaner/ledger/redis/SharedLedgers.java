@@ -62,6 +62,17 @@ public final class SharedLedgers implements AutoCloseable {
     return owner.connect(job);
   }
 
+  /** Throws unless Redis answers. */
+  public void check() {
+    SessionKeeper keeper = connected().keeper;
+    var unused = keeper.await(keeper.call(it -> it.connection().info("server")));
+  }
+
+  /** Finds all Jobs, and needs the same permissions as {@link RedisLedgers#list}. */
+  public JobListing scan() {
+    return owner.scan();
+  }
+
   private Shared connected() {
     Shared known = shared;
     if (known != null) {

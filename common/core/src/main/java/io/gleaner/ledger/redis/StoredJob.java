@@ -89,7 +89,7 @@ public record StoredJob(
             number(values.get(6))));
   }
 
-  private static OptionalLong number(String text) {
+  static OptionalLong number(String text) {
     return text.matches("[0-9]{1,18}")
         ? OptionalLong.of(Long.parseLong(text))
         : OptionalLong.empty();

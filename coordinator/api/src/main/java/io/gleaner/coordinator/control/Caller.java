@@ -1,7 +1,6 @@
 package io.gleaner.coordinator.control;
 
 import io.gleaner.coordinator.job.session.JobSession;
-import io.gleaner.failure.FrontEnd;
 import io.gleaner.failure.Notices;
 import io.gleaner.process.ThisHost;
 import java.util.Map;
@@ -12,11 +11,6 @@ import java.util.regex.Pattern;
 public interface Caller extends Notices {
   /** Returns the environment variables, which locate the state folder and the Redis program. */
   Map<String, String> env();
-
-  /** Returns how advice for the user is worded. */
-  default FrontEnd frontEnd() {
-    return FrontEnd.RUN;
-  }
 
   @Override
   default void remark(String sentence) {

@@ -138,13 +138,14 @@ public final class SharedServers implements AutoCloseable {
 
   /** Returns the reader of the facts that explain why a Job stands still. */
   public FactReader facts(LedgerCalls ledger, JobSummary job) {
-    return new FactReader(
-        ledger,
-        () ->
-            job.queueSuffix()
-                .map(suffix -> QueueState.read(() -> queue(job.job(), suffix, Notices.NONE)))
-                .orElseGet(QueueState.NotRead::new),
-        found -> "");
+    return new FactReader(ledger, () -> queueState(job), found -> "");
+  }
+
+  /** Returns what the queue of a Job of any kind holds. It does not throw. */
+  public QueueState queueState(JobSummary job) {
+    return job.queueSuffix()
+        .map(suffix -> QueueState.read(() -> queue(job.job(), suffix, Notices.NONE)))
+        .orElseGet(QueueState.NotRead::new);
   }
 
   /** Returns the queues of a submitted Job that have this id. */

@@ -15,7 +15,8 @@ record CommandGroup(String heading, List<String> commands) {
                   "run", "status", "top", "logs", "results", "dead-letters", "retry", "delete")),
           new CommandGroup(
               "Follow and control a Job",
-              List.of("attach", "wait", "report", "suspend", "resume", "scale", "cancel")),
+              List.of(
+                  "attach", "wait", "report", "monitor", "suspend", "resume", "scale", "cancel")),
           new CommandGroup(
               "Fill a queue and start its workers separately", List.of("fill", "worker", "seal")),
           new CommandGroup(

@@ -24,6 +24,7 @@ import io.gleaner.coordinator.cli.manage.ScaleCommand;
 import io.gleaner.coordinator.cli.manage.StatusCommand;
 import io.gleaner.coordinator.cli.manage.SuspendCommand;
 import io.gleaner.coordinator.cli.manage.TopCommand;
+import io.gleaner.coordinator.cli.monitor.MonitorCommand;
 import io.gleaner.coordinator.cli.overlay.InspectCommand;
 import io.gleaner.coordinator.cli.overlay.PlanNightCommand;
 import io.gleaner.coordinator.cli.run.FillCommand;
@@ -225,6 +226,7 @@ public final class GleanerMain {
       case "get" -> new GetCommand();
       case "logs" -> new LogsCommand();
       case "coordinator" -> new CoordinatorCommand();
+      case "monitor" -> new MonitorCommand();
       case "doctor" -> new DoctorCommand();
       case InspectCommand.NAME -> new InspectCommand();
       case PlanNightCommand.NAME -> new PlanNightCommand();

@@ -65,7 +65,8 @@ class ReferenceTest {
       List.of(
           new CommandTopic("Separate workers and sealing", Set.of("worker", "seal")),
           new CommandTopic(
-              "Inspecting a Job", Set.of("status", "logs", "results", "dead-letters", "report")),
+              "Inspecting a Job",
+              Set.of("status", "logs", "results", "dead-letters", "report", "monitor")),
           new CommandTopic(
               "Controlling a Job", Set.of("retry", "suspend", "resume", "scale", "cancel")),
           new CommandTopic("Waiting and deleting", Set.of("wait", "delete")),

@@ -4,7 +4,9 @@ import io.gleaner.coordinator.job.description.JobParameters;
 import io.gleaner.coordinator.job.session.LaterRound;
 import io.gleaner.coordinator.standstill.Facts.Idle;
 import io.gleaner.coordinator.terminal.Texts;
+import io.gleaner.failure.FrontEnd;
 import io.gleaner.ledger.FailingHost;
+import io.gleaner.ledger.Installation;
 import io.gleaner.ledger.JobSummary;
 import io.gleaner.ledger.PauseReport;
 import io.gleaner.ledger.ServerState;
@@ -272,12 +274,34 @@ record Explanations(JobSummary job) {
           " It was submitted, so it waits for its turn at a worker whose pattern matches its name. Check that such a worker is running, and has a free slot.");
       return of(Cause.NO_WORKER, "no worker is running for job %s.%s", details);
     }
-    details.append(
-        idle.howToResume().isEmpty()
-            ? " If you or a run have started workers, check their output. Otherwise start one with: gleaner worker --job %s -- COMMAND"
-                .formatted(job.job())
-            : idle.howToResume());
+    details.append(idle.howToGetWorkers());
     return of(Cause.NO_WORKER, "no worker is running for job %s.%s", details);
+  }
+
+  /**
+   * Returns sentences, with a leading space, on how a Job gets workers. They depend on what has
+   * started the Job, if that is known, and otherwise on where they are shown.
+   *
+   * @param howToResume how to start the Job's run again, or an empty text if there is no such run
+   */
+  static String howToGetWorkers(JobSummary job, String howToResume, FrontEnd frontEnd) {
+    Optional<Installation> installation = Installation.of(job.spec());
+    if (installation.isPresent()) {
+      return " Its workers are pods of an overlay. To see why none is running, use: kubectl -n %s get jobs,pods -l app.kubernetes.io/component=worker. If their Kubernetes Job has ended or is gone, start it again with k8s-manifests/run-job."
+          .formatted(installation.get().namespace());
+    }
+    if (!howToResume.isEmpty()) {
+      return howToResume;
+    }
+    return switch (frontEnd) {
+      case COMPOSE ->
+          " To see why its workers have exited, use: docker compose logs worker. To start them, set the Job's variables and run: docker compose up -d worker";
+      case OVERLAY, NIGHTLY ->
+          " Check the pods of its workers, or start some as in \"Standing workers\" in docs/guides/deployment-recipes.md.";
+      case RUN, FILL, JAVA, PYTHON ->
+          " If you or a run have started workers, check their output. Otherwise start one with: gleaner worker --job %s -- COMMAND"
+              .formatted(job.job());
+    };
   }
 
   Standstill noWorkerFits(SortedMap<Long, String> reasons) {

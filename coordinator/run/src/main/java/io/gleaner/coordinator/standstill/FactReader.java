@@ -32,7 +32,8 @@ import java.util.function.Supplier;
  * open, and never repeats a request. Thread-safe.
  *
  * @param queue looks at the Job's queue
- * @param howToResume returns {@link Idle#howToResume} for a Job without workers
+ * @param howToResume returns a sentence, with a leading space, on how to start the run of a Job
+ *     without workers again; or an empty text if the Job has a run now, or never had one
  */
 public record FactReader(
     LedgerCalls ledger, Supplier<QueueState> queue, Function<JobSummary, String> howToResume) {
@@ -136,7 +137,12 @@ public record FactReader(
         !job.leader().isEmpty() && streams(it -> BlockedFiller.read(it, job)),
         lacksWorkers ? streams(it -> WaitingWorker.read(it, job.now())) : Optional.empty(),
         lacksWorkers ? lastToGiveUp() : Optional.empty(),
-        lacksWorkers ? howToResume.apply(job) : "");
+        lacksWorkers ? howToGetWorkers(job) : "");
+  }
+
+  private String howToGetWorkers(JobSummary job) {
+    return Explanations.howToGetWorkers(
+        job, howToResume.apply(job), ledger.retry().notices().frontEnd());
   }
 
   private Optional<WorkerReport> lastToGiveUp() {

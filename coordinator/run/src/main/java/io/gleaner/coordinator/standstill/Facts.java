@@ -48,8 +48,8 @@ public record Facts(JobSummary job, OptionalLong unchangedMillis, Waits waits, P
    * @param fillerBlocked whether the broker blocks the process that fills the Job
    * @param waitingWorker a worker that cannot join, because it cannot connect to the broker
    * @param gaveUp the report of the last worker that exited because of its configuration
-   * @param howToResume a sentence, with a leading space, on how to start the Job's run again; empty
-   *     if the Job has a run now, or never had one
+   * @param howToGetWorkers sentences, with a leading space, on how the Job gets workers; empty if
+   *     it has some
    */
   public record Idle(
       Starts starts,
@@ -58,5 +58,5 @@ public record Facts(JobSummary job, OptionalLong unchangedMillis, Waits waits, P
       boolean fillerBlocked,
       Optional<WaitingWorker> waitingWorker,
       Optional<WorkerReport> gaveUp,
-      String howToResume) {}
+      String howToGetWorkers) {}
 }

@@ -12,7 +12,7 @@ import java.util.OptionalLong;
  * Turns a series of summaries into {@link Facts}, and decides when to read more than a summary.
  * Times are in milliseconds on the observer's monotonic clock. Not thread-safe.
  */
-final class Observation {
+public final class Observation {
   /** A Job counts as moving, and costs no extra request, for this long after an item has ended. */
   private static final long MOVING_MILLIS = 3_000;
 
@@ -31,12 +31,12 @@ final class Observation {
   private long reportsReadTo = -1;
   private long pauseCountsUntil = Long.MIN_VALUE;
 
-  Observation(FactReader reader) {
+  public Observation(FactReader reader) {
     this.reader = reader;
   }
 
   /** Returns the facts that belong to the latest summary. Throws if the ledger does not answer. */
-  Facts next(JobSummary job, long now) {
+  public Facts next(JobSummary job, long now) {
     List<Object> current =
         List.of(job.done(), job.failed(), job.view(), job.unfinished() > 0, job.total() >= 0);
     if (!current.equals(progress)) {

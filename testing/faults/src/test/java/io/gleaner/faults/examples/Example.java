@@ -48,6 +48,8 @@ record Example(String where, String line) {
           Map.entry(Pattern.compile(" --ssh(-file)? | -S "), "SSH hosts: SshE2E"),
           Map.entry(Pattern.compile(" lookup\\.(sh|py)\\b"), "a web service: test_web_services.py"),
           Map.entry(Pattern.compile("\\b[Bb]ackfill\\b"), "a database: BackfillE2E"),
+          Map.entry(
+              Pattern.compile("\\bgleaner monitor\\b"), "runs until it is stopped: MonitorE2E"),
           Map.entry(Pattern.compile("^rabbitmqctl "), "an administrator's"));
 
   /** The lines of the shell blocks of a page, block by block. */

@@ -59,7 +59,7 @@ public record CliContext(
   private static final Pattern COMMAND = Pattern.compile("(?<![\\w./-])gleaner (?=[a-z])");
   private static final Pattern JOB_COMMAND =
       Pattern.compile(
-          "(?<![\\w./-])gleaner (?=(?:cancel|dead-letters|declare-dead|delete|logs|results|resume|retry|status|wait)\\b)");
+          "(?<![\\w./-])gleaner (?=(?:cancel|dead-letters|declare-dead|delete|doctor|logs|results|resume|retry|seal|status|suspend|wait)\\b)");
 
   /** Creates a context that finds applied objects on the servers. */
   public CliContext(Map<String, String> env, InputStream in, OutputStream out, PrintStream err) {
@@ -187,11 +187,15 @@ public record CliContext(
   /** Prints a message for the user on standard error. It is thread-safe. */
   @Override
   public void say(String sentence) {
-    sayVerbatim(
-        frontEnd()
-            .program(jobValues().overlayNamespace())
-            .map(it -> JOB_COMMAND.matcher(sentence).replaceAll(Matcher.quoteReplacement(it + " ")))
-            .orElseGet(() -> callable(sentence, PROGRAM)));
+    sayVerbatim(worded(sentence));
+  }
+
+  /** Returns a message whose suggested commands are written as this user has to type them. */
+  public String worded(String sentence) {
+    return frontEnd()
+        .program(jobValues().overlayNamespace())
+        .map(it -> JOB_COMMAND.matcher(sentence).replaceAll(Matcher.quoteReplacement(it + " ")))
+        .orElseGet(() -> callable(sentence, PROGRAM));
   }
 
   @Override

@@ -14,7 +14,6 @@ import io.gleaner.coordinator.service.objects.ObjectKey;
 import io.gleaner.coordinator.service.objects.StoredObject;
 import io.gleaner.coordinator.watch.page.OverviewReader;
 import io.gleaner.coordinator.watch.page.PageSource;
-import io.gleaner.coordinator.watch.page.PageSource.OfJob;
 import io.gleaner.endpoint.Endpoints;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.failure.Notices;
@@ -40,23 +39,27 @@ record ObjectsPage(
     return new InWords(object.name(), status(object), objects.describe(object), actions(object));
   }
 
-  private Everything everything() {
+  private Listing everything() {
     ObjectSelection all = ObjectSelection.parse(List.of("all"), LabelSelector.EVERYTHING);
-    List<Row> rows = new ArrayList<>();
+    List<Section> sections = new ArrayList<>();
     for (Kind kind : List.of(Kind.WORK_QUEUE_JOB, Kind.JOB, Kind.CRON_JOB)) {
       Table table = all.readIfThere(objects, kind).table(Instant.now());
       int columns = table.headers().size() - table.wide();
+      List<Row> rows = new ArrayList<>();
       for (List<String> cells : table.rows()) {
-        rows.add(
-            new Row(
-                kind.text(),
-                cells.get(0),
-                new ObjectKey(kind, cells.get(0)).toString(),
-                table.headers().subList(1, columns),
-                cells.subList(1, columns)));
+        String name = cells.get(0);
+        rows.add(new Row(name, new ObjectKey(kind, name).toString(), cells.subList(1, columns)));
+      }
+      if (!rows.isEmpty()) {
+        sections.add(new Section(kind.text() + "s", table.headers().subList(1, columns), rows, 0));
       }
     }
-    return new Everything(rows);
+    return new Listing(
+        "Jobs and CronJobs",
+        sections,
+        "Nothing was applied yet: gleaner apply -f FILE.",
+        /* hasFilter= */ false,
+        "");
   }
 
   private String status(StoredObject object) {

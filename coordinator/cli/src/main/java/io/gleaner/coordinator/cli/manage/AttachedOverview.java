@@ -13,6 +13,7 @@ import io.gleaner.failure.Notices;
 import io.gleaner.ledger.ResultPage;
 import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 
 /**
  * A read-only view of a Job. Its statistics come from the log of results, if that is on this
@@ -31,11 +32,24 @@ public final class AttachedOverview implements AutoCloseable {
 
   /** Opens the view. {@code notices} receives the explanations of lasting standstills. */
   public AttachedOverview(JobServers servers, String role, Notices notices) {
-    JobAttachment job = servers.attach(role);
-    session = job.session();
-    standstills = job.watchForStandstills(notices);
+    this(servers.attach(role), notices);
+  }
+
+  private AttachedOverview(JobAttachment job, Notices notices) {
+    this(job.session(), job.watchForStandstills(notices), job.servers()::collectedFiles);
+  }
+
+  /**
+   * Opens the view on a session and a started watch, and closes both with itself.
+   *
+   * @param filesOfUid finds the files into which the Job with a uid is collected
+   */
+  public AttachedOverview(
+      JobSession session, StandstillWatch standstills, Function<String, JobFiles> filesOfUid) {
+    this.session = session;
+    this.standstills = standstills;
     try {
-      JobFiles files = servers.collectedFiles(session.uid());
+      JobFiles files = filesOfUid.apply(session.uid());
       history = new JobHistory(files.itemNames(), files.earlier().kept());
       reader = new OverviewReader(session, OptionalLong::empty, this::history, files, standstills);
       kept = Results.follow(files, files.results());

@@ -5,18 +5,30 @@ import io.gleaner.coordinator.cli.context.CliContext;
 import io.gleaner.coordinator.cli.context.CommonOptions;
 import io.gleaner.coordinator.watch.page.PageServer;
 import io.gleaner.coordinator.watch.page.PageSource;
+import io.gleaner.disk.FileErrors;
 import io.gleaner.endpoint.Authority;
 import io.gleaner.notation.JobName;
+import java.io.IOException;
+import java.io.InputStream;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.UUID;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
 public final class PageOptions {
+  /** A key stands in a link and in an HTTP header, and must be too long to guess. */
+  private static final Pattern KEY = Pattern.compile("[\\w.~+/=-]{16,256}");
+
+  private static final int MAX_KEY_FILE_BYTES = 1_000;
+
   @Option(
       names = "--ui",
       description = "Serve a web page that shows live progress, and print its URL.")
@@ -34,17 +46,45 @@ public final class PageOptions {
   }
 
   /** Refuses an invalid address before anything is started. */
-  void check() {
+  public void check() {
     InetSocketAddress unused = address();
   }
 
   /** Starts serving the page, and prints its link. */
   public PageServer serve(PageSource source, CliContext context) {
-    PageServer server = PageServer.start(address(), key(context.env()), source);
-    if (!isUnpublished(context)) {
+    return serve(source, Optional.empty(), context);
+  }
+
+  /**
+   * Starts serving the page, and prints its link.
+   *
+   * @param givenKey a key from {@link #readKey}, which is a secret of the user's and is not printed
+   */
+  public PageServer serve(PageSource source, Optional<String> givenKey, CliContext context) {
+    PageServer server =
+        PageServer.start(address(), givenKey.orElseGet(() -> key(context.env())), source);
+    if (givenKey.isPresent()) {
+      context.say(
+          "watch it at %s, with the key of --ui-key-file in place of KEY."
+              .formatted(server.link("KEY")));
+    } else if (!isUnpublished(context)) {
       context.say("watch it at " + server.link());
     }
     return server;
+  }
+
+  /** Reads the file of {@code --ui-key-file}, or throws a configuration error. */
+  public static String readKey(Path file) {
+    try (InputStream in = Files.newInputStream(file)) {
+      String key = new String(in.readNBytes(MAX_KEY_FILE_BYTES), StandardCharsets.UTF_8).strip();
+      CommonOptions.require(
+          KEY.matcher(key).matches(),
+          "--ui-key-file %s must hold one line of 16 to 256 letters, digits or any of ._~+/=-. To make one, run: openssl rand -hex 16"
+              .formatted(file));
+      return key;
+    } catch (IOException e) {
+      throw FileErrors.opening(file, e);
+    }
   }
 
   /**

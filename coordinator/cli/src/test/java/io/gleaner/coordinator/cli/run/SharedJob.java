@@ -19,12 +19,12 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /** Runs commands and separate workers in this process, for the Job "j" on one Redis. */
-record SharedJob(Map<String, String> env) {
+public record SharedJob(Map<String, String> env) {
 
   /** What a command has printed, and its exit code. */
-  record Outcome(int code, String out, String err) {}
+  public record Outcome(int code, String out, String err) {}
 
-  static SharedJob on(InstalledRedis redis, Path state) {
+  public static SharedJob on(InstalledRedis redis, Path state) {
     String uri = redis.uri().toString();
     return new SharedJob(
         Map.of(
@@ -49,7 +49,7 @@ record SharedJob(Map<String, String> env) {
   }
 
   /** Runs a command line whose words have no spaces. */
-  Outcome gleaner(String line) {
+  public Outcome gleaner(String line) {
     return gleaner(line, InputStream.nullInputStream());
   }
 
@@ -63,7 +63,7 @@ record SharedJob(Map<String, String> env) {
         code, out.toString(StandardCharsets.UTF_8), err.toString(StandardCharsets.UTF_8));
   }
 
-  Outcome worker(String... words) {
+  public Outcome worker(String... words) {
     return worker(new StringWriter(), words);
   }
 

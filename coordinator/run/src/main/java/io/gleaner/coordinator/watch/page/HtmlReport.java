@@ -87,6 +87,8 @@ public final class HtmlReport {
     json.put("kept", counts.kept()).putPOJO("keptItems", picture.kept());
     json.put("paused", job.pausedMillis()).put("standstill", picture.standstill());
     json.put("elapsed", orNull(picture.elapsed())).put("left", orNull(picture.left()));
+    boolean haveEnded = counts.done() - counts.kept() + job.failed() > 0;
+    json.put("untimed", haveEnded && picture.durations().count() == 0);
     json.put("perSecond", picture.perSecond().orElse(0));
   }
 

@@ -98,11 +98,16 @@ public final class PageServer implements AutoCloseable {
 
   /** Returns the URL for the user to open, which contains the key. */
   public String link() {
+    return link(key);
+  }
+
+  /** Returns the URL with another text in place of the key. */
+  public String link(String shownKey) {
     InetSocketAddress address = server.getAddress();
     // A server that listens on all addresses can be reached as localhost.
     boolean any = address.getAddress().isAnyLocalAddress();
     String host = any ? "localhost" : address.getAddress().getHostAddress();
-    return "http://%s/#key=%s".formatted(new Authority.Host(host, address.getPort()), key);
+    return "http://%s/#key=%s".formatted(new Authority.Host(host, address.getPort()), shownKey);
   }
 
   private void answer(HttpExchange exchange) {

@@ -62,11 +62,25 @@ public interface PageSource {
   /** The view of an object that is shown only as text. The status is a single word. */
   record InWords(String name, String status, String text, List<String> actions) implements Sight {}
 
-  record Everything(List<Row> objects) implements Sight {}
+  /**
+   * A list of Jobs or other objects.
+   *
+   * @param whenEmpty the sentence that is shown if there are no sections
+   * @param hasFilter whether {@link #look} takes a question mark and a part of a name as a location
+   * @param problem sentences about an outage of the servers, or an empty text
+   */
+  record Listing(
+      String title, List<Section> sections, String whenEmpty, boolean hasFilter, String problem)
+      implements Sight {}
 
   /**
-   * An object in the list. {@code at} is its location for {@link #look}, and {@code columns} are
-   * the upper-case headings of its cells.
+   * One table of a list.
+   *
+   * @param columns the upper-case headings of the rows' cells
+   * @param omitted how many further rows are left out
    */
-  record Row(String kind, String name, String at, List<String> columns, List<String> cells) {}
+  record Section(String heading, List<String> columns, List<Row> rows, int omitted) {}
+
+  /** An object in a list. {@code at} is its location for {@link #look}. */
+  record Row(String name, String at, List<String> cells) {}
 }

@@ -3,6 +3,7 @@ package io.gleaner.coordinator.watch.progress;
 import io.gleaner.coordinator.standstill.Cause;
 import io.gleaner.coordinator.standstill.WatchedJob;
 import io.gleaner.ledger.JobSummary;
+import io.gleaner.ledger.Phase;
 import io.gleaner.metrics.MetricFamily;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -12,6 +13,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.ToDoubleFunction;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Renders the metrics of Jobs for Prometheus. It remembers earlier scrapes, to work out waiting
@@ -20,7 +22,13 @@ import java.util.stream.Collectors;
 public final class JobMetrics {
   private final Map<String, WaitingTime> waiting = new HashMap<>();
 
-  public synchronized String text(Collection<WatchedJob> jobs) {
+  /** Renders all metrics of these Jobs. */
+  public String text(Collection<WatchedJob> jobs) {
+    return text(jobs, List.of());
+  }
+
+  /** Renders all metrics of {@code jobs}, and those metrics of {@code others} that figures give. */
+  public synchronized String text(Collection<WatchedJob> jobs, Collection<JobFigures> others) {
     waiting
         .keySet()
         .retainAll(jobs.stream().map(it -> it.summary().uid()).collect(Collectors.toSet()));
@@ -32,7 +40,47 @@ public final class JobMetrics {
     }
     List<MetricFamily<JobSummary>> families = new ArrayList<>(families());
     families.add(standstill(causes));
-    return MetricFamily.text(families, "job_name", byName);
+    Map<String, JobFigures> figures = new HashMap<>();
+    others.forEach(job -> figures.put(job.name(), job));
+    byName.forEach((name, job) -> figures.put(name, JobFigures.of(job)));
+    return MetricFamily.text(familiesOfFigures(byName), "job_name", figures)
+        + MetricFamily.text(families, "job_name", byName);
+  }
+
+  private static List<MetricFamily<JobFigures>> familiesOfFigures(
+      Map<String, JobSummary> summaries) {
+    Map<String, ToDoubleFunction<JobFigures>> phases = new HashMap<>();
+    for (Phase phase : Phase.values()) {
+      phases.put(phase.text(), job -> job.phase() == phase ? 1 : 0);
+    }
+    return List.of(
+        new MetricFamily<>(
+            "gleaner_job_phase", "1 for the Job's phase, and 0 for the others.", "phase", phases),
+        new MetricFamily<>(
+            "gleaner_job_end_timestamp_seconds",
+            "When the Job ended, in seconds since the epoch; absent until then.",
+            job -> job.endedAt() == 0 ? Double.NaN : job.endedAt() / 1_000.0),
+        new MetricFamily<>(
+            "gleaner_job_items_open",
+            "Items that are waiting or running.",
+            job -> openItems(job, summaries.get(job.name()))),
+        new MetricFamily<>(
+            "gleaner_job_items",
+            "The number of items; absent until the Job is sealed.",
+            job -> job.total() < 0 ? Double.NaN : job.total()),
+        new MetricFamily<>(
+            "gleaner_job_items_done_total", "Items that are done.", JobFigures::done),
+        new MetricFamily<>(
+            "gleaner_job_items_failed",
+            "Items that failed for good; fewer after a retry.",
+            JobFigures::failed));
+  }
+
+  private static long openItems(JobFigures job, @Nullable JobSummary summary) {
+    if (summary != null) {
+      return summary.waiting() + summary.running();
+    }
+    return job.phase().terminal() ? 0 : Math.max(0, job.total() - job.done() - job.failed());
   }
 
   private static MetricFamily<JobSummary> standstill(Map<String, Cause> causes) {
@@ -51,25 +99,11 @@ public final class JobMetrics {
   private List<MetricFamily<JobSummary>> families() {
     return List.of(
         new MetricFamily<>(
-            "gleaner_job_items_open",
-            "Items that are waiting or running.",
-            job -> job.waiting() + job.running()),
-        new MetricFamily<>(
             "gleaner_job_oldest_item_age_seconds",
             "How long the next item to start has been waiting.",
             job -> waiting.computeIfAbsent(job.uid(), first -> new WaitingTime()).seconds(job)),
         new MetricFamily<>(
             "gleaner_job_items_running", "Items that workers run now.", JobSummary::running),
-        new MetricFamily<>(
-            "gleaner_job_items",
-            "The number of items; absent until the Job is sealed.",
-            job -> job.total() < 0 ? Double.NaN : job.total()),
-        new MetricFamily<>(
-            "gleaner_job_items_done_total", "Items that are done.", JobSummary::done),
-        new MetricFamily<>(
-            "gleaner_job_items_failed",
-            "Items that failed for good; fewer after a retry.",
-            JobSummary::failed),
         new MetricFamily<>(
             "gleaner_job_attempts_failed_total",
             "Attempts that failed, or were lost, and are followed by another.",

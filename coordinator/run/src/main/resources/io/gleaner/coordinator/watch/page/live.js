@@ -2,15 +2,19 @@
 // Keeps the picture up to date, and does what its buttons say. The link's last part is the key: no other site has it, nor sends it.
 
 const KEY = 'gleaner-key';
-if (/^#key=/.test(location.hash)) {
+function takeKey() {
+  if (!/^#key=/.test(location.hash)) return;
   localStorage.setItem(KEY, location.hash.slice(5));
   history.replaceState(null, '', '#');
 }
+takeKey();
 const client = crypto.getRandomValues(new Uint32Array(1))[0].toString(36);
 let failedVersion = '';
 let seen = 0;
 let timer;
 let turns = 0;
+/** What the last button has done, which stays on the page long enough to be read. */
+let outcome = {sentence: '', until: 0};
 
 async function ask(path, options = {}) {
   const answer = await fetch(path, {
@@ -25,13 +29,17 @@ const say = sentence => { if ($('notice').textContent !== sentence) $('notice').
 async function look() {
   clearTimeout(timer);
   const turn = ++turns;
-  const at = location.hash.slice(1);
+  // The location of a filtered list is a question mark and the filter's text.
+  const filter = location.hash.startsWith('#?') ? new URLSearchParams(location.hash.slice(2)).get('name') ?? '' : '';
+  const at = location.hash.startsWith('#?') ? '?' + filter : location.hash.slice(1);
   let pause = document.hidden ? 5000 : 1000;
   try {
     const answer = await ask(`api/look?${new URLSearchParams({at, client, failed: failedVersion})}`);
     if (turn !== turns) return;
-    if (answer.objects) {
-      showObjects(answer.objects);
+    $('search').hidden = !answer.hasFilter;
+    if (answer.sections) {
+      if ($('filter').value !== filter) $('filter').value = filter;
+      showList(answer);
     } else if (answer.job) {
       failedVersion = answer.failures.version;
       $('objects').hidden = true;
@@ -42,7 +50,7 @@ async function look() {
     }
     seen = Date.now();
     $('actions').inert = false;
-    say(answer.last ? 'This run has ended, and this is its final state.' : '');
+    say(answer.last ? 'This run has ended, and this is its final state.' : answer.problem || (Date.now() < outcome.until ? outcome.sentence : ''));
   } catch (e) {
     if (turn !== turns) return;
     pause = 2000;
@@ -103,34 +111,41 @@ async function act(action, job) {
     const {said, gone} = await ask('api/act', {method: 'POST', body: JSON.stringify(body)});
     if (gone) location.hash = '';
     await look();
-    if (said) say(said);
+    sayOutcome(said);
   } catch (e) {
-    say(e.message);
+    sayOutcome(e.message);
   }
 }
 
-/** All that was applied. */
-function showObjects(objects) {
+function sayOutcome(sentence) {
+  outcome = {sentence, until: Date.now() + 2000 + 60 * sentence.length};
+  if (sentence) say(sentence);
+}
+
+/** Shows all Jobs on the servers, or all that was applied. */
+function showList({title, sections, whenEmpty}) {
   const row = cells => element('tr', {}, ...cells);
   const cell = content => element('td', {}, content);
   $('picture').hidden = true;
   $('objects').hidden = false;
-  $('job').textContent = 'Jobs and CronJobs';
+  $('job').textContent = title;
   $('status').textContent = '';
   $('status').className = '';
   $('actions').replaceChildren();
   $('actions').dataset.key = '';
   document.title = 'Gleaner';
-  const kinds = [...new Set(objects.map(object => object.kind))];
-  const key = JSON.stringify(objects);
-  if ($('objects').dataset.key === key) return;
+  const key = JSON.stringify([sections, whenEmpty]);
+  // Replacing a link would swallow a click on it, and take the focus away.
+  if ($('objects').dataset.key === key || $('objects').querySelector('a:active')) return;
   $('objects').dataset.key = key;
-  $('objects').replaceChildren(...kinds.map(kind => {
-    const some = objects.filter(object => object.kind === kind);
-    return element('section', {className: 'card'}, element('h2', {textContent: kind + 's'}), element('table', {},
-      element('thead', {}, row(['NAME', ...some[0].columns].map(name => element('th', {scope: 'col', textContent: name[0] + name.slice(1).toLowerCase()})))),
-      element('tbody', {}, ...some.map(object => row([cell(element('a', {href: '#' + object.at, textContent: object.name})), ...object.cells.map(text => cell(text === '<none>' ? '–' : text))])))));
-  }), ...objects.length ? [] : [element('p', {className: 'card none', textContent: 'Nothing was applied yet: gleaner apply -f FILE.'})]);
+  const focused = $('objects').querySelector('a:focus')?.hash;
+  $('objects').replaceChildren(...sections.map(({heading, columns, rows, omitted}) =>
+    element('section', {className: 'card'}, element('h2', {textContent: heading}), element('table', {},
+      element('thead', {}, row(['NAME', ...columns].map(name => element('th', {scope: 'col', textContent: name[0] + name.slice(1).toLowerCase()})))),
+      element('tbody', {}, ...rows.map(object => row([cell(element('a', {href: '#' + object.at, textContent: object.name})), ...object.cells.map(text => cell(text === '<none>' ? '–' : text))])))),
+    omitted ? element('p', {className: 'none', textContent: `and ${number(omitted)} more, which the filter finds`}) : '')),
+  ...sections.length ? [] : [element('p', {className: 'card none', textContent: whenEmpty})]);
+  [...$('objects').querySelectorAll('a')].find(link => link.hash === focused)?.focus({preventScroll: true});
 }
 
 /** An object that has no items, as gleaner describe shows it. */
@@ -177,8 +192,14 @@ async function followLog(index) {
 openLog = followLog;
 $('reading').textContent = 'Point at a block, or use the arrow keys, to see what it is. Click it, or press Enter, to open its log.';
 $('no').addEventListener('click', () => $('ask').close());
+$('filter').addEventListener('input', () => {
+  history.replaceState(null, '', $('filter').value ? '#?' + new URLSearchParams({name: $('filter').value}) : '#');
+  look();
+});
 addEventListener('hashchange', () => {
+  takeKey();
   failedVersion = '';
+  outcome.until = 0;
   look();
 });
 document.addEventListener('visibilitychange', () => document.hidden || look());

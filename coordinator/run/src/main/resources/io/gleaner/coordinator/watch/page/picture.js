@@ -77,6 +77,7 @@ function show(picture) {
   showWorkers(picture);
   showUsage(picture);
   showKept(picture);
+  hideEmptyPlots(picture);
   $('picture').hidden = false;
   $('picture').className = picture.over ? 'over' : '';
   $('crew').hidden = picture.over;
@@ -221,9 +222,8 @@ function showUsage({usage}) {
 }
 
 /** Lists the items whose results come from earlier versions of the list. The timeline leaves them out. */
-function showKept({kept, keptItems, over, lanes}) {
+function showKept({kept, keptItems}) {
   $('kept').hidden = kept === 0;
-  for (const id of ['course', 'lanes']) $(id).closest('section').hidden = over && kept > 0 && !lanes.length;
   // Replacing a button would take the focus away.
   const key = JSON.stringify([kept, keptItems]);
   if ($('kept').dataset.key === key) return;
@@ -233,6 +233,14 @@ function showKept({kept, keptItems, over, lanes}) {
     element('td', {}, logLink(item.index, itemName(item.index, 1, item.name))),
     element('td', {textContent: clock(item.endedAt)}),
     element('td', {textContent: duration(item.durationMillis)}))));
+}
+
+/** Timings come from the results, so there are none if nothing ran, or if the results are not collected on this machine. */
+function hideEmptyPlots({kept, over, lanes, untimed}) {
+  const nothingRan = over && kept > 0 && !lanes.length;
+  $('course').closest('section').hidden = nothingRan || untimed;
+  $('durations').closest('section').hidden = untimed;
+  $('lanes').closest('section').hidden = nothingRan || (untimed && !lanes.length);
 }
 
 /** What depends on the width of the page and on its colours. */

@@ -85,6 +85,8 @@ class JobMetricsTest {
     Set<String> known = names(text(job(1, 0, 0, 0)));
     // Missing until the Job is sealed.
     known.add("gleaner_job_items");
+    // Missing until the Job has ended.
+    known.add("gleaner_job_end_timestamp_seconds");
     Set<String> told = names(Files.readString(DOCS.resolve("guides/watching.md")));
     assertThat(told.stream().filter(name -> name.startsWith("gleaner_job_")))
         .containsExactlyInAnyOrderElementsOf(known);

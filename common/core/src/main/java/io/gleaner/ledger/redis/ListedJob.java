@@ -1,0 +1,71 @@
+package io.gleaner.ledger.redis;
+
+import io.gleaner.failure.GleanerException;
+import io.gleaner.item.Bytes;
+import io.gleaner.ledger.LedgerSpec;
+import io.gleaner.ledger.Phase;
+import io.lettuce.core.KeyValue;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+
+/**
+ * What a list of all Jobs shows about one of them. It is read with plain commands, which cost Redis
+ * far less than a summary. The commands are not atomic, so the counts of a running Job may
+ * disagree.
+ *
+ * @param spec empty if another version of Gleaner has stored the Job, or if the spec is damaged
+ * @param reason why the Job has failed; otherwise empty
+ * @param failed the number of dead letters
+ * @param createdAt see {@link io.gleaner.ledger.JobSummary#createdAt}
+ * @param endedAt see {@link io.gleaner.ledger.JobSummary#endedAt}
+ */
+public record ListedJob(
+    StoredJob stored,
+    Optional<LedgerSpec> spec,
+    String reason,
+    long failed,
+    long createdAt,
+    long endedAt) {
+  private static final byte[][] FIELDS =
+      Stream.of("spec", "reason", "createdAt", "endedAt")
+          .map(name -> Bytes.utf8(name).array())
+          .toArray(byte[][]::new);
+
+  /** Reads a Job from the node that holds its keys; empty if there is none. */
+  static CompletableFuture<Optional<ListedJob>> read(Connection connection, JobKeys keys) {
+    CompletableFuture<Optional<StoredJob>> stored = StoredJob.read(connection, keys);
+    CompletableFuture<List<KeyValue<byte[], byte[]>>> fields =
+        connection.command(redis -> redis.hmget(keys.named("job"), FIELDS));
+    CompletableFuture<Long> failed = connection.command(redis -> redis.hlen(keys.named("dead")));
+    return CompletableFuture.allOf(stored, fields, failed)
+        .thenApply(all -> stored.join().map(job -> of(job, fields.join(), failed.join())));
+  }
+
+  private static ListedJob of(StoredJob job, List<KeyValue<byte[], byte[]>> fields, long failed) {
+    long endedAt = StoredJob.number(text(fields.get(3))).orElse(0);
+    // As in lifecycle.lua, a time from before the Job was reopened does not count.
+    boolean hasEndTime = job.phase() != Phase.ACTIVE && endedAt >= job.openedAt();
+    return new ListedJob(
+        job,
+        job.isOlder() || job.isNewer() ? Optional.empty() : spec(fields.get(0)),
+        text(fields.get(1)),
+        failed,
+        StoredJob.number(text(fields.get(2))).orElse(job.openedAt()),
+        hasEndTime ? endedAt : 0);
+  }
+
+  private static Optional<LedgerSpec> spec(KeyValue<byte[], byte[]> field) {
+    try {
+      return field.optional().map(LedgerBlobs::spec);
+    } catch (GleanerException e) {
+      // One damaged Job must not hide the others.
+      return Optional.empty();
+    }
+  }
+
+  private static String text(KeyValue<byte[], byte[]> field) {
+    return field.hasValue() ? Bytes.wrap(field.getValue()).text() : "";
+  }
+}

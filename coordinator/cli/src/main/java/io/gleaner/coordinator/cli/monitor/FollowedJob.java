@@ -1,0 +1,71 @@
+package io.gleaner.coordinator.cli.monitor;
+
+import io.gleaner.coordinator.job.session.LaterRound;
+import io.gleaner.coordinator.job.session.LedgerCalls;
+import io.gleaner.coordinator.standstill.Diagnosis;
+import io.gleaner.coordinator.standstill.FactReader;
+import io.gleaner.coordinator.standstill.Observation;
+import io.gleaner.coordinator.standstill.QueueState;
+import io.gleaner.coordinator.standstill.WatchedJob;
+import io.gleaner.coordinator.submitted.SharedServers;
+import io.gleaner.coordinator.watch.statistics.RateMeter;
+import io.gleaner.failure.Notices;
+import io.gleaner.ledger.JobSummary;
+import java.util.Optional;
+import java.util.OptionalDouble;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+
+/** Reads one Job again and again, to learn its speed and why it stands still. Not thread-safe. */
+final class FollowedJob implements AutoCloseable {
+  private final LedgerCalls ledger;
+  private final String uid;
+  private final Observation observation;
+  private final RateMeter rate = new RateMeter();
+  private JobSummary latest;
+
+  /**
+   * Prepares to follow a Job that has just been read.
+   *
+   * @param queue looks at the queue of the Job that a summary describes
+   */
+  FollowedJob(
+      SharedServers servers,
+      JobSummary job,
+      Function<JobSummary, QueueState> queue,
+      Notices notices) {
+    latest = job;
+    uid = job.uid();
+    ledger = servers.ledger(job.job(), uid, Monitor.noRetry(notices));
+    observation = new Observation(new FactReader(ledger, () -> queue.apply(latest), found -> ""));
+  }
+
+  /** Returns the Job's state, or nothing if it has been deleted or replaced. */
+  Optional<MonitoredJob> read() {
+    return ledger.reading().summary().filter(job -> job.uid().equals(uid)).map(this::describe);
+  }
+
+  private MonitoredJob describe(JobSummary job) {
+    latest = job;
+    Optional<LaterRound> round = ledger.askOnce(it -> LaterRound.read(it.streams(), job));
+    if (round.isPresent()) {
+      return MonitoredJob.of(
+          new WatchedJob(round.get().applyTo(job), Diagnosis.of(job, round.get())),
+          OptionalDouble.empty());
+    }
+    long now = TimeUnit.NANOSECONDS.toMillis(System.nanoTime());
+    return MonitoredJob.of(
+        new WatchedJob(job, Diagnosis.of(observation.next(job, now))),
+        rate.update(now, job.done() + job.failed()));
+  }
+
+  /** Returns whether the Job had ended, and nobody held an item, when it was last read. */
+  boolean isOver() {
+    return latest.view().isOver();
+  }
+
+  @Override
+  public void close() {
+    ledger.close();
+  }
+}

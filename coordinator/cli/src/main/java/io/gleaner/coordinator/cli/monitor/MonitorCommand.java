@@ -1,0 +1,71 @@
+package io.gleaner.coordinator.cli.monitor;
+
+import io.gleaner.coordinator.cli.context.CommonOptions;
+import io.gleaner.coordinator.cli.context.Interruption;
+import io.gleaner.coordinator.cli.options.PageOptions;
+import io.gleaner.coordinator.concurrent.StopSignal;
+import io.gleaner.coordinator.submitted.SharedServers;
+import io.gleaner.coordinator.watch.page.PageServer;
+import io.gleaner.endpoint.Endpoints;
+import io.gleaner.metrics.MetricsServer;
+import io.gleaner.settings.MetricsOptions;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+@Command(
+    name = "monitor",
+    description = {
+      "Serve the web page and the metrics of all Jobs on the servers.",
+      "It runs until it is interrupted, collects no results, and outlasts an outage of the servers. Without --ui or --metrics, it serves the page. The Redis user needs SCAN, and in a cluster also CLUSTER NODES."
+    },
+    footer = {
+      "  gleaner monitor",
+      "  gleaner monitor --ui --metrics 9464",
+    })
+public final class MonitorCommand extends CommonOptions implements Runnable {
+  private static final Duration LONGEST_STOP = Duration.ofSeconds(4);
+
+  @Mixin private final MetricsOptions metrics = new MetricsOptions();
+  @Mixin private final PageOptions page = new PageOptions();
+
+  @Option(
+      names = "--ui-key-file",
+      paramLabel = "FILE",
+      description =
+          "Read the page's key from FILE: at least 16 letters, digits or any of ._~+/=-. The monitor then writes no file, and does not print the key. Default: a key in the state folder.")
+  private @Nullable Path keyFile;
+
+  @Override
+  public void run() {
+    Endpoints endpoints =
+        endpoints()
+            .orElseThrow(
+                refusal(
+                    "The monitor needs configured servers: give --broker and --ledger, or set GLEANER_BROKER and GLEANER_LEDGER."));
+    page.check();
+    Optional<String> key = Optional.ofNullable(keyFile).map(PageOptions::readKey);
+    boolean servesPage = page.wanted() || key.isPresent() || !metrics.given();
+    StopSignal stop =
+        Interruption.listen(context, LONGEST_STOP, () -> "the monitor has stopped.").quietly().stop;
+    MonitorMetrics text = new MonitorMetrics();
+    try (SharedServers servers = new SharedServers(endpoints, "monitor");
+        Monitor monitor = new Monitor(servers, context)) {
+      monitor.start();
+      try (MetricsServer answering =
+              metrics.serve(() -> text.of(monitor.snapshot(), System.currentTimeMillis()));
+          MonitorPage source = new MonitorPage(monitor, servers, context);
+          PageServer serving = servesPage ? page.serve(source, key, context) : null) {
+        context.say("the monitor runs until it is stopped. No Job depends on it.");
+        while (stop.pause(Monitor.INTERVAL)) {
+          monitor.refresh();
+          source.closeLeftPages();
+        }
+      }
+    }
+  }
+}

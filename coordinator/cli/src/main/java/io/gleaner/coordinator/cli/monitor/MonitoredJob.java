@@ -1,0 +1,131 @@
+package io.gleaner.coordinator.cli.monitor;
+
+import io.gleaner.coordinator.job.description.JobParameters;
+import io.gleaner.coordinator.job.session.LastSeen;
+import io.gleaner.coordinator.standstill.Cause;
+import io.gleaner.coordinator.standstill.WatchedJob;
+import io.gleaner.coordinator.terminal.Texts;
+import io.gleaner.coordinator.watch.progress.JobFigures;
+import io.gleaner.ledger.JobSummary;
+import io.gleaner.ledger.JobView;
+import io.gleaner.ledger.LedgerSpec;
+import io.gleaner.ledger.Phase;
+import io.gleaner.ledger.redis.ListedJob;
+import io.gleaner.ledger.redis.StoredJob;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.OptionalDouble;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One Job as the monitor has last seen it.
+ *
+ * @param status one word, such as Running or Failed
+ * @param reason why the Job has failed; otherwise empty
+ * @param kept how many done items an update has left out of the Job's own counts
+ * @param createdAt when the Job was created, in milliseconds since the epoch
+ * @param perSecond how many items have recently ended each second, if that is known
+ * @param watched the Job's summary and standstill, if the monitor follows it
+ * @param isOtherVersion whether the Job is stored in a format that this version does not use
+ */
+record MonitoredJob(
+    JobFigures figures,
+    String status,
+    String reason,
+    long kept,
+    long createdAt,
+    OptionalDouble perSecond,
+    Optional<WatchedJob> watched,
+    boolean isOtherVersion) {
+  /** These causes end by themselves or by the user's own next step, so they raise no alarm. */
+  private static final Set<Cause> HARMLESS = Set.of(Cause.SUSPENDED, Cause.NOT_SEALED);
+
+  static MonitoredJob of(String name, ListedJob job) {
+    StoredJob stored = job.stored();
+    return new MonitoredJob(
+        new JobFigures(
+            name,
+            Objects.requireNonNullElse(stored.phase(), Phase.ACTIVE),
+            stored.total(),
+            stored.done(),
+            job.failed(),
+            job.endedAt()),
+        LastSeen.of(stored, stored.attended() ? "Running" : LastSeen.INTERRUPTED).status(),
+        job.reason(),
+        job.spec().map(LedgerSpec::keptItems).orElse(0L),
+        job.createdAt(),
+        OptionalDouble.empty(),
+        Optional.empty(),
+        stored.isOlder() || stored.isNewer());
+  }
+
+  static MonitoredJob of(WatchedJob watched, OptionalDouble perSecond) {
+    JobSummary job = watched.summary();
+    return new MonitoredJob(
+        JobFigures.of(job),
+        statusOf(job),
+        job.view().reason(),
+        job.spec().keptItems(),
+        job.createdAt(),
+        perSecond,
+        Optional.of(watched),
+        /* isOtherVersion= */ false);
+  }
+
+  /** Returns the word for a Job's state. A filled Job needs no run, and only waits for workers. */
+  static String statusOf(JobSummary job) {
+    String status = job.view().draining() ? "Finishing" : Texts.status(job);
+    boolean isFilled = job.total() >= 0 && !JobParameters.namesWork(job.spec());
+    return isFilled && status.equals(LastSeen.INTERRUPTED) ? "Waiting" : status;
+  }
+
+  String name() {
+    return figures.name();
+  }
+
+  boolean ended() {
+    return figures.phase().terminal();
+  }
+
+  /** Returns when the Job ended, or when it was created if it is open or its end is unknown. */
+  long changedAt() {
+    return Math.max(createdAt, figures.endedAt());
+  }
+
+  Optional<Cause> standstill() {
+    return watched.flatMap(WatchedJob::standstill).map(it -> it.cause());
+  }
+
+  boolean hasFailures() {
+    return figures.phase() == Phase.FAILED || figures.failed() > 0;
+  }
+
+  boolean needsAttention() {
+    return (hasFailures() && !reason.equals(JobView.CANCELLED))
+        || standstill().filter(cause -> !HARMLESS.contains(cause)).isPresent();
+  }
+
+  /**
+   * Supplies the time of the end for a Job that a process of 0.6.0 has ended, which stores none. It
+   * is the time at which the monitor first saw that end.
+   *
+   * @param before the Job of this name as it was last seen
+   */
+  MonitoredJob following(@Nullable MonitoredJob before, long now) {
+    if (!ended() || figures.endedAt() > 0 || before == null) {
+      return this;
+    }
+    boolean wasEnded = before.ended() && before.createdAt == createdAt;
+    JobFigures timed =
+        new JobFigures(
+            name(),
+            figures.phase(),
+            figures.total(),
+            figures.done(),
+            figures.failed(),
+            wasEnded ? before.figures.endedAt() : now);
+    return new MonitoredJob(
+        timed, status, reason, kept, createdAt, perSecond, watched, isOtherVersion);
+  }
+}

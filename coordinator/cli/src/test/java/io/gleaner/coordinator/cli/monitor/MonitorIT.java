@@ -1,0 +1,233 @@
+package io.gleaner.coordinator.cli.monitor;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.gleaner.api.Gleaner;
+import io.gleaner.api.GleanerClient;
+import io.gleaner.api.Job;
+import io.gleaner.coordinator.cli.context.CliContext;
+import io.gleaner.coordinator.cli.run.SharedJob;
+import io.gleaner.coordinator.cli.run.SharedJob.Outcome;
+import io.gleaner.coordinator.submitted.SharedServers;
+import io.gleaner.coordinator.watch.page.PageSource.Listing;
+import io.gleaner.coordinator.watch.page.PageSource.OfJob;
+import io.gleaner.coordinator.watch.page.PageSource.Row;
+import io.gleaner.coordinator.watch.page.PageSource.Section;
+import io.gleaner.endpoint.Endpoints;
+import io.gleaner.ledger.redis.InstalledRedis;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The monitor on a real Redis, which is also the queue. The test starts each round itself. */
+@Timeout(120)
+class MonitorIT {
+  @TempDir private Path home;
+  private final InstalledRedis redis = InstalledRedis.start();
+  private final ByteArrayOutputStream said = new ByteArrayOutputStream();
+  private SharedJob job;
+  private SharedServers servers;
+  private Monitor monitor;
+  private MonitorPage page;
+
+  @BeforeEach
+  void open() {
+    job = SharedJob.on(redis, home.resolve("user"));
+    Map<String, String> env = SharedJob.on(redis, home.resolve("monitor")).env();
+    CliContext context =
+        new CliContext(
+            env,
+            InputStream.nullInputStream(),
+            OutputStream.nullOutputStream(),
+            new PrintStream(said, true, StandardCharsets.UTF_8));
+    servers = new SharedServers(Endpoints.find(Map.of(), env).orElseThrow(), "monitor");
+    monitor = new Monitor(servers, context);
+    page = new MonitorPage(monitor, servers, context);
+  }
+
+  @AfterEach
+  void close() {
+    try (redis) {
+      page.close();
+      monitor.close();
+      servers.close();
+    }
+  }
+
+  @Test
+  void aFailedFillIsListedReadAndRetriedWithoutAnyFileOrCollectedResult() {
+    failAtLastItem();
+    assertThat(job.gleaner("fill --job other ::: x").code()).isZero();
+    String writes = writes();
+    monitor.start();
+
+    assertThat(list("").sections()).extracting(Section::heading).startsWith("Need attention (1)");
+    assertThat(row("j").cells()).startsWith("Failed (FailedItems)", "1 of 2 (50 %)", "<none>", "1");
+    assertThat(list("?OTH").sections())
+        .flatExtracting(Section::rows)
+        .extracting(Row::name)
+        .containsExactly("other");
+    assertThat(metrics())
+        .contains(
+            "gleaner_job_phase{job_name=\"j\",phase=\"Failed\"} 1.0",
+            "gleaner_job_items_failed{job_name=\"j\"} 1.0",
+            "gleaner_job_end_timestamp_seconds{job_name=\"j\"}",
+            "gleaner_job_items_open{job_name=\"other\"} 1.0");
+    OfJob shown = (OfJob) page.look("j");
+    assertThat(shown.actions()).containsExactly("retry");
+    assertThat(shown.picture().failed().items().get(0).errorTail()).contains("no b");
+    assertThat(page.log("j", 2)).anyMatch(line -> line.contains("no b"));
+    assertThat(writes()).isEqualTo(writes);
+
+    assertThat(page.act("j", "retry", -1)).contains("1 item put back");
+    assertThat(servers.read("j").orElseThrow().leader()).isEmpty();
+    monitor.refresh();
+    assertThat(row("j").cells()).startsWith("Waiting");
+    assertThat(job.worker("--", "echo").code()).isZero();
+    monitor.refresh();
+    assertThat(row("j").cells()).startsWith("Complete", "2 of 2 (100 %)");
+    assertThat(servers.read("j").orElseThrow().resultsFrom()).isZero();
+    assertThat(home.resolve("monitor")).doesNotExist();
+  }
+
+  @Test
+  void aSubmittedJobIsSuspendedResumedAndForgottenOnceDeleted() {
+    try (GleanerClient client = Gleaner.connect(redis.uri(), redis.uri())) {
+      Job submitted = client.job("j").items(List.of("a")).submit();
+      monitor.start();
+      page.act("j", "suspend", -1);
+      monitor.refresh();
+      assertThat(row("j").cells()).startsWith("Suspended");
+      page.act("j", "resume", -1);
+      awaitRounds(() -> assertThat(row("j").cells()).startsWith("Waiting").endsWith("NoWorker"));
+      assertThat(metrics())
+          .contains("gleaner_job_standstill{cause=\"NoWorker\",job_name=\"j\"} 1.0");
+
+      submitted.delete();
+      monitor.refresh();
+      assertThat(list("").sections()).isEmpty();
+      assertThatThrownBy(() -> page.look("j")).hasMessageContaining("There is no job j");
+    }
+  }
+
+  @Test
+  void anOutageIsShownAndOutlasted() {
+    failAtLastItem();
+    redis.kill();
+    monitor.start();
+    assertThat(list("").problem()).contains("cannot be reached");
+    redis.startAgain();
+    awaitRounds(() -> assertThat(list("").problem()).isEmpty());
+    assertThat(page.look("j")).isInstanceOf(OfJob.class);
+
+    redis.kill();
+    monitor.refresh();
+    assertThat(list("").problem()).contains("Redis", "This list is");
+    assertThat(metrics())
+        .contains(
+            "gleaner_monitor_server_up{server=\"ledger\"} 0.0",
+            "gleaner_job_phase{job_name=\"j\",phase=\"Failed\"} 1.0");
+    assertThatThrownBy(() -> page.look("j")).hasMessageContaining("Redis");
+    assertThatThrownBy(() -> page.act("j", "retry", -1)).hasMessageContaining("Redis");
+
+    redis.startAgain();
+    awaitRounds(() -> assertThat(metrics()).contains("{server=\"ledger\"} 1.0"));
+    assertThat(page.look("j")).isInstanceOf(OfJob.class);
+    assertThat(said.toString(StandardCharsets.UTF_8).lines())
+        .filteredOn(line -> line.contains("is not available"))
+        .hasSize(2);
+  }
+
+  @Test
+  void aJobsPageOpensWhileRedisRefusesWrites() {
+    assertThat(job.gleaner("fill --job j ::: a").code()).isZero();
+    redis.tell("CONFIG SET maxmemory 100000");
+    monitor.start();
+
+    assertThat(page.look("j")).isInstanceOf(OfJob.class);
+    awaitRounds(() -> assertThat(row("j").cells()).endsWith("LedgerFull"));
+  }
+
+  @Test
+  void aJobOfAnotherVersionIsListedAndLeftAsItIs() {
+    assertThat(job.gleaner("fill --job j ::: a").code()).isZero();
+    redis.tell("HSET gleaner:{j}:job layout 7");
+    redis.tell("HSET gleaner:{damaged}:job uid u layout 8 phase ACTIVE spec x");
+    String writes = writes();
+    monitor.start();
+
+    assertThat(row("j").cells()).contains("0 of 1 (0 %)");
+    assertThat(row("damaged").cells()).isNotEmpty();
+    assertThatThrownBy(() -> page.act("j", "suspend", -1)).hasMessageContaining("upgrades no Job");
+    assertThat(writes()).isEqualTo(writes);
+  }
+
+  @Test
+  void mistakesEndTheCommandWithCode2() throws IOException {
+    Path key = Files.writeString(home.resolve("key"), "too-short\n");
+    assertRefused(job.gleaner("monitor --ui-key-file " + key), "16 to 256 letters");
+    assertRefused(job.gleaner("monitor --ui-key-file " + home.resolve("none")), "Cannot open");
+    assertRefused(new SharedJob(Map.of()).gleaner("monitor"), "needs configured servers");
+
+    redis.tell("ACL SETUSER default -scan");
+    assertThatThrownBy(monitor::start).hasMessageContaining("grant it +scan");
+  }
+
+  private static void assertRefused(Outcome outcome, String words) {
+    assertThat(outcome.err()).contains(words).doesNotContain("too-short");
+    assertThat(outcome.code()).isEqualTo(2);
+  }
+
+  private void failAtLastItem() {
+    assertThat(job.gleaner("fill --job j --max-attempts 1 ::: a b").code()).isZero();
+    String handler = "[ $0 = a ] || { echo no $0 >&2; exit 1; }";
+    assertThat(job.worker("--", "sh", "-c", handler).code()).isEqualTo(3);
+  }
+
+  /** Returns the number of changes that Redis has made so far. */
+  private String writes() {
+    return redis.tell(
+        "EVAL \"return tonumber(redis.call('INFO'):match('rdb_changes_since_last_save:(%d+)'))\" 0");
+  }
+
+  private void awaitRounds(Runnable assertion) {
+    Awaitility.await()
+        .atMost(Duration.ofMinutes(1))
+        .untilAsserted(
+            () -> {
+              monitor.refresh();
+              assertion.run();
+            });
+  }
+
+  private Listing list(String at) {
+    return (Listing) page.look(at);
+  }
+
+  private Row row(String name) {
+    return list("?" + name).sections().stream()
+        .flatMap(section -> section.rows().stream())
+        .filter(row -> row.name().equals(name))
+        .findFirst()
+        .orElseThrow();
+  }
+
+  private String metrics() {
+    return new MonitorMetrics().of(monitor.snapshot(), System.currentTimeMillis());
+  }
+}
