@@ -22,6 +22,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.Callable;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -50,6 +51,18 @@ final class BenchmarkCommand implements Callable<Integer> {
       paramLabel = "NAME",
       description = "Run only these measures, separated by commas: ${COMPLETION-CANDIDATES}.")
   private List<Measure> measures = List.of(Measure.values());
+
+  @Option(
+      names = "--work",
+      paramLabel = "REGEX",
+      description = "Run only the rows whose work contains this pattern.")
+  private Pattern work = Pattern.compile("");
+
+  @Option(
+      names = "--peer",
+      paramLabel = "REGEX",
+      description = "Run only the peers whose name contains this pattern.")
+  private Pattern peer = Pattern.compile("");
 
   @Option(
       names = "--repetitions",
@@ -122,7 +135,9 @@ final class BenchmarkCommand implements Callable<Integer> {
     }
     List<Race> races = new ArrayList<>();
     for (Workload workload : Contenders.of(measure, site)) {
-      races.add(racing.race(workload));
+      if (work.matcher(workload.description()).find()) {
+        races.add(racing.race(workload.withPeers(peer.asPredicate())));
+      }
     }
     return BenchmarkReport.table(measure, races);
   }

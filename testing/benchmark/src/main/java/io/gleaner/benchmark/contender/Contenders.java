@@ -32,6 +32,7 @@ public final class Contenders {
       case FILL -> new QueueRates(site).fill();
       case DRAIN -> new QueueRates(site).drain();
       case SLEEPS -> new SleepingItems(site).all();
+      case BACKFILL -> new Backfills(site).all();
       case INTAKE -> new Intakes(site).all();
       case SUBMITTED -> new SubmittedJobs(site).all();
       case WORKERS, QUIET -> throw new IllegalArgumentException(measure + " has no peers");
@@ -54,6 +55,7 @@ public final class Contenders {
           FILL,
           DRAIN,
           SLEEPS,
+          BACKFILL,
           INTAKE,
           SUBMITTED,
           WORKERS,

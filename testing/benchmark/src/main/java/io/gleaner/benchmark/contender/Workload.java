@@ -2,6 +2,7 @@ package io.gleaner.benchmark.contender;
 
 import java.util.List;
 import java.util.Locale;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -15,5 +16,11 @@ public record Workload(String description, List<Contender> contenders) {
     return new Workload(
         String.format(Locale.ROOT, "%,d %s", items, what),
         Stream.concat(gleaners, Stream.of(peers)).toList());
+  }
+
+  /** Returns this workload with Gleaner and only those peers whose names match. */
+  public Workload withPeers(Predicate<String> name) {
+    Stream<Contender> peers = contenders.stream().skip(1).filter(peer -> name.test(peer.name()));
+    return new Workload(description, Stream.concat(contenders.stream().limit(1), peers).toList());
   }
 }

@@ -115,6 +115,19 @@ BullMQ uses the same Redis, adds its jobs in bulk and removes the completed ones
 db-scheduler uses a PostgreSQL that syncs every commit, inserts in batches and polls with lock-and-fetch. \
 The producer and the workers start together, and are timed until the producer has seen the end. That includes the start of Gleaner's JVMs, which the sleeping alone lacks. \
 The last columns give the CPU time of the servers for one item. Figures without a range are from one run."""),
+  BACKFILL(
+      "A backfill on PostgreSQL",
+"""
+The Job of [the guide](../guides/backfill.md) fills a column on a PostgreSQL that syncs every commit. Gleaner runs `fill --discard-results --on-exit 75=Wait:2s` and one worker with the guide's handler. \
+With 500 ids, an item is a list of them, and the handler passes it to `id = ANY(…)`. \
+Every contender has 32 threads and the guide's 10 connections for the updates, and each library has 20 more for its own tables in the same database.
+
+- The thread pool records no progress.
+- JobRunr enqueues a stream of jobs in bulk, and then starts its server with the shortest polling interval.
+- db-scheduler inserts in batches, and polls with lock-and-fetch.
+- Spring Batch has a step with 32 partitions, a paging reader and a JDBC job repository. It commits 500 ids at a time, so in the first row it sends their statements as one JDBC batch. The others commit each statement.
+
+Each run has a new table, includes the start of its JVMs, and counts only if every row is updated. Gleaner is timed until its worker has exited. The last row runs once."""),
   INTAKE(
       "Taking messages from a queue",
 """
@@ -199,7 +212,8 @@ Without resource requests, eight items run. With the requests of the previous se
 
   /** Returns true if the measure runs on a RabbitMQ and a Redis that the benchmark has started. */
   public boolean usesServers() {
-    return Set.of(CELERY, FILL, DRAIN, SLEEPS, INTAKE, SUBMITTED, WORKERS, QUIET).contains(this);
+    return Set.of(CELERY, FILL, DRAIN, SLEEPS, BACKFILL, INTAKE, SUBMITTED, WORKERS, QUIET)
+        .contains(this);
   }
 
   /** Returns how often each program runs, given the value of {@code --repetitions}. */

@@ -33,6 +33,15 @@ class ContendersTest {
   }
 
   @Test
+  void choosingPeersKeepsGleaner() throws Exception {
+    Workload backfill = Contenders.of(Measure.BACKFILL, site()).get(0);
+
+    assertThat(backfill.withPeers("JobRunr"::equals).contenders())
+        .extracting(Contender::name)
+        .containsExactly("Gleaner", "JobRunr");
+  }
+
+  @Test
   void aRunCountsOnlyIfItSucceedsWithEveryResultOnce() throws Exception {
     Duration limit = Duration.ofMinutes(1);
 
