@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import os
+import select
 import sys
 import tempfile
 import warnings
@@ -87,3 +88,24 @@ def test_calls_see_their_paths_and_share_a_container(api, build, job) -> None:
 
     assert [it[:2] for it in results] == [(1, True)] * 20
     assert len({it[2] for it in results}) <= 4
+
+
+def test_calls_are_sent_ahead_with_permits_that_the_worker_can_withdraw(build, job) -> None:
+    def has_permits(_: int) -> bool:
+        pipe = os.open(Path.home().parent / "permits", os.O_RDONLY | os.O_NONBLOCK)
+        try:
+            return bool(select.select([pipe], [], [], 0)[0])
+        finally:
+            os.close(pipe)
+
+    build("any")
+    results = gleaner.map(
+        has_permits,
+        range(5_000),
+        container=job,
+        container_engine="docker",
+        container_args=[f"--volume={sys.prefix}:/python:ro"],
+        parallelism=1,
+    )
+
+    assert set(results) == {False, True}

@@ -122,6 +122,11 @@ public final class Containers {
     return Bytes.utf8(findings.shell());
   }
 
+  /** Returns false if the engine runs its containers in a virtual machine. */
+  public boolean shareKernel() {
+    return host.visible();
+  }
+
   /** Reports the files that are removed with later containers. */
   public void reportTo(LeftFiles left) {
     leftFiles = left;
@@ -156,6 +161,18 @@ public final class Containers {
       @Nullable Bytes output,
       Allocation allocation)
       throws IOException {
+    return create(newFolder(), assignment, words, variables, output, allocation);
+  }
+
+  /** Writes the files of a container into a {@link #newFolder} that its variables may name. */
+  public Container create(
+      Path folder,
+      Assignment assignment,
+      List<Bytes> words,
+      List<Bytes> variables,
+      @Nullable Bytes output,
+      Allocation allocation)
+      throws IOException {
     Mounts mounts = commonMounts();
     if (!settings.isStream()) {
       WorkItem item = assignment.workItem();
@@ -176,7 +193,7 @@ public final class Containers {
     }
 
     return create(
-        newFolder(),
+        folder,
         assignment.slot(),
         mounts,
         words,
@@ -238,8 +255,8 @@ public final class Containers {
         memoryBytes > 0);
   }
 
-  /** Returns the path for a new container's files. */
-  Path newFolder() {
+  /** Returns the path for a new container's files, which is the same inside the container. */
+  public Path newFolder() {
     return host.control().folder().resolve(Long.toString(NUMBERS.incrementAndGet()));
   }
 

@@ -13,6 +13,7 @@ import io.gleaner.worker.handler.posix.Spawner;
 import io.gleaner.worker.resources.Allocation;
 import io.gleaner.worker.resources.Allocator;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -49,8 +50,11 @@ final class StreamLauncher {
     this.spawner =
         Spawner.forCommands(
             provisions.variables().without(settings.environment()), /* onlyOldCalls= */ false);
+    Containers containers = provisions.containers();
     this.usesPermits =
-        command.isRunner() && provisions.containers() == null && PermitPipe.isSupported();
+        command.isRunner()
+            && PermitPipe.isSupported()
+            && (containers == null || containers.shareKernel());
   }
 
   /** Returns whether the programs need a permit to begin an item that was sent ahead. */
@@ -86,16 +90,25 @@ final class StreamLauncher {
       variables.addAll(settings.variables(assignment.job()));
       variables.addAll(command.variables());
       variables.addAll(further);
-      if (usesPermits) {
-        permits = shortage.retry(run, warning, PermitPipe::create);
-        variables.add(StreamProgram.useOf(permits));
-      }
       Pipes pipes = PipedProgram.newPipes();
       Containers containers = provisions.containers();
-      Container container =
-          containers == null
-              ? null
-              : containers.create(assignment, command.words(), variables, null, allocation);
+      Container container;
+      if (containers == null) {
+        container = null;
+        if (usesPermits) {
+          permits = shortage.retry(run, warning, PermitPipe::create);
+          variables.add(StreamProgram.permitsAt(permits.address()));
+        }
+      } else {
+        Path folder = containers.newFolder();
+        Path pipe = folder.resolve("permits");
+        if (usesPermits) {
+          variables.add(StreamProgram.permitsAt(PermitPipe.addressOf(pipe)));
+        }
+        container =
+            containers.create(folder, assignment, command.words(), variables, null, allocation);
+        permits = usesPermits ? namedPermits(pipe) : null;
+      }
       PipedProgram program =
           shortage.retry(
               run,
@@ -113,6 +126,15 @@ final class StreamLauncher {
       }
       allocation.close();
       throw e;
+    }
+  }
+
+  /** Returns null if the file cannot be a pipe. The runner then asks for nothing ahead. */
+  private static @Nullable PermitPipe namedPermits(Path file) {
+    try {
+      return PermitPipe.createAt(file);
+    } catch (SpawnException unsupported) {
+      return null;
     }
   }
 

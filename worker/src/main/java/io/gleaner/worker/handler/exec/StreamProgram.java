@@ -6,7 +6,6 @@ import io.gleaner.jvm.PackagedFile;
 import io.gleaner.settings.HandlerSettings;
 import io.gleaner.settings.JobSettings;
 import io.gleaner.settings.PythonHandler;
-import io.gleaner.worker.handler.posix.PermitPipe;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
@@ -93,8 +92,8 @@ public record StreamProgram(Bytes file, List<Bytes> words, Kind kind, boolean ma
   }
 
   /** Returns the environment entry that makes the runner take a permit for each call sent ahead. */
-  static Bytes useOf(PermitPipe permits) {
-    return Bytes.utf8("GLEANER_PYTHON_PERMITS=" + permits.address());
+  static Bytes permitsAt(Bytes address) {
+    return Bytes.latin1("GLEANER_PYTHON_PERMITS=" + address.latin1());
   }
 
   /** Returns whether {@code --send-input} applies to an item. Most pickled items have no files. */

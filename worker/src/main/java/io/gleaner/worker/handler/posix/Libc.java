@@ -131,6 +131,8 @@ final class Libc {
 
     static native int open(Pointer path, int flags);
 
+    static native int mkfifo(Pointer path, int mode);
+
     static native int execv(Pointer path, Pointer argv);
 
     static native int pipe2(Pointer fds, int flags);

@@ -348,14 +348,16 @@ def open_permits() -> Callable[[], object] | None:
 
     Returns None if the worker's pipe of permits is out of reach, so that nothing may be sent ahead.
     """
-    path, _, target = os.environ.pop("GLEANER_PYTHON_PERMITS", "").partition(" ")
+    path, _, target = os.environ.pop("GLEANER_PYTHON_PERMITS", "").rpartition(" ")
     if not path:
         return lambda: True
     with contextlib.suppress(OSError):
-        if os.readlink(path) == target:
+        if not target or os.readlink(path) == target:
             pipe = os.open(path, os.O_RDONLY | os.O_NONBLOCK)
             # Unlike os.read, this returns None if the pipe is empty.
-            return functools.partial(io.FileIO(pipe, closefd=False).readinto, bytearray(1))
+            take = functools.partial(io.FileIO(pipe, closefd=False).readinto, bytearray(1))
+            if take():  # The first permit proves that this is the worker's pipe.
+                return take
     return None
 
 

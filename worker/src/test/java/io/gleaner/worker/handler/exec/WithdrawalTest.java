@@ -180,6 +180,16 @@ class WithdrawalTest {
   }
 
   @Test
+  void aRunnerThatGetsNoFirstPermitIsSentNothingAhead() throws Exception {
+    handler.close();
+    use("env", "GLEANER_PYTHON_PERMITS=/dev/null ", python);
+
+    assertSucceeds(start("a", "b", "c"));
+
+    assertGoesOnAfter("a");
+  }
+
+  @Test
   void aRunnerWithoutPermitsAlsoStopsAfterAFailedCall() throws Exception {
     handler.close();
     use("env", "-u", "GLEANER_PYTHON_PERMITS", python);
