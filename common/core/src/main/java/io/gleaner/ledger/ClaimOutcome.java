@@ -22,14 +22,14 @@ public sealed interface ClaimOutcome {
   }
 
   /**
-   * The item can be claimed after the wait, because its retry delay is not over, Redis has just
-   * restarted, or it waits for another host.
+   * The item can be claimed after the wait, because its retry delay is not over or it waits for
+   * another host.
    */
   record NotYet(long waitMillis) implements ClaimOutcome {}
 
   /**
-   * No item may start now, because of the Job's rate limit or a pause that an exit code requested.
-   * After the wait it is this worker's turn, for any item.
+   * No item may start now, because of the Job's rate limit, a pause that an exit code requested, or
+   * the settling after a Redis restart. After the wait it is this worker's turn, for any item.
    */
   record TooSoon(long waitMillis) implements ClaimOutcome {}
 

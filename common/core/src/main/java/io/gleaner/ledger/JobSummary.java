@@ -160,12 +160,21 @@ public record JobSummary(
 
   /**
    * Estimates how many items are running. The ledger cannot tell a running item from one that waits
-   * for a slot at its worker, so this is the number of leases, capped at the total slots of the
-   * live workers.
+   * for a slot at its worker, so this is the number of leased items, capped at the slots of the
+   * live workers. A chunk counts with as many items as its worker can run at once.
    */
   public long running() {
-    long slots = workers.stream().filter(this::isLive).mapToLong(it -> it.info().slots()).sum();
-    return Math.min(leased, slots);
+    long slots = 0;
+    long singles = leased;
+    long inChunks = 0;
+    for (RegisteredWorker worker : workers) {
+      singles -= worker.chunks();
+      if (isLive(worker)) {
+        slots += worker.info().slots();
+        inChunks += Math.min(worker.info().slots(), worker.chunks() * spec.chunk());
+      }
+    }
+    return Math.min(Math.max(0, singles) + Math.min(inChunks, unfinished()), slots);
   }
 
   /** Returns true if the Job is complete or has failed. Workers may still be shutting down. */
@@ -223,17 +232,28 @@ public record JobSummary(
    *
    * @param heldItems how many extended leases the worker has; 0 unless its heartbeat is overdue
    * @param heldUntil when the last of those leases expires
+   * @param chunks how many chunks the worker has been granted
    */
   public record RegisteredWorker(
-      WorkerInfo info, long registeredAt, long seenAt, long heldItems, long heldUntil) {
-    /** Creates the record of a worker without extended leases. */
+      WorkerInfo info,
+      long registeredAt,
+      long seenAt,
+      long heldItems,
+      long heldUntil,
+      long chunks) {
+    /** Creates the record of a worker without extended leases and chunks. */
     public RegisteredWorker(WorkerInfo info, long registeredAt, long seenAt) {
-      this(info, registeredAt, seenAt, 0, 0);
+      this(info, registeredAt, seenAt, 0, 0, 0);
     }
 
     /** Returns a copy with these extended leases. */
     public RegisteredWorker holding(long items, long until) {
-      return new RegisteredWorker(info, registeredAt, seenAt, items, until);
+      return new RegisteredWorker(info, registeredAt, seenAt, items, until, chunks);
+    }
+
+    /** Returns a copy with this many chunks. */
+    public RegisteredWorker withChunks(long count) {
+      return new RegisteredWorker(info, registeredAt, seenAt, heldItems, heldUntil, count);
     }
   }
 }

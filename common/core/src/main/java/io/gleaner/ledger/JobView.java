@@ -13,6 +13,7 @@ package io.gleaner.ledger;
  *     reopened
  * @param draining true if nothing is granted, and the Job will be suspended once its running items
  *     have ended
+ * @param paused true if nothing may start now, because an item has asked to wait
  */
 public record JobView(
     Phase phase,
@@ -20,13 +21,19 @@ public record JobView(
     boolean quiescent,
     boolean suspended,
     long epoch,
-    boolean draining) {
+    boolean draining,
+    boolean paused) {
   /** The reason of a Job that a user has cancelled. */
   public static final String CANCELLED = "Cancelled";
 
-  /** Creates the view of a Job that is not draining. */
+  /** Creates the view of a Job that is neither draining nor paused. */
   public JobView(Phase phase, String reason, boolean quiescent, boolean suspended, long epoch) {
-    this(phase, reason, quiescent, suspended, epoch, false);
+    this(phase, reason, quiescent, suspended, epoch, false, false);
+  }
+
+  /** Returns this view as it would be after the pause. */
+  public JobView withoutPause() {
+    return new JobView(phase, reason, quiescent, suspended, epoch, draining, false);
   }
 
   /** Returns true if the Job has ended and no live worker holds any of its items. */

@@ -64,7 +64,10 @@ public interface Ledger extends AutoCloseable {
     /** Called with the reason when the connection is lost. The ledger reconnects automatically. */
     default void disconnected(String why) {}
 
-    /** Called when the Job was opened, has ended, was suspended or resumed, or became quiescent. */
+    /**
+     * Called when the Job was opened, changed, paused, suspended or resumed, has ended, or became
+     * quiescent.
+     */
     default void changed() {}
 
     /**

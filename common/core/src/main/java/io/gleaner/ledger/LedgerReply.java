@@ -63,8 +63,10 @@ public sealed interface LedgerReply {
    *
    * @param cancelling the indexes of the held items that a user has cancelled, and of the held
    *     chunks that contain such an item
+   * @param spec the Job's current settings
    */
-  record Renewed(List<Boolean> held, List<Long> cancelling, JobView view) implements LedgerReply {}
+  record Renewed(List<Boolean> held, List<Long> cancelling, JobView view, LedgerSpec spec)
+      implements LedgerReply {}
 
   /**
    * The reply to {@link LedgerRequest.Cancel}: the state of each item, in the order of the request.

@@ -173,10 +173,15 @@ public record LedgerSpec(
   }
 
   /**
-   * Returns true if the Job has a rate limit or a failure rule that pauses it. The items of such a
-   * Job are published and claimed one at a time, so that the ledger controls every start.
+   * Returns true if the Job has a rate limit. Its items are then published and claimed one at a
+   * time, so that the ledger controls every start.
    */
+  public boolean hasRate() {
+    return stepMicros > 0;
+  }
+
+  /** Returns true if the Job has a rate limit or a failure rule that pauses it. */
   public boolean paced() {
-    return stepMicros > 0 || retry.failures().pauses();
+    return hasRate() || retry.failures().pauses();
   }
 }

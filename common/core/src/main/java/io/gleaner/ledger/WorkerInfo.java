@@ -34,6 +34,11 @@ public record WorkerInfo(
   /** The state of a worker that runs one item alone, or waits to, because it may kill workers. */
   public static final String ISOLATING = "isolating";
 
+  /**
+   * The state of a worker that takes no new items, because too many of its items wait for retries.
+   */
+  public static final String FULL = "full";
+
   /** The state of a worker that takes no more items, and exits before its Job has ended. */
   public static final String STOPPING = "stopping";
 

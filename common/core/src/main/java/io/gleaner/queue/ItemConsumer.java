@@ -3,8 +3,8 @@ package io.gleaner.queue;
 import java.util.function.Consumer;
 
 /**
- * Receives items from a Job's queue through lanes. A lane is one consumer on its own channel, with
- * a fixed prefetch limit (its credit) and a consumer tag that is never reused.
+ * Receives items from a Job's queue through lanes. A lane is one consumer, with a fixed prefetch
+ * limit (its credit) and a consumer tag that is never reused.
  *
  * <p>All methods except {@link #close} return at once, and the results are reported to the
  * listener. Only one thread may call them at a time, and the calls take effect in order. A call for

@@ -28,6 +28,11 @@ public enum FailureAction implements KubernetesWord {
    */
   SUCCEED;
 
+  /** Returns true if no other item of the Job should start after this action. */
+  public boolean stopsOtherItems() {
+    return this == WAIT || this == FAIL_JOB;
+  }
+
   /** Returns the action with this name, ignoring case, or empty if there is none. */
   public static Optional<FailureAction> of(String word) {
     return Arrays.stream(values())

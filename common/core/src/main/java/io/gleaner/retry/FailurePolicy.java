@@ -38,6 +38,11 @@ public record FailurePolicy(List<FailureRule> rules) {
     return rules.stream().anyMatch(rule -> rule.action() == FailureAction.WAIT);
   }
 
+  /** Returns true if any rule {@linkplain FailureAction#stopsOtherItems stops other items}. */
+  public boolean mayStopOtherItems() {
+    return rules.stream().anyMatch(rule -> rule.action().stopsOtherItems());
+  }
+
   private Optional<FailureRule> rule(int exitCode) {
     return rules.stream().filter(rule -> rule.matches(exitCode)).findFirst();
   }

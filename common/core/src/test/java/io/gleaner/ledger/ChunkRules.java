@@ -14,6 +14,7 @@ import io.gleaner.ledger.ClaimOutcome.Suspect;
 import io.gleaner.ledger.ClaimOutcome.Terminal;
 import io.gleaner.ledger.CommitOutcome.Committed;
 import io.gleaner.ledger.CommitOutcome.Refused;
+import java.util.Collections;
 import java.util.List;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
@@ -63,6 +64,22 @@ abstract class ChunkRules extends BatchingRules {
     assertThat(summary(ledger).done()).isEqualTo(SIZE);
     assertThat(claimed(ledger, "b", claim(CHUNK))).isEqualTo(new Terminal());
     assertThat(claimed(ledger, "b", claim(9))).isEqualTo(new Terminal());
+  }
+
+  @Test
+  void aChunkCountsAsTheItemsThatItsWorkerRunsAtOnce() {
+    Ledger ledger = sealedJob(CHUNKED, 16);
+    for (String id : List.of("a", "b")) {
+      WorkerInfo worker =
+          new WorkerInfo(id, "host", 1, "working", 0, 0, 5, Collections.emptySortedMap());
+      ask(ledger, new LedgerRequest.Register(worker));
+    }
+
+    granted(ledger, "a", CHUNK);
+    granted(ledger, "b", 0);
+
+    assertThat(summary(ledger).running()).isEqualTo(5 + 1);
+    assertThat(summary(ledger).waiting()).isEqualTo(10);
   }
 
   @Test

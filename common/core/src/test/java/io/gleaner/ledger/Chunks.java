@@ -39,7 +39,7 @@ final class Chunks {
       return new ClaimOutcome.Suspended();
     }
     if (draft.settling() && draft.has(LedgerRule.SETTLING_GRANTS_NOTHING)) {
-      return new ClaimOutcome.NotYet(draft.state.settlingUntil - draft.now);
+      return new ClaimOutcome.TooSoon(draft.state.settlingUntil - draft.now);
     }
     boolean lost = lease != null || draft.history(chunk).token() != 0;
     boolean paced = draft.state.spec.stepMicros() > 0;
@@ -182,6 +182,7 @@ final class Chunks {
               commit.chunk().token(),
               commit.worker(),
               commit.done().size() == draft.state.spec.chunk());
+      Waits.endGivingWay(draft);
     }
     long first = Collecting.next(draft);
     for (Commit done : commit.done()) {

@@ -68,7 +68,7 @@ final class Claiming {
       return new ClaimOutcome.Suspended();
     }
     if (draft.settling() && draft.has(SETTLING_GRANTS_NOTHING)) {
-      return new ClaimOutcome.NotYet(draft.state.settlingUntil - draft.now);
+      return new ClaimOutcome.TooSoon(draft.state.settlingUntil - draft.now);
     }
     if (lease != null) {
       Exchanging.lose(draft, index, lease, lease.expiresAt(), claim.jitter());

@@ -163,7 +163,7 @@ abstract class ControlRules extends EndingRules {
     ask(ledger, new LedgerRequest.Drain(0));
     assertThat(claimed(ledger, "b", claim(1))).isEqualTo(new ClaimOutcome.Suspended());
     assertThat(summary(ledger).view())
-        .isEqualTo(new JobView(Phase.ACTIVE, "", false, false, 1, true));
+        .isEqualTo(new JobView(Phase.ACTIVE, "", false, false, 1, true, false));
     assertThat(exchanged(ledger, "a", List.of(commit(grant)), List.of()).view())
         .isEqualTo(new JobView(Phase.ACTIVE, "", false, true, 1));
   }

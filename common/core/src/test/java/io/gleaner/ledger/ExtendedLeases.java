@@ -1,5 +1,6 @@
 package io.gleaner.ledger;
 
+import io.gleaner.item.Chunk;
 import io.gleaner.ledger.JobSummary.RegisteredWorker;
 import java.util.List;
 import java.util.LongSummaryStatistics;
@@ -26,7 +27,10 @@ final class ExtendedLeases {
   static RegisteredWorker summarize(LedgerDraft draft, RegisteredWorker worker) {
     LongSummaryStatistics ends = of(draft, worker.info().id());
     boolean overdue = draft.now > worker.seenAt() + draft.state.spec.shortLeaseMillis() / 3;
-    return overdue && ends.getCount() > 0 ? worker.holding(ends.getCount(), ends.getMax()) : worker;
+    long chunks =
+        grantsOf(draft, worker.info().id()).stream().filter(it -> Chunk.is(it.index())).count();
+    RegisteredWorker shown = worker.withChunks(draft.state.spec.chunk() > 0 ? chunks : 0);
+    return overdue && ends.getCount() > 0 ? shown.holding(ends.getCount(), ends.getMax()) : shown;
   }
 
   /**

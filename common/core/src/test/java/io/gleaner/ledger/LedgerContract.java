@@ -9,7 +9,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.gleaner.item.WorkItem;
 import io.gleaner.ledger.ClaimOutcome.Granted;
 import io.gleaner.ledger.ClaimOutcome.HeldByAnother;
-import io.gleaner.ledger.ClaimOutcome.NotYet;
+import io.gleaner.ledger.ClaimOutcome.TooSoon;
 import io.gleaner.ledger.LedgerReading.PendingStep;
 import io.gleaner.ledger.LedgerReply.Absent;
 import io.gleaner.ledger.LedgerReply.Busy;
@@ -40,7 +40,7 @@ public abstract class LedgerContract extends SubmissionRules {
     assertThat(ask(ledger, new LedgerRequest.Register(worker("a")))).isEqualTo(new Restarted());
     assertThat(ask(ledger, new LedgerRequest.Recover(false))).isEqualTo(new Recovered(2));
     assertThat(ask(ledger, new LedgerRequest.Recover(false))).isEqualTo(new Recovered(2));
-    assertThat(claimed(ledger, "b", claim(8))).isInstanceOf(NotYet.class);
+    assertThat(claimed(ledger, "b", claim(8))).isInstanceOf(TooSoon.class);
     assertThat(renew(ledger, "a", List.of(held), true).held()).containsExactly(true);
     assertThat(claimed(ledger, "b", claim(7))).isInstanceOf(HeldByAnother.class);
     pass(LEASE + 1);

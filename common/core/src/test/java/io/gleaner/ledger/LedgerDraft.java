@@ -179,7 +179,14 @@ final class LedgerDraft {
 
   JobView view() {
     checkDrain();
+    boolean paused = !state.phase.terminal() && micros < state.pausedUntil;
     return new JobView(
-        state.phase, state.reason, quiescent(), state.suspended, state.epoch, state.draining);
+        state.phase,
+        state.reason,
+        quiescent(),
+        state.suspended,
+        state.epoch,
+        state.draining,
+        paused);
   }
 }

@@ -157,7 +157,7 @@ public final class MemoryLedgerServer {
       lost = repliesLost;
       all = List.copyOf(connections);
     }
-    publish(all, before, applied.state(), request, quietBefore != quietAfter);
+    publish(all, before, applied.state(), request, quietBefore != quietAfter, server().nowMicros());
     if (applied.offered()) {
       all.forEach(connection -> connection.hint(Ledger.Hints::offered));
     }
@@ -202,14 +202,16 @@ public final class MemoryLedgerServer {
       LedgerState before,
       LedgerState after,
       LedgerRequest request,
-      boolean quietened) {
+      boolean quietened,
+      long nowMicros) {
     boolean changed =
         quietened
             || before.phase != after.phase
             || before.suspended != after.suspended
             || before.draining != after.draining
             || !before.cancelling.containsAll(after.cancelling)
-            || before.spec.stepMicros() != after.spec.stepMicros()
+            || !before.spec.equals(after.spec)
+            || (before.pausedUntil <= nowMicros && after.pausedUntil > nowMicros)
             || (before.total < 0 && after.total >= 0)
             || before.epoch != after.epoch
             || before.deleting != after.deleting
@@ -222,6 +224,9 @@ public final class MemoryLedgerServer {
       all.forEach(MemoryLedger::announceResults);
     }
     for (long index : after.cancelling.minusAll(before.cancelling)) {
+      all.forEach(connection -> connection.hint(hints -> hints.freed(index)));
+    }
+    for (long index : before.givingWay.minusAll(after.givingWay)) {
       all.forEach(connection -> connection.hint(hints -> hints.freed(index)));
     }
     if (request instanceof LedgerRequest.Release

@@ -6,11 +6,14 @@ import static io.gleaner.ledger.Samples.failed;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gleaner.item.Bytes;
+import io.gleaner.item.Chunk;
 import io.gleaner.ledger.ClaimOutcome.Granted;
 import io.gleaner.ledger.ClaimOutcome.NotYet;
 import io.gleaner.ledger.ClaimOutcome.TooSoon;
 import io.gleaner.ledger.CommitOutcome.RetryAfter;
 import io.gleaner.ledger.CommitOutcome.WaitsAlone;
+import io.gleaner.retry.FailurePolicy;
+import io.gleaner.retry.RetryPolicy;
 import java.util.List;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
@@ -65,6 +68,59 @@ abstract class WaitRules extends PaceRules {
       assertThat(again.attempt()).isEqualTo(1);
       assertThat(askToWait(ledger, new Grant(1, again.token()))).isEqualTo(new WaitsAlone(PAUSE));
     }
+  }
+
+  @Test
+  void aWorkerThatClaimsNothingHearsOfAPause() {
+    Ledger ledger = sealedJob(SPEC, ITEMS);
+    HeardHints heard = new HeardHints();
+    connectedAndSubscribed(heard);
+    heard.await("connected");
+    assertThat(heartbeat(ledger).view().paused()).isFalse();
+
+    askToWait(ledger, 1);
+
+    heard.await("changed");
+    assertThat(heartbeat(ledger).view().paused()).isTrue();
+    pass(PAUSE);
+    assertThat(heartbeat(ledger).view().paused()).isFalse();
+  }
+
+  @Test
+  void aWorkerHearsOfANewRuleForExitCodes() {
+    Ledger ledger = sealedJob(SPEC, ITEMS);
+    HeardHints heard = new HeardHints();
+    connectedAndSubscribed(heard);
+    heard.await("connected");
+    RetryPolicy waits = new RetryPolicy(3, 0, 0, FailurePolicy.parse("75=Wait:2s"));
+    LedgerSpec amended = Specs.of(SPEC.parameters(), LEASE, waits, -1, -1, -1, -1, false);
+
+    ask(ledger, new LedgerRequest.Amend(0, amended));
+
+    heard.await("changed");
+    assertThat(heartbeat(ledger).spec()).isEqualTo(amended);
+  }
+
+  @Test
+  void aSuccessInAChunkEndsGivingWay() {
+    Ledger ledger = sealedJob(Specs.chunksOf(SPEC, 8), ITEMS);
+    Grant chunk = granted(ledger, "b", Chunk.of(8, 8));
+    askToWait(ledger, 1);
+    pass(PAUSE);
+    askToWait(ledger, 1);
+    pass(PAUSE);
+    assertThat(claimed(ledger, "a", claim(1))).isInstanceOf(NotYet.class);
+
+    List<Commit> done = List.of(commit(new Grant(8, chunk.token())));
+    ask(ledger, LedgerRequest.CommitChunk.part("b", chunk, 8, done));
+
+    assertThat(claimed(ledger, "a", claim(1))).isInstanceOf(Granted.class);
+  }
+
+  private static LedgerReply.Renewed heartbeat(Ledger ledger) {
+    LedgerRequest renew =
+        new LedgerRequest.Renew(Samples.worker("b"), List.of(), true, epoch(ledger));
+    return (LedgerReply.Renewed) ask(ledger, renew);
   }
 
   @Test

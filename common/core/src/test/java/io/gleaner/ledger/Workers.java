@@ -69,7 +69,7 @@ final class Workers {
                 }
               });
     }
-    return new Renewed(answers, cancelling, draft.view());
+    return new Renewed(answers, cancelling, draft.view(), draft.state.spec);
   }
 
   private static boolean renewLease(

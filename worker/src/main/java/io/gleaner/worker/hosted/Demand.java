@@ -40,7 +40,7 @@ final class Demand {
             .filter(it -> !it.info().id().equals(worker))
             .mapToLong(it -> it.info().running())
             .sum();
-    items = isOpen(job) ? job.unfinished() - Math.min(job.leased(), elsewhere) : 0;
+    items = isOpen(job) ? job.unfinished() - Math.min(job.running(), elsewhere) : 0;
   }
 
   /** Asks for nothing until the next {@link #update}. */

@@ -4,6 +4,7 @@ import io.gleaner.item.Chunk;
 import io.gleaner.item.WorkItem;
 import io.gleaner.ledger.AttemptOutcome;
 import io.gleaner.ledger.Grant;
+import io.gleaner.worker.state.ChunkPolicy;
 import io.gleaner.worker.state.WorkerEvent;
 import io.gleaner.worker.state.WorkerEvent.ItemOutcome;
 import java.util.ArrayList;
@@ -13,23 +14,11 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The progress of a granted chunk: which of its items {@link Slots} have taken, and the outcomes
- * that the state machine has not heard of. An item is named by its position in the chunk. Guarded
- * by the lock of the slots.
+ * The record of a granted chunk: which of its items {@link Slots} have taken, and the outcomes that
+ * the state machine has not heard of. An item is named by its position in the chunk. {@link
+ * ChunkPolicy} makes the decisions. Guarded by the lock of the slots.
  */
 final class ChunkRun {
-  /**
-   * A chunk ends when its output reaches this many bytes. The output is one value in Redis, which
-   * disconnects a subscriber that has 32 MB pending.
-   */
-  private static final long MAX_OUTPUT_BYTES = 4 << 20;
-
-  /** The most items that a handler may have received without having answered them. */
-  private static final int MAX_PIPELINED = 256;
-
-  /** The expected duration of an item counts as much as this many measured ones. */
-  private static final int WEIGHT_OF_EXPECTATION = 16;
-
   final Grant grant;
   final List<WorkItem> items;
   final long grantedAt;
@@ -40,8 +29,8 @@ final class ChunkRun {
   /** The number of slots that work on this chunk. */
   int slots;
 
-  /** The number of items that handlers have received in advance. */
-  int pipelined;
+  /** The number of items that handlers have been sent ahead. */
+  int sentAhead;
 
   /** True once the running items have been told to stop. */
   boolean stopped;
@@ -52,12 +41,15 @@ final class ChunkRun {
   /** True once the state machine has heard that no further item will start. */
   boolean lingers;
 
-  private final long limitNanos;
+  /** True if an outcome of this chunk holds the slots. */
+  boolean holdsSlots;
+
+  private final ChunkPolicy policy;
   private final @Nullable AttemptOutcome[] unreported;
   private final BitSet taken = new BitSet();
   private boolean begun;
   private boolean closed;
-  private boolean pipelines = true;
+  private boolean spread;
   private boolean hasOtherOutcome;
   private long expectedNanos;
   private int finished;
@@ -66,16 +58,12 @@ final class ChunkRun {
   private long reportedAt;
   private long reportedNanos;
 
-  /**
-   * Prepares a chunk that has been granted at the given time.
-   *
-   * @param limitNanos the longest time for which finished work may stay uncommitted
-   */
-  ChunkRun(WorkItem chunk, Grant grant, long startBy, long limitNanos, long now) {
+  /** Prepares a chunk that has been granted at the given time. */
+  ChunkRun(WorkItem chunk, Grant grant, long startBy, ChunkPolicy policy, long now) {
     this.grant = grant;
     this.items = Chunk.unpack(chunk);
     this.startBy = startBy;
-    this.limitNanos = limitNanos;
+    this.policy = policy;
     this.grantedAt = now;
     this.unreported = new AttemptOutcome[items.size()];
   }
@@ -93,12 +81,17 @@ final class ChunkRun {
 
   /** Returns whether an item is left to start. */
   boolean hasNext() {
-    return !closed && taken.nextClearBit(0) < items.size();
+    return !closed && next() < items.size();
+  }
+
+  /** Returns the position of the first item that is left. */
+  int next() {
+    return taken.nextClearBit(0);
   }
 
   /** Takes the first item that is left, and returns its position. */
   int take() {
-    int position = taken.nextClearBit(0);
+    int position = next();
     taken.set(position);
     return position;
   }
@@ -108,57 +101,35 @@ final class ChunkRun {
     closed = true;
   }
 
-  /**
-   * Returns whether another slot should work on this chunk. Tiny items get only as many slots as
-   * finish the chunk within 1/64 of the limit, because more threads would only hinder each other.
-   */
+  /** Returns whether another slot should work on this chunk. */
   boolean wantsSlot() {
-    long itemNanos =
-        (expectedNanos * WEIGHT_OF_EXPECTATION + busyNanos) / (WEIGHT_OF_EXPECTATION + finished);
-    return hasNext() && (slots == 0 || slots * (limitNanos / 64) < itemNanos * items.size());
+    return hasNext() && policy.wantsSlot(progress(), slots);
   }
 
-  /** Makes the chunk use all free slots, because an item has taken much longer than expected. */
-  void expectSlowItems() {
-    expectedNanos = limitNanos;
+  /** Makes the chunk use all free slots, and send no more items ahead. */
+  void spread() {
+    expectedNanos = policy.unknownItemNanos();
+    spread = true;
   }
 
-  /** Returns the position of the first item that is left. */
-  int next() {
-    return taken.nextClearBit(0);
-  }
-
-  /**
-   * Takes consecutive items from {@link #next} on for a handler to pipeline, and returns their
-   * number. They take at most 1/32 of the limit. Unless items are known to be tiny, their number
-   * grows with that of the finished ones.
-   */
+  /** Takes consecutive items from {@link #next} on to send them ahead, and returns their number. */
   int takeAhead() {
-    if (!pipelines || !hasNext()) {
+    if (spread || !hasNext()) {
       return 0;
     }
-    boolean tiny = finished > 0 && expectedNanos * items.size() < limitNanos / 16;
-    long count = tiny ? MAX_PIPELINED - 1 : Math.min(finished + 1, MAX_PIPELINED - 1);
-    count = Math.min(count, limitNanos / 32 / Math.max(1, meanNanos()));
-    // A handler that is ahead when the chunk is full would have to be killed.
-    long fitting = (MAX_OUTPUT_BYTES / 2 - outputBytes) * finished / Math.max(1, outputBytes);
-    count = outputBytes == 0 ? count : Math.max(0, Math.min(count, fitting - pipelined));
     int from = next();
     int end = taken.nextSetBit(from);
-    int to = (int) Math.min(from + count, end < 0 ? items.size() : end);
+    int count = policy.itemsToSendAhead(progress(), sentAhead);
+    int to = Math.min(from + count, end < 0 ? items.size() : end);
     taken.set(from, to);
-    pipelined += to - from;
+    sentAhead += to - from;
     return to - from;
   }
 
-  /** Returns items that were taken for pipelining, and that no handler has. */
+  /** Returns items that were taken to be sent ahead, and that no handler has. */
   void putBack(int from, int to) {
     taken.clear(from, to);
-    pipelined -= to - from;
-  }
-
-  void stopPipelining() {
-    pipelines = false;
+    sentAhead -= to - from;
   }
 
   void record(int position, AttemptOutcome outcome, long nanos) {
@@ -170,25 +141,25 @@ final class ChunkRun {
   }
 
   boolean isFull() {
-    return outputBytes >= MAX_OUTPUT_BYTES;
+    return outputBytes >= ChunkPolicy.MAX_OUTPUT_BYTES;
   }
 
-  /** Returns the mean duration of the finished items, or 0 if there is none. */
-  long meanNanos() {
-    return busyNanos / Math.max(1, finished);
+  /** Returns whether the outcomes so far must be committed without waiting for the other items. */
+  boolean mustEnd() {
+    return holdsSlots || isFull();
   }
 
-  /** Returns whether finished work has waited for half the limit. */
-  boolean isReportDue(long now) {
-    return now - reportedAt >= limitNanos / 2;
+  ChunkPolicy.Progress progress() {
+    return new ChunkPolicy.Progress(items.size(), finished, busyNanos, outputBytes, expectedNanos);
   }
 
-  /**
-   * Returns whether the chunk may go on after a report. It may not if an item needs a commit of its
-   * own, or if the items are so long that a lease for each costs little.
-   */
-  boolean isWorthContinuing() {
-    return !hasOtherOutcome && busyNanos > reportedNanos && meanNanos() <= limitNanos / 8;
+  long sinceReport(long now) {
+    return now - reportedAt;
+  }
+
+  /** Returns whether items have finished since the last report, and none needs its own commit. */
+  boolean canReport() {
+    return !hasOtherOutcome && busyNanos > reportedNanos;
   }
 
   /** Reports the items that have succeeded since the last report, or returns null if none has. */

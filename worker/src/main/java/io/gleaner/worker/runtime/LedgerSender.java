@@ -102,6 +102,10 @@ final class LedgerSender {
               // The worker's thread may come to the reply much later.
               long tookMillis = Mailbox.now() - sentAt;
               mailbox.run(() -> ended(request, sentIn, sentAt, tookMillis, reply, error));
+              if (request instanceof LedgerRequest.Renew) {
+                // Its reply may say that nothing else is to start.
+                mailbox.hurry();
+              }
             });
   }
 

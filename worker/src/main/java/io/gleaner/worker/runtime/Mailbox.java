@@ -4,6 +4,7 @@ import io.gleaner.ledger.Ledger;
 import io.gleaner.queue.QueueEvent;
 import io.gleaner.worker.state.WorkerEvent;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -25,6 +26,7 @@ final class Mailbox implements Ledger.Hints, Consumer<QueueEvent> {
   private static final Logger LEDGER_LOG = LoggerFactory.getLogger(Ledger.class);
 
   private final LinkedBlockingQueue<Runnable> tasks = new LinkedBlockingQueue<>();
+  private final Semaphore urgent = new Semaphore(0);
   private final Consumer<WorkerEvent> machine;
   private String lastProblem = "";
 
@@ -61,6 +63,18 @@ final class Mailbox implements Ledger.Hints, Consumer<QueueEvent> {
    */
   @Nullable Runnable next(long until) throws InterruptedException {
     return tasks.poll(Math.max(0, until - now()), TimeUnit.MILLISECONDS);
+  }
+
+  /** Lets tasks accumulate for this long, or until one of them is urgent. */
+  void linger(long millis) throws InterruptedException {
+    if (urgent.tryAcquire(millis, TimeUnit.MILLISECONDS)) {
+      urgent.drainPermits();
+    }
+  }
+
+  /** Marks the task that was queued last as urgent. May be called from any thread. */
+  void hurry() {
+    urgent.release();
   }
 
   /** Returns the next task without waiting, or null if there is none. */
@@ -104,6 +118,7 @@ final class Mailbox implements Ledger.Hints, Consumer<QueueEvent> {
   @Override
   public void changed() {
     post(new WorkerEvent.JobChanged());
+    hurry();
   }
 
   @Override

@@ -5,9 +5,13 @@ import io.gleaner.item.ItemNames;
 import io.gleaner.item.WorkItem;
 import io.gleaner.ledger.AttemptOutcome;
 import io.gleaner.ledger.Grant;
+import io.gleaner.retry.FailurePolicy;
 import io.gleaner.worker.handler.Assignment;
 import io.gleaner.worker.handler.Handler;
 import io.gleaner.worker.handler.RunningAttempt;
+import io.gleaner.worker.state.ChunkPolicy;
+import io.gleaner.worker.state.ExitRules;
+import io.gleaner.worker.state.WorkerEffect;
 import io.gleaner.worker.state.WorkerEvent;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -28,18 +32,23 @@ import org.jspecify.annotations.Nullable;
  * slot takes a single item if one waits, and otherwise the next item of a chunk. The thread that
  * reports a handler's end starts the next item itself, without involving the worker's thread.
  *
+ * <p>An outcome that may pause or fail the Job <em>holds</em> the slots: nothing starts until the
+ * state machine has had the ledger's answer.
+ *
  * <p>This class is thread-safe. Handlers are started while holding its lock, so none can start
  * after {@link #close} has returned.
  */
 final class Slots {
-  /** The longest time for which the finished work of a chunk stays uncommitted. */
-  private final long limitNanos;
-
+  private final ChunkPolicy policy;
   private final String job;
   private final ItemNames names;
   private final Handler handler;
   private final Mailbox mailbox;
   private final LongSupplier nanoTime;
+
+  /** The clock of the leases, in milliseconds. */
+  private final LongSupplier leaseTime;
+
   private final Set<Slot> busy = new HashSet<>();
   private final ArrayDeque<Waiting> waiting = new ArrayDeque<>();
 
@@ -50,6 +59,10 @@ final class Slots {
   private int size;
   private int peak;
   private boolean closed;
+  private FailurePolicy exitRules = FailurePolicy.NONE;
+
+  /** The number of holds that the state machine has not released. */
+  private int holds;
 
   /** The mean duration of an item in the latest chunk. */
   private long itemNanos;
@@ -62,7 +75,16 @@ final class Slots {
       long chunkLimitMillis,
       Handler handler,
       Mailbox mailbox) {
-    this(job, names, firstSlot, size, chunkLimitMillis, handler, mailbox, System::nanoTime);
+    this(
+        job,
+        names,
+        firstSlot,
+        size,
+        chunkLimitMillis,
+        handler,
+        mailbox,
+        System::nanoTime,
+        Mailbox::now);
   }
 
   Slots(
@@ -73,10 +95,12 @@ final class Slots {
       long chunkLimitMillis,
       Handler handler,
       Mailbox mailbox,
-      LongSupplier nanoTime) {
+      LongSupplier nanoTime,
+      LongSupplier leaseTime) {
     this.nanoTime = nanoTime;
-    this.limitNanos = TimeUnit.MILLISECONDS.toNanos(chunkLimitMillis);
-    this.itemNanos = limitNanos;
+    this.leaseTime = leaseTime;
+    this.policy = new ChunkPolicy(chunkLimitMillis);
+    this.itemNanos = policy.unknownItemNanos();
     this.job = job;
     this.names = names;
     this.size = size;
@@ -85,13 +109,39 @@ final class Slots {
     taken.set(0, firstSlot);
   }
 
+  /** Carries out an effect of the state machine, or returns false if it is not for the slots. */
+  boolean carryOut(WorkerEffect effect) {
+    if (effect instanceof WorkerEffect.StartHandler start) {
+      start(start.item(), start.grant(), start.attempt(), start.startBy(), start.outOfMemory());
+    } else if (effect instanceof WorkerEffect.ReviewChunk review) {
+      review(review.chunk(), review.startBy());
+    } else if (effect instanceof WorkerEffect.SplitChunk split) {
+      split(split.chunk());
+    } else if (effect instanceof WorkerEffect.StopHandler stop) {
+      stop(stop.grant(), stop.hard());
+    } else if (effect instanceof WorkerEffect.WithdrawHandlers) {
+      withdraw();
+    } else if (effect instanceof WorkerEffect.ReleaseSlots release) {
+      release(release.holds());
+    } else if (effect instanceof WorkerEffect.WarnHandlers) {
+      warn();
+    } else if (effect instanceof WorkerEffect.Resize resize) {
+      resize(resize.slots());
+    } else if (effect instanceof WorkerEffect.ApplySettings settings) {
+      obey(settings.spec().retry().failures());
+    } else {
+      return false;
+    }
+    return true;
+  }
+
   /**
    * Queues an item or a chunk, which starts when a slot is free. If that is not before the time
    * {@code startBy}, it is reported as not started.
    */
   synchronized void start(WorkItem item, Grant grant, int attempt, long startBy, int outOfMemory) {
     if (Chunk.is(grant.index())) {
-      chunks.put(grant, new ChunkRun(item, grant, startBy, limitNanos, nanoTime.getAsLong()));
+      chunks.put(grant, new ChunkRun(item, grant, startBy, policy, nanoTime.getAsLong()));
     } else {
       waiting.add(new Waiting(item, grant, attempt, startBy, outOfMemory));
     }
@@ -103,7 +153,7 @@ final class Slots {
     ChunkRun chunk = chunks.get(grant);
     if (chunk != null) {
       chunk.stopped = true;
-      chunk.close();
+      close(chunk);
       endIfOver(chunk);
     } else if (waiting.removeIf(each -> each.grant.equals(grant))) {
       notStarted(grant);
@@ -139,6 +189,27 @@ final class Slots {
   /** Prevents any further handler from starting. Running handlers are not affected. */
   synchronized void close() {
     closed = true;
+    busy.forEach(Slot::withdrawAhead);
+  }
+
+  /** Lets the chunk start no more items, and takes back those that handlers have not begun. */
+  private void close(ChunkRun chunk) {
+    chunk.close();
+    slotsOf(chunk.grant).forEach(Slot::withdrawAhead);
+  }
+
+  private synchronized void obey(FailurePolicy rules) {
+    exitRules = rules;
+  }
+
+  private void hold() {
+    holds++;
+    busy.forEach(Slot::withdrawAhead);
+  }
+
+  private synchronized void release(int count) {
+    holds -= count;
+    startNext();
   }
 
   /** Ends the run of a chunk. Its running items continue as single items. */
@@ -151,7 +222,7 @@ final class Slots {
 
   private void split(ChunkRun chunk) {
     boolean first = !chunk.splitting;
-    chunk.close();
+    close(chunk);
     chunk.splitting = true;
     endIfOver(chunk);
     if (first && chunks.containsKey(chunk.grant)) {
@@ -173,7 +244,7 @@ final class Slots {
    */
   private boolean needsSuccessor(ChunkRun chunk) {
     return chunk.slots > 0
-        && nanoTime.getAsLong() - chunk.grantedAt >= limitNanos / 2
+        && policy.isLong(nanoTime.getAsLong() - chunk.grantedAt)
         && chunks.values().stream().noneMatch(ChunkRun::hasNext);
   }
 
@@ -198,43 +269,48 @@ final class Slots {
     chunk.startBy = startBy;
     long now = nanoTime.getAsLong();
     if (!chunk.hasBegun()) {
-      if (now - chunk.grantedAt >= limitNanos) {
+      if (policy.hasWaitedTooLong(now - chunk.grantedAt)) {
         split(chunk);
       }
       return;
     }
-    long oldest = slotsOf(grant).stream().mapToLong(slot -> now - slot.beganAt).max().orElse(0);
-    boolean lags = oldest >= limitNanos / 8;
-    if (oldest >= limitNanos / 2
-        || (lags && !chunk.hasNext() && busy.size() < size)
-        || (chunk.isReportDue(now) && !chunk.isWorthContinuing())) {
-      if (chunk.pipelined == 0 || !chunk.hasNext()) {
-        split(chunk);
-      } else {
-        // The other slots go on with the chunk until the next review.
-        chunk.stopPipelining();
-      }
+    ChunkPolicy.Verdict verdict = policy.review(describe(chunk, now));
+    if (verdict == ChunkPolicy.Verdict.SPLIT) {
+      split(chunk);
     }
-    if (chunk.isReportDue(now) && chunks.containsKey(grant)) {
+    if (policy.isReportDue(chunk.sinceReport(now)) && chunks.containsKey(grant)) {
       advance(chunk);
     }
-    if (lags) {
-      chunk.expectSlowItems();
+    if (verdict == ChunkPolicy.Verdict.SPREAD) {
+      chunk.spread();
+      slotsOf(grant).forEach(Slot::withdrawAhead);
       startNext();
     }
   }
 
+  private ChunkPolicy.Review describe(ChunkRun chunk, long now) {
+    boolean isAhead = chunk.sentAhead > 0;
+    return new ChunkPolicy.Review(
+        chunk.progress(),
+        slotsOf(chunk.grant).stream().mapToLong(slot -> now - slot.beganAt).max().orElse(0),
+        chunk.sinceReport(now),
+        chunk.canReport(),
+        chunk.hasNext() || (isAhead && handler.canWithdraw()),
+        isAhead && !handler.canWithdraw(),
+        busy.size() < size);
+  }
+
   private void startNext() {
-    while (!closed && busy.size() < size) {
+    while (!closed && holds == 0 && busy.size() < size) {
       Waiting single = waiting.poll();
       ChunkRun chunk = single == null ? chunkThatWantsASlot() : null;
-      if (single != null && Mailbox.now() < single.startBy) {
+      if (single != null && leaseTime.getAsLong() < single.startBy) {
         new Slot(single.grant, null).begin(single.item, single.attempt, single.outOfMemory);
       } else if (single != null) {
         notStarted(single.grant);
       } else if (chunk == null) {
         return;
-      } else if (Mailbox.now() < chunk.startBy) {
+      } else if (leaseTime.getAsLong() < chunk.startBy) {
         if (!chunk.hasBegun()) {
           chunk.begin(itemNanos, nanoTime.getAsLong());
         }
@@ -257,11 +333,11 @@ final class Slots {
 
   /**
    * Reports the end of a chunk that starts no more items. A split waits for the items that a
-   * handler has received in advance, because they must not go to other workers. It also waits for
-   * stopped items, whose failures must not count.
+   * handler was sent ahead and has not given back, because they must not go to other workers. It
+   * also waits for stopped items, whose failures must not count.
    */
   private void endIfOver(ChunkRun chunk) {
-    boolean splits = chunk.splitting && chunk.pipelined == 0 && !chunk.stopped;
+    boolean splits = chunk.splitting && chunk.sentAhead == 0 && !chunk.stopped;
     boolean over = chunk.slots == 0 ? !chunk.hasNext() : splits;
     if (!over || chunks.remove(chunk.grant) == null) {
       return;
@@ -278,12 +354,21 @@ final class Slots {
       running.add(slot.grant.index());
       runningNanos += nanoTime.getAsLong() - slot.beganAt;
     }
-    itemNanos = running.isEmpty() ? chunk.meanNanos() : limitNanos;
+    itemNanos = running.isEmpty() ? chunk.progress().meanNanos() : policy.unknownItemNanos();
     mailbox.post(chunk.end(running, runningNanos));
+    if (chunk.holdsSlots) {
+      reportHold();
+    }
   }
 
   private List<Slot> slotsOf(Grant grant) {
     return busy.stream().filter(slot -> slot.grant.equals(grant)).toList();
+  }
+
+  /** Follows the report of the outcome, so that the state machine knows what to wait for. */
+  private void reportHold() {
+    mailbox.post(new WorkerEvent.SlotsHeld());
+    mailbox.hurry();
   }
 
   private void notStarted(Grant grant) {
@@ -315,7 +400,7 @@ final class Slots {
     private int starts;
     private long beganAt;
 
-    // The positions in the chunk of the running item, and of those that the handler has in advance.
+    // The positions in the chunk of the running item, and of those that the handler was sent ahead.
     private int position;
     private int aheadFrom;
     private int aheadTo;
@@ -358,11 +443,12 @@ final class Slots {
           names);
     }
 
-    /** Returns further items of the chunk for the handler to pipeline. */
+    /** Returns further items of the chunk for the handler to send ahead. */
     private List<Assignment> handOut() {
       synchronized (Slots.this) {
         ChunkRun of = chunk;
-        if (of == null) {
+        boolean mayNeedThemBack = exitRules.mayStopOtherItems() && !handler.canWithdraw();
+        if (of == null || closed || holds > 0 || mayNeedThemBack) {
           return List.of();
         }
         putBackAhead(of);
@@ -373,6 +459,15 @@ final class Slots {
           assignments.add(assignment(of.items.get(i), 1, 0));
         }
         return assignments;
+      }
+    }
+
+    /** Takes back the items that the handler was sent ahead and has not begun, if it can. */
+    void withdrawAhead() {
+      if (chunk != null && aheadFrom < aheadTo) {
+        int kept = Math.max(aheadFrom, aheadTo - handler.withdraw(number));
+        chunk.putBack(kept, aheadTo);
+        aheadTo = kept;
       }
     }
 
@@ -408,13 +503,12 @@ final class Slots {
           if (of == null) {
             notStarted(grant);
           } else {
-            of.close();
+            close(of);
           }
         } else if (of == null) {
-          long micros = TimeUnit.NANOSECONDS.toMicros(endedAt - beganAt);
-          mailbox.post(new WorkerEvent.HandlerEnded(grant, outcome, micros));
+          report(outcome, endedAt - beganAt);
         } else {
-          of.record(position, outcome, endedAt - beganAt);
+          record(of, outcome, endedAt - beganAt);
           if (goOn(of)) {
             return;
           }
@@ -423,25 +517,49 @@ final class Slots {
       }
     }
 
+    private void report(AttemptOutcome outcome, long nanos) {
+      mailbox.post(
+          new WorkerEvent.HandlerEnded(grant, outcome, TimeUnit.NANOSECONDS.toMicros(nanos)));
+      if (ExitRules.stopsOtherItems(exitRules, outcome)) {
+        hold();
+        reportHold();
+      }
+    }
+
+    private void record(ChunkRun of, AttemptOutcome outcome, long nanos) {
+      of.record(position, outcome, nanos);
+      if (outcome.kind() != AttemptOutcome.Kind.DONE) {
+        withdrawAhead();
+        if (!of.holdsSlots && ExitRules.stopsOtherItems(exitRules, outcome)) {
+          of.holdsSlots = true;
+          hold();
+        }
+      }
+      if (of.mustEnd()) {
+        close(of);
+      }
+    }
+
     /** Begins another item of the chunk in this slot, or returns false if it has none for it. */
     private boolean goOn(ChunkRun of) {
-      if (of.isFull()) {
-        of.close();
-        return false;
-      }
-      if (closed || of.stopped) {
+      // The outputs of a handler that gives nothing back could fill the chunk many times over.
+      if (closed || of.stopped || (of.isFull() && !handler.canWithdraw())) {
         return false;
       }
       if (aheadFrom < aheadTo && handler.isAhead(number)) {
-        of.pipelined--;
+        of.sentAhead--;
         begin(of, aheadFrom++);
+        if (of.sentAhead == 0 && (of.splitting || of.mustEnd())) {
+          split(of);
+        }
         return true;
       }
       putBackAhead(of);
       if (!waiting.isEmpty()
+          || holds > 0
           || busy.size() > size
           || !of.hasNext()
-          || Mailbox.now() >= of.startBy) {
+          || leaseTime.getAsLong() >= of.startBy) {
         return false;
       }
       begin(of, of.take());
@@ -452,6 +570,7 @@ final class Slots {
     }
 
     private void free() {
+      withdrawAhead();
       handler.takeBack(number);
       busy.remove(this);
       taken.clear(number);
@@ -459,7 +578,7 @@ final class Slots {
       if (of != null) {
         putBackAhead(of);
         of.slots--;
-        if (of.isFull()) {
+        if (of.mustEnd()) {
           split(of);
         } else if (!of.splitting && needsSuccessor(of)) {
           linger(of);

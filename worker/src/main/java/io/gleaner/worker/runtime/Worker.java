@@ -17,6 +17,7 @@ import io.gleaner.queue.Lanes;
 import io.gleaner.worker.handler.AttemptLogs;
 import io.gleaner.worker.handler.FailedItem;
 import io.gleaner.worker.handler.Handler;
+import io.gleaner.worker.handler.Turns;
 import io.gleaner.worker.handler.output.ResultMemory;
 import io.gleaner.worker.state.AllocationLimits;
 import io.gleaner.worker.state.WorkerEffect;
@@ -117,7 +118,7 @@ public final class Worker {
             settings.names(),
             firstSlot,
             settings.slots(),
-            settings.longestChunkMillis(),
+            settings.chunks().limitMillis(),
             handler,
             mailbox);
     this.handler = handler;
@@ -280,7 +281,7 @@ public final class Worker {
     Runnable task = mailbox.next(wakeAt);
     long linger = task == null ? 0 : state.lingerMillis(machine.settings());
     if (linger > 0) {
-      Thread.sleep(linger);
+      mailbox.linger(linger);
     }
     for (; task != null; task = mailbox.poll()) {
       task.run();
@@ -319,7 +320,6 @@ public final class Worker {
 
   private void join(LedgerSpec spec) {
     handler.joined(state.uid());
-    handler.acceptExitCodes(spec.retry().failures());
     try {
       listeners.forEach(listener -> listener.joined(state.uid(), spec));
       if (state.jobHasEnded()) {
@@ -335,9 +335,6 @@ public final class Worker {
               .join();
       throw refusal;
     }
-    if (spec.paced()) {
-      handler.paceBy(new LedgerTurns(ledger, spec));
-    }
     consumer = queue.apply(spec);
     consumer.start(mailbox);
   }
@@ -349,6 +346,16 @@ public final class Worker {
 
   private void carryOut(WorkerEffect effect) {
     LOG.trace("{}", effect);
+    if (effect instanceof WorkerEffect.StartHandler) {
+      noteStart();
+    } else if (effect instanceof WorkerEffect.ApplySettings settings) {
+      LedgerSpec spec = settings.spec();
+      handler.acceptExitCodes(spec.retry().failures());
+      handler.paceBy(spec.paced() ? new LedgerTurns(ledger, spec) : Turns.UNLIMITED);
+    }
+    if (slots.carryOut(effect)) {
+      return;
+    }
     if (effect instanceof WorkerEffect.Send send) {
       if (mayEndAttempts(send.request())) {
         logs.flush();
@@ -359,26 +366,6 @@ public final class Worker {
       sender.send(withError(send.request()));
     } else if (effect instanceof WorkerEffect.Barrier barrier) {
       sender.barrier(barrier.number());
-    } else if (effect instanceof WorkerEffect.StartHandler start) {
-      warnAt = null;
-      if (!hasStartedItem) {
-        hasStartedItem = true;
-        listeners.forEach(JobListener::working);
-      }
-      slots.start(
-          start.item(), start.grant(), start.attempt(), start.startBy(), start.outOfMemory());
-    } else if (effect instanceof WorkerEffect.WithdrawHandlers) {
-      slots.withdraw();
-    } else if (effect instanceof WorkerEffect.WarnHandlers) {
-      slots.warn();
-    } else if (effect instanceof WorkerEffect.Resize resize) {
-      slots.resize(resize.slots());
-    } else if (effect instanceof WorkerEffect.SplitChunk split) {
-      slots.split(split.chunk());
-    } else if (effect instanceof WorkerEffect.ReviewChunk review) {
-      slots.review(review.chunk(), review.startBy());
-    } else if (effect instanceof WorkerEffect.StopHandler stop) {
-      slots.stop(stop.grant(), stop.hard());
     } else if (effect instanceof WorkerEffect.Discarded attempt) {
       discards.accept(attempt);
     } else if (effect instanceof WorkerEffect.ResultsWait waiting) {
@@ -390,6 +377,14 @@ public final class Worker {
       leave(leave);
     } else {
       Objects.requireNonNull(consumer, "no queue yet").withLanes(lanes -> carryOut(effect, lanes));
+    }
+  }
+
+  private void noteStart() {
+    warnAt = null;
+    if (!hasStartedItem) {
+      hasStartedItem = true;
+      listeners.forEach(JobListener::working);
     }
   }
 
@@ -471,7 +466,7 @@ public final class Worker {
     }
   }
 
-  private static void carryOut(WorkerEffect effect, Lanes to) {
+  static void carryOut(WorkerEffect effect, Lanes to) {
     if (effect instanceof WorkerEffect.OpenLane open) {
       to.open(open.lane(), open.credit());
     } else if (effect instanceof WorkerEffect.CancelLane cancel) {

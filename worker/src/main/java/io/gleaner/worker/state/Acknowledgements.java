@@ -16,9 +16,10 @@ final class Acknowledgements {
    */
   static void settle(WorkerDraft draft, InFlightItem item) {
     if (item.deliveredAgain) {
-      draft.items.put(item.resetTo(Step.WAITING, 0));
+      draft.items.put(item.resetTo(Step.WAITING));
     } else {
-      InFlightItem settled = item.resetTo(Step.SETTLED, draft.barriers.next());
+      InFlightItem settled = item.resetTo(Step.SETTLED);
+      settled.barrier = draft.barriers.next();
       settled.toPublish = item.toPublish;
       draft.putOrDrop(settled);
     }
@@ -71,7 +72,7 @@ final class Acknowledgements {
         draft.workload.prefetch().barrier(Math.max(0, draft.now - uncoveredSince(draft))));
     draft.barriers.passed();
     for (InFlightItem item : draft.items.inStep(Step.SETTLED)) {
-      if (item.due <= number) {
+      if (item.barrier <= number) {
         acknowledge(draft, item);
       }
     }
@@ -90,7 +91,7 @@ final class Acknowledgements {
     draft.session.forgetView();
     draft.heartbeats.scheduleAt(draft.now);
     for (InFlightItem item : draft.items.inStep(Step.SETTLED)) {
-      draft.items.put(item.resetTo(Step.WAITING, 0));
+      draft.items.put(item.resetTo(Step.WAITING));
     }
   }
 }

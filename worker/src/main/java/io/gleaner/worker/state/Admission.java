@@ -28,6 +28,9 @@ final class Admission {
   /** How many grants in a row the worker has returned because they came too slowly. */
   private int slowGrants;
 
+  /** How many {@link WorkerEvent.SlotsHeld} events the worker has not answered yet. */
+  private int holds;
+
   Admission copy() {
     Admission copy = new Admission();
     copy.orphaned = orphaned;
@@ -38,6 +41,7 @@ final class Admission {
     copy.lastStartedToken = lastStartedToken;
     copy.lostLease = lostLease;
     copy.slowGrants = slowGrants;
+    copy.holds = holds;
     return copy;
   }
 
@@ -67,6 +71,18 @@ final class Admission {
 
   int slowGrants() {
     return slowGrants;
+  }
+
+  int holds() {
+    return holds;
+  }
+
+  void addHold() {
+    holds++;
+  }
+
+  void releaseHolds() {
+    holds = 0;
   }
 
   void setOrphaned(boolean runOutOfSight) {

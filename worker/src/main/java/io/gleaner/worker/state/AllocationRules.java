@@ -152,10 +152,14 @@ final class AllocationRules {
   private static void holdFailures(WorkerDraft draft) {
     for (InFlightItem item : draft.items.inStep(Step.ENDED)) {
       AttemptOutcome outcome = Objects.requireNonNull(item.outcome);
-      if (outcome.kind() != AttemptOutcome.Kind.DONE && item.stop == Stop.NO && item.due == 0) {
+      // An ignored failure costs no attempt, and a request to wait must be committed at once.
+      boolean counts =
+          outcome.kind() != AttemptOutcome.Kind.DONE
+              && outcome.kind() != AttemptOutcome.Kind.IGNORED;
+      if (counts && item.stop == Stop.NO && item.commitAt == 0) {
         boolean terminated = outcome.exitCode() == ExitCode.TERMINATED.code();
         long delay = terminated ? SIGTERM_DELAY_MILLIS : FAILURE_DELAY_MILLIS;
-        draft.items.put(item.moveTo(Step.ENDED, draft.now + delay));
+        draft.items.put(item.copyWith(each -> each.commitAt = draft.now + delay));
       }
     }
   }
@@ -166,7 +170,7 @@ final class AllocationRules {
    */
   static boolean hidesFailure(WorkerDraft draft) {
     return draft.workload.done() == 0
-        && draft.items.inStep(Step.ENDED).stream().anyMatch(item -> item.due != 0);
+        && draft.items.inStep(Step.ENDED).stream().anyMatch(item -> item.commitAt != 0);
   }
 
   /** Notes that the worker has been asked to stop. */

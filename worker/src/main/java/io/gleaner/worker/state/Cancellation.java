@@ -24,10 +24,11 @@ final class Cancellation {
         || heartbeat.held().stream().noneMatch(held -> held.grant().equals(item.grant))) {
       return;
     }
-    if (Chunk.is(index) && item.due != WorkerState.NEVER) {
+    if (Chunk.is(index) && !item.splitting) {
       RunningChunks.split(draft, item);
     } else {
-      // A chunk stays whole despite a split while a stream handler has several of its items.
+      // A chunk stays whole despite a split while a stream handler has items that it cannot give
+      // back.
       // Stopping it returns them all without using up an attempt.
       Leases.stop(draft, item, Stop.CANCELLED, false);
     }

@@ -90,7 +90,7 @@ final class Exchanges {
         && draft.session.exchanges() < MAX_IN_FLIGHT
         && !draft.recoversOrLeaves()
         && !draft.session.regaining()
-        && !draft.spec().paced()
+        && !draft.spec().hasRate()
         && draft.now >= draft.admission.claimsPausedUntil()
         && draft.state.uncommittedBytes() <= draft.distance.commitBytes();
   }
@@ -114,7 +114,7 @@ final class Exchanges {
     List<Commit> commits = new ArrayList<>();
     long bytes = 0;
     for (InFlightItem item : draft.items.inStep(Step.ENDED)) {
-      if (item.due != 0 && !draft.due(item.due)) {
+      if (item.commitAt != 0 && !draft.due(item.commitAt)) {
         continue;
       }
       Commit next = commit(draft, item);
@@ -123,7 +123,7 @@ final class Exchanges {
         return commits;
       }
       commits.add(next);
-      draft.items.put(item.moveTo(Step.COMMITTING, 0));
+      draft.items.put(item.moveTo(Step.COMMITTING));
     }
     return commits;
   }
@@ -156,7 +156,7 @@ final class Exchanges {
     AttemptOutcome outcome = Objects.requireNonNull(item.outcome);
     long pause =
         outcome.kind() == AttemptOutcome.Kind.IGNORED
-            ? draft.spec().retry().failures().pauseMillis(outcome.exitCode())
+            ? draft.exitRules().pauseMillis(outcome.exitCode())
             : 0;
     if (pause > 0 && outcome.pauseMillis() > 0) {
       pause = outcome.pauseMillis();
@@ -221,7 +221,8 @@ final class Exchanges {
     } else if (outcome instanceof CommitOutcome.NotSealed) {
       // Keep the item even if it has no delivery (it was lost, or belonged to a chunk), so that its
       // outcome is not lost.
-      draft.items.put(item.moveTo(Step.PARKED, draft.now + draft.settings.pollMillis()));
+      long retryAt = draft.now + draft.settings.pollMillis();
+      draft.items.put(item.moveTo(Step.PARKED).copyWith(each -> each.parkedUntil = retryAt));
     } else if (outcome instanceof CommitOutcome.RetryAfter retry) {
       retryAt(draft, item, draft.now + retry.waitMillis());
     } else if (outcome instanceof CommitOutcome.WaitsAlone alone) {
@@ -235,7 +236,7 @@ final class Exchanges {
 
   private static void retryAt(WorkerDraft draft, InFlightItem item, long time) {
     draft.assignments.expectRetry(time);
-    draft.putOrDrop(item.resetTo(Step.PARKED, time));
+    draft.putOrDrop(item.parkedUntil(time));
   }
 
   private static void terminal(WorkerDraft draft, InFlightItem item, AttemptOutcome.Kind kind) {
@@ -254,7 +255,9 @@ final class Exchanges {
     }
     return outcome instanceof ClaimOutcome.Granted granted
         ? !new Grant(item.index(), granted.token()).equals(item.grant)
-        : outcome instanceof ClaimOutcome.HeldByAnother || outcome instanceof ClaimOutcome.NotYet;
+        : outcome instanceof ClaimOutcome.HeldByAnother
+            || outcome instanceof ClaimOutcome.NotYet
+            || outcome instanceof ClaimOutcome.TooSoon;
   }
 
   private static void claimed(
@@ -270,9 +273,9 @@ final class Exchanges {
       // Keep the delivery, because the worker that holds the lease may have lost its own.
       // A long lease usually ends early, and not always with a notification.
       long wait = Math.min(held.waitMillis(), draft.shortLeaseMillis());
-      draft.putOrDrop(item.resetTo(Step.PARKED, draft.now + wait));
+      draft.putOrDrop(item.parkedUntil(draft.now + wait));
     } else if (outcome instanceof ClaimOutcome.NotYet notYet) {
-      draft.putOrDrop(item.resetTo(Step.PARKED, draft.now + notYet.waitMillis()));
+      draft.putOrDrop(item.parkedUntil(draft.now + notYet.waitMillis()));
     } else if (outcome instanceof ClaimOutcome.Terminal
         || outcome instanceof ClaimOutcome.OutOfAttempts) {
       Acknowledgements.settle(draft, item);
@@ -295,7 +298,7 @@ final class Exchanges {
       draft.drop(item);
     } else {
       if (outcome instanceof ClaimOutcome.TooSoon tooSoon) {
-        // The rate limit applies to all items, so the whole worker waits for its turn.
+        // The reason applies to all items, so the whole worker waits for its turn.
         draft.admission.awaitTurn(draft.now + tooSoon.waitMillis());
       } else if (outcome instanceof ClaimOutcome.HostPaused paused) {
         HostSteering.pause(draft, paused);
@@ -305,7 +308,7 @@ final class Exchanges {
       }
       // The item keeps waiting. If the Job is suspended or has ended, the Job view in the same
       // reply says so, and Shutdown handles it.
-      draft.putOrDrop(item.resetTo(Step.WAITING, 0));
+      draft.putOrDrop(item.resetTo(Step.WAITING));
     }
   }
 
@@ -316,11 +319,11 @@ final class Exchanges {
     if (item.outcome != null && grant.equals(item.grant)) {
       // The old grant is still valid, so commit the existing outcome without running the item
       // again.
-      draft.items.put(item.moveTo(Step.ENDED, 0).withLeaseUntil(until));
+      draft.items.put(item.moveTo(Step.ENDED).withLeaseUntil(until));
       return;
     }
     InFlightItem running = item.granted(grant, granted.attempt(), sentAt, until);
-    running.due = Chunk.is(item.index()) ? RunningChunks.nextReview(draft) : 0;
+    running.reviewAt = Chunk.is(item.index()) ? RunningChunks.nextReview(draft) : 0;
     if (Chunk.is(item.index()) && draft.settings.maxItems() != WorkerSettings.UNLIMITED) {
       // The --max-items limit could be reached in the middle of the chunk, so unpack the chunk
       // without running it.

@@ -135,13 +135,26 @@ final class InFlightItem implements Cloneable {
    */
   boolean deliveredAgain;
 
-  /**
-   * What the item waits for, which depends on its step. PARKED: the time at which to try again.
-   * ENDED: the time before which a failure is not committed, or 0. SETTLED: the number of the
-   * barrier that must pass. A RUNNING chunk: the time of its next review, or never once it is
-   * split. WAITING: see {@link MemoryShares#checkAt} and {@link Spares#keep}.
-   */
-  long due;
+  /** The time at which a parked item is claimed or committed again. */
+  long parkedUntil;
+
+  /** The time before which the failure of an ended item is not committed, or 0. */
+  long commitAt;
+
+  /** The number of the barrier that must pass before a settled item is acknowledged. */
+  long barrier;
+
+  /** The time at which a waiting item is claimed even without room; see {@link MemoryShares}. */
+  long checkAt;
+
+  /** The time until which a waiting item is kept as one of the {@link Spares}, or 0. */
+  long spareUntil;
+
+  /** The time at which a running chunk is reviewed next. */
+  long reviewAt;
+
+  /** True once a running chunk has been told to split. It is then no longer reviewed. */
+  boolean splitting;
 
   /**
    * The items to publish before this one is acknowledged: a chunk's unfinished items, or the items
@@ -182,7 +195,7 @@ final class InFlightItem implements Cloneable {
    * Returns a copy of this item in step {@code next}, without its grant and outcome. Only the
    * deliveries, the extra shares, the waits and the suspect, isolated and offered flags are kept.
    */
-  InFlightItem resetTo(Step next, long nextDue) {
+  InFlightItem resetTo(Step next) {
     InFlightItem bare = new InFlightItem(work, deliveries);
     bare.step = next;
     bare.suspect = suspect;
@@ -190,18 +203,27 @@ final class InFlightItem implements Cloneable {
     bare.isolated = isolated && next != Step.PARKED;
     bare.offered = offered && (next == Step.WAITING || next == Step.CLAIMING);
     bare.extraShares = next == Step.PARKED ? 0 : extraShares;
-    bare.due = nextDue;
     return bare;
   }
 
+  /** Returns a copy of this item that is parked until the given time, without grant and outcome. */
+  InFlightItem parkedUntil(long time) {
+    InFlightItem parked = resetTo(Step.PARKED);
+    parked.parkedUntil = time;
+    return parked;
+  }
+
   /** Returns a copy of this item in step {@code next} that keeps its grant and outcome. */
-  InFlightItem moveTo(Step next, long nextDue) {
+  InFlightItem moveTo(Step next) {
     return copyWith(
         item -> {
           item.step = next;
           item.bodyWanted = false;
           item.deliveredAgain = false;
-          item.due = nextDue;
+          item.parkedUntil = 0;
+          item.commitAt = 0;
+          item.reviewAt = 0;
+          item.splitting = false;
         });
   }
 
@@ -210,7 +232,7 @@ final class InFlightItem implements Cloneable {
    * suspect.
    */
   InFlightItem waiting(boolean withBody, boolean suspect) {
-    InFlightItem waiting = resetTo(Step.WAITING, 0);
+    InFlightItem waiting = resetTo(Step.WAITING);
     waiting.bodyWanted = withBody;
     waiting.suspect = suspect;
     return waiting;
@@ -222,7 +244,7 @@ final class InFlightItem implements Cloneable {
    * batch stays outside one, regardless of {@code inBatch}.
    */
   InFlightItem forAnotherClaim(Step next, boolean withBody, boolean inBatch) {
-    InFlightItem again = resetTo(next, 0);
+    InFlightItem again = resetTo(next);
     again.bodyWanted = withBody;
     again.batch = inBatch && (batch || outcome == null);
     again.grant = grant;
@@ -233,7 +255,7 @@ final class InFlightItem implements Cloneable {
   }
 
   InFlightItem granted(Grant newGrant, int newAttempt, long at, long until) {
-    InFlightItem running = resetTo(Step.RUNNING, 0);
+    InFlightItem running = resetTo(Step.RUNNING);
     running.batch = batch;
     running.grant = newGrant;
     running.attempt = newAttempt;
@@ -243,7 +265,7 @@ final class InFlightItem implements Cloneable {
   }
 
   InFlightItem ended(AttemptOutcome attemptOutcome) {
-    return moveTo(Step.ENDED, 0).copyWith(item -> item.outcome = attemptOutcome);
+    return moveTo(Step.ENDED).copyWith(item -> item.outcome = attemptOutcome);
   }
 
   InFlightItem withLeaseUntil(long time) {
@@ -280,7 +302,7 @@ final class InFlightItem implements Cloneable {
   InFlightItem withAnotherDelivery(DeliveryId another) {
     InFlightItem joined = withDeliveries(deliveries.plus(another));
     if (step == Step.SETTLED) {
-      return joined.resetTo(Step.WAITING, 0);
+      return joined.resetTo(Step.WAITING);
     }
     joined.deliveredAgain = step == Step.CLAIMING || step == Step.COMMITTING;
     return joined;
@@ -307,7 +329,7 @@ final class InFlightItem implements Cloneable {
   }
 
   InFlightItem unparked() {
-    return awaitsSeal() ? moveTo(Step.ENDED, 0) : resetTo(Step.WAITING, 0);
+    return awaitsSeal() ? moveTo(Step.ENDED) : resetTo(Step.WAITING);
   }
 
   /** Returns true if the worker must claim no other item because of this one. */

@@ -26,6 +26,7 @@ final class InFlightItems {
   private final int[] chunkCounts;
   private final Map<Integer, Integer> byLane;
   private int exclusive;
+  private long parkedBytes;
 
   InFlightItems() {
     byIndex = new ArrayList<>();
@@ -42,6 +43,7 @@ final class InFlightItems {
     chunkCounts = original.chunkCounts.clone();
     byLane = new HashMap<>(original.byLane);
     exclusive = original.exclusive;
+    parkedBytes = original.parkedBytes;
   }
 
   /** Returns a copy that can be modified without affecting this collection. */
@@ -74,6 +76,11 @@ final class InFlightItems {
   /** Returns true if an item {@linkplain InFlightItem#excludesOthers excludes others}. */
   boolean hasExclusive() {
     return exclusive > 0;
+  }
+
+  /** Returns the size of the items that are parked, or that wait and go last. */
+  long parkedBytes() {
+    return parkedBytes;
   }
 
   int count(Step step) {
@@ -124,8 +131,12 @@ final class InFlightItems {
   }
 
   void put(InFlightItem item) {
-    remove(item.index());
-    byIndex.add(find(item.index()), item);
+    int at = find(item.index());
+    if (at < byIndex.size() && byIndex.get(at).index() == item.index()) {
+      count(byIndex.set(at, item), -1);
+    } else {
+      byIndex.add(at, item);
+    }
     count(item, 1);
   }
 
@@ -141,6 +152,8 @@ final class InFlightItems {
     counts[item.step.ordinal()] += change;
     countsGoingLast[item.step.ordinal()] += item.goesLast() ? change : 0;
     chunkCounts[item.step.ordinal()] += Chunk.is(item.index()) && !item.lingers ? change : 0;
+    boolean parked = item.step == Step.PARKED || (item.step == Step.WAITING && item.goesLast());
+    parkedBytes += parked ? (long) change * item.work.body().size() : 0;
     exclusive += item.excludesOthers() ? change : 0;
     for (DeliveryId id : item.deliveries) {
       byLane.merge(id.lane(), change, (one, other) -> one + other == 0 ? null : one + other);

@@ -2,9 +2,13 @@ package io.gleaner.worker.state;
 
 import io.gleaner.queue.DeliveryId;
 import io.gleaner.worker.state.InFlightItem.Step;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
 
 /**
  * Opens and cancels lanes (queue consumers) so that their unused credit (prefetch count) adds up to
@@ -16,20 +20,8 @@ import java.util.Map;
  * replaces that credit.
  */
 final class LaneCredit {
-  /**
-   * Limits the lanes that are opened because deliveries are waiting for a slow barrier. Each lane
-   * is an AMQP channel, and a connection allows 2,047 by default.
-   */
+  /** Limits the lanes that are opened because deliveries are waiting for a slow barrier. */
   private static final int MAX_LANES = 256;
-
-  /** Limits the bytes of the deliveries that a worker asks for in order to fill the backlog. */
-  private static final int MAX_PARKED_BYTES = 16 << 20;
-
-  /**
-   * How many times more deliveries may be parked in a Job with a {@code Wait} rule, whose items can
-   * wait by themselves without end. Each may need a lane, so the limit cannot be much higher.
-   */
-  private static final int PARKED_FACTOR_UNDER_WAIT_RULE = 5;
 
   static void adjust(WorkerDraft draft) {
     // The unused credit of each lane. For a cancelled lane, the value is minus the number of
@@ -44,10 +36,9 @@ final class LaneCredit {
       free += Math.max(0, credit);
     }
     int wanted = draft.usesBacklog() ? wantedForBacklog(draft, free) : wanted(draft);
-    while (free > wanted) {
-      Map.Entry<Integer, Integer> lane = laneToCancel(unused, free - wanted);
-      free -= lane.getValue();
-      cancel(draft, unused, lane.getKey());
+    for (int lane : free > wanted ? lanesToCancel(unused, free - wanted) : List.<Integer>of()) {
+      free -= unused.getOrDefault(lane, 0);
+      cancel(draft, unused, lane);
     }
     int missing = wanted - free;
     if (draft.lanes.queueUp() && missing >= (draft.usesBacklog() ? 1 : minLaneCredit(draft))) {
@@ -76,15 +67,16 @@ final class LaneCredit {
 
   /**
    * Returns the smallest credit for which it is worth opening a lane. That is 1, unless barriers
-   * are slow: then it is about half the prefetch and the spares, or less when the worker is close
-   * to its --max-items limit.
+   * are slow or items are parked: then it is about half the prefetch and the spares, or less when
+   * the worker is close to its --max-items limit.
    */
   private static int minLaneCredit(WorkerDraft draft) {
     long ahead =
         Math.min(
             (long) draft.workload.prefetch().ahead() + Spares.allowed(draft),
             draft.remainingItems() - draft.slots());
-    return draft.workload.prefetch().slowBarrier() && ahead > 0 ? (int) (1 + ahead / 2) : 1;
+    boolean losesCredit = draft.workload.prefetch().slowBarrier() || ParkingRoom.parked(draft) > 0;
+    return losesCredit && ahead > 0 ? (int) (1 + ahead / 2) : 1;
   }
 
   /**
@@ -93,13 +85,12 @@ final class LaneCredit {
    */
   private static int wanted(WorkerDraft draft) {
     InFlightItems items = draft.items;
-    int parked = items.count(Step.PARKED) + items.countGoingLast(Step.WAITING);
     boolean taking =
         draft.working()
             && draft.due(draft.admission.claimsPausedUntil())
-            && parked + draft.lanes.aside().size() < maxParked(draft);
+            && ParkingRoom.allowsDeliveries(draft);
     int mayAwaitBarrier =
-        draft.lanes.credits().size() < MAX_LANES
+        draft.lanes.credits().size() - ParkingRoom.parked(draft) < MAX_LANES
             ? draft.workload.prefetch().maxAwaitingBarrier()
             : 0;
     int coming =
@@ -124,32 +115,43 @@ final class LaneCredit {
    */
   private static int wantedForBacklog(WorkerDraft draft, int free) {
     int credit = draft.lanes.credits().values().stream().mapToInt(Integer::intValue).sum();
-    int largest =
+    long largest =
         draft.items.values().stream()
-            .mapToInt(item -> item.work.body().size())
+            .mapToLong(item -> item.work.body().size())
             .max()
-            .orElse(MAX_PARKED_BYTES);
-    int parked = Math.min(maxParked(draft), MAX_PARKED_BYTES / Math.max(1, largest));
+            .orElse(ParkingRoom.MAX_BYTES);
+    int parked =
+        (int)
+            Math.min(
+                ParkingRoom.itemsOfAnySize(draft), ParkingRoom.MAX_BYTES / Math.max(1, largest));
     return draft.working() ? free + Math.max(0, draft.slots() + parked - credit) : 0;
   }
 
-  private static int maxParked(WorkerDraft draft) {
-    boolean mayWait = draft.working() && draft.spec().retry().failures().pauses();
-    return draft.settings.maxParked() * (mayWait ? PARKED_FACTOR_UNDER_WAIT_RULE : 1);
-  }
-
   /**
-   * Chooses the lane to cancel: the newest one whose unused credit is at most {@code surplus}, or
-   * else the newest one with any unused credit.
+   * Chooses lanes whose unused credit adds up to at least {@code surplus}: from the newest on those
+   * that do not exceed it, and then, if necessary, the newest of the others.
    */
-  private static Map.Entry<Integer, Integer> laneToCancel(
-      Map<Integer, Integer> unused, int surplus) {
-    Comparator<Map.Entry<Integer, Integer>> spare =
-        Comparator.comparing(lane -> lane.getValue() <= surplus);
-    return unused.entrySet().stream()
-        .filter(lane -> lane.getValue() > 0)
-        .max(spare.thenComparing(Map.Entry::getKey))
-        .orElseThrow();
+  private static List<Integer> lanesToCancel(Map<Integer, Integer> unused, int surplus) {
+    SortedMap<Integer, Integer> candidates = new TreeMap<>(Comparator.reverseOrder());
+    unused.forEach(
+        (lane, credit) -> {
+          if (credit > 0) {
+            candidates.put(lane, credit);
+          }
+        });
+    List<Integer> chosen = new ArrayList<>();
+    int left = surplus;
+    for (Map.Entry<Integer, Integer> lane : candidates.entrySet()) {
+      if (lane.getValue() <= left) {
+        chosen.add(lane.getKey());
+        left -= lane.getValue();
+      }
+    }
+    if (left > 0) {
+      chosen.forEach(candidates::remove);
+      chosen.add(candidates.firstKey());
+    }
+    return chosen;
   }
 
   private static void cancel(WorkerDraft draft, Map<Integer, Integer> unused, int lane) {

@@ -87,6 +87,10 @@ final class LedgerSession {
     regaining = false;
   }
 
+  void updateSpec(LedgerSpec latest) {
+    spec = latest;
+  }
+
   /** Stores the Job's latest state, and returns true if that belongs to another epoch. */
   boolean updateView(JobView latest) {
     boolean newEpoch = latest.epoch() != epoch;

@@ -64,7 +64,7 @@ final class MemoryShares {
   static boolean isCheckDue(WorkerDraft draft, InFlightItem item) {
     return item.equals(next(draft))
         && draft.items.count(Step.RUNNING) < draft.slots()
-        && draft.due(item.due);
+        && draft.due(item.checkAt);
   }
 
   private static int extraIn(WorkerDraft draft, Step step) {

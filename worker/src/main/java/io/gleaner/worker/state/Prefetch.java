@@ -159,6 +159,10 @@ record Prefetch(
     return new Prefetch(Math.max(meanNanos, all), meanBytes, 0, now, barrierMillis);
   }
 
+  Prefetch withNothingAhead() {
+    return new Prefetch(meanNanos, meanBytes, 0, lastProgressAt, barrierMillis);
+  }
+
   Prefetch barrier(long millis) {
     long mean = barrierMillis + (millis - barrierMillis) / BARRIERS_AVERAGED;
     return new Prefetch(meanNanos, meanBytes, ahead, lastProgressAt, mean);
@@ -205,6 +209,6 @@ record Prefetch(
    * The limit is longer when the worker holds chunks.
    */
   long stallDeadline(boolean chunks, WorkerSettings settings) {
-    return lastProgressAt + (chunks ? settings.longestChunkMillis() : 2 * settings.batchMillis());
+    return lastProgressAt + (chunks ? settings.chunks().limitMillis() : 2 * settings.batchMillis());
   }
 }

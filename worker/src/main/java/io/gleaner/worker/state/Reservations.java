@@ -62,7 +62,7 @@ final class Reservations {
         continue;
       }
       if (item != null && item.step == Step.WAITING) {
-        draft.putOrDrop(item.resetTo(Step.PARKED, draft.assignments.backlogDue()));
+        draft.putOrDrop(item.parkedUntil(draft.assignments.backlogDue()));
       }
       draft.assignments.release(index);
     }
@@ -120,7 +120,7 @@ final class Reservations {
         added.add(new Backlog.Entry(item.work, size.needs().apply(item.work), Backlog.Entry.LAST));
         bytes += item.work.body().size();
       }
-      draft.putOrDrop(item.resetTo(Step.PARKED, draft.assignments.backlogDue()));
+      draft.putOrDrop(item.parkedUntil(draft.assignments.backlogDue()));
     }
     Backlog.Room room =
         new Backlog.Room(
@@ -169,7 +169,7 @@ final class Reservations {
     if (item != null
         && item.outcome == null
         && (item.step == Step.PARKED || item.step == Step.WAITING)) {
-      draft.items.put(item.resetTo(Step.WAITING, 0).copyWith(change));
+      draft.items.put(item.resetTo(Step.WAITING).copyWith(change));
       return true;
     }
     return false;

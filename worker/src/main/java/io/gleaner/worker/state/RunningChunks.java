@@ -28,21 +28,26 @@ final class RunningChunks {
 
   /** Returns when a chunk that has just been granted or reviewed is reviewed next. */
   static long nextReview(WorkerDraft draft) {
-    return draft.now + Math.max(1, draft.settings.longestChunkMillis() / 8);
+    return draft.now + draft.settings.chunks().reviewIntervalMillis();
   }
 
   /** Stops a chunk from starting more items. Its running items continue as single items. */
   static void split(WorkerDraft draft, InFlightItem chunk) {
-    if (chunk.due != WorkerState.NEVER) {
+    if (!chunk.splitting) {
       draft.effect(new WorkerEffect.SplitChunk(Objects.requireNonNull(chunk.grant)));
-      draft.items.put(chunk.copyWith(each -> each.due = WorkerState.NEVER));
+      draft.items.put(
+          chunk.copyWith(
+              each -> {
+                each.splitting = true;
+                each.reviewAt = 0;
+              }));
     }
   }
 
   /** Has the slots look at each chunk whose review is due. Called in every step. */
   static void review(WorkerDraft draft) {
     for (InFlightItem chunk : draft.items.chunks()) {
-      if (chunk.step != Step.RUNNING || !draft.due(chunk.due)) {
+      if (chunk.step != Step.RUNNING || chunk.splitting || !draft.due(chunk.reviewAt)) {
         continue;
       }
       if (draft.takesNothing()) {
@@ -52,7 +57,7 @@ final class RunningChunks {
       long startBy = Leases.safeUntil(draft, chunk.leaseUntil);
       draft.effect(new WorkerEffect.ReviewChunk(Objects.requireNonNull(chunk.grant), startBy));
       long next = nextReview(draft);
-      draft.items.put(chunk.copyWith(each -> each.due = next));
+      draft.items.put(chunk.copyWith(each -> each.reviewAt = next));
       draft.wakeAt = Math.min(draft.wakeAt, next);
     }
   }
@@ -95,7 +100,7 @@ final class RunningChunks {
   /** Returns whether a chunk's running items are about to become single items. */
   static boolean isAnySplitting(WorkerDraft draft) {
     return draft.items.chunks().stream()
-        .anyMatch(chunk -> chunk.step == Step.RUNNING && chunk.due == WorkerState.NEVER);
+        .anyMatch(chunk -> chunk.step == Step.RUNNING && chunk.splitting);
   }
 
   static void splitAll(WorkerDraft draft) {
@@ -113,9 +118,12 @@ final class RunningChunks {
     }
   }
 
+  /** Notes how long items take, unless a service has refused one, which says nothing about that. */
   private static void measure(
       WorkerDraft draft, InFlightItem chunk, List<ItemOutcome> outcomes, int count, long micros) {
-    if (count > 0) {
+    if (count > 0
+        && outcomes.stream()
+            .noneMatch(it -> ExitRules.stopsOtherItems(draft.exitRules(), it.outcome()))) {
       long bytes = (long) chunk.work.body().size() * count / draft.spec().chunk();
       for (ItemOutcome each : outcomes) {
         bytes += each.outcome().size();
@@ -141,12 +149,12 @@ final class RunningChunks {
     List<WorkItem> left = new ArrayList<>();
     List<WorkItem> items = Chunk.unpack(chunk.work);
     // No running item is older than this, however long the chunk has run.
-    long startedAt = Math.max(chunk.grantedAt, draft.now - draft.settings.longestChunkMillis());
+    long startedAt = Math.max(chunk.grantedAt, draft.now - draft.settings.chunks().limitMillis());
     int next = 0;
     for (WorkItem item : items) {
       boolean ran = next < outcomes.size() && outcomes.get(next).item().index() == item.index();
       AttemptOutcome outcome =
-          ran ? Shutdown.applyExitCodeRules(draft, outcomes.get(next++).outcome()) : null;
+          ran ? ExitRules.apply(draft.exitRules(), outcomes.get(next++).outcome()) : null;
       Grant own = new Grant(item.index(), grant.token());
       boolean finder = outcome != null && !outcome.found().isEmpty();
       if (outcome != null && outcome.kind() == AttemptOutcome.Kind.DONE && !finder) {
@@ -167,7 +175,7 @@ final class RunningChunks {
         draft.items.put(outcome == null ? single : single.ended(outcome));
       }
     }
-    draft.items.put(chunk.moveTo(Step.COMMITTING, 0).withItemsToPublish(left));
+    draft.items.put(chunk.moveTo(Step.COMMITTING).withItemsToPublish(left));
     draft.send(
         LedgerRequest.CommitChunk.last(
                 draft.settings.id(), grant, items.size(), done, kept, doneBefore.size())
@@ -198,7 +206,7 @@ final class RunningChunks {
       Acknowledgements.settle(draft, chunk);
     } else {
       // The next claim finds the chunk loose, and all its items are then unpacked.
-      draft.putOrDrop(chunk.resetTo(Step.WAITING, 0));
+      draft.putOrDrop(chunk.resetTo(Step.WAITING));
     }
   }
 }

@@ -7,7 +7,6 @@ import io.gleaner.ledger.Grant;
 import io.gleaner.ledger.JobView;
 import io.gleaner.ledger.LedgerRequest;
 import io.gleaner.ledger.Phase;
-import io.gleaner.retry.FailureAction;
 import io.gleaner.worker.state.InFlightItem.Step;
 import io.gleaner.worker.state.InFlightItem.Stop;
 import java.util.List;
@@ -96,7 +95,7 @@ final class Shutdown {
     } else if (draft.ended() || stopped) {
       release(draft, item, true);
     } else {
-      draft.items.put(item.ended(applyExitCodeRules(draft, outcome)));
+      draft.items.put(item.ended(ExitRules.apply(draft.exitRules(), outcome)));
     }
   }
 
@@ -120,25 +119,11 @@ final class Shutdown {
   }
 
   /**
-   * Applies the Job's exit code rules (--on-exit) to a failed attempt. They do not apply to
-   * permanent failures, to failures of Gleaner's own work, or to an attempt that ran out of time
-   * without saving a checkpoint.
-   */
-  static AttemptOutcome applyExitCodeRules(WorkerDraft draft, AttemptOutcome outcome) {
-    if (outcome.kind() != AttemptOutcome.Kind.FAILED
-        || outcome.checkpoint() == AttemptOutcome.Checkpoint.STUCK) {
-      return outcome;
-    }
-    FailureAction action = draft.spec().retry().failures().of(outcome.exitCode());
-    return action == FailureAction.COUNT ? outcome : outcome.as(AttemptOutcome.Kind.of(action));
-  }
-
-  /**
    * Schedules an item's grant to be returned to the ledger. The delivery is kept until the ledger
    * has replied.
    */
   static void release(WorkerDraft draft, InFlightItem item, boolean started) {
-    draft.items.put(item.moveTo(Step.RELEASING, 0));
+    draft.items.put(item.moveTo(Step.RELEASING));
     List<Grant> kind =
         !started ? draft.unstarted : item.stop == Stop.LEASE ? draft.lapsed : draft.unfinished;
     kind.add(Objects.requireNonNull(item.grant));
@@ -172,7 +157,9 @@ final class Shutdown {
     for (Grant grant : request.grants()) {
       InFlightItem item = draft.items.get(grant, Step.RELEASING);
       if (item != null) {
-        draft.putOrDrop(item.resetTo(Step.WAITING, MemoryShares.checkAt(draft, item)));
+        InFlightItem waiting = item.resetTo(Step.WAITING);
+        waiting.checkAt = MemoryShares.checkAt(draft, item);
+        draft.putOrDrop(waiting);
       }
     }
   }

@@ -77,9 +77,9 @@ final class Spares {
 
   /** Keeps a waiting item as a spare. Its wait begins with the first call. */
   static void keep(WorkerDraft draft, InFlightItem item) {
-    if (item.due == 0) {
+    if (item.spareUntil == 0) {
       long deadline = draft.now + maxWaitMillis(draft);
-      draft.items.put(item.copyWith(each -> each.due = deadline));
+      draft.items.put(item.copyWith(each -> each.spareUntil = deadline));
     }
   }
 
@@ -90,7 +90,7 @@ final class Spares {
     }
     long deadline = draft.distance.sparesUntil();
     for (InFlightItem item : draft.items.inStep(Step.WAITING)) {
-      deadline = item.due == 0 ? deadline : Math.min(deadline, item.due);
+      deadline = item.spareUntil == 0 ? deadline : Math.min(deadline, item.spareUntil);
     }
     if (draft.due(deadline)) {
       draft.distance.wantNoSpares();

@@ -92,7 +92,7 @@ final class Stragglers {
       return;
     }
     if (item.step == Step.PARKED) {
-      draft.items.put(item.resetTo(Step.WAITING, 0));
+      draft.items.put(item.resetTo(Step.WAITING));
     } else if (item.step == Step.RUNNING
         && item.stop == Stop.NO
         && !item.batch

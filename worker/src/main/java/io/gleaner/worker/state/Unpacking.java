@@ -17,10 +17,8 @@ final class Unpacking {
    * lasts only while prefetched items keep the slots busy.
    */
   static boolean isBetterThanRunning(WorkerDraft draft) {
-    long limit = draft.settings.longestChunkMillis();
-    long itemMillis = draft.workload.prefetch().meanNanos() / Prefetch.NANOS_PER_MILLI;
-    return itemMillis > limit / 8
-        && itemMillis * draft.spec().chunk() > limit * draft.slots()
+    long itemNanos = draft.workload.prefetch().meanNanos();
+    return draft.settings.chunks().isTooSlowToRun(itemNanos, draft.spec().chunk(), draft.slots())
         && !draft.items.hasChunk()
         && draft.items.count(Step.RUNNING) > draft.slots()
         && draft.lanes.aside().size() < draft.slots();

@@ -12,7 +12,7 @@ import java.util.List;
 final class WaitingItems {
   static void wakeParked(WorkerDraft draft) {
     for (InFlightItem item : draft.items.inStep(Step.PARKED)) {
-      if (draft.due(item.due)) {
+      if (draft.due(item.parkedUntil)) {
         draft.items.put(item.unparked());
       }
     }
@@ -26,20 +26,6 @@ final class WaitingItems {
     draft.items.inStep(Step.PARKED).stream()
         .filter(InFlightItem::awaitsSeal)
         .forEach(item -> draft.items.put(item.unparked()));
-  }
-
-  /**
-   * Starts no more prefetched items, and no more items of a chunk, while the Job drains or the host
-   * is paused.
-   */
-  static void holdBack(WorkerDraft draft) {
-    if (!(draft.draining() || draft.hostPaused()) || !draft.working()) {
-      return;
-    }
-    if (draft.mayWaitForSlot()) {
-      draft.effect(new WorkerEffect.WithdrawHandlers());
-    }
-    RunningChunks.splitAll(draft);
   }
 
   static void freed(WorkerDraft draft, long index) {

@@ -5,6 +5,7 @@ import io.gleaner.ledger.Grant;
 import io.gleaner.ledger.LedgerRequest;
 import io.gleaner.ledger.LedgerSpec;
 import io.gleaner.ledger.WorkerInfo;
+import io.gleaner.retry.FailurePolicy;
 import io.gleaner.worker.state.InFlightItem.Step;
 import java.util.ArrayList;
 import java.util.List;
@@ -136,14 +137,14 @@ final class WorkerDraft {
   }
 
   /**
-   * Returns true if the worker takes nothing ahead. In a Job with a rate limit or a {@code Wait}
-   * rule, each start must be granted at the time it happens. The first items of a sorted Job must
-   * start in their order.
+   * Returns true if the worker takes nothing ahead. In a Job with a rate limit or during a pause,
+   * each start must be granted at the time it happens. The first items of a sorted Job must start
+   * in their order.
    */
   boolean takesItemsOneByOne() {
     boolean early = workload.finished() < Prefetch.SORTED_ITEMS_PER_SLOT * slots();
     return session.spec() != null
-        && (session.spec().paced() || (early && session.spec().sortsItems()));
+        && (session.spec().hasRate() || paused() || (early && session.spec().sortsItems()));
   }
 
   /** Recalculates how much to prefetch, and how many spares to hold. */
@@ -169,7 +170,9 @@ final class WorkerDraft {
   /** Returns true if a granted item or chunk may be waiting for a slot. */
   boolean mayWaitForSlot() {
     int running = items.count(Step.RUNNING);
-    return running > slots() || (running > 1 && items.countChunks(Step.RUNNING) > 0);
+    return running > slots()
+        || (running > 0 && admission.holds() > 0)
+        || (running > 1 && items.countChunks(Step.RUNNING) > 0);
   }
 
   /**
@@ -242,6 +245,15 @@ final class WorkerDraft {
     return session.view() != null && session.view().draining();
   }
 
+  /** Returns true if the Job was paused when the ledger last answered. */
+  boolean paused() {
+    return session.view() != null && session.view().paused();
+  }
+
+  FailurePolicy exitRules() {
+    return spec().retry().failures();
+  }
+
   boolean hostPaused() {
     return !due(admission.hostPausedUntil());
   }
@@ -271,6 +283,8 @@ final class WorkerDraft {
       return "ending";
     } else if (items.hasExclusive()) {
       return WorkerInfo.ISOLATING;
+    } else if (registered() && !usesBacklog() && ParkingRoom.isUsedUp(this)) {
+      return WorkerInfo.FULL;
     }
     return items.isEmpty() && lanes.aside().isEmpty() ? WorkerInfo.IDLE : "working";
   }

@@ -5,6 +5,7 @@ import io.gleaner.failure.ExitCode;
 import io.gleaner.item.WorkItem;
 import io.gleaner.ledger.Grant;
 import io.gleaner.ledger.LedgerRequest;
+import io.gleaner.ledger.LedgerSpec;
 import io.gleaner.queue.DeliveryId;
 import java.util.List;
 
@@ -66,6 +67,12 @@ public sealed interface WorkerEffect {
 
   /** Cancels the start of all handlers that are still waiting for a slot. */
   record WithdrawHandlers() implements WorkerEffect {}
+
+  /** Answers this many {@link WorkerEvent.SlotsHeld} events. */
+  record ReleaseSlots(int holds) implements WorkerEffect {}
+
+  /** Tells the slots and the handler the Job's settings, at first and after each change. */
+  record ApplySettings(LedgerSpec spec) implements WorkerEffect {}
 
   /** Sends the signal of --warn-signal to all running handlers. */
   record WarnHandlers() implements WorkerEffect {}

@@ -76,6 +76,12 @@ public sealed interface WorkerEvent {
    */
   record ChunkLingers(Grant chunk) implements WorkerEvent {}
 
+  /**
+   * The slots start nothing until {@link WorkerEffect.ReleaseSlots}, because the outcome that they
+   * have just reported may pause or fail the Job.
+   */
+  record SlotsHeld() implements WorkerEvent {}
+
   /** The outcome of one item of a chunk. */
   record ItemOutcome(WorkItem item, AttemptOutcome outcome) {}
 

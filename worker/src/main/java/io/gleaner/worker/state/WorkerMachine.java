@@ -57,7 +57,7 @@ public record WorkerMachine(WorkerSettings settings) {
     Shutdown.windDown(draft);
     AllocationRules.warn(draft);
     Cancellation.killAfterGrace(draft);
-    WaitingItems.holdBack(draft);
+    Controls.takeBackUnstarted(draft);
     WaitingItems.withdrawStalled(draft);
     RunningChunks.review(draft);
     Shutdown.sendReleases(draft);
@@ -76,6 +76,7 @@ public record WorkerMachine(WorkerSettings settings) {
     LaneCredit.adjust(draft);
     Leases.renew(draft);
     Leases.enforce(draft);
+    Controls.releaseSlots(draft);
     Shutdown.exitWhenDone(draft);
     Acknowledgements.requestBarrier(draft);
   }
@@ -99,8 +100,9 @@ public record WorkerMachine(WorkerSettings settings) {
     } else if (event instanceof WorkerEvent.HandlerEnded ended) {
       InFlightItem item = draft.items.get(ended.grant(), Step.RUNNING);
       if (item != null) {
-        long bytes = item.work.body().size() + ended.outcome().size();
-        draft.ran(1, ended.tookMicros(), bytes);
+        if (!ExitRules.stopsOtherItems(draft.exitRules(), ended.outcome())) {
+          draft.ran(1, ended.tookMicros(), item.work.body().size() + ended.outcome().size());
+        }
         AllocationRules.handlerEnded(draft, item, ended.outcome());
         Shutdown.handlerEnded(draft, item, ended.outcome());
       }
@@ -115,6 +117,8 @@ public record WorkerMachine(WorkerSettings settings) {
       if (item != null) {
         Shutdown.release(draft, item, false);
       }
+    } else if (event instanceof WorkerEvent.SlotsHeld) {
+      draft.admission.addHold();
     } else if (event instanceof WorkerEvent.HandlerUnusable unusable) {
       draft.lifetime.refuse(unusable.why(), draft.now);
     } else if (event instanceof WorkerEvent.BarrierPassed passed) {
@@ -178,6 +182,7 @@ public record WorkerMachine(WorkerSettings settings) {
     draft.session.answered(request.getClass());
     if (reply instanceof LedgerReply.Registered registered) {
       draft.session.registered(registered.uid(), registered.spec(), registered.view().epoch());
+      draft.effect(new WorkerEffect.ApplySettings(registered.spec()));
       draft.heartbeats.scheduleAt(draft.now + registered.spec().shortLeaseMillis() / 3);
       updateView(draft, registered.view());
     } else if (reply instanceof LedgerReply.Exchanged exchanged
@@ -191,6 +196,7 @@ public record WorkerMachine(WorkerSettings settings) {
     } else if (reply instanceof LedgerReply.Renewed renewed
         && request instanceof LedgerRequest.Renew renew) {
       updateView(draft, renewed.view());
+      Controls.updateSpec(draft, renewed.spec());
       Leases.renewed(draft, renew, renewed, sentAt);
       if (renew.epoch() == draft.session.epoch()) {
         draft.session.regained().forEach(draft::send);

@@ -10,8 +10,8 @@ import io.gleaner.item.ItemNames;
  * @param keepsItems true if items save checkpoints on this host's own disk, and so prefer it
  * @param slots how many items the worker runs at once
  * @param graceMillis the time between SIGTERM and SIGKILL when a handler is stopped
- * @param maxParked how many deliveries may be parked before the worker stops taking new ones.
- *     {@link LaneCredit} allows more in a Job with a {@code Wait} rule
+ * @param maxParked how many deliveries may be parked before the worker stops taking new ones; see
+ *     {@link ParkingRoom}
  * @param maxItems how many items the worker finishes (as done or as dead letters) before it exits
  * @param pollMillis how often the worker polls the ledger for a change if no notification arrives
  * @param maxAhead the maximum number of items to prefetch in addition to the running ones
@@ -40,7 +40,7 @@ public record WorkerSettings(
   public static final long UNLIMITED = Long.MAX_VALUE;
 
   // The defaults of the settings with the same names.
-  public static final int DEFAULT_MAX_PARKED = 200;
+  public static final int DEFAULT_MAX_PARKED = 10_000;
   public static final int DEFAULT_MAX_AHEAD = 256;
   public static final long DEFAULT_BATCH_MILLIS = 250;
   public static final long DEFAULT_POLL_MILLIS = 500;
@@ -78,9 +78,9 @@ public record WorkerSettings(
         0);
   }
 
-  /** Returns how long a chunk may wait for a slot, and its finished work for a commit. */
-  public long longestChunkMillis() {
-    return 4 * batchMillis;
+  /** Returns the rules for running chunks, whose time limit is four times that of a batch. */
+  public ChunkPolicy chunks() {
+    return new ChunkPolicy(4 * batchMillis);
   }
 
   /**

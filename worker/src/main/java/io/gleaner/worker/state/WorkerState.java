@@ -98,6 +98,9 @@ public final class WorkerState {
    * step per item would cost more than the items themselves.
    */
   public long lingerMillis(WorkerSettings initial) {
+    if (admission.holds() > 0) {
+      return 0;
+    }
     WorkerSettings settings = initial.withSlots(slots(initial));
     int waiting = items.count(InFlightItem.Step.RUNNING) - settings.slots();
     LedgerSpec spec = spec();

@@ -27,7 +27,8 @@ class ChunkSlotsTest {
   private final FakeHandler handler = FakeHandler.patient();
   private long nanos;
   private final Slots slots =
-      new Slots("job", ItemNames.WITHOUT_KEY, 1, 3, 1_000, handler, mailbox, () -> nanos);
+      new Slots(
+          "job", ItemNames.WITHOUT_KEY, 1, 3, 1_000, handler, mailbox, () -> nanos, Mailbox::now);
 
   @Test
   void aChunkUsesAllSlotsAndTheNextOneFollowsWithoutAGap() {

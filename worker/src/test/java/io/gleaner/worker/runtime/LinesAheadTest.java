@@ -72,8 +72,9 @@ class LinesAheadTest {
     assertThat(mailbox.poll()).isNull();
     Files.createFile(folder.resolve("go"));
     WorkerEvent.ChunkEnded ended = ended();
-    assertThat(ended.running()).isEmpty();
-    assertThat(ended.outcomes()).hasSize(5);
+    assertThat(ended.running()).as("the last item that the program has").containsExactly(9L);
+    assertThat(ended.outcomes()).hasSize(4);
+    assertThat(next()).isInstanceOf(WorkerEvent.HandlerEnded.class);
     assertThat(begun()).isEqualTo(below(10));
   }
 

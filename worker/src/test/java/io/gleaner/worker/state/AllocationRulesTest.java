@@ -362,10 +362,7 @@ class AllocationRulesTest extends MachineCase {
       step(event);
     } else {
       List<Boolean> renewed = Collections.nCopies(heartbeat.held().size(), true);
-      step(
-          new WorkerEvent.Answered(
-              heartbeat, new LedgerReply.Renewed(renewed, List.of(), ACTIVE), now),
-          event);
+      step(new WorkerEvent.Answered(heartbeat, renewed(renewed, List.of(), ACTIVE), now), event);
     }
     heartbeat = sent(LedgerRequest.Renew.class).findFirst().orElse(null);
   }

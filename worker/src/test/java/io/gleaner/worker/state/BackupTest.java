@@ -146,7 +146,7 @@ class BackupTest {
     effects.clear();
     step(new WorkerEvent.Freed(7));
     LedgerRequest.Renew renew = last(LedgerRequest.Renew.class::cast, LedgerRequest.Renew.class);
-    answer(renew, new LedgerReply.Renewed(List.of(false), List.of(), ACTIVE));
+    answer(renew, new LedgerReply.Renewed(List.of(false), List.of(), ACTIVE, SPEC));
     assertThat(effects).contains(new WorkerEffect.StopHandler(new Grant(7, 20), true));
     AttemptOutcome killed =
         new AttemptOutcome(

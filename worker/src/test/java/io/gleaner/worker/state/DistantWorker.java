@@ -176,7 +176,7 @@ final class DistantWorker extends MachineCase {
           ACTIVE);
     }
     return request instanceof LedgerRequest.Renew renew
-        ? new LedgerReply.Renewed(Collections.nCopies(renew.held().size(), true), List.of(), ACTIVE)
+        ? renewed(Collections.nCopies(renew.held().size(), true), List.of(), ACTIVE)
         : new LedgerReply.Released(ACTIVE);
   }
 }

@@ -103,9 +103,7 @@ class GracePeriodTest extends MachineCase {
 
   private void cancel() {
     step(new WorkerEvent.JobChanged());
-    answer(
-        only(LedgerRequest.Renew.class),
-        new LedgerReply.Renewed(List.of(true), List.of(0L), ACTIVE));
+    answer(only(LedgerRequest.Renew.class), renewed(List.of(true), List.of(0L), ACTIVE));
     assertThat(effects()).contains(new WorkerEffect.StopHandler(new Grant(0, 7), false));
   }
 
@@ -135,7 +133,7 @@ class GracePeriodTest extends MachineCase {
       assertThat(now).as("the time without a kill").isLessThan(2 * GRACE);
       Optional<LedgerRequest.Renew> heartbeat = sent(LedgerRequest.Renew.class).findFirst();
       if (heartbeat.isPresent() && view.isPresent()) {
-        LedgerReply renewed = new LedgerReply.Renewed(List.of(true), List.of(), view.get());
+        LedgerReply renewed = renewed(List.of(true), List.of(), view.get());
         step(new WorkerEvent.Answered(heartbeat.get(), renewed, now));
       } else {
         now = wakeAt();

@@ -26,7 +26,7 @@ class HeartbeatTest extends MachineCase {
     for (int slow = 0; slow < 2; slow++) {
       now += 6_000;
       step(new WorkerEvent.Tick());
-      LedgerReply renewed = new LedgerReply.Renewed(List.of(), List.of(), ACTIVE);
+      LedgerReply renewed = renewed(List.of(), List.of(), ACTIVE);
       step(new WorkerEvent.Answered(only(LedgerRequest.Renew.class), renewed, now - 1_000));
     }
     now += 6_000;

@@ -69,7 +69,7 @@ class InFlightItemsTest {
     List<Long> seen = new ArrayList<>();
     for (InFlightItem each : items.inStep(Step.WAITING)) {
       seen.add(each.index());
-      items.put(each.resetTo(Step.PARKED, 0));
+      items.put(each.resetTo(Step.PARKED));
       items.put(item(3, Step.WAITING));
     }
     assertThat(seen).containsExactly(1L, 2L);
@@ -100,6 +100,6 @@ class InFlightItemsTest {
 
   private static InFlightItem item(long index, Step step) {
     WorkItem work = new WorkItem(index, Bytes.EMPTY);
-    return new InFlightItem(work, TreePSet.singleton(new DeliveryId(1, index))).resetTo(step, 0);
+    return new InFlightItem(work, TreePSet.singleton(new DeliveryId(1, index))).resetTo(step);
   }
 }

@@ -35,12 +35,12 @@ class LastCommitTest extends MachineCase {
         last, new LedgerReply.Exchanged(List.of(new CommitOutcome.Committed()), List.of(), QUIET));
     assertThat(sent(LedgerRequest.Renew.class)).isEmpty();
 
-    answer(late, new LedgerReply.Renewed(List.of(false), List.of(), BUSY));
+    answer(late, renewed(List.of(false), List.of(), BUSY));
     LedgerRequest.Renew next = only(LedgerRequest.Renew.class);
     assertThat(next.held()).isEmpty();
     assertThat(next.complete()).isTrue();
 
-    answer(next, new LedgerReply.Renewed(List.of(), List.of(), BUSY));
+    answer(next, renewed(List.of(), List.of(), BUSY));
     assertThat(sent(LedgerRequest.Renew.class)).as("another is waited for").isEmpty();
   }
 }

@@ -2,7 +2,6 @@ package io.gleaner.worker.state;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.gleaner.ledger.LedgerReply;
 import io.gleaner.ledger.LedgerRequest;
 import io.gleaner.ledger.Specs;
 import io.gleaner.retry.RetryPolicy;
@@ -154,7 +153,7 @@ class LeaseExtensionTest {
 
     private WorkerEvent renewed(LedgerRequest.Renew renew) {
       List<Boolean> held = Collections.nCopies(renew.held().size(), true);
-      return new WorkerEvent.Answered(renew, new LedgerReply.Renewed(held, List.of(), ACTIVE), now);
+      return new WorkerEvent.Answered(renew, renewed(held, List.of(), ACTIVE), now);
     }
 
     long secondsUntilStopped() {

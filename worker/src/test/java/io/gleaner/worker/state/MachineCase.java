@@ -18,6 +18,7 @@ import io.gleaner.queue.DeliveryId;
 import io.gleaner.queue.QueueEvent;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import java.util.stream.Stream;
 
 /** The base of tests that step through one {@link WorkerMachine} and control its clock. */
@@ -118,6 +119,11 @@ abstract class MachineCase {
             .<ClaimOutcome>mapToObj(token -> new ClaimOutcome.Granted(token, 1))
             .toList();
     return new LedgerReply.Exchanged(List.of(), all, ACTIVE);
+  }
+
+  /** Returns the reply to a heartbeat of a Job whose settings have not changed. */
+  final LedgerReply renewed(List<Boolean> held, List<Long> cancelling, JobView view) {
+    return new LedgerReply.Renewed(held, cancelling, view, Objects.requireNonNull(state.spec()));
   }
 
   /** Returns the time at which the next step is due if no event arrives. */

@@ -134,6 +134,7 @@ final class WorkerPrint extends Print {
     pause(admission.turnAt());
     pause(admission.hostPausedUntil());
     token(admission.lastStartedToken());
+    add(admission.holds());
   }
 
   /** Adds the fields that decide how the worker treats a late reply, if one can still arrive. */
@@ -276,10 +277,16 @@ final class WorkerPrint extends Print {
     add(item.killed);
     add(item.outcome == null ? -1 : item.outcome.kind().ordinal());
     if (item.step == InFlightItem.Step.SETTLED) {
-      barrier(item.due);
+      barrier(item.barrier);
     } else {
-      time(item.due);
+      add(item.barrier);
     }
+    time(item.parkedUntil);
+    time(item.commitAt);
+    time(item.checkAt);
+    time(item.spareUntil);
+    time(item.reviewAt);
+    add(item.splitting);
     item.toPublish.forEach(each -> item(each.index()));
     add(item.doneInParts.size());
     add(item.awaitsPart);

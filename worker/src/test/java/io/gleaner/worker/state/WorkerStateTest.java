@@ -148,7 +148,7 @@ class WorkerStateTest {
     state.barriers.requireForEnd();
     for (long index = 0; index < 2; index++) {
       InFlightItem item = new InFlightItem(new WorkItem(index, Bytes.EMPTY), TreePSet.empty());
-      state.items.put(item.moveTo(InFlightItem.Step.RUNNING, 0));
+      state.items.put(item.moveTo(InFlightItem.Step.RUNNING));
     }
     return state;
   }

@@ -91,7 +91,7 @@ final class WorkerWithout {
       case A_TOKEN_IS_FOR_ONE_START -> {
         state.admission.started(0);
         for (InFlightItem item : items.inStep(Step.CLAIMING)) {
-          InFlightItem forgotten = item.resetTo(Step.CLAIMING, 0);
+          InFlightItem forgotten = item.resetTo(Step.CLAIMING);
           forgotten.batch = item.batch;
           items.put(forgotten);
         }

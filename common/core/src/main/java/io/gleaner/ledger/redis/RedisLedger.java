@@ -218,9 +218,10 @@ public final class RedisLedger implements Ledger, LedgerReading, StartReading {
     byte[] record = in.blob();
     long leases = in.number();
     long until = in.number();
+    long chunks = in.number();
     return LedgerUpgrade.isOldWorker(record)
         ? Optional.empty()
-        : Optional.of(LedgerBlobs.worker(id, record).holding(leases, until));
+        : Optional.of(LedgerBlobs.worker(id, record).holding(leases, until).withChunks(chunks));
   }
 
   @Override

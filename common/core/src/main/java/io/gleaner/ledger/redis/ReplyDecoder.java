@@ -37,7 +37,10 @@ final class ReplyDecoder {
               in.array().all(ReplyDecoder::commit), in.array().all(ReplyDecoder::claim), in.view());
       case "renewed" ->
           new LedgerReply.Renewed(
-              in.array().all(ReplyFields::flag), in.array().all(ReplyFields::number), in.view());
+              in.array().all(ReplyFields::flag),
+              in.array().all(ReplyFields::number),
+              in.view(),
+              LedgerBlobs.spec(in.blob()));
       case "cancelling" ->
           new LedgerReply.Cancelling(
               in.array().all(each -> ItemState.valueOf(each.text())), in.view());

@@ -57,13 +57,14 @@ final class ReplyFields {
 
   JobView view() {
     ReplyFields view = array();
-    // The view in a tombstone has no field for draining.
+    // The view in a tombstone has no fields for draining and pausing.
     return new JobView(
         Phase.valueOf(view.text()),
         view.text(),
         view.flag(),
         view.flag(),
         view.number(),
+        view.more() && view.flag(),
         view.more() && view.flag());
   }
 }

@@ -15,8 +15,10 @@ import io.gleaner.queue.Lanes;
 import io.gleaner.queue.QueueEvent;
 import io.gleaner.queue.amqp.PublishingChannel.Copy;
 import java.io.IOException;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
@@ -31,8 +33,8 @@ final class BrokerSession implements Lanes {
   private static final Logger LOG = LoggerFactory.getLogger(BrokerSession.class);
 
   /**
-   * A placeholder id that represents all deliveries in {@link #holding}, so that the worker does
-   * not appear idle while they wait.
+   * A placeholder id that represents all deliveries in {@link #endedForRoom}, so that the worker
+   * does not appear idle while they wait.
    */
   private static final DeliveryId HELD_FOR_ROOM = new DeliveryId(-1, 0);
 
@@ -42,7 +44,11 @@ final class BrokerSession implements Lanes {
   private final AmqpConnections connections;
   private final String queue;
   private final Map<Integer, Lane> lanes = new ConcurrentHashMap<>();
-  private final HoldingChannels holding = new HoldingChannels();
+  private final LaneChannels channels;
+
+  /** The ended lanes whose deliveries wait until a full queue has room for their contents. */
+  private final Set<Lane> endedForRoom = new HashSet<>();
+
   private boolean reportedHolding;
 
   BrokerSession(AmqpItemConsumer consumer, SharedConnection shared) {
@@ -51,6 +57,7 @@ final class BrokerSession implements Lanes {
     this.shared = shared;
     this.connection = shared.connection;
     this.queue = connections.queues().items();
+    this.channels = new LaneChannels(shared.channelsForLanes());
   }
 
   void end() {
@@ -84,12 +91,13 @@ final class BrokerSession implements Lanes {
   }
 
   private Channel channelForLane() throws IOException {
-    Channel reused = holding.reuse();
-    if (reused != null) {
-      return reused;
+    Channel channel = channels.toShare();
+    if (channel == null) {
+      Channel own = AmqpConnections.channel(connection);
+      own.addShutdownListener(cause -> consumer.post(() -> channelClosed(own, cause)));
+      channel = own;
     }
-    Channel channel = shared.laneChannel();
-    channel.addShutdownListener(cause -> consumer.post(() -> channelClosed(channel, cause)));
+    channels.addLane(channel);
     return channel;
   }
 
@@ -121,15 +129,18 @@ final class BrokerSession implements Lanes {
     synchronized (consumer) {
       lane = lanes.remove(number);
     }
-    if (lane == null) {
-      return;
+    if (lane != null) {
+      requeueAll(lane);
     }
-    if (holding.contains(lane.getChannel())) {
+  }
+
+  /** Requeues the deliveries of a lane that has ended, and gives up its channel. */
+  private void requeueAll(Lane lane) {
+    if (channels.removeLane(lane.getChannel())) {
+      AmqpConnections.abort(lane.getChannel());
+    } else {
       cancel(lane);
       List.copyOf(lane.held.keySet()).forEach(tag -> settle(lane, tag, false));
-      holding.add(lane.getChannel(), 0);
-    } else {
-      AmqpConnections.abort(lane.getChannel());
     }
   }
 
@@ -147,9 +158,8 @@ final class BrokerSession implements Lanes {
         }
         lanes.remove(lane.number);
       }
-      lane.endedForRoom = true;
+      endedForRoom.add(lane);
       cancel(lane);
-      holding.add(lane.getChannel(), lane.held.size());
       reportHolding();
       String why =
           ("The broker refuses messages for %s, probably because a policy limits the length of"
@@ -160,7 +170,7 @@ final class BrokerSession implements Lanes {
   }
 
   private void reportHolding() {
-    if (reportedHolding == holding.isEmpty() && connection.isOpen()) {
+    if (reportedHolding == endedForRoom.isEmpty() && connection.isOpen()) {
       reportedHolding = !reportedHolding;
       consumer.report(
           reportedHolding
@@ -218,10 +228,8 @@ final class BrokerSession implements Lanes {
   private void moved(Lane lane, DeliveryId delivery, String sentence) {
     settle(lane, delivery.tag(), true);
     consumer.report(new QueueEvent.Settled(delivery, sentence));
-    if (lane.endedForRoom) {
-      if (holding.release(lane.getChannel())) {
-        AmqpConnections.abort(lane.getChannel());
-      }
+    if (lane.held.isEmpty() && endedForRoom.remove(lane)) {
+      requeueAll(lane);
       reportHolding();
     }
   }
@@ -292,7 +300,7 @@ final class BrokerSession implements Lanes {
     if (cause.isHardError()) {
       return;
     }
-    holding.remove(channel);
+    endedForRoom.removeIf(lane -> lane.getChannel().equals(channel));
     reportHolding();
     for (Lane lane : List.copyOf(lanes.values())) {
       if (lane.getChannel().equals(channel) && lanes.remove(lane.number, lane)) {
@@ -342,19 +350,15 @@ final class BrokerSession implements Lanes {
   @SuppressWarnings("ArrayRecordComponent") // never compared by content
   private record Held(BasicProperties properties, byte[] body, AtomicBoolean moving) {}
 
-  /**
-   * One consumer on its own channel. The client library calls it with deliveries from its own
-   * threads.
-   */
+  /** One consumer. The client library calls it with deliveries from its own threads. */
   private final class Lane extends DefaultConsumer {
     private final int number;
 
     /** The unsettled deliveries, by delivery tag. */
     private final Map<Long, Held> held = new ConcurrentHashMap<>();
 
-    // These two flags are used only on the adapter's thread.
+    /** Used only on the adapter's thread. */
     private boolean cancelled;
-    private boolean endedForRoom;
 
     Lane(int number, Channel channel) {
       super(channel);

@@ -1,6 +1,5 @@
 package io.gleaner.queue.amqp;
 
-import com.rabbitmq.client.Channel;
 import com.rabbitmq.client.Connection;
 import com.rabbitmq.client.ShutdownSignalException;
 import io.gleaner.failure.GleanerException;
@@ -8,9 +7,7 @@ import io.gleaner.reconnect.ExponentialBackoff;
 import java.io.IOException;
 import java.net.Socket;
 import java.time.Duration;
-import java.util.HashSet;
 import java.util.Objects;
-import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
@@ -42,9 +39,6 @@ final class SharedConnection {
   private final long publishesFromNanos;
   private final AtomicBoolean hasPublished = new AtomicBoolean();
 
-  /** Used only on the adapter's thread. */
-  private final Set<Channel> laneChannels = new HashSet<>();
-
   /** The alarm that has cut this connection or its predecessor, until the broker confirms again. */
   private volatile @Nullable Alarm alarm;
 
@@ -61,16 +55,10 @@ final class SharedConnection {
     this.publishesFromNanos = System.nanoTime() + (known == null ? 0 : known.pause().toNanos());
   }
 
-  /** Opens a channel for a lane. Throws if that would leave no channel for publishing. */
-  Channel laneChannel() throws IOException {
-    laneChannels.removeIf(channel -> !channel.isOpen());
+  /** Returns how many channels the lanes may use without leaving none for publishing. */
+  int channelsForLanes() {
     int max = connection.getChannelMax();
-    if (max > 0 && laneChannels.size() >= Math.max(1, max - PUBLISHING_CHANNELS)) {
-      throw new IOException("it allows no more channels on this connection");
-    }
-    Channel channel = AmqpConnections.channel(connection);
-    laneChannels.add(channel);
-    return channel;
+    return max > 0 ? Math.max(1, max - PUBLISHING_CHANNELS) : Integer.MAX_VALUE;
   }
 
   /** Opens a channel for publishing. Throws a transient error if it is too soon after an alarm. */

@@ -13,7 +13,9 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
@@ -38,6 +40,9 @@ final class StreamSession implements Lanes {
 
   /** The maximum number of unacknowledged messages of each lane, by lane number. */
   private final SortedMap<Integer, Integer> credits = new TreeMap<>();
+
+  /** The lanes that may have unused credit. Thousands of others may hold a waiting item each. */
+  private final SortedSet<Integer> withRoom = new TreeSet<>();
 
   private final SortedMap<DeliveryId, StreamEntry> held = new TreeMap<>();
 
@@ -64,6 +69,7 @@ final class StreamSession implements Lanes {
   @Override
   public void open(int lane, int credit) {
     credits.put(lane, credit);
+    withRoom.add(lane);
     take(true);
   }
 
@@ -80,7 +86,7 @@ final class StreamSession implements Lanes {
 
   @Override
   public void acknowledge(DeliveryId delivery) {
-    StreamEntry entry = held.remove(delivery);
+    StreamEntry entry = settle(delivery);
     if (entry != null) {
       acknowledged.add(entry.id());
       if (acknowledged.size() == 1) {
@@ -89,6 +95,12 @@ final class StreamSession implements Lanes {
         consumer.post(this::sendAcknowledged);
       }
     }
+  }
+
+  /** Returns a delivery's credit to its lane. Returns its message, or null if it is not held. */
+  private @Nullable StreamEntry settle(DeliveryId delivery) {
+    withRoom.add(delivery.lane());
+    return held.remove(delivery);
   }
 
   private void sendAcknowledged() {
@@ -105,7 +117,7 @@ final class StreamSession implements Lanes {
 
   @Override
   public void setAside(DeliveryId delivery, String why) {
-    StreamEntry entry = held.remove(delivery);
+    StreamEntry entry = settle(delivery);
     if (entry != null) {
       send("setAside", Stream.of(entry.id(), bytes(StreamEntry.REASON), bytes(why)));
       consumer.report(
@@ -115,7 +127,7 @@ final class StreamSession implements Lanes {
 
   @Override
   public void unpack(DeliveryId delivery, List<WorkItem> items) {
-    StreamEntry entry = held.remove(delivery);
+    StreamEntry entry = settle(delivery);
     if (entry != null) {
       Stream<byte[]> head = Stream.of(entry.id(), bytes(Integer.toString(StreamEntry.WIDTH)));
       Stream<byte[]> messages =
@@ -185,7 +197,8 @@ final class StreamSession implements Lanes {
     long sentAt = now();
     boolean search = requeueAbandoned && backoff.maySearch(sentAt);
     byte[] liveness = bytes(Long.toString(livenessTimeoutMillis + backoff.extraLivenessMillis()));
-    byte[] room = bytes(Integer.toString(credits.keySet().stream().mapToInt(this::room).sum()));
+    withRoom.removeIf(lane -> room(lane) == 0);
+    byte[] room = bytes(Integer.toString(withRoom.stream().mapToInt(this::room).sum()));
     var unused =
         queue
             .send("take", List.of(name, liveness, room, bytes(search ? "1" : "0")))
@@ -223,7 +236,7 @@ final class StreamSession implements Lanes {
   }
 
   private void deliver(StreamEntry entry) {
-    for (int lane : credits.keySet()) {
+    for (int lane : withRoom) {
       if (room(lane) > 0) {
         DeliveryId id = new DeliveryId(lane, ++lastTag);
         held.put(id, entry);
@@ -250,6 +263,7 @@ final class StreamSession implements Lanes {
    */
   private void giveBack(SortedMap<DeliveryId, StreamEntry> which) {
     List<byte[]> ids = which.values().stream().map(StreamEntry::id).toList();
+    which.keySet().forEach(delivery -> withRoom.add(delivery.lane()));
     which.clear();
     if (!ids.isEmpty()) {
       send("giveBack", ids.stream());

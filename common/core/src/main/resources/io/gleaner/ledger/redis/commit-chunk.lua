@@ -20,6 +20,7 @@ local Leases = include('leases')
 local Lifecycle = include('lifecycle')
 local Request = include('request')
 local ResultList = include('result-list')
+local Waits = include('waits')
 
 local epoch = Args.number()
 local refused = Request.refusal({epoch = epoch})
@@ -66,6 +67,7 @@ if mine and count > 0 and markDone() then
   ResultList.add(results)
   HostOutcomes.goodChunk(token, worker, count == Job.chunk)
   Job.put('doneCount', Job.doneCount + count)
+  Waits.endGivingWay()
   for index = first, Cancellations.any() and first + Job.chunk - 1 or -1 do
     if redis.call('GETBIT', Keys.DONE, Decimal.of(index)) == 1 then
       Cancellations.forget(Decimal.of(index))

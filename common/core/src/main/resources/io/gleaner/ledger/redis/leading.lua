@@ -51,8 +51,8 @@ function requests.Amend()
       return Request.reply('taken', redis.call('HGET', Keys.JOB, 'spec'))
     end
   end
-  -- Notify the workers of a new rate, so that those waiting under the old rate ask again.
-  Hints.changed = Hints.changed or numbers.step ~= Job.step
+  -- The hint makes the workers send a heartbeat, whose reply has the new settings.
+  Hints.changed = Hints.changed or spec ~= redis.call('HGET', Keys.JOB, 'spec')
   Spec.put(spec, numbers)
   Lifecycle.endIfOver()
 end

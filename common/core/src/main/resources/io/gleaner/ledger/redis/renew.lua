@@ -4,7 +4,7 @@
 -- ARGV  uid; epoch (see Request.refusal); worker; its description (see LedgerBlobs); 1 if it holds no grants besides
 --       the listed ones; the number of grants, and the fields of each (see below)
 -- Returns: the time, 'renewed', an array with 1 for each grant that is still held and 0 for each that is not, the
---          indexes of the held items and chunks that are to be cancelled, the view
+--          indexes of the held items and chunks that are to be cancelled, the view, the spec
 local Args = include('args')
 local Cancellations = include('cancellations')
 local Chunks = include('chunks')
@@ -103,4 +103,4 @@ if complete or Clock.isSettling() then
     end
   end
 end
-return Request.reply('renewed', answers, cancelling, Lifecycle.view())
+return Request.reply('renewed', answers, cancelling, Lifecycle.view(), redis.call('HGET', Keys.JOB, 'spec'))

@@ -5,10 +5,10 @@
 -- Returns: the time and 'none' if there is no Job. Otherwise the time, 'summary', uid, generation, spec, the view, 1 if
 --          the --on-end notification was delivered, openedAt, mark, total, done, failed, leased, retries, the number of
 --          uncollected results, the position of the first one, their bytes, the milliseconds left of a pause, the
---          leader, an array with each worker's id, record, number of extended leases and their end, the number of
---          cancelled dead letters, that of continuations, the hosts that are paused or left out, the leader's estimate
---          of the time left, the number of items that wait by themselves, their lowest indexes, the number of
---          stuck items, createdAt, endedAt and the submission (see JobSummary).
+--          leader, an array with each worker's id, record, number of extended leases, their end and number of chunks,
+--          the number of cancelled dead letters, that of continuations, the hosts that are paused or left out, the
+--          leader's estimate of the time left, the number of items that wait by themselves, their lowest indexes, the
+--          number of stuck items, createdAt, endedAt and the submission (see JobSummary).
 local Bulk = include('bulk')
 local Clock = include('clock')
 local EndedItems = include('ended-items')
@@ -46,7 +46,8 @@ for i = 1, #records, 2 do
   if Clock.now > seen + math.floor(Job.shortLease() / 3) then
     count, last = Grants.extendedLeases(records[i])
   end
-  for _, field in ipairs({records[i], records[i + 1], count, last}) do
+  local chunks = Job.chunk > 0 and Grants.countChunks(records[i]) or 0
+  for _, field in ipairs({records[i], records[i + 1], count, last, chunks}) do
     workers[#workers + 1] = field
   end
 end

@@ -151,7 +151,7 @@ class FullQueueServersIT extends QueueTestCase {
     consumer.unpack(heard.awaitDeliveries(1).get(0).id(), items(20, 3));
     soon().until(() -> heard.lostLanes().contains(1));
 
-    // The second lane shares the first one's channel, and must give back only its own delivery.
+    // The second lane must give back only its own delivery.
     consumer.open(2, 1);
     heard.awaitDeliveries(2);
     consumer.close(2);

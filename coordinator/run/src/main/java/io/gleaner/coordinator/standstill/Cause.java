@@ -12,6 +12,7 @@ public enum Cause {
   RESULTS_WAITING("ResultsWaiting"),
   ITEMS_WAITING("ItemsWaiting"),
   PAUSED("Paused"),
+  RETRIES_WAITING("RetriesWaiting"),
   BROKER_BLOCKED("BrokerBlocked"),
   WORKER_ERROR("WorkerError"),
   LOST_HOST("LostHost"),

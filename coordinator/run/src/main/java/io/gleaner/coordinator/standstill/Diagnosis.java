@@ -105,6 +105,8 @@ public final class Diagnosis {
       return Optional.of(say.itemsMissing(idle.queue()));
     } else if (workers.isEmpty()) {
       return Optional.of(say.noWorker(idle));
+    } else if (workers.stream().allMatch(it -> it.info().state().equals(WorkerInfo.FULL))) {
+      return Optional.of(say.retriesWaiting());
     } else if (isDelayed) {
       return Optional.empty();
     } else if (idle.queue() instanceof QueueState.Unreachable queue) {

@@ -110,6 +110,12 @@ record Explanations(JobSummary job) {
         items.indexes().stream().map(it -> Long.toString(it + 1)).collect(Collectors.joining(",")));
   }
 
+  Standstill retriesWaiting() {
+    return of(
+        Cause.RETRIES_WAITING,
+        "job %s starts no new items, because each of its workers holds as many failed items as it can while they wait for their retries. It continues when those are due. To continue sooner, start more workers.");
+  }
+
   Standstill paused(Optional<PauseReport> report, long unchangedMillis) {
     String message =
         report

@@ -38,7 +38,12 @@ public final class Observation {
   /** Returns the facts that belong to the latest summary. Throws if the ledger does not answer. */
   public Facts next(JobSummary job, long now) {
     List<Object> current =
-        List.of(job.done(), job.failed(), job.view(), job.unfinished() > 0, job.total() >= 0);
+        List.of(
+            job.done(),
+            job.failed(),
+            job.view().withoutPause(),
+            job.unfinished() > 0,
+            job.total() >= 0);
     if (!current.equals(progress)) {
       progress = current;
       changedAt = now;

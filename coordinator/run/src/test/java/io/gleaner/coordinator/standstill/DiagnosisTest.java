@@ -273,6 +273,20 @@ class DiagnosisTest {
         .doesNotContain("To give up that item");
   }
 
+  @Test
+  void waitingRetriesAreAStandstillOnlyIfTheyLeaveNoRoomForOtherItems() {
+    RetryPolicy slow = new RetryPolicy(3, 600_000, 600_000);
+    fill(Specs.of(MemoryServers.SPEC.parameters(), 15_000, slow, -1, -1, -1, -1, false));
+    commit(Samples.failed(claim(0), 1, AttemptOutcome.Kind.FAILED));
+    servers.server.advance(10_000);
+    join("working", 0);
+    assertThat(causeNow()).isEmpty();
+
+    join(WorkerInfo.FULL, 0);
+
+    assertThat(causeNow()).contains(Cause.RETRIES_WAITING);
+  }
+
   private void askToWait(long index) {
     Commit it = Samples.failed(claim(index), 1, AttemptOutcome.Kind.IGNORED);
     commit(new Commit(it.grant(), 1, it.item(), it.outcome(), 0, 5_000));

@@ -18,7 +18,7 @@ function Granting.refusalIfClosed()
   if Job.suspended == 1 or Job.draining == 1 then
     return {'suspended'}
   elseif Clock.isSettling() then
-    return {'notYet', Job.settlingUntil - Clock.now}
+    return {'tooSoon', Job.settlingUntil - Clock.now}
   end
   return nil
 end

@@ -26,6 +26,11 @@ function Grants.of(worker)
   return redis.call('ZRANGEBYLEX', Keys.GRANTS, '[' .. worker .. ' ', '(' .. worker .. '!')
 end
 
+-- Returns how many chunks a worker has been granted. Their indexes are negative, and '.' sorts just after '-'.
+function Grants.countChunks(worker)
+  return #redis.call('ZRANGEBYLEX', Keys.GRANTS, '[' .. worker .. ' -', '(' .. worker .. ' .')
+end
+
 -- Returns the lease and the index of a member of GRANTS, or nil unless that grant has an extended lease.
 function Grants.extendedLeaseOf(member)
   local index, token = string.match(member, ' (%S+) (%d+)$')

@@ -43,7 +43,10 @@ end
 -- Returns the Job's state in the order of JobView's components.
 function Lifecycle.view()
   Lifecycle.checkDrain()
-  return {Job.phase, Job.reason, Lifecycle.isQuiescent() and 1 or 0, Job.suspended, Job.epoch, Job.draining}
+  local paused = not Job.hasEnded() and Clock.micros < Job.pausedUntil
+  return {
+    Job.phase, Job.reason, Lifecycle.isQuiescent() and 1 or 0, Job.suspended, Job.epoch, Job.draining,
+    paused and 1 or 0}
 end
 
 -- Returns when the Job was created. Reopening it moves openedAt, and so stores the first value.

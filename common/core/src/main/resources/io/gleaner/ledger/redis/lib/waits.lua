@@ -69,6 +69,8 @@ function Waits.ask(commit, attemptMillis)
     local extra = math.min(math.max(0, round - pause), MAX_EXTRA_MILLIS)
     return pause + math.floor(extra / 2) + math.floor(extra * commit.jitter / 1000), true
   end
+  -- Workers start the items of chunks and batches without asking, so they must hear of the pause.
+  Hints.changed = Hints.changed or Clock.micros >= Job.pausedUntil
   Job.put('pausedUntil', math.max(Job.pausedUntil, Clock.micros + pause * 1000))
   if not repeated then
     return 0, false

@@ -27,12 +27,18 @@ final class FakeWorker {
 
   /** Sends heartbeats, but takes nothing from the queue. */
   void idle() {
+    takeNothing(WorkerInfo.IDLE);
+  }
+
+  /** Like {@link #idle}, for a worker that reports this state. */
+  void takeNothing(String state) {
+    WorkerInfo info = new WorkerInfo(INFO.id(), INFO.host(), 1, state, 0, 0, 1, INFO.items());
     Background.repeat(
         "heartbeats",
         Duration.ofSeconds(2),
         scene.closed,
         () -> {
-          var unused = scene.ledger.send(new LedgerRequest.Renew(INFO, List.of(), true, epoch));
+          var unused = scene.ledger.send(new LedgerRequest.Renew(info, List.of(), true, epoch));
         });
   }
 

@@ -56,6 +56,7 @@ class StandstillFaultIT {
           Cause.BROKER_UNREACHABLE,
           Cause.NO_WORKER,
           Cause.NO_WORKER_FITS,
+          Cause.RETRIES_WAITING,
           Cause.UNKNOWN);
 
   /** A repeated fill meets these causes. The others do not concern it. */

@@ -3,6 +3,7 @@ package io.gleaner.coordinator.cli.standstill;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gleaner.coordinator.standstill.Cause;
+import io.gleaner.ledger.WorkerInfo;
 import java.io.File;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -45,6 +46,10 @@ final class Trouble {
       case RESULTS_WAITING -> resultsWaiting();
       case ITEMS_WAITING -> itemsWaiting();
       case PAUSED -> paused();
+      case RETRIES_WAITING ->
+          withoutWorker(
+              "wait for their retries.*start more workers",
+              scene -> new FakeWorker(scene).takeNothing(WorkerInfo.FULL));
       case BROKER_BLOCKED -> brokerBlocked();
       case WORKER_ERROR ->
           whileRunning("reports: .*limit", Scene::refuseConnections, Scene::acceptConnections);

@@ -406,7 +406,7 @@ public final class Filler {
   }
 
   private ItemPublisher publisher() {
-    int chunk = session.spec().paced() ? 0 : session.spec().chunk();
+    int chunk = session.spec().hasRate() ? 0 : session.spec().chunk();
     return ChunkingPublisher.of(
         new WriteAheadPublisher(input, publishing.andThen(columns::publishing), messages.get()),
         chunk);
