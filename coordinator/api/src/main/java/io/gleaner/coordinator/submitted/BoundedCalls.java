@@ -64,7 +64,8 @@ public final class BoundedCalls implements AutoCloseable {
 
     private void note(String sentence) {
       LOG.debug("{}", sentence);
-      lastNotice = sentence;
+      // The notice is repeated only when the call gives up.
+      lastNotice = sentence.replace(RetryLoop.RETRYING, "");
     }
 
     /** Records that the servers have answered, and that the call is getting on or rightly waits. */

@@ -35,7 +35,7 @@ public final class Outage {
       first = outage.waiting++ == 0;
     }
     if (first) {
-      notices.say(RetryLoop.sentence(error) + " Trying again until it works.");
+      notices.say(RetryLoop.sentence(error) + RetryLoop.RETRYING);
     }
     return outage;
   }

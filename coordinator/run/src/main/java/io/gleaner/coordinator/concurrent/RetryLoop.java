@@ -18,6 +18,9 @@ import java.util.function.Supplier;
  * reported.
  */
 public record RetryLoop(StopToken stopToken, Notices notices) {
+  /** The end of the notice of an outage. */
+  public static final String RETRYING = " Trying again until it works.";
+
   private static final ExponentialBackoff DELAYS =
       new ExponentialBackoff(Duration.ofMillis(200), Duration.ofSeconds(2));
   private static final int MAX_SILENT_FAILURES = 2;
