@@ -1,4 +1,5 @@
-# Rules for Prometheus (rule_files). They expect a `gleaner monitor --metrics` to be scraped.
+# Rules for Prometheus (rule_files). They expect a `gleaner monitor --metrics` to be scraped. For a Spring Boot service without a
+# monitor, use service-alerts.yaml instead.
 #
 # Several processes may serve the same Job, so each rule keeps only the label job_name. If one Prometheus watches several sets of
 # servers, add the label that tells them apart to each `by` and `on`.

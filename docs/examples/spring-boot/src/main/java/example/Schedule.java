@@ -40,7 +40,7 @@ class Schedule {
   void addUpYesterday() {
     LocalDate day = LocalDate.now(ZoneOffset.UTC).minusDays(1);
     var days = database.sql("SELECT DISTINCT customer, day FROM orders WHERE day = ?").param(day).query(Totals.Day.class);
-    report(gleaner.job("totals-" + day).jsonItems(days::stream).keepFor(Duration.ofDays(30)).submit());
+    report(gleaner.job("nightly-totals-" + day).jsonItems(days::stream).keepFor(Duration.ofDays(30)).submit());
   }
 
   private static void report(Job job) {

@@ -27,6 +27,6 @@ public class Shop {
 
   @Bean
   WorkerBuilder totalsWorker(GleanerClient gleaner, Totals totals) {
-    return gleaner.worker("totals-*").concurrency(2).jsonHandler(Totals.Day.class, totals);
+    return gleaner.worker("nightly-totals-*").concurrency(2).jsonHandler(Totals.Day.class, totals);
   }
 }

@@ -62,7 +62,7 @@ class ShopTest {
 
   @Test
   void theNightlyJobAddsUpYesterdaysOrders() throws InterruptedException {
-    String name = await().atMost(PATIENCE).until(() -> gleaner.jobs("totals-*"), jobs -> !jobs.isEmpty()).get(0).name();
+    String name = await().atMost(PATIENCE).until(() -> gleaner.jobs("nightly-totals-*"), jobs -> !jobs.isEmpty()).get(0).name();
 
     assertThat(awaitEnd(name)).isEqualTo(JobSummary.State.COMPLETE);
     assertThat(number("SELECT MAX(cents) FROM daily_totals WHERE customer = 7")).isEqualTo(507);

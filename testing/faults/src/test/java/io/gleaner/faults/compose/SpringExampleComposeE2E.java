@@ -86,7 +86,7 @@ class SpringExampleComposeE2E {
                   .map(it -> it.group(1)))
           .doesNotHaveDuplicates()
           .contains("logins")
-          .anyMatch(job -> job.startsWith("totals-"));
+          .anyMatch(job -> job.startsWith("nightly-totals-"));
     } finally {
       compose("down", "--volumes", "--rmi", "local", "--timeout", "5");
     }
