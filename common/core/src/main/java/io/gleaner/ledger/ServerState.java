@@ -11,6 +11,8 @@ package io.gleaner.ledger;
  * @param replicasWanted how many replicas a barrier of this connection needs, or the server's
  *     {@code min-replicas-to-write} if that is more
  * @param replicasOnline how many replicas are online and have recently confirmed writes
+ * @param refusedForMemory how many commands of any client Redis has refused for lack of memory
+ *     since it started
  */
 public record ServerState(
     boolean memoryFull,
@@ -18,13 +20,22 @@ public record ServerState(
     long maxBytes,
     String diskError,
     int replicasWanted,
-    int replicasOnline) {
+    int replicasOnline,
+    long refusedForMemory) {
   /** The state of a server that has no memory limit, no disk error and no need for replicas. */
-  public static final ServerState HEALTHY = new ServerState(false, 0, 0, "", 0, 0);
+  public static final ServerState HEALTHY = new ServerState(false, 0, 0, "", 0, 0, 0);
 
   /** Returns true if even the smallest write is refused for lack of memory. */
   public boolean isOverMemoryLimit() {
     return memoryFull && usedBytes >= maxBytes;
+  }
+
+  /**
+   * Returns true if Redis has refused a write for lack of memory since an earlier look. A request
+   * counts towards the limit while Redis reads it, so this can happen well below {@code maxmemory}.
+   */
+  public boolean hasRefusedWritesSince(ServerState earlier) {
+    return refusedForMemory > earlier.refusedForMemory;
   }
 
   /** Returns true if writes are refused or stay unconfirmed until more replicas are online. */

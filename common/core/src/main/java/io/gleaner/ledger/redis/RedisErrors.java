@@ -202,6 +202,12 @@ record RedisErrors(String where) {
     return refused != null && code(refused).equals("MISCONF");
   }
 
+  /** Returns true if the server has refused a command for lack of memory. */
+  static boolean isOutOfMemory(@Nullable Throwable thrown) {
+    RedisCommandExecutionException refused = behind(thrown, RedisCommandExecutionException.class);
+    return refused != null && code(refused).equals("OOM");
+  }
+
   static boolean requiresLogin(Throwable thrown) {
     RedisCommandExecutionException refused = behind(thrown, RedisCommandExecutionException.class);
     return refused != null && code(refused).equals("NOAUTH");

@@ -9,7 +9,6 @@ import io.gleaner.ledger.FailingHost;
 import io.gleaner.ledger.JobSummary;
 import io.gleaner.ledger.Ledger;
 import io.gleaner.ledger.LedgerReading;
-import io.gleaner.ledger.LedgerReading.LeasedItem;
 import io.gleaner.ledger.LedgerReply;
 import io.gleaner.ledger.LedgerRequest;
 import io.gleaner.ledger.ResultPage;
@@ -61,6 +60,7 @@ public final class RedisLedger implements Ledger, LedgerReading, StartReading {
   private final SessionKeeper keeper;
   private final Runnable onClose;
   private final ClockWatch clock = new ClockWatch();
+  private final RefusalWarning refusals = new RefusalWarning();
   private final List<Hints> listeners = new CopyOnWriteArrayList<>();
   private volatile String uid;
 
@@ -79,7 +79,9 @@ public final class RedisLedger implements Ledger, LedgerReading, StartReading {
 
   @Override
   public CompletionStage<LedgerReply> send(LedgerRequest request) {
-    return ask(request).thenApply(Answer::reply);
+    return ask(request)
+        .whenComplete((answer, error) -> refusals.note(request, error))
+        .thenApply(Answer::reply);
   }
 
   /** Sends a request like {@link #send}, and also returns the server's time. */

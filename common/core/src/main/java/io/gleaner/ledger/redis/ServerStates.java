@@ -4,6 +4,7 @@ import io.gleaner.ledger.ServerState;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** Reads a {@link ServerState} from INFO, which Redis answers even while it refuses writes. */
@@ -23,6 +24,8 @@ final class ServerStates {
   private static final int MARGIN_DIVISOR = 20;
 
   private static final Pattern EXPIRING_KEYS = Pattern.compile("^keys=\\d+,expires=[1-9]");
+
+  private static final Pattern ERROR_COUNT = Pattern.compile("count=(\\d+)");
 
   private ServerStates() {}
 
@@ -78,7 +81,13 @@ final class ServerStates {
         max,
         diskError,
         Math.max(forBarrier, minReplicas),
-        refusesWrites ? good : responsive);
+        refusesWrites ? good : responsive,
+        refusedForMemory(info));
+  }
+
+  private static long refusedForMemory(Map<String, String> info) {
+    Matcher count = ERROR_COUNT.matcher(info.getOrDefault("errorstat_OOM", ""));
+    return count.lookingAt() ? Long.parseLong(count.group(1)) : 0;
   }
 
   /** Returns true if Redis makes room by evicting keys that expire, as those of a cache do. */

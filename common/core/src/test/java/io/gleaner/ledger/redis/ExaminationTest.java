@@ -25,7 +25,7 @@ class ExaminationTest {
   @Test
   void aFileThatCannotBeWrittenIsTold() {
     assertThat(Examination.disk(ServerState.HEALTHY)).isEmpty();
-    assertThat(Examination.disk(new ServerState(false, 0, 0, "it cannot write", 0, 0)))
+    assertThat(Examination.disk(new ServerState(false, 0, 0, "it cannot write", 0, 0, 0)))
         .singleElement()
         .extracting(Finding::remedy)
         .asString()

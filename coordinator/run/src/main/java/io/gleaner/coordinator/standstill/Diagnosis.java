@@ -34,7 +34,7 @@ public final class Diagnosis {
       return awaitsHost ? Optional.of(say.lostHost()) : stuckHolder(job).map(say::workerError);
     } else if (job.view().suspended()) {
       return Optional.of(say.suspended());
-    } else if (server.isOverMemoryLimit()) {
+    } else if (server.isOverMemoryLimit() || facts.probe().refusesWrites()) {
       return Optional.of(say.ledgerFull(server));
     } else if (!server.diskError().isEmpty()) {
       return Optional.of(say.ledgerDisk(server));

@@ -39,6 +39,12 @@ public record FactReader(
     LedgerCalls ledger, Supplier<QueueState> queue, Function<JobSummary, String> howToResume) {
   private static final Duration SECOND_LOOK_AFTER = Duration.ofSeconds(1);
 
+  /** A worker repeats a refused request after at most two seconds. */
+  private static final Duration REFUSALS_REPEAT_WITHIN = Duration.ofMillis(2_500);
+
+  /** A Redis with more free memory than this is taken to have room for any request. */
+  private static final long LARGEST_REQUEST_BYTES = 64L << 20;
+
   /** Returns why the Job stands still now, for a caller that has not been watching it. */
   public Optional<Standstill> diagnose(JobSummary job) {
     try {
@@ -57,7 +63,26 @@ public record FactReader(
 
   private Optional<Standstill> lookAt(JobSummary job) {
     boolean needsProbe = !job.ended() && !job.view().suspended();
-    return lookAt(job, needsProbe ? probe(job, /* alwaysReadServer= */ true) : Probe.NONE);
+    Probe probe = needsProbe ? probe(job, Optional.empty()) : Probe.NONE;
+    if (!mayRefuseWrites(probe.server())) {
+      return lookAt(job, probe);
+    }
+    new StopSignal().goOnOrThrow(REFUSALS_REPEAT_WITHIN);
+    return summary()
+        .flatMap(
+            later -> {
+              boolean hasMoved = later.done() != job.done() || later.failed() != job.failed();
+              return lookAt(
+                  later, probe(later, hasMoved ? Optional.empty() : Optional.of(probe.server())));
+            });
+  }
+
+  /** Returns whether only a second look can tell if Redis is still refusing writes. */
+  private static boolean mayRefuseWrites(ServerState server) {
+    return server.refusedForMemory() > 0
+        && server.maxBytes() > 0
+        && !server.isOverMemoryLimit()
+        && server.maxBytes() - server.usedBytes() < LARGEST_REQUEST_BYTES;
   }
 
   /** Diagnoses the Job from its summary, its reports of waits, and these further facts. */
@@ -103,17 +128,18 @@ public record FactReader(
   }
 
   /**
-   * Reads the facts that a summary lacks.
+   * Reads the facts that a summary lacks. It checks Redis even if heartbeats show running items,
+   * because an item whose outcome Redis refuses counts as running.
    *
-   * @param alwaysReadServer whether to check Redis even if the last heartbeats show running items
+   * @param earlier the state of Redis at an earlier look, if no item has ended since
    */
-  Probe probe(JobSummary job, boolean alwaysReadServer) {
+  Probe probe(JobSummary job, Optional<ServerState> earlier) {
     boolean isRunning = Diagnosis.isRunning(job);
-    ServerState server =
-        isRunning && !alwaysReadServer ? ServerState.HEALTHY : ledger.askOnce(Ledger::serverState);
+    ServerState server = ledger.askOnce(Ledger::serverState);
+    boolean refusesWrites = earlier.filter(server::hasRefusedWritesSince).isPresent();
     boolean outputWaits =
         job.leader().isEmpty() && job.leased() > 0 && streams(WaitingOutputs::exist);
-    Probe known = new Probe(server, outputWaits, Optional.empty());
+    Probe known = new Probe(server, refusesWrites, outputWaits, Optional.empty());
     if (isRunning
         || Diagnosis.of(new Facts(job, OptionalLong.empty(), Waits.NONE, known)).isPresent()) {
       return known;
@@ -121,7 +147,7 @@ public record FactReader(
     Starts starts = ledger.startReading().starts();
     return Diagnosis.mayBeRunning(job, starts)
         ? known
-        : new Probe(server, outputWaits, Optional.of(idle(job, starts)));
+        : new Probe(server, refusesWrites, outputWaits, Optional.of(idle(job, starts)));
   }
 
   private Idle idle(JobSummary job, Starts starts) {

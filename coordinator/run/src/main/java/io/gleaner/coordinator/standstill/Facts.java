@@ -34,12 +34,15 @@ public record Facts(JobSummary job, OptionalLong unchangedMillis, Waits waits, P
   /**
    * The facts that cost extra requests, and so are not read while a Job moves.
    *
+   * @param refusesWrites whether Redis has refused a write for lack of memory between two looks
+   *     with no ended item in between
    * @param outputWaits whether a large output waits in the ledger although nobody leads the Job
    * @param idle present only if no item seemed to run
    */
-  public record Probe(ServerState server, boolean outputWaits, Optional<Idle> idle) {
+  public record Probe(
+      ServerState server, boolean refusesWrites, boolean outputWaits, Optional<Idle> idle) {
     /** The value for a Job that moves. */
-    public static final Probe NONE = new Probe(ServerState.HEALTHY, false, Optional.empty());
+    public static final Probe NONE = new Probe(ServerState.HEALTHY, false, false, Optional.empty());
   }
 
   /**

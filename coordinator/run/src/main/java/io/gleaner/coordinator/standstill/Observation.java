@@ -5,7 +5,9 @@ import io.gleaner.coordinator.standstill.Facts.Waits;
 import io.gleaner.ledger.ByteStreams;
 import io.gleaner.ledger.JobSummary;
 import io.gleaner.ledger.PauseReport;
+import io.gleaner.ledger.ServerState;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
@@ -27,6 +29,10 @@ public final class Observation {
   private long leased;
   private Probe probe = Probe.NONE;
   private long nextProbeAt;
+
+  /** The state of Redis at the latest probe, unless the Job has moved since. */
+  private Optional<ServerState> serverWhileStill = Optional.empty();
+
   private Waits waits = Waits.NONE;
   private long reportsReadTo = -1;
   private long pauseCountsUntil = Long.MIN_VALUE;
@@ -47,6 +53,7 @@ public final class Observation {
     if (!current.equals(progress)) {
       progress = current;
       changedAt = now;
+      serverWhileStill = Optional.empty();
     }
     if (changedAt == now || job.leased() != leased) {
       leased = job.leased();
@@ -54,7 +61,8 @@ public final class Observation {
       nextProbeAt = now + MOVING_MILLIS;
     }
     if (now >= nextProbeAt && !job.ended() && !job.view().suspended()) {
-      probe = reader.probe(job, /* alwaysReadServer= */ false);
+      probe = reader.probe(job, serverWhileStill);
+      serverWhileStill = Optional.of(probe.server());
       nextProbeAt = now + PROBE_INTERVAL_MILLIS;
     }
     return new Facts(job, OptionalLong.of(now - changedAt), readWaits(job, now), probe);

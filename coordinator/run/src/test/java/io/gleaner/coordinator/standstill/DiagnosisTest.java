@@ -78,7 +78,7 @@ class DiagnosisTest {
     fill(MemoryServers.SPEC);
     run(0);
     worker = null;
-    servers.server.report(new ServerState(true, 2_048, 1_024, "", 0, 0));
+    servers.server.report(new ServerState(true, 2_048, 1_024, "", 0, 0, 0));
 
     assertThat(causeNow()).contains(Cause.LEDGER_FULL);
     assertThat(watch(30)).singleElement().asString().contains("uses 2.0 KiB", "Raise maxmemory");
@@ -131,12 +131,27 @@ class DiagnosisTest {
   @Test
   void aRedisThatIsNearlyFullIsTheCauseOnlyIfNothingRuns() {
     fill(MemoryServers.SPEC);
-    servers.server.report(new ServerState(true, 1_000, 1_024, "", 0, 0));
+    servers.server.report(new ServerState(true, 1_000, 1_024, "", 0, 0, 0));
     run(0);
     assertThat(causeNow()).isEmpty();
 
     join("working", 0);
     assertThat(watch(25)).singleElement().asString().contains("Redis is out of memory");
+  }
+
+  @Test
+  void refusedWritesAreTheCauseAlthoughRedisIsBelowItsLimitAndAnItemSeemsToRun() {
+    fill(MemoryServers.SPEC);
+    run(0);
+    servers.server.report(new ServerState(false, 900, 1_024, "", 0, 0, 7));
+    assertThat(watch(30)).as("earlier refusals").isEmpty();
+
+    List<String> said = new ArrayList<>();
+    for (int refused = 8; refused < 28; refused++) {
+      servers.server.report(new ServerState(false, 900, 1_024, "", 0, 0, refused));
+      said.addAll(watch(1));
+    }
+    assertThat(said).singleElement().asString().contains("Redis is out of memory");
   }
 
   @Test
