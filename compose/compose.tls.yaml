@@ -11,6 +11,9 @@ services:
   coordinator:
     <<: *tls
 
+  monitor:
+    <<: *tls
+
   worker:
     <<: *tls
 

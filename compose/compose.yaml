@@ -2,6 +2,7 @@
 #
 #   docker compose up                       # shows progress and results until the Job ends, and leaves the servers running
 #   docker compose run --rm coordinator     # prints only the results, and exits with the Job's code
+#   docker compose up -d monitor            # serves one page and one set of metrics for all Jobs
 #   docker compose down -v                  # deletes the Job, its message log, the servers' data and the passwords
 #
 # To run your own Job, name a file of items and a command. Both are relative to FOLDER, which is the workers' working directory.
@@ -94,6 +95,31 @@ services:
     # The restarts after a failed Job would bury the coordinator's advice. Read this log with `docker compose logs worker`.
     attach: false
 
+  # Serves the page and the metrics of all Jobs. It starts only if it or its profile is named, and its log has the link.
+  monitor:
+    <<: *gleaner
+    profiles: [monitor]
+    image: ${GLEANER_COORDINATOR_IMAGE:-gleaner-coordinator}
+    build: {context: .., dockerfile: packaging/images/Dockerfile, target: coordinator}
+    pull_policy: never
+    command: monitor --ui --ui-address 0.0.0.0:${MONITOR_PORT:-4579} --metrics 0.0.0.0:9464
+    # The monitor uses none of a Job's variables, so that another Job does not replace its container.
+    user: 65532:65532
+    environment:
+      GLEANER_BROKER_FILE: /run/secrets/broker-uri
+      GLEANER_LEDGER_FILE: /run/secrets/ledger-uri
+      # With this variable, advice names the commands of compose.
+      GLEANER_COMPOSE_WORKERS: "0"
+    depends_on:
+      rabbitmq: {condition: service_healthy}
+      redis: {condition: service_healthy}
+    volumes:
+      - gleaner-secrets:/run/secrets:ro
+      # This volume keeps the page's key.
+      - monitor:/var/lib/gleaner
+    ports: ["127.0.0.1:${MONITOR_PORT:-4579}:${MONITOR_PORT:-4579}", "127.0.0.1:${METRICS_PORT:-9464}:9464"]
+    restart: unless-stopped
+
   rabbitmq:
     # The minor version is pinned, because RabbitMQ cannot skip one when it opens an existing volume.
     image: ${RABBITMQ_IMAGE:-rabbitmq:4.3-management}
@@ -184,6 +210,7 @@ services:
 
 volumes:
   coordinator:
+  monitor:
   program:
   rabbitmq:
   redis:

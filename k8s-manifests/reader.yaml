@@ -38,7 +38,7 @@ spec:
     - name: GLEANER_LEDGER_FILE
       value: /run/secrets/gleaner/ledger
     - name: XDG_STATE_HOME
-      value: /tmp/state
+      value: /results/.state
     resources:
       requests: {cpu: 100m, memory: 128Mi}
       limits: {memory: 512Mi}

@@ -13,9 +13,9 @@ spec:
   podFailurePolicy:
     rules:
     - action: FailJob
-      onExitCodes: {operator: In, values: [2, 3]}
+      onExitCodes: {containerName: worker, operator: In, values: [2, 3]}
     - action: Ignore
-      onExitCodes: {operator: In, values: [75]}
+      onExitCodes: {containerName: worker, operator: In, values: [75]}
   template:
     metadata:
       # The installation's network policies let pods with these labels reach the servers.

@@ -5,8 +5,8 @@ metadata: {name: gleaner-worker}
 spec:
   podFailurePolicy:
     rules:
-    - {action: FailJob, onExitCodes: {operator: In, values: [2, 3]}}
-    - {action: Ignore, onExitCodes: {operator: In, values: [75]}}
+    - {action: FailJob, onExitCodes: {containerName: worker, operator: In, values: [2, 3]}}
+    - {action: Ignore, onExitCodes: {containerName: worker, operator: In, values: [75]}}
     - {action: Ignore, onPodConditions: [{type: DisruptionTarget}]}
   template:
     metadata:

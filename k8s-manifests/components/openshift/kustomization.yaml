@@ -10,6 +10,11 @@ patches:
     - {op: remove, path: /spec/template/spec/securityContext/runAsUser}
     - {op: remove, path: /spec/template/spec/securityContext/runAsGroup}
     - {op: remove, path: /spec/template/spec/securityContext/fsGroup}
+- target: {kind: Deployment, labelSelector: app.kubernetes.io/component=monitor}
+  patch: |-
+    - {op: remove, path: /spec/template/spec/securityContext/runAsUser}
+    - {op: remove, path: /spec/template/spec/securityContext/runAsGroup}
+    - {op: remove, path: /spec/template/spec/securityContext/fsGroup}
 - target: {kind: CronJob}
   patch: |-
     - {op: remove, path: /spec/jobTemplate/spec/template/spec/securityContext/runAsUser}

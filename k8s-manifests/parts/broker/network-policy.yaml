@@ -18,7 +18,7 @@ spec:
           values: [gleaner]
         - key: app.kubernetes.io/component
           operator: In
-          values: [worker, coordinator, reader]
+          values: [worker, coordinator, reader, monitor]
     # A producer is a pod with this label. In another namespace, the namespace needs the label too.
     - podSelector:
         matchLabels: {gleaner.io/producer: "true"}

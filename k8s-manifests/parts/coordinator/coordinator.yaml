@@ -20,10 +20,12 @@ spec:
     rules:
     - action: FailJob # 2: wrong configuration; 3: the Job failed
       onExitCodes:
+        containerName: coordinator
         operator: In
         values: [2, 3]
     - action: Ignore # 75: asked to stop
       onExitCodes:
+        containerName: coordinator
         operator: In
         values: [75]
     - action: Ignore

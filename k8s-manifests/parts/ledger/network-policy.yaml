@@ -18,7 +18,7 @@ spec:
           values: [gleaner]
         - key: app.kubernetes.io/component
           operator: In
-          values: [worker, coordinator, reader]
+          values: [worker, coordinator, reader, monitor]
     ports:
     - {protocol: TCP, port: 6379}
   egress: []

@@ -1,5 +1,5 @@
-# Workers, coordinators and readers accept connections only for their metrics, and reach only the ports of name servers, RabbitMQ and
-# Redis, on any address. components/egress lets them reach other services.
+# Workers, coordinators, readers and monitors accept connections only for their metrics, and reach only the ports of name servers,
+# RabbitMQ and Redis, on any address. components/egress lets them reach other services.
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:
@@ -12,7 +12,7 @@ spec:
       values: [gleaner]
     - key: app.kubernetes.io/component
       operator: In
-      values: [worker, coordinator, reader]
+      values: [worker, coordinator, reader, monitor]
   policyTypes: [Ingress, Egress]
   ingress:
   - from:

@@ -30,10 +30,12 @@ spec:
         rules:
         - action: FailJob # 2: wrong configuration; 3: the Job failed
           onExitCodes:
+            containerName: run
             operator: In
             values: [2, 3]
         - action: Ignore # 75: asked to stop
           onExitCodes:
+            containerName: run
             operator: In
             values: [75]
         - action: Ignore

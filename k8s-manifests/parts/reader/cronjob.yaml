@@ -52,8 +52,12 @@ spec:
               value: /run/secrets/gleaner/broker
             - name: GLEANER_LEDGER_FILE
               value: /run/secrets/gleaner/ledger
+            # A command may collect results into its state folder, which must therefore outlast the pod.
             - name: XDG_STATE_HOME
-              value: /tmp/state
+              value: /results/.state
+            # With this variable, advice names run-in-cluster.
+            - name: GLEANER_POD_NAMESPACE
+              valueFrom: {fieldRef: {fieldPath: metadata.namespace}}
             resources:
               requests: {cpu: 100m, memory: 128Mi}
               limits: {memory: 512Mi}

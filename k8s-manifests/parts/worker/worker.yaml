@@ -14,14 +14,15 @@ spec:
   parallelism: 4
   # This limits the crashes of workers: exit code 1, and any other that has no rule below. A failing item never ends its worker.
   backoffLimit: 6
+  # The rules name their container, because a sidecar's exit codes mean something else.
   podFailurePolicy:
     rules:
     # 2: the configuration is wrong. 3: the Job has failed. A new pod would end in the same way.
     - action: FailJob
-      onExitCodes: {operator: In, values: [2, 3]}
+      onExitCodes: {containerName: worker, operator: In, values: [2, 3]}
     # 75: the worker was asked to stop, and has returned its items to the queue.
     - action: Ignore
-      onExitCodes: {operator: In, values: [75]}
+      onExitCodes: {containerName: worker, operator: In, values: [75]}
     # The cluster has evicted or preempted the pod, which is no fault of the worker.
     - action: Ignore
       onPodConditions: [{type: DisruptionTarget}]

@@ -17,6 +17,8 @@ public enum FrontEnd {
   OVERLAY,
   /** An overlay of the component {@code nightly}, whose values become a {@code gleaner run}. */
   NIGHTLY,
+  /** The pod of {@code run-in-cluster}, or that of the manifests' monitor. */
+  POD,
   JAVA,
   PYTHON;
 
@@ -24,7 +26,7 @@ public enum FrontEnd {
   public String word(Remedy remedy) {
     return switch (this) {
       case RUN -> forRun(remedy);
-      case FILL -> forFill(remedy);
+      case FILL, POD -> forFill(remedy);
       case COMPOSE -> forCompose(remedy);
       case OVERLAY -> forOverlay(remedy);
       case NIGHTLY -> forNightly(remedy);
@@ -46,7 +48,7 @@ public enum FrontEnd {
     return switch (this) {
       // Without --no-deps, compose would also start workers, perhaps with the sample's command.
       case COMPOSE -> Optional.of("docker compose run --rm --no-deps coordinator");
-      case OVERLAY, NIGHTLY ->
+      case OVERLAY, NIGHTLY, POD ->
           Optional.of("k8s-manifests/run-in-cluster -n %s gleaner".formatted(namespace));
       case RUN, FILL, JAVA, PYTHON -> Optional.empty();
     };

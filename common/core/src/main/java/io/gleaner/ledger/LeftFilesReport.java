@@ -52,7 +52,7 @@ public record LeftFilesReport(
                     switch (frontEnd) {
                       case JAVA -> "containerArg()";
                       case PYTHON -> "container_args=";
-                      case RUN, FILL, COMPOSE, OVERLAY, NIGHTLY -> "--container-arg";
+                      case RUN, FILL, COMPOSE, OVERLAY, NIGHTLY, POD -> "--container-arg";
                     });
       };
     }

@@ -28,6 +28,7 @@ public record JobValues(Map<String, String> env) {
   private static final String PREFIX = "GLEANER_COMPOSE_";
   private static final String WORKERS = PREFIX + "WORKERS";
   private static final String OVERLAY = "GLEANER_OVERLAY";
+  private static final String POD_NAMESPACE = "GLEANER_POD_NAMESPACE";
   private static final String FILL_OPTIONS = "FILL_OPTIONS";
   private static final String WORKER_OPTIONS = "WORKER_OPTIONS";
   private static final Pattern NUMBERED_COLUMN = Pattern.compile("\\{-?\\d");
@@ -43,14 +44,14 @@ public record JobValues(Map<String, String> env) {
       return FrontEnd.COMPOSE;
     }
     if (!env.containsKey(OVERLAY)) {
-      return FrontEnd.RUN;
+      return env.containsKey(POD_NAMESPACE) ? FrontEnd.POD : FrontEnd.RUN;
     }
     return env.get(OVERLAY).equals("nightly") ? FrontEnd.NIGHTLY : FrontEnd.OVERLAY;
   }
 
-  /** Returns the Kubernetes namespace of the overlay that has started this process. */
+  /** Returns the Kubernetes namespace of the manifests that have started this process. */
   public String overlayNamespace() {
-    return env.getOrDefault(OVERLAY + "_NAMESPACE", "gleaner");
+    return env.getOrDefault(OVERLAY + "_NAMESPACE", env.getOrDefault(POD_NAMESPACE, "gleaner"));
   }
 
   /** Returns whether compose has started workers, so that no others are expected. */

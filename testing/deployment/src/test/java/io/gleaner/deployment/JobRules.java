@@ -66,10 +66,10 @@ final class JobRules {
     List<String> codes = new ArrayList<>();
     for (JsonNode rule : job.at("/podFailurePolicy/rules")) {
       JsonNode exits = rule.path("onExitCodes");
-      // A rule for one container only would leave the others out.
+      // A rule for all containers would also match the exit code of a sidecar.
       if (rule.path("action").asText().equals(action)
           && exits.has("values")
-          && !exits.has("containerName")) {
+          && exits.path("containerName").equals(job.at("/template/spec/containers/0/name"))) {
         codes.add(exits.path("operator").asText() + " " + exits.path("values"));
       }
     }

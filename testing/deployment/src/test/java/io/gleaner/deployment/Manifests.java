@@ -49,6 +49,9 @@ record Manifests(List<ObjectNode> objects) {
     List<Part> all = new ArrayList<>();
     jobs().forEach(job -> all.add(new Part(job.owner(), (ObjectNode) job.node().at("/template"))));
     all.addAll(parts("StatefulSet", "/spec/template", "PodTemplate", "/template"));
+    ofKind("Deployment")
+        .forEach(
+            object -> all.add(new Part(name(object), (ObjectNode) object.at("/spec/template"))));
     return all;
   }
 

@@ -3,6 +3,7 @@ package io.gleaner.deployment;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -57,6 +58,7 @@ class ManifestsTest {
         "setup/with-servers",
         "setup/without-servers",
         "parts/coordinator",
+        "parts/monitor",
         "parts/worker",
         "parts/nightly"
       })
@@ -146,6 +148,22 @@ class ManifestsTest {
     Manifests manifests = kept(overlay);
     assertThat(manifests.podTemplates()).isNotEmpty();
     assertThat(rules().stream().flatMap(rule -> rule.objections(manifests).stream())).isEmpty();
+  }
+
+  @Test
+  void theMonitorKeepsTheRulesAndIsNotInstalledUnasked() throws IOException {
+    assertThat(recorded("setup/with-servers").ofKind("Deployment")).isEmpty();
+    Manifests manifests = kept("single-node").copy();
+    manifests.objects().addAll(recorded("parts/monitor").objects());
+
+    assertThat(rules().stream().flatMap(rule -> rule.objections(manifests).stream())).isEmpty();
+    JsonNode labels =
+        manifests.named("Deployment", "gleaner-monitor").at("/spec/template/metadata/labels");
+    for (String server : List.of("gleaner-rabbitmq", "gleaner-redis")) {
+      JsonNode admitted =
+          manifests.named("NetworkPolicy", server).at("/spec/ingress/0/from/0/podSelector");
+      assertThat(NetworkPolicies.selects(admitted, labels)).as(server).isTrue();
+    }
   }
 
   @ParameterizedTest

@@ -37,7 +37,7 @@ record Explanations(JobSummary job) {
                 .formatted(Texts.size(job.waitingResultBytes()), howToCollect());
     return of(
         Cause.LEDGER_FULL,
-        "job %s stands still, because Redis is out of memory: it uses %s, and its maxmemory is %s. Raise maxmemory, or remove other data from Redis.%s",
+        "job %s stands still, because Redis is out of memory and refuses writes: it uses %s, and its maxmemory is %s. Raise maxmemory, or remove other data from Redis.%s",
         Texts.size(server.usedBytes()),
         Texts.size(server.maxBytes()),
         results);
@@ -302,7 +302,7 @@ record Explanations(JobSummary job) {
     return switch (frontEnd) {
       case COMPOSE ->
           " To see why its workers have exited, use: docker compose logs worker. To start them, set the Job's variables and run: docker compose up -d worker";
-      case OVERLAY, NIGHTLY ->
+      case OVERLAY, NIGHTLY, POD ->
           " Check the pods of its workers, or start some as in \"Standing workers\" in docs/guides/deployment-recipes.md.";
       case RUN, FILL, JAVA, PYTHON ->
           " If you or a run have started workers, check their output. Otherwise start one with: gleaner worker --job %s -- COMMAND"

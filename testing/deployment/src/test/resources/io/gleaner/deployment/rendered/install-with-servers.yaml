@@ -427,6 +427,7 @@ spec:
       - worker
       - coordinator
       - reader
+      - monitor
   policyTypes:
   - Ingress
   - Egress
@@ -483,6 +484,7 @@ spec:
           - worker
           - coordinator
           - reader
+          - monitor
     - podSelector:
         matchLabels:
           gleaner.io/producer: "true"
@@ -526,6 +528,7 @@ spec:
           - worker
           - coordinator
           - reader
+          - monitor
     ports:
     - port: 6379
       protocol: TCP
@@ -577,7 +580,11 @@ template:
       - name: GLEANER_LEDGER_FILE
         value: /run/secrets/gleaner/ledger
       - name: XDG_STATE_HOME
-        value: /tmp/state
+        value: /results/.state
+      - name: GLEANER_POD_NAMESPACE
+        valueFrom:
+          fieldRef:
+            fieldPath: metadata.namespace
       image: gleaner-coordinator:0.6.0
       imagePullPolicy: IfNotPresent
       name: reader

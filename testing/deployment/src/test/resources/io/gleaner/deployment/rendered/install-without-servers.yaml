@@ -145,6 +145,7 @@ spec:
       - worker
       - coordinator
       - reader
+      - monitor
   policyTypes:
   - Ingress
   - Egress
@@ -218,7 +219,11 @@ template:
       - name: GLEANER_LEDGER_FILE
         value: /run/secrets/gleaner/ledger
       - name: XDG_STATE_HOME
-        value: /tmp/state
+        value: /results/.state
+      - name: GLEANER_POD_NAMESPACE
+        valueFrom:
+          fieldRef:
+            fieldPath: metadata.namespace
       image: gleaner-coordinator:0.6.0
       imagePullPolicy: IfNotPresent
       name: reader

@@ -710,12 +710,14 @@ spec:
         rules:
         - action: FailJob
           onExitCodes:
+            containerName: run
             operator: In
             values:
             - 2
             - 3
         - action: Ignore
           onExitCodes:
+            containerName: run
             operator: In
             values:
             - 75
@@ -888,6 +890,7 @@ spec:
       - worker
       - coordinator
       - reader
+      - monitor
   policyTypes:
   - Ingress
   - Egress

@@ -627,12 +627,14 @@ spec:
     rules:
     - action: FailJob
       onExitCodes:
+        containerName: coordinator
         operator: In
         values:
         - 2
         - 3
     - action: Ignore
       onExitCodes:
+        containerName: coordinator
         operator: In
         values:
         - 75
@@ -757,12 +759,14 @@ spec:
     rules:
     - action: FailJob
       onExitCodes:
+        containerName: worker
         operator: In
         values:
         - 2
         - 3
     - action: Ignore
       onExitCodes:
+        containerName: worker
         operator: In
         values:
         - 75
@@ -922,6 +926,7 @@ spec:
       - worker
       - coordinator
       - reader
+      - monitor
   policyTypes:
   - Ingress
   - Egress

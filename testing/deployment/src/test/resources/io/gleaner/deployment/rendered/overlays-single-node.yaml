@@ -896,12 +896,14 @@ spec:
     rules:
     - action: FailJob
       onExitCodes:
+        containerName: coordinator
         operator: In
         values:
         - 2
         - 3
     - action: Ignore
       onExitCodes:
+        containerName: coordinator
         operator: In
         values:
         - 75
@@ -1023,12 +1025,14 @@ spec:
     rules:
     - action: FailJob
       onExitCodes:
+        containerName: worker
         operator: In
         values:
         - 2
         - 3
     - action: Ignore
       onExitCodes:
+        containerName: worker
         operator: In
         values:
         - 75
@@ -1200,6 +1204,7 @@ spec:
       - worker
       - coordinator
       - reader
+      - monitor
   policyTypes:
   - Ingress
   - Egress
@@ -1256,6 +1261,7 @@ spec:
           - worker
           - coordinator
           - reader
+          - monitor
     - podSelector:
         matchLabels:
           gleaner.io/producer: "true"
@@ -1299,6 +1305,7 @@ spec:
           - worker
           - coordinator
           - reader
+          - monitor
     ports:
     - port: 6379
       protocol: TCP

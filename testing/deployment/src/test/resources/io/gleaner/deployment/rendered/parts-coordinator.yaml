@@ -17,12 +17,14 @@ spec:
     rules:
     - action: FailJob
       onExitCodes:
+        containerName: coordinator
         operator: In
         values:
         - 2
         - 3
     - action: Ignore
       onExitCodes:
+        containerName: coordinator
         operator: In
         values:
         - 75

@@ -119,12 +119,14 @@ spec:
         rules:
         - action: FailJob
           onExitCodes:
+            containerName: run
             operator: In
             values:
             - 2
             - 3
         - action: Ignore
           onExitCodes:
+            containerName: run
             operator: In
             values:
             - 75

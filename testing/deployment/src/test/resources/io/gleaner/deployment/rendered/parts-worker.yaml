@@ -16,12 +16,14 @@ spec:
     rules:
     - action: FailJob
       onExitCodes:
+        containerName: worker
         operator: In
         values:
         - 2
         - 3
     - action: Ignore
       onExitCodes:
+        containerName: worker
         operator: In
         values:
         - 75

@@ -391,7 +391,11 @@ spec:
             - name: GLEANER_LEDGER_FILE
               value: /run/secrets/gleaner/ledger
             - name: XDG_STATE_HOME
-              value: /tmp/state
+              value: /results/.state
+            - name: GLEANER_POD_NAMESPACE
+              valueFrom:
+                fieldRef:
+                  fieldPath: metadata.namespace
             image: gleaner-coordinator:0.6.0
             imagePullPolicy: IfNotPresent
             name: reader
@@ -504,6 +508,7 @@ spec:
       - worker
       - coordinator
       - reader
+      - monitor
   policyTypes:
   - Ingress
   - Egress
@@ -559,6 +564,7 @@ spec:
           - worker
           - coordinator
           - reader
+          - monitor
     - podSelector:
         matchLabels:
           gleaner.io/producer: "true"
@@ -602,6 +608,7 @@ spec:
           - worker
           - coordinator
           - reader
+          - monitor
     ports:
     - port: 6379
       protocol: TCP

@@ -3,6 +3,7 @@ package io.gleaner.faults.compose;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gleaner.faults.control.StreamScript;
+import io.gleaner.faults.servers.Ports;
 import io.gleaner.servers.Containers;
 import java.io.IOException;
 import java.net.URI;
@@ -120,6 +121,29 @@ class ComposeE2E {
       assertThat(seen.body()).contains("\"job\":\"sample\"", "\"total\":40");
       assertThat(project.outcome()).as(() -> project.logs("coordinator")).isZero();
       assertThat(project.results()).containsExactlyInAnyOrderElementsOf(items(40));
+    }
+  }
+
+  @Test
+  void theMonitorStartsOnlyIfNamedAndShowsAJobWhoseCoordinatorHasExited() throws Exception {
+    try (ComposeProject project =
+        new ComposeProject(folder, TAG, "compose.tls.yaml").prepareSample(1, "false")) {
+      project.set("PARALLELISM", "1").set("FILL_OPTIONS", "--max-attempts 1");
+      project.set("MONITOR_PORT", String.valueOf(Ports.reserve())).set("METRICS_PORT", "0");
+      assertThat(project.compose("config", "--services")).doesNotContain("monitor");
+      assertThat(project.runJob()).endsWith("exit 3");
+
+      project.compose("up", "-d", "monitor");
+      Matcher link =
+          Awaitility.await()
+              .atMost(Duration.ofMinutes(1))
+              .until(() -> LINK.matcher(project.logs("monitor")), Matcher::find);
+      HttpRequest look =
+          HttpRequest.newBuilder(URI.create(link.group(1) + "api/look"))
+              .header("Authorization", "Bearer " + link.group(2))
+              .build();
+      assertThat(HttpClient.newHttpClient().send(look, HttpResponse.BodyHandlers.ofString()).body())
+          .contains("sample", "Failed (FailedItems)", "\"problem\":\"\"");
     }
   }
 

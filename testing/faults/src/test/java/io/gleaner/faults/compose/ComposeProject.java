@@ -194,7 +194,7 @@ final class ComposeProject implements AutoCloseable {
 
   @Override
   public void close() {
-    compose("down", "--volumes", "--remove-orphans", "--timeout", "5");
+    compose("--profile", "monitor", "down", "--volumes", "--remove-orphans", "--timeout", "5");
   }
 
   private static String output(List<String> command, Map<String, String> env, Path scratch) {

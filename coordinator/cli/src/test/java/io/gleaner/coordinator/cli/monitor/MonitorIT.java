@@ -15,6 +15,7 @@ import io.gleaner.coordinator.watch.page.PageSource.OfJob;
 import io.gleaner.coordinator.watch.page.PageSource.Row;
 import io.gleaner.coordinator.watch.page.PageSource.Section;
 import io.gleaner.endpoint.Endpoints;
+import io.gleaner.jvm.DaemonThreads;
 import io.gleaner.ledger.redis.InstalledRedis;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -27,6 +28,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -73,7 +75,7 @@ class MonitorIT {
   void aFailedFillIsListedReadAndRetriedWithoutAnyFileOrCollectedResult() {
     failAtLastItem();
     assertThat(job.gleaner("fill --job other ::: x").code()).isZero();
-    String writes = writes();
+    long writes = writes();
     monitor.start();
 
     assertThat(list("").sections()).extracting(Section::heading).startsWith("Need attention (1)");
@@ -164,17 +166,59 @@ class MonitorIT {
   }
 
   @Test
+  void aResultThatDoesNotFitIntoRedisIsExplainedAlthoughRedisIsBelowItsLimit() {
+    assertThat(job.gleaner("fill --job j ::: a").code()).isZero();
+    monitor.start();
+    Path go = home.resolve("go");
+    String handler =
+        "until [ -e %s ]; do sleep 0.1; done; head -c 900000 /dev/urandom".formatted(go);
+    var worker =
+        CompletableFuture.supplyAsync(
+            () -> job.worker("--", "sh", "-c", handler),
+            task -> DaemonThreads.start("worker", task));
+    awaitRounds(() -> assertThat(servers.read("j").orElseThrow().running()).isOne());
+    redis.tell("CONFIG SET maxmemory " + (info("used_memory") + 600_000));
+    assertThat(go.toFile().mkdir()).isTrue();
+
+    awaitRounds(() -> assertThat(row("j").cells()).endsWith("LedgerFull"));
+    assertThat(job.gleaner("status j").err()).contains("Redis is out of memory");
+    redis.tell("CONFIG SET maxmemory 0");
+    assertThat(worker.join().code()).isZero();
+  }
+
+  @Test
   void aJobOfAnotherVersionIsListedAndLeftAsItIs() {
     assertThat(job.gleaner("fill --job j ::: a").code()).isZero();
     redis.tell("HSET gleaner:{j}:job layout 7");
     redis.tell("HSET gleaner:{damaged}:job uid u layout 8 phase ACTIVE spec x");
-    String writes = writes();
+    long writes = writes();
     monitor.start();
 
     assertThat(row("j").cells()).contains("0 of 1 (0 %)");
     assertThat(row("damaged").cells()).isNotEmpty();
     assertThatThrownBy(() -> page.act("j", "suspend", -1)).hasMessageContaining("upgrades no Job");
     assertThat(writes()).isEqualTo(writes);
+  }
+
+  @Test
+  void theAdviceForAMissingWorkerFitsTheJobAndThePlace() {
+    assertThat(job.gleaner("fill --job j ::: a").code()).isZero();
+    assertThat(job.gleaner("status j").err()).contains("gleaner worker --job j");
+    assertThat(job.with("GLEANER_COMPOSE_WORKERS", "4").gleaner("status j").err())
+        .contains("docker compose up -d worker")
+        .doesNotContain("gleaner worker");
+    SharedJob inPod = job.with("GLEANER_POD_NAMESPACE", "team");
+    assertThat(inPod.gleaner("status j").err())
+        .contains("Standing workers")
+        .doesNotContain("gleaner worker");
+    assertThat(inPod.gleaner("suspend j").code()).isZero();
+    assertThat(inPod.gleaner("status j").err()).contains("run-in-cluster -n team gleaner resume j");
+
+    SharedJob overlay = job.with("GLEANER_OVERLAY", "1").with("GLEANER_OVERLAY_NAMESPACE", "team");
+    assertThat(overlay.gleaner("fill --job k ::: a").code()).isZero();
+    assertThat(job.gleaner("status k").err())
+        .contains("kubectl -n team get", "run-job")
+        .doesNotContain("gleaner worker");
   }
 
   @Test
@@ -200,9 +244,15 @@ class MonitorIT {
   }
 
   /** Returns the number of changes that Redis has made so far. */
-  private String writes() {
-    return redis.tell(
-        "EVAL \"return tonumber(redis.call('INFO'):match('rdb_changes_since_last_save:(%d+)'))\" 0");
+  private long writes() {
+    return info("rdb_changes_since_last_save");
+  }
+
+  private long info(String field) {
+    String reply =
+        redis.tell(
+            "EVAL \"return tonumber(redis.call('INFO'):match('%s:(%%d+)'))\" 0".formatted(field));
+    return Long.parseLong(reply.substring(1).strip());
   }
 
   private void awaitRounds(Runnable assertion) {

@@ -42,7 +42,7 @@ public record SharedJob(Map<String, String> env) {
     return CompletableFuture.supplyAsync(command, task -> DaemonThreads.start("command", task));
   }
 
-  SharedJob with(String variable, String value) {
+  public SharedJob with(String variable, String value) {
     Map<String, String> all = new HashMap<>(env);
     all.put(variable, value);
     return new SharedJob(all);
