@@ -1,6 +1,8 @@
 package io.gleaner.coordinator.control;
 
 import io.gleaner.config.StateFolder;
+import io.gleaner.coordinator.backend.kubernetes.server.ClusterServers;
+import io.gleaner.coordinator.concurrent.RetryLoop;
 import io.gleaner.coordinator.concurrent.StopSignal;
 import io.gleaner.coordinator.concurrent.StopToken;
 import io.gleaner.coordinator.embedded.CopiedServers;
@@ -213,7 +215,10 @@ public record JobServers(
             }
           }
         };
-    LedgerCalls calls = caller.connector().ledger(this, name, whileUp, listener);
+    Supplier<LedgerCalls> connect = () -> caller.connector().ledger(this, name, whileUp, listener);
+    // A Redis that this process has started on this machine is there, however slowly it answers.
+    boolean isLocal = started != null && !(started instanceof ClusterServers);
+    LedgerCalls calls = isLocal ? new RetryLoop(whileUp, caller).insist(connect) : connect.get();
     return calls.aloneOnlyIf(
         found ->
             (started == null || !started.mayHaveTwin())
