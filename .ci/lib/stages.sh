@@ -4,7 +4,10 @@
 . .ci/lib/tools.sh
 
 default_stages=(lint unit integration servers python)
-other_stages=(faults examples site runs python-versions joblib ssh slurm software release containers compose kubernetes)
+other_stages=(faults examples site runs python-versions joblib ssh slurm software release containers compose kubernetes soak)
+
+# These stages check the sentences, tables or links of Markdown pages. See inputs_of in release.sh.
+stages_that_read_text=(lint unit integration python examples site)
 
 # A JUnit test that is tagged with one of these stages belongs to it. Any other test belongs to a stage by the name of its class.
 tagged_stages=examples,ssh,slurm,software,release,compose,kubernetes
@@ -176,4 +179,10 @@ stage_kubernetes() {
   .ci/install amqp-tools python3-pika iproute2
   start_kubernetes
   check junit_tagged
+}
+
+stage_soak() {
+  # Each commit gets its own faults, and the same ones every time.
+  local seed=$((16#$(git rev-parse HEAD | cut -c1-7)))
+  check testing/soak --minutes 30 --seed "$seed" --report "$logs/soak.md" --keep "$logs/soak-evidence"
 }

@@ -4,6 +4,12 @@
 export GLEANER_PROGRAM=$PWD/packaging/distribution/target/gleaner/bin/gleaner
 in_one_jvm=(-DforkCount=1 -Dgleaner.test.concurrent=true)
 
+# Tests wait much of the time, so three processes run at once. Under --release, they are limited by the cores and nothing
+# runs beside them, because a busy machine lets their short leases expire.
+alone=${GLEANER_TEST_ALONE:-}
+forks=3
+[[ -z $alone ]] || forks=$(($(nproc) < forks ? $(nproc) : forks))
+
 # Runs a command whose failure fails the stage but does not end it.
 check() {
   "$@" || { failed=1 && printf '\nFAILED command: %s\n' "$*"; }
@@ -14,6 +20,7 @@ start_beside() {
   setsid env --default-signal=INT "$@" >"$logs/$stage-beside.log" 2>&1 &
   beside=$!
   on_stop stop_beside
+  [[ -z $alone ]] || wait "$beside" || true # finish_beside gets the exit code again
 }
 
 finish_beside() {
@@ -29,7 +36,7 @@ stop_beside() {
 }
 
 maven() {
-  mvn -B -ntp "$@"
+  mvn -B -ntp ${alone:+-T1} "$@"
 }
 
 # Without clean, classes of an earlier build would escape the compiler's checks.
@@ -54,7 +61,7 @@ junit() {
 junit_deep() {
   local excluded=$1
   [[ -n $soak ]] || excluded+=${excluded:+,}soak
-  junit -Pdeep ${excluded:+"-DexcludedGroups=$excluded"} "${@:2}"
+  junit -Pdeep -DforkCount="$forks" ${excluded:+"-DexcludedGroups=$excluded"} "${@:2}"
 }
 
 # junit_named CLASS_PATTERN EXCLUDED_TAGS OPTION...
@@ -71,7 +78,7 @@ junit_tagged() {
 # Some tests send SIGINT, which Python would ignore if .ci/run was started in the background.
 pytest() {
   (cd python && env --default-signal=INT "$GLEANER_TEST_PYTHON" -m pytest -q -ra --tb=short --durations=10 \
-    --numprocesses="${GLEANER_TEST_PYTEST_PROCESSES:-3}" -m "$@")
+    --numprocesses="${GLEANER_TEST_PYTEST_PROCESSES:-$forks}" -m "$@")
 }
 
 pytest_on_rabbitmq() {

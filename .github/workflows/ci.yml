@@ -16,7 +16,7 @@ env:
   SOAK: ${{ (github.event_name == 'schedule' || github.event_name == 'workflow_dispatch') && '--soak' || '' }}
 
 jobs:
-  # The stages come from .ci/run, so a new stage gets a job without a change to this file.
+  # The stages come from .ci/run, so a new stage gets a job without a change to this file. The soak has its own jobs below.
   stages:
     runs-on: ubuntu-latest
     outputs:
@@ -30,7 +30,7 @@ jobs:
         env:
           DOCKER: '["release", "containers", "compose", "kubernetes"]'
         run: |
-          debian=$(.ci/run --list | jq -cRn --argjson docker "$DOCKER" '[inputs] - $docker')
+          debian=$(.ci/run --list | jq -cRn --argjson docker "$DOCKER" '[inputs] - $docker - ["soak"]')
           printf 'debian=%s\ndocker=%s\n' "$debian" "$DOCKER" >>"$GITHUB_OUTPUT"
 
   debian:
