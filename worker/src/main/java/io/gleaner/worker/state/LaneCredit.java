@@ -7,7 +7,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.SortedMap;
+import java.util.NavigableMap;
 import java.util.TreeMap;
 
 /**
@@ -132,7 +132,7 @@ final class LaneCredit {
    * that do not exceed it, and then, if necessary, the newest of the others.
    */
   private static List<Integer> lanesToCancel(Map<Integer, Integer> unused, int surplus) {
-    SortedMap<Integer, Integer> candidates = new TreeMap<>(Comparator.reverseOrder());
+    NavigableMap<Integer, Integer> candidates = new TreeMap<>(Comparator.reverseOrder());
     unused.forEach(
         (lane, credit) -> {
           if (credit > 0) {
