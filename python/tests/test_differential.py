@@ -3,6 +3,9 @@
 Seeds 0 to 2 have every ingredient and edit with map, and seeds 3 to 5 have every ingredient with an
 Executor. GLEANER_TEST_SEEDS sets the number of seeds. Each uses the whole package through its
 public API, with a stand-in for the program. Every nineteenth is repeated with the real program.
+
+After the edit, a resume must be refused or right. When you fix how code is copied or compared, add
+an ingredient to differential/ingredients.txt.
 """
 
 from __future__ import annotations

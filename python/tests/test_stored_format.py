@@ -1,4 +1,8 @@
-"""What a release has stored must keep its meaning, or its Jobs could not be resumed."""
+"""What a release has stored must keep its meaning, or its Jobs could not be resumed.
+
+A stored Job depends on the interpreter's bytecode, so an earlier package stores its Jobs during the
+test. That package comes from `git archive -o python/tests/releases/NAME.zip COMMIT:python/src`.
+"""
 
 import base64
 import re

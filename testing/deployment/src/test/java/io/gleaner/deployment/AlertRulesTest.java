@@ -23,6 +23,9 @@ import org.junit.jupiter.params.provider.MethodSource;
 /**
  * Tests the shipped alerts with promtool. To test another rule, add a case or a file to {@code
  * src/test/alerts}.
+ *
+ * <p>It fails for a shipped alert that none of those files tests. It is skipped without promtool,
+ * which the stage {@code unit} installs.
  */
 @Timeout(120)
 class AlertRulesTest {

@@ -94,7 +94,7 @@ Each item runs `echo` in a new container of BusyBox, two at a time, as in `cat i
       """
       `gleaner.map` and Celery use the same two servers and two worker processes, and return their results in order. A tiny call squares a number. \
       Celery acknowledges late (`task_acks_late`) and stores its results in Redis, and otherwise has its defaults. \
-      The first row has the default message sizes of both. Gleaner always records each call, whereas Celery's `chunks` record only each batch. \
+      The first row has the default message sizes of both. Gleaner always records each call, whereas Celery's `chunks` record only each batch. When both send batches, Celery is faster. \
       Both are timed from the start, which includes that of their workers, to the last result."""),
   FILL(
       "Filling a RabbitMQ queue",
@@ -113,6 +113,7 @@ Gleaner also commits each result to Redis, whereas PerfTest records nothing.""")
 Each item sleeps, as if it waited for a query. Gleaner runs `fill --follow` and workers with a Java handler. \
 BullMQ uses the same Redis, adds its jobs in bulk and removes the completed ones. \
 db-scheduler uses a PostgreSQL that syncs every commit, inserts in batches and polls with lock-and-fetch. \
+Gleaner commits the finished items of a [chunk](scaling.md#short-items) in parts, twice a second, whereas the peers record each item, so a crash repeats more of Gleaner's work. \
 The producer and the workers start together, and are timed until the producer has seen the end. That includes the start of Gleaner's JVMs, which the sleeping alone lacks. \
 The last columns give the CPU time of the servers for one item. Figures without a range are from one run."""),
   BACKFILL(
@@ -150,7 +151,9 @@ Once all have joined, `gleaner fill --follow` publishes four items for each work
 An item takes 20 s, except that the first ones are shorter so that the workers do not run in step. \
 With resource requests, an item needs 1 to 16 CPUs and 0.5 to 64 GiB, and any worker can hold it.
 
-Each row is one run, measured from 30 to 50 s after its first result. In the largest runs, a tenth of the workers then gets SIGKILL, and the others finish the Job."""),
+Each row is one run, measured from 30 to 50 s after its first result. \
+The window is only as long as an item, so the items a second are accurate to a few percent, and can exceed the limit of one for every 20 workers. \
+In the largest runs, a tenth of the workers then gets SIGKILL, and the others finish the Job."""),
   QUIET(
       "A quiet run",
 """

@@ -24,7 +24,7 @@ public final class ServerTables {
       lines.add(
           String.format(
               Locale.ROOT,
-              "| %,d | %s | %.1f | %.1f %% | %.2f | %.2f | %s |",
+              "| %,d | %s | %.0f | %.1f %% | %.2f | %.2f | %s |",
               run.workers(),
               run.sizes() ? "yes" : "no",
               run.itemsPerSecond(),

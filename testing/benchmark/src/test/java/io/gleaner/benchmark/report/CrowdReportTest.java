@@ -17,7 +17,7 @@ class CrowdReportTest {
   @Test
   void theCostOfAnItemIsComparedWithTheSmallestRunOfTheSameKind() {
     assertThat(ServerTables.workers(runs))
-        .endsWith("| 1,000 | yes | 25.0 | 50.0 % | 12.00 | 3.00 | all |");
+        .endsWith("| 1,000 | yes | 25 | 50.0 % | 12.00 | 3.00 | all |");
   }
 
   @Test

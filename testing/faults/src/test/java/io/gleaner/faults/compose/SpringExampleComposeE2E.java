@@ -25,7 +25,11 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs the Spring Boot example's own test, and its three replicas under compose. */
+/**
+ * Runs the Spring Boot example's own test, and its three replicas under compose.
+ *
+ * <p>Both need the image {@code postgres:17}, or another one in {@code POSTGRES_IMAGE}.
+ */
 @Tag("compose")
 @Timeout(1200)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)

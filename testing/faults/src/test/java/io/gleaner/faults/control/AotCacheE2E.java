@@ -8,6 +8,9 @@ import org.junit.jupiter.api.Test;
 
 /**
  * Makes the AOT caches in a copy of the distribution, and runs it while they fit and after that.
+ *
+ * <p>It needs a JDK 25 in {@code GLEANER_TEST_JAVA_25}, which the stage {@code runs} looks for in
+ * {@code /usr/lib/jvm}.
  */
 class AotCacheE2E extends ShellLines {
   private static final String JAVA = "GLEANER_TEST_JAVA_25";

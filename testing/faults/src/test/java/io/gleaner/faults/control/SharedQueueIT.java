@@ -20,7 +20,12 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Runs one Job in separate parts on RabbitMQ and Redis, as the README describes it. */
+/**
+ * Runs one Job in separate parts on RabbitMQ and Redis, as the README describes it.
+ *
+ * <p>It fills a Job, kills one of its two workers and checks the results. It uses the installed
+ * RabbitMQ, or else one from Testcontainers, or else Qpid.
+ */
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
 class SharedQueueIT extends ShellLines {
   private final List<Process> started = new ArrayList<>();

@@ -20,6 +20,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 /**
  * Runs each trial of declarations.txt before and after its change. What counts gives the fresh
  * result, a refusal or a notice, and never silence. What is excused gives nothing but silence.
+ *
+ * <p>{@code -Dgleaner.trials=REGEX} selects trials.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class ChangedWorkE2E {

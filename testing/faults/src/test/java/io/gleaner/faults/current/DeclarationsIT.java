@@ -16,7 +16,12 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Fails for an option or a method that is neither a part of the work nor excused. */
+/**
+ * Fails for an option or a method that is neither a part of the work nor excused.
+ *
+ * <p>The resource declarations.txt records, for every option of {@code run} and every method of the
+ * Java builders, whether changing it makes results stale.
+ */
 class DeclarationsIT {
   /** Another test keeps this page equal to what the program's options say. */
   private static final Path REFERENCE = Path.of("../../docs/reference/commands.md");

@@ -82,12 +82,31 @@ class LinksTest {
     assertThat(files).hasSizeBetween(1, 30).isSubsetOf(there);
   }
 
+  @Test
+  void the_path_to_a_java_service_has_at_most_four_thousand_words() throws IOException {
+    Path index = ExampleFolder.ROOT.resolve("docs/README.md");
+    String steps = text(index).split("\\*\\*A Java service\\*\\*\n\n", 2)[1].split("\n\n", 2)[0];
+    int words = 0;
+    for (String step : steps.lines().toList()) {
+      // The links of one step are alternatives, so only its longest page counts.
+      int longest = 0;
+      for (MatchResult link : LINK.matcher(step).results().toList()) {
+        String page = Files.readString(index.resolveSibling(link.group(1)));
+        longest = Math.max(longest, page.strip().split("\\s+", -1).length);
+      }
+      words += longest;
+    }
+    assertThat(words).isBetween(1, 4_000);
+  }
+
   private static List<Path> pages() throws IOException {
     List<Path> pages = new ArrayList<>();
     pages.add(ExampleFolder.ROOT.resolve("README.md"));
     pages.add(ExampleFolder.ROOT.resolve("CHANGELOG.md"));
     pages.add(ExampleFolder.ROOT.resolve("CONTRIBUTING.md"));
-    pages.add(ExampleFolder.ROOT.resolve("testing/README.md"));
+    for (String module : List.of("common", "coordinator", "k8s-manifests", "testing", "worker")) {
+      pages.add(ExampleFolder.ROOT.resolve(module + "/README.md"));
+    }
     try (Stream<Path> docs = Files.walk(ExampleFolder.ROOT.resolve("docs"))) {
       docs.filter(file -> file.toString().endsWith(".md")).forEach(pages::add);
     }

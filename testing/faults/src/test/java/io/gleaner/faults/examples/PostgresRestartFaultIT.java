@@ -24,7 +24,11 @@ import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 import org.postgresql.Driver;
 
-/** Restarts PostgreSQL under the code and the commands of the guide "A backfill". */
+/**
+ * Restarts PostgreSQL under the code and the commands of the guide "A backfill".
+ *
+ * <p>It needs PostgreSQL in {@code /usr/lib/postgresql}, which the stage {@code faults} installs.
+ */
 class PostgresRestartFaultIT {
   private static final String POSTGRES = Path.of("../rigs/postgres").toAbsolutePath().toString();
   private static final int ROWS = 60_000;

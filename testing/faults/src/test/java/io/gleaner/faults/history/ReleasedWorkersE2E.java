@@ -13,7 +13,11 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Tests that this version puts in place the outputs of an earlier release's workers. */
+/**
+ * Tests that this version puts in place the outputs of an earlier release's workers.
+ *
+ * <p>It is skipped unless {@code GLEANER_TEST_OLD_PROGRAM} names that release's launcher.
+ */
 @Timeout(value = 5, unit = TimeUnit.MINUTES)
 class ReleasedWorkersE2E {
   private static final String VARIABLE = "GLEANER_TEST_OLD_PROGRAM";

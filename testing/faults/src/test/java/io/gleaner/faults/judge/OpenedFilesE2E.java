@@ -22,6 +22,12 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * Judges refreshes of small projects. An edit of a file that the command reads, according to
  * strace, must run an item, be refused or be reported. Nothing else may cause any of these.
+ *
+ * <p>The test does not depend on Gleaner's own rules, and at least 95 % of the edits must be
+ * noticed. The projects are resources of this package, in the format that {@link Project}
+ * describes. Write a new one as a user would, whether or not Gleaner can follow it. {@code
+ * -Dgleaner.projects=REGEX} selects projects by name. The test is skipped without strace, Python,
+ * Perl, Rscript, node, sqlite3, jq or make.
  */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class OpenedFilesE2E {

@@ -2,7 +2,11 @@ package io.gleaner.faults.judge;
 
 import java.util.List;
 
-/** A sample of {@link OpenedFilesE2E} for the default stages. */
+/**
+ * A sample of {@link OpenedFilesE2E} for the default stages.
+ *
+ * <p>It needs only strace, Python and Perl.
+ */
 class OpenedFilesIT extends OpenedFilesE2E {
   @Override
   String selection() {

@@ -19,6 +19,8 @@ import org.junit.jupiter.api.io.TempDir;
  * Only three things are replaced: images come from the distribution under test, they are loaded
  * instead of pushed, and the local ports are free ones. Once the namespace exists, the reader has
  * only the role admin in it.
+ *
+ * <p>It uses the namespace {@code gleaner}. Run it after changing those pages.
  */
 @Tag("kubernetes")
 @Timeout(1_800)

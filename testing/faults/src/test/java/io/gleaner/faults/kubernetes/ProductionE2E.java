@@ -25,7 +25,13 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Runs Jobs from the components job and nightly, and the examples, in one installation. */
+/**
+ * Runs Jobs from the components job and nightly, and the examples, in one installation.
+ *
+ * <p>It impersonates a user who has only the role admin in one namespace. The test of the bucket
+ * example needs a statically linked rclone in {@code GLEANER_TEST_RCLONE}, which the stage installs
+ * with micromamba.
+ */
 @Tag("kubernetes")
 @Timeout(1_200)
 class ProductionE2E {

@@ -27,6 +27,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 /**
  * Starts, follows, repeats and replaces Jobs with k8s-manifests/run-job, in one installation under
  * a quota.
+ *
+ * <p>It impersonates a user who has only the role admin in one namespace.
  */
 @Tag("kubernetes")
 @Timeout(1_200)

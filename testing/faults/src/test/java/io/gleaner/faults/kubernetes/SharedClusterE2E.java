@@ -22,7 +22,12 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs Jobs with few rights, too little memory, a quota and a lost node. */
+/**
+ * Runs Jobs with few rights, too little memory, a quota and a lost node.
+ *
+ * <p>It impersonates a user who has only the role admin in one namespace. It also adds a Node
+ * without a kubelet to the cluster for a few minutes.
+ */
 @Tag("kubernetes")
 @Timeout(1_200)
 class SharedClusterE2E {

@@ -25,7 +25,11 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Moves the ledger's primary while a Job is being filled, worked on and collected. */
+/**
+ * Moves the ledger's primary while a Job is being filled, worked on and collected.
+ *
+ * <p>{@code GLEANER_TEST_FAILOVERS} sets the number of Sentinel failovers, which is two by default.
+ */
 class PlannedFailoverFaultIT {
   /** Each failover takes about half a minute. */
   private static final int FAILOVERS =

@@ -46,6 +46,8 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * Tests {@code gleaner monitor} on a RabbitMQ and a Redis of its own, with a real browser and a
  * real Prometheus. The manual's screenshot is {@code target/pictures/monitor.png}.
+ *
+ * <p>Its tests are skipped without Chromium or Prometheus, which the stage {@code runs} installs.
  */
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)

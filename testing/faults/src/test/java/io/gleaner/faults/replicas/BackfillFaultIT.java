@@ -29,7 +29,15 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Three replicas without a disk backfill a live table, while they and their servers fail. */
+/**
+ * Three replicas without a disk backfill a live table, while they and their servers fail.
+ *
+ * <p>It starts its own RabbitMQ and Redis. It also needs PostgreSQL in {@code /usr/lib/postgresql},
+ * which the stage {@code faults} installs, and {@code unshare --map-root-user --mount}, which makes
+ * the replicas' disks read-only. It is skipped without them, unless {@code GLEANER_TEST_BACKENDS}
+ * lists {@code postgres} and {@code namespaces}. After a failure, the replicas' logs stay in the
+ * test's temporary folder.
+ */
 class BackfillFaultIT {
   private static final String POSTGRES = Path.of("../rigs/postgres").toAbsolutePath().toString();
   private static final int ROWS = 30_000;

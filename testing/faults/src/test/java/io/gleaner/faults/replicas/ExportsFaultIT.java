@@ -30,7 +30,11 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Submitted Jobs share their replicas, outlive one, and meet a broker that cannot take them. */
+/**
+ * Submitted Jobs share their replicas, outlive one, and meet a broker that cannot take them.
+ *
+ * <p>It runs several JVMs, with a RabbitMQ and a Redis of its own.
+ */
 @Timeout(600)
 class ExportsFaultIT {
   private static final int LARGE = 1_000_000;

@@ -26,6 +26,8 @@ import org.junit.jupiter.api.extension.ExtendWith;
 
 /**
  * Tests the assembled program on a real Slurm, whose default partition has a limit of two minutes.
+ *
+ * <p>It needs a running cluster, which {@code testing/rigs/slurm up} starts.
  */
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
 @Tag("slurm")

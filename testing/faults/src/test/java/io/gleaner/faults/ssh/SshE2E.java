@@ -23,7 +23,12 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests the assembled program with a real ssh and sshd. */
+/**
+ * Tests the assembled program with a real ssh and sshd.
+ *
+ * <p>It starts its own hosts, and also runs the manual's examples with {@code --ssh}. Tests of SSH
+ * that need no host use a stand-in for {@code ssh}.
+ */
 @Timeout(value = 15, unit = TimeUnit.MINUTES)
 @Tag("ssh")
 @ExtendWith(ExclusiveHosts.class)
