@@ -216,7 +216,7 @@ class ReferenceTest {
 
             ### Settings in manifests, in Java and on resuming
 
-            An empty cell means that a WorkQueueJob or the `JobBuilder` does not have the setting. In a manifest, `--handler stream` is `handler.stream: true`.
+            An empty cell means that a WorkQueueJob or the `JobBuilder` does not have the setting. In a manifest, `--handler stream` is `handler.stream: true`. A change of a setting that the ledger applies also reaches the workers that are running.
 
             | Option | Field below `spec` | Method | Applied by | May change on resuming |
             |---|---|---|---|---|
