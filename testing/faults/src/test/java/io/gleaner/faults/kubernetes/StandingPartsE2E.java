@@ -92,7 +92,8 @@ class StandingPartsE2E {
     Page page = Page.read("guides/deployment-recipes.md");
     Path source =
         Files.writeString(
-            folder.resolve("Shout.java"), Page.read("guides/handlers.md").block("class Shout"));
+            folder.resolve("Shout.java"),
+            Page.read("guides/java-handlers.md").block("class Shout"));
     String classes = folder.resolve("handler").toString();
     String classpath = System.getProperty("java.class.path");
     assertThat(
