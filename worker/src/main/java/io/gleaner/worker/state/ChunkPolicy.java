@@ -1,7 +1,5 @@
 package io.gleaner.worker.state;
 
-import java.util.concurrent.TimeUnit;
-
 /**
  * The decisions about a running chunk, as pure functions. All their times are fractions of one
  * limit. docs/internals/chunks.md explains them.
@@ -122,11 +120,6 @@ public record ChunkPolicy(long limitMillis) {
     return (int) Math.max(0, count);
   }
 
-  /** Returns whether a chunk of such items would be split long before its end. */
-  boolean isTooSlowToRun(long itemNanos, int size, int slots) {
-    return itemNanos > slowItemNanos() && itemNanos * size > limitNanos() * slots;
-  }
-
   /** Returns the duration to expect of an item if nothing is known. It makes all slots help. */
   public long unknownItemNanos() {
     return limitNanos();
@@ -137,7 +130,7 @@ public record ChunkPolicy(long limitMillis) {
   }
 
   private long limitNanos() {
-    return TimeUnit.MILLISECONDS.toNanos(limitMillis);
+    return limitMillis * Prefetch.NANOS_PER_MILLI;
   }
 
   private long reportIntervalNanos() {

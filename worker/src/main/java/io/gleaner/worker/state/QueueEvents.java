@@ -48,8 +48,6 @@ final class QueueEvents {
     } else if (known != null) {
       // This is a duplicate, or a redelivery after the channel was lost while the item runs here.
       draft.items.put(known.withAnotherDelivery(delivery.id()));
-    } else if (Chunk.is(index) && Unpacking.isBetterThanRunning(draft)) {
-      Unpacking.unpack(draft, delivery.id(), Chunk.unpack(delivery.item()));
     } else {
       draft.items.put(new InFlightItem(delivery.item(), TreePSet.singleton(delivery.id())));
       boolean changed = Chunk.is(index) != draft.workload.lastGotChunk();

@@ -12,19 +12,6 @@ import java.util.List;
  */
 final class Unpacking {
   /**
-   * Returns whether a chunk that has just arrived should be unpacked without being run. It would be
-   * split anyway if the items are too slow for it. RabbitMQ delivers unpacked items last, so this
-   * lasts only while prefetched items keep the slots busy.
-   */
-  static boolean isBetterThanRunning(WorkerDraft draft) {
-    long itemNanos = draft.workload.prefetch().meanNanos();
-    return draft.settings.chunks().isTooSlowToRun(itemNanos, draft.spec().chunk(), draft.slots())
-        && !draft.items.hasChunk()
-        && draft.items.count(Step.RUNNING) > draft.slots()
-        && draft.lanes.aside().size() < draft.slots();
-  }
-
-  /**
    * Unpacks the waiting chunks instead of running them. That needs no claim, because the first
    * claim of one of its items makes a chunk loose.
    */

@@ -292,6 +292,7 @@ class DiagnosisTest {
   void waitingRetriesAreAStandstillOnlyIfTheyLeaveNoRoomForOtherItems() {
     RetryPolicy slow = new RetryPolicy(3, 600_000, 600_000);
     fill(Specs.of(MemoryServers.SPEC.parameters(), 15_000, slow, -1, -1, -1, -1, false));
+    join("working", 0);
     commit(Samples.failed(claim(0), 1, AttemptOutcome.Kind.FAILED));
     servers.server.advance(10_000);
     join("working", 0);
