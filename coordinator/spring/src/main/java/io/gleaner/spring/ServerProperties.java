@@ -50,6 +50,13 @@ final class ServerProperties {
     Map<String, String> variables = new HashMap<>();
     for (String server : SERVERS) {
       String property = chosenProperty(server).orElseThrow();
+      if (value(property).contains("${")) {
+        // The placeholder is not named, because it may be a part of a password.
+        throw new InvalidServerException(
+            property
+                + " contains a placeholder ${...} that has no value. Set the variable or property that it names.",
+            null);
+      }
       variables.put(property.toUpperCase(Locale.ROOT).replaceAll("[.-]", "_"), value(property));
     }
     try {

@@ -87,7 +87,9 @@ class ServerPropertiesIT extends ServiceFixture {
           """
           gleaner.broker      | ''                           | gleaner.broker is not set.
           gleaner.broker      | http://me:secret@127.0.0.1   | gleaner.broker has the wrong scheme
-          gleaner.ledger      | redis://:secret@${NO_HOST}   | gleaner.ledger is not a URI
+          gleaner.ledger      | redis://:secret@${NO_HOST}   | gleaner.ledger contains a placeholder ${...} that has no value.
+          gleaner.ledger      | redis://:${secret}@127.0.0.1 | gleaner.ledger contains a placeholder
+          gleaner.ledger      | redis://:a secret@127.0.0.1  | gleaner.ledger is not a URI
           gleaner.ledger      | redis://:secret@127.0.0.1?a=b | Description:
           gleaner.ledger-file | no-such-file                 | no-such-file (gleaner.ledger-file) does not exist.
           """)
