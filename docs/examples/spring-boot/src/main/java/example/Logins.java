@@ -22,7 +22,7 @@ public class Logins implements WorkHandler {
   }
 
   @Override
-  @Transactional
+  @Transactional(rollbackFor = Exception.class)
   public Bytes handle(WorkContext context, Bytes item) {
     long customer = Long.parseLong(item.text());
     // An item can run twice. Its second run changes no row, and so publishes no event.

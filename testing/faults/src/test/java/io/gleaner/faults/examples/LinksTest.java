@@ -153,4 +153,21 @@ class LinksTest {
     assertThat(Files.readString(project.resolve("pom.xml")))
         .containsIgnoringWhitespaces(Example.file(page, "xml", "gleaner-spring-boot-starter"));
   }
+
+  /** By default, Spring commits what a handler has written before it throws a checked exception. */
+  @Test
+  void every_transaction_in_the_manual_rolls_back_after_any_exception() throws IOException {
+    Pattern annotation = Pattern.compile("(?m)^\\s*@Transactional.*");
+    List<String> found = new ArrayList<>();
+    try (Stream<Path> files = Files.walk(ExampleFolder.ROOT.resolve("docs"))) {
+      for (Path file : files.filter(it -> it.toString().matches(".*\\.(md|java)")).toList()) {
+        annotation
+            .matcher(Files.readString(file))
+            .results()
+            .forEach(it -> found.add(file + ": " + it.group().strip()));
+      }
+    }
+
+    assertThat(found).isNotEmpty().allMatch(it -> it.contains("rollbackFor = Exception.class"));
+  }
 }
