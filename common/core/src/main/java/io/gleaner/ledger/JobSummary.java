@@ -232,7 +232,7 @@ public record JobSummary(
    *
    * @param heldItems how many extended leases the worker has; 0 unless its heartbeat is overdue
    * @param heldUntil when the last of those leases expires
-   * @param chunks how many chunks the worker has been granted
+   * @param chunks how many chunks the worker has leased
    */
   public record RegisteredWorker(
       WorkerInfo info,

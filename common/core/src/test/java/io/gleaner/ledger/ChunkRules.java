@@ -75,11 +75,17 @@ abstract class ChunkRules extends BatchingRules {
       ask(ledger, new LedgerRequest.Register(worker));
     }
 
-    granted(ledger, "a", CHUNK);
+    Grant chunk = granted(ledger, "a", CHUNK);
     granted(ledger, "b", 0);
 
     assertThat(summary(ledger).running()).isEqualTo(5 + 1);
     assertThat(summary(ledger).waiting()).isEqualTo(10);
+
+    // A heartbeat that was composed before the last commit lists the chunk again.
+    ask(ledger, done(chunk, List.of(), List.of()));
+    List<LedgerRequest.Held> stale = List.of(new LedgerRequest.Held(chunk, 1, true, true));
+    ask(ledger, new LedgerRequest.Renew(Samples.worker("a"), stale, false, epoch(ledger)));
+    assertThat(summary(ledger).running()).isOne();
   }
 
   @Test

@@ -28,7 +28,9 @@ final class ExtendedLeases {
     LongSummaryStatistics ends = of(draft, worker.info().id());
     boolean overdue = draft.now > worker.seenAt() + draft.state.spec.shortLeaseMillis() / 3;
     long chunks =
-        grantsOf(draft, worker.info().id()).stream().filter(it -> Chunk.is(it.index())).count();
+        grantsOf(draft, worker.info().id()).stream()
+            .filter(it -> Chunk.is(it.index()) && draft.state.leases.containsKey(it.index()))
+            .count();
     RegisteredWorker shown = worker.withChunks(draft.state.spec.chunk() > 0 ? chunks : 0);
     return overdue && ends.getCount() > 0 ? shown.holding(ends.getCount(), ends.getMax()) : shown;
   }

@@ -61,11 +61,11 @@ final class Exchanges {
       long bytes = 0;
       int chunkRoom = ChunkRoom.forClaims(draft);
       for (InFlightItem item : waiting) {
-        if (Chunk.is(item.index()) && !draft.usesBacklog() && chunkRoom-- <= 0) {
+        if (Chunk.is(item.index()) && !item.opened && !draft.usesBacklog() && chunkRoom-- <= 0) {
           continue;
         }
         bytes += item.bodyWanted ? item.work.body().size() : 0;
-        if ((item.over || claims.size() < room)
+        if ((item.over || item.opened || claims.size() < room)
             && (bytes <= MAX_REQUEST_BYTES || claims.isEmpty())) {
           claims.add(claim(item, batch, Pauses.apply(draft)));
           draft.items.put(item.forAnotherClaim(Step.CLAIMING, item.bodyWanted, batch));
@@ -280,7 +280,7 @@ final class Exchanges {
         || outcome instanceof ClaimOutcome.OutOfAttempts) {
       Acknowledgements.settle(draft, item);
     } else if (outcome instanceof ClaimOutcome.Loose) {
-      Acknowledgements.settle(draft, item.withItemsToPublish(Chunk.unpack(item.work)));
+      OpenedChunks.loose(draft, item);
     } else if (outcome instanceof ClaimOutcome.Finder finder) {
       Acknowledgements.settle(draft, item.withItemsToPublish(finder.items()));
     } else if (outcome instanceof ClaimOutcome.BodyWanted) {

@@ -86,7 +86,10 @@ final class InFlightItem implements Cloneable {
    */
   int waits;
 
-  /** True while an item that the ledger has offered waits for its grant. It needs no delivery. */
+  /**
+   * True while an item that the ledger has offered, or that is part of an opened chunk, waits for
+   * its grant. It needs no delivery.
+   */
   boolean offered;
 
   /**
@@ -171,6 +174,9 @@ final class InFlightItem implements Cloneable {
   /** True for a running chunk that starts no more items, and so counts like a single item. */
   boolean lingers;
 
+  /** True for one of the {@link OpenedChunks}. Its next claim starts nothing, and needs no room. */
+  boolean opened;
+
   InFlightItem(WorkItem work, PSortedSet<DeliveryId> deliveries) {
     this.work = work;
     this.deliveries = deliveries;
@@ -193,13 +199,15 @@ final class InFlightItem implements Cloneable {
 
   /**
    * Returns a copy of this item in step {@code next}, without its grant and outcome. Only the
-   * deliveries, the extra shares, the waits and the suspect, isolated and offered flags are kept.
+   * deliveries, the extra shares, the waits and the suspect, isolated, offered and opened flags are
+   * kept.
    */
   InFlightItem resetTo(Step next) {
     InFlightItem bare = new InFlightItem(work, deliveries);
     bare.step = next;
     bare.suspect = suspect;
     bare.waits = waits;
+    bare.opened = opened;
     bare.isolated = isolated && next != Step.PARKED;
     bare.offered = offered && (next == Step.WAITING || next == Step.CLAIMING);
     bare.extraShares = next == Step.PARKED ? 0 : extraShares;

@@ -68,6 +68,13 @@ final class InFlightItems {
     return hasChunk() ? List.copyOf(byIndex.subList(0, find(0))) : List.of();
   }
 
+  /**
+   * Returns a snapshot of the items whose indexes are at least {@code from} and below {@code to}.
+   */
+  List<InFlightItem> between(long from, long to) {
+    return List.copyOf(byIndex.subList(find(from), find(to)));
+  }
+
   /** Counts the chunks in a step, without those that {@linkplain InFlightItem#lingers linger}. */
   int countChunks(Step step) {
     return chunkCounts[step.ordinal()];

@@ -57,7 +57,7 @@ final class WaitingItems {
     waiting.sort(Comparator.comparingLong(ChunkRoom::rank));
     int chunkRoom = ChunkRoom.forClaims(draft);
     for (InFlightItem item : waiting) {
-      if (item.goesLast() && !draft.takesNothing()) {
+      if ((item.goesLast() || item.opened) && !draft.takesNothing()) {
         // It would come back from the queue as a fresh item.
         continue;
       }

@@ -48,6 +48,7 @@ public record WorkerMachine(WorkerSettings settings) {
   private static void settle(WorkerDraft draft) {
     register(draft);
     WaitingItems.wakeParked(draft);
+    OpenedChunks.close(draft);
     Acknowledgements.detectSlowBarrier(draft);
     Resizing.settle(draft);
     if (draft.lifetime.commandsSignalled()) {

@@ -116,6 +116,36 @@ class SchedulerSimulationTest {
     assertThat(lastFirstAttempt[0]).isLessThan(10 * SECOND);
   }
 
+  @Test
+  void aNewRateNeitherStallsTheJobNorUnpacksItsQueue() {
+    List<Long> starts = new ArrayList<>();
+    SimulatedJob[] job = new SimulatedJob[1];
+    LongFunction<Work> work =
+        index -> {
+          starts.add(job[0].agenda.now());
+          return new Work(2 * MILLI, 0, 0);
+        };
+    Scenario rabbit =
+        new Scenario(
+            20_000, Pipelining.NONE, 200, /* losesHints= */ false, /* unpacksToFront= */ false);
+    LedgerSpec spec = spec(512, 1, 0, "");
+    job[0] = new SimulatedJob(rabbit, spec, work);
+    job[0].addWorker(8);
+    long lead = job[0].lead;
+    job[0].agenda.after(
+        SECOND, () -> job[0].send(new LedgerRequest.Amend(lead, spec.withStepMicros(2 * MILLI))));
+    job[0].agenda.after(11 * SECOND, () -> job[0].send(new LedgerRequest.Amend(lead, spec)));
+
+    job[0].runToEnd();
+
+    for (long from = 2 * SECOND + 100 * MILLI; from < 11 * SECOND; from += SECOND) {
+      long begin = from;
+      assertThat(starts.stream().filter(at -> at >= begin && at < begin + SECOND).count())
+          .isBetween(450L, 510L);
+    }
+    assertThat(job[0].queue.unpacked()).isLessThan(4 * 512);
+  }
+
   private static Scenario near(int items, Pipelining pipelining) {
     return new Scenario(
         items, pipelining, 200, /* losesHints= */ false, /* unpacksToFront= */ true);

@@ -21,6 +21,7 @@ final class SimulatedQueue {
   private final List<Session> sessions = new ArrayList<>();
   private final boolean unpacksToFront;
   private long lastTag;
+  private int unpacked;
 
   /** Creates a queue that delivers unpacked items first like the embedded one, or else last. */
   SimulatedQueue(boolean unpacksToFront) {
@@ -29,6 +30,11 @@ final class SimulatedQueue {
 
   void publish(WorkItem message) {
     ready.add(message);
+  }
+
+  /** Returns how many items the workers have published. */
+  int unpacked() {
+    return unpacked;
   }
 
   Session connect(Consumer<QueueEvent> listener) {
@@ -123,6 +129,7 @@ final class SimulatedQueue {
     @Override
     public void unpack(DeliveryId delivery, List<WorkItem> items) {
       for (int i = 0; held.containsKey(delivery) && i < items.size(); i++) {
+        unpacked++;
         if (unpacksToFront) {
           ready.addFirst(items.get(items.size() - 1 - i));
         } else {

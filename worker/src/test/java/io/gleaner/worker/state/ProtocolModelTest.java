@@ -125,6 +125,9 @@ class ProtocolModelTest {
         Setup.of(2, PART, CRASH).inChunksOf(2).attempts(1),
         // The Job has a rate limit, and a worker dies between two starts.
         Setup.of(2, CRASH).oneIn(4),
+        // Under a rate, the items of a chunk run without deliveries of their own.
+        Setup.of(2, FAILURE, ROLLBACK).workers(1).oneIn(4).inChunksOf(2),
+        Setup.of(2, CRASH).oneIn(4).inChunksOf(2),
         // An item finds another, alone, in a chunk, and before the Job is sealed.
         Setup.of(1, CRASH, REDELIVERY).finding(1),
         Setup.of(1, ROLLBACK).workers(1).finding(1),

@@ -287,6 +287,7 @@ final class WorkerPrint extends Print {
     time(item.spareUntil);
     time(item.reviewAt);
     add(item.splitting);
+    add(item.opened);
     item.toPublish.forEach(each -> item(each.index()));
     add(item.doneInParts.size());
     add(item.awaitsPart);

@@ -113,7 +113,7 @@ record Explanations(JobSummary job) {
   Standstill retriesWaiting() {
     return of(
         Cause.RETRIES_WAITING,
-        "job %s starts no new items, because each of its workers holds as many failed items as it can while they wait for their retries. It continues when those are due. To continue sooner, start more workers.");
+        "job %s starts no new items, because each of its workers holds as many failed items as it can while they wait for their retries. It continues when those are due. If some items have not been tried yet, start more workers to run those sooner.");
   }
 
   Standstill paused(Optional<PauseReport> report, long unchangedMillis) {

@@ -26,9 +26,13 @@ function Grants.of(worker)
   return redis.call('ZRANGEBYLEX', Keys.GRANTS, '[' .. worker .. ' ', '(' .. worker .. '!')
 end
 
--- Returns how many chunks a worker has been granted. Their indexes are negative, and '.' sorts just after '-'.
+-- Returns how many chunks a worker holds the lease of. Their indexes are negative, and '.' sorts just after '-'.
 function Grants.countChunks(worker)
-  return #redis.call('ZRANGEBYLEX', Keys.GRANTS, '[' .. worker .. ' -', '(' .. worker .. ' .')
+  local count = 0
+  for _, member in ipairs(redis.call('ZRANGEBYLEX', Keys.GRANTS, '[' .. worker .. ' -', '(' .. worker .. ' .')) do
+    count = count + redis.call('HEXISTS', Keys.LEASES, string.match(member, ' (%S+) %d+$'))
+  end
+  return count
 end
 
 -- Returns the lease and the index of a member of GRANTS, or nil unless that grant has an extended lease.
