@@ -7,7 +7,9 @@ groups:
 - name: gleaner
   rules:
   - alert: GleanerJobFailed
-    expr: max by (job_name) (gleaner_job_phase{phase="Failed"}) == 1
+    expr: |
+      max by (job_name) (gleaner_job_phase{phase="Failed"}) == 1
+      unless on (job_name) gleaner_job_cancelled == 1
     annotations:
       summary: "Job {{ $labels.job_name }} has failed: gleaner status {{ $labels.job_name }}"
   - alert: GleanerItemsFailed

@@ -9,6 +9,7 @@ tests:
   - {series: 'gleaner_job_phase{job_name="a", phase="Failed", instance="fill"}', values: 0 0 1 stale}
   - {series: 'gleaner_job_items_failed{job_name="a", instance="monitor"}', values: 0 0 1 1 1 0}
   - {series: 'gleaner_job_items_failed{job_name="a", instance="fill"}', values: 0 0 1 stale}
+  - {series: 'gleaner_job_cancelled{job_name="a", instance="monitor"}', values: 0x5}
   alert_rule_test:
   - {eval_time: 1m, alertname: GleanerJobFailed}
   - eval_time: 2m
@@ -18,6 +19,16 @@ tests:
   - {eval_time: 4m, alertname: GleanerJobFailed, exp_alerts: *failed}
   - {eval_time: 2m, alertname: GleanerItemsFailed}
   - {eval_time: 5m, alertname: GleanerJobFailed}
+
+- name: a cancelled Job raises no alert, even if some of its items have failed
+  interval: 1m
+  input_series:
+  - {series: 'gleaner_job_phase{job_name="a", phase="Failed"}', values: 1 1}
+  - {series: 'gleaner_job_cancelled{job_name="a"}', values: 1 1}
+  - {series: 'gleaner_job_items_failed{job_name="a"}', values: 2 2}
+  alert_rule_test:
+  - {eval_time: 1m, alertname: GleanerJobFailed}
+  - {eval_time: 1m, alertname: GleanerItemsFailed}
 
 - name: failed items of a Job that has not failed raise one alert
   interval: 1m

@@ -132,6 +132,12 @@ class MonitorE2E {
       browser.appear(390, 800, true);
       assertThat(browser.evaluate("document.body.scrollWidth").asInt()).isLessThanOrEqualTo(390);
       assertThat(browser.errors()).isEmpty();
+
+      browser.evaluate("location.hash = 'invoices'");
+      browser.await("!$('picture').hidden && shown.job === 'invoices'");
+      browser.evaluate("location.hash = 'unknown'");
+      browser.await("/There is no job unknown/.test($('notice').textContent)");
+      assertThat(browser.text()).doesNotContain("invoices", "items done");
     }
     try (GleanerClient client = connect()) {
       assertThat(client.find("export-4711").orElseThrow().summary().state())

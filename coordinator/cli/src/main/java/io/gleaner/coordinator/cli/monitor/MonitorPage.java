@@ -15,6 +15,7 @@ import io.gleaner.coordinator.watch.statistics.JobOverview;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.failure.Notices;
 import io.gleaner.ledger.JobSummary;
+import io.gleaner.ledger.Phase;
 import io.gleaner.notation.JobName;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -51,7 +52,8 @@ final class MonitorPage implements PageSource, AutoCloseable {
     JobOverview picture = read(at, reader -> reader.share(false));
     JobSummary job = picture.job();
     List<String> actions = new ArrayList<>();
-    if (job.failed() > 0) {
+    // A retry also reopens a Job that was cancelled or has missed its deadline.
+    if (job.failed() > 0 || job.view().phase() == Phase.FAILED) {
       actions.add("retry");
     }
     if (!job.ended()) {

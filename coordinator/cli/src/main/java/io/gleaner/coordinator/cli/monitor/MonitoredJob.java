@@ -47,6 +47,7 @@ record MonitoredJob(
         new JobFigures(
             name,
             Objects.requireNonNullElse(stored.phase(), Phase.ACTIVE),
+            job.reason().equals(JobView.CANCELLED),
             stored.total(),
             stored.done(),
             job.failed(),
@@ -97,13 +98,13 @@ record MonitoredJob(
     return watched.flatMap(WatchedJob::standstill).map(it -> it.cause());
   }
 
+  /** Returns false for a cancelled Job, because whoever cancelled it knows of its end. */
   boolean hasFailures() {
-    return figures.phase() == Phase.FAILED || figures.failed() > 0;
+    return !figures.cancelled() && (figures.phase() == Phase.FAILED || figures.failed() > 0);
   }
 
   boolean needsAttention() {
-    return (hasFailures() && !reason.equals(JobView.CANCELLED))
-        || standstill().filter(cause -> !HARMLESS.contains(cause)).isPresent();
+    return hasFailures() || standstill().filter(cause -> !HARMLESS.contains(cause)).isPresent();
   }
 
   /**
@@ -121,6 +122,7 @@ record MonitoredJob(
         new JobFigures(
             name(),
             figures.phase(),
+            figures.cancelled(),
             figures.total(),
             figures.done(),
             figures.failed(),

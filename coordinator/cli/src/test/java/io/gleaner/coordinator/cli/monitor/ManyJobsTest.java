@@ -82,7 +82,7 @@ class ManyJobsTest {
 
   private static MonitoredJob job(String name, Phase phase, long endedAt) {
     return new MonitoredJob(
-        new JobFigures(name, phase, 1, 0, 0, endedAt),
+        new JobFigures(name, phase, false, 1, 0, 0, endedAt),
         phase.text(),
         "",
         0,

@@ -108,6 +108,27 @@ class MonitorIT {
   }
 
   @Test
+  void aCancelledJobIsMarkedInTheMetricsAndCanBeReopened() {
+    assertThat(job.gleaner("fill --job j ::: a").code()).isZero();
+    assertThat(job.gleaner("cancel j").code()).isZero();
+    monitor.start();
+    assertThat(list("").sections()).extracting(Section::heading).containsExactly("Ended (1)");
+    assertThat(metrics()).contains("gleaner_job_cancelled{job_name=\"j\"} 1.0");
+    assertThat(((OfJob) page.look("j")).actions()).containsExactly("retry");
+
+    assertThat(page.act("j", "retry", -1)).contains("open again");
+    monitor.refresh();
+    assertThat(metrics()).contains("gleaner_job_cancelled{job_name=\"j\"} 0.0");
+    assertThat(job.worker("--", "echo").code()).isZero();
+
+    assertThat(job.gleaner("fill --job k ::: a").code()).isZero();
+    assertThat(job.gleaner("cancel k").code()).isZero();
+    monitor.follow("k");
+    monitor.refresh();
+    assertThat(metrics()).contains("gleaner_job_cancelled{job_name=\"k\"} 1.0");
+  }
+
+  @Test
   void aSubmittedJobIsSuspendedResumedAndForgottenOnceDeleted() {
     try (GleanerClient client = Gleaner.connect(redis.uri(), redis.uri())) {
       Job submitted = client.job("j").items(List.of("a")).submit();

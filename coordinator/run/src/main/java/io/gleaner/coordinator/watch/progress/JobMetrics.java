@@ -57,6 +57,10 @@ public final class JobMetrics {
         new MetricFamily<>(
             "gleaner_job_phase", "1 for the Job's phase, and 0 for the others.", "phase", phases),
         new MetricFamily<>(
+            "gleaner_job_cancelled",
+            "1 if the Job has failed because it was cancelled, else 0.",
+            job -> job.cancelled() ? 1 : 0),
+        new MetricFamily<>(
             "gleaner_job_end_timestamp_seconds",
             "When the Job ended, in seconds since the epoch; absent until then.",
             job -> job.endedAt() == 0 ? Double.NaN : job.endedAt() / 1_000.0),

@@ -13,6 +13,8 @@ let failedVersion = '';
 let seen = 0;
 let timer;
 let turns = 0;
+/** The location of what the page shows. The address may already name another one. */
+let shownAt = '';
 /** What the last button has done, which stays on the page long enough to be read. */
 let outcome = {sentence: '', until: 0};
 
@@ -36,6 +38,7 @@ async function look() {
   try {
     const answer = await ask(`api/look?${new URLSearchParams({at, client, failed: failedVersion})}`);
     if (turn !== turns) return;
+    shownAt = at;
     $('search').hidden = !answer.hasFilter;
     if (answer.sections) {
       if ($('filter').value !== filter) $('filter').value = filter;
@@ -54,9 +57,11 @@ async function look() {
   } catch (e) {
     if (turn !== turns) return;
     pause = 2000;
+    if (e.status && at !== shownAt) showNothing();
     if (e.status === 401) {
       say('Open the link that gleaner has printed: it ends with the key to this page.');
     } else if (e.status) {
+      $('actions').inert = true;
       say(e.message);
     } else if (!shown || !shown.last) {
       $('actions').inert = true;
@@ -69,7 +74,7 @@ async function look() {
 
 const LABELS = {
   finish: () => 'Finish running items, then suspend', suspend: p => p.running === undefined ? 'Suspend' : `Suspend now (interrupts ${number(p.running)})`,
-  resume: () => 'Resume', retry: p => `Retry ${number(p.failed)} failed`, scale: () => 'Scale…', stop: () => 'Stop…', delete: () => 'Delete…'};
+  resume: () => 'Resume', retry: p => p.failed ? `Retry ${number(p.failed)} failed` : 'Reopen', scale: () => 'Scale…', stop: () => 'Stop…', delete: () => 'Delete…'};
 const interrupted = () => shown.running ? `This interrupts ${items(shown.running)}, which will have to start again. ` : '';
 const QUESTIONS = {
   suspend: name => !$('picture').hidden && shown.running > 0 && [`Suspend ${name} now? ${interrupted()}`, 'Suspend now'],
@@ -91,7 +96,7 @@ function showActions({job, actions, failed, running}) {
 }
 
 async function act(action, job) {
-  const body = {action, at: location.hash.slice(1)};
+  const body = {action, at: shownAt};
   const asked = QUESTIONS[action] && QUESTIONS[action](job);
   if (asked) {
     const [question, yes] = asked;
@@ -122,18 +127,29 @@ function sayOutcome(sentence) {
   if (sentence) say(sentence);
 }
 
-/** Shows all Jobs on the servers, or all that was applied. */
-function showList({title, sections, whenEmpty}) {
-  const row = cells => element('tr', {}, ...cells);
-  const cell = content => element('td', {}, content);
+function showOnlyTitle(title) {
   $('picture').hidden = true;
-  $('objects').hidden = false;
   $('job').textContent = title;
   $('status').textContent = '';
   $('status').className = '';
   $('actions').replaceChildren();
   $('actions').dataset.key = '';
   document.title = 'Gleaner';
+}
+
+/** Removes the previous view, which could be mistaken for the one that cannot be read. */
+function showNothing() {
+  showOnlyTitle('…');
+  $('search').hidden = true;
+  $('objects').hidden = true;
+}
+
+/** Shows all Jobs on the servers, or all that was applied. */
+function showList({title, sections, whenEmpty}) {
+  const row = cells => element('tr', {}, ...cells);
+  const cell = content => element('td', {}, content);
+  showOnlyTitle(title);
+  $('objects').hidden = false;
   const key = JSON.stringify([sections, whenEmpty]);
   // Replacing a link would swallow a click on it, and take the focus away.
   if ($('objects').dataset.key === key || $('objects').querySelector('a:active')) return;
@@ -175,7 +191,7 @@ async function followLog(index) {
   $('log').showModal();
   while (current()) {
     try {
-      const {lines} = await ask(`api/log?${new URLSearchParams({at: location.hash.slice(1), item: index < 0 ? index : index + 1})}`);
+      const {lines} = await ask(`api/log?${new URLSearchParams({at: shownAt, item: index < 0 ? index : index + 1})}`);
       const atEnd = text.scrollHeight - text.scrollTop - text.clientHeight < 30;
       const all = lines.join('\n');
       if (!current()) return;

@@ -122,7 +122,7 @@ function forecast(p, open) {
   const strong = text => element('strong', {textContent: text});
   const slow = p.workers.flatMap(w => w.items).filter(item => item.slow).length;
   if (p.reason === 'Cancelled') return ['The Job was cancelled'];
-  if (p.status === 'Failed') return [p.failed ? `${items(p.failed)} failed` : `The Job has failed: ${p.reason}`];
+  if (p.status === 'Failed') return [p.failed && p.reason !== 'DeadlineExceeded' ? `${items(p.failed)} failed` : `The Job has failed: ${p.reason}`];
   if (p.over && p.kept > 0 && p.kept === p.total) return ['Nothing had to run'];
   if (p.over) return [p.elapsed === null ? 'The Job has ended' : `${p.kept ? number(p.done - p.kept) + ' of them ' : ''}in ${duration(p.elapsed)}`];
   if (p.status === 'Suspended') return ['Suspended: nothing runs until it is resumed'];
