@@ -530,7 +530,8 @@ final class Slots {
       of.record(position, outcome, nanos);
       if (outcome.kind() != AttemptOutcome.Kind.DONE) {
         withdrawAhead();
-        if (!of.holdsSlots && ExitRules.stopsOtherItems(exitRules, outcome)) {
+        // The failure of a stopped item is not committed, and its chunk may take long to end.
+        if (!of.holdsSlots && !of.stopped && ExitRules.stopsOtherItems(exitRules, outcome)) {
           of.holdsSlots = true;
           hold();
         }
