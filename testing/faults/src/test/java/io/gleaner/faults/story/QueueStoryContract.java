@@ -60,6 +60,17 @@ public abstract class QueueStoryContract extends StoryContract {
     }
   }
 
+  /** Separate workers may be deployed anew between two rounds, which is no cause for a warning. */
+  @Override
+  protected final void assertReported(String step, Outcome outcome) {
+    if (hasSeparateWorkers()) {
+      assertThat(outcome.messages()).as(step).doesNotContain("another command");
+      assertThat(outcome.code()).as("%s: %s", step, outcome).isZero();
+    } else {
+      super.assertReported(step, outcome);
+    }
+  }
+
   private Outcome interruptedRound(Channel channel, List<String> rows, String options)
       throws Exception {
     publishNewRows(channel, rows.subList(0, 1));

@@ -127,7 +127,8 @@ public abstract class StoryContract {
     }
   }
 
-  private void assertReported(String step, Outcome outcome) {
+  /** Checks the outcome of a start after the command or its script has changed. */
+  protected void assertReported(String step, Outcome outcome) {
     assertThat(outcome.messages()).as(step).contains("--new-command");
     if (hasSeparateWorkers()) {
       assertThat(outcome.messages()).as(step).contains("another command");
