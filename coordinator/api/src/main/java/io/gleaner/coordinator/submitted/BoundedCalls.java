@@ -145,7 +145,8 @@ public final class BoundedCalls implements AutoCloseable {
       Runnable task = call.forCaller.poll(left, TimeUnit.NANOSECONDS);
       if (task != null) {
         task.run();
-        call.progressed();
+        // The notice is kept: the broker may block a publisher that goes on reading its list.
+        call.progressedAt = System.nanoTime();
         if (Thread.interrupted()) {
           throw new InterruptedException();
         }
