@@ -27,9 +27,8 @@ final class Cancellation {
     if (Chunk.is(index) && !item.splitting) {
       RunningChunks.split(draft, item);
     } else {
-      // A chunk stays whole despite a split while a stream handler has items that it cannot give
-      // back.
-      // Stopping it returns them all without using up an attempt.
+      // A chunk cannot be split while a stream handler has items that it cannot give back. Stopping
+      // the chunk returns them all without using up an attempt.
       Leases.stop(draft, item, Stop.CANCELLED, false);
     }
   }

@@ -32,7 +32,7 @@ final class Controls {
     if (!draft.working()) {
       return;
     }
-    boolean needsTurns = draft.paused() || draft.spec().hasRate();
+    boolean needsTurns = draft.needsTurns();
     if (needsTurns && draft.workload.prefetch().ahead() > 0) {
       // Otherwise each pause of a long outage would unpack as many chunks as are prefetched.
       draft.workload.updatePrefetch(draft.workload.prefetch().withNothingAhead());

@@ -36,9 +36,11 @@ final class LaneCredit {
       free += Math.max(0, credit);
     }
     int wanted = draft.usesBacklog() ? wantedForBacklog(draft, free) : wanted(draft);
-    for (int lane : free > wanted ? lanesToCancel(unused, free - wanted) : List.<Integer>of()) {
-      free -= unused.getOrDefault(lane, 0);
-      cancel(draft, unused, lane);
+    if (free > wanted) {
+      for (int lane : lanesToCancel(unused, free - wanted)) {
+        free -= unused.getOrDefault(lane, 0);
+        cancel(draft, unused, lane);
+      }
     }
     int missing = wanted - free;
     if (draft.lanes.queueUp() && missing >= (draft.usesBacklog() ? 1 : minLaneCredit(draft))) {
@@ -128,8 +130,9 @@ final class LaneCredit {
   }
 
   /**
-   * Chooses lanes whose unused credit adds up to at least {@code surplus}: from the newest on those
-   * that do not exceed it, and then, if necessary, the newest of the others.
+   * Chooses lanes whose unused credit adds up to at least {@code surplus}. Starting with the
+   * newest, it takes each lane that fits into what is left of the surplus. If some surplus remains,
+   * it adds the newest of the other lanes.
    */
   private static List<Integer> lanesToCancel(Map<Integer, Integer> unused, int surplus) {
     NavigableMap<Integer, Integer> candidates = new TreeMap<>(Comparator.reverseOrder());

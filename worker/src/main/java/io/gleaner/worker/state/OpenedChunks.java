@@ -35,8 +35,9 @@ final class OpenedChunks {
   }
 
   /**
-   * Has an opened chunk claimed again once its items have run, its time is up or the rate is
-   * lifted. It is then acknowledged, or unpacked if an item is unfinished. Called in every step.
+   * Wakes an opened chunk once its items have run, its time is up or the rate is lifted. The chunk
+   * is then claimed again, and acknowledged, or unpacked if an item is unfinished. Called in every
+   * step.
    */
   static void close(WorkerDraft draft) {
     for (InFlightItem chunk : draft.items.chunks()) {

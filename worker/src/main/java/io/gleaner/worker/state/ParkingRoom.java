@@ -34,7 +34,7 @@ final class ParkingRoom {
     return !isUsedUp(draft) && draft.lanes.aside().size() < itemsOfAnySize(draft);
   }
 
-  /** Returns how many deliveries the worker may hold aside, however large they are. */
+  /** Returns how many deliveries the worker may park regardless of their size. */
   static int itemsOfAnySize(WorkerDraft draft) {
     boolean mayWait = draft.registered() && draft.exitRules().pauses();
     return Math.min(

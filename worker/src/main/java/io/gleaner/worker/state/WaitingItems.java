@@ -58,7 +58,7 @@ final class WaitingItems {
     int chunkRoom = ChunkRoom.forClaims(draft);
     for (InFlightItem item : waiting) {
       if ((item.goesLast() || item.opened) && !draft.takesNothing()) {
-        // It would come back from the queue as a fresh item.
+        // Back from the queue, it would no longer be known to go last or to have been opened.
         continue;
       }
       // An offered item keeps no other worker waiting, because it is offered again.

@@ -143,8 +143,7 @@ final class WorkerDraft {
    */
   boolean takesItemsOneByOne() {
     boolean early = workload.finished() < Prefetch.SORTED_ITEMS_PER_SLOT * slots();
-    return session.spec() != null
-        && (session.spec().hasRate() || paused() || (early && session.spec().sortsItems()));
+    return registered() && (needsTurns() || (early && spec().sortsItems()));
   }
 
   /** Recalculates how much to prefetch, and how many spares to hold. */
@@ -245,9 +244,12 @@ final class WorkerDraft {
     return session.view() != null && session.view().draining();
   }
 
-  /** Returns true if the Job was paused when the ledger last answered. */
-  boolean paused() {
-    return session.view() != null && session.view().paused();
+  /**
+   * Returns true if the ledger must allow each start when it happens, because the Job has a rate
+   * limit, or was paused when the ledger last answered.
+   */
+  boolean needsTurns() {
+    return spec().hasRate() || (session.view() != null && session.view().paused());
   }
 
   FailurePolicy exitRules() {
