@@ -16,6 +16,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
@@ -42,6 +43,7 @@ public final class AmqpItemPublisher implements ItemPublisher {
   private final Notices notices;
   private final PublishingChannel publishing;
   private final ConfirmWindow window;
+  private final DeletedQueueWatch watch;
 
   private volatile Consumer<Boolean> alarmListener = raised -> {};
   private volatile FullQueuePolicy policy = () -> FullQueuePolicy.Action.WAIT;
@@ -86,6 +88,7 @@ public final class AmqpItemPublisher implements ItemPublisher {
     channel.addReturnListener(returned -> onUnroutable());
     channel.addShutdownListener(cause -> window.fail(lost(cause)));
     channel.getConnection().addBlockedListener(reason -> onAlarm(true), () -> onAlarm(false));
+    this.watch = new DeletedQueueWatch(connections, this::awaited, this::onQueueDeleted);
   }
 
   @Override
@@ -141,7 +144,10 @@ public final class AmqpItemPublisher implements ItemPublisher {
         republisher.interrupt();
       }
     }
-    publishing.close();
+    // The watch also ends the wait for the broker's reply.
+    try (watch) {
+      publishing.close();
+    }
   }
 
   private synchronized boolean keepsTooManyBytes() {
@@ -197,6 +203,18 @@ public final class AmqpItemPublisher implements ItemPublisher {
             null));
   }
 
+  private synchronized OptionalLong awaited() {
+    return alarm || unanswered.isEmpty()
+        ? OptionalLong.empty()
+        : OptionalLong.of(unanswered.firstKey());
+  }
+
+  /** The error is transient, like the timeout that it saves, so a filler recreates the queue. */
+  private void onQueueDeleted() {
+    window.fail(GleanerException.unreachable(queueWasDeleted(), null));
+    publishing.cut();
+  }
+
   private void republish() {
     try (RefusedItems items = new RefusedItems(connections, notices)) {
       while (true) {
@@ -249,9 +267,12 @@ public final class AmqpItemPublisher implements ItemPublisher {
   }
 
   private GleanerException missingQueue() {
-    return GleanerException.permanent(
-        "The queue %s is not there on the broker at %s: it was deleted while items were published."
-            .formatted(queue, broker.place()));
+    return GleanerException.permanent(queueWasDeleted());
+  }
+
+  private String queueWasDeleted() {
+    return "The queue %s is not there on the broker at %s: it was deleted while items were published."
+        .formatted(queue, broker.place());
   }
 
   private GleanerException lost(Exception cause) {

@@ -11,8 +11,10 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.TimeoutException;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A channel with publisher confirms. During a memory or disk alarm, RabbitMQ stops reading from
@@ -21,7 +23,10 @@ import java.util.concurrent.TimeoutException;
  */
 final class PublishingChannel implements AutoCloseable {
   private final Channel channel;
-  private final boolean ownsConnection;
+
+  /** Null if the connection is shared. */
+  private final @Nullable CuttableConnection own;
+
   private volatile boolean blocked;
   private volatile boolean returned;
   private final Answers answers = new Answers();
@@ -34,7 +39,7 @@ final class PublishingChannel implements AutoCloseable {
    * blocks or unblocks publishers.
    */
   PublishingChannel(AmqpConnections connections, String role, Notices notices) {
-    this(connections, connections.open(role), /* ownsConnection= */ true);
+    this(connections, CuttableConnection.open(connections, role));
     String broker = "The broker at " + connections.address().place();
     channel
         .getConnection()
@@ -51,19 +56,23 @@ final class PublishingChannel implements AutoCloseable {
 
   /** Opens a channel on a connection that stays open when the channel is closed. */
   PublishingChannel(AmqpConnections connections, Connection shared) {
-    this(connections, shared, /* ownsConnection= */ false);
+    this(connections, shared, /* own= */ null);
+  }
+
+  private PublishingChannel(AmqpConnections connections, CuttableConnection own) {
+    this(connections, own.connection(), own);
   }
 
   private PublishingChannel(
-      AmqpConnections connections, Connection connection, boolean ownsConnection) {
-    this.ownsConnection = ownsConnection;
+      AmqpConnections connections, Connection connection, @Nullable CuttableConnection own) {
+    this.own = own;
     try {
       channel = AmqpConnections.channel(connection);
       channel.addReturnListener(message -> returned = true);
       channel.addConfirmListener(answers::onAck, answers::onNack);
       channel.confirmSelect();
     } catch (IOException | ShutdownSignalException e) {
-      if (ownsConnection) {
+      if (own != null) {
         connection.abort();
       }
       throw AmqpErrors.requestFailed(connections.address(), "Opening a channel to publish", e);
@@ -127,11 +136,16 @@ final class PublishingChannel implements AutoCloseable {
    */
   @Override
   public void close() {
-    if (ownsConnection) {
+    if (own != null) {
       channel.getConnection().abort(blocked ? 1 : AmqpConnections.REPLY_MILLIS);
     } else {
       AmqpConnections.abort(channel);
     }
+  }
+
+  /** Cuts the channel's own connection, which also ends a write that the broker does not read. */
+  void cut() {
+    Objects.requireNonNull(own).cut();
   }
 
   @SuppressWarnings("NonAtomicVolatileUpdate") // one thread writes

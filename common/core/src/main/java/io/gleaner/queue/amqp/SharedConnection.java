@@ -5,12 +5,9 @@ import com.rabbitmq.client.ShutdownSignalException;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.reconnect.ExponentialBackoff;
 import java.io.IOException;
-import java.net.Socket;
 import java.time.Duration;
-import java.util.Objects;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -35,7 +32,7 @@ final class SharedConnection {
 
   final Connection connection;
   private final AmqpConnections connections;
-  private final Socket socket;
+  private final CuttableConnection cuttable;
   private final long publishesFromNanos;
   private final AtomicBoolean hasPublished = new AtomicBoolean();
 
@@ -46,10 +43,9 @@ final class SharedConnection {
 
   /** Connects. {@code previous} is the connection that this one replaces, if there was one. */
   SharedConnection(AmqpConnections connections, @Nullable SharedConnection previous) {
-    AtomicReference<Socket> opened = new AtomicReference<>();
     this.connections = connections;
-    this.connection = connections.open("worker", opened::set);
-    this.socket = Objects.requireNonNull(opened.get());
+    this.cuttable = CuttableConnection.open(connections, "worker");
+    this.connection = cuttable.connection();
     Alarm known = previous != null && previous.cut ? previous.alarm : null;
     this.alarm = known;
     this.publishesFromNanos = System.nanoTime() + (known == null ? 0 : known.pause().toNanos());
@@ -103,19 +99,11 @@ final class SharedConnection {
     alarm = null;
   }
 
-  /**
-   * Closes the socket, because the broker would not read a request to close the connection, and
-   * another thread may be stuck in a write.
-   */
   private void cut(String reason) {
     Alarm before = alarm;
     alarm = new Alarm(reason, before == null ? 1 : before.cuts + 1);
     cut = true;
-    try (socket) {
-      socket.setSoLinger(true, 0);
-    } catch (IOException e) {
-      LOG.debug("closing a blocked connection", e);
-    }
+    cuttable.cut();
   }
 
   private String describe(Alarm known) {

@@ -7,10 +7,18 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.gleaner.failure.ErrorKind;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.failure.Notices;
+import io.gleaner.item.Bytes;
+import io.gleaner.item.WorkItem;
+import io.gleaner.jvm.DaemonThreads;
 import io.gleaner.queue.DeliveryId;
+import io.gleaner.queue.ItemPublisher;
 import io.gleaner.queue.QueueAdmin;
 import io.gleaner.queue.TestConsumer;
 import java.util.Map;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.Test;
 
 /** What the AMQP adapter does on every RabbitMQ, beyond what it does on every broker. */
@@ -66,6 +74,33 @@ abstract class RabbitContract extends AmqpContract {
     soon().until(() -> admin.depth().returned() == 1);
     assertThat(admin.depth()).isEqualTo(new QueueAdmin.Depth(0, 1, 0));
     assertThat(heard.deliveries()).hasSize(2);
+  }
+
+  /**
+   * The queue often slows this publisher down. If it is deleted just then, RabbitMQ 3.10 answers
+   * neither the messages nor a request to close the connection.
+   */
+  @RepeatedTest(5)
+  void aPublisherWhoseQueueIsDeletedDoesNotWaitForItsTimeout() {
+    admin.create();
+    ItemPublisher publisher = backend.publisher(UID, 4_000);
+    FutureTask<Boolean> publishing = new FutureTask<>(() -> publishUntilItFails(publisher), true);
+    var unused = DaemonThreads.start("publishing", publishing);
+    soon().until(() -> publisher.confirmedBelow() > 0);
+
+    admin.delete();
+
+    assertThatThrownBy(() -> publishing.get(25, TimeUnit.SECONDS))
+        .isInstanceOf(ExecutionException.class)
+        .hasCauseInstanceOf(GleanerException.class);
+  }
+
+  private static void publishUntilItFails(ItemPublisher publisher) {
+    try (publisher) {
+      for (long index = 1; ; index++) {
+        publisher.publish(new WorkItem(index, Bytes.EMPTY));
+      }
+    }
   }
 
   @Test

@@ -1,0 +1,74 @@
+package io.gleaner.queue.amqp;
+
+import com.rabbitmq.client.Connection;
+import com.rabbitmq.client.ShutdownSignalException;
+import io.gleaner.failure.GleanerException;
+import io.gleaner.jvm.DaemonThreads;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.OptionalLong;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+
+/**
+ * Notices that the queue of a waiting publisher has been deleted. If a quorum queue is deleted
+ * while it slows a publisher down, RabbitMQ 3.10 never reads from that connection again, and
+ * answers none of its messages. The watch therefore asks on a connection of its own.
+ */
+final class DeletedQueueWatch implements AutoCloseable {
+  private static final Duration INTERVAL = Duration.ofSeconds(2);
+
+  private final AmqpConnections connections;
+  private final Supplier<OptionalLong> awaited;
+  private final Runnable onDeleted;
+  private final CountDownLatch closed = new CountDownLatch(1);
+
+  /**
+   * Starts to watch. Both callbacks run on the watch's thread.
+   *
+   * @param awaited returns the sequence number of the oldest message whose answer is due
+   */
+  DeletedQueueWatch(
+      AmqpConnections connections, Supplier<OptionalLong> awaited, Runnable onDeleted) {
+    this.connections = connections;
+    this.awaited = awaited;
+    this.onDeleted = onDeleted;
+    var unused = DaemonThreads.start("gleaner-queue-watch", this::watch);
+  }
+
+  private void watch() {
+    try {
+      OptionalLong before;
+      do {
+        before = awaited.get();
+        if (closed.await(INTERVAL.toMillis(), TimeUnit.MILLISECONDS)) {
+          return;
+        }
+      } while (before.isEmpty() || !before.equals(awaited.get()) || !isDeleted());
+      onDeleted.run();
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  /** Returns false if the broker does not say. The publisher notices an outage by itself. */
+  private boolean isDeleted() {
+    try {
+      Connection connection = connections.open("check");
+      try {
+        AmqpConnections.channel(connection).queueDeclarePassive(connections.queues().items());
+        return false;
+      } finally {
+        connection.abort(AmqpConnections.REPLY_MILLIS);
+      }
+    } catch (IOException | ShutdownSignalException | GleanerException e) {
+      return AmqpErrors.missing(e);
+    }
+  }
+
+  @Override
+  public void close() {
+    closed.countDown();
+  }
+}
