@@ -52,6 +52,12 @@ public final class KubernetesWorkerPool implements WorkerPool {
   /** True while pods that die are to be replaced. */
   private boolean active;
 
+  /** The lowest number of finished items that this run has seen. */
+  private long doneBefore = Long.MAX_VALUE;
+
+  /** True if a pod has finished items, but its node has not yet reported the pod's image. */
+  private boolean awaitsImage;
+
   private Instant now = Instant.MIN;
 
   /**
@@ -143,7 +149,7 @@ public final class KubernetesWorkerPool implements WorkerPool {
     active = !seen.ended() && !deleted && !suspended;
     var workers = seen.workers().stream().map(JobSummary.RegisteredWorker::info).toList();
     pods.observe(seen, now);
-    reportImages();
+    reportImages(seen);
     if (active && !pods.reconcile(watcher.snapshot(), workers, now)) {
       resubmit();
     }
@@ -163,15 +169,18 @@ public final class KubernetesWorkerPool implements WorkerPool {
   }
 
   /** Tells the run what the image's tag stands for, so that it notices when the tag has moved. */
-  private void reportImages() {
+  private void reportImages(JobSummary seen) {
     if (job.pod().applied()) {
       return;
     }
-    watcher.snapshot().pods().stream()
+    JobSnapshot snapshot = watcher.snapshot();
+    snapshot.pods().stream()
         .filter(pod -> !pod.deleted())
         .flatMap(pod -> pod.imageDigest().stream())
         .filter(images::add)
         .forEach(digest -> listener.line("", new WorkerLine.Image("Kubernetes", digest).line()));
+    doneBefore = Math.min(doneBefore, seen.done());
+    awaitsImage = images.isEmpty() && seen.done() > doneBefore && snapshot.notEnded() > 0;
   }
 
   /** A main Job without pods needs one in order to finish, and that pod needs the run's servers. */
@@ -193,7 +202,7 @@ public final class KubernetesWorkerPool implements WorkerPool {
     JobSnapshot snapshot = watcher.snapshot();
     // While the Job is being deleted its controller may still replace a pod that has stopped.
     long leaving = Math.max(snapshot.notEnded(), snapshot.job() == null ? 0 : 1);
-    long running = Math.max(snapshot.running(), awaitsMainJob() ? 1 : 0);
+    long running = Math.max(snapshot.running(), awaitsMainJob() || awaitsImage ? 1 : 0);
     long atWork = now.isAfter(givenUpAt) ? 0 : deleted ? leaving : running;
     Optional<String> exceeded = Optional.of(PodReplacements.BACKOFF_LIMIT_EXCEEDED);
     if (active

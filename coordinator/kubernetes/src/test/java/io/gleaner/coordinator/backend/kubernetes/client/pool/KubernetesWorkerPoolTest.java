@@ -16,6 +16,9 @@ import io.gleaner.failure.ErrorKind;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.failure.Notices;
 import io.gleaner.ledger.JobSummary;
+import io.gleaner.ledger.JobView;
+import io.gleaner.ledger.Phase;
+import io.gleaner.report.WorkerLine;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -119,6 +122,37 @@ class KubernetesWorkerPoolTest {
                   + "). Fix the image or its configuration; the cluster keeps trying.");
       assertThat(pool.status().atWork()).isZero();
       assertThat(pool.status().failure()).isEmpty();
+    }
+  }
+
+  @Test
+  void aShortRunWaitsUntilTheNodeHasReportedItsImage() {
+    JobSummary complete = Jobs.summary(new JobView(Phase.COMPLETE, "", true, false, 1), 10);
+    String pod =
+        """
+        {"metadata": {"name": "thumbs-a"}, "spec": {"containers": [{"name": "worker"}]},
+         "status": {"containerStatuses": [{"name": "worker", "imageID": "%s", "state": %s}]}}
+        """;
+    server.show(
+        List.of(pod.formatted("", "{\"waiting\": {\"reason\": \"ContainerCreating\"}}")),
+        List.of());
+    try (WorkerPool pool = begun(JOB)) {
+      awaitLooks(2);
+      pool.tick(complete, true, Instant.EPOCH);
+      assertThat(pool.status().atWork()).isOne();
+
+      String ended = "{\"terminated\": {\"exitCode\": 0}}";
+      server.show(List.of(pod.formatted("sha256:" + "a".repeat(64), ended)), List.of());
+      Awaitility.await()
+          .pollInSameThread()
+          .atMost(Duration.ofMinutes(1))
+          .until(
+              () -> {
+                pool.tick(complete, true, Instant.EPOCH);
+                return pool.status().atWork() == 0;
+              });
+
+      assertThat(heard.lines).contains(new WorkerLine.Image("Kubernetes", "a".repeat(12)).line());
     }
   }
 

@@ -54,17 +54,22 @@ public final class Jobs {
 
   /** Returns the state of a Job that has not ended. */
   public static JobSummary summary(boolean suspended) {
+    return summary(new JobView(Phase.ACTIVE, "", false, suspended, 1), 0);
+  }
+
+  /** Returns a Job of ten items that has this state. */
+  public static JobSummary summary(JobView view, long done) {
     return new JobSummary(
         "thumbs",
         "u1",
         1,
         Specs.of("{}"),
-        new JobView(Phase.ACTIVE, "", false, suspended, 1),
+        view,
         false,
         0,
         0,
         10,
-        0,
+        done,
         0,
         0,
         0,
