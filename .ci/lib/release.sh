@@ -1,27 +1,57 @@
-# .ci/run --release: runs each stage that has not passed for this commit, and remembers the verdicts in .gleaner/release.
+# .ci/run --release: runs each stage that has not passed for this commit, and records the verdicts.
 # shellcheck shell=bash disable=SC2154 # variables are shared with .ci/run
 
-verdicts=$PWD/.gleaner/release
+# The verdicts can be committed, so that another checkout continues the verification. The first line of a stage's file has the
+# digest of its inputs, its result, its seconds, its skipped tests and its tries. The others are those of classes_in.
+verdicts=testing/verdicts
+release_logs=$PWD/.gleaner/release
 
-# Prints a digest of the files on which a stage's verdict depends. Other stages than those that check the manual's text
-# use at most its examples, so they depend only on the code blocks of a Markdown page.
-inputs_of() {
-  if [[ " ${stages_that_read_text[*]} " == *" $1 "* ]]; then
-    git rev-parse 'HEAD^{tree}'
-    return
-  fi
-  {
-    git ls-tree -r HEAD | grep -v '\.md$'
-    # shellcheck disable=SC2016 # the backticks are Markdown's
-    git ls-files -z '*.md' | xargs -0r awk 'FNR == 1 { inside = 0 } /^ *```/ { inside = !inside } inside { print FILENAME, $0 }'
-  } | git hash-object --stdin
+# Prints the files of Gleaner's JUnit classes. The examples are projects of their own, which tests build.
+test_files() {
+  git ls-files -z -- ':!docs' | grep -zE '/src/test/java/.*(Test|Properties|IT|E2E)\.java$' |
+    { xargs -0r grep -LE '^(public )?abstract class' || true; }
 }
 
-# Sets result, seconds, skipped and tries to the verdict of a stage on the current files.
+# Prints "CLASS FILE" for each file on standard input.
+with_class_names() {
+  awk '{ class = $0; sub(/.*\/src\/test\/java\//, "", class); sub(/\.java$/, "", class); gsub(/\//, ".", class); print class, $0 }'
+}
+
+# Prints "CLASS FILE" for each JUnit class that no other Java file mentions. A change to it cannot affect another test.
+independent_classes() {
+  { git grep -owE '[A-Z][A-Za-z0-9]*(Test|Properties|IT|E2E)' -- '*.java' || true; } |
+    awk -F: 'FILENAME == "-" { if ($1 !~ "/" $2 "\\.java$") mentioned[$2]; next }
+      { name = $0; sub(/.*\//, "", name); sub(/\.java$/, "", name); if (!(name in mentioned)) print }' - <(test_files) |
+    with_class_names
+}
+
+# inputs_of STAGE CLASSES prints a digest of the files on which the verdict of a stage depends, given the classes that it has run.
+# The stages that check the manual's text depend on every file. The others use at most the code blocks of a Markdown page, and
+# nothing of an independent class that belongs to another stage.
+inputs_of() {
+  git ls-tree -r HEAD | grep -v $'\t'"$verdicts/" |
+    if [[ " ${stages_that_read_text[*]} " == *" $1 "* ]]; then
+      cat
+    else
+      awk 'FILENAME == ARGV[1] { has_run[$1]; next }
+        FILENAME == ARGV[2] { if (!($1 in has_run)) unused[$2]; next }
+        $4 in unused { print $4; next }
+        !/\.md$/' <(echo "$2") <(echo "$independent") -
+      # shellcheck disable=SC2016 # the backticks are Markdown's
+      git ls-files -z '*.md' | xargs -0r awk 'FNR == 1 { inside = 0 } /^ *```/ { inside = !inside } inside { print FILENAME, $0 }'
+    fi | git hash-object --stdin
+}
+
+# Sets result, seconds, skipped, tries and classes to the verdict of a stage on the current files.
 read_verdict() {
   local inputs=
-  [[ ! -f $verdicts/$1 ]] || read -r inputs result seconds skipped tries <"$verdicts/$1"
-  [[ $inputs == "$(inputs_of "$1")" ]] || result=pending seconds=0 skipped=0 tries=0
+  classes=
+  [[ ! -f $verdicts/$1 ]] || { read -r inputs result seconds skipped tries && classes=$(cat); } <"$verdicts/$1"
+  [[ $inputs == "$(inputs_of "$1" "$classes")" ]] || result=pending seconds=0 skipped=0 tries=0 classes=
+}
+
+write_verdict() {
+  printf '%s\n' "$(inputs_of "$1" "$classes") $result $seconds $skipped $tries" ${classes:+"$classes"} >"$verdicts/$1"
 }
 
 # Adds up the skipped tests in the totals that Maven and pytest have printed in a log.
@@ -30,60 +60,64 @@ count_skipped() {
     awk '{ sum += $1 } END { print sum + 0 }'
 }
 
-# Prints the JUnit classes in a log that have not skipped all their tests.
-classes_that_ran() {
-  sed -nE 's/.*Tests run: ([0-9]+), .*Skipped: ([0-9]+), .* -- in ([A-Za-z0-9_.]+).*/\1 \2 \3/p' "$1" | awk '$1 > $2 { print $3 }'
-}
-
-# Prints Gleaner's JUnit classes. The examples are projects of their own, which tests build.
-test_classes() {
-  git ls-files -z -- ':!docs' | grep -zE '/src/test/java/.*(Test|Properties|IT|E2E)\.java$' |
-    { xargs -0r grep -LE '^(public )?abstract class' || true; } | sed 's#.*/src/test/java/##; s#\.java$##; s#/#.#g'
+# Prints each JUnit class in a log, with the number of its tests that were not skipped.
+classes_in() {
+  sed -nE 's/.*Tests run: ([0-9]+), .*Skipped: ([0-9]+), .* -- in ([A-Za-z0-9_.]+).*/\1 \2 \3/p' "$1" |
+    awk '{ ran[$3] += $1 - $2 } END { for (class in ran) print class, ran[class] }' | LC_ALL=C sort
 }
 
 # try_stage NAME OPTION... runs a stage once. The try is recorded first, so that an interrupted one counts too.
 try_stage() {
-  local stage=$1 log=$verdicts/$1.log start=$SECONDS inputs verdict=passed
-  inputs=$(inputs_of "$stage")
-  echo "$inputs stopped 0 0 $((tries + 1))" >"$verdicts/$stage"
-  GLEANER_TEST_ALONE=yes .ci/run --soak "${@:2}" "$stage" 2>&1 | tee "$log" || verdict=FAILED
-  echo "$inputs $verdict $((SECONDS - start)) $(count_skipped "$log") $((tries + 1))" >"$verdicts/$stage"
-  [[ $verdict == passed ]] || cp "$log" "$verdicts/$stage-try-$((tries + 1)).log"
+  local stage=$1 log=$release_logs/$1.log start=$SECONDS
+  result=stopped seconds=0 skipped=0 tries=$((tries + 1))
+  write_verdict "$stage"
+  result=passed
+  GLEANER_TEST_ALONE=yes .ci/run --soak "${@:2}" "$stage" 2>&1 | tee "$log" || result=FAILED
+  require_unchanged
+  seconds=$((SECONDS - start)) skipped=$(count_skipped "$log") classes=$(classes_in "$log")
+  write_verdict "$stage"
+  [[ $result == passed ]] || cp "$log" "$release_logs/$stage-try-$tries.log"
   # Without a build, no other stage can pass.
-  [[ $verdict == passed || ($stage != lint && $(grep -cE '^build +FAILED' "$log") == 0) ]]
+  [[ $result == passed || ($stage != lint && $(grep -cE '^build +FAILED' "$log") == 0) ]]
+}
+
+require_unchanged() {
+  [[ -n $(git status --porcelain -- ":!$verdicts") || $(git rev-parse HEAD) != "$commit" ]] || return 0
+  echo "run: --release verifies one commit, but the checkout has changes. Commit or remove them, and run it again." >&2
+  exit 2
 }
 
 # Prints the table of verdicts, and fails unless every stage has passed and every test class has run.
 judge_release() {
-  local stage code=0 unrun
+  local stage code=0 all_classes='' unrun
   printf '\n==== release of %s\n%-16s %-8s %6s %8s %6s\n' "$(git rev-parse --short HEAD)" stage result time skipped tries
   for stage in "${stages[@]}"; do
     read_verdict "$stage"
     printf '%-16s %-8s %3d:%02d %8d %6d\n' "$stage" "$result" $((seconds / 60)) $((seconds % 60)) "$skipped" "$tries"
     [[ $result == passed ]] || code=1
+    all_classes+=$classes$'\n'
   done
   if ((code)); then
-    echo "The commit is not verified. The logs are in $verdicts."
+    echo "The commit is not verified. The logs are in $release_logs."
     return 1
   fi
-  unrun=$(comm -23 <(test_classes | sort -u) <(for stage in "${stages[@]}"; do classes_that_ran "$verdicts/$stage.log"; done | sort -u))
+  unrun=$(comm -23 <(test_files | with_class_names | cut -d' ' -f1 | sort -u) <(awk '$2 > 0 { print $1 }' <<<"$all_classes" | sort -u))
   if [[ -n $unrun ]]; then
-    printf '%s\n' "The commit is not verified, because these test classes have run in no stage:" "$unrun"
+    printf '%s\n' "The commit is not verified, because these test classes have run in no stage:" "$unrun" \
+      "If a class has moved to another stage, delete that stage's file in $verdicts."
     return 1
   fi
   echo "The commit is verified."
 }
 
+# verify_release STAGE... runs those of the stages that have not passed, and then judges all stages.
 verify_release() {
-  local stage result seconds skipped tries commit built=()
+  local stage result seconds skipped tries classes commit independent built=()
   commit=$(git rev-parse HEAD)
-  mkdir -p "$verdicts"
-  for stage in "${stages[@]}" ''; do
-    if [[ -n $(git status --porcelain) || $(git rev-parse HEAD) != "$commit" ]]; then
-      echo "run: --release verifies one commit, but the checkout has changes. Commit or remove them, and run it again." >&2
-      return 2
-    fi
-    [[ -n $stage ]] || break
+  require_unchanged
+  independent=$(independent_classes)
+  mkdir -p "$verdicts" "$release_logs"
+  for stage; do
     read_verdict "$stage"
     if [[ $result != passed ]]; then
       try_stage "$stage" "${built[@]}" || break

@@ -33,7 +33,11 @@ class ReleaseRunTest {
         echo '[INFO] Tests run: 1, Failures: 0, Errors: 0, Skipped: 1, Time elapsed: 1 s -- in a.OtherIT'
         echo '[INFO] Tests run: 4, Failures: 0, Errors: 0, Skipped: 3'
       }
-      stage_faults() { note faults; check test ! -e .gleaner/broken; }
+      stage_faults() {
+        note faults
+        echo '[INFO] Tests run: 1, Failures: 0, Errors: 0, Skipped: 0, Time elapsed: 1 s -- in a.CrashFaultIT'
+        check test ! -e .gleaner/broken
+      }
       """;
 
   @TempDir private Path folder;
@@ -51,6 +55,7 @@ class ReleaseRunTest {
     write(".gitignore", ".gleaner\ntarget\n");
     write("m/src/test/java/a/OneTest.java", "class OneTest {}\n");
     write("m/src/test/java/a/BaseTest.java", "abstract class BaseTest {}\n");
+    write("m/src/test/java/a/CrashFaultIT.java", "class CrashFaultIT {}\n");
     assertThat(shell("git init -q").code()).isZero();
     commit("README.md", "A sentence.\n```sh\nan example\n```\n");
   }
@@ -89,13 +94,41 @@ class ReleaseRunTest {
   }
 
   @Test
+  void aChangedTestClassVoidsTheStagesThatRunOrUseIt() throws Exception {
+    assertThat(release().code()).isZero();
+
+    commit("m/src/test/java/a/OneTest.java", "class OneTest { int mended; }\n");
+    assertThat(release().ran()).containsExactly("build", "unit soak=yes");
+
+    commit("m/src/test/java/a/CrashFaultIT.java", "class CrashFaultIT extends OneTest {}\n");
+    assertThat(release().ran()).contains("faults");
+
+    commit("m/src/test/java/a/OneTest.java", "class OneTest { int mendedAgain; }\n");
+    assertThat(release().ran()).contains("faults");
+  }
+
+  @Test
+  void anotherCheckoutContinuesFromCommittedVerdicts() throws Exception {
+    Run part = shell(".ci/run --release unit");
+    assertThat(part.code()).isOne();
+    assertThat(part.ran()).containsExactly("build", "unit soak=yes");
+    commitAll();
+    assertThat(shell("git clean -qfdx -e ran").code()).isZero();
+
+    Run rest = release();
+
+    assertThat(rest.code()).isZero();
+    assertThat(rest.ran()).containsExactly("build", "faults");
+  }
+
+  @Test
   void aClassThatIsAlwaysSkippedFailsTheRelease() throws Exception {
     commit("m/src/test/java/a/OtherIT.java", "class OtherIT {}\n");
 
     Run run = release();
 
     assertThat(run.code()).isOne();
-    assertThat(run.output()).endsWith("have run in no stage:\na.OtherIT\n");
+    assertThat(run.output()).contains("have run in no stage:\na.OtherIT\nIf ");
   }
 
   @Test
@@ -115,6 +148,10 @@ class ReleaseRunTest {
 
   private void commit(String file, String content) throws Exception {
     write(file, content);
+    commitAll();
+  }
+
+  private void commitAll() throws Exception {
     Run run =
         shell("git add -A && git -c user.name=test -c user.email=test@localhost commit -qm change");
     assertThat(run.code()).as(run.output()).isZero();
