@@ -29,7 +29,7 @@ spec:
       type: RuntimeDefault
   containers:
   - name: reader
-    image: gleaner-coordinator:0.6.0
+    image: gleaner-coordinator:0.7.0
     imagePullPolicy: IfNotPresent
     command: [sleep, "86400"]
     env:

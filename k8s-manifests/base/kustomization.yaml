@@ -23,4 +23,4 @@ configMapGenerator:
 - name: gleaner-items
   files: [items.txt]
 images:
-- {name: gleaner-worker, newTag: 0.6.0}
+- {name: gleaner-worker, newTag: 0.7.0}

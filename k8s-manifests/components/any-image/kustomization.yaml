@@ -10,4 +10,4 @@ patches:
   target: {kind: Job, name: gleaner-worker}
 images:
 - name: gleaner-worker
-  newTag: 0.6.0
+  newTag: 0.7.0

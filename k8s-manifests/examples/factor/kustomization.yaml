@@ -2,7 +2,7 @@
 components:
 - ../../job
 images:
-- {name: command-image, newName: gleaner-worker, newTag: 0.6.0}
+- {name: command-image, newName: gleaner-worker, newTag: 0.7.0}
 configMapGenerator:
 - name: gleaner-job
   files: [ITEMS=numbers.txt]

@@ -18,7 +18,7 @@ labels:
 configMapGenerator:
 - name: gleaner-nightly
   literals:
-  - worker-image=gleaner-worker:0.6.0
+  - worker-image=gleaner-worker:0.7.0
   - parallelism=4
 patches:
 - patch: |-

@@ -4,4 +4,4 @@ kind: Kustomization
 namespace: gleaner
 resources: [monitor.yaml]
 images:
-- {name: gleaner-coordinator, newTag: 0.6.0}
+- {name: gleaner-coordinator, newTag: 0.7.0}

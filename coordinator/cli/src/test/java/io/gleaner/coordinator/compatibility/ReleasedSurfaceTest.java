@@ -4,10 +4,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import io.gleaner.api.Gleaner;
+import io.gleaner.api.GleanerClient;
+import io.gleaner.api.Job;
+import io.gleaner.api.Result;
+import io.gleaner.api.RunningWorker;
 import io.gleaner.coordinator.cli.GleanerMain;
 import io.gleaner.coordinator.cli.context.CliContext;
 import io.gleaner.failure.ExitCode;
 import io.gleaner.item.Bytes;
+import io.gleaner.ledger.redis.InstalledRedis;
 import io.gleaner.worker.cli.WorkerMain;
 import io.gleaner.worker.handler.PermanentFailure;
 import io.gleaner.worker.handler.WorkContext;
@@ -102,6 +108,42 @@ class ReleasedSurfaceTest {
   }
 
   @Test
+  void compiledCallersOfTheJavaApiStillLink() throws IOException, ClassNotFoundException {
+    for (String line : Files.readAllLines(Path.of("src/test/resources/released-api.txt"))) {
+      if (!line.startsWith("#")) {
+        String[] parts = line.split(": ", 2);
+        Class<?> type = Class.forName("io.gleaner.api." + parts[0]);
+        List<String> members = new ArrayList<>(signatures(type));
+        Stream.of(type.getFields()).forEach(field -> members.add(field.getName()));
+        assertThat(members).as(parts[0]).contains(parts[1].split("; ", -1));
+      }
+    }
+  }
+
+  @Test
+  void theObjectsOfTheJavaApiKeepTheirJsonFields() throws InterruptedException {
+    WorkHandler failing =
+        (context, item) -> {
+          throw new PermanentFailure("cannot do " + item.text());
+        };
+    try (InstalledRedis redis = InstalledRedis.start();
+        GleanerClient client = Gleaner.connect(redis.uri(), redis.uri());
+        RunningWorker worker = client.worker("new").handler(failing).start();
+        Job job = client.job("new").items(List.of("a")).submit()) {
+      assertFields(
+          JSON.valueToTree(job.await()),
+          "name state reason total succeeded failed running createdAt endedAt");
+      try (Stream<Result> failures = job.failures()) {
+        assertFields(
+            JSON.valueToTree(failures.findFirst().orElseThrow()),
+            "index item succeeded output error errorOutput exitCode attempt host durationMillis");
+      }
+      assertFields(JSON.valueToTree(client.checkServers().get(0)), "role address problem");
+      assertFields(JSON.valueToTree(worker.state()), "phase problem jobs standstills");
+    }
+  }
+
+  @Test
   void aRunKeepsItsJsonFieldsAndTheVariablesOfItsCommands() throws IOException {
     try (Fixture folder = new Fixture("b707c54b", "embedded")) {
       Files.writeString(folder.file("fail"), "env; exit 1\n");
@@ -126,7 +168,7 @@ class ReleasedSurfaceTest {
 
       assertFields(
           JSON.readTree(folder.gleaner(0, "status %new -o json").out()),
-          "job uid phase reason total filled done failed running waiting retries waitingResults waitingResultBytes quiescent suspended leader queue workers");
+          "job uid phase reason total filled done failed running waiting retries waitingResults waitingResultBytes quiescent suspended leader queue workers standstill");
 
       JsonNode letter = JSON.readTree(folder.gleaner(0, "dead-letters %new -o json").out());
       assertFields(
@@ -144,10 +186,28 @@ class ReleasedSurfaceTest {
   /** The tests of each feature check what these names do; this one checks that none is renamed. */
   @Test
   void theProgramStillHasItsVariablesRoutesAndMetrics() throws IOException {
+    assertStringsIn(
+        "common/core common/support worker coordinator/run coordinator/service coordinator/api coordinator/cli",
+        "GLEANER_BROKER GLEANER_LEDGER GLEANER_BROKER_FILE GLEANER_LEDGER_FILE GLEANER_CLUSTER_BROKER GLEANER_CLUSTER_LEDGER GLEANER_TERMINATION_LOG GLEANER_JAVA_OPTS GLEANER_OUTPUT GLEANER_CHECKPOINT XDG_STATE_HOME /metrics /api/look /api/act gleaner_job_items gleaner_job_items_open gleaner_job_oldest_item_age_seconds gleaner_job_items_running gleaner_worker_items_running gleaner_job_items_done_total gleaner_worker_items_done_total gleaner_job_items_failed gleaner_worker_items_failed_total gleaner_job_attempts_failed_total gleaner_job_workers gleaner_job_suspended gleaner_job_results_waiting_bytes gleaner_worker_slots /api/log gleaner_job_standstill gleaner_job_phase gleaner_job_cancelled gleaner_job_end_timestamp_seconds gleaner_monitor_server_up");
+  }
+
+  @Test
+  void theProgramStillHasItsFieldsForMessagesAndItsKeysInTheMdc() throws IOException {
+    assertStringsIn("coordinator/cli", "round taken givenUp");
+    assertStringsIn("worker", "gleaner.job gleaner.index gleaner.attempt");
+  }
+
+  @Test
+  void theSpringStarterStillHasItsPropertiesAndMeters() throws IOException {
+    assertStringsIn(
+        "coordinator/spring",
+        "gleaner.broker gleaner.ledger gleaner.workers.enabled gleaner.service. items.done items.failed attempts.failed attempts.duration jobs.complete jobs.failed standstills disconnected pattern");
+  }
+
+  /** Checks that each of the names is a string literal in one of the modules. */
+  private static void assertStringsIn(String modules, String names) throws IOException {
     StringBuilder sources = new StringBuilder();
-    for (String module :
-        words(
-            "common/core common/support worker coordinator/run coordinator/service coordinator/api coordinator/cli")) {
+    for (String module : words(modules)) {
       try (Stream<Path> files = Files.walk(Path.of("../..", module, "src/main/java"))) {
         for (Path file : files.filter(Files::isRegularFile).toList()) {
           sources.append(Files.readString(file));
@@ -155,9 +215,7 @@ class ReleasedSurfaceTest {
       }
     }
 
-    assertThat(
-            words(
-                "GLEANER_BROKER GLEANER_LEDGER GLEANER_BROKER_FILE GLEANER_LEDGER_FILE GLEANER_CLUSTER_BROKER GLEANER_CLUSTER_LEDGER GLEANER_TERMINATION_LOG GLEANER_JAVA_OPTS GLEANER_OUTPUT GLEANER_CHECKPOINT XDG_STATE_HOME /metrics /api/look /api/act gleaner_job_items gleaner_job_items_open gleaner_job_oldest_item_age_seconds gleaner_job_items_running gleaner_worker_items_running gleaner_job_items_done_total gleaner_worker_items_done_total gleaner_job_items_failed gleaner_worker_items_failed_total gleaner_job_attempts_failed_total gleaner_job_workers gleaner_job_suspended gleaner_job_results_waiting_bytes gleaner_worker_slots"))
+    assertThat(words(names))
         .allMatch(name -> sources.indexOf('"' + name + '"') >= 0, "is a string in the program");
   }
 

@@ -585,7 +585,7 @@ template:
         valueFrom:
           fieldRef:
             fieldPath: metadata.namespace
-      image: gleaner-coordinator:0.6.0
+      image: gleaner-coordinator:0.7.0
       imagePullPolicy: IfNotPresent
       name: reader
       resources:

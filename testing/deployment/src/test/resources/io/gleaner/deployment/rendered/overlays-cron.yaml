@@ -659,13 +659,13 @@ metadata:
 apiVersion: v1
 data:
   parallelism: "4"
-  worker-image: gleaner-worker:0.6.0
+  worker-image: gleaner-worker:0.7.0
 kind: ConfigMap
 metadata:
   labels:
     app.kubernetes.io/name: gleaner
     app.kubernetes.io/part-of: gleaner
-  name: gleaner-nightly-46hb49h8fg
+  name: gleaner-nightly-68b8cdf98h
   namespace: gleaner
 ---
 apiVersion: v1
@@ -762,12 +762,12 @@ spec:
               valueFrom:
                 configMapKeyRef:
                   key: worker-image
-                  name: gleaner-nightly-46hb49h8fg
+                  name: gleaner-nightly-68b8cdf98h
             - name: PARALLELISM
               valueFrom:
                 configMapKeyRef:
                   key: parallelism
-                  name: gleaner-nightly-46hb49h8fg
+                  name: gleaner-nightly-68b8cdf98h
             - name: NAMESPACE
               valueFrom:
                 fieldRef:
@@ -778,7 +778,7 @@ spec:
               value: /run/secrets/gleaner/ledger
             - name: XDG_STATE_HOME
               value: /tmp/state
-            image: gleaner-coordinator:0.6.0
+            image: gleaner-coordinator:0.7.0
             imagePullPolicy: IfNotPresent
             name: run
             ports:

@@ -679,7 +679,7 @@ spec:
           value: /run/secrets/gleaner/ledger
         - name: XDG_STATE_HOME
           value: /tmp/state
-        image: gleaner-coordinator:0.6.0
+        image: gleaner-coordinator:0.7.0
         imagePullPolicy: IfNotPresent
         name: coordinator
         ports:
@@ -809,7 +809,7 @@ spec:
           value: /dev/termination-log
         - name: XDG_STATE_HOME
           value: /tmp/state
-        image: gleaner-worker:0.6.0
+        image: gleaner-worker:0.7.0
         imagePullPolicy: IfNotPresent
         name: worker
         ports:

@@ -101,7 +101,7 @@ final class Deployment implements AutoCloseable {
   private void read() {
     try {
       String reader = Files.readString(Overlay.MANIFESTS.resolve("reader.yaml"));
-      String ours = reader.replace(":0.6.0", ":" + tag);
+      String ours = reader.replace(":0.7.0", ":" + tag);
       cluster.tried(ours, "create", "-f", "-").orThrow();
     } catch (IOException e) {
       throw new UncheckedIOException(e);
