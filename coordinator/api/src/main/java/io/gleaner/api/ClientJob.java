@@ -71,7 +71,7 @@ final class ClientJob implements Job {
         GleanerException.configuration(
             (job.submission().isPresent()
                     ? "Job %s was submitted, so it keeps no results. Call failures() for its failed items."
-                    : "A client collects no results. To read those of Job %1$s, call job(\"%1$s\").attach().")
+                    : "The results of Job %1$s cannot be read through find(). To read them, call job(\"%1$s\").attach().")
                 .formatted(name())));
   }
 

@@ -12,10 +12,16 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
 /** The whole life of a submitted Job, on ledgers that restrict what the index may do. */
 class SubmittedLedgersServersIT extends ClientFixture {
+  @BeforeAll
+  static void needsTheBroker() {
+    RealBroker.uri();
+  }
+
   @Override
   URI broker() {
     return URI.create(RealBroker.uri());

@@ -247,7 +247,7 @@ final class RerunInquiry implements AutoCloseable {
                       servers.job(), job().spec().discardsResults() ? "with" : "without", anew));
       case REFUSE_OTHER_LIST ->
           GleanerException.configuration(
-              "The list of job %s has changed, and with --discard-results nothing says which of its items are done. To run all of them, %s."
+              "The list of job %s has changed, and Gleaner cannot tell which of its items are done, because --discard-results keeps no record of them. To run all of them, %s."
                   .formatted(servers.job(), anew));
       default -> throw new IllegalArgumentException(decision + " is no refusal");
     };

@@ -166,9 +166,9 @@ public final class Upkeep {
     // The watcher reports outages once for all Jobs.
     if (error instanceof StoppedException
         || (error instanceof GleanerException known && known.kind() == ErrorKind.TRANSIENT)) {
-      LOG.debug("Job {} is attended to later", job.job(), error);
+      LOG.debug("the upkeep of Job {} will be retried", job.job(), error);
     } else if (!stopped.requested()) {
-      LOG.error("Job {} cannot be attended to now, and is tried again.", job.job(), error);
+      LOG.error("The upkeep of Job {} has failed, and will be retried.", job.job(), error);
       progress.pausedUntilNanos = System.nanoTime() + ERROR_PAUSE_NANOS;
     }
   }
@@ -206,7 +206,7 @@ public final class Upkeep {
   private static void removeAbandoned(JobRemoval removal) {
     if (removal.begin(BeginDeletion.Cause.ABANDONED)) {
       LOG.warn(
-          "The submitter of Job {} has gone before its list was complete. Nothing has run, and the Job is removed so that it can be submitted again.",
+          "The submitter of Job {} stopped before it had sent all items. Nothing has run, and the Job is removed so that it can be submitted again.",
           removal.job().job());
       removal.finish(/* waits= */ false, () -> {});
     }

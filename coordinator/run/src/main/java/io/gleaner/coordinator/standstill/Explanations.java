@@ -212,7 +212,7 @@ record Explanations(JobSummary job) {
       return job.leader().isEmpty()
           ? of(
               Cause.NOT_SEALED,
-              "the submitter of job %s has gone before its list was complete, and nothing has run. A worker of its service removes the Job, and the next submit() starts afresh.")
+              "the submitter of job %s stopped before it had sent all items, and nothing has run. A worker of its service will remove the Job, and the next submit() starts over.")
           : of(
               Cause.NOT_SEALED,
               "job %s is being submitted by %s, and has %s so far. None runs before the list is complete.",
