@@ -30,8 +30,8 @@ import java.util.Optional;
  * @param soloWaiters the unfinished items that wait by themselves instead of pausing the Job
  * @param createdAt when the Job was first opened, on the clock of {@code openedAt}, which moves
  *     each time the Job is reopened
- * @param endedAt when the Job ended, on the same clock; 0 if it is active, or if a process of 0.6.0
- *     or earlier ended it
+ * @param endedAt when the Job ended or was last found to be up to date, on the same clock; 0 if it
+ *     is active, or if a process of 0.6.0 or earlier ended it
  * @param submission present if the Job was submitted
  */
 public record JobSummary(

@@ -330,6 +330,12 @@ public sealed interface LedgerRequest {
    */
   record Told(long leader) implements OfLeader {}
 
+  /**
+   * Moves the {@link JobSummary#endedAt} of a complete Job to now, because a later run has found
+   * nothing to add to it. Any other Job stays as it is.
+   */
+  record RenewEnd(long leader) implements OfLeader {}
+
   /** Suspends or resumes the Job. */
   record Suspend(long leader, boolean suspended) implements OfLeader {}
 

@@ -121,6 +121,28 @@ abstract class EndingRules extends SuspectRules {
   }
 
   @Test
+  void theEndOfACompleteJobCanBeRenewed() {
+    Ledger ledger = sealedJob(SPEC, 0);
+    JobSummary before = summary(ledger);
+    pass(DELAY);
+    assertThat(ask(ledger, new LedgerRequest.RenewEnd(0))).isEqualTo(new Accepted());
+    assertThat(summary(ledger).endedAt()).isGreaterThanOrEqualTo(before.endedAt() + DELAY);
+    assertThat(summary(ledger).view()).isEqualTo(before.view());
+  }
+
+  @Test
+  void anActiveOrFailedJobHasNoEndToRenew() {
+    Ledger ledger = opened(SPEC);
+    ask(ledger, new LedgerRequest.RenewEnd(0));
+    assertThat(summary(ledger).endedAt()).isZero();
+    ask(ledger, new LedgerRequest.Fail(0, "BackoffLimitExceeded"));
+    long end = summary(ledger).endedAt();
+    pass(DELAY);
+    ask(ledger, new LedgerRequest.RenewEnd(0));
+    assertThat(summary(ledger).endedAt()).isEqualTo(end);
+  }
+
+  @Test
   void aLeaderFailsTheJob() {
     Ledger ledger = opened(SPEC);
     ask(ledger, new LedgerRequest.Fail(0, "BackoffLimitExceeded"));

@@ -123,6 +123,7 @@ abstract class FillingRules extends LedgerFixture {
             new LedgerRequest.Revoke(first, "w"),
             new LedgerRequest.Fail(first, "BackoffLimitExceeded"),
             new LedgerRequest.Told(first),
+            new LedgerRequest.RenewEnd(first),
             new LedgerRequest.Suspend(first, true),
             new LedgerRequest.Discard(first, 0),
             new LedgerRequest.Retry(first, List.of()),

@@ -45,6 +45,14 @@ final class JobEnd {
     return new LedgerReply.Accepted();
   }
 
+  /** Moves the time of a complete Job's end to now. */
+  static LedgerReply renew(LedgerDraft draft) {
+    if (draft.state.phase == Phase.COMPLETE) {
+      draft.state.endedAt = draft.now;
+    }
+    return new LedgerReply.Accepted();
+  }
+
   static void endIfOver(LedgerDraft draft) {
     if (draft.state.phase.terminal()) {
       return;

@@ -157,6 +157,8 @@ public final class LedgerRules {
       return new Accepted();
     } else if (request instanceof LedgerRequest.Told) {
       return JobEnd.told(draft);
+    } else if (request instanceof LedgerRequest.RenewEnd) {
+      return JobEnd.renew(draft);
     } else if (request instanceof LedgerRequest.Estimate estimate) {
       draft.state.estimate = estimate.millis();
       return new Accepted();

@@ -212,7 +212,9 @@ public final class LedgerTraffic {
       case 19 ->
           random.nextBoolean()
               ? new LedgerRequest.Told(token)
-              : new LedgerRequest.CheckDeadline(token);
+              : random.nextBoolean()
+                  ? new LedgerRequest.RenewEnd(token)
+                  : new LedgerRequest.CheckDeadline(token);
       default ->
           random.nextInt(4) == 0
               ? new LedgerRequest.Delete(token)

@@ -53,7 +53,8 @@ public final class JobSummary {
   }
 
   /**
-   * Returns when the Job became complete or failed, on the clock of Redis.
+   * Returns when the Job became complete or failed, on the clock of Redis. A refresh or an update
+   * that finds nothing to run counts as a new end.
    *
    * @return the time, or nothing if the Job has not ended, or was ended by Gleaner 0.6.0 or earlier
    */

@@ -22,6 +22,7 @@ final class Demand {
   private long windowStart;
   private int windowPeak;
   private int rests;
+  private boolean failed;
   private long restsUntil = Long.MIN_VALUE;
 
   /** Returns whether workers may start items of a submitted Job. */
@@ -41,6 +42,9 @@ final class Demand {
             .mapToLong(it -> it.info().running())
             .sum();
     items = isOpen(job) ? job.unfinished() - Math.min(job.running(), elsewhere) : 0;
+    failed |=
+        job.workers().stream()
+            .anyMatch(it -> it.info().id().equals(worker) && !it.info().error().isEmpty());
   }
 
   /** Asks for nothing until the next {@link #update}. */
@@ -55,6 +59,11 @@ final class Demand {
   /** Returns whether the Job has items for this worker, but none ran when it last had a slot. */
   boolean isStalled() {
     return rests > 0 && items > 0;
+  }
+
+  /** Returns whether a turn has had an error, and no item has run since. */
+  boolean hasFailed() {
+    return failed;
   }
 
   /** Forgets the use so far, because the Job has not had its present slots for long enough. */
@@ -72,6 +81,7 @@ final class Demand {
     windowPeak = Math.max(windowPeak, peak);
     if (peak > 0) {
       rests = 0;
+      failed = false;
       restsUntil = Long.MIN_VALUE;
     }
     if (peak < slots && now - windowStart < WINDOW_MILLIS) {
@@ -87,7 +97,13 @@ final class Demand {
     return beginsRest;
   }
 
-  void rest(long now) {
+  /** Records that a turn has ended with an error. */
+  void fail(long now) {
+    failed = true;
+    rest(now);
+  }
+
+  private void rest(long now) {
     restsUntil = now + RESTS.after(++rests).toMillis();
     limit = 1;
   }

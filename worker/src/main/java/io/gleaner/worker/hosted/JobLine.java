@@ -131,6 +131,14 @@ public final class JobLine {
     return place != null && place.turn != null;
   }
 
+  /**
+   * Returns whether a Job waits for its next turn, and no error is known to keep it from running.
+   */
+  public synchronized boolean isWaiting(String uid) {
+    Place place = line.get(uid);
+    return place != null && place.turn == null && !place.demand.hasFailed();
+  }
+
   /** Returns whether a Job has items for this worker, but none ran when it last had a slot. */
   public synchronized boolean isStalled(String uid) {
     Place place = line.get(uid);
@@ -226,7 +234,7 @@ public final class JobLine {
       } else {
         LOG.error("Job {} cannot be worked on, and is tried again.", place.job, error);
       }
-      place.demand.rest(now);
+      place.demand.fail(now);
       moveBack(place, now);
     }
     if (place.withdrawn) {

@@ -121,13 +121,13 @@ final class JobScan {
     for (byte[] key : keys) {
       Matcher name = JOB_KEY.matcher(Bytes.wrap(key).text());
       if (name.matches() && JobName.isValid(name.group(1))) {
-        // SCAN also shows the keys of other users.
+        // SCAN also shows the keys of other users, and keys that only have the name of a Job's.
         reads.put(
             name.group(1),
             ListedJob.read(connection, new JobKeys(name.group(1)))
                 .exceptionallyCompose(
                     error ->
-                        isForbidden(error)
+                        isRefused(error, "NOPERM") || isRefused(error, "WRONGTYPE")
                             ? CompletableFuture.completedFuture(Optional.empty())
                             : CompletableFuture.failedFuture(error)));
       }
@@ -139,7 +139,7 @@ final class JobScan {
     return reply.exceptionallyCompose(
         error ->
             CompletableFuture.failedFuture(
-                isForbidden(error)
+                isRefused(error, "NOPERM")
                     ? GleanerException.configuration(
                         "%s does not permit this user to list Jobs: grant it %s (see docs/guides/security.md)."
                             .formatted(nodes.options(), permission),
@@ -147,10 +147,10 @@ final class JobScan {
                     : error));
   }
 
-  private static boolean isForbidden(Throwable error) {
+  private static boolean isRefused(Throwable error, String code) {
     RedisCommandExecutionException refused =
         GleanerException.behind(error, RedisCommandExecutionException.class);
-    return refused != null && String.valueOf(refused.getMessage()).startsWith("NOPERM");
+    return refused != null && String.valueOf(refused.getMessage()).startsWith(code);
   }
 
   private CompletableFuture<Connection> open(Host node) {

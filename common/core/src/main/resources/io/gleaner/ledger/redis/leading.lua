@@ -156,6 +156,13 @@ function requests.Told()
   end
 end
 
+-- Moves the time of a complete Job's end to now (model: JobEnd.renew).
+function requests.RenewEnd()
+  if Job.phase == 'COMPLETE' then
+    Job.put('endedAt', Clock.now)
+  end
+end
+
 -- Suspends or resumes the Job. ARGV: 1 to suspend, 0 to resume.
 function requests.Suspend()
   local suspended = Args.number()

@@ -25,6 +25,7 @@ import io.gleaner.coordinator.store.ResultLog;
 import io.gleaner.coordinator.terminal.Texts;
 import io.gleaner.failure.Notices;
 import io.gleaner.ledger.JobSummary;
+import io.gleaner.ledger.LedgerRequest;
 import io.gleaner.ledger.LedgerSpec;
 import io.gleaner.ledger.Phase;
 import io.gleaner.queue.amqp.QueueType;
@@ -102,7 +103,11 @@ public final class Rerun {
               /* foreignWorkers= */ false,
               /* isRedo= */ false);
         }
-        case RESUME -> {}
+        case RESUME -> {
+          if (inquiry.hasFoundUpToDate()) {
+            renewEnd(inquiry.existing().session());
+          }
+        }
         case RESUME_STORED_LIST -> planned = true;
         case RETRY -> {
           planned = true;
@@ -263,6 +268,7 @@ public final class Rerun {
     return rule;
   }
 
+  /** Continues a Job that a refresh or an update keeps, because its list is the same. */
   static void retryFailed(JobSession session, QueueAccess queue, boolean foreignWorkers) {
     JobSummary job = session.summary();
     if (foreignWorkers && (job.failed() > 0 || job.view().phase() == Phase.FAILED)) {
@@ -270,7 +276,14 @@ public final class Rerun {
       String unused = new Republisher(session, queue, session.calls().retry()).retry(List.of());
     } else if (!job.ended()) {
       session.retry();
+    } else {
+      renewEnd(session);
     }
+  }
+
+  /** Makes a run that has found nothing new count as an end, so that it does not look overdue. */
+  private static void renewEnd(JobSession session) {
+    var unused = session.asLeader(LedgerRequest.RenewEnd::new);
   }
 
   /**

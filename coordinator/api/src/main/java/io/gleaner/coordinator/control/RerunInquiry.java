@@ -205,6 +205,11 @@ final class RerunInquiry implements AutoCloseable {
     return options;
   }
 
+  /** Returns whether {@code --when-newer} has been asked, and wants no result made again. */
+  boolean hasFoundUpToDate() {
+    return facts.contains(RerunFact.UP_TO_DATE);
+  }
+
   boolean continuesRedo() {
     return job != null && RerunDecision.continuesRedo(facts);
   }

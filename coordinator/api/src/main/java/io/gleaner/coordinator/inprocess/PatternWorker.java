@@ -145,6 +145,11 @@ public final class PatternWorker implements ServingWorker {
     }
 
     @Override
+    public boolean isWaiting(String uid) {
+      return line.isWaiting(uid);
+    }
+
+    @Override
     public boolean isStalled(String uid) {
       return line.isStalled(uid);
     }

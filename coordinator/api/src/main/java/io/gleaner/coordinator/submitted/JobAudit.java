@@ -87,8 +87,8 @@ final class JobAudit {
 
   private void diagnose(JobSummary job, LedgerCalls ledger, Upkeep.Listener listener) {
     Optional<Standstill> found = servers.facts(ledger, job).diagnose(job);
-    if (found.filter(it -> it.cause() == Cause.NO_WORKER).isPresent()) {
-      // The Job is only between two turns.
+    if (found.map(it -> it.cause() == Cause.NO_WORKER).orElse(job.responsiveWorkers().isEmpty())) {
+      // The Job is only between two turns, which says nothing about what the last one has found.
       return;
     }
     if (found.isPresent()

@@ -9,7 +9,9 @@ import io.gleaner.failure.GleanerException;
 import io.gleaner.jvm.DaemonThreads;
 import io.gleaner.ledger.JobSummary;
 import io.gleaner.ledger.Ledger;
+import io.gleaner.ledger.PlaceInLine;
 import io.gleaner.ledger.redis.JobIndex;
+import io.gleaner.ledger.redis.RedisLedger;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
@@ -43,6 +45,9 @@ public final class JobWatcher {
   /** How long an entry of the index may wait for its Job to be created. */
   private static final long CREATION_MICROS = TimeUnit.MINUTES.toMicros(1);
 
+  /** The least time between two notes that a Job waits for its turn. */
+  private static final long NOTE_INTERVAL_MILLIS = 10_000;
+
   private static final Duration BROKER_CHECK_INTERVAL = Duration.ofSeconds(3);
 
   private final SharedServers servers;
@@ -69,6 +74,9 @@ public final class JobWatcher {
     /** Returns whether a Job is in its turn. */
     boolean isServed(String uid);
 
+    /** Returns whether a Job lacks nothing but its next turn. */
+    boolean isWaiting(String uid);
+
     /** Returns whether a Job has items for this worker, of which none starts. */
     boolean isStalled(String uid);
   }
@@ -84,6 +92,9 @@ public final class JobWatcher {
 
     boolean hasExisted;
     boolean hadEnded;
+
+    /** When the Job's place in the line was last noted, on the clock of Redis. */
+    long notedAt;
 
     Watched(JobIndex.Stamped entry) {
       this.entry = entry;
@@ -290,12 +301,34 @@ public final class JobWatcher {
       watched.hadEnded = job.get().ended();
       slots.offer(job.get());
       upkeep.attend(entry, job.get(), slots.isStalled(uid), watched.progress);
+      if (slots.isWaiting(uid) && broker.problem().isEmpty()) {
+        noteWaiting(watched, job.get(), longest);
+      }
     } else if (nowMicros - entry.stamp() >= CREATION_MICROS) {
       servers.index().removeUnchanged(entry);
       forget(uid);
     } else if (watched.hasExisted) {
       // Whoever has deleted the Job removes its entry, or else a later full read finds that.
       forget(uid);
+    }
+  }
+
+  /** Keeps those who watch a Job from reporting that it has no worker. */
+  private void noteWaiting(Watched watched, JobSummary job, long nanosBetweenLooks) {
+    if (Math.abs(job.now() - watched.notedAt) < NOTE_INTERVAL_MILLIS) {
+      return;
+    }
+    watched.notedAt = job.now();
+    // The note outlasts two renewals that are late or lost.
+    long lasts =
+        3 * Math.max(NOTE_INTERVAL_MILLIS, TimeUnit.NANOSECONDS.toMillis(nanosBetweenLooks));
+    try (RedisLedger ofJob = servers.ledgers().ledger(job.job(), job.uid())) {
+      var unused =
+          Background.result(
+              PlaceInLine.keep(ofJob.streams(), job.now() + lasts).toCompletableFuture());
+    } catch (GleanerException e) {
+      // A Redis that refuses writes is reported as the Job's standstill.
+      LOG.debug("The place of Job {} in the line is noted later", job.job(), e);
     }
   }
 

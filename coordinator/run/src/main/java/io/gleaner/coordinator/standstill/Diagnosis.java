@@ -77,6 +77,7 @@ public final class Diagnosis {
   private static Optional<Standstill> ofIdleJob(Facts facts, Idle idle, Explanations say) {
     JobSummary job = facts.job();
     List<RegisteredWorker> workers = job.responsiveWorkers();
+    boolean lacksWorker = workers.isEmpty() && !idle.waitsForTurn();
     boolean isSealed = job.total() >= 0;
     boolean isDelayed = job.now() < idle.starts().delayedUntil() + START_MILLIS;
     Optional<RegisteredWorker> failing =
@@ -99,18 +100,21 @@ public final class Diagnosis {
       return Optional.of(say.ledgerFull(facts.probe().server()));
     } else if (failing.isPresent()) {
       return Optional.of(say.workerError(failing.get().info()));
-    } else if (workers.isEmpty() && idle.waitingWorker().isPresent()) {
+    } else if (lacksWorker && idle.waitingWorker().isPresent()) {
       return Optional.of(say.workerCannotJoin(idle.waitingWorker().get()));
     } else if (!isDelayed && areItemsMissing(facts, idle)) {
       return Optional.of(say.itemsMissing(idle.queue()));
-    } else if (workers.isEmpty()) {
+    } else if (lacksWorker) {
       return Optional.of(say.noWorker(idle));
-    } else if (workers.stream().allMatch(it -> it.info().state().equals(WorkerInfo.FULL))) {
+    } else if (!workers.isEmpty()
+        && workers.stream().allMatch(it -> it.info().state().equals(WorkerInfo.FULL))) {
       return Optional.of(say.retriesWaiting());
     } else if (isDelayed) {
       return Optional.empty();
     } else if (idle.queue() instanceof QueueState.Unreachable queue) {
       return Optional.of(say.brokerUnreachable(queue.error()));
+    } else if (idle.waitsForTurn()) {
+      return Optional.empty();
     } else if (!unfit.isEmpty()) {
       return Optional.of(say.noWorkerFits(unfit));
     } else if (job.hasLostHolder()) {

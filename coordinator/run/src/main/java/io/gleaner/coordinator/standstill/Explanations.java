@@ -277,7 +277,7 @@ record Explanations(JobSummary job) {
     }
     if (job.submission().isPresent()) {
       details.append(
-          " It was submitted, so it waits for its turn at a worker whose pattern matches its name. Check that such a worker is running, and has a free slot.");
+          " It was submitted, so it needs a worker whose pattern matches its name. Start one, or read the log of one that is running.");
       return of(Cause.NO_WORKER, "no worker is running for job %s.%s", details);
     }
     details.append(idle.howToGetWorkers());

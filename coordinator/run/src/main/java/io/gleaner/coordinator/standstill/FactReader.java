@@ -13,6 +13,7 @@ import io.gleaner.ledger.ByteStreams;
 import io.gleaner.ledger.JobSummary;
 import io.gleaner.ledger.Ledger;
 import io.gleaner.ledger.PauseReport;
+import io.gleaner.ledger.PlaceInLine;
 import io.gleaner.ledger.ServerState;
 import io.gleaner.ledger.StartReading.Starts;
 import io.gleaner.ledger.WaitingOutputs;
@@ -161,6 +162,7 @@ public record FactReader(
         isDelayed || job.unfinished() == 0 ? new QueueState.NotRead() : queue.get(),
         holdItems && !isDelayed ? ledger.startReading().backlog(job.uid()) : Backlog.EMPTY,
         !job.leader().isEmpty() && streams(it -> BlockedFiller.read(it, job)),
+        lacksWorkers && streams(it -> PlaceInLine.isKept(it, job)),
         lacksWorkers ? streams(it -> WaitingWorker.read(it, job.now())) : Optional.empty(),
         lacksWorkers ? lastToGiveUp() : Optional.empty(),
         lacksWorkers ? howToGetWorkers(job) : "");

@@ -49,6 +49,7 @@ public record Facts(JobSummary job, OptionalLong unchangedMillis, Waits waits, P
    * The facts about a Job in which no item runs.
    *
    * @param fillerBlocked whether the broker blocks the process that fills the Job
+   * @param waitsForTurn whether the Job has no worker only because it is not its turn
    * @param waitingWorker a worker that cannot join, because it cannot connect to the broker
    * @param gaveUp the report of the last worker that exited because of its configuration
    * @param howToGetWorkers sentences, with a leading space, on how the Job gets workers; empty if
@@ -59,6 +60,7 @@ public record Facts(JobSummary job, OptionalLong unchangedMillis, Waits waits, P
       QueueState queue,
       Backlog backlog,
       boolean fillerBlocked,
+      boolean waitsForTurn,
       Optional<WaitingWorker> waitingWorker,
       Optional<WorkerReport> gaveUp,
       String howToGetWorkers) {}

@@ -13,9 +13,11 @@ import io.gleaner.ledger.LedgerReply;
 import io.gleaner.ledger.LedgerRequest;
 import io.gleaner.ledger.LedgerSpec;
 import io.gleaner.ledger.PauseReport;
+import io.gleaner.ledger.PlaceInLine;
 import io.gleaner.ledger.Samples;
 import io.gleaner.ledger.ServerState;
 import io.gleaner.ledger.Specs;
+import io.gleaner.ledger.SubmissionTraffic;
 import io.gleaner.ledger.WaitingWorker;
 import io.gleaner.ledger.WorkerInfo;
 import io.gleaner.ledger.WorkerReport;
@@ -61,6 +63,30 @@ class DiagnosisTest {
         .singleElement()
         .asString()
         .contains("no worker is running", "on box, said: no such command.");
+  }
+
+  @Test
+  void aSubmittedJobLacksNoWorkerForAsLongAsItHasAPlaceInALine() {
+    submit();
+    assertThat(causeNow()).contains(Cause.NO_WORKER);
+
+    var unused = PlaceInLine.keep(servers.server.streams(), servers.server.nowMillis() + 100_000);
+    assertThat(watch(99)).isEmpty();
+    assertThat(causeNow()).isEmpty();
+
+    assertThat(watch(30)).singleElement().asString().contains("no worker is running");
+  }
+
+  @Test
+  void aPlaceInALineHidesNoFaultOfTheQueue() {
+    submit();
+    var unused = PlaceInLine.keep(servers.server.streams(), servers.server.nowMillis() + HOUR);
+    servers.server.advance(60_000);
+
+    queue = new QueueState.Unreachable("The queue does not answer.");
+    assertThat(causeNow()).contains(Cause.BROKER_UNREACHABLE);
+    queue = new QueueState.Deleted("The queue is gone.");
+    assertThat(causeNow()).contains(Cause.ITEMS_MISSING);
   }
 
   @Test
@@ -320,6 +346,13 @@ class DiagnosisTest {
     try (JobSession session = servers.open("fill", spec, false)) {
       servers.filler(session, MemoryServers.input(items)).fill(true);
     }
+  }
+
+  private void submit() {
+    LedgerSpec spec = SubmissionTraffic.specWithLease(15_000);
+    var unused = ledger.send(new LedgerRequest.Submit("uid", spec, "submitter", 1, -1));
+    unused = ledger.send(new LedgerRequest.Filled(0, 3, "digest"));
+    unused = ledger.send(new LedgerRequest.Seal(0, 3));
   }
 
   private void join(String state, int running) {

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.gleaner.api.Gleaner;
 import io.gleaner.api.GleanerClient;
 import io.gleaner.api.Job;
+import io.gleaner.api.RunningWorker;
 import io.gleaner.coordinator.cli.context.CliContext;
 import io.gleaner.coordinator.cli.run.SharedJob;
 import io.gleaner.coordinator.cli.run.SharedJob.Outcome;
@@ -29,12 +30,16 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Semaphore;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The monitor on a real Redis, which is also the queue. The test starts each round itself. */
 @Timeout(120)
@@ -149,6 +154,104 @@ class MonitorIT {
   }
 
   @Test
+  void aJobThatWaitsForItsTurnNeedsNoAttentionUnlikeOneThatNoWorkerMatches() {
+    Semaphore gate = new Semaphore(0);
+    try (GleanerClient client = Gleaner.connect(redis.uri(), redis.uri())) {
+      RunningWorker unused =
+          client
+              .worker("served-*")
+              .concurrency(1)
+              .handler(
+                  (context, item) -> {
+                    gate.acquire();
+                    return item;
+                  })
+              .start();
+      try {
+        client.job("served-first").items(List.of("a")).submit();
+        Awaitility.await().atMost(Duration.ofMinutes(1)).until(gate::hasQueuedThreads);
+        client.job("served-second").items(List.of("a")).submit();
+        client.job("unmatched").items(List.of("a")).submit();
+        monitor.start();
+
+        awaitRounds(
+            () -> {
+              assertThat(row("unmatched").cells()).endsWith("NoWorker");
+              assertThat(row("served-second").cells()).startsWith("Waiting").endsWith("<none>");
+              assertThat(list("").sections())
+                  .extracting(Section::heading)
+                  .containsExactly("Need attention (1)", "Open (2)");
+              assertThat(job.gleaner("status served-second").err()).doesNotContain("no worker");
+            });
+        assertThat(metrics())
+            .contains(
+                "gleaner_job_standstill{cause=\"NoWorker\",job_name=\"served-second\"} 0.0",
+                "gleaner_job_standstill{cause=\"NoWorker\",job_name=\"unmatched\"} 1.0");
+      } finally {
+        gate.release(2);
+      }
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "--refresh -- cat {}",
+        "--update -- cat {}",
+        "--update --discard-results -- cat {}",
+        "--when-newer {} --output {}.copy -- cp {} {output}"
+      })
+  void aRunThatFindsNothingNewMovesTheEnd(String options) throws IOException {
+    Path item = Files.writeString(home.resolve("item"), "text");
+    Path list = Files.writeString(home.resolve("list"), item + "\n");
+    String night = "run --job j -p1 -a %s %s".formatted(list, options);
+    assertSucceeds(night);
+
+    assertMovesTheEnd(night);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"--update, {}", "--update, {#}", "--update --discard-results, {}"})
+  void aFillThatFindsNothingNewMovesTheEnd(String options, String argument) {
+    String night = "fill --job j %s ::: a".formatted(options);
+    assertSucceeds(night);
+    assertThat(job.worker("--", "echo", argument).code()).isZero();
+
+    assertMovesTheEnd(night);
+    assertMovesTheEnd(night);
+  }
+
+  @Test
+  void aRepeatedFillThatLooksForNothingNewLeavesTheEnd() {
+    assertSucceeds("fill --job j ::: a");
+    assertThat(job.worker("--", "echo").code()).isZero();
+    long end = endedAt();
+
+    assertSucceeds("fill --job j ::: a");
+
+    assertThat(endedAt()).isEqualTo(end);
+  }
+
+  @Test
+  void aKeyOfTheWrongTypeIsSkipped() {
+    assertSucceeds("fill --job j ::: a");
+    assertSucceeds("fill --job replaced ::: a");
+    redis.tell("SET gleaner:{x}:job text");
+    monitor.start();
+    assertThat(list("").problem()).isEmpty();
+
+    redis.tell("SET gleaner:{replaced}:job text");
+    awaitRounds(
+        () ->
+            assertThat(list("").sections())
+                .flatExtracting(Section::rows)
+                .extracting(Row::name)
+                .containsExactly("j"));
+    assertThat(said.toString(StandardCharsets.UTF_8)).doesNotContain("is not available");
+    assertThat(job.gleaner("status --servers").out()).contains("0/1");
+  }
+
+  @Test
   void anOutageIsShownAndOutlasted() {
     failAtLastItem();
     redis.kill();
@@ -256,6 +359,24 @@ class MonitorIT {
   private static void assertRefused(Outcome outcome, String words) {
     assertThat(outcome.err()).contains(words).doesNotContain("too-short");
     assertThat(outcome.code()).isEqualTo(2);
+  }
+
+  private void assertSucceeds(String line) {
+    Outcome outcome = job.gleaner(line);
+    assertThat(outcome.code()).as(outcome.err()).isZero();
+  }
+
+  private void assertMovesTheEnd(String night) {
+    long before = endedAt();
+    monitor.refresh();
+    assertSucceeds(night);
+    assertThat(endedAt()).isGreaterThan(before);
+    String sample = "gleaner_job_end_timestamp_seconds{job_name=\"j\"} " + endedAt() / 1_000.0;
+    awaitRounds(() -> assertThat(metrics()).contains(sample));
+  }
+
+  private long endedAt() {
+    return servers.read("j").orElseThrow().endedAt();
   }
 
   private void failAtLastItem() {

@@ -19,6 +19,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Operates the rounds of a Job that drains a real RabbitMQ, as a cron line does. */
 @Timeout(180)
@@ -109,6 +111,27 @@ class RoundsServersIT {
     assertThat(ok(job.gleaner(run.formatted("--dry-run"))).out())
         .contains("worse")
         .doesNotContain("bad");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"--update", "--refresh"})
+  void aRoundWithoutMessagesMovesTheEnd(String mode) {
+    queue.publish("a");
+    String run = line("run") + " -p1 %s -- echo {}".formatted(mode);
+    ok(job.gleaner(run));
+
+    for (int round = 0; round < 2; round++) {
+      long before = endedAt();
+      ok(job.gleaner(run));
+      assertThat(endedAt()).isGreaterThan(before);
+    }
+  }
+
+  private long endedAt() {
+    String reply =
+        redis.tell(
+            "EVAL \"return tonumber(redis.call('HGET', KEYS[1], 'endedAt'))\" 1 gleaner:{j}:job");
+    return Long.parseLong(reply.substring(1).strip());
   }
 
   @Test

@@ -65,7 +65,7 @@ class SubmittedJobIT {
   @Test
   void anOrdinaryWorkerRunsItAndARetryWorksAfterItsQueuesAreGone() {
     Job job = client.job("j").items(List.of("a", "b")).maxAttempts(1).submit();
-    assertThat(gleaner("status j").err()).contains("waits for its turn");
+    assertThat(gleaner("status j").err()).contains("a worker whose pattern matches");
     assertThat(gleaner("status --servers").out()).contains("Waiting");
     assertThat(gleaner("suspend j").err() + gleaner("resume j").err()).doesNotContain("--stay");
     assertThat(SharedJob.on(redis, home).worker("--", "test", "{}", "=", "a").code()).isEqualTo(3);

@@ -1,0 +1,47 @@
+package io.gleaner.worker.hosted;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.gleaner.ledger.LedgerRequest;
+import io.gleaner.ledger.MemoryLedger;
+import io.gleaner.ledger.MemoryLedgerServer;
+import io.gleaner.ledger.Samples;
+import io.gleaner.ledger.Specs;
+import org.junit.jupiter.api.Test;
+
+class DemandTest {
+  private final MemoryLedger ledger = new MemoryLedgerServer().connect();
+  private final Demand demand = new Demand();
+
+  @Test
+  void aTurnThatFailsCountsUntilAnItemRuns() {
+    demand.fail(0);
+    demand.observe(0, 1, 2 * Demand.WINDOW_MILLIS);
+    assertThat(demand.hasFailed()).isTrue();
+
+    demand.observe(1, 1, 3 * Demand.WINDOW_MILLIS);
+    assertThat(demand.hasFailed()).isFalse();
+  }
+
+  @Test
+  void aTurnThatOnlyFindsNothingToRunHasNotFailed() {
+    assertThat(demand.observe(0, 1, Demand.WINDOW_MILLIS)).as("begins to rest").isTrue();
+    assertThat(demand.hasFailed()).isFalse();
+  }
+
+  @Test
+  void theErrorOfTheTurnsOwnWorkerCountsAlsoAfterItHasLeft() {
+    send(new LedgerRequest.Open("uid", Specs.of("p")));
+    send(new LedgerRequest.Register(Samples.worker("a").withError("The queue does not answer.")));
+    demand.update(ledger.summary().orElseThrow(), "b");
+    assertThat(demand.hasFailed()).isFalse();
+
+    demand.update(ledger.summary().orElseThrow(), "a");
+    demand.update(ledger.summary().orElseThrow(), "");
+    assertThat(demand.hasFailed()).isTrue();
+  }
+
+  private void send(LedgerRequest request) {
+    var unused = ledger.send(request).toCompletableFuture().join();
+  }
+}
