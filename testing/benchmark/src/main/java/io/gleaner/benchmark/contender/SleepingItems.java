@@ -23,9 +23,6 @@ import java.util.stream.Stream;
 final class SleepingItems {
   private static final int ITEMS = 100_000;
 
-  /** The chunk sizes that another version is also tried with, besides its default of 512. */
-  private static final List<Integer> CHUNK_SIZES = List.of(0, 8, 32, 128);
-
   private final Site site;
 
   /** One row of the measure. Each of the workers has this many slots. */
@@ -50,30 +47,13 @@ final class SleepingItems {
 
   private Workload workload(Shape shape) {
     List<Contender> peers = new ArrayList<>();
-    for (Checkout other : site.checkouts().stream().skip(1).toList()) {
-      for (int size : CHUNK_SIZES) {
-        peers.add(
-            new Contender(
-                "%s, `--chunk %s`".formatted(other.name(), size),
-                site.missingServers(),
-                () -> gleaner(other, shape, "--chunk " + size),
-                /* once= */ true));
-      }
-    }
     if (shape.millis > 0) {
-      peers.add(
-          new Contender(
-              "the sleeping alone", Optional.empty(), () -> sleep(shape), /* once= */ true));
+      peers.add(new Contender("the sleeping alone", Optional.empty(), () -> sleep(shape)));
     }
     String bullmq = "node '%s/sleeps.mjs'".formatted(site.built("bullmq"));
     peers.add(new Contender("BullMQ", missing("bullmq"), () -> peer(bullmq, shape)));
     String scheduler = "java -cp '%1$s:%1$s/*' Sleeps".formatted(site.built("db-scheduler"));
-    peers.add(
-        new Contender(
-            "db-scheduler",
-            missing("db-scheduler"),
-            () -> peer(scheduler, shape),
-            /* once= */ true));
+    peers.add(new Contender("db-scheduler", missing("db-scheduler"), () -> peer(scheduler, shape)));
     return Workload.of(
         shape.items,
         "items of %s ms, %s of %s slots"
@@ -81,7 +61,7 @@ final class SleepingItems {
                 shape.millis,
                 shape.workers == 1 ? "1 worker" : shape.workers + " workers",
                 shape.slots),
-        site.gleaners(site.missingServers(), each -> gleaner(each, shape, "")),
+        site.gleaners(site.missingServers(), each -> gleaner(each, shape)),
         peers.toArray(Contender[]::new));
   }
 
@@ -91,7 +71,7 @@ final class SleepingItems {
         : Optional.of(peer + " has not been fetched");
   }
 
-  private Timing gleaner(Checkout checkout, Shape shape, String options) throws Exception {
+  private Timing gleaner(Checkout checkout, Shape shape) throws Exception {
     Path list = site.folder().resolve("sleeps");
     Files.write(list, Collections.nCopies(shape.items, String.valueOf(shape.millis)));
     String worker =
@@ -106,7 +86,7 @@ final class SleepingItems {
                 for (int i = 0; i < shape.workers; i++) {
                   programs.gleaner("worker", worker);
                 }
-                return programs.gleaner("fill", "-a sleeps --follow " + options);
+                return programs.gleaner("fill", "-a sleeps --follow");
               });
       if (redis.done(JOB) != shape.items) {
         throw new IllegalStateException("only " + redis.done(JOB) + " items are done");

@@ -115,7 +115,7 @@ BullMQ uses the same Redis, adds its jobs in bulk and removes the completed ones
 db-scheduler uses a PostgreSQL that syncs every commit, inserts in batches and polls with lock-and-fetch. \
 Gleaner commits the finished items of a [chunk](scaling.md#short-items) in parts, twice a second, whereas the peers record each item, so a crash repeats more of Gleaner's work. \
 The producer and the workers start together, and are timed until the producer has seen the end. That includes the start of Gleaner's JVMs, which the sleeping alone lacks. \
-The last columns give the CPU time of the servers for one item. Figures without a range are from one run."""),
+The last columns give the CPU time of the servers for one item."""),
   BACKFILL(
       "A backfill on PostgreSQL",
 """
