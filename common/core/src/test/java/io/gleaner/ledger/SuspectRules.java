@@ -68,6 +68,28 @@ abstract class SuspectRules extends RefundRules {
   }
 
   @Test
+  void inOneSlotOnlyABatchAndARestartLeaveALossUncounted() {
+    Ledger ledger = withAttempts(3);
+    Claim inBatch = new Claim(7, 0, null, true);
+    assertThat(loseInOneSlot(ledger, inBatch)).isEqualTo(1);
+    assertThat(claimed(ledger, "b", inBatch)).isEqualTo(new ClaimOutcome.Suspect());
+    assertThat(loseInOneSlot(ledger, claim(7))).isEqualTo(1);
+
+    // Redis ends right after this grant, so the item starts and kills its worker in the outage.
+    register(ledger, "b", 1);
+    assertThat(((Granted) claimed(ledger, "b", claim(7))).attempt()).isEqualTo(2);
+    pretendRestart();
+    ask(ledger, new LedgerRequest.Recover(false));
+    ask(ledger, new LedgerRequest.Revoke(0, "b"));
+    assertThat(claimed(ledger, "c", claim(7))).isInstanceOf(ClaimOutcome.TooSoon.class);
+    pass(LEASE + 1);
+
+    assertThat(loseInOneSlot(ledger, claim(7))).isEqualTo(2);
+    assertThat(loseInOneSlot(ledger, claim(7))).isEqualTo(3);
+    assertThat(claimed(ledger, "c", claim(7))).isEqualTo(new BodyWanted());
+  }
+
+  @Test
   void onlyTheSecondDeathOfAWholeRunIsolatesAnItemAndTheThirdEndsIt() {
     Ledger ledger = withAttempts(1);
     for (String worker : List.of("a", "b")) {
@@ -100,6 +122,14 @@ abstract class SuspectRules extends RefundRules {
     claimed(ledger, "a", new Claim(7, 0, Bytes.EMPTY, false));
     assertThat(reading(ledger).deadLetters(0, 1).get(0).letter().error())
         .isEqualTo(Workers.STOPPED);
+  }
+
+  /** Grants a claim to a worker with one slot, which then dies. Returns the attempt's number. */
+  private static int loseInOneSlot(Ledger ledger, Claim claim) {
+    register(ledger, "a", 1);
+    int attempt = ((Granted) claimed(ledger, "a", claim)).attempt();
+    ask(ledger, new LedgerRequest.Revoke(0, "a"));
+    return attempt;
   }
 
   private Ledger withAttempts(int attempts) {

@@ -16,8 +16,8 @@ import java.util.stream.IntStream;
  * <p>A later start never has a lower attempt number than an earlier one, unless the item was
  * retried as a dead letter. The number may repeat in three cases. The earlier start saved a
  * checkpoint. Or the earlier start killed its worker while the item was part of a batch, which is
- * forgiven once per item, or just before a restart of Redis, which refunds the attempt. Or the
- * earlier start was released or lost with a batch, which requires a fault at about that time.
+ * forgiven once per item, or was granted before a restart of Redis, which refunds the attempt. Or
+ * the earlier start was released or lost with a batch, which requires a fault at about that time.
  *
  * <p>A backup attempt has its own number. If both an attempt and its backup were released, the next
  * number may therefore be lower by one.
@@ -56,7 +56,7 @@ final class AttemptsCount implements Invariant {
                 .formatted(index, start.attempt(), before.attempt()));
       } else if (start.attempt() == before.attempt() && before.token() != start.token()) {
         if (wrote(evidence, before, EventKind.SUICIDE)) {
-          uncounted += redisRestartedBetween(evidence, before, start) ? 0 : 1;
+          uncounted += restartMayHaveRefunded(evidence, before, start) ? 0 : 1;
         } else if (!faultNear(evidence, before, start)
             && !wrote(evidence, before, EventKind.SAVED)) {
           found.add(
@@ -72,10 +72,16 @@ final class AttemptsCount implements Invariant {
     }
   }
 
-  private static boolean redisRestartedBetween(
+  /**
+   * Returns true if Redis was restarted between the grant of the first start and the second start.
+   * A handler writes its start some time after the grant, and so perhaps after the fault. Nothing
+   * is granted for one lease after a restart, so a start in that time was granted before it.
+   */
+  private static boolean restartMayHaveRefunded(
       Evidence evidence, JournalEvent first, JournalEvent second) {
     return evidence.of(EventKind.FAULT).stream()
-        .filter(fault -> fault.line() > first.line() && fault.line() < second.line())
+        .filter(fault -> first.millis() < fault.millis() + evidence.leaseMillis())
+        .filter(fault -> fault.line() < second.line())
         .anyMatch(fault -> fault.detail().matches("(kill_-9|clean_restart)_of_Redis"));
   }
 

@@ -38,6 +38,17 @@ class AttemptsCountTest {
   }
 
   @Test
+  void an_attempt_that_was_granted_before_a_restart_is_refunded_even_if_it_starts_later() {
+    assertThat(seen(killingAgainAfterARestart(0))).isEmpty();
+  }
+
+  @Test
+  void an_attempt_that_starts_a_lease_after_a_restart_is_not_refunded() {
+    assertThat(seen(killingAgainAfterARestart(Plot.LEASE)))
+        .containsExactly("item 0 killed its worker 2 times without its attempt being counted");
+  }
+
+  @Test
   void an_attempt_is_repeated_where_its_batch_was_lost_with_a_neighbour() {
     Plot plot = new Plot().start("a", 1, 1, 9);
     plot.event(EventKind.SUICIDE, "a", 0, 1, 10, "-").start("b", 1, 1, 20);
@@ -73,6 +84,21 @@ class AttemptsCountTest {
     return killing(new Plot(), 1, 1)
         .event(EventKind.FAULT, "-", 0, 0, 0, fault)
         .start("b", 0, 1, 20);
+  }
+
+  /**
+   * Returns a lost batch, a counted attempt and a restart of Redis. The second attempt starts so
+   * much later, kills its worker, and is repeated.
+   */
+  private static Plot killingAgainAfterARestart(long millis) {
+    return killing(new Plot(), 1, 1)
+        .event(EventKind.FAULT, "-", 0, 0, 0, "kill_-9_of_Redis")
+        .after(millis)
+        .start("b", 0, 2, 20)
+        .event(EventKind.SUICIDE, "b", 0, 2, 20, "-")
+        .healed(0, "-")
+        .after(Plot.LEASE)
+        .start("c", 0, 2, 30);
   }
 
   /** Adds starts with these attempt numbers, in each of which item 0 kills its worker. */
