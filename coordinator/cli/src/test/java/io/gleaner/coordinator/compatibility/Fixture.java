@@ -3,12 +3,14 @@ package io.gleaner.coordinator.compatibility;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.gleaner.coordinator.cli.GleanerMain;
 import io.gleaner.coordinator.cli.context.CliContext;
 import io.gleaner.item.Bytes;
 import io.gleaner.item.Fingerprint;
 import io.gleaner.jvm.TestJvm;
+import io.gleaner.ledger.redis.InstalledRedis;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.File;
@@ -41,6 +43,12 @@ final class Fixture implements AutoCloseable {
   // Both are replaced by texts of the same length, which keeps Redis' files and all offsets valid.
   private static final String RECORDED_ROOT = "/tmp/gleaner-fixture";
   private static final String RECORDED_SUFFIX = "fixture0";
+
+  /** An upgrade does not restart a configured Redis, so the Jobs must not take it for restarted. */
+  private static final String KEEP_RUN_ID =
+      "EVAL \"local id = redis.call('INFO', 'server'):match('run_id:(%x+)') for _, key in"
+          + " ipairs(redis.call('KEYS', 'gleaner:*:job')) do redis.call('HSET', key, 'runId', id)"
+          + " end return 1\" 0";
 
   private static final String NOTE_TITLE = "gleaner-note ";
 
@@ -128,6 +136,19 @@ final class Fixture implements AutoCloseable {
 
   private String relocated(String text) {
     return text.replace(RECORDED_ROOT, root.toString()).replace(RECORDED_SUFFIX, suffix);
+  }
+
+  /** Starts the configured Redis of the recording. The caller closes it. */
+  InstalledRedis startRedis() {
+    InstalledRedis redis = InstalledRedis.start("--dir", root.resolve("ledger").toString());
+    try {
+      await().until(() -> redis.tell("PING").equals("+PONG"));
+      assertThat(redis.tell(KEEP_RUN_ID)).isEqualTo(":1");
+      return redis;
+    } catch (RuntimeException | AssertionError e) {
+      redis.close();
+      throw e;
+    }
   }
 
   /** Returns the name that a recorded Job, such as {@code failed}, has in this copy. */

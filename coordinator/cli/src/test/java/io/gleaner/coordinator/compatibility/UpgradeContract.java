@@ -1,10 +1,18 @@
 package io.gleaner.coordinator.compatibility;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.tuple;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import io.gleaner.api.Gleaner;
+import io.gleaner.api.GleanerClient;
+import io.gleaner.api.Job;
+import io.gleaner.api.JobSummary;
+import io.gleaner.api.Result;
+import io.gleaner.api.RunningWorker;
+import io.gleaner.item.Bytes;
 import java.io.IOException;
 import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
@@ -13,6 +21,9 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -38,6 +49,9 @@ abstract class UpgradeContract {
 
   /** Unpacks a recording, with the queues of the named Jobs; it is closed after the test. */
   abstract Fixture open(String release, String... scenarios) throws Exception;
+
+  /** Works like {@link #open} for the submitted Jobs, and names their servers in its variables. */
+  abstract Fixture openSubmitted(String release) throws Exception;
 
   @EachRelease
   @Tag("queue-independent")
@@ -269,6 +283,89 @@ abstract class UpgradeContract {
     assertThat(run.out().lines().toList()).isEqualTo(results("b bad a"));
     assertThat(run.err()).doesNotContain("changed", "damaged");
     assertThat(stored.started("refreshed")).containsExactly("a", "b", "c", "bad", "bad");
+  }
+
+  @ParameterizedTest(name = "stored by {0}")
+  @MethodSource("releasesWithSubmittedJobs")
+  void aWorkerFindsAnUnfinishedSubmittedJobAndRunsTheRest(String release) throws Exception {
+    Fixture stored = openSubmitted(release);
+    String name = stored.job("submitted-open");
+    List<String> ran = new CopyOnWriteArrayList<>(stored.started("submitted-open"));
+    BlockingQueue<JobSummary> ends = new LinkedBlockingQueue<>();
+
+    try (GleanerClient client = Gleaner.connect(stored.env)) {
+      assertThat(client.jobs("submitted-*"))
+          .extracting(JobSummary::name, JobSummary::state, JobSummary::succeeded)
+          .containsExactly(
+              tuple(stored.job("submitted-failed"), JobSummary.State.FAILED, 2L),
+              tuple(name, JobSummary.State.ACTIVE, 3L));
+
+      try (RunningWorker worker = workOnSubmittedJobs(client, ran, ends)) {
+        assertThat(ends.take())
+            .extracting(JobSummary::name, JobSummary::state, JobSummary::succeeded)
+            .containsExactly(name, JobSummary.State.COMPLETE, 6L);
+      }
+      Job again = client.job(name).items(List.of("other")).submit();
+      assertThat(again.created()).isFalse();
+      assertThat(ran).containsExactlyInAnyOrder("a", "b", "c", "d", "e", "f");
+
+      again.delete();
+      assertThat(client.jobs(name)).isEmpty();
+    }
+  }
+
+  @ParameterizedTest(name = "stored by {0}")
+  @MethodSource("releasesWithSubmittedJobs")
+  void aFailedSubmittedJobShowsItsFailuresAndRetriesOnlyThem(String release) throws Exception {
+    Fixture stored = openSubmitted(release);
+    List<String> ran = new CopyOnWriteArrayList<>();
+    BlockingQueue<JobSummary> ends = new LinkedBlockingQueue<>();
+
+    try (GleanerClient client = Gleaner.connect(stored.env)) {
+      // The worker is to find only the failed Job.
+      client.find(stored.job("submitted-open")).orElseThrow().delete();
+      Job job = client.find(stored.job("submitted-failed")).orElseThrow();
+      assertThat(job.summary().endedAt()).isPresent();
+      try (Stream<Result> failures = job.failures()) {
+        assertThat(failures)
+            .singleElement()
+            .satisfies(
+                failure -> {
+                  assertThat(failure.item()).isEqualTo("bad");
+                  assertThat(failure.attempt()).isEqualTo(2);
+                  assertThat(failure.errorOutput()).contains("cannot do bad", "at SubmitJobs");
+                });
+      }
+
+      try (RunningWorker worker = workOnSubmittedJobs(client, ran, ends)) {
+        job.retry();
+        assertThat(ends.take())
+            .extracting(JobSummary::state, JobSummary::succeeded, JobSummary::failed)
+            .containsExactly(JobSummary.State.COMPLETE, 3L, 0L);
+      }
+      assertThat(ran).containsExactly("bad");
+      job.delete();
+    }
+  }
+
+  /** Starts a worker for all submitted Jobs, which notes their items and their ends. */
+  private static RunningWorker workOnSubmittedJobs(
+      GleanerClient client, List<String> ran, BlockingQueue<JobSummary> ends) {
+    return client
+        .worker("submitted-*")
+        .handler(
+            (context, item) -> {
+              ran.add(item.text());
+              return Bytes.EMPTY;
+            })
+        .onEnd(ends::add)
+        .start();
+  }
+
+  static List<String> releasesWithSubmittedJobs() throws IOException {
+    return Fixture.releases().stream()
+        .filter(name -> name.contains(".") && !name.matches("0\\.[3-6]\\.0"))
+        .toList();
   }
 
   static List<String> recordingsWithARefresh() throws IOException {

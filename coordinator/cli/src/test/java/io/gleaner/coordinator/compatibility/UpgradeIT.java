@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gleaner.config.StateFolder;
 import io.gleaner.coordinator.embedded.EmbeddedServers;
+import io.gleaner.ledger.redis.InstalledRedis;
 import io.gleaner.ledger.redis.RedisKeyspace;
 import io.gleaner.notation.JobName;
 import java.io.IOException;
@@ -19,6 +20,7 @@ import org.junit.jupiter.api.Test;
 /** Upgrades on the embedded servers. */
 class UpgradeIT extends UpgradeContract {
   private @Nullable Fixture fixture;
+  private @Nullable InstalledRedis redis;
 
   @Override
   Fixture open(String release, String... scenarios) throws IOException {
@@ -26,8 +28,21 @@ class UpgradeIT extends UpgradeContract {
     return fixture;
   }
 
+  /** Submitted Jobs need configured servers, so one Redis has their ledgers and their queues. */
+  @Override
+  Fixture openSubmitted(String release) throws IOException {
+    Fixture stored = open(release);
+    redis = stored.startRedis();
+    stored.env.put("GLEANER_BROKER", redis.uri().toString());
+    stored.env.put("GLEANER_LEDGER", redis.uri().toString());
+    return stored;
+  }
+
   @AfterEach
   void removeTheCopy() throws IOException {
+    if (redis != null) {
+      redis.close();
+    }
     if (fixture != null) {
       fixture.close();
     }

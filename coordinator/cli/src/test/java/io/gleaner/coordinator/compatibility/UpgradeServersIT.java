@@ -1,7 +1,6 @@
 package io.gleaner.coordinator.compatibility;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import io.gleaner.coordinator.service.redis.RedisStore;
 import io.gleaner.endpoint.ServerUri;
@@ -10,6 +9,7 @@ import io.gleaner.ledger.redis.RedisKeyspace;
 import io.gleaner.queue.amqp.StoredQueue;
 import io.gleaner.queue.amqp.UserQueue;
 import io.gleaner.servers.Promised;
+import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -21,6 +21,7 @@ import java.util.Objects;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -36,22 +37,13 @@ class UpgradeServersIT extends UpgradeContract {
           + " +hgetall +hkeys +hvals +hlen +hdel +hexists +hincrby +lindex +llen +lpop +lrange"
           + " +ltrim +rpush +zadd +zrem +zrangebylex +zremrangebylex";
 
-  /** An upgrade does not restart a configured Redis, so the Jobs must not take it for restarted. */
-  private static final String KEEP_RUN_ID =
-      "EVAL \"local id = redis.call('INFO', 'server'):match('run_id:(%x+)') for _, key in"
-          + " ipairs(redis.call('KEYS', 'gleaner:*:job')) do redis.call('HSET', key, 'runId', id)"
-          + " end return 1\" 0";
-
   private final Deque<AutoCloseable> opened = new ArrayDeque<>();
 
   @Override
   Fixture open(String release, String... scenarios) throws Exception {
     URI broker = broker();
     Fixture fixture = closing(new Fixture(release, "servers"));
-    InstalledRedis redis =
-        closing(InstalledRedis.start("--dir", fixture.root.resolve("ledger").toString()));
-    await().until(() -> redis.tell("PING").equals("+PONG"));
-    assertThat(redis.tell(KEEP_RUN_ID)).isEqualTo(":1");
+    InstalledRedis redis = closing(fixture.startRedis());
     String user = "ACL SETUSER gleaner on >secret resetkeys ~gleaner:* resetchannels &gleaner:* ";
     assertThat(redis.tell(user + "-@all " + RELEASED_COMMANDS)).isEqualTo("+OK");
     if (!redis.tell("ACL SETUSER gleaner +client|setinfo +waitaof").equals("+OK")) {
@@ -64,13 +56,31 @@ class UpgradeServersIT extends UpgradeContract {
         // Release feed6a64 documents these commands for Jobs whose items have their own sizes.
         assertThat(redis.tell("ACL SETUSER gleaner +zcard +zlexcount +zrangebyscore"))
             .isEqualTo("+OK");
+      } else if (scenario.startsWith("submitted")) {
+        // Release 0.7.0 documents this command for submitted Jobs.
+        assertThat(redis.tell("ACL SETUSER gleaner +zrangebyscore")).isEqualTo("+OK");
       }
-      String job = fixture.job(scenario);
-      Path messages = fixture.root.resolve("queues").resolve(job);
+      Path messages = messagesOf(fixture, scenario);
+      String job = String.valueOf(messages.getFileName());
       opened.push(() -> StoredQueue.delete(broker, job));
       StoredQueue.restore(broker, job, Files.readAllLines(messages));
     }
     return fixture;
+  }
+
+  @Override
+  Fixture openSubmitted(String release) throws Exception {
+    return open(release, "submitted-open");
+  }
+
+  /** Returns the file of a Job's queue. For a submitted Job, its name ends in the queue's id. */
+  private static Path messagesOf(Fixture fixture, String scenario) throws IOException {
+    try (Stream<Path> files = Files.list(fixture.root.resolve("queues"))) {
+      return files
+          .filter(file -> String.valueOf(file.getFileName()).startsWith(fixture.job(scenario)))
+          .findAny()
+          .orElseThrow();
+    }
   }
 
   @AfterEach
@@ -107,7 +117,7 @@ class UpgradeServersIT extends UpgradeContract {
   }
 
   @ParameterizedTest(name = "stored by {0}")
-  @ValueSource(strings = "0.6.0")
+  @ValueSource(strings = {"0.6.0", "0.7.0"})
   void aJobWithAMessageLogFinishesAndTakesAnotherRound(String release) throws Exception {
     Fixture stored = open(release, "taken");
     UserQueue source = closing(UserQueue.declare(broker().toString(), false, Map.of()));
