@@ -77,6 +77,21 @@ use_java_25() {
   export GLEANER_TEST_JAVA_25=${GLEANER_TEST_JAVA_25:-${release%/release}}
 }
 
+# Builds the previous release, whose workers some tests use. Without its commit, as in a shallow clone, they do without it.
+use_previous_release() {
+  local commit=fd6f6a95 sources
+  local folder=$PWD/.gleaner/previous-$commit
+  [[ -z ${GLEANER_TEST_OLD_PROGRAM:-} ]] && git cat-file -e "$commit" 2>/dev/null || return 0
+  if [[ ! -d $folder ]]; then
+    sources=$(mktemp -d)
+    on_stop rm -rf "$sources"
+    git archive "$commit" | tar -x -C "$sources"
+    (cd "$sources" && maven -q package -DskipTests -Dspotless.check.skip -pl packaging/distribution -am)
+    mv "$sources/packaging/distribution/target/gleaner" "$folder"
+  fi
+  export GLEANER_TEST_OLD_PROGRAM=$folder/bin/gleaner
+}
+
 # The bucket example needs rclone. Without micromamba, its test is skipped.
 use_rclone() {
   local folder=$PWD/.gleaner/rclone

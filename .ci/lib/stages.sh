@@ -50,6 +50,7 @@ stage_servers() {
 stage_faults() {
   .ci/install haproxy postgresql
   require haproxy,postgres,namespaces
+  [[ -z $soak ]] || use_previous_release
   start_servers
   check junit_named '*FaultIT' ''
   use_python
@@ -88,6 +89,7 @@ stage_runs() {
   command -v prometheus >/dev/null || .ci/install prometheus
   require browser,prometheus
   use_java_25
+  [[ -z $soak ]] || use_previous_release
   check testing/smoke "$GLEANER_PROGRAM"
   start_servers
   check junit_named '*E2E' ''
