@@ -23,6 +23,9 @@ import java.util.stream.Stream;
 final class SleepingItems {
   private static final int ITEMS = 100_000;
 
+  /** The row with items of this length also shows what an item with its own lease costs. */
+  private static final int MILLIS_WITHOUT_CHUNKS = 2;
+
   private final Site site;
 
   /** One row of the measure. Each of the workers has this many slots. */
@@ -47,6 +50,14 @@ final class SleepingItems {
 
   private Workload workload(Shape shape) {
     List<Contender> peers = new ArrayList<>();
+    if (shape.millis == MILLIS_WITHOUT_CHUNKS) {
+      Checkout own = site.checkouts().get(0);
+      peers.add(
+          new Contender(
+              "Gleaner with `--chunk 0`",
+              site.missingServers(),
+              () -> gleaner(own, shape, " --chunk 0")));
+    }
     if (shape.millis > 0) {
       peers.add(new Contender("the sleeping alone", Optional.empty(), () -> sleep(shape)));
     }
@@ -61,7 +72,7 @@ final class SleepingItems {
                 shape.millis,
                 shape.workers == 1 ? "1 worker" : shape.workers + " workers",
                 shape.slots),
-        site.gleaners(site.missingServers(), each -> gleaner(each, shape)),
+        site.gleaners(site.missingServers(), each -> gleaner(each, shape, "")),
         peers.toArray(Contender[]::new));
   }
 
@@ -71,7 +82,7 @@ final class SleepingItems {
         : Optional.of(peer + " has not been fetched");
   }
 
-  private Timing gleaner(Checkout checkout, Shape shape) throws Exception {
+  private Timing gleaner(Checkout checkout, Shape shape, String options) throws Exception {
     Path list = site.folder().resolve("sleeps");
     Files.write(list, Collections.nCopies(shape.items, String.valueOf(shape.millis)));
     String worker =
@@ -86,7 +97,7 @@ final class SleepingItems {
                 for (int i = 0; i < shape.workers; i++) {
                   programs.gleaner("worker", worker);
                 }
-                return programs.gleaner("fill", "-a sleeps --follow");
+                return programs.gleaner("fill", "-a sleeps --follow" + options);
               });
       if (redis.done(JOB) != shape.items) {
         throw new IllegalStateException("only " + redis.done(JOB) + " items are done");
