@@ -67,9 +67,13 @@ gleaner_prepare_coordinator() {
 gleaner_coordinate() {
   mkdir -p "$1/.state" && cd "$1" && rm -f .state/exit-code || exit 1
   shift
+  # A signal that arrives before the process id is known is passed on afterwards.
+  gleaner_early_signal=
+  trap 'gleaner_early_signal=yes' TERM
   XDG_STATE_HOME=$PWD/.state gleaner "$@" &
   gleaner_process=$!
   trap 'gleaner_signalled=yes; kill -TERM "$gleaner_process"' TERM
+  [ -z "$gleaner_early_signal" ] || kill -TERM "$gleaner_process"
   gleaner_signalled=yes
   while [ -n "$gleaner_signalled" ]; do
     gleaner_signalled=
