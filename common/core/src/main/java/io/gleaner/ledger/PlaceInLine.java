@@ -1,6 +1,5 @@
 package io.gleaner.ledger;
 
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
@@ -18,12 +17,10 @@ public final class PlaceInLine {
     return streams.writeNote(STREAM, Long.toString(until));
   }
 
-  /** Returns whether the Job has a place in the line of some worker. */
+  /** Returns whether a submitted Job has a place in the line of some worker. */
   public static CompletionStage<Boolean> isKept(ByteStreams streams, JobSummary job) {
-    return job.submission().isEmpty()
-        ? CompletableFuture.completedFuture(false)
-        : streams
-            .readNote(STREAM)
-            .thenApply(until -> !until.isEmpty() && job.now() < Long.parseLong(until));
+    return streams
+        .readNote(STREAM)
+        .thenApply(until -> !until.isEmpty() && job.now() < Long.parseLong(until));
   }
 }

@@ -162,7 +162,7 @@ public record FactReader(
         isDelayed || job.unfinished() == 0 ? new QueueState.NotRead() : queue.get(),
         holdItems && !isDelayed ? ledger.startReading().backlog(job.uid()) : Backlog.EMPTY,
         !job.leader().isEmpty() && streams(it -> BlockedFiller.read(it, job)),
-        lacksWorkers && streams(it -> PlaceInLine.isKept(it, job)),
+        lacksWorkers && job.submission().isPresent() && streams(it -> PlaceInLine.isKept(it, job)),
         lacksWorkers ? streams(it -> WaitingWorker.read(it, job.now())) : Optional.empty(),
         lacksWorkers ? lastToGiveUp() : Optional.empty(),
         lacksWorkers ? howToGetWorkers(job) : "");
