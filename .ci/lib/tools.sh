@@ -47,12 +47,12 @@ build_program() {
 }
 
 # Runs JUnit on the finished build. Maven would skip the modules that depend on one with a failed test, so it is told to
-# ignore failures, and its output decides. It is also a failure if no test ran. --release needs a line for each class.
+# ignore failures, and its output decides. It is also a failure if no test ran.
 junit() {
   local output=$logs/$stage-maven.log
   rm -rf {*,*/*}/target/failsafe-reports/"$stage"
   maven verify -Pprebuilt -Dmaven.test.failure.ignore -Dgleaner.stage="$stage" -Dgleaner.test.path="$PATH" \
-    -Dgleaner.prebuilt="$GLEANER_PROGRAM" ${alone:+-Dgleaner.test.quiet=false} "$@" | tee "$output" &&
+    -Dgleaner.prebuilt="$GLEANER_PROGRAM" "$@" | tee "$output" &&
     ! grep -aq '^\[ERROR\]' "$output" &&
     grep -aq 'Tests run: [1-9]' "$output"
 }
