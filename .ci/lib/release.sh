@@ -69,12 +69,16 @@ classes_in() {
 # try_stage NAME OPTION... runs a stage once. The try is recorded first, so that an interrupted one counts too.
 try_stage() {
   local stage=$1 log=$release_logs/$1.log start=$SECONDS
+  # This has only Maven's standard output. In the whole log, a test's error output can follow a class's name on the same line.
+  local junit_log=.gleaner/ci/$1-maven.log
+  mkdir -p .gleaner/ci
+  : >"$junit_log"
   result=stopped seconds=0 skipped=0 tries=$((tries + 1))
   write_verdict "$stage"
   result=passed
   GLEANER_TEST_ALONE=yes .ci/run --soak "${@:2}" "$stage" 2>&1 | tee "$log" || result=FAILED
   require_unchanged
-  seconds=$((SECONDS - start)) skipped=$(count_skipped "$log") classes=$(classes_in "$log")
+  seconds=$((SECONDS - start)) skipped=$(count_skipped "$log") classes=$(classes_in "$junit_log")
   write_verdict "$stage"
   [[ $result == passed ]] || cp "$log" "$release_logs/$stage-try-$tries.log"
   # Without a build, no other stage can pass.

@@ -25,17 +25,18 @@ class ReleaseRunTest {
       other_stages=(faults)
       stages_that_read_text=(lint unit)
       note() { echo "$1" >>.gleaner/ran; }
+      report() { echo "$1" | tee -a "$logs/$stage-maven.log"; }
       build_program() { note build; mkdir -p "${GLEANER_PROGRAM%/*}"; cp .ci/run "$GLEANER_PROGRAM"; }
       stage_lint() { build_program; }
       stage_unit() {
         note "unit soak=$soak"
-        echo '[INFO] Tests run: 3, Failures: 0, Errors: 0, Skipped: 2, Time elapsed: 1 s -- in a.OneTest'
-        echo '[INFO] Tests run: 1, Failures: 0, Errors: 0, Skipped: 1, Time elapsed: 1 s -- in a.OtherIT'
-        echo '[INFO] Tests run: 4, Failures: 0, Errors: 0, Skipped: 3'
+        report '[INFO] Tests run: 3, Failures: 0, Errors: 0, Skipped: 2, Time elapsed: 1 s -- in a.OneTest'
+        report '[INFO] Tests run: 1, Failures: 0, Errors: 0, Skipped: 1, Time elapsed: 1 s -- in a.OtherIT'
+        report '[INFO] Tests run: 4, Failures: 0, Errors: 0, Skipped: 3'
       }
       stage_faults() {
         note faults
-        echo '[INFO] Tests run: 1, Failures: 0, Errors: 0, Skipped: 0, Time elapsed: 1 s -- in a.CrashFaultIT'
+        report '[INFO] Tests run: 1, Failures: 0, Errors: 0, Skipped: 0, Time elapsed: 1 s -- in a.CrashFaultIT'
         check test ! -e .gleaner/broken
       }
       """;
