@@ -1,7 +1,10 @@
 package io.gleaner.worker.cli;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.rabbitmq.client.Connection;
+import com.rabbitmq.client.ConnectionFactory;
 import io.gleaner.ledger.JobSummary;
 import io.gleaner.ledger.redis.InstalledRedis;
 import io.gleaner.servers.RabbitContainer;
@@ -11,7 +14,9 @@ import java.io.StringWriter;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.Callable;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
@@ -111,14 +116,31 @@ class WorkerBrokerProblemContainersIT {
       Awaitility.await().atMost(Duration.ofMinutes(1)).until(() -> done() == ITEMS);
       assertThat(job().admin().depth().foreign()).isZero();
       broker().ctl("set_vm_memory_high_watermark", "0.6");
-      Awaitility.await()
-          .atMost(Duration.ofMinutes(1))
-          .until(() -> job().admin().depth().foreign() == 2);
+      // The broker may still accept the copy that cost the worker its connection, so one of the
+      // messages can be there twice.
+      awaitSetAside(Set.of("stray", "another"));
       job().seal();
       assertThat(exit.get()).as("%s", said()).isZero();
-      assertThat(job().admin().depth().foreign()).isEqualTo(2);
+      assertThat(job().admin().depth().items()).isZero();
     } finally {
       broker().ctl("set_vm_memory_high_watermark", "0.6");
+    }
+  }
+
+  private void awaitSetAside(Set<String> expected) throws Exception {
+    ConnectionFactory factory = new ConnectionFactory();
+    factory.setUri(broker().uri());
+    Set<String> bodies = ConcurrentHashMap.newKeySet();
+    try (Connection connection = factory.newConnection()) {
+      connection
+          .createChannel()
+          .basicConsume(
+              "gleaner." + name + ".foreign",
+              (tag, message) -> bodies.add(new String(message.getBody(), UTF_8)),
+              tag -> {});
+      Awaitility.await()
+          .atMost(Duration.ofMinutes(1))
+          .untilAsserted(() -> assertThat(bodies).isEqualTo(expected));
     }
   }
 
