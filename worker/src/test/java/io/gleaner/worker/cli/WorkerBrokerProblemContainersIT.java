@@ -1,12 +1,10 @@
 package io.gleaner.worker.cli;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.rabbitmq.client.Connection;
-import com.rabbitmq.client.ConnectionFactory;
 import io.gleaner.ledger.JobSummary;
 import io.gleaner.ledger.redis.InstalledRedis;
+import io.gleaner.queue.amqp.ForeignMessages;
 import io.gleaner.servers.RabbitContainer;
 import io.gleaner.worker.runtime.RealJob;
 import java.io.PrintWriter;
@@ -127,21 +125,15 @@ class WorkerBrokerProblemContainersIT {
     }
   }
 
-  private void awaitSetAside(Set<String> expected) throws Exception {
-    ConnectionFactory factory = new ConnectionFactory();
-    factory.setUri(broker().uri());
+  private void awaitSetAside(Set<String> expected) {
     Set<String> bodies = ConcurrentHashMap.newKeySet();
-    try (Connection connection = factory.newConnection()) {
-      connection
-          .createChannel()
-          .basicConsume(
-              "gleaner." + name + ".foreign",
-              (tag, message) -> bodies.add(new String(message.getBody(), UTF_8)),
-              tag -> {});
-      Awaitility.await()
-          .atMost(Duration.ofMinutes(1))
-          .untilAsserted(() -> assertThat(bodies).isEqualTo(expected));
-    }
+    Awaitility.await()
+        .atMost(Duration.ofMinutes(1))
+        .untilAsserted(
+            () -> {
+              bodies.addAll(ForeignMessages.take(broker().uri(), name));
+              assertThat(bodies).isEqualTo(expected);
+            });
   }
 
   private int work(String uri) {
