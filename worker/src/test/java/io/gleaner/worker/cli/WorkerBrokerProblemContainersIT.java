@@ -114,8 +114,8 @@ class WorkerBrokerProblemContainersIT {
       Awaitility.await().atMost(Duration.ofMinutes(1)).until(() -> done() == ITEMS);
       assertThat(job().admin().depth().foreign()).isZero();
       broker().ctl("set_vm_memory_high_watermark", "0.6");
-      // The broker may still accept the copy that cost the worker its connection, so one of the
-      // messages can be there twice.
+      // A worker that the alarm blocks reconnects and publishes the message again. The broker may
+      // also accept the first copy, so a message can be in the queue twice.
       awaitSetAside(Set.of("stray", "another"));
       job().seal();
       assertThat(exit.get()).as("%s", said()).isZero();

@@ -1,7 +1,5 @@
 package io.gleaner.queue.amqp;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import java.util.List;
 
 /** Lets the tests of other modules read the messages that a Job's workers have set aside. */
@@ -11,8 +9,6 @@ public final class ForeignMessages {
   /** Removes the messages from the Job's queue of foreign messages, and returns their bodies. */
   public static List<String> take(String broker, String job) {
     AmqpBackend backend = new AmqpBackend(broker, job, QueueType.QUORUM);
-    return backend.takeAll(backend.names().foreign()).stream()
-        .map(message -> new String(message.getBody(), UTF_8))
-        .toList();
+    return backend.takeForeign().stream().map(message -> message.body().text()).toList();
   }
 }
