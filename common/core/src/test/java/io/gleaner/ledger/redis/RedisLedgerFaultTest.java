@@ -137,7 +137,7 @@ class RedisLedgerFaultTest extends OwnRedis {
     server.putBack(backup);
     heard.forget();
     server.startAgain();
-    // Redis opens its port before it has loaded its data, and a first connection is not retried.
+    // Redis opens its port before it has loaded its data, and a new client fails until then.
     await().until(() -> server.tell("PING").equals("+PONG"));
     // A new client never saw the newer state, so it may continue from the older one.
     try (RedisLedger other = ledgers.connect(JOB)) {
