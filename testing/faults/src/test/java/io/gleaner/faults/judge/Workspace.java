@@ -74,6 +74,11 @@ final class Workspace {
         Map.of("LOGNAME", "batch", "TMPDIR", subfolder("cron-tmp")));
   }
 
+  /** Runs a line of Bash, in which {@code gleaner} is the program under test. */
+  Outcome run(String line) throws IOException {
+    return bash("program=$1; gleaner() { \"$program\" \"$@\"; }\n" + line, Map.of());
+  }
+
   /** Runs the command without Gleaner, under strace. */
   Outcome runPlainLoop() throws IOException {
     return bash(
