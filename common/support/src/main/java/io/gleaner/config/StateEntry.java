@@ -42,10 +42,7 @@ public enum StateEntry {
   SORTING("sorting-*-UID", UNSYNCED, "the drafts of that order"),
   ATTEMPTS("attempts-UID", UNSYNCED, "the logs of attempts, and uncollected large outputs"),
   PAST_LOGS("past-UID", UNSYNCED, "the logs of items that the ledger no longer has"),
-  STAMPS(
-      "stamps-UID",
-      UNSYNCED,
-      "the versions of the items' inputs and outputs, and their failed pipes"),
+  STAMPS("stamps-UID", UNSYNCED, "the versions of the items' inputs and outputs"),
   PLAN("plan-UID", CHECKED_NOTE, "the checksum of the planned list, and any unfinished redo"),
   INPUTS("inputs-UID", CHECKED_NOTE, "the inputs that a refresh has declared", KEPT_ON_UPDATE),
   WORKING_FOLDER(

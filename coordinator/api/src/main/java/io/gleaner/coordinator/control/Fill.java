@@ -102,9 +102,6 @@ public final class Fill implements AutoCloseable {
   public Filler start(RunOwner owner) {
     Filler filler = run.startFilling(owner);
     run.workWatch().beginFill(request.has(Flag.NEW_COMMAND));
-    if (request.has(Flag.NEW_COMMAND)) {
-      run.failedPipes().accept();
-    }
     JobSession session = run.session();
     JobSummary job = session.summary();
     found = job;

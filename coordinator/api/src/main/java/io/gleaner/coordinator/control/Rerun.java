@@ -14,7 +14,6 @@ import io.gleaner.coordinator.job.session.JobSession;
 import io.gleaner.coordinator.job.session.QueueAccess;
 import io.gleaner.coordinator.job.session.ResultSources;
 import io.gleaner.coordinator.job.session.SpecDifference;
-import io.gleaner.coordinator.lifecycle.FailedPipes;
 import io.gleaner.coordinator.lifecycle.notify.EndNotice.EndListener;
 import io.gleaner.coordinator.results.output.Results;
 import io.gleaner.coordinator.revision.NewList;
@@ -213,8 +212,6 @@ public final class Rerun {
     Notices notices = session.notices();
     existing.requireNoneFound();
     existing.collect(input.resultFile());
-    FailedPipes pipes = new FailedPipes(session, files);
-    pipes.keepReported();
     Comparison comparison =
         new Comparison(options, input, session, files, existing.results(), stop);
     JobFiles draft = files.newDraft();
@@ -232,7 +229,6 @@ public final class Rerun {
         retryFailed(session, queue, foreignWorkers);
       } else {
         if (existing.end(listener, foreignWorkers)) {
-          pipes.keepReported();
           revision = comparison.revise(list);
         }
         List<String> report = comparison.report(revision);

@@ -8,7 +8,6 @@ import io.gleaner.coordinator.job.session.JobFiles;
 import io.gleaner.coordinator.job.session.JobSession;
 import io.gleaner.coordinator.job.session.UnknownResults;
 import io.gleaner.coordinator.lifecycle.DoubtfulResults;
-import io.gleaner.coordinator.lifecycle.FailedPipes;
 import io.gleaner.coordinator.lifecycle.LeftFileNotices;
 import io.gleaner.coordinator.owner.Ownership;
 import io.gleaner.coordinator.results.collect.ResultGap;
@@ -255,9 +254,6 @@ public final class ResultReader implements AutoCloseable {
       whenRead.accept(session, summary);
       session.otherWorkNotice(locator.caller().frontEnd()).ifPresent(locator.caller()::say);
       DoubtfulResults.recall(session, locator.caller().frontEnd()).forEach(locator.caller()::say);
-      new FailedPipes(session, files)
-          .notice(results.log(), locator.caller().frontEnd())
-          .ifPresent(locator.caller()::say);
       LeftFileNotices.recall(
           session, locator.caller().frontEnd(), Notices.to(locator.caller()::sayLoss));
       if (gap().filter(it -> !it.waiting().isEmpty()).isPresent() && hasSilentOwner(attached)) {

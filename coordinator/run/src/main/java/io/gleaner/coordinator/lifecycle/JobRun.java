@@ -116,8 +116,6 @@ public final class JobRun implements AutoCloseable {
   /** The Job's state when the run started or reopened it. */
   private @Nullable JobSummary found;
 
-  private @Nullable FailedPipes accepting;
-
   private JobRun(
       JobHome home,
       WorkerBackend backend,
@@ -231,10 +229,6 @@ public final class JobRun implements AutoCloseable {
                 doubt -> owner.notice(doubt.forUserOf(owner.frontEnd())))
             .only(role -> !isNewRound);
     notes.write();
-    if (newCommand) {
-      accepting = failedPipes();
-      accepting.accept();
-    }
     if (!PythonHandler.isPickled(description.handler().handler())) {
       workWatch()
           .beginRun(
@@ -301,17 +295,6 @@ public final class JobRun implements AutoCloseable {
     if (!pipeline.isStopped()) {
       workWatch().finish(owner);
     }
-    return withDoubts(end, owner);
-  }
-
-  /** Names the results whose pipes have failed, also those of earlier runs. */
-  private RunEnd withDoubts(RunEnd end, RunOwner owner) {
-    if (!pipeline.isStopped()) {
-      if (accepting != null) {
-        accepting.noticeOfAccepted(results().log(), owner.frontEnd()).ifPresent(owner::notice);
-      }
-      failedPipes().notice(results().log(), owner.frontEnd()).ifPresent(owner::notice);
-    }
     return end;
   }
 
@@ -338,7 +321,7 @@ public final class JobRun implements AutoCloseable {
   /** Continues after {@link #runToEnd}, when another thread or process has reopened the Job. */
   public RunEnd runAgain(RunOwner owner) {
     pipeline.refresh();
-    return withDoubts(work(owner, backend), owner);
+    return work(owner, backend);
   }
 
   /** Puts all failed items of a Job that has ended back, and prepares another {@link #runToEnd}. */
@@ -386,7 +369,7 @@ public final class JobRun implements AutoCloseable {
       }
       throw e;
     }
-    return withDoubts(work(owner, workers), owner);
+    return work(owner, workers);
   }
 
   /**
@@ -471,11 +454,6 @@ public final class JobRun implements AutoCloseable {
   /** Returns what compares the work of the Job's separately started workers. */
   public WorkWatch workWatch() {
     return pipeline.workWatch();
-  }
-
-  /** Returns the record of the attempts whose pipes have hidden a failure. */
-  public FailedPipes failedPipes() {
-    return new FailedPipes(session(), files());
   }
 
   /** Returns the Job's files on this machine. */

@@ -248,7 +248,7 @@ final class RunPipeline {
       WorkerBackend backend, RunOwner owner, BiFunction<PollingLoop, WorkerPool, T> work) {
     EarlierLocalWorkers earlier = new EarlierLocalWorkers(job.files().folder());
     EditedSources edited = new EditedSources(edits, job.files(), owner);
-    WorkerReports reports = new WorkerReports(session, job.files(), owner);
+    WorkerReports reports = new WorkerReports(session, owner);
     BiConsumer<JobSummary, OptionalLong> polled =
         (state, total) -> {
           job.files().folder().requireNotReplaced();

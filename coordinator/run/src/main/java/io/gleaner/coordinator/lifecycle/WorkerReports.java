@@ -2,7 +2,6 @@ package io.gleaner.coordinator.lifecycle;
 
 import io.gleaner.coordinator.backend.WorkerPool;
 import io.gleaner.coordinator.concurrent.StopToken;
-import io.gleaner.coordinator.job.session.JobFiles;
 import io.gleaner.coordinator.job.session.JobSession;
 import io.gleaner.failure.FrontEnd;
 import io.gleaner.failure.Notices;
@@ -24,20 +23,18 @@ final class WorkerReports {
   private final Notices notices;
   private final LeftFileNotices leftFiles;
   private final DoubtfulResults doubtful;
-  private final FailedPipes pipes;
   private final FrontEnd frontEnd;
   private long readTo;
   private long ended;
   private boolean namedWarnedItem;
 
   /** Skips the reports that workers made during earlier runs, unless they concern results. */
-  WorkerReports(JobSession session, JobFiles files, RunOwner owner) {
+  WorkerReports(JobSession session, RunOwner owner) {
     this.session = session;
     this.notices = owner.notices();
     this.leftFiles = new LeftFileNotices(owner.frontEnd(), Notices.to(owner::filesLeft));
     this.frontEnd = owner.frontEnd();
     this.doubtful = new DoubtfulResults(session);
-    this.pipes = new FailedPipes(session, files);
     newReports().forEach(doubtful::add);
   }
 
@@ -76,8 +73,6 @@ final class WorkerReports {
     ByteStreams.Slice slice =
         session.calls().streams(streams -> WorkerReport.read(streams, readTo));
     readTo = slice.end();
-    List<WorkerReport> reports = WorkerReport.parse(slice);
-    pipes.keep(reports);
-    return reports;
+    return WorkerReport.parse(slice);
   }
 }

@@ -12,43 +12,6 @@ import org.junit.jupiter.api.Timeout;
 class OutcomesIT extends ShellLines {
 
   @Test
-  void aFailureInAPipeIsNamedByEachRunUntilItIsRedoneOrAccepted() {
-    run(0, "for n in a b c d; do seq 50000 | gzip >$n; done; truncate -s 30000 b c");
-    String count = "SHELL=/bin/bash gleaner run --job count %s 'zcat {} | wc -l' ::: %s";
-
-    for (int night = 0; night < 2; night++) {
-      assertThat(run(0, count.formatted("--refresh", "a b c")))
-          .containsOnlyOnce("has failed in 2 items")
-          .contains(": item 2 \"b\", item 3 \"c\".", "--redo 2,3");
-    }
-    assertThat(run(0, count.formatted("", "a b c"))).contains("has failed in 2 items");
-    assertThat(run(0, count.formatted("--refresh", "a"))).doesNotContain("pipe");
-    assertThat(run(0, count.formatted("--refresh", "c d b")))
-        .contains(": item 1 \"c\", item 3 \"b\".", "--redo 1,3");
-    assertThat(run(0, "cp a b; " + count.formatted("--refresh --redo 3", "c d b")))
-        .contains("has failed in 1 item", ": item 1 \"c\".");
-    assertThat(run(0, count.formatted("--update", "c d b a"))).contains(": earlier item \"c\".");
-    assertThat(run(0, "gleaner results count")).contains(": earlier item \"c\".");
-
-    assertThat(run(0, count.formatted("--refresh --new-command", "a c")))
-        .contains("accepted the results of 1 item", "--redo 2")
-        .doesNotContain("has failed");
-    assertThat(run(0, count.formatted("--refresh", "c a"))).doesNotContain("pipe");
-    assertThat(run(0, count.formatted("--refresh --redo 1", "c a"))).contains(": item 1 \"c\".");
-    run(0, "gleaner delete count");
-  }
-
-  @Test
-  void everyItemWithAFailureInItsPipeIsCountedButNoAttemptThatWasRepeated() {
-    assertThat(
-            run(
-                0,
-                "seq 60 | SHELL=/bin/bash gleaner run --retry-delay 0 --output {}.txt "
-                    + "'[ $GLEANER_ATTEMPT{} = 11 ] || : >{output}; [ $GLEANER_ATTEMPT = 2 ] || cat missing | wc -l'"))
-        .contains("has failed in 59 items", ": item 2 \"2\", ");
-  }
-
-  @Test
   void resultsAreAllPrintedAgainUnlessTheyAreAppended() {
     String job = "gleaner run --job twice echo ::: a b";
     assertThat(run(0, "{ " + job + "; gleaner results twice -k; } >log")).doesNotContain("left");

@@ -15,7 +15,6 @@ import io.gleaner.coordinator.control.JobServers;
 import io.gleaner.coordinator.control.MessageList;
 import io.gleaner.coordinator.control.RerunOptions;
 import io.gleaner.coordinator.input.OtherInputException;
-import io.gleaner.coordinator.lifecycle.FailedPipes;
 import io.gleaner.coordinator.lifecycle.JobRun;
 import io.gleaner.failure.ExitCode;
 import io.gleaner.failure.FrontEnd;
@@ -176,7 +175,6 @@ public final class FillCommand extends CommonOptions implements Callable<Integer
           "Job %s has the command of a run. To keep its results, repeat that run with --new-command."
               .formatted(job));
       attached.session().acceptWork(record.newWork());
-      new FailedPipes(attached.session(), servers.files(attached.session().uid())).accept();
       context.remark(
           "job %s keeps its results, and goes on with the command of its %s worker."
               .formatted(job, record.differs() ? "latest" : "next"));
