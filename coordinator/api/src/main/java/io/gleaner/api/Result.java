@@ -20,7 +20,8 @@ import java.util.OptionalLong;
  *
  * <p>Jackson 2 and 3 write it as a JSON object with the members {@code index}, {@code item}, {@code
  * succeeded}, {@code output}, {@code error}, {@code errorOutput}, {@code exitCode}, {@code
- * attempt}, {@code host} and {@code durationMillis}.
+ * attempt}, {@code host} and {@code durationMillis}. The member {@code output} is the {@link
+ * #partialOutput}.
  */
 public final class Result {
   private static final int MAX_ARRAY_BYTES = Integer.MAX_VALUE - 8;
@@ -74,10 +75,30 @@ public final class Result {
    * Returns the command's standard output, or what the handler returned.
    *
    * @return the output, decoded as UTF-8, with its final newline if it has one
-   * @throws JobException see {@link #outputBytes}
+   * @throws JobException if the item has failed, or for the other reasons of {@link #outputBytes}
    */
   public String output() {
-    return result.large().isThere() ? Bytes.wrap(outputBytes()).text() : result.output().text();
+    requireSuccess();
+    return partialOutput();
+  }
+
+  /**
+   * Returns the output whether or not the item succeeded. That of a failed item may be cut short.
+   *
+   * @return what the last attempt wrote, decoded as UTF-8
+   * @throws JobException if the output is too large for an array, or its file cannot be read
+   */
+  public String partialOutput() {
+    return result.large().isThere() ? Bytes.wrap(read()).text() : result.output().text();
+  }
+
+  private void requireSuccess() {
+    if (!succeeded()) {
+      throw new JobException(
+          toString(),
+          new IllegalStateException(
+              "The item has failed. Check succeeded() first, or call partialOutput()."));
+    }
   }
 
   /**
@@ -89,9 +110,6 @@ public final class Result {
    * @throws JobException if the item has failed, or its output is not such JSON
    */
   public <T> T outputAs(Class<T> type) {
-    if (!succeeded()) {
-      throw new JobException(toString(), new IllegalStateException("the item has failed"));
-    }
     try {
       return Json.read(outputBytes(), type);
     } catch (IOException e) {
@@ -108,11 +126,16 @@ public final class Result {
    *     #openOutput}
    */
   public byte[] outputBytes() {
+    requireSuccess();
+    return read();
+  }
+
+  private byte[] read() {
     if (outputSize() > MAX_ARRAY_BYTES) {
       String problem = "The output has %s bytes, too many for an array: use openOutput().";
       throw new JobException(problem.formatted(outputSize()), new ArithmeticException());
     }
-    try (InputStream in = openOutput()) {
+    try (InputStream in = open()) {
       return in.readAllBytes();
     } catch (IOException e) {
       throw new JobException("Cannot read the output: " + e.getMessage(), e);
@@ -133,9 +156,14 @@ public final class Result {
    * of the Job. Read it before the Job is deleted, which happens when an unnamed Job is closed.
    *
    * @return a new stream, which the caller must close
-   * @throws JobException if the output's file cannot be read
+   * @throws JobException if the item has failed, or the output's file cannot be read
    */
   public InputStream openOutput() {
+    requireSuccess();
+    return open();
+  }
+
+  private InputStream open() {
     try {
       return ResultOutput.open(result);
     } catch (GleanerException e) {
@@ -236,7 +264,7 @@ public final class Result {
     json.put("index", index());
     json.put("item", item());
     json.put("succeeded", succeeded());
-    json.put("output", output());
+    json.put("output", partialOutput());
     json.put("error", error());
     json.put("errorOutput", errorOutput());
     json.put("exitCode", exitCode());

@@ -255,6 +255,27 @@ public class JobIT {
 
   @Test
   @Tag("queue-independent")
+  void onlyPartialOutputReturnsWhatAFailedItemHasWritten() {
+    try (Job job =
+        on(Gleaner.job())
+            .items(List.of("a"))
+            .command("sh", "-c", "printf half; false")
+            .maxAttempts(1)
+            .start()) {
+      Result failed = job.results().findFirst().orElseThrow();
+
+      assertThat(failed.partialOutput()).isEqualTo("half");
+      assertThat(List.<Runnable>of(failed::output, failed::outputBytes, failed::openOutput))
+          .allSatisfy(
+              read ->
+                  assertThatThrownBy(read::run)
+                      .isInstanceOf(JobException.class)
+                      .hasMessageStartingWith("a failed: "));
+    }
+  }
+
+  @Test
+  @Tag("queue-independent")
   void aHandlerRunsFromTheCallersClassPathAndShowsItsOwnFrame() throws InterruptedException {
     try (Job job =
         on(Gleaner.job())
@@ -266,7 +287,7 @@ public class JobIT {
       List<Result> results = job.resultsInOrder().toList();
 
       assertThat(results)
-          .extracting(Result::succeeded, Result::output)
+          .extracting(Result::succeeded, Result::partialOutput)
           .containsExactly(tuple(true, "49"), tuple(false, ""));
       assertThat(results.get(1).error()).contains("NumberFormatException");
       assertThat(results.get(1).errorOutput()).contains("JobIT$Square.handle(JobIT.java:");
