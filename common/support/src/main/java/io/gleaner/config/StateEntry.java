@@ -113,6 +113,7 @@ public enum StateEntry {
   CALL("call", HINT, "the digest of an unnamed run's command line"),
   LAST_SEEN("last-seen", HINT, "the Job's state when its last run ended"),
   PROGRESS("progress.json", HINT, "the progress, for commands on other nodes"),
+  PAGE_KEY("page-key", HINT, "the key of the web page"),
   DETACHED_LOG("run.log", UNSYNCED, "the messages of a detached run"),
   DETACHED_INPUT("input", UNSYNCED, "the piped input of a detached run"),
   CHECKPOINT_FOLDERS(

@@ -73,7 +73,7 @@ public final class CoordinatorCommand extends CommonOptions implements Runnable 
     ProcessRunner runner = new ProcessRunner(folder.createFolder("workers"), context.env(), clock);
     try (ControlPlane open = ControlPlane.at(servers, "coordinator");
         ObjectsPage source = new ObjectsPage(open, servers, context, new HashMap<>());
-        PageServer serving = page.wanted() ? page.serve(source, context) : null) {
+        PageServer serving = page.wanted() ? page.serve(source, folder, context) : null) {
       CoordinatorService service =
           new CoordinatorService(open.objects(), open.workers(), runner, queues, clock, context);
       JobMetrics text = new JobMetrics();

@@ -1,5 +1,6 @@
 package io.gleaner.coordinator.cli.monitor;
 
+import io.gleaner.config.StateFolder;
 import io.gleaner.coordinator.cli.context.CommonOptions;
 import io.gleaner.coordinator.cli.context.Interruption;
 import io.gleaner.coordinator.cli.options.PageOptions;
@@ -8,6 +9,7 @@ import io.gleaner.coordinator.submitted.SharedServers;
 import io.gleaner.coordinator.watch.page.PageServer;
 import io.gleaner.endpoint.Endpoints;
 import io.gleaner.metrics.MetricsServer;
+import io.gleaner.notation.JobName;
 import io.gleaner.settings.MetricsOptions;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -59,7 +61,7 @@ public final class MonitorCommand extends CommonOptions implements Runnable {
       try (MetricsServer answering =
               metrics.serve(() -> text.of(monitor.snapshot(), System.currentTimeMillis()));
           MonitorPage source = new MonitorPage(monitor, servers, context);
-          PageServer serving = servesPage ? page.serve(source, key, context) : null) {
+          PageServer serving = servesPage ? serve(source, key) : null) {
         context.say("the monitor runs until it is stopped. No Job depends on it.");
         while (stop.pause(Monitor.INTERVAL)) {
           monitor.refresh();
@@ -67,5 +69,13 @@ public final class MonitorCommand extends CommonOptions implements Runnable {
         }
       }
     }
+  }
+
+  private PageServer serve(MonitorPage source, Optional<String> key) {
+    if (key.isPresent()) {
+      return page.serve(source, key.get(), context);
+    }
+    Path own = StateFolder.root(context.env()).resolve("monitor");
+    return page.serve(source, new StateFolder(new JobName("monitor"), own), context);
   }
 }

@@ -1,5 +1,6 @@
 package io.gleaner.coordinator.cli.options;
 
+import io.gleaner.config.StateEntry;
 import io.gleaner.config.StateFolder;
 import io.gleaner.coordinator.cli.context.CliContext;
 import io.gleaner.coordinator.cli.context.CommonOptions;
@@ -7,7 +8,6 @@ import io.gleaner.coordinator.watch.page.PageServer;
 import io.gleaner.coordinator.watch.page.PageSource;
 import io.gleaner.disk.FileErrors;
 import io.gleaner.endpoint.Authority;
-import io.gleaner.notation.JobName;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetAddress;
@@ -16,7 +16,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.regex.Pattern;
@@ -50,26 +49,30 @@ public final class PageOptions {
     InetSocketAddress unused = address();
   }
 
-  /** Starts serving the page, and prints its link. */
-  public PageServer serve(PageSource source, CliContext context) {
-    return serve(source, Optional.empty(), context);
-  }
-
   /**
    * Starts serving the page, and prints its link.
    *
-   * @param givenKey a key from {@link #readKey}, which is a secret of the user's and is not printed
+   * @param folder the state of the Job or service that the page shows. It keeps the key, so that an
+   *     open page goes on working with the next run, while the link opens no other page.
    */
-  public PageServer serve(PageSource source, Optional<String> givenKey, CliContext context) {
-    PageServer server =
-        PageServer.start(address(), givenKey.orElseGet(() -> key(context.env())), source);
-    if (givenKey.isPresent()) {
-      context.say(
-          "watch it at %s, with the key of --ui-key-file in place of KEY."
-              .formatted(server.link("KEY")));
-    } else if (!isUnpublished(context)) {
+  public PageServer serve(PageSource source, StateFolder folder, CliContext context) {
+    PageServer server = PageServer.start(address(), keyIn(folder), source);
+    if (!isUnpublished(context)) {
       context.say("watch it at " + server.link());
     }
+    return server;
+  }
+
+  /**
+   * Starts serving the page, and prints its link without the key.
+   *
+   * @param key a key from {@link #readKey}, which is a secret of the user's
+   */
+  public PageServer serve(PageSource source, String key, CliContext context) {
+    PageServer server = PageServer.start(address(), key, source);
+    context.say(
+        "watch it at %s, with the key of --ui-key-file in place of KEY."
+            .formatted(server.link("KEY")));
     return server;
   }
 
@@ -110,18 +113,13 @@ public final class PageOptions {
     return found;
   }
 
-  /**
-   * Returns the user's key for the page. It is reused, so that an open page keeps working with the
-   * next run or coordinator.
-   */
-  private static String key(Map<String, String> env) {
-    // The key has a subfolder, because the state folder may be a volume that belongs to another
-    // user and cannot be made private.
-    Path own = StateFolder.root(env).resolve("page");
-    StateFolder folder = new StateFolder(new JobName("page"), own).create();
-    if (folder.note("key").isEmpty()) {
-      folder.write("key", UUID.randomUUID().toString().replace("-", "") + "\n");
+  private static String keyIn(StateFolder folder) {
+    String name = StateEntry.PAGE_KEY.fileName();
+    Optional<String> kept = folder.note(name).filter(KEY.asMatchPredicate());
+    String key = kept.orElseGet(() -> UUID.randomUUID().toString().replace("-", ""));
+    if (kept.isEmpty()) {
+      folder.create().write(name, key + "\n");
     }
-    return folder.note("key").orElseThrow();
+    return key;
   }
 }

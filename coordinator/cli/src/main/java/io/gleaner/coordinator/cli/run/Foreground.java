@@ -144,7 +144,11 @@ abstract class Foreground implements RunOwner {
     JobMetrics text = new JobMetrics();
     try (RunPage page =
             options.page.wanted()
-                ? new RunPage(run, interruption.stop, input, it -> options.page.serve(it, context))
+                ? new RunPage(
+                    run,
+                    interruption.stop,
+                    input,
+                    it -> options.page.serve(it, run.files().folder(), context))
                 : null;
         ProgressDetails details = ProgressDetails.show(progress, run, results);
         MetricsServer answering = options.metrics.serve(() -> text.text(run.watched()))) {
