@@ -155,6 +155,7 @@ def test_leaving_the_loop_stops_the_work(capfd: pytest.CaptureFixture[str]) -> N
         ({"ssh": "a", "slurm": True}, "only one of"),
         ({"retry_on": [OSError]}, "exception class"),
         ({"args": ["--results=x"]}, "cannot have --results"),
+        ({"env": {"A": "b\0C=d"}}, "NUL character"),
         ({"item_memory": "lots"}, "--item-memory"),
         ({"python": "no-such-python"}, "no interpreter no-such-python"),
     ],
@@ -163,3 +164,18 @@ def test_a_mistake_is_explained(options: dict[str, Any], message: str) -> None:
     with pytest.raises((TypeError, ValueError, gleaner.GleanerError), match=message):
         list(gleaner.map(abs, [1], **options))
     assert kept_jobs() == []
+
+
+@pytest.mark.parametrize("detach", [False, True])
+def test_the_values_of_env_are_on_no_command_line(detach: bool, job: str) -> None:
+    def look(_: int) -> tuple[str, str, list[bytes]]:
+        secret, lines, pid = os.environ["KEY"], [], os.getpid()
+        while pid not in (0, 1, caller):
+            lines.append(Path(f"/proc/{pid}/cmdline").read_bytes())
+            pid = int(Path(f"/proc/{pid}/stat").read_text().rpartition(") ")[2].split()[1])
+        return secret, os.environ["OTHER"], [it for it in lines if secret.encode() in it]
+
+    caller, secret = os.getpid(), "a=\u00e9\n" + os.urandom(8).hex()
+    options: Any = {"job": job, "env": {"KEY": secret}, "args": ["--env=OTHER=1"], "detach": detach}
+    results = gleaner.map(look, [1], **options)
+    assert list(gleaner.results(job) if detach else results) == [(secret, "1", [])]

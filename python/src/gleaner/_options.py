@@ -11,6 +11,7 @@ from pathlib import Path
 from typing import Any, TypedDict
 
 from . import _interpreter
+from ._files import write_durably
 
 WAIT_EXIT_CODE = 75
 """The exit code of a call that has raised one of ``wait_on``."""
@@ -45,7 +46,7 @@ class Options(TypedDict, total=False):
     send: Sequence[str | os.PathLike[str]] | None
     """Files and folders to copy to workers that cannot see them."""
     env: Mapping[str, str] | None
-    """Environment variables for the workers. Other users can see them in the list of processes."""
+    """Environment variables for the workers. Their values appear on no command line."""
     item_cpus: float | Callable[..., float] | None
     """The CPUs that each call uses."""
     item_gpus: float | Callable[..., float] | None
@@ -131,7 +132,10 @@ def check(options: Options) -> None:
 
 
 def command_line(options: Options, task: Path) -> list[str]:
-    """Returns the end of a ``gleaner run`` command that runs the task in this folder."""
+    """Returns the end of a ``gleaner run`` command that runs the task in this folder.
+
+    The variables of ``env`` may be secret, so they go into a file beside that folder.
+    """
     given: Mapping[str, Any] = {
         name: it for name, it in options.items() if it is not None and not callable(it)
     }
@@ -140,7 +144,8 @@ def command_line(options: Options, task: Path) -> list[str]:
     if not any(word.partition("=")[0] == "--max-item" for word in further):
         line.append("--max-item=8MiB")  # A batch may name thousands of files.
     line += [f"--{name.replace('_', '-')}={given[name]}" for name in _SAME_NAME if name in given]
-    line += [f"--env={name}={value}" for name, value in given.get("env", {}).items()]
+    if variables := given.get("env"):
+        line.append(f"--client-env={_write_variables(variables, task.with_name('variables'))}")
     line += [f"--send={path}" for path in words(given.get("send"))]
     if "item_timeout" in given:
         line.append(f"--item-timeout={duration(given['item_timeout'])}")
@@ -159,6 +164,14 @@ def command_line(options: Options, task: Path) -> list[str]:
     if options.get("wait_on"):  # The first matching rule wins, so one in args replaces this one.
         further.append(f"--on-exit={WAIT_EXIT_CODE}=Wait:5s")
     return [*line, *further, "--", *_interpreter.command(given, words(given.get("python")))]
+
+
+def _write_variables(variables: Mapping[str, str], file: Path) -> Path:
+    entries = [os.fsencode(f"{name}={value}") for name, value in variables.items()]
+    if any(b"\0" in it for it in entries):
+        raise ValueError("A variable in env cannot have a NUL character.")
+    write_durably(file, b"".join(it + b"\0" for it in entries))
+    return file
 
 
 def places(options: Options) -> list[str]:

@@ -30,6 +30,9 @@ public final class CallerEnvironment {
    */
   public static final String DESCRIPTORS = "GLEANER_CALLER_DESCRIPTORS";
 
+  /** Begins the names of the variables that bring a worker the assignments of {@code --env}. */
+  public static final String ASSIGNMENT = "GLEANER_ASSIGNMENT_";
+
   private static final String SAVED = "GLEANER_SAVED_";
 
   /** The variables from which a JVM takes options. Later ones override earlier ones. */
@@ -53,6 +56,7 @@ public final class CallerEnvironment {
     }
     env.remove(OPEN_FILES);
     env.remove(DESCRIPTORS);
+    env.keySet().removeIf(name -> name.startsWith(ASSIGNMENT));
   }
 
   /**

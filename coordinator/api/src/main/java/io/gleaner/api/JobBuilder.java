@@ -681,8 +681,8 @@ public final class JobBuilder {
   }
 
   /**
-   * Sets an environment variable for the command. The value appears in the arguments of the worker
-   * JVMs, so it must not be a secret.
+   * Sets an environment variable for the command. The value appears on no command line, so it may
+   * be a secret.
    *
    * @param variable the variable's name
    * @param value its value, which may contain the placeholders of {@link #command}

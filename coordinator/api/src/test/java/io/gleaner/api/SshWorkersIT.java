@@ -16,6 +16,8 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Jobs of the Java API on a host behind a stand-in for ssh. */
 @Timeout(300)
@@ -43,6 +45,30 @@ public class SshWorkersIT {
           .singleElement()
           .asString()
           .startsWith("there file:" + home.resolve("copies"));
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void theValuesOfEnvAreNotAmongAWorkersArguments(boolean onHost) throws IOException {
+    String secret = "two=lines\nof a secret";
+    String script =
+        "printf %s \"$KEY\"; env | grep -c ^GLEANER_ASSIGNMENT; cat /proc/$PPID/cmdline";
+    JobBuilder builder =
+        job().env("KEY", secret + "{#}").command("sh", "-c", script).parallelism(1);
+    if (onHost) {
+      builder.on(
+          host("JAVA_HOME='%s' exec sh -c \"$2\"".formatted(System.getProperty("java.home")))
+              .remoteDir(home.resolve("copies").toString()));
+    } else {
+      builder.workerJavaOptions("-Xmx64m");
+    }
+
+    try (Job job = builder.start()) {
+      assertThat(job.results().findFirst().orElseThrow().output())
+          .startsWith(secret + "10\n")
+          .contains("--env-from=")
+          .containsOnlyOnce(secret);
     }
   }
 

@@ -8,6 +8,7 @@ import io.gleaner.process.CallerEnvironment;
 import io.gleaner.process.ClassPreloader;
 import io.gleaner.process.ProgramLogging;
 import io.gleaner.process.Signals;
+import io.gleaner.settings.HiddenAssignments;
 import io.gleaner.settings.IneffectiveOptions;
 import io.gleaner.worker.handler.posix.OptimizingCompiler;
 import io.gleaner.worker.setup.WorkerRun;
@@ -42,7 +43,8 @@ public final class WorkerMain {
     }
     List<String> given =
         List.of(args).subList(args.length > 0 && args[0].equals("worker") ? 1 : 0, args.length);
-    String[] own = new JobValues(System.getenv()).workerArguments(given).toArray(String[]::new);
+    List<String> meant = new JobValues(System.getenv()).workerArguments(given);
+    String[] own = HiddenAssignments.reveal(meant, System.getenv()).toArray(String[]::new);
     PrintWriter err = new PrintWriter(System.err, true, StandardCharsets.UTF_8);
     UncaughtErrors.onUncaughtErrors(sentence -> err.println("gleaner worker: " + sentence));
     Termination termination = new Termination(/* ownsProcess= */ true);

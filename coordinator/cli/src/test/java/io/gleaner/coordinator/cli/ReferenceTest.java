@@ -41,6 +41,7 @@ class ReferenceTest {
           "--client",
           "--client-describe",
           "--client-ends",
+          "--client-env",
           "--client-extend",
           "--client-images",
           "--client-slots",

@@ -5,6 +5,7 @@ import io.gleaner.coordinator.job.session.JobFiles;
 import io.gleaner.disk.AttemptFolder;
 import io.gleaner.endpoint.Endpoints;
 import io.gleaner.notation.JobName;
+import io.gleaner.settings.HiddenAssignments;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -15,8 +16,8 @@ import org.jspecify.annotations.Nullable;
  * The settings with which a worker is started.
  *
  * @param endpoints the servers, which contain passwords and are therefore never passed as arguments
- * @param options further options for the worker program, passed unchanged; they must contain no
- *     secrets
+ * @param options further options for the worker program; only the assignments of {@code --env} may
+ *     contain secrets
  * @param commandFile the file that holds the command to run for each item, or null if there is none
  */
 public record WorkerOrder(
@@ -53,11 +54,16 @@ public record WorkerOrder(
     if (tied) {
       command.add("--launched");
     }
-    command.addAll(options);
+    command.addAll(HiddenAssignments.of(options).options());
     if (commandFile != null) {
       command.addAll(List.of("--command-file", commandFile.toString()));
     }
     return command;
+  }
+
+  /** Returns the environment variables to which the {@link #command} refers. */
+  public Map<String, String> assignments() {
+    return HiddenAssignments.of(options).variables();
   }
 
   /** Returns the environment variables that give the worker the addresses of its servers. */

@@ -3,6 +3,7 @@ package io.gleaner.coordinator.cli.run;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.gleaner.coordinator.cli.context.CliContext;
+import io.gleaner.coordinator.cli.options.WorkOptions;
 import io.gleaner.coordinator.job.session.JobFiles;
 import io.gleaner.coordinator.job.session.ResultSources;
 import io.gleaner.coordinator.job.sources.Role;
@@ -12,10 +13,14 @@ import io.gleaner.coordinator.job.sources.SourceRecord;
 import io.gleaner.coordinator.job.sources.WorkSources;
 import io.gleaner.coordinator.watch.progress.ClientEvents;
 import io.gleaner.disk.FileErrors;
+import io.gleaner.item.Bytes;
+import io.gleaner.process.RawArguments;
+import io.gleaner.settings.JobSettings;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
@@ -29,6 +34,26 @@ final class ClientSources {
 
   @Option(names = "--client-images", paramLabel = "FILE", hidden = true)
   private @Nullable Path images;
+
+  @Option(names = "--client-env", paramLabel = "FILE", hidden = true)
+  private @Nullable Path assignments;
+
+  /**
+   * Adds the assignments of Python's {@code env=}, which come in a file because they may be secret.
+   */
+  void addAssignments(WorkOptions work) {
+    if (assignments == null) {
+      return;
+    }
+    try {
+      Stream<String> inFile =
+          RawArguments.split(Files.readAllBytes(assignments)).stream().map(Bytes::text);
+      Stream<String> typed = work.values().get(JobSettings.ENV).stream();
+      work.set(JobSettings.ENV, Stream.concat(inFile, typed).toList());
+    } catch (IOException e) {
+      throw FileErrors.opening(assignments, e);
+    }
+  }
 
   /**
    * Writes the record of these sources, and how they differ from each record on standard input. A

@@ -141,6 +141,7 @@ public final class RunCommand extends CommonOptions implements Callable<Integer>
   @Override
   public Integer call() {
     context = options.progress.applyTo(context);
+    clientSources.addAssignments(work);
     ItemOptions items = options.items;
     BackendOptions place = backends.chosen();
     items.fitWorkers(backends.takeMaxArgs(), parallelism.requested());

@@ -4,6 +4,7 @@ import io.gleaner.endpoint.Endpoints;
 import io.gleaner.notation.JobName;
 import io.gleaner.process.CallerEnvironment;
 import io.gleaner.settings.HandlerSettings;
+import io.gleaner.settings.HiddenAssignments;
 import io.gleaner.settings.JobSettings;
 import io.gleaner.settings.Setting;
 import io.gleaner.settings.Setting.Applier;
@@ -101,17 +102,24 @@ public record ClusterJob(
       Map<String, String> exported = new HashMap<>(env);
       CallerEnvironment.restore(exported);
       exported.keySet().retainAll(handler.setup().exported());
+      // Pods share no folder with this process, so they send their output files back.
+      List<String> options =
+          handler
+              .sendingOutput()
+              .keepingCheckpointsIn("/tmp")
+              .workerOptions(WorkerPod::isPassedAsOption);
+      if (manifest == null) { // The values in a manifest are no secrets.
+        HiddenAssignments hidden = HiddenAssignments.of(options);
+        options = hidden.options();
+        exported.putAll(hidden.variables());
+      }
       return new WorkerPod(
           container.image(),
           container.pullPolicy(),
           container.pullSecret(),
           container.cpu(),
           container.memory(),
-          // Pods share no folder with this process, so they send their output files back.
-          handler
-              .sendingOutput()
-              .keepingCheckpointsIn("/tmp")
-              .workerOptions(WorkerPod::isPassedAsOption),
+          options,
           command,
           handler.drain().plus(RELEASE_TIME),
           manifest,

@@ -86,6 +86,7 @@ public record WorkerProgram(List<String> command) implements StartedWorker.Start
         new ProcessBuilder(words).redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()));
     builder.environment().keySet().removeAll(Endpoints.VARIABLES);
     builder.environment().putAll(order.endpoints().localVariables());
+    builder.environment().putAll(order.assignments());
     return new OfProcess(builder.start());
   }
 

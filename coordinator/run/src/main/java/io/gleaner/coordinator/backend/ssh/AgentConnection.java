@@ -213,6 +213,7 @@ final class AgentConnection implements HostConnection {
   private Launch launch(String id, WorkerOrder order, int position) {
     Map<String, String> environment = new HashMap<>(workload.variables());
     environment.putAll(order.environment());
+    environment.putAll(order.assignments());
     List<String> variables = new ArrayList<>();
     environment.forEach((name, value) -> variables.add(name + "=" + value));
     List<String> arguments = order.command(workload.launch(), id, /* tied= */ true);

@@ -111,6 +111,7 @@ public record WorkQueueContext(
     // An isolated worker cannot see the files that hold the servers' URIs.
     boolean isolated = mounts.stream().anyMatch(Mount::needsIsolation);
     env.putAll(isolated ? order.environment() : endpoints.localVariables());
+    env.putAll(order.assignments());
     CallerEnvironment.prepareForWorker(env, job.spec().handler().classpath() != null);
     return new Program(
         container.container(),

@@ -203,6 +203,15 @@ public record RunFolder(StateFolder state, StateFolder files, boolean followsUnf
     files.write(worker + REQUEST, request.text());
   }
 
+  /** Gives a worker environment variables, which Slurm does not get to see. */
+  public void writeVariables(String worker, Map<String, String> variables) {
+    if (!variables.isEmpty()) {
+      List<Bytes> words = new ArrayList<>();
+      variables.forEach((name, value) -> words.add(Bytes.utf8(name + "=" + value)));
+      Path unused = writeWords(worker + ".variables", words);
+    }
+  }
+
   /** Keeps a worker from using GPUs that it can see on its node, but has not been allocated. */
   public void hideGpusFrom(String worker) {
     files.write(worker + ".no-gpus", "");
@@ -272,7 +281,16 @@ public record RunFolder(StateFolder state, StateFolder files, boolean followsUnf
 
   /** Removes a worker's files. An allocation that starts afterwards ends at once. */
   public void removeWorker(String worker) {
-    Stream.of(".command", REQUEST, ".job", TIMES, ".no-gpus", ".status", ".message", ".log")
+    Stream.of(
+            ".command",
+            REQUEST,
+            ".job",
+            TIMES,
+            ".no-gpus",
+            ".variables",
+            ".status",
+            ".message",
+            ".log")
         .forEach(suffix -> files.delete(worker + suffix));
   }
 

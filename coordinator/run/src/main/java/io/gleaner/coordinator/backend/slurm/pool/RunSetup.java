@@ -156,6 +156,7 @@ public final class RunSetup {
     }
     WorkerOrder order =
         new WorkerOrder(job.name(), job.uid(), job.endpoints(), options, itemCommand);
+    folder.writeVariables(id, order.assignments());
     folder.writeWorker(
         id,
         new WorkerRequest(plan, optionsHash),

@@ -13,6 +13,7 @@
 #   WORKER.job       the id of the worker's batch job
 #   WORKER.times     the job's start and end, as Slurm last told the run; a change makes the worker ask Slurm
 #   WORKER.command   the working folder and then the worker's command line, each word ending with a NUL byte
+#   WORKER.variables if the worker needs any: each NAME=VALUE for its environment, ending with a NUL byte
 #   WORKER.no-gpus   exists if the worker must leave the items that need GPUs to others
 #   WORKER.status    receives one line for each event: time SECONDS, started NODE, unreachable, reached, signalled, exit CODE
 #   WORKER.log       receives the worker's output
@@ -79,6 +80,9 @@ for ((i = 1; i < ${#words[@]}; i++)); do
 done
 
 words+=("--host=$node" "--slurm-files=$files")
+if [[ -f $files.variables ]]; then
+  while IFS= read -r -d '' word; do export "${word?}"; done <"$files.variables"
+fi
 if [[ -f $files.no-gpus ]]; then
   export CUDA_VISIBLE_DEVICES=
   unset HIP_VISIBLE_DEVICES ROCR_VISIBLE_DEVICES

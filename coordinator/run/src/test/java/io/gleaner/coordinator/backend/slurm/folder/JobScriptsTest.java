@@ -86,6 +86,14 @@ class JobScriptsTest {
   }
 
   @Test
+  void theWorkerGetsItsVariablesFromAFile() throws IOException {
+    folder.writeVariables("w", Map.of("SECRET", "a=b\n$c \\d"));
+    Map<String, String> programs =
+        Map.of("squeue", "true", "java", "[ $1 = -fullversion ] || printf %s \"$SECRET\"");
+    assertThat(output(startWorker("bin/java", programs))).isEqualTo("a=b\n$c \\d");
+  }
+
+  @Test
   void aNodeThatCannotRunTheRunsJavaUsesItsOwn() throws IOException {
     Path foreign = Files.write(cluster.resolve("foreign"), new byte[] {0x7f, 'E', 'L', 'F', 0, 0});
     assertThat(foreign.toFile().setExecutable(true)).isTrue();

@@ -105,7 +105,7 @@ public final class JobResources {
     if (!job.pod().applied()) {
       liftMetadata(result);
     }
-    result.getMetadata().getAnnotations().put(Labels.DIGEST, digest(result));
+    result.getMetadata().getAnnotations().put(Labels.DIGEST, digest(result, job.pod().variables()));
     addSettingsForNewPods(job, result.getSpec().getTemplate());
     return result;
   }
@@ -298,13 +298,15 @@ public final class JobResources {
   }
 
   /**
-   * Returns a short hash of the Job's spec. Map entries are sorted first, because the order of
-   * labels differs between processes.
+   * Returns a short hash of the Job's spec and of the variables in its Secret, which a running pod
+   * does not read again. Map entries are sorted first, because their order differs between
+   * processes.
    */
-  private static String digest(Job job) {
+  private static String digest(Job job, Map<String, String> variables) {
     try {
       Map<?, ?> spec = Serialization.unmarshal(Serialization.asJson(job.getSpec()), Map.class);
-      byte[] sum = ItemDigest.sha256(Bytes.wrap(SORTED.writeValueAsBytes(spec)));
+      Object content = variables.isEmpty() ? spec : List.of(spec, variables);
+      byte[] sum = ItemDigest.sha256(Bytes.wrap(SORTED.writeValueAsBytes(content)));
       return HexFormat.of().formatHex(sum, 0, 8);
     } catch (JsonProcessingException e) {
       throw new IllegalStateException("what is JSON can be written", e);

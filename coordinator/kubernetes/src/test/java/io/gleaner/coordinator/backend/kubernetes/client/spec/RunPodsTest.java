@@ -168,6 +168,25 @@ class RunPodsTest {
         .containsEntry("env.TOKEN", JobResources.encoded("t0ps3cret"));
   }
 
+  @Test
+  void assignedVariablesTravelInTheSecretAndANewValueReplacesThePods() {
+    ClusterJob job = assigning("TOKEN=t0ps3cret");
+
+    Job built = JobResources.of(job);
+
+    assertThat(Serialization.asJson(built))
+        .contains("--env-from=GLEANER_ASSIGNMENT_1")
+        .doesNotContain("t0ps3cret");
+    assertThat(JobResources.secret(job, built).getData())
+        .containsEntry("env.GLEANER_ASSIGNMENT_1", JobResources.encoded("TOKEN=t0ps3cret"));
+    assertThat(JobResources.of(assigning("TOKEN=other")).getMetadata().getAnnotations())
+        .isNotEqualTo(built.getMetadata().getAnnotations());
+  }
+
+  private static ClusterJob assigning(String assignment) {
+    return JOB.withPod(pod(Jobs.handler().with(JobSettings.ENV, List.of(assignment)), Map.of()));
+  }
+
   @ParameterizedTest
   @CsvSource(
       delimiter = '|',
