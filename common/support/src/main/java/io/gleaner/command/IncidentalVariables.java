@@ -19,7 +19,21 @@ public final class IncidentalVariables {
   static final Pattern OF_MACHINE =
       Pattern.compile("LANG|TZ|.*PATH|VIRTUAL_ENV|(LC|CONDA)_.*|.*_HOME");
 
+  /**
+   * These let a command in, and are renewed without changing its results. Names that are just as
+   * often a parameter, such as {@code SORT_KEY} and {@code MAX_TOKENS}, are left out.
+   */
+  static final Pattern OF_SECRET =
+      Pattern.compile(
+          "(?i)(.*_)?(TOKEN|SECRETS?|CREDENTIALS?|(API|ACCESS|SECRET|PRIVATE|AUTH)_?KEY(_ID)?"
+              + "|(DB|MYSQL|SMTP)_(PASS|PWD))|.*PASS(WORD|WD|PHRASE)");
+
   private IncidentalVariables() {}
+
+  /** Returns whether a variable is named like a secret. */
+  public static boolean isSecret(String name) {
+    return OF_SECRET.matcher(name).matches();
+  }
 
   /** Returns whether a variable may differ between two runs that do the same work. */
   public static boolean differsBetweenRuns(String name) {
