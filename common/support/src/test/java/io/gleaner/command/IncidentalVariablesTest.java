@@ -12,6 +12,21 @@ import org.junit.jupiter.api.Test;
 
 class IncidentalVariablesTest {
   @Test
+  void secretsAreToldFromParametersByTheirNames() {
+    assertThat(
+            List.of(
+                "HF_TOKEN",
+                "token",
+                "PGPASSWORD",
+                "AWS_ACCESS_KEY_ID",
+                "OPENAI_API_KEY",
+                "DB_PASS"))
+        .allMatch(IncidentalVariables::isSecret);
+    assertThat(List.of("MAX_TOKENS", "TOKEN_LIMIT", "SORT_KEY", "KEY", "SECOND_PASS", "SEED"))
+        .noneMatch(IncidentalVariables::isSecret);
+  }
+
+  @Test
   void thePythonPackageHasTheSameTable() throws IOException {
     String source =
         Files.readString(Path.of("../../python/src/gleaner/_inspection/_incidental.py"));
