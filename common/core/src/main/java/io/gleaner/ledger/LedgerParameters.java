@@ -48,6 +48,7 @@ public final class LedgerParameters {
    * @param messageLog the id of the message log that is the Job's list, or empty
    * @param round the last round of that log in the list
    * @param zones whether the Java API writes the time zones in JSON items
+   * @param strict whether the input rules of the releases after 0.7.0 apply
    */
   public record Input(
       boolean cleaned,
@@ -59,7 +60,8 @@ public final class LedgerParameters {
       boolean redo,
       String messageLog,
       int round,
-      boolean zones) {}
+      boolean zones,
+      boolean strict) {}
 
   /**
    * How a Job sorts its items.
@@ -181,7 +183,8 @@ public final class LedgerParameters {
         input.isTrue("redo"),
         input.text("messageLog").orElse(""),
         (int) input.number("round"),
-        input.isTrue("zones"));
+        input.isTrue("zones"),
+        input.isTrue("strict"));
   }
 
   /** Sets how the Job reads its input. */
@@ -206,7 +209,9 @@ public final class LedgerParameters {
             .with("round", input.round())
             .keepIf("round", takesMessages)
             .with("zones", input.zones())
-            .keepIf("zones", input.zones());
+            .keepIf("zones", input.zones())
+            .with("strict", input.strict())
+            .keepIf("strict", input.strict());
     return new LedgerParameters(members.with(INPUT, object));
   }
 

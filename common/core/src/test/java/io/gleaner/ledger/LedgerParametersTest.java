@@ -12,7 +12,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class LedgerParametersTest {
   private static final Input INPUT =
-      new Input(true, 4, true, "u1", 7, "a b c;", true, "log", 2, false);
+      new Input(true, 4, true, "u1", 7, "a b c;", true, "log", 2, false, false);
   private static final Installation HERE = new Installation("ns", "id", "");
   private static final String STORED =
       """
@@ -41,7 +41,7 @@ class LedgerParametersTest {
 
   @Test
   void leavesOutWhatEarlierReleasesLeftOut() {
-    Input plain = new Input(true, 0, false, "", 0, "", false, "", 0, false);
+    Input plain = new Input(true, 0, false, "", 0, "", false, "", 0, false, false);
 
     assertThat(LedgerParameters.ofItems("lines").withInput(INPUT).withInput(plain).text())
         .isEqualTo(

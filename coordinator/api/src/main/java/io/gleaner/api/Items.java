@@ -85,7 +85,7 @@ sealed interface Items {
 
   /** Returns the rule by which a new Job reads these items. */
   default InputRule wantedRule() {
-    return new InputRule(true, 0, false);
+    return InputRule.forNewJob(/* cleaned= */ true, 0);
   }
 
   /** Returns the items if they can be read without consuming the input. */
@@ -284,12 +284,12 @@ sealed interface Items {
     @Override
     public Optional<ItemSource> preview() {
       return FileItemSource.canReadAgain(file)
-          ? Optional.of(FileItemSource.open(file, cut(true, new InputNotices())))
+          ? Optional.of(FileItemSource.open(file, cut(wantedRule(), new InputNotices())))
           : Optional.empty();
     }
 
-    private ItemCut cut(boolean cleaned, InputNotices notices) {
-      return new ItemCut(format, SizeLimits.MAX_ITEM_BYTES).with(Cleaning.of(cleaned, notices));
+    private ItemCut cut(InputRule rule, InputNotices notices) {
+      return new ItemCut(format, SizeLimits.MAX_ITEM_BYTES).with(Cleaning.of(rule, notices));
     }
 
     @Override
@@ -307,7 +307,7 @@ sealed interface Items {
     private ItemCut cutBy(InputRule rule, Notices notices) {
       InputNotices cleaned = new InputNotices("items(Collection)");
       cleaned.deliverTo(notices::say);
-      return cut(rule.cleaned(), cleaned);
+      return cut(rule, cleaned);
     }
   }
 }

@@ -46,7 +46,10 @@ record JobSubmission(
     Settings policy =
         settings.appliedBy(Setting.Applier.LEDGER).with(JobSettings.DISCARD_RESULTS, true);
     String parameters =
-        LedgerParameters.parse(JobParameters.text(items.format())).asSubmitted().text();
+        LedgerParameters.parse(
+                JobParameters.withInputRule(JobParameters.text(items.format()), items.wantedRule()))
+            .asSubmitted()
+            .text();
     return new JobPolicy(policy).ledgerSpec(parameters, Chunk.SIZE, columns);
   }
 }

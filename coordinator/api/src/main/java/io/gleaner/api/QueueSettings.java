@@ -45,7 +45,7 @@ final class QueueSettings {
             until != null ? until : new Until.Drained(),
             SizeLimits.MAX_ITEM_BYTES,
             Duration.ZERO);
-    InputRule rule = new InputRule(/* cleaned= */ true, 0, /* updated= */ false);
+    InputRule rule = InputRule.forNewJob(/* cleaned= */ true, 0);
     return Optional.of(new MessageList(source, rule, refresh, Optional.empty()));
   }
 }

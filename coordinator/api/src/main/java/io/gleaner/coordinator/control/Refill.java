@@ -202,7 +202,7 @@ final class Refill implements AutoCloseable {
               "job %s starts anew, although it had not ended: %s done, %s failed."
                   .formatted(job.job(), job.doneOfList(), job.failed()));
     }
-    return new InputRule(readBy.cleaned(), readBy.slots(), /* updated= */ false).withRedo(true);
+    return readBy.forNewLineage().withRedo(true);
   }
 
   @Override

@@ -249,7 +249,8 @@ public final class Rerun {
                     : session.provenance().inheritance(),
                 isRedo,
                 input.messages().map(MessageList::mark).orElse(MessageMark.NONE),
-                rule.zones());
+                rule.zones(),
+                rule.strict());
         if (foreignWorkers && revision.plan().count(it -> !it.keeps()) > 0) {
           existing.handOnSuspension();
         }

@@ -164,6 +164,21 @@ abstract class UpgradeContract {
   }
 
   @ParameterizedTest(name = "stored by {0}")
+  @MethodSource("releasesWithUpdate")
+  @Tag("queue-independent")
+  void aJobKeepsTheInputRulesWithWhichItBegan(String release) throws Exception {
+    Fixture stored = open(release, "updated");
+    String update = "run --job %updated --update -p 1 --results ./updated.csv -a ./next.txt";
+
+    Files.writeString(stored.file("next.txt"), "a\n\nd\n");
+    stored.gleaner(0, update + COMMAND);
+    Files.writeString(stored.file("next.txt"), "a\n\n \nd\n");
+    stored.gleaner(0, update + COMMAND);
+
+    assertThat(stored.started("updated")).containsExactly("a", "b", "c", "d", "", " ");
+  }
+
+  @ParameterizedTest(name = "stored by {0}")
   @MethodSource("releasesWithLogs")
   @Tag("queue-independent")
   void largeOutputsAndLogsAreShownWhole(String release) throws Exception {

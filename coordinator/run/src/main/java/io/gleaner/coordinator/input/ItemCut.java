@@ -34,7 +34,7 @@ public record ItemCut(
         format,
         maxItemBytes,
         Bytes.latin1(format == ItemFormat.NUL ? "\0" : "\n"),
-        Cleaning.of(true, new InputNotices()),
+        Cleaning.of(InputRule.forNewJob(/* cleaned= */ true, 0), new InputNotices()),
         TableRule.DEFAULT,
         Batching.NONE,
         null);
@@ -124,7 +124,7 @@ public record ItemCut(
   ItemCursor rows(List<Bytes> values, String name) {
     InputReport report = new InputReport(name, cleaning.notices());
     Cleaning asked =
-        new Cleaning(false, 0, cleaning.skipBlank(), cleaning.trim(), cleaning.notices());
+        new Cleaning(false, false, 0, cleaning.skipBlank(), cleaning.trim(), cleaning.notices());
     return split(
         new ListCleaner(Records.of(values), asked, report, false, !rowsHaveColumns()), report);
   }
@@ -144,7 +144,9 @@ public record ItemCut(
             : in;
     Records records = new ItemReader(text, report.name(), delimiter, maxItemBytes);
     // Blank lines are no rows of a table, even if it has only one column.
-    Cleaning applied = table.header() ? cleaning.skippingBlank() : cleaning;
+    boolean skipsBlank =
+        table.header() || (clean && cleaning.skipBlankItems() && batching.isNone());
+    Cleaning applied = skipsBlank ? cleaning.skippingBlank() : cleaning;
     records = new ListCleaner(records, applied, report, clean, wholeItems);
     return split(
         format == ItemFormat.JSONL ? new JsonLines(records, report.name()) : records, report);

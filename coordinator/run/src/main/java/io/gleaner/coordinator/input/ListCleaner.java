@@ -108,14 +108,11 @@ final class ListCleaner implements Records {
   private void warnAbout(Bytes line) {
     if (Trim.isBlank(line)) {
       report.warn(
-          number(),
-          "is blank and counts as an item. -r (--no-run-if-empty) skips blank lines, and --trim"
-              + " removes spaces around items");
+          number(), "is blank and counts like any other. -r (--no-run-if-empty) skips blank lines");
     } else if (cleaning.trim() == null && Trim.endsWithSpace(line)) {
       report.warn(
           number(),
-          "ends in white space, which stays part of the item. --trim removes spaces around items,"
-              + " and -r (--no-run-if-empty) skips blank lines");
+          "ends in white space, which stays part of the item. --trim removes spaces around items");
     } else if (number() == 1 && UTF_16_TEXT.matcher(line.latin1()).lookingAt()) {
       report.warn(
           number(),

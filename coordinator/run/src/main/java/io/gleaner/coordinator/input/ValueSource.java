@@ -45,7 +45,9 @@ public sealed interface ValueSource {
 
     @Override
     public ItemCursor rows(ItemCut cut) {
-      return cut.with(Batching.NONE).read(new ByteArrayInputStream(bytes.array()), name, it -> {});
+      return cut.with(Batching.NONE)
+          .with(cut.cleaning().forPartsOfItems())
+          .read(new ByteArrayInputStream(bytes.array()), name, it -> {});
     }
   }
 }

@@ -96,7 +96,7 @@ class BlockItemsTest {
   }
 
   private static ItemCut cut(BlockRule rule) {
-    Cleaning none = Cleaning.of(false, new InputNotices());
+    Cleaning none = Cleaning.of(InputRule.RAW, new InputNotices());
     return new ItemCut(
         ItemFormat.BLOCKS, 100, NEWLINE, none, TableRule.DEFAULT, Batching.NONE, rule);
   }

@@ -104,7 +104,7 @@ class ItemCutTest {
     assertThatThrownBy(
             () ->
                 new ItemCut(ItemFormat.CSV, LIMIT)
-                    .with(Cleaning.of(false, new InputNotices()))
+                    .with(Cleaning.of(InputRule.RAW, new InputNotices()))
                     .read(new ByteArrayInputStream(table), "t.csv", first -> {})
                     .next())
         .hasMessage("t.csv is UTF-16. Save it as UTF-8.");

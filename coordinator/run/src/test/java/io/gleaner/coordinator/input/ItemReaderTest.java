@@ -259,7 +259,7 @@ class ItemReaderTest {
 
   private static ItemCursor reader(InputStream in, String name, ItemFormat format, int limit) {
     return new ItemCut(format, limit)
-        .with(Cleaning.of(false, new InputNotices()))
+        .with(Cleaning.of(InputRule.RAW, new InputNotices()))
         .read(in, name, first -> {});
   }
 

@@ -6,6 +6,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.gleaner.coordinator.input.ValueSource.Content;
 import io.gleaner.item.Bytes;
 import java.io.ByteArrayInputStream;
 import java.nio.charset.Charset;
@@ -20,6 +21,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 @NullMarked
 class ListCleaningTest {
   private static final ItemCut LINES = new ItemCut(ItemFormat.LINES, 1000);
+  private static final ItemCut OLDER_JOB =
+      LINES.with(new Cleaning(true, false, 0, false, null, new InputNotices()));
 
   @ParameterizedTest
   @ValueSource(
@@ -30,7 +33,6 @@ class ListCleaningTest {
         "a\r\r\nb c\r\r\nsüd\r\r\n",
         "\uFEFFa\nb c\nsüd\n",
         "a\nb c\n\uFEFFsüd\n",
-        "a\nb c\nsüd\n\n \t\n\n",
         "\uFEFFa\r\nb c\r\nsüd\r\n\r\n\r\n"
       })
   void aSavedListGivesTheItemsOfTheCleanOneWithOneNotice(String list) {
@@ -74,14 +76,33 @@ class ListCleaningTest {
   }
 
   @Test
-  void blankLinesInTheMiddleStayWithOneWarningThatNamesTheLine() {
-    Reading reading = Reading.of(LINES, "a\n\n \nb \n");
+  void blankLinesAreSkippedInSilenceWhereEachLineIsAnItem() {
+    assertThat(Reading.of(LINES, "\na\n\n \t\nb\n\n"))
+        .isEqualTo(new Reading(List.of("a", "b"), List.of()));
+  }
+
+  @Test
+  void blankLinesKeepTheirPlacesInGroupsAndPairs() {
+    assertThat(Reading.of(LINES.with(Batching.of(2)), "a\n\nb\nc\n\n").items())
+        .containsExactly("[\"a\",\"\"]", "[\"b\",\"c\"]");
+    List<Content> paired =
+        List.of(
+            new Content("left", Bytes.utf8("a\n\nc\n"), false),
+            new Content("right", Bytes.utf8("1\n2\n3\n"), true));
+    assertThat(Inputs.drain(new Combinations(paired, LINES, false).items()))
+        .map(Bytes::text)
+        .containsExactly("[\"a\",\"1\"]", "[\"\",\"2\"]", "[\"c\",\"3\"]");
+  }
+
+  @Test
+  void anOlderJobKeepsBlankLinesInTheMiddleWithOneWarningThatNamesTheLine() {
+    Reading reading = Reading.of(OLDER_JOB, "a\n\n \nb \n");
     assertThat(reading.items()).containsExactly("a", "", " ", "b ");
     assertThat(reading.notices())
         .singleElement()
         .asString()
         .contains("line 2 of in is blank", "-r");
-    assertThat(Reading.of(LINES, "a\r\r\rb\r").items()).containsExactly("a", "", "", "b");
+    assertThat(Reading.of(OLDER_JOB, "a\r\r\rb\r\r").items()).containsExactly("a", "", "", "b");
   }
 
   @Test
@@ -93,14 +114,14 @@ class ListCleaningTest {
 
   @Test
   void optionsRemoveBlankLinesSpacesAndLeadingLinesWithoutANotice() {
-    Cleaning all = new Cleaning(true, 1, true, Trim.BOTH, new InputNotices());
+    Cleaning all = new Cleaning(true, true, 1, true, Trim.BOTH, new InputNotices());
     assertThat(Reading.of(LINES.with(all), "title\n a \n\n \nb\n\n"))
         .isEqualTo(new Reading(List.of("a", "b"), List.of()));
   }
 
   @Test
   void withoutCleaningAndWithNulEveryByteIsKept() {
-    ItemCut raw = LINES.with(Cleaning.of(false, new InputNotices()));
+    ItemCut raw = LINES.with(Cleaning.of(InputRule.RAW, new InputNotices()));
     assertThat(Reading.of(raw, "\uFEFFa\r\nb \n\n"))
         .isEqualTo(new Reading(List.of("\uFEFFa\r", "b ", ""), List.of()));
     assertThat(Reading.of(new ItemCut(ItemFormat.NUL, 1000), "\uFEFFa\r\n\0b \0\0"))
@@ -127,7 +148,7 @@ class ListCleaningTest {
             return (" ".repeat(999) + "\n").getBytes(UTF_8);
           }
         };
-    assertThat(LINES.read(endless, "in", first -> {}).next()).isNotNull();
+    assertThat(OLDER_JOB.read(endless, "in", first -> {}).next()).isNotNull();
   }
 
   @Test

@@ -31,7 +31,13 @@ record Reading(List<String> items, List<String> notices) {
     notices.deliverTo(said::add);
     Cleaning asked = cut.cleaning();
     Cleaning heard =
-        new Cleaning(asked.automatic(), asked.skipRows(), asked.skipBlank(), asked.trim(), notices);
+        new Cleaning(
+            asked.automatic(),
+            asked.skipBlankItems(),
+            asked.skipRows(),
+            asked.skipBlank(),
+            asked.trim(),
+            notices);
     List<Bytes> items = Inputs.drain(cut.with(heard).read(in, "in", first -> {}));
     return new Reading(items.stream().map(Bytes::text).toList(), said);
   }

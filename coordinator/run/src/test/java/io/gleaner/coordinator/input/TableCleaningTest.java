@@ -71,7 +71,7 @@ class TableCleaningTest {
   @ValueSource(strings = {"Trees\n\nname,rate\nelm,1\n", "Trees,\n,\nname,rate\nelm,1\n"})
   void aTitleThatNoPlaceholderExposesIsNamedWithTheOptionThatSkipsIt(String table) {
     assertThatThrownBy(() -> Reading.of(CSV, table)).hasMessageEndingWith("add --skip-rows 2.");
-    Cleaning skipping = new Cleaning(true, 2, false, null, new InputNotices());
+    Cleaning skipping = new Cleaning(true, true, 2, false, null, new InputNotices());
     assertThat(Reading.of(CSV.with(skipping), table))
         .isEqualTo(new Reading(List.of(ELM), List.of()));
   }
@@ -112,7 +112,7 @@ class TableCleaningTest {
         .singleElement()
         .asString()
         .contains("line 3", "column 2", "--trim");
-    Cleaning trimming = new Cleaning(true, 0, false, Trim.BOTH, new InputNotices());
+    Cleaning trimming = new Cleaning(true, true, 0, false, Trim.BOTH, new InputNotices());
     assertThat(Reading.of(CSV.with(trimming), "name,rate\n elm , \"1\"\n").items())
         .containsExactly(ELM);
   }
@@ -162,7 +162,7 @@ class TableCleaningTest {
 
   @Test
   void withoutCleaningSpacesStay() {
-    ItemCut raw = CSV.with(Cleaning.of(false, new InputNotices()));
+    ItemCut raw = CSV.with(Cleaning.of(InputRule.RAW, new InputNotices()));
     assertThat(Reading.of(raw, "a, b\n1, 2\n , \n").items())
         .containsExactly("{\"a\":\"1\",\"b\":\" 2\"}", "{\"a\":\" \",\"b\":\" \"}");
   }

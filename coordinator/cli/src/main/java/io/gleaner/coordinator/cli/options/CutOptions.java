@@ -71,7 +71,8 @@ public final class CutOptions {
 
   @Option(
       names = {"-r", "--no-run-if-empty"},
-      description = "Skip blank lines.")
+      description =
+          "Skip blank lines also where they would count: in groups of lines, in several lists and with --raw-items.")
   private boolean skipBlank;
 
   @Option(
@@ -87,8 +88,7 @@ public final class CutOptions {
   @Option(
       names = "--raw-items",
       description =
-          "Keep every byte of the input: carriage returns, byte order marks and blank lines at the"
-              + " end. This cannot be changed for an existing Job.")
+          "Keep every byte of the input: carriage returns, byte order marks and blank lines. This cannot be changed for an existing Job.")
   private boolean raw;
 
   @Option(
@@ -248,7 +248,7 @@ public final class CutOptions {
     boolean divided = blocks.enabled() ? blocks.dependsOnSlots() : fillAndRepeat || fillAndSpread;
     // With -N0 a blank line stands for one run of the command, like any other line.
     boolean cleaned = !raw && format().isText() && count() != 0;
-    return new InputRule(cleaned, divided ? parallelism : 0, false);
+    return InputRule.forNewJob(cleaned, divided ? parallelism : 0);
   }
 
   /**
@@ -264,6 +264,7 @@ public final class CutOptions {
     Cleaning cleaning =
         new Cleaning(
             rule.cleaned(),
+            rule.strict(),
             skipRows + (skipFirstLine ? 1 : 0),
             skipBlank,
             trim == null ? null : TRIM_SIDES.get(trim),

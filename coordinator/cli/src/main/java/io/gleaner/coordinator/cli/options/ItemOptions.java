@@ -267,7 +267,7 @@ public final class ItemOptions {
 
   /** Reads the input by the Job's own rule from now on, whatever the options ask for. */
   public void follow(InputRule rule, CliContext context) {
-    if (rule.cleaned() == rule().cleaned() && rule.slots() == rule().slots()) {
+    if (rule.forNewLineage().equals(rule())) {
       return;
     }
     keptRule = rule;

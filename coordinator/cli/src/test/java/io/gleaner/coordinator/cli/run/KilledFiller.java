@@ -72,7 +72,7 @@ record KilledFiller(Step fatal) implements Caller, ServerConnector {
         new MessageSource(
             queue, Endpoints.sourceBroker(null, env()), log, until, SizeLimits.DEFAULT, timeout);
     MessageList list =
-        new MessageList(source, new InputRule(true, 0, false), update, Optional.empty());
+        new MessageList(source, InputRule.forNewJob(true, 0), update, Optional.empty());
     FillRequest request =
         new FillRequest(
             new JobPolicy(Settings.NONE),

@@ -85,7 +85,8 @@ public final class JobParameters {
             rule.redo(),
             rule.messages().log(),
             rule.messages().round(),
-            rule.zones());
+            rule.zones(),
+            rule.strict());
     return LedgerParameters.parse(parameters).withInput(input).text();
   }
 
@@ -101,7 +102,8 @@ public final class JobParameters {
         input.work(),
         input.redo(),
         new MessageMark(input.messageLog(), input.round()),
-        input.zones());
+        input.zones(),
+        input.strict());
   }
 
   /** Returns whether a Job takes its items from the messages of a queue. */

@@ -84,16 +84,17 @@ public record WorkQueueSpec(
     Set<String> usedNames = description.handler().columnNames(description.command());
     List<String> command = command(json);
     boolean cleaned = items.has("file") && format.isText() && !items.path("raw").asBoolean();
+    InputRule rule = InputRule.forNewJob(cleaned, 0);
     ItemCut cut =
         new ItemCut(format, most)
-            .with(cleaning(cleaned))
+            .with(cleaning(rule))
             .with(TableRule.forCommand(null, false, usedNames, command));
     return new WorkQueueSpec(
         job,
         new Items(items.path("file").textValue(), texts(items.path("list")), cut),
         command,
         description,
-        InputRule.RAW,
+        rule,
         json.path("onEnd").textValue(),
         json.path("onEndUrl").textValue());
   }
@@ -113,25 +114,22 @@ public record WorkQueueSpec(
     return description.ledgerSpec(rule, () -> firstItem(source));
   }
 
-  private static Cleaning cleaning(boolean automatic) {
-    return Cleaning.of(automatic, new InputNotices("spec.items.raw: true"));
+  private static Cleaning cleaning(InputRule rule) {
+    return Cleaning.of(rule, new InputNotices("spec.items.raw: true"));
   }
 
   /**
    * Returns a copy for a Job whose file is read each time it is applied. The copy follows the input
-   * rule of the Job that exists, if one does, and stores its rule in the ledger.
+   * rule of the Job that exists, if one does.
    */
   public WorkQueueSpec continuing(Optional<LedgerSpec> existing) {
-    InputRule rule =
-        existing
-            .map(spec -> JobParameters.inputRule(spec.parameters()))
-            .orElseGet(() -> new InputRule(items.cut().cleaning().automatic(), 0, false));
+    InputRule kept = existing.map(spec -> JobParameters.inputRule(spec.parameters())).orElse(rule);
     return new WorkQueueSpec(
         job,
-        new Items(items.file(), items.list(), items.cut().with(cleaning(rule.cleaned()))),
+        new Items(items.file(), items.list(), items.cut().with(cleaning(kept))),
         command,
         description,
-        rule,
+        kept,
         onEnd,
         onEndUrl);
   }
