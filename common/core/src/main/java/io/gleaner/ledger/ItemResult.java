@@ -81,6 +81,16 @@ public record ItemResult(
         .toList();
   }
 
+  /** Returns whether this failure may be that of a {@link LedgerRequest.Retract}. */
+  public boolean mayRetract() {
+    return !done && worker.isEmpty() && !error.isEmpty();
+  }
+
+  /** Returns whether this failure takes the place of a success of its item. */
+  public boolean retracts(ItemResult success) {
+    return mayRetract() && startedAt == success.startedAt;
+  }
+
   /** Returns the size of the output in bytes, wherever it is. */
   public long outputSize() {
     return output.size() + large.size();

@@ -309,6 +309,15 @@ public sealed interface LedgerRequest {
   record Reject(long leader, WorkItem item, String reason) implements OfLeader {}
 
   /**
+   * Makes a dead letter of a done item whose result has turned out to be wrong. A complete Job then
+   * fails, unless it tolerates that many failures. Any other item stays as it is.
+   *
+   * @param startedAt when the attempt that succeeded began. The new result has that time, and so
+   *     {@linkplain ItemResult#retracts replaces} the success in a log of results.
+   */
+  record Retract(long leader, WorkItem item, long startedAt, String reason) implements OfLeader {}
+
+  /**
    * Marks items as done whose results the leader has from an earlier version of the Job. It must
    * precede filling, and is ignored once the Job has a mark, a lease or an item that has ended.
    * None of these items may be published afterwards.

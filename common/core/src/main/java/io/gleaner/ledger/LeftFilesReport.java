@@ -18,9 +18,21 @@ import java.util.stream.Stream;
  * @param count the number of files, or {@link #NOT_COUNTED} in the first report
  * @param kept how many of them stay on the host
  * @param keptIn the folder that holds those, or an empty string
+ * @param isOnlyProduct whether the items have neither an output file nor, so far, printed anything
+ * @param since when the place was last seen without such files, on the worker's clock
+ * @param until when this report was made, on the same clock
  */
 public record LeftFilesReport(
-    String host, String place, String example, Fix fix, long count, long kept, String keptIn) {
+    String host,
+    String place,
+    String example,
+    Fix fix,
+    long count,
+    long kept,
+    String keptIn,
+    boolean isOnlyProduct,
+    long since,
+    long until) {
 
   /** The count in a worker's first report, when it has not counted the files yet. */
   public static final long NOT_COUNTED = -1;
@@ -61,7 +73,25 @@ public record LeftFilesReport(
   /** Returns the notice about the first file. */
   public String notice(FrontEnd frontEnd) {
     return "an item on %s has left %s in %s, and it will not be brought back. %s"
-        .formatted(host, example, place, fix.advice(frontEnd));
+        .formatted(host, example, place, advice(frontEnd));
+  }
+
+  /** Returns the error of the items whose only product may be such a file. */
+  public String error(FrontEnd frontEnd) {
+    return "%s on %s was not brought back. %s"
+        .formatted(example, host, advice(frontEnd).replaceFirst("\\.$", ""));
+  }
+
+  private String advice(FrontEnd frontEnd) {
+    return fix.advice(frontEnd)
+        + (isOnlyProduct
+            ? " If the file is only temporary, remove it or make it with mktemp."
+            : "");
+  }
+
+  /** Returns whether an attempt of this report's worker ran when the files may have been made. */
+  public boolean mayBeOf(ItemResult result) {
+    return result.startedAt() <= until && result.startedAt() + result.durationMillis() >= since;
   }
 
   /** Returns the sentence that counts the files of this report and those like it. */
@@ -82,7 +112,7 @@ public record LeftFilesReport(
     return new WorkerReport(
         WorkerReport.Kind.LEFT_FILES,
         worker,
-        Stream.of(host, place, example, fix, keptIn, count, kept)
+        Stream.of(host, place, example, fix, keptIn, count, kept, isOnlyProduct, since, until)
             .map(field -> field.toString().replace("%", "%25").replace("+", "%2B"))
             .map(field -> field.replace("|", "%7C").replace(' ', '+'))
             .collect(Collectors.joining("|")));
@@ -96,10 +126,13 @@ public record LeftFilesReport(
     }
     List<String> fields =
         Stream.of(report.sentence().split("\\|", -1))
-            .limit(7)
+            .limit(10)
             .map(field -> field.replace('+', ' ').replace("%7C", "|"))
             .map(field -> field.replace("%2B", "+").replace("%25", "%"))
             .toList();
+    // The reports of 0.7.0 end before these fields.
+    boolean hasTimes =
+        fields.size() == 10 && (fields.get(8) + " " + fields.get(9)).matches("\\d{1,18} \\d{1,18}");
     return Stream.of(Fix.values())
         .filter(fix -> fix.name().equals(fields.get(3)))
         .findAny()
@@ -112,6 +145,9 @@ public record LeftFilesReport(
                     fix,
                     Long.parseLong(fields.get(5)),
                     Long.parseLong(fields.get(6)),
-                    fields.get(4)));
+                    fields.get(4),
+                    hasTimes && Boolean.parseBoolean(fields.get(7)),
+                    hasTimes ? Long.parseLong(fields.get(8)) : 0,
+                    hasTimes ? Long.parseLong(fields.get(9)) : 0));
   }
 }

@@ -27,18 +27,13 @@ public record WorkerReport(Kind kind, String worker, String sentence) {
     /** One of its attempts has succeeded after a warning. It reports only the first. */
     DONE_AFTER_WARNING,
     /**
-     * An item's pipe, whose exit codes are unknown, has succeeded without output, but with a
-     * message. The sentence has its index and its name.
-     */
-    EMPTY_PIPE,
-    /**
-     * An attempt has succeeded with a message, although a program before the end of its pipe has
-     * failed. The sentence has the item's index and the time at which the attempt started.
+     * Only 0.7.0 sends this, for a success whose pipe has hidden a failure. The sentence has the
+     * item's index and the time at which the attempt started.
      */
     FAILED_PIPE,
     /**
-     * Like {@link #EMPTY_PIPE}, for any command that has succeeded only by a rule for its exit
-     * code.
+     * An item has succeeded only by a rule for its exit code, with a message and without output.
+     * The sentence has its index and its name.
      */
     ACCEPTED_WITH_MESSAGE,
     /**
@@ -46,8 +41,6 @@ public record WorkerReport(Kind kind, String worker, String sentence) {
      * reports only the first.
      */
     TEMPORARY_PATH,
-    /** Like {@link #TEMPORARY_PATH}, for a file beside the output, which the sentence names. */
-    TEMPORARY_PATH_IN_FILE,
     /** Its items have left files. The sentence has the fields of a {@link LeftFilesReport}. */
     LEFT_FILES
   }

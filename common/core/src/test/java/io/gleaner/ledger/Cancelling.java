@@ -1,6 +1,8 @@
 package io.gleaner.ledger;
 
+import io.gleaner.item.Bytes;
 import io.gleaner.item.Chunk;
+import io.gleaner.item.OutputFile;
 import io.gleaner.item.WorkItem;
 import java.util.List;
 
@@ -32,6 +34,34 @@ final class Cancelling {
     long index = request.item().index();
     if ((draft.state.total < 0 || index < draft.state.total) && !draft.terminal(index)) {
       buryIfIdle(draft, request.item(), request.reason());
+    }
+    return new LedgerReply.Accepted();
+  }
+
+  static LedgerReply retract(LedgerDraft draft, LedgerRequest.Retract request) {
+    long index = request.item().index();
+    Bytes body = request.item().body();
+    if (draft.state.done.contains(index)) {
+      draft.state.done = draft.state.done.minus(index);
+      Exchanging.bury(
+          draft,
+          index,
+          new DeadLetter(body, 1, -1, request.reason(), "", List.of()),
+          new ItemResult(
+              Collecting.next(draft),
+              index,
+              body,
+              1,
+              "",
+              false,
+              -1,
+              request.startedAt(),
+              0,
+              Bytes.EMPTY,
+              request.reason(),
+              OutputFile.NONE,
+              List.of()));
+      JobEnd.reviewCompletion(draft);
     }
     return new LedgerReply.Accepted();
   }

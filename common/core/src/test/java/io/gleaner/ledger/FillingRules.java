@@ -155,6 +155,27 @@ abstract class FillingRules extends LedgerFixture {
   }
 
   @Test
+  void aRetractedSuccessFailsItsCompleteJobAndCanBeRetried() {
+    Ledger ledger = opened(SPEC);
+    ask(ledger, new LedgerRequest.Keep(0, BitSet.valueOf(new long[] {0b11})));
+    ask(ledger, new LedgerRequest.Filled(0, 2, "d2"));
+    ask(ledger, new LedgerRequest.Seal(0, 2));
+    assertThat(summary(ledger).view().phase()).isEqualTo(Phase.COMPLETE);
+
+    for (String reason : List.of("wrong", "wrong again")) {
+      ask(ledger, new LedgerRequest.Retract(0, new WorkItem(1, Bytes.utf8("b")), 1234, reason));
+    }
+
+    assertThat(summary(ledger).view().phase()).isEqualTo(Phase.FAILED);
+    assertThat(summary(ledger).done()).isEqualTo(1);
+    assertThat(reading(ledger).results(0, 1000).stream())
+        .extracting(it -> it.index() + " " + it.startedAt() + " " + it.error())
+        .containsExactly("1 1234 wrong");
+    assertThat(ask(ledger, new LedgerRequest.Retry(0, List.of())))
+        .isEqualTo(new LedgerReply.Retrying(List.of(1L), true));
+  }
+
+  @Test
   void nothingIsKeptOnceItemsArePublished() {
     Ledger ledger = opened(SPEC);
     ask(ledger, new LedgerRequest.Filled(0, 1, "d1"));

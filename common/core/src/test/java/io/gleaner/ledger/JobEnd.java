@@ -53,6 +53,15 @@ final class JobEnd {
     return new LedgerReply.Accepted();
   }
 
+  /** Fails a complete Job that now has more failed items than it tolerates. */
+  static void reviewCompletion(LedgerDraft draft) {
+    if (draft.state.phase == Phase.COMPLETE
+        && draft.state.dead.size() > Math.max(0, draft.state.spec.tolerateFailedItems())) {
+      draft.state.phase = Phase.FAILED;
+      draft.state.reason = FAILED_ITEMS;
+    }
+  }
+
   static void endIfOver(LedgerDraft draft) {
     if (draft.state.phase.terminal()) {
       return;

@@ -145,6 +145,8 @@ public final class LedgerRules {
       return Filling.keep(draft, keep);
     } else if (request instanceof LedgerRequest.Reject reject) {
       return Cancelling.reject(draft, reject);
+    } else if (request instanceof LedgerRequest.Retract retract) {
+      return Cancelling.retract(draft, retract);
     } else if (request instanceof LedgerRequest.Seal seal) {
       return Filling.seal(draft, seal);
     } else if (request instanceof LedgerRequest.Unseal) {

@@ -27,18 +27,7 @@ public record Code(
     List<Bytes> paths,
     List<String> pathsOfItems,
     List<String> fixedPaths,
-    boolean usesHome,
-    Pipe pipe) {
-
-  /**
-   * Where the last pipe of the code sends its output. Pipes in subshells and substitutions do not
-   * count.
-   */
-  public enum Pipe {
-    NONE,
-    TO_STANDARD_OUTPUT,
-    TO_FILE
-  }
+    boolean usesHome) {
 
   /** How the command leads to a piece of code. */
   public enum Origin {

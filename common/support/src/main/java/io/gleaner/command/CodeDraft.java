@@ -35,7 +35,6 @@ final class CodeDraft {
   final Set<String> pathsOfItems = new LinkedHashSet<>();
   private final Set<String> fixedPaths = new LinkedHashSet<>();
   boolean usesHome;
-  Code.Pipe pipe = Code.Pipe.NONE;
 
   CodeDraft(String name, Origin origin, Path folder) {
     this.name = name;
@@ -118,7 +117,6 @@ final class CodeDraft {
         paths.stream().map(placeholders::show).map(Bytes::latin1).toList(),
         pathsOfItems.stream().map(placeholders::show).map(Names::decode).toList(),
         List.copyOf(fixedPaths),
-        usesHome,
-        pipe);
+        usesHome);
   }
 }

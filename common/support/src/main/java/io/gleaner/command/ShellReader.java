@@ -84,12 +84,6 @@ final class ShellReader {
     }
     call.words.subList(0, call.start).forEach(word -> assign(word, scope));
     command.redirections().forEach(redirection -> redirect(call, redirection));
-    if (command.readsPipe() && command.subshell().equals("0/")) {
-      boolean toFile =
-          command.redirections().stream()
-              .anyMatch(it -> it.writes() && !it.operator().startsWith("2"));
-      code.pipe = toFile ? Code.Pipe.TO_FILE : Code.Pipe.TO_STANDARD_OUTPUT;
-    }
     command.words().forEach(word -> code.addVariables(word, call.program));
     if (!call.values.isEmpty()) {
       code.calls.add(call.values);

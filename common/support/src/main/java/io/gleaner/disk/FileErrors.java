@@ -4,7 +4,6 @@ import io.gleaner.failure.GleanerException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.Pipe;
-import org.jspecify.annotations.Nullable;
 
 /** Converts file system exceptions into errors with readable messages. */
 public final class FileErrors {
@@ -24,11 +23,11 @@ public final class FileErrors {
    */
   public static boolean isBrokenPipe(IOException error) {
     String text = String.valueOf(error.getMessage());
-    return text.contains("Broken pipe") || text.equals(localizedBrokenPipeMessage());
+    return text.contains("Broken pipe") || text.equals(brokenPipeMessage());
   }
 
   /** Provokes a broken pipe to learn the C library's message for it in the current locale. */
-  private static @Nullable String localizedBrokenPipeMessage() {
+  public static String brokenPipeMessage() {
     try {
       Pipe pipe = Pipe.open();
       try (Pipe.SinkChannel sink = pipe.sink()) {
@@ -40,7 +39,7 @@ public final class FileErrors {
         }
       }
     } catch (IOException broken) {
-      return broken.getMessage();
+      return String.valueOf(broken.getMessage());
     }
   }
 

@@ -45,7 +45,8 @@ public final class UserShell {
     return env.containsKey(FUNCTION + name + "%%") || env.containsKey(FUNCTION + name + "()");
   }
 
-  private static Optional<String> bash(Map<String, String> env) {
+  /** Returns the path of bash, if it is installed. */
+  public static Optional<String> bash(Map<String, String> env) {
     return Executables.onPath("bash", env)
         .map(Path::toString)
         .or(() -> Optional.of("/bin/bash").filter(file -> Executables.exists(file, env)));

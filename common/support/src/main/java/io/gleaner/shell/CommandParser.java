@@ -77,6 +77,7 @@ final class CommandParser {
 
   private void next() {
     char c = in.peek();
+    in.observer.position(in.at);
     if (in.lengthOf(BLANKS) > 0) {
       out.append(in.take(in.lengthOf(BLANKS)));
     } else if (c == '#') {
@@ -128,8 +129,6 @@ final class CommandParser {
   }
 
   private void operator(char c) {
-    boolean isPipe =
-        c == '|' && in.peek(1) != '|' && in.peek(-1) != '|' && !inCasePattern && !inDoubleBrackets;
     int length = in.lengthOf(SEPARATOR);
     if (length > 0 && in.at >= separatorEnd && !inCasePattern && !inDoubleBrackets) {
       separatorEnd = in.at + length;
@@ -144,9 +143,6 @@ final class CommandParser {
     }
     if (!inDoubleBrackets) {
       endCommand();
-    }
-    if (isPipe) {
-      in.observer.pipe();
     }
     if (c == '\n') {
       hereDocuments.forEach(document -> document.read(in, out));

@@ -14,6 +14,9 @@ interface Observer {
   /** What {@link #enter} has begun ends. */
   default void leave() {}
 
+  /** A word, an operator or white space begins at this position of the text. */
+  default void position(int at) {}
+
   /** The current simple command has a further word, which may be the target of a redirection. */
   default void word(Token word, boolean isAssignment) {}
 
@@ -40,9 +43,6 @@ interface Observer {
 
   /** The current simple command ends. It may be empty. */
   default void endCommand() {}
-
-  /** The next command reads from a pipe. */
-  default void pipe() {}
 
   /** An operator that separates commands has been read, such as {@code &&} or a newline. */
   default void operator(String operator) {}

@@ -13,19 +13,41 @@ import org.jspecify.annotations.Nullable;
  * How the commands of a shell script are joined. The <em>main shell</em> is the one that reads the
  * script, without its functions and subshells.
  *
- * @param pipes the programs of each pipe of the main shell. A compound command has an empty name.
- * @param lastPipeIsInMainShell false if the script's last pipe is in a function or a subshell
+ * @param pipes the pipes of the main shell, in the order in which they end
  * @param hasLoop whether the main shell runs a loop, which it does not for a loop within a pipe
  * @param programs the programs of all simple commands
  */
 public record ScriptOutline(
-    List<List<String>> pipes,
-    boolean lastPipeIsInMainShell,
+    List<Pipe> pipes,
     Ending ending,
     boolean hasLoop,
     boolean hasBackgroundCommand,
     boolean hasHereDocument,
     Set<String> programs) {
+
+  /**
+   * Two or more commands that are joined by {@code |}.
+   *
+   * @param mayBeSkipped whether the script may succeed without running the pipe
+   */
+  public record Pipe(List<Stage> stages, Handling handling, boolean mayBeSkipped) {}
+
+  /**
+   * One command of a pipe.
+   *
+   * @param program the program of a simple command, or an empty text for any other
+   * @param start the position of its text in the script
+   */
+  public record Stage(String program, int start, String text) {}
+
+  /** What a script does with the exit code of a pipe. */
+  public enum Handling {
+    NONE,
+    /** It tests the code, with {@code ||}, {@code !}, a condition or {@code $?}. */
+    TESTED,
+    /** It discards the code with {@code || true}. */
+    TOLERATED
+  }
 
   /** What a script ends with. */
   public enum Ending {
@@ -39,7 +61,7 @@ public record ScriptOutline(
 
   /** Reads a script. Returns empty if it ends within a quote, a command or a compound command. */
   public static Optional<ScriptOutline> of(String script) {
-    Reader reader = new Reader();
+    Reader reader = new Reader(script);
     try {
       var unused = CommandParser.script(new Source(script, reader));
     } catch (StackOverflowError nestedTooDeeply) {
@@ -52,7 +74,22 @@ public record ScriptOutline(
   private static final class Block {
     final boolean isShell;
     final boolean isInMainShell;
-    final List<String> stages = new ArrayList<>();
+    final List<Stage> stages = new ArrayList<>();
+
+    /** The index of the first pipe in the current list of commands that && and || join. */
+    int listStart;
+
+    /** The index of the first pipe in the condition that is being read. */
+    int conditionStart;
+
+    /** The index of the first pipe after the last {@code ||}. */
+    int alternativeStart;
+
+    /** The index of the first pipe in the latest earlier list that has any. */
+    int previousListStart;
+
+    int position;
+    int commandStart;
 
     /** The current command's program. Null before that command, and empty until it has one. */
     @Nullable String program;
@@ -60,12 +97,16 @@ public record ScriptOutline(
     boolean awaitsCommand;
     boolean awaitsTarget;
     boolean followsOr;
+    boolean isNegated;
     boolean pipelineHasLoop;
     boolean bodyEndsWithPipe;
     boolean hasLoop;
     Ending ending = Ending.OTHER;
 
-    Block(boolean isShell, boolean isInMainShell) {
+    Block(boolean isShell, boolean isInMainShell, int firstPipe) {
+      this.listStart = firstPipe;
+      this.previousListStart = firstPipe;
+      this.conditionStart = firstPipe;
       this.isShell = isShell;
       this.isInMainShell = isInMainShell;
     }
@@ -73,32 +114,44 @@ public record ScriptOutline(
     /** Notes a part of a command, and returns whether that command still lacks its program. */
     boolean continueCommand() {
       awaitsCommand = false;
-      program = program == null ? "" : program;
+      if (program == null) {
+        program = "";
+        commandStart = position;
+      }
       return program.isEmpty();
     }
 
-    void endCommand() {
+    void endCommand(String script) {
       if (program != null) {
-        stages.add(program);
+        stages.add(new Stage(program, commandStart, script.substring(commandStart, position)));
         program = null;
       }
     }
   }
 
   private static final class Reader implements Observer {
-    private final Deque<Block> blocks = new ArrayDeque<>(List.of(new Block(true, true)));
-    private final List<List<String>> pipes = new ArrayList<>();
+    private final Deque<Block> blocks = new ArrayDeque<>(List.of(new Block(true, true, 0)));
+    private final List<Pipe> pipes = new ArrayList<>();
     private final Set<String> programs = new HashSet<>();
-    private boolean lastPipeIsInMainShell;
+    private final String script;
     private boolean hasBackgroundCommand;
     private boolean hasHereDocument;
     private boolean isWhole = true;
     private @Nullable ScriptOutline outline;
 
+    Reader(String script) {
+      this.script = script;
+    }
+
+    @Override
+    public void position(int at) {
+      blocks.getFirst().position = at;
+    }
+
     @Override
     public void enter(boolean hasCommands) {
       var unused = blocks.getFirst().continueCommand();
-      blocks.push(new Block(/* isShell= */ true, blocks.size() == 1));
+      blocks.push(new Block(/* isShell= */ true, blocks.size() == 1, pipes.size()));
     }
 
     @Override
@@ -112,7 +165,6 @@ public record ScriptOutline(
         outline =
             new ScriptOutline(
                 List.copyOf(pipes),
-                lastPipeIsInMainShell,
                 shell.ending,
                 shell.hasLoop,
                 hasBackgroundCommand,
@@ -128,6 +180,12 @@ public record ScriptOutline(
       boolean isProgram =
           block.continueCommand() && !isAssignment && !block.awaitsTarget && !text.equals("time");
       block.awaitsTarget = false;
+      if (word.source.contains("$?")) {
+        handle(block.previousListStart, pipes.size(), Handling.TESTED);
+      }
+      if (isProgram && block.followsOr && (text.equals("true") || text.equals(":"))) {
+        handle(block.listStart, block.alternativeStart, Handling.TOLERATED);
+      }
       if (isProgram && List.of("for", "select", "case").contains(word.source)) {
         open(/* isLoop= */ !text.equals("case"));
       } else if (isProgram) {
@@ -141,6 +199,10 @@ public record ScriptOutline(
       switch (word) {
         case "if", "{" -> open(/* isLoop= */ false);
         case "while", "until" -> open(/* isLoop= */ true);
+        case "!" -> blocks.getFirst().isNegated = true;
+        case "elif" -> blocks.getFirst().conditionStart = pipes.size();
+        case "then", "do" ->
+            handle(blocks.getFirst().conditionStart, pipes.size(), Handling.TESTED);
         case "fi", "}", "done", "esac" -> closeCompoundCommand();
         default -> {}
       }
@@ -151,24 +213,26 @@ public record ScriptOutline(
       Block block = blocks.getFirst();
       switch (operator) {
         case "|", "|&" -> {
-          block.endCommand();
+          block.endCommand(script);
           block.awaitsCommand = true;
         }
         case "&&", "||" -> {
           endPipeline(block);
-          block.followsOr |= operator.equals("||");
+          if (operator.equals("||")) {
+            block.followsOr = true;
+            block.alternativeStart = pipes.size();
+            handle(block.listStart, pipes.size(), Handling.TESTED);
+          }
           block.awaitsCommand = true;
         }
         case "&" -> {
-          endPipeline(block);
-          block.followsOr = false;
+          endList(block);
           block.ending = Ending.OTHER;
           hasBackgroundCommand = true;
         }
         default -> {
           if (!block.awaitsCommand) {
-            endPipeline(block);
-            block.followsOr = false;
+            endList(block);
           }
         }
       }
@@ -197,7 +261,9 @@ public record ScriptOutline(
     private void open(boolean isLoop) {
       Block outer = blocks.getFirst();
       // Only the body of a function follows a name.
-      Block block = new Block(/* isShell= */ false, outer.continueCommand() && outer.isInMainShell);
+      Block block =
+          new Block(
+              /* isShell= */ false, outer.continueCommand() && outer.isInMainShell, pipes.size());
       block.hasLoop = isLoop;
       blocks.push(block);
     }
@@ -221,21 +287,42 @@ public record ScriptOutline(
       return block;
     }
 
+    private void handle(int from, int to, Handling handling) {
+      pipes
+          .subList(from, to)
+          .replaceAll(
+              pipe ->
+                  pipe.handling == Handling.TOLERATED
+                      ? pipe
+                      : new Pipe(pipe.stages, handling, pipe.mayBeSkipped));
+    }
+
+    private void endList(Block block) {
+      endPipeline(block);
+      block.followsOr = false;
+      if (block.listStart < pipes.size()) {
+        block.previousListStart = block.listStart;
+        block.listStart = pipes.size();
+      }
+    }
+
     private void endPipeline(Block block) {
-      block.endCommand();
+      block.endCommand(script);
       if (block.stages.size() > 1) {
         block.ending = Ending.PIPE;
-        lastPipeIsInMainShell = block.isInMainShell;
         if (block.isInMainShell) {
-          pipes.add(List.copyOf(block.stages));
+          Handling handling = block.isNegated ? Handling.TESTED : Handling.NONE;
+          pipes.add(
+              new Pipe(List.copyOf(block.stages), handling, block.followsOr || !block.isShell));
         }
       } else if (block.stages.size() == 1) {
-        boolean isSimple = !block.stages.get(0).isEmpty() && !block.followsOr;
+        boolean isSimple = !block.stages.get(0).program().isEmpty() && !block.followsOr;
         Ending other = block.bodyEndsWithPipe ? Ending.PIPE_IN_COMPOUND_COMMAND : Ending.OTHER;
         block.ending = isSimple ? Ending.SIMPLE_COMMAND : other;
         block.hasLoop |= block.pipelineHasLoop;
       }
       block.stages.clear();
+      block.isNegated = false;
       block.pipelineHasLoop = false;
       block.bodyEndsWithPipe = false;
     }

@@ -41,18 +41,9 @@ public final class ShellSyntax {
     String operator = "";
 
     Draft(String subshell, String function) {
-      this(subshell, function, false);
-    }
-
-    Draft(String subshell, String function, boolean readsPipe) {
       command =
           new SimpleCommand(
-              subshell,
-              function,
-              new ArrayList<>(),
-              new ArrayList<>(),
-              new ArrayList<>(),
-              readsPipe);
+              subshell, function, new ArrayList<>(), new ArrayList<>(), new ArrayList<>());
     }
   }
 
@@ -85,8 +76,7 @@ public final class ShellSyntax {
                   it.function(),
                   List.copyOf(it.assignments()),
                   List.copyOf(it.words()),
-                  List.copyOf(it.redirections()),
-                  it.readsPipe()));
+                  List.copyOf(it.redirections())));
     }
 
     private SimpleCommand current() {
@@ -202,11 +192,6 @@ public final class ShellSyntax {
           || !awaitingBody.isEmpty()) {
         commands.add(command);
       }
-    }
-
-    @Override
-    public void pipe() {
-      drafts.push(new Draft(drafts.pop().command.subshell(), groups.getFirst(), true));
     }
 
     @Override

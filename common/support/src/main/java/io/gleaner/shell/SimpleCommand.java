@@ -17,8 +17,7 @@ public record SimpleCommand(
     String function,
     List<ShellWord> assignments,
     List<ShellWord> words,
-    List<Redirection> redirections,
-    boolean readsPipe) {
+    List<Redirection> redirections) {
 
   /**
    * A redirection. The target of a here-document is its body.

@@ -75,6 +75,12 @@ public interface Handler extends AutoCloseable {
    */
   default void joined(String uid) {}
 
+  /**
+   * Keeps {@code sh} for a script with a pipe, in a Job that began that way. Call it before the
+   * first attempt starts.
+   */
+  default void keepShell() {}
+
   /** Gives all later attempts a checkpoint folder. Call it before the first attempt starts. */
   default void keep(Checkpoints checkpoints) {}
 

@@ -11,7 +11,6 @@ public interface SuccessListener {
    * Called on the attempt's thread.
    *
    * @param output the temporary path of the attempt's output file, or null if it has none
-   * @param pipe how the command's last pipe has ended
    */
-  void succeeded(Assignment attempt, AttemptOutcome outcome, @Nullable Bytes output, PipeEnd pipe);
+  void succeeded(Assignment attempt, AttemptOutcome outcome, @Nullable Bytes output);
 }

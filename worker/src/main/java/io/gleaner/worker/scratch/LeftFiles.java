@@ -27,6 +27,9 @@ import org.jspecify.annotations.Nullable;
 public final class LeftFiles {
   private static final int MAX_NAME_LENGTH = 200;
 
+  /** An attempt's start and its duration are both rounded down. */
+  private static final long ROUNDING_MILLIS = 2;
+
   private final HandlerSettings handler;
   private final String host;
   private final ScratchFolders scratch;
@@ -42,6 +45,12 @@ public final class LeftFiles {
   private @Nullable KeptFiles kept;
   private @Nullable KeptFiles extra;
   private boolean hasOtherResults;
+
+  /** When the {@link #candidates} were looked for, or 0. */
+  private long lookedAt;
+
+  /** No attempt that had ended before this time has left a file in a scratch folder. */
+  private long cleanAt;
 
   /** Records what the scratch folders hold now, which must be before the first item. */
   public LeftFiles(
@@ -98,10 +107,16 @@ public final class LeftFiles {
     busySlots.remove(slot);
     candidates.ended(slot, isInput);
     if (candidates.isEmpty()) {
-      List<Path> seen = folderLooks.look(atStart::changed);
+      cleanAt = lookedAt;
+      List<Path> seen = folderLooks.look(this::lookAtFolders);
       candidates = new Candidates(seen.stream().filter(isInput.negate()).toList(), busySlots);
     }
     candidates.left().ifPresent(file -> found(Place.SCRATCH_FOLDER, scratch.nameOf(file)));
+  }
+
+  private List<Path> lookAtFolders() {
+    lookedAt = System.currentTimeMillis();
+    return atStart.changed();
   }
 
   /** The Python package wraps even None, so its results are no sign that anything was made. */
@@ -139,6 +154,9 @@ public final class LeftFiles {
         .forEach(file -> names.put(file, namer.apply(file)));
     synchronized (this) {
       noteResult(outcome);
+      if (!names.isEmpty()) {
+        cleanAt = Math.min(cleanAt, outcome.startedAt());
+      }
       lost(Place.SCRATCH_FOLDER, List.copyOf(names.values()));
       keep(names);
     }
@@ -156,6 +174,9 @@ public final class LeftFiles {
 
   /** Counts and reports all files. Call it once, when the handler's programs have ended. */
   public synchronized void finish() {
+    if (candidates.isEmpty() && !examples.containsKey(Place.SCRATCH_FOLDER)) {
+      cleanAt = lookedAt;
+    }
     Map<Path, Path> names = new LinkedHashMap<>();
     atStart.changed().forEach(file -> names.put(file, scratch.nameOf(file)));
     lost(Place.SCRATCH_FOLDER, List.copyOf(names.values()));
@@ -182,6 +203,11 @@ public final class LeftFiles {
         place.fix(handler),
         count,
         onHost == null ? 0 : onHost.count(),
-        onHost == null ? "" : onHost.folder().toString());
+        onHost == null ? "" : onHost.folder().toString(),
+        place == Place.SCRATCH_FOLDER
+            && !hasOtherResults
+            && !PythonHandler.isPickled(handler.handler()),
+        Math.max(0, cleanAt - ROUNDING_MILLIS),
+        System.currentTimeMillis());
   }
 }

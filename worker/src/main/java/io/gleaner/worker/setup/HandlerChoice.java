@@ -21,6 +21,7 @@ import io.gleaner.worker.handler.exec.OutputFiles;
 import io.gleaner.worker.handler.exec.Provisions;
 import io.gleaner.worker.handler.exec.StreamHandler;
 import io.gleaner.worker.handler.exec.StreamProgram;
+import io.gleaner.worker.handler.exec.WrittenFiles;
 import io.gleaner.worker.handler.java.JavaHandler;
 import io.gleaner.worker.handler.output.Outputs;
 import io.gleaner.worker.handler.posix.Environment;
@@ -133,15 +134,16 @@ public interface HandlerChoice {
     OutputSettings output = settings.output();
     return (worker, guard, err, streams, outputs) ->
         new CommandHandler(
-            line,
-            exec(settings, worker, outputs),
-            provisions(settings).with(inputs).inside(containers),
-            output == null
-                ? null
-                : new OutputFiles(output, new ItemInputs(settings, command)::of, outputs),
-            guard.get(),
-            new PrintedStderr(err),
-            /* onlyOldCalls= */ false);
+                line,
+                exec(settings, worker, outputs),
+                provisions(settings).with(inputs).inside(containers),
+                output == null
+                    ? null
+                    : new OutputFiles(output, new ItemInputs(settings, command)::of, outputs),
+                guard.get(),
+                new PrintedStderr(err),
+                /* onlyOldCalls= */ false)
+            .writing(new WrittenFiles(settings, command));
   }
 
   private static Provisions provisions(HandlerSettings settings) {

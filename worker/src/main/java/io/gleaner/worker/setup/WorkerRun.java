@@ -19,6 +19,7 @@ import io.gleaner.itemlog.LogWriter;
 import io.gleaner.ledger.ByteStreams;
 import io.gleaner.ledger.JobSummary;
 import io.gleaner.ledger.Ledger;
+import io.gleaner.ledger.LedgerParameters;
 import io.gleaner.ledger.LedgerSpec;
 import io.gleaner.ledger.redis.RedisLedger;
 import io.gleaner.notation.JobName;
@@ -39,12 +40,14 @@ import io.gleaner.settings.JobSettings;
 import io.gleaner.worker.handler.AttemptStreams;
 import io.gleaner.worker.handler.Handler;
 import io.gleaner.worker.handler.Stopwatch;
+import io.gleaner.worker.handler.exec.WrittenFiles;
 import io.gleaner.worker.handler.output.Outputs;
 import io.gleaner.worker.handler.output.ResultMemory;
 import io.gleaner.worker.handler.posix.HandlerGuard;
 import io.gleaner.worker.handler.posix.SignalWitness;
 import io.gleaner.worker.handler.posix.SystemLimits;
 import io.gleaner.worker.itemlog.LogShipper;
+import io.gleaner.worker.runtime.JobListener;
 import io.gleaner.worker.runtime.Worker;
 import io.gleaner.worker.scratch.LeftFiles;
 import io.gleaner.worker.scratch.ScratchFolders;
@@ -249,9 +252,19 @@ public record WorkerRun(
       PrintStream err) {
     ledger.subscribe(reporter);
     worker.tell(reporter);
+    worker.tell(
+        new JobListener() {
+          @Override
+          public void joined(String uid, LedgerSpec spec) {
+            if (!LedgerParameters.of(spec).input().strict()) {
+              opened.keepShell();
+            }
+          }
+        });
     opened.whenDoneAfterWarning(reporter::doneAfterWarning);
     opened.whenSuccessDiscarded(reporter::successDiscarded);
-    opened.inspectWith(new SuccessCheck(handling, command, itemNames(), reporter::report));
+    opened.inspectWith(
+        new SuccessCheck(new WrittenFiles(handling, command), itemNames(), reporter::report));
     ScratchFolders scratch =
         place.local() != null ? ScratchFolders.NONE : ScratchFolders.ofThisProcess();
     if (LeftFiles.arePossible(handling, scratch)) {

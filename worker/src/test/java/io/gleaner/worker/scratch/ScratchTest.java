@@ -99,7 +99,16 @@ class ScratchTest {
   void aReportKeepsAnyName() {
     LeftFilesReport report =
         new LeftFilesReport(
-            "lab", "a place", "a|b +%20 é", LeftFilesReport.Fix.RETURN_CONTENT, -1, 0, "/my files");
+            "lab",
+            "a place",
+            "a|b +%20 é",
+            LeftFilesReport.Fix.RETURN_CONTENT,
+            -1,
+            0,
+            "/my files",
+            true,
+            5,
+            7);
 
     assertThat(LeftFilesReport.of(report.from("worker"))).contains(report);
   }

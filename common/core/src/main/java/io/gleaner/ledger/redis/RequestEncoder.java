@@ -72,6 +72,9 @@ final class RequestEncoder {
       call.blob(Bitmaps.encode(keep.indexes()));
     } else if (request instanceof LedgerRequest.Reject reject) {
       call.number(reject.item().index()).blob(reject.item().body().array()).text(reject.reason());
+    } else if (request instanceof LedgerRequest.Retract retract) {
+      call.number(retract.item().index()).blob(retract.item().body().array());
+      call.number(retract.startedAt()).text(retract.reason());
     } else if (request instanceof LedgerRequest.Seal seal) {
       call.number(seal.total());
     } else if (request instanceof LedgerRequest.Estimate estimate) {

@@ -350,6 +350,17 @@ function requests.Reject()
   end
 end
 
+-- Makes a dead letter of a done item (model: Cancelling.retract). ARGV: index, body, the start of its attempt, reason.
+function requests.Retract()
+  local index, body, startedAt, reason = Args.text(), Args.text(), Args.number(), Args.text()
+  if redis.call('GETBIT', Keys.DONE, index) == 1 then
+    redis.call('SETBIT', Keys.DONE, index, '0')
+    Job.put('doneCount', Job.doneCount - 1)
+    DeadLetters.buryDone(index, body, startedAt, reason)
+    Lifecycle.reviewCompletion()
+  end
+end
+
 -- Ends the expired lease of an item or chunk, which a claim would do if any worker had room for it.
 local function loseIfExpired(index)
   local lease = Leases.of(index)

@@ -8,6 +8,7 @@ import io.gleaner.coordinator.job.session.KeptSuspension;
 import io.gleaner.coordinator.job.session.QueueAccess;
 import io.gleaner.coordinator.job.session.SavedResults;
 import io.gleaner.coordinator.job.session.SpecDifference;
+import io.gleaner.coordinator.lifecycle.FalseSuccesses;
 import io.gleaner.coordinator.lifecycle.leftovers.Leftovers;
 import io.gleaner.coordinator.lifecycle.notify.EndNotice;
 import io.gleaner.coordinator.lifecycle.notify.EndNotice.EndListener;
@@ -168,6 +169,9 @@ final class ReplacedJob implements AutoCloseable {
     }
     Comparison.requireResults(options, session, results(), resultFile);
     Collector.showNow(session, results());
+    boolean unused =
+        new FalseSuccesses(session, files, options.frontEnd())
+            .retract(results().log(), () -> Collector.showNow(session, results()));
     if (!servers.own() && PrintedRecord.coversAllResults(session)) {
       files.noteShown(results().bytes());
     }

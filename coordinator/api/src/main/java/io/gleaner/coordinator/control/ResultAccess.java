@@ -144,16 +144,7 @@ public final class ResultAccess implements AutoCloseable {
    */
   Optional<ResultGap> showRest(JobSummary job, StopToken stop) {
     ResultCheck check = new ResultCheck(session, results);
-    JobSummary now = session.summary();
-    awaitCollector(now, stop);
-    ending = true;
-    claimNamedFile();
-    if (!tryToCollect(now)) {
-      results.log().refresh();
-      previewOrCollect(now);
-    }
-    others.close();
-    Collector.collectNow(session, results);
+    fetchRest(stop);
     ResultGap gap = check.findMissing();
     if (job.ended() && job.view().quiescent()) {
       if (!Collector.showAll(session, results)) {
@@ -165,6 +156,20 @@ public final class ResultAccess implements AutoCloseable {
     }
     // Printing may have found a damaged line.
     return Optional.of(gap.isEmpty() ? check.findMissing() : gap);
+  }
+
+  /** Adds all results that can be had now to the log, for a reader that is about to end. */
+  void fetchRest(StopToken stop) {
+    JobSummary now = session.summary();
+    awaitCollector(now, stop);
+    ending = true;
+    claimNamedFile();
+    if (!tryToCollect(now)) {
+      results.log().refresh();
+      previewOrCollect(now);
+    }
+    others.close();
+    Collector.collectNow(session, results);
   }
 
   /** Waits until a live collector has taken the results that the ledger has now. */

@@ -8,6 +8,7 @@ import io.gleaner.coordinator.job.session.JobFiles;
 import io.gleaner.coordinator.job.session.JobSession;
 import io.gleaner.coordinator.job.session.UnknownResults;
 import io.gleaner.coordinator.lifecycle.DoubtfulResults;
+import io.gleaner.coordinator.lifecycle.FalseSuccesses;
 import io.gleaner.coordinator.lifecycle.LeftFileNotices;
 import io.gleaner.coordinator.owner.Ownership;
 import io.gleaner.coordinator.results.collect.ResultGap;
@@ -245,10 +246,15 @@ public final class ResultReader implements AutoCloseable {
       JobFiles files = EarlierRecord.adopt(session, servers.files(session.uid()).takeOver());
       Results results = open(files, () -> openLog(session, files));
       JobSummary summary;
+      FalseSuccesses wrong;
       try (ResultAccess access = new ResultAccess(attached, results, wish, right)) {
         addDestinations(results, files);
         summary =
             wish.follow() && !servers.own() ? awaitEnd(attached, access, stop) : session.summary();
+        wrong = new FalseSuccesses(session, files, locator.caller().frontEnd());
+        if (wrong.retract(results.log(), () -> access.fetchRest(stop))) {
+          summary = session.summary();
+        }
         gap = access.showRest(summary, stop);
       }
       whenRead.accept(session, summary);
@@ -256,6 +262,7 @@ public final class ResultReader implements AutoCloseable {
       DoubtfulResults.recall(session, locator.caller().frontEnd()).forEach(locator.caller()::say);
       LeftFileNotices.recall(
           session, locator.caller().frontEnd(), Notices.to(locator.caller()::sayLoss));
+      wrong.requireNoneLeft(summary);
       if (gap().filter(it -> !it.waiting().isEmpty()).isPresent() && hasSilentOwner(attached)) {
         throw GleanerException.permanent(
             "The last results of job %1$s are missing, because its run on another machine has stopped answering, and has not put their files in place. To take the Job over, run: gleaner resume %1$s"

@@ -5,8 +5,11 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.gleaner.coordinator.cli.GleanerMain;
 import io.gleaner.coordinator.cli.context.CliContext;
+import io.gleaner.coordinator.store.StampJournal;
 import io.gleaner.item.Bytes;
 import io.gleaner.item.Fingerprint;
 import io.gleaner.jvm.TestJvm;
@@ -16,6 +19,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.File;
 import java.io.IOException;
 import java.io.PrintStream;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -163,6 +167,26 @@ final class Fixture implements AutoCloseable {
   /** Returns the items for which a Job's command was started, by any release. */
   List<String> started(String scenario) throws IOException {
     return Files.readAllLines(file(job(scenario) + ".started"));
+  }
+
+  /** Adds a stamp about the attempt that did an item, as 0.7.0 did for a failure in its pipe. */
+  void stampAttempt(String scenario, String item, long subject) throws IOException {
+    Path folder = root.resolve("state/gleaner/jobs/" + job(scenario));
+    try (DirectoryStream<Path> logs = Files.newDirectoryStream(folder, "results-*[0-9a-f]")) {
+      for (Path log : logs) {
+        String name = String.valueOf(log.getFileName()).replace("results-", "stamps-");
+        for (String line : Files.readAllLines(log)) {
+          JsonNode result = new JsonMapper().readTree(line);
+          if (result.path("item").asText().equals(item)) {
+            new StampJournal(folder.resolve(name))
+                .add(
+                    result.path("index").asLong(),
+                    subject,
+                    result.path("startedAtMillis").asLong());
+          }
+        }
+      }
+    }
   }
 
   /** Lets the items succeed that failed or hung during the recording. */

@@ -12,6 +12,7 @@ import io.gleaner.api.Job;
 import io.gleaner.api.JobSummary;
 import io.gleaner.api.Result;
 import io.gleaner.api.RunningWorker;
+import io.gleaner.coordinator.store.StampJournal;
 import io.gleaner.item.Bytes;
 import java.io.IOException;
 import java.lang.annotation.Retention;
@@ -176,6 +177,62 @@ abstract class UpgradeContract {
     stored.gleaner(0, update + COMMAND);
 
     assertThat(stored.started("updated")).containsExactly("a", "b", "c", "d", "", " ");
+  }
+
+  @Test
+  @Tag("queue-independent")
+  void aJobKeepsTheShellWithWhichItBegan() throws Exception {
+    Fixture stored = open("0.7.0", "updated");
+    stored.env.put("SHELL", "/bin/sh");
+    stored.env.remove("PARALLEL_SHELL");
+    Files.writeString(stored.file("next.txt"), "e\n");
+    String line = " --update --new-command -a ./next.txt -- echo\t$0\t{}|cat";
+
+    assertThat(stored.start("run --job %updated" + line, stored.file("old")).waitFor()).isZero();
+    assertThat(stored.start("run --job %another" + line, stored.file("new")).waitFor()).isZero();
+
+    assertThat(stored.file("old")).content().contains("/bin/sh e\n");
+    assertThat(stored.file("new")).content().contains("bash e\n");
+    stored.gleaner(0, "delete %another");
+  }
+
+  @Test
+  void aDoubtfulItemBecomesAFailedOneUnlessItWasAccepted() throws Exception {
+    Fixture stored = open("0.7.0", "complete");
+    stored.stampAttempt("complete", "b", StampJournal.FAILED_PIPE);
+    stored.stampAttempt("complete", "c", StampJournal.FAILED_PIPE);
+    stored.stampAttempt("complete", "c", StampJournal.ACCEPTED_PIPE);
+    String run = "run --job %complete -p 1 --results ./complete.jsonl -a ./good.txt" + COMMAND;
+
+    stored.gleaner(3, run);
+
+    assertThat(outputs(stored.file("complete.jsonl"))).isEqualTo(results("a c"));
+    assertThat(stored.gleaner(0, "dead-letters %complete").out()).contains("end of its pipe");
+
+    stored.gleaner(0, "retry %complete");
+    stored.gleaner(0, run);
+    stored.gleaner(0, run);
+
+    assertThat(stored.started("complete")).containsExactly("a", "b", "c", "b");
+    assertThat(outputs(stored.file("complete.jsonl"))).isEqualTo(results("a c b"));
+  }
+
+  @Test
+  @Tag("queue-independent")
+  void doubtfulItemsOfAnUpdatedJobRunAgainWithTheNextUpdate() throws Exception {
+    Fixture stored = open("0.7.0", "updated");
+    stored.stampAttempt("updated", "a", StampJournal.FAILED_PIPE);
+    Files.writeString(stored.file("next.txt"), "a\nc\nd\n");
+
+    assertThat(stored.gleaner(1, "results %updated").err()).contains("1 item", "--update");
+
+    stored.stampAttempt("updated", "d", StampJournal.FAILED_PIPE);
+    stored.gleaner(
+        0, "run --job %updated --update -p 1 -a ./next.txt --results ./updated.csv" + COMMAND);
+
+    assertThat(stored.started("updated")).containsExactly("a", "b", "c", "d", "a", "d");
+    assertThat(stored.gleaner(0, "results %updated").out().lines().toList())
+        .isEqualTo(results("c a d"));
   }
 
   @ParameterizedTest(name = "stored by {0}")

@@ -7,10 +7,7 @@ import io.gleaner.failure.Remedy;
 import io.gleaner.ledger.WorkerReport;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.EnumMap;
 import java.util.List;
-import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -22,17 +19,11 @@ public final class DoubtfulResults {
 
   private static final int MAX_NAMED = 5;
 
-  /** The notices about items without output. Each takes their number, their names and a remedy. */
-  private static final Map<WorkerReport.Kind, String> NOTICES =
-      Map.of(
-          WorkerReport.Kind.EMPTY_PIPE,
-              "the pipe of %s succeeded with empty output and a message on standard error: %s. Only a pipe's last program decides its outcome, unless the command begins with `set -o pipefail;`. Add that, and if those messages are errors, %s.",
-          WorkerReport.Kind.ACCEPTED_WITH_MESSAGE,
-              "%s succeeded only by --on-exit, with empty output and a message on standard error: %s. If those messages are errors, remove their cause and %s.");
-
   private final JobSession session;
-  private final Map<WorkerReport.Kind, SortedMap<Long, String>> emptyItems =
-      new EnumMap<>(WorkerReport.Kind.class);
+
+  /** The names of the items that only a rule has accepted, by their indexes. */
+  private final SortedMap<Long, String> emptyItems = new TreeMap<>();
+
   private @Nullable String withTemporaryPath;
 
   DoubtfulResults(JobSession session) {
@@ -49,32 +40,28 @@ public final class DoubtfulResults {
 
   void add(WorkerReport report) {
     String[] fields = report.sentence().split(" ", 2);
-    if (NOTICES.containsKey(report.kind())
+    if (report.kind() == WorkerReport.Kind.ACCEPTED_WITH_MESSAGE
         && fields.length == 2
         && fields[0].matches("\\d{1,18}")) {
-      emptyItems
-          .computeIfAbsent(report.kind(), kind -> new TreeMap<>())
-          .put(Long.valueOf(fields[0]), fields[1]);
+      emptyItems.put(Long.valueOf(fields[0]), fields[1]);
     } else if (report.kind() == WorkerReport.Kind.TEMPORARY_PATH) {
-      withTemporaryPath = "the result of " + report.sentence();
-    } else if (report.kind() == WorkerReport.Kind.TEMPORARY_PATH_IN_FILE) {
-      withTemporaryPath = "the file " + report.sentence();
+      withTemporaryPath = report.sentence();
     }
   }
 
   List<String> notices(FrontEnd frontEnd) {
     List<String> notices = new ArrayList<>();
-    emptyItems.forEach(
-        (kind, items) ->
-            notices.add(
-                Objects.requireNonNull(NOTICES.get(kind))
-                    .formatted(
-                        (areAllKnown() ? "" : "at least ") + Texts.count(items.size(), "item"),
-                        firstOf(items.values()),
-                        redo(session, areAllKnown() ? items.keySet() : Set.of(), frontEnd))));
+    if (!emptyItems.isEmpty()) {
+      notices.add(
+          "%s succeeded only by --on-exit, with empty output and a message on standard error: %s. If those messages are errors, remove their cause and %s."
+              .formatted(
+                  (areAllKnown() ? "" : "at least ") + Texts.count(emptyItems.size(), "item"),
+                  firstOf(emptyItems.values()),
+                  redo(areAllKnown() ? emptyItems.keySet() : Set.of(), frontEnd)));
+    }
     if (withTemporaryPath != null) {
       notices.add(
-          "%s has the temporary path that {output} stood for, which is gone now. Print the file's final name instead, or pass the file on standard input, as in sha256sum <{output}."
+          "the result of %s has the temporary path that {output} stood for, which is gone now. Print the file's final name instead."
               .formatted(withTemporaryPath));
     }
     return notices;
@@ -82,18 +69,17 @@ public final class DoubtfulResults {
 
   /** The reports on the items of earlier lists have gone with those versions of the Job. */
   private boolean areAllKnown() {
-    return !session.spec().hasLineage()
-        && emptyItems.values().stream().mapToInt(Map::size).sum() < WorkerReport.MAX_EMPTY_ITEMS;
+    return !session.spec().hasLineage() && emptyItems.size() < WorkerReport.MAX_EMPTY_ITEMS;
   }
 
   /** Lists the first few of some items' names. */
-  static String firstOf(Collection<String> names) {
+  private static String firstOf(Collection<String> names) {
     return names.stream().limit(MAX_NAMED).collect(Collectors.joining(", "))
         + (names.size() > MAX_NAMED ? " and others" : "");
   }
 
   /** Says how to run some items again. Without their indexes, it says how to run all items. */
-  static String redo(JobSession session, Set<Long> indexes, FrontEnd reader) {
+  private String redo(Set<Long> indexes, FrontEnd reader) {
     if (session.job().isGenerated()) {
       return "run those items again";
     }

@@ -306,7 +306,27 @@ public final class JobRun implements AutoCloseable {
       Collector.showNow(session(), results());
       return new RunEnd(end, /* shown= */ true);
     }
-    return new RunEnd(before, Collector.showAll(session(), results()));
+    return withoutFalseSuccesses(
+        new RunEnd(before, Collector.showAll(session(), results())), owner);
+  }
+
+  private RunEnd withoutFalseSuccesses(RunEnd end, RunOwner owner) {
+    if (pipeline.isStopped()) {
+      return end;
+    }
+    FalseSuccesses wrong = falseSuccesses(owner);
+    RunEnd checked =
+        wrong.retract(results().log(), () -> Collector.collectNow(session(), results()))
+            ? new RunEnd(session().summary(), end.shown())
+            : end;
+    if (!home.isApplied()) {
+      wrong.requireNoneLeft(checked.job());
+    }
+    return checked;
+  }
+
+  private FalseSuccesses falseSuccesses(RunOwner owner) {
+    return new FalseSuccesses(session(), files(), owner.frontEnd());
   }
 
   /**
@@ -629,6 +649,10 @@ public final class JobRun implements AutoCloseable {
     results = opened;
     ResultGap before = findGap();
     owner.addDestinations(opened);
+    if (falseSuccesses(owner)
+        .retract(opened.log(), () -> Collector.collectNow(session(), opened))) {
+      pipeline.refresh();
+    }
     if (!session().summary().ended()) {
       opened.recordPlace(session());
       // The destinations may have more results than the log, or may not need them.
@@ -669,7 +693,9 @@ public final class JobRun implements AutoCloseable {
   private RunEnd work(RunOwner owner, WorkerBackend workers) {
     try (OperatingSystem.WakeLock awake = OperatingSystem.CURRENT.keepAwake()) {
       return owner.whileWorking(
-          input(), results(), () -> pipeline.execute(input(), results(), workers, owner));
+          input(),
+          results(),
+          () -> withoutFalseSuccesses(pipeline.execute(input(), results(), workers, owner), owner));
     }
   }
 

@@ -46,6 +46,7 @@ import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -225,6 +226,7 @@ final class RunPipeline {
       return withWorkers(
           backend,
           owner,
+          () -> FalseSuccesses.hasPrintedResults(results.log()),
           (running, workers) -> {
             if (sender != null) {
               Thread unused = Background.run("file-sender", sender::serve, running::failed);
@@ -241,14 +243,17 @@ final class RunPipeline {
 
   /** Waits for the workers of a Job that has ended, without filling or collecting anything. */
   JobSummary awaitWorkers(WorkerBackend backend, RunOwner owner) {
-    return withWorkers(backend, owner, PollingLoop::watch);
+    return withWorkers(backend, owner, /* hasPrintedResults= */ () -> true, PollingLoop::watch);
   }
 
   private <T> T withWorkers(
-      WorkerBackend backend, RunOwner owner, BiFunction<PollingLoop, WorkerPool, T> work) {
+      WorkerBackend backend,
+      RunOwner owner,
+      BooleanSupplier hasPrintedResults,
+      BiFunction<PollingLoop, WorkerPool, T> work) {
     EarlierLocalWorkers earlier = new EarlierLocalWorkers(job.files().folder());
     EditedSources edited = new EditedSources(edits, job.files(), owner);
-    WorkerReports reports = new WorkerReports(session, owner);
+    WorkerReports reports = new WorkerReports(session, owner, hasPrintedResults);
     BiConsumer<JobSummary, OptionalLong> polled =
         (state, total) -> {
           job.files().folder().requireNotReplaced();

@@ -103,7 +103,7 @@ final class RecordTable extends AbstractList<ItemRecord> {
             : 0);
     ends.set(size(), work.watchesNamedFiles() ? result.startedAt() + result.durationMillis() : 0);
     latestEnd = Math.max(latestEnd, result.startedAt() + result.durationMillis());
-    failed.set(size(), !result.done());
+    failed.set(size(), !result.done() || stamps.doubts(index, result.startedAt()));
     neverStarted.set(size(), result.attempt() == 0);
     large.set(size(), result.large().isThere());
     // An item that the current ledger does not have has no number.

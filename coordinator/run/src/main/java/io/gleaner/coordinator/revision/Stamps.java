@@ -58,6 +58,13 @@ final class Stamps {
     return get(index, subject) != ItemRecord.UNKNOWN;
   }
 
+  /** Returns whether 0.7.0 has doubted the attempt that began then, and nobody has accepted it. */
+  boolean doubts(int index, long startedAt) {
+    return has(index, StampJournal.FAILED_PIPE)
+        && get(index, StampJournal.FAILED_PIPE) == startedAt
+        && get(index, StampJournal.ACCEPTED_PIPE) != startedAt;
+  }
+
   /** Returns whether any item had this entry when this method was first called. */
   boolean anyHas(long subject, long value) {
     if (allEntries == null) {
@@ -118,7 +125,10 @@ final class Stamps {
     for (int entry = (int) firstEntries.get(index);
         entry != 0;
         entry = (int) nextEntries.get(entry)) {
-      journal.append(StampJournal.entry(newIndex, subjects.get(entry), values.get(entry)));
+      long subject = subjects.get(entry);
+      if (subject != StampJournal.FAILED_PIPE && subject != StampJournal.ACCEPTED_PIPE) {
+        journal.append(StampJournal.entry(newIndex, subject, values.get(entry)));
+      }
     }
   }
 }

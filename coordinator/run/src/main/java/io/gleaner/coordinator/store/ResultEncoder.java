@@ -8,6 +8,8 @@ import io.gleaner.item.WorkItem;
 import io.gleaner.ledger.ItemResult;
 import java.util.Arrays;
 import java.util.Base64;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,6 +31,9 @@ final class ResultEncoder {
   private static final byte[] BASE64 = utf8("{\"base64\":\"");
   private static final byte[] BASE64_END = utf8("\"}");
   private static final byte[] END = utf8("}\n");
+
+  private static final Pattern SPARE_VALUE =
+      Pattern.compile("(?<=,\"worker\":)\"[^\"\\\\]{3,}\"|(?<=,\"startedAtMillis\":)\\d{4,}");
 
   /** The number of bytes that the base64 wrapper adds to a JSON string. */
   private static final int BASE64_BEGINNING = "{\"base64\":}".length();
@@ -215,6 +220,21 @@ final class ResultEncoder {
 
   private static byte[] utf8(String text) {
     return Bytes.utf8(text).array();
+  }
+
+  /**
+   * Returns the bytes that overwrite the start of a success's line once it has been retracted. The
+   * longer status takes its room from the worker's id, or from the time if that id is too short.
+   */
+  static byte[] retracted(Bytes line) {
+    String text = line.latin1().replaceFirst("\"status\":\"done\"", "\"status\":\"retried\"");
+    Matcher spare = SPARE_VALUE.matcher(text);
+    if (!spare.find()) {
+      throw new IllegalArgumentException("a line of results has no time");
+    }
+    String value = spare.group().startsWith("\"") ? "\"\"" : "0";
+    int blanks = spare.group().length() - value.length() - (text.length() - line.size());
+    return Bytes.latin1(text.substring(0, spare.start()) + value + " ".repeat(blanks)).array();
   }
 
   /**

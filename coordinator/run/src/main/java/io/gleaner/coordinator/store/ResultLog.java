@@ -16,6 +16,8 @@ import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongPredicate;
@@ -28,8 +30,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The format is the documented JSON Lines of {@code --results}. When a failed item is retried
  * and ends again, its new line is appended and the old line's status becomes "retried", so that
- * every item counts once. {@code --update} marks all failures in the same way, and continues the
- * same log. The line of a large output has the path of a file in the log's {@link OutputFolder}.
+ * every item counts once. So does that of a success which a failure {@linkplain ItemResult#retracts
+ * retracts}. {@code --update} marks all failures in the same way, and continues the same log. The
+ * line of a large output has the path of a file in the log's {@link OutputFolder}.
  *
  * <p>The log recognizes a result by its item, because a ledger that was rolled back hands out the
  * same numbers again. It skips {@link DamagedLines}, and never removes a sound one.
@@ -51,6 +54,12 @@ public final class ResultLog implements ResultSink {
   private final LoggedItems items;
   private final DamagedLines damaged = new DamagedLines();
   private final RecentEntries recent = new RecentEntries();
+
+  /** The offsets of the retracted successes, which {@link #recent} may still have. */
+  private final Set<Long> retracted = ConcurrentHashMap.newKeySet();
+
+  /** The offset of each item's latest success. It is read only once a retraction needs it. */
+  private @Nullable ItemOffsets successes;
 
   private @Nullable DeliveredResults delivered;
 
@@ -349,6 +358,9 @@ public final class ResultLog implements ResultSink {
   }
 
   private void note(long offset, String status, long index, long number) {
+    if (successes != null && status.equals("done")) {
+      long unused = successes.put(index, offset);
+    }
     long superseded = items.add(offset, status, index);
     if (superseded != ItemOffsets.NONE && files.isWritable()) {
       files.writer().overwrite(superseded, ResultEncoder.retried(index));
@@ -399,9 +411,13 @@ public final class ResultLog implements ResultSink {
   /**
    * Returns whether a result is new. It is not if its item has left the list, or is already done
    * and ran again only because the ledger lost data, or if the log has this failure or a later one.
+   * A failure that retracts the logged success is new.
    */
   public synchronized boolean lacks(ItemResult outcome) {
     long index = outcome.index();
+    if (successRetractedBy(outcome) != null) {
+      return true;
+    }
     if (items.isDone(index)
         || !earlier.stands(index)
         || (delivered != null && delivered.printedDone().get(Math.toIntExact(index)))) {
@@ -416,6 +432,38 @@ public final class ResultLog implements ResultSink {
     }
     Entry logged = decode(nextLine(reader(offset)));
     return logged == null || isLater(outcome, logged.outcome());
+  }
+
+  private @Nullable Line successRetractedBy(ItemResult outcome) {
+    if (!outcome.mayRetract() || !items.isDone(outcome.index())) {
+      return null;
+    }
+    if (files.isWritable()) {
+      files.writer().flush();
+    }
+    long offset = successes().get(outcome.index());
+    Line line = offset == ItemOffsets.NONE ? null : nextLine(reader(offset));
+    Entry logged = line == null ? null : decode(line);
+    return logged != null && outcome.retracts(logged.outcome()) ? line : null;
+  }
+
+  private ItemOffsets successes() {
+    if (successes == null) {
+      ItemOffsets found = new ItemOffsets();
+      long to = files.isWritable() ? files.writer().length() : end;
+      for (long at = 0; at < to; ) {
+        LineReader some = reader(at);
+        for (long last = endOfReader(at, to); at < last; at = some.end()) {
+          Line line = nextLine(some);
+          ResultLine head = line.isDamaged() ? null : heads.apply(line.bytes().array());
+          if (head != null && head.status().equals("done")) {
+            long unused = found.put(head.index(), line.offset());
+          }
+        }
+      }
+      successes = found;
+    }
+    return successes;
   }
 
   /** Numbers may be handed out twice and clocks may differ, so either one makes a failure later. */
@@ -450,6 +498,11 @@ public final class ResultLog implements ResultSink {
             ? given.moved(Math.max(0, next - given.number()), 0)
             : given;
     AppendChannel out = files.writer();
+    Line success = successRetractedBy(outcome);
+    if (success != null) {
+      retracted.add(success.offset());
+      out.overwrite(success.offset(), ResultEncoder.retracted(success.bytes()));
+    }
     long offset = out.length();
     encoder.append(outcome, out);
     recent.add(offset, out.length(), outcome);
@@ -491,11 +544,15 @@ public final class ResultLog implements ResultSink {
     for (List<Entry> entries : known) {
       if (at <= entries.get(0).offset()) {
         long unused = parse(at, entries.get(0).offset(), reader);
-        entries.forEach(reader);
+        entries.stream().filter(this::isNotRetracted).forEach(reader);
         at = entries.get(entries.size() - 1).end();
       }
     }
     return parse(at, to, reader);
+  }
+
+  private boolean isNotRetracted(Entry entry) {
+    return retracted.isEmpty() || !retracted.contains(entry.offset());
   }
 
   /**
@@ -610,7 +667,9 @@ public final class ResultLog implements ResultSink {
     long index = entry.outcome().index();
     return earlier.stands(index)
         && !items.hasLostOutput(index)
-        && (entry.outcome().done() || items.isCurrentFailure(index, entry.offset()));
+        && (entry.outcome().done()
+            ? items.isDone(index) && isNotRetracted(entry)
+            : items.isCurrentFailure(index, entry.offset()));
   }
 
   /** Returns the description of the results that earlier Jobs of this name left in the log. */

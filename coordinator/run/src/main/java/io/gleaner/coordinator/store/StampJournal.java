@@ -51,6 +51,8 @@ public record StampJournal(Path file) {
 
   /**
    * A program in the item's pipe has failed. The value is the time at which that attempt started.
+   * Only 0.7.0 writes this and {@link #ACCEPTED_PIPE}, and no later version of the Job inherits
+   * them.
    */
   public static final long FAILED_PIPE = 7;
 

@@ -10,6 +10,7 @@ import io.gleaner.coordinator.results.output.Results;
 import io.gleaner.failure.ErrorKind;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.item.Bytes;
+import io.gleaner.item.OutputFile;
 import io.gleaner.ledger.ItemResult;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -50,6 +51,41 @@ class ResultLogTest {
             "output":"","error":"exited with 7","earlier":[{"attempt":2,"worker":"w1","host":"","exitCode":-1,\
             "endedAtMillis":1795303437000,"durationMillis":15000,"error":"lost with its worker"}]}
             """);
+  }
+
+  @Test
+  void aRetractionReplacesOnlyTheSuccessThatItNames() throws IOException {
+    ItemResult success = ItemResults.done(0, "half\n");
+    write(success);
+    try (ResultLog log = open()) {
+      assertThat(log.lacks(retraction(success.startedAt() + 1))).isFalse();
+      log.accept(retraction(success.startedAt()));
+      log.sync();
+
+      assertThat(log.doneCount()).isZero();
+      assertThat(outcomes(log)).noneMatch(ItemResult::done);
+    }
+    assertThat(Files.readAllLines(file()))
+        .satisfiesExactly(
+            old -> assertThat(old).contains("\"status\":\"retried\"", "half"),
+            current -> assertThat(current).contains("\"status\":\"failed\"", "wrong"));
+  }
+
+  private static ItemResult retraction(long startedAt) {
+    return new ItemResult(
+        1,
+        0,
+        Bytes.utf8("item 0"),
+        1,
+        "",
+        false,
+        -1,
+        startedAt,
+        0,
+        Bytes.EMPTY,
+        "wrong",
+        OutputFile.NONE,
+        List.of());
   }
 
   @Test

@@ -32,32 +32,39 @@ class OutcomesIT extends ShellLines {
   }
 
   @Test
-  void aChecksumFileWithTheTemporaryPathIsNamed() {
-    assertThat(
-            run(
-                0,
-                "gleaner run --output {}.txt 'echo {} >{output}; cksum {output} >{output}.sum' ::: a"))
-        .contains("the file a.txt.sum of item 1 \"a\" has the temporary path");
-  }
-
-  @Test
-  void withoutExitCodesAPipeThatHidesAFailureIsNamedWithAdviceThatHelps() {
-    String job = "SHELL=/bin/sh gleaner run --job pipes --refresh --output {}.txt ";
-    write("a", "1");
-
-    assertThat(run(0, job + "'cat {} | sort >{output}' ::: a b c"))
-        .containsOnlyOnce("set -o pipefail")
-        .contains("item 2 \"b\", item 3 \"c\"", "--refresh --new-command --redo 2,3");
-
-    write("b", "2");
+  void aChecksumFileWithTheTemporaryPathFailsItsItem() {
     assertThat(
             run(
                 3,
-                job
-                    + "--max-attempts 1 --new-command --redo 2,3 'set -o pipefail; cat {} | sort >{output}' ::: a b c"))
-        .doesNotContain("pipefail");
-    assertThat(lines("b.txt")).containsExactly("2");
+                "gleaner run --output {}.txt 'echo {} >{output}; cksum {output} >{output}.sum' ::: a"))
+        .contains("a.txt.sum names the temporary path", "sha256sum <{output}");
+    assertThat(folder.resolve("a.txt")).doesNotExist();
+  }
+
+  @Test
+  void aFailureInAPipePublishesNothingUnderShAndCanBeTolerated() {
+    String job =
+        "SHELL=/bin/sh gleaner run --job pipes --refresh --max-attempts 1 --output {}.txt ";
+    write("a", "1");
+
+    assertThat(run(3, job + "'cat {} | sort >{output}' ::: a b"))
+        .contains("cat exited with 1 before the end of the pipe", "{ cat ... || true; }");
+    assertThat(lines("a.txt")).containsExactly("1");
+    assertThat(folder.resolve("b.txt")).doesNotExist();
+
+    run(0, job + "--new-command '{ cat {} || true; } | sort >{output}' ::: a b");
+    assertThat(folder.resolve("b.txt")).isEmptyFile();
     run(0, "gleaner delete pipes");
+  }
+
+  @Test
+  void aWriterThatLingerKillsFailsItsItem() {
+    assertThat(
+            run(
+                3,
+                "gleaner run --max-attempts 1 --linger 1s --output {}.txt 'echo {} >{output}; sleep 600 >>{output} &' ::: a"))
+        .contains("--linger", "wait", "setsid");
+    assertThat(folder.resolve("a.txt")).doesNotExist();
   }
 
   @Test
@@ -95,7 +102,7 @@ class OutcomesIT extends ShellLines {
     assertThat(
             run(
                 0,
-                "seq -f %g/same 8 | gleaner run -p 1 --chunk 0 --output out/{/} 'echo {} >{output}; cksum {output}'"))
+                "seq -f %g/same 8 | gleaner run -p 1 --chunk 0 --output out/{/} 'echo {} >{output}; wc -l {output}'"))
         .containsOnlyOnce("temporary path")
         .containsOnlyOnce(".same.replaced");
 

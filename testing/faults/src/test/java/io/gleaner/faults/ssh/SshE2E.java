@@ -78,7 +78,7 @@ class SshE2E {
         here.sh(line.replace("./gleaner ", "gleaner ").replaceAll("lab(?=[123])", "host"));
       }
 
-      here.run(0, "--ssh host2 -- touch ::: unnamed-file");
+      here.run(3, "--ssh host2 -- touch ::: unnamed-file");
 
       assertThat(here.text("err")).containsOnlyOnce("has left unnamed-file in a scratch folder");
       here.sh(here.text("err").replaceFirst("(?s).*files on that host: ([^\n]*).*", "$1"));

@@ -48,6 +48,7 @@ final class StartScript {
     lines.add("_grace=" + settings.grace().toMillis() / TICK_MILLIS);
     lines.add("_warning=" + (warning == null ? "" : warning.name()));
     lines.add("_lead=" + (warning == null ? 0 : warning.lead().toMillis() / TICK_MILLIS));
+    lines.add("_output=" + SingleQuotes.quote(outputAmong(variables)));
     lines.add("_stream=" + (settings.isStream() ? "yes" : ""));
     lines.addAll(inside.shellFunctions());
     lines.add("umask " + umask);
@@ -69,6 +70,16 @@ final class StartScript {
     lines.add("}");
     lines.add(BODY);
     return Bytes.latin1(String.join("\n", lines));
+  }
+
+  private static Bytes outputAmong(List<Bytes> variables) {
+    String prefix = "GLEANER_OUTPUT=";
+    return variables.stream()
+        .map(Bytes::latin1)
+        .filter(variable -> variable.startsWith(prefix))
+        .map(variable -> Bytes.latin1(variable.substring(prefix.length())))
+        .findFirst()
+        .orElse(Bytes.EMPTY);
   }
 
   /** A shell cannot set a name with a dot, or the name of an exported function. */

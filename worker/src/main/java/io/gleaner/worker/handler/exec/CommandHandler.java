@@ -27,9 +27,11 @@ import io.gleaner.worker.resources.Allocation.MemoryFailure;
 import io.gleaner.worker.scratch.LeftFiles;
 import io.gleaner.worker.transfer.InputFiles;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -38,6 +40,12 @@ import org.jspecify.annotations.Nullable;
  * result. One thread handles each command's pipes and waits for its end.
  */
 public final class CommandHandler extends ThreadedHandler<ProcessAttempt> {
+  /** The code that a shell reports for a program which SIGTERM has ended. */
+  private static final int KILLED_WRITER_CODE = 143;
+
+  private static final String KILLED_HELPERS =
+      "the command left processes running in the background, and they were killed when the --linger time limit expired.";
+
   private final CommandLine command;
   private final ExecSettings settings;
   private final @Nullable OutputFiles files;
@@ -46,12 +54,13 @@ public final class CommandHandler extends ThreadedHandler<ProcessAttempt> {
   private final Spawner spawner;
   private final Provisions provisions;
   private final MoreFiles more;
-  private final PipeWatch pipeWatch;
+  private final PipeShell pipeShell = new PipeShell(System.getenv());
   private final Shortage shortage = new Shortage();
   private final ThreadLocal<Pipes> pipes = ThreadLocal.withInitial(PipedProgram::newPipes);
   private final AtomicBoolean reportedMissingProgram = new AtomicBoolean();
   private volatile FailurePolicy exitRules = FailurePolicy.NONE;
-  private volatile SuccessListener successes = (attempt, outcome, output, pipe) -> {};
+  private volatile SuccessListener successes = (attempt, outcome, output) -> {};
+  private volatile Function<Assignment, List<Path>> writtenFiles = attempt -> List.of();
 
   /**
    * Creates the handler without starting any process. If {@code files} is null, commands are not
@@ -67,7 +76,6 @@ public final class CommandHandler extends ThreadedHandler<ProcessAttempt> {
       boolean onlyOldCalls) {
     super("command", thread -> {});
     this.command = command;
-    this.pipeWatch = new PipeWatch(command.hasBar());
     this.settings = settings;
     this.files = files;
     this.guard = guard;
@@ -76,6 +84,17 @@ public final class CommandHandler extends ThreadedHandler<ProcessAttempt> {
     this.spawner =
         Spawner.forCommands(provisions.variables().without(settings.environment()), onlyOldCalls);
     this.more = new MoreFiles(new ContainerControl(settings.worker()).ownFolder());
+  }
+
+  /** Tells the handler which files its command writes besides the output, and returns it. */
+  public CommandHandler writing(WrittenFiles written) {
+    writtenFiles = written::of;
+    return this;
+  }
+
+  @Override
+  public void keepShell() {
+    pipeShell.keep();
   }
 
   @Override
@@ -175,9 +194,16 @@ public final class CommandHandler extends ThreadedHandler<ProcessAttempt> {
     } catch (GleanerException e) {
       return watch.failed(Kind.FAILED_FOR_GOOD, 1, String.valueOf(e.getMessage()), "");
     }
+    Containers containers = provisions.containers();
     Bytes file;
     try {
-      file = command.program(words.get(0));
+      if (command.choosesShell()) {
+        // An image's bash is chosen for every script.
+        words = containers == null ? pipeShell.choose(words) : words;
+        file = words.get(0);
+      } else {
+        file = command.program(words.get(0));
+      }
     } catch (GleanerException e) {
       // This happens only if the program's name depends on the item. Print the first such error
       // immediately.
@@ -194,11 +220,12 @@ public final class CommandHandler extends ThreadedHandler<ProcessAttempt> {
     String found = more.name(assignment);
     variables.addAll(settings.variables(assignment, found, output));
     // An image's sh need not be bash, even if that of this machine is.
-    Bytes shell = provisions.containers() == null ? file : Bytes.utf8("sh");
-    PipeWatch.Watched pipe = pipeWatch.watch(shell, words, () -> more.beside(assignment, ".pipe"));
+    Bytes shell = containers == null ? file : Bytes.utf8("sh");
+    PipeWatch pipe =
+        PipeWatch.of(
+            words, pipeShell.isBash(words.get(0), shell), () -> more.beside(assignment, ".pipe"));
     variables.addAll(pipe.variables());
     boolean stdin = command.itemOnStdin();
-    Containers containers = provisions.containers();
     Container container;
     try {
       container =
@@ -222,15 +249,18 @@ public final class CommandHandler extends ThreadedHandler<ProcessAttempt> {
       program.closeChildInputEnd();
       allocation.watch(program.process);
       AttemptOutcome outcome =
-          new Run(program, assignment, printed).awaitOutcome(attempt, allocation, watch);
+          new Run(program, assignment, printed, output).awaitOutcome(attempt, allocation, watch);
       if (outcome != null) {
         attempt.endWork();
-        outcome = attempt.confirm(outcome);
+        outcome = withoutHiddenFailure(attempt.confirm(outcome), pipe, watch);
         if (!attempt.discardedSuccess()) {
           outcome = settings.outputs().deliver(outcome, printed, assignment, watch);
         }
+        if (outcome.kind() == Kind.DONE && output != null) {
+          outcome = withoutUselessChecksum(outcome, assignment, output, watch);
+        }
         if (outcome.kind() == Kind.DONE) {
-          successes.succeeded(assignment, outcome, output, pipe.end());
+          successes.succeeded(assignment, outcome, output);
         } else if (MoreFiles.hasItems(found)) {
           attempt.noteAddedItems();
         }
@@ -250,6 +280,23 @@ public final class CommandHandler extends ThreadedHandler<ProcessAttempt> {
     return run(attempt, assignment, allocation, output, watch);
   }
 
+  /** Turns a success into a failure if a program of its pipe has failed, with that one's code. */
+  private static AttemptOutcome withoutHiddenFailure(
+      AttemptOutcome ran, PipeWatch pipe, Stopwatch watch) {
+    return ran.kind() != Kind.DONE
+        ? ran
+        : pipe.failure(ran.errorTail())
+            .map(it -> watch.failed(Kind.FAILED, it.exitCode(), it.error(), ran.errorTail()))
+            .orElse(ran);
+  }
+
+  private AttemptOutcome withoutUselessChecksum(
+      AttemptOutcome ran, Assignment assignment, Bytes output, Stopwatch watch) {
+    return ChecksumCheck.fault(output, ran.output(), writtenFiles.apply(assignment))
+        .map(error -> watch.rejected(ran, Kind.FAILED_FOR_GOOD, error))
+        .orElse(ran);
+  }
+
   /**
    * One run of a command. The command is killed if it exceeds its time limit, or if its output
    * cannot be kept.
@@ -260,10 +307,18 @@ public final class CommandHandler extends ThreadedHandler<ProcessAttempt> {
     private final ItemStderr errors;
     private final byte[] input;
     private final OutputBuffer output;
+    private final @Nullable Bytes outputFile;
     private int written;
     private boolean timedOut;
+    private boolean hadWriters;
+    private boolean killedWriter;
 
-    Run(PipedProgram program, Assignment assignment, OutputBuffer output) {
+    Run(
+        PipedProgram program,
+        Assignment assignment,
+        OutputBuffer output,
+        @Nullable Bytes outputFile) {
+      this.outputFile = outputFile;
       this.output = output;
       this.program = program;
       this.assignment = assignment;
@@ -315,6 +370,10 @@ public final class CommandHandler extends ThreadedHandler<ProcessAttempt> {
             errors.tail());
       }
       String error = error(status, attempt);
+      if (error.isEmpty() && killedWriter) {
+        return watch.failed(
+            Kind.FAILED, KILLED_WRITER_CODE, BackgroundWriters.KILLED, errors.tail());
+      }
       Kind kind = error.isEmpty() ? Kind.DONE : Kind.FAILED;
       return watch.outcome(kind, status.exitCode(), Bytes.EMPTY, error, errors.tail());
     }
@@ -346,10 +405,23 @@ public final class CommandHandler extends ThreadedHandler<ProcessAttempt> {
       Duration linger = timeoutFirst ? left : allowed;
       program.pipes.close(PipedProgram.STDIN);
       boolean finished =
-          program.awaitSurvivors(linger, settings.grace(), this::take, errors, output::isBroken);
+          program.awaitSurvivors(
+              linger,
+              settings.grace(),
+              this::take,
+              errors,
+              output::isBroken,
+              () ->
+                  hadWriters =
+                      BackgroundWriters.exist(program, outputFile, writtenFiles.apply(assignment)));
       if (!finished && !attempt.stopRequested() && !output.isBroken()) {
         timedOut = timeoutFirst;
-        errors.warn(PipedProgram.killedSurvivors(timeoutFirst ? "--item-timeout" : "--linger"));
+        killedWriter = hadWriters;
+        if (timeoutFirst) {
+          errors.warn(PipedProgram.killedSurvivors("--item-timeout"));
+        } else if (!killedWriter) {
+          errors.warn(KILLED_HELPERS);
+        }
       }
     }
 

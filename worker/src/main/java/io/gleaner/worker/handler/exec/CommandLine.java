@@ -157,9 +157,9 @@ public final class CommandLine {
     return words.stream().map(Bytes::text).toList();
   }
 
-  /** Returns whether the command has a {@code |} before its placeholders are replaced. */
-  synchronized boolean hasBar() {
-    return words.words().stream().anyMatch(word -> word.contains("|"));
+  /** Returns whether the {@link #words} start a shell that the user has not named in them. */
+  synchronized boolean choosesShell() {
+    return words.style().startsShell();
   }
 
   boolean itemOnStdin() {

@@ -2,14 +2,17 @@ package io.gleaner.worker.handler.exec;
 
 import io.gleaner.shell.ScriptOutline;
 import io.gleaner.shell.ScriptOutline.Ending;
-import io.gleaner.worker.handler.PipeEnd;
+import io.gleaner.shell.ScriptOutline.Handling;
+import io.gleaner.shell.ScriptOutline.Pipe;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Set;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How {@link PipeWatch} gets the exit codes of a script's last pipe, and what those codes mean.
+ * How {@link PipeWatch} gets the exit codes of a script's last pipe.
  *
  * @param outline the script, which has a pipe in its main shell
  */
@@ -17,15 +20,10 @@ record PipeShape(Method method, ScriptOutline outline) {
   /** These builtins could skip a line after the script, or trace it. */
   private static final Set<String> BARS_SUFFIX = Set.of("exit", "set", "trap");
 
-  /** These programs exit with 1 to report that nothing matches, or that files differ. */
-  private static final Set<String> COMPARING_PROGRAMS =
-      Set.of("grep", "egrep", "fgrep", "zgrep", "diff", "cmp");
+  /** A script with one of these words decides for itself what the codes mean. */
+  private static final Pattern READS_CODES = Pattern.compile("pipefail|PIPESTATUS|pipestatus");
 
-  private static final int SIGNALLED = 128;
-  private static final int SIGPIPE = 13;
-  private static final int LAST_SIGNAL = 64;
-
-  /** The ways to read the codes. */
+  /** The ways to read the codes. All but the last need bash. */
   enum Method {
     /** A line after the script. It costs the least. */
     SUFFIX,
@@ -34,56 +32,57 @@ record PipeShape(Method method, ScriptOutline outline) {
      * script's end replace it, so that this program gets the time to handle a signal.
      */
     DEBUG_TRAP,
-    DEBUG_AND_EXIT_TRAPS
+    DEBUG_AND_EXIT_TRAPS,
+    /** A subshell around each command of the last pipe. It costs a process for each. */
+    SUBSHELLS
   }
 
   /** Returns the shape of a script, or null if its codes cannot or need not be read. */
-  static @Nullable PipeShape of(String script) {
+  static @Nullable PipeShape of(String script, boolean inBash) {
     ScriptOutline outline = ScriptOutline.of(script).orElse(null);
-    if (outline == null || outline.pipes().isEmpty() || script.contains("pipefail")) {
+    if (outline == null || outline.pipes().isEmpty() || READS_CODES.matcher(script).find()) {
       return null;
     }
     boolean endsWithPipe =
         outline.ending() == Ending.PIPE
             || (outline.ending() == Ending.PIPE_IN_COMPOUND_COMMAND && outline.hasLoop());
-    if (endsWithPipe
+    if (inBash
+        && endsWithPipe
         && !outline.hasHereDocument()
         && !script.stripTrailing().endsWith("\\")
         && Collections.disjoint(outline.programs(), BARS_SUFFIX)) {
       return new PipeShape(Method.SUFFIX, outline);
     }
-    if (outline.hasLoop()) {
-      // A trap before each command would slow the loop many times over.
-      return null;
+    // A trap before each command would slow a loop many times over.
+    if (inBash && !outline.hasLoop()) {
+      boolean endsPlainly = outline.ending() == Ending.SIMPLE_COMMAND;
+      return new PipeShape(endsPlainly ? Method.DEBUG_TRAP : Method.DEBUG_AND_EXIT_TRAPS, outline);
     }
-    boolean endsPlainly = outline.ending() == Ending.SIMPLE_COMMAND;
-    return new PipeShape(endsPlainly ? Method.DEBUG_TRAP : Method.DEBUG_AND_EXIT_TRAPS, outline);
+    // Subshells do not report the last code, which would tell whether a test has seen the failure.
+    PipeShape shape = new PipeShape(Method.SUBSHELLS, outline);
+    return shape.lastPipe().handling() == Handling.NONE && !outline.hasHereDocument()
+        ? shape
+        : null;
   }
 
-  /** Interprets the codes of the last pipe that ran. The shell reports none if all were 0. */
-  PipeEnd judge(List<Integer> codes) {
-    boolean seesAllCodes = outline.lastPipeIsInMainShell() && !outline.hasLoop();
-    PipeEnd end = seesAllCodes ? PipeEnd.SOUND : PipeEnd.UNKNOWN;
-    for (int stage = 0; stage < codes.size() - 1; stage++) {
-      int code = codes.get(stage);
-      if (code == 0 || code == SIGNALLED + SIGPIPE || (code == 1 && compares(stage, codes))) {
-        continue;
-      }
-      if (code > SIGNALLED && code <= SIGNALLED + LAST_SIGNAL) {
-        return PipeEnd.HIDES_KILL;
-      }
-      end = PipeEnd.HIDES_FAILURE;
-    }
-    return end;
+  Pipe lastPipe() {
+    return outline.pipes().get(outline.pipes().size() - 1);
   }
 
-  /** Returns whether each pipe that these codes may come from has a comparing program here. */
-  private boolean compares(int stage, List<Integer> codes) {
-    List<String> programs =
-        outline.pipes().stream()
-            .filter(pipe -> pipe.size() == codes.size())
-            .map(pipe -> pipe.get(stage).substring(pipe.get(stage).lastIndexOf('/') + 1))
-            .toList();
-    return !programs.isEmpty() && COMPARING_PROGRAMS.containsAll(programs);
+  /** Returns the pipes of this length that may have been the last to run, from the end. */
+  List<Pipe> pipesOfLength(int length) {
+    if (method == Method.SUBSHELLS) {
+      return List.of(lastPipe());
+    }
+    List<Pipe> found = new ArrayList<>();
+    for (Pipe pipe : outline.pipes()) {
+      if (pipe.stages().size() == length) {
+        if (!pipe.mayBeSkipped()) {
+          found.clear();
+        }
+        found.add(0, pipe);
+      }
+    }
+    return found;
   }
 }

@@ -5,26 +5,31 @@ import io.gleaner.disk.RawPath;
 import io.gleaner.item.Bytes;
 import io.gleaner.jvm.PackagedFile;
 import io.gleaner.platform.KernelFiles;
+import io.gleaner.shell.ScriptOutline.Stage;
 import io.gleaner.shell.ShellCall;
 import io.gleaner.shell.ShellScript;
-import io.gleaner.worker.handler.PipeEnd;
 import io.gleaner.worker.handler.exec.PipeShape.Method;
-import java.io.IOException;
-import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
-import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Has bash report the exit codes of a command's last pipe. The command does the same and has the
- * same exit code, although it can see the watch, as with {@code trap -p}. Thread-safe.
+ * Has the shell of one attempt report the exit codes of its last pipe. The command does the same
+ * and has the same exit code, although it can see the watch, as with {@code trap -p}. Closing the
+ * watch deletes the report.
+ *
+ * @param words the command to start
+ * @param variables what the words need in their environment
+ * @param file where the shell reports codes other than 0, or null if it is not asked to
  */
-final class PipeWatch {
+record PipeWatch(
+    List<Bytes> words, List<Bytes> variables, @Nullable OwnPath file, @Nullable PipeShape shape)
+    implements AutoCloseable {
   private static final String VARIABLE = "GLEANER_PIPE_WATCH";
 
   /** The traps come in a variable, because the shell quotes the script in its syntax errors. */
@@ -42,120 +47,109 @@ final class PipeWatch {
 
   private static final String SUFFIX_END = " || :; exit \"$1\"; esac";
 
+  /** The exit trap of a subshell, which adds its position in the pipe and its code to the file. */
+  private static final String SUBSHELL_TRAP =
+      "{ set -- $?; [ \"$1\" = 0 ] || echo %s:\"$1\" >>%s || :; } 2>/dev/null";
+
   /** Leaves room for the additions, because Linux rejects an argument of 128 KiB. */
   private static final int MAX_SCRIPT_BYTES = 120_000;
 
   private static final Pattern CODE = Pattern.compile("\\d{1,3}");
-
-  private final boolean isSameForAllItems;
-  private final Map<Bytes, Boolean> isBash = new ConcurrentHashMap<>();
-  private volatile @Nullable PipeShape commonShape;
+  private static final Pattern POSITION_AND_CODE = Pattern.compile("(\\d{1,4}):(\\d{1,3})");
+  private static final Pattern REDIRECTED_OUTPUT = Pattern.compile("(?<!2|2>)>");
 
   /**
-   * Creates the watch for all attempts of a command.
+   * Prepares an attempt. Its words stay as they are unless they give a shell a script with a pipe.
    *
-   * @param hasBar whether the command has a {@code |} before its placeholders are replaced.
-   *     Otherwise, only an item that is itself a command line can have a pipe.
-   */
-  PipeWatch(boolean hasBar) {
-    this.isSameForAllItems = hasBar;
-  }
-
-  /**
-   * Prepares one attempt. Its words stay as they are unless they give bash a script that has a pipe
-   * and no {@code pipefail}.
-   *
-   * @param program the file that is executed, or a relative name if it is not on this machine
+   * @param isBash whether the first word starts bash, if it starts a shell
    * @param report names a file that does not exist yet, and that the command can write
    */
-  Watched watch(Bytes program, List<Bytes> words, Supplier<OwnPath> report) {
-    int at = words.size() > 2 && isBash(words.get(0), program) ? scriptIndex(words) : -1;
+  static PipeWatch of(List<Bytes> words, boolean isBash, Supplier<OwnPath> report) {
+    int at = scriptIndex(words);
     String script = at < 0 ? "" : words.get(at).latin1();
     PipeShape shape =
-        script.indexOf('|') < 0 || script.length() > MAX_SCRIPT_BYTES ? null : shapeOf(script);
+        script.indexOf('|') < 0 || script.length() > MAX_SCRIPT_BYTES
+            ? null
+            : PipeShape.of(script, isBash);
     if (shape == null) {
-      return new Watched(words, List.of(), null, null);
+      return new PipeWatch(words, List.of(), null, null);
     }
     OwnPath file = report.get();
     String name = ShellScript.quote(RawPath.name(file.path()).latin1());
     List<Bytes> watched = new ArrayList<>(words);
+    if (shape.method() == Method.SUBSHELLS) {
+      boolean isZsh = words.get(0).latin1().contains("zsh");
+      watched.set(at, Bytes.latin1(withSubshells(script, shape.lastPipe().stages(), name, isZsh)));
+      return new PipeWatch(watched, List.of(), file, shape);
+    }
     // An option such as -x would show the suffix.
-    if (shape.method() == Method.SUFFIX && at == 2 && isPlainOption(words.get(1))) {
+    if (shape.method() == Method.SUFFIX && PipeShell.hasPlainOptions(words.subList(1, at))) {
       watched.set(at, Bytes.latin1(script + SUFFIX_START + name + SUFFIX_END));
-      return new Watched(watched, List.of(), file, shape);
+      return new PipeWatch(watched, List.of(), file, shape);
     }
     // Only behind && does bash still let the last program of a list such as "a | b && c" replace
-    // it.
-    // A list that is put into the background would take the traps with it.
+    // it. A list that is put into the background would take the traps with it.
     String joint = shape.outline().hasBackgroundCommand() ? "; " : " && ";
     watched.set(at, Bytes.latin1(PREFIX + joint + script));
     String events = shape.method() == Method.DEBUG_TRAP ? "DEBUG" : "DEBUG EXIT";
     String variable =
         "%s=_gleaner_file=%s _gleaner_events='%s'\n%s".formatted(VARIABLE, name, events, TRAPS);
-    return new Watched(watched, List.of(Bytes.latin1(variable)), file, shape);
-  }
-
-  private @Nullable PipeShape shapeOf(String script) {
-    PipeShape shape = commonShape;
-    if (shape == null) {
-      shape = PipeShape.of(script);
-      // An item's own text may have hidden the pipe, as by containing "pipefail".
-      commonShape = isSameForAllItems ? shape : null;
-    }
-    return shape;
+    return new PipeWatch(watched, List.of(Bytes.latin1(variable)), file, shape);
   }
 
   private static int scriptIndex(List<Bytes> words) {
-    return words.size() == 3 && isPlainOption(words.get(1))
-        ? 2
-        : ShellCall.scriptIndex(words.stream().map(Bytes::latin1).toList());
-  }
-
-  private static boolean isPlainOption(Bytes word) {
-    return word.latin1().equals("-c");
-  }
-
-  /** On some systems, sh is a link to bash. */
-  private boolean isBash(Bytes word, Bytes program) {
-    String name = "/" + word.latin1();
-    return name.endsWith("/bash")
-        || (name.endsWith("/sh") && isBash.computeIfAbsent(program, PipeWatch::leadsToBash));
-  }
-
-  private static boolean leadsToBash(Bytes program) {
-    try {
-      Path file = RawPath.of(program);
-      return file.isAbsolute() && file.toRealPath().endsWith("bash");
-    } catch (IOException e) {
-      return false;
+    if (words.size() < 3 || !ShellCall.isShell(words.get(0).latin1())) {
+      return -1;
     }
+    return ShellCall.scriptIndex(words.stream().map(Bytes::latin1).toList());
+  }
+
+  private static String withSubshells(
+      String script, List<Stage> stages, String file, boolean isZsh) {
+    StringBuilder changed = new StringBuilder(script);
+    for (int at = stages.size() - 2; at >= 0; at--) {
+      Stage stage = stages.get(at);
+      // Setting the trap changes $?, and zsh sends a redirected output to the pipe as well.
+      if (!stage.text().contains("$?")
+          && !(isZsh && REDIRECTED_OUTPUT.matcher(stage.text()).find())) {
+        String trap = ShellScript.quote(SUBSHELL_TRAP.formatted(at, file));
+        changed.insert(stage.start() + stage.text().length(), ") ");
+        changed.insert(stage.start(), "(trap " + trap + " EXIT; ");
+      }
+    }
+    return changed.toString();
   }
 
   /**
-   * The command of one attempt. Closing it deletes its report.
+   * Returns the failure that the pipe has hidden, if any. Call it once the command has succeeded.
    *
-   * @param variables what the words need in their environment
-   * @param file where the shell reports codes other than 0, or null if it is not asked to
+   * @param errors the end of the attempt's standard error
    */
-  record Watched(
-      List<Bytes> words, List<Bytes> variables, @Nullable OwnPath file, @Nullable PipeShape shape)
-      implements AutoCloseable {
-
-    /** Returns what the shell has reported. Call it once the command has ended. */
-    PipeEnd end() {
-      if (file == null || shape == null) {
-        return PipeEnd.UNKNOWN;
-      }
-      String report = file.path().toFile().exists() ? KernelFiles.read(file.path()) : "";
-      return shape.judge(
-          CODE.matcher(report).results().map(it -> Integer.valueOf(it.group())).toList());
+  Optional<PipeVerdict.Failure> failure(String errors) {
+    if (file == null || shape == null || !file.path().toFile().exists()) {
+      return Optional.empty();
     }
+    List<Integer> codes = codesIn(KernelFiles.read(file.path()), shape);
+    return PipeVerdict.of(shape.pipesOfLength(codes.size()), codes, errors);
+  }
 
-    @Override
-    public void close() {
-      if (file != null && file.path().toFile().exists()) {
-        file.deleteQuietly();
-      }
+  private static List<Integer> codesIn(String report, PipeShape shape) {
+    if (shape.method() != Method.SUBSHELLS) {
+      return CODE.matcher(report).results().map(it -> Integer.valueOf(it.group())).toList();
+    }
+    List<Integer> codes = new ArrayList<>(Collections.nCopies(shape.lastPipe().stages().size(), 0));
+    POSITION_AND_CODE
+        .matcher(report)
+        .results()
+        .filter(it -> Integer.parseInt(it.group(1)) < codes.size())
+        .forEach(it -> codes.set(Integer.parseInt(it.group(1)), Integer.valueOf(it.group(2))));
+    return codes;
+  }
+
+  @Override
+  public void close() {
+    if (file != null && file.path().toFile().exists()) {
+      file.deleteQuietly();
     }
   }
 }

@@ -206,6 +206,7 @@ final class PipedProgram implements AutoCloseable {
    * <p>Call this only if {@link Child#hasSurvivors} has returned true.
    *
    * @param abandon ends the wait at once when it returns true
+   * @param beforeStopping runs when the time is up, before any process is signalled
    * @return true if all processes ended without being signalled
    */
   boolean awaitSurvivors(
@@ -213,13 +214,17 @@ final class PipedProgram implements AutoCloseable {
       Duration grace,
       ObjIntConsumer<byte[]> output,
       ItemStderr errors,
-      BooleanSupplier abandon) {
+      BooleanSupplier abandon,
+      Runnable beforeStopping) {
     pipes.toRead(END, Pipes.NONE);
     ItemTimeout alarm = new ItemTimeout(linger, grace, clock);
     boolean signalled = false;
     int millis = 1;
     do {
       int due = alarm.dueSignal();
+      if (due != 0 && !signalled) {
+        beforeStopping.run();
+      }
       if (due == Child.KILL || abandon.getAsBoolean()) {
         return false;
       }

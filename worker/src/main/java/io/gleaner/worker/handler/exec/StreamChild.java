@@ -351,7 +351,7 @@ final class StreamChild {
     if (program.process.ended()
         && program.process.hasSurvivors()
         && !program.awaitSurvivors(
-            rest, Duration.ZERO, (bytes, count) -> {}, errors, () -> false)) {
+            rest, Duration.ZERO, (bytes, count) -> {}, errors, () -> false, () -> {})) {
       errors.warn(PipedProgram.killedSurvivors("--grace"));
     }
     program.readRest(lines::add, errors);

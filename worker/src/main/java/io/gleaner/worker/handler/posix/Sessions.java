@@ -31,6 +31,11 @@ public final class Sessions {
     return members;
   }
 
+  /** Returns whether a signal to a leader's group reaches a process. */
+  public static boolean isInGroup(int pid, int leader) {
+    return Libc.getpgid(pid) == leader;
+  }
+
   /**
    * Returns the leader of a process's session. With an old C library, commands stay in the worker's
    * session and only lead a process group.

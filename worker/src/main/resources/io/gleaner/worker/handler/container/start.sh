@@ -6,6 +6,7 @@
 #   _pid              the process id that the command is to get
 #   _linger, _grace   the values of --linger and --grace
 #   _warning, _lead   the two parts of --warn-signal
+#   _output           the temporary path of the output file, or an empty text
 #   _stream           not empty if the command is a stream handler, which serves many items
 #   _list_private     a function that calls _list for each folder that is removed with the container
 #   _is_mounted       a function that says whether a path in such a folder comes from elsewhere
@@ -29,6 +30,23 @@ _await_others() {
     [ "$_ticks" -gt 0 ] || return 1
     if sleep 0.05; then _ticks=$((_ticks - 1)); else sleep 1; _ticks=$((_ticks - 20)); fi
   done
+}
+
+# Succeeds if another process could still write to the result or an output file, by the rules of BackgroundWriters.java.
+# shellcheck disable=SC3013 # every sh in use has -ef
+_has_writer() {
+  for _process in /proc/[0-9]*; do
+    [ "$_process" != /proc/1 ] || continue
+    for _open in "$_process"/fd/*; do
+      if [ "$_open" -ef /proc/1/fd/1 ]; then return 0; fi
+      [ -n "$_output" ] || continue
+      for _file in "${_output%/*}"/* "$_output"/*; do
+        if [ "${_file%.log}" = "$_file" ] && [ "$_open" -ef "$_file" ]; then return 0; fi
+      done
+    done
+    if [ -n "$_output" ] && grep -qF -e "$_output" -e GLEANER_OUTPUT "$_process/cmdline"; then return 0; fi
+  done
+  return 1
 }
 
 # Prints the visible files below folder $1. Those that were modified since the start also go to descriptor 8.
@@ -65,7 +83,12 @@ _code=$?
 
 if kill -0 -1; then
   if ! _await_others "$_linger"; then
-    echo "gleaner: the command left processes running in the background, and they were killed when the --linger time limit expired." >&9
+    if [ -z "$_stream" ] && _has_writer; then
+      echo "gleaner: --linger has killed a background process that could still write to the result or an output file; end the command with wait" >&9
+      _stopped=yes
+    else
+      echo "gleaner: the command left processes running in the background, and they were killed when the --linger time limit expired." >&9
+    fi
     kill -TERM -1
     _await_others "$_grace" || kill -KILL -1
   fi

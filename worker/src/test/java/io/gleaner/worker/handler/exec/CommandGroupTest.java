@@ -40,9 +40,8 @@ class CommandGroupTest {
   void childrenLeftInTheBackgroundDieWithTheCommand() throws Exception {
     try (Commands commands = Commands.of("sh", "-c", "sleep 1000 & sleep 1001 & jobs -p", "sh")) {
       AttemptOutcome ending = commands.run("");
-      assertThat(ending.kind()).isEqualTo(Kind.DONE);
+      assertThat(ending.error()).contains("killed", "--linger");
       assertThat(Commands.pids(ending.output())).hasSize(2).noneMatch(Commands::runs);
-      assertThat(commands.stderr).singleElement().asString().contains("killed", "--linger");
     }
   }
 

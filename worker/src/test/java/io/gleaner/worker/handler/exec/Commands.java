@@ -3,6 +3,7 @@ package io.gleaner.worker.handler.exec;
 import io.gleaner.config.SizeLimits;
 import io.gleaner.item.Bytes;
 import io.gleaner.ledger.AttemptOutcome;
+import io.gleaner.placeholder.CommandWords;
 import io.gleaner.worker.handler.Assignment;
 import io.gleaner.worker.handler.RunningAttempt;
 import io.gleaner.worker.handler.posix.NoGuard;
@@ -11,6 +12,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -41,6 +43,13 @@ final class Commands implements AutoCloseable {
 
   static Commands of(ExecSettings settings, boolean stdin, String... words) {
     return new Commands(line(stdin, words), settings, null, false);
+  }
+
+  /** Runs a script for which Gleaner chooses the shell, for a user whose shell is sh. */
+  static Commands inSh(String script) {
+    CommandWords words = CommandWords.of(List.of(Bytes.utf8(script)), false, false).withShell();
+    CommandLine line = CommandLine.resolve(words, false, Map.of("SHELL", "/bin/sh"));
+    return new Commands(line, settings(null, SizeLimits.DEFAULT), null, false);
   }
 
   /** Whose commands write files. */

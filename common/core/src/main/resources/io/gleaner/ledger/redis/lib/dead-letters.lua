@@ -14,10 +14,10 @@ local DeadLetters = {}
 local RESULT_OVERHEAD = 64 -- ResultBlob.OVERHEAD
 
 -- Encodes, in ResultBlob's format, the result of an item that becomes a dead letter without an outcome from a handler.
-local function packResult(index, item, attempt, worker, exitCode, error)
+local function packResult(index, item, attempt, worker, startedAt, error)
   return struct.pack(
     '>I4I4I4c0i8I4c0i4Bi4i8i8I4I4c0I4I4', 1, RESULT_OVERHEAD + #error + #item, #worker, worker, tonumber(index),
-    #item, item, attempt, 0, exitCode, Clock.now, 0, 0, #error, error, 0, 0)
+    #item, item, attempt, 0, -1, startedAt, 0, 0, #error, error, 0, 0)
 end
 
 -- Encodes a dead letter in the format that LedgerBlobs reads.
@@ -48,8 +48,14 @@ function DeadLetters.buryIdle(index, body, worker, reason)
   local history, cancelled = Histories.of(index), Cancellations.has(index)
   local error = cancelled and 'cancelled' or reason or history.error -- DeadLetter.CANCELLED
   local letter = DeadLetters.pack(body, history.attempts, -1, error, '', history.failures)
-  local result = packResult(index, body, history.attempts, worker, -1, error)
+  local result = packResult(index, body, history.attempts, worker, Clock.now, error)
   DeadLetters.bury(index, letter, result, history.failures, cancelled)
+end
+
+-- Makes a dead letter of an item whose success has been taken back.
+function DeadLetters.buryDone(index, body, startedAt, reason)
+  local letter = DeadLetters.pack(body, 1, -1, reason, '', '')
+  DeadLetters.bury(index, letter, packResult(index, body, 1, '', startedAt, reason), '', false)
 end
 
 return DeadLetters

@@ -101,4 +101,12 @@ function Lifecycle.endIfOver()
   end
 end
 
+-- Fails a complete Job that now has more failed items than it tolerates (model: JobEnd.reviewCompletion).
+function Lifecycle.reviewCompletion()
+  if Job.phase == 'COMPLETE' and Items.deadCount() > math.max(0, Job.tolerateFailed) then
+    Job.putAll({phase = 'FAILED', reason = 'FailedItems'})
+    Hints.changed = true
+  end
+end
+
 return Lifecycle

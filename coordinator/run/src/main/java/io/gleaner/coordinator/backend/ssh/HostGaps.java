@@ -2,6 +2,7 @@ package io.gleaner.coordinator.backend.ssh;
 
 import io.gleaner.coordinator.job.sources.Expectations;
 import io.gleaner.failure.FrontEnd;
+import io.gleaner.failure.GleanerException;
 import io.gleaner.failure.Notices;
 import io.gleaner.failure.Remedy;
 import java.util.List;
@@ -10,8 +11,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 
 /**
- * Names the variables and files that the command uses on this machine and that a host lacks. Each
- * is named once, for the first such host. Thread-safe.
+ * Handles what the command uses on this machine and a host lacks. A variable makes that host unfit.
+ * A file is named once, for the first such host. Thread-safe.
  */
 final class HostGaps {
   private static final String VARIABLE = "$";
@@ -39,16 +40,19 @@ final class HostGaps {
     return String.join(" ", expected);
   }
 
-  /** Takes a host's answer, which is a part of the question. */
+  /**
+   * Takes a host's answer, which is a part of the question. Throws a configuration error if the
+   * host lacks a variable.
+   */
   void report(SshHost host, String answer) {
-    List<String> missing =
-        Stream.of(answer.split(" ", -1)).filter(expected::contains).filter(named::add).toList();
+    List<String> missing = Stream.of(answer.split(" ", -1)).filter(expected::contains).toList();
     List<String> variables =
         missing.stream().filter(it -> it.startsWith(VARIABLE)).map(it -> it.substring(1)).toList();
-    List<String> files = missing.stream().filter(it -> !it.startsWith(VARIABLE)).toList();
     if (!variables.isEmpty()) {
-      notices.say(Expectations.aboutVariables(variables, host.name()).forUserOf(frontEnd));
+      throw GleanerException.configuration(
+          Expectations.aboutVariables(variables, host.name()).forUserOf(frontEnd));
     }
+    List<String> files = missing.stream().filter(named::add).toList();
     if (!files.isEmpty()) {
       notices.say(
           "the command names %s, which %s does not have, because it does not share this machine's files. To copy a file there, keep it in this folder and %s."

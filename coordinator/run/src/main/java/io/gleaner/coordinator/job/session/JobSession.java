@@ -383,6 +383,12 @@ public final class JobSession implements AutoCloseable {
     return durably(() -> asLeader(request));
   }
 
+  /** Durably makes failed items of done ones. This does not require leadership. */
+  public void retract(List<LedgerRequest.Retract> requests) {
+    var unused =
+        durably(() -> requests.stream().map(request -> present(calls.send(request))).toList());
+  }
+
   /**
    * Durably suspends or resumes the Job. This is a user's request, so it does not require
    * leadership.
