@@ -5,6 +5,7 @@ import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonParseException;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.core.json.JsonReadFeature;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -32,7 +33,12 @@ import org.jspecify.annotations.Nullable;
  */
 public record Columns(List<String> names, List<Bytes> values) {
   private static final JsonFactory JSON =
-      JsonFactory.builder().enable(JsonReadFeature.ALLOW_NON_NUMERIC_NUMBERS).build();
+      JsonFactory.builder()
+          .enable(JsonReadFeature.ALLOW_NON_NUMERIC_NUMBERS)
+          // Numbers are only copied, so the size of an item is the only limit on their length.
+          .streamReadConstraints(
+              StreamReadConstraints.builder().maxNumberLength(Integer.MAX_VALUE).build())
+          .build();
   private static final char ESCAPE_BASE = '\uDC00';
   private static final Pattern LONE_SURROGATE = Pattern.compile("[\\uDC00-\\uDCFF]");
 
@@ -94,10 +100,20 @@ public record Columns(List<String> names, List<Bytes> values) {
     }
   }
 
+  /** Copies a nested object or array, in which each number keeps its text. */
   private static String text(JsonParser json) throws IOException {
     StringWriter text = new StringWriter();
     try (JsonGenerator out = JSON.createGenerator(text)) {
-      out.copyCurrentStructure(json);
+      int depth = 0;
+      do {
+        JsonToken token = depth == 0 ? json.currentToken() : json.nextToken();
+        if (token.isNumeric()) {
+          out.writeNumber(json.getText());
+        } else {
+          out.copyCurrentEvent(json);
+        }
+        depth += token.isStructStart() ? 1 : token.isStructEnd() ? -1 : 0;
+      } while (depth > 0);
     }
     return text.toString();
   }

@@ -25,15 +25,20 @@ public record ColumnRecord(Kind kind, @Nullable Bytes sample) {
   public enum Kind {
     /** The items have no columns. */
     WHOLE,
+    /** The items are JSON objects, as far as the first one shows. */
+    OBJECTS,
     /** Each item is a row of a table, or a combination of values. */
     ROWS,
     /** Each item has several lines of the input. */
     BATCHES
   }
 
-  /** Returns a copy with the columns of this item. */
+  /** Returns the record of a Job whose first item this is. */
   public ColumnRecord withColumnsOf(Bytes item) {
     Columns row = Columns.of(item);
+    if (kind == Kind.OBJECTS && row.names().isEmpty()) {
+      return NONE;
+    }
     return new ColumnRecord(
         kind,
         new Columns(row.names(), Collections.nCopies(row.values().size(), Bytes.utf8("x"))).item());

@@ -107,6 +107,11 @@ public final class LedgerParameters {
     return members.has(COMMAND);
   }
 
+  /** Returns whether the Job's command gets its items as columns. */
+  public boolean hasColumns() {
+    return members.isTrue("columns");
+  }
+
   /** Sets the command, and whether it gets the item on its standard input or as columns. */
   public LedgerParameters withCommand(List<String> words, boolean stdin, boolean columns) {
     StringJoiner array = new StringJoiner(",", "[", "]");

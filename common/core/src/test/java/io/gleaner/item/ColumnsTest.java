@@ -38,6 +38,16 @@ class ColumnsTest {
   }
 
   @Test
+  void nestedAndVeryLongNumbersKeepTheirText() {
+    String nested = "{\"a\":[1.000000000000000001,1e400,-0,NaN]}";
+    String digits = "7".repeat(5000);
+
+    assertThat(Columns.of(Bytes.utf8("[%s,%s,[%2$s]]".formatted(nested, digits))).values())
+        .map(Bytes::text)
+        .containsExactly(nested, digits, "[" + digits + "]");
+  }
+
+  @Test
   void anyOtherItemIsItsOwnColumn() {
     for (String item :
         List.of("", "a b", "\"text\"", "[1,", "12", "[1] one.txt", "[1] 2", "{} x")) {

@@ -154,21 +154,21 @@ public final class CommandWords {
   /**
    * Returns the texts in braces that are probably meant as columns, but match none of this item's.
    *
-   * @param isNewJob is asked only if the command would otherwise be refused
-   * @throws GleanerException a configuration error, if a new Job's command redirects its output to
-   *     a file whose name has a misspelt column
+   * @param isStrict returns false for a Job that 0.7.0 or an earlier release has begun, which is
+   *     not refused. It is asked only if the command would otherwise be refused.
+   * @throws GleanerException a configuration error, if a column is misspelt outside a program
    */
-  public List<String> checkNames(Bytes item, BooleanSupplier isNewJob) {
-    return new UnknownNames(this, Expansion.lenient(this, item)).check(isNewJob);
+  public List<String> checkNames(Bytes item, BooleanSupplier isStrict) {
+    return new UnknownNames(this, Expansion.lenient(this, item)).check(isStrict);
   }
 
   /**
    * Returns warnings about braces that may not be read as the user means them. Throws like {@link
    * #checkNames}.
    */
-  public List<String> checkBraces(Bytes item, BooleanSupplier isNewJob) {
+  public List<String> checkBraces(Bytes item, BooleanSupplier isStrict) {
     Expansion expansion = Expansion.lenient(this, item);
-    List<String> unknown = new UnknownNames(this, expansion).check(isNewJob);
+    List<String> unknown = new UnknownNames(this, expansion).check(isStrict);
     List<String> warnings = new ArrayList<>(expansion.ambiguityNotices());
     if (!unknown.isEmpty()) {
       warnings.add(
@@ -270,15 +270,15 @@ public final class CommandWords {
   /**
    * Checks the command against the Job's first item.
    *
-   * @param isNewJob see {@link #checkNames}
+   * @param isStrict see {@link #checkNames}
    * @return warnings about usage that is allowed but probably unintended
    * @throws GleanerException a configuration error, if the command cannot work for any item
    */
-  public List<String> check(Bytes first, BooleanSupplier isNewJob) {
+  public List<String> check(Bytes first, BooleanSupplier isStrict) {
     ReplacementValues values = new ReplacementValues(first, 0, 1, first);
     Expansion expansion = new Expansion(this, values, true);
     List<MarkedText> marked = expansion.words();
-    List<String> warnings = new ArrayList<>(checkBraces(first, isNewJob));
+    List<String> warnings = new ArrayList<>(checkBraces(first, isStrict));
     if (style.startsShell()) {
       refuseIf(
           new ShellLine(this, expansion, values).misplacesItem(),

@@ -67,7 +67,8 @@ record MarkedText(String text, List<Values> values) {
     return fill(Values::joined);
   }
 
-  private String fill(Function<Values, String> value) {
+  /** Returns the text with each placeholder replaced by what a function makes of its values. */
+  String fill(Function<Values, String> value) {
     StringBuilder filled = new StringBuilder();
     int from = 0;
     for (Values each : values) {

@@ -6,7 +6,6 @@ import io.gleaner.shell.ShellScript;
 import io.gleaner.shell.ShellSyntax;
 import io.gleaner.shell.ShellWord;
 import io.gleaner.shell.SimpleCommand;
-import io.gleaner.shell.SimpleCommand.Redirection;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
@@ -17,9 +16,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Judges the names in braces that match no column by their place in a command. In the name of a
- * file that the shell writes, a near miss of a column makes all items share that file. In a program
- * for jq, awk, Perl or Python, braces usually belong to the language.
+ * Judges the names in braces that match no column by their place in a command. In a program for jq,
+ * awk, Perl or Python, braces usually belong to the language. Anywhere else, a near miss of a
+ * column is a mistake.
  */
 final class UnknownNames {
   /** Stands for one occurrence of a name, so that it can be found again in the parsed command. */
@@ -55,7 +54,6 @@ final class UnknownNames {
   private final List<String> occurrences = new ArrayList<>();
 
   private final BitSet inPrograms = new BitSet();
-  private final BitSet inWrittenFiles = new BitSet();
 
   /** Finds the names by marking the command's words with an expansion that is still unused. */
   UnknownNames(CommandWords command, Expansion expansion) {
@@ -73,16 +71,16 @@ final class UnknownNames {
     }
   }
 
-  /** Returns the names to warn of, or refuses a near miss in a file that a new Job writes. */
-  List<String> check(BooleanSupplier isNewJob) {
+  /** Returns the names to warn of, or refuses a near miss outside a program. */
+  List<String> check(BooleanSupplier isStrict) {
     List<String> doubtful = new ArrayList<>();
     for (int i = 0; i < occurrences.size(); i++) {
       String typed = occurrences.get(i);
       Optional<String> meant = expansion.nearMiss(typed);
-      if (meant.isPresent() && inWrittenFiles.get(i) && isNewJob.getAsBoolean()) {
+      if (meant.isPresent() && !inPrograms.get(i) && isStrict.getAsBoolean()) {
         throw expansion.noColumn(
             typed,
-            " That text would be part of the name of a file that the command writes. Did you mean {%s}?"
+            " Did you mean {%s}? If the command is to get these braces as they are, move that text into a script."
                 .formatted(meant.get()));
       }
       if (meant.isPresent() || !inPrograms.get(i)) {
@@ -101,6 +99,12 @@ final class UnknownNames {
                   || !expansion.unknownColumns().contains(braces.group())) {
                 return Matcher.quoteReplacement(braces.group());
               }
+              // Curl has %{name}, and templates have {{name}}.
+              inPrograms.set(
+                  occurrences.size(),
+                  word.startsWith("%", braces.start() - 1)
+                      || (word.startsWith("{", braces.start() - 1)
+                          && word.startsWith("}", braces.end())));
               occurrences.add(braces.group());
               return "\uE001" + (occurrences.size() - 1) + "\uE001";
             })
@@ -109,9 +113,6 @@ final class UnknownNames {
 
   private void readScript(String script) {
     for (SimpleCommand command : ShellSyntax.parse(script)) {
-      command.redirections().stream()
-          .filter(Redirection::writes)
-          .forEach(redirection -> note(redirection.target().text(), inWrittenFiles));
       readWords(command.words().stream().map(ShellWord::text).toList());
     }
   }
@@ -126,9 +127,9 @@ final class UnknownNames {
       String word = words.get(i);
       takesProgramOption |= PROGRAM_AS_OPTION.matcher(word).matches();
       if (takesProgramOption && PROGRAM_OPTION.matcher(word).matches()) {
-        note(words.get(i + 1), inPrograms);
+        noteProgram(words.get(i + 1));
       } else if (PROGRAM_AS_OPERAND.matcher(word).matches()) {
-        note(firstOperand(words, i + 1), inPrograms);
+        noteProgram(firstOperand(words, i + 1));
       }
     }
   }
@@ -145,7 +146,7 @@ final class UnknownNames {
     return at < words.size() ? words.get(at) : "";
   }
 
-  private static void note(String word, BitSet place) {
-    TAG.matcher(word).results().forEach(tag -> place.set(Integer.parseInt(tag.group(1))));
+  private void noteProgram(String word) {
+    TAG.matcher(word).results().forEach(tag -> inPrograms.set(Integer.parseInt(tag.group(1))));
   }
 }

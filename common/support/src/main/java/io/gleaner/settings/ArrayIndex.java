@@ -9,6 +9,11 @@ public final class ArrayIndex {
   /** The name of the variable. */
   public static final String VARIABLE = "SLURM_ARRAY_TASK_ID";
 
+  /** Ends the error for an item that is not a whole number, if a script cannot do without one. */
+  public static final String NEEDED =
+      "the script needs one as %1$s. Use the array's indexes as the items, or give the variable a value, as in --env '%1$s={#}' or --env '%1$s={COLUMN}'."
+          .formatted(VARIABLE);
+
   private static final int MAX_DIGITS = 18;
   private static final Pattern DIGITS = Pattern.compile("[0-9]+");
 

@@ -350,11 +350,11 @@ public record HandlerSettings(Settings values) {
    * Checks the command, its variables and the output file name against the Job's first item, and
    * returns any warnings.
    *
-   * @param isNewJob tells whether a mistake that earlier releases only warned of is refused
+   * @param isStrict see {@link CommandWords#checkNames}
    * @throws io.gleaner.failure.GleanerException a configuration error, if they refer to a column
    *     that does not exist
    */
-  public List<String> checkFirst(List<Bytes> command, Bytes item, BooleanSupplier isNewJob) {
+  public List<String> checkFirst(List<Bytes> command, Bytes item, BooleanSupplier isStrict) {
     // A refresh could give up good results for a command that fails every item.
     GleanerException.refuseIf(
         get(JobSettings.PLANNED)
@@ -365,23 +365,20 @@ public record HandlerSettings(Settings values) {
             && CommandWords.keysAmong(List.of("output"), item).isEmpty(),
         "The command has {output}, but no --output names the file that it stands for.");
     List<String> warnings =
-        new ArrayList<>(words(command).check(item, () -> !isStream() && isNewJob.getAsBoolean()));
+        new ArrayList<>(words(command).check(item, () -> !isStream() && isStrict.getAsBoolean()));
     if (columns() && !isStream()) {
-      setup()
-          .values()
+      Stream.concat(setup().values(), Stream.ofNullable(style().workdir()).map(Bytes::utf8))
           .forEach(
               value ->
                   warnings.addAll(
                       CommandWords.of(List.of(value), true, true)
                           .withKeys(keys())
-                          .check(item, () -> false)));
+                          .check(item, isStrict)));
     }
     pathTemplates().forEach(path -> new PathTemplate(path, columns()).check(item, keys()));
-    if (get(JobSettings.ARRAY_INDEX) && ArrayIndex.of(item).isEmpty()) {
-      warnings.add(
-          "the first item is not a whole number, so %s is empty for it. If the script needs that variable, use the array's indexes as the items. If it does not, remove its #SBATCH --array line."
-              .formatted(ArrayIndex.VARIABLE));
-    }
+    GleanerException.refuseIf(
+        get(JobSettings.NEEDS_ARRAY_INDEX) && ArrayIndex.of(item).isEmpty(),
+        "The first item is not a whole number, but " + ArrayIndex.NEEDED);
     // Placeholders are not expanded in a stream handler's command, so the warnings do not apply.
     return isStream() ? List.of() : warnings;
   }

@@ -148,7 +148,7 @@ public final class JobSettings {
               .method("columns")
               .resuming(NEW_COMMAND)
               .help(
-                  "Treat each item as a JSON array or object of columns: {1} is the first column, {name} the column with that name, and {} all columns. Use this option with --jsonl. If the Job was filled with --csv, --colsep, -N or several ::: lists, a separately started worker needs the option only for a command that names no column."));
+                  "Treat each item as a JSON array or object of columns: {1} is the first column, {name} the column with that name, and {} all columns. A command that names a field of JSON objects needs this option only if it also has {} or --stdin. So does a separately started worker that names a column of a Job that was filled with --csv, --colsep, -N or several ::: lists."));
 
   public static final Setting<Duration> ITEM_TIMEOUT =
       declare(
@@ -312,6 +312,13 @@ public final class JobSettings {
           forWorkers("--array-index", SettingType.SWITCH)
               .visibility(INTERNAL)
               .help("Set SLURM_ARRAY_TASK_ID to each item that is a whole number."));
+
+  /** Set for the workers of a Job whose script cannot do without that index. */
+  public static final Setting<Boolean> NEEDS_ARRAY_INDEX =
+      declare(
+          forWorkers("--needs-array-index", SettingType.SWITCH)
+              .visibility(INTERNAL)
+              .help("Fail each item that is not a whole number."));
 
   public static final Setting<Double> ITEM_CPUS =
       declare(

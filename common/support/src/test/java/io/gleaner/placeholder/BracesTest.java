@@ -72,9 +72,12 @@ class BracesTest {
         "seq {n} 2>> \"logs/{fiel/.}\"",
         "x=$(seq {n} >{smaple})",
         "nice sh -c 'seq {n} >{smaple}'",
-        "bash|-c|seq {n} > {samples}"
+        "bash|-c|seq {n} > {samples}",
+        "cat <{smaple}.txt",
+        "sort|-o|out/{smaple}.txt",
+        "python3|run.py|--out={smaple}"
       })
-  void aNearMissInAWrittenFileIsRefusedOnlyInANewJob(String line) {
+  void aNearMissOutsideAProgramIsRefusedOnlyInANewJob(String line) {
     CommandWords words = command(line.split("\\|", -1));
 
     assertThatThrownBy(() -> words.checkBraces(ROW, () -> true))
@@ -90,9 +93,6 @@ class BracesTest {
   @ValueSource(
       strings = {
         "seq {n} >{other}.txt",
-        "cat <{smaple}.txt",
-        "echo '>{smaple}' >{sample}",
-        "echo|>{smaple}.txt",
         "awk '{smaple}' {file}",
         "perl -e 'print $h{fiel}' {n}",
         "awk -v x='{other}' '{next}' {file}",
@@ -116,6 +116,7 @@ class BracesTest {
         "perl -lane '$seen{key}++' {file}",
         "python3|-c|print(f'{x} {total}')|{n}",
         "timeout 5 sh -c \"awk '/x/{next}' {file}\"",
+        "curl|-w|%{http_code}|{file}",
         "seq {n} >${smaple}"
       })
   void theBracesOfAQuotedProgramGetNoWarning(String line) {

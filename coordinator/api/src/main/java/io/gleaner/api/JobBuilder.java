@@ -1,5 +1,6 @@
 package io.gleaner.api;
 
+import io.gleaner.command.ArrayIndexUse;
 import io.gleaner.config.StateFolder;
 import io.gleaner.coordinator.backend.SlotPlan;
 import io.gleaner.coordinator.backend.WorkerBackend;
@@ -10,13 +11,15 @@ import io.gleaner.coordinator.control.Caller;
 import io.gleaner.coordinator.control.JobLocator;
 import io.gleaner.coordinator.control.MessageList;
 import io.gleaner.coordinator.control.RerunOptions;
+import io.gleaner.coordinator.control.StoredInputRules;
 import io.gleaner.coordinator.controller.job.JobSpec;
 import io.gleaner.coordinator.inprocess.InProcessWorker;
 import io.gleaner.coordinator.input.InputRule;
 import io.gleaner.coordinator.input.ItemFormat;
+import io.gleaner.coordinator.input.ItemSource;
+import io.gleaner.coordinator.input.UsedKeys;
 import io.gleaner.coordinator.job.description.JobDescription;
 import io.gleaner.coordinator.job.session.JobFiles;
-import io.gleaner.coordinator.job.sources.SlurmVariables;
 import io.gleaner.coordinator.job.sources.Surroundings;
 import io.gleaner.coordinator.job.sources.WorkSources;
 import io.gleaner.coordinator.messages.Until;
@@ -33,6 +36,7 @@ import io.gleaner.notation.Quantities;
 import io.gleaner.retry.FailureRule;
 import io.gleaner.settings.HandlerSettings;
 import io.gleaner.settings.JobSettings;
+import io.gleaner.settings.JsonFields;
 import io.gleaner.settings.Naming;
 import io.gleaner.settings.PythonHandler;
 import io.gleaner.settings.Setting;
@@ -242,7 +246,8 @@ public final class JobBuilder {
   /**
    * Treats each item as a JSON array or object of columns, so that <code>{1}</code> is the first
    * column and <code>{name}</code> the column with that name. The rows of {@link #itemsFromCsv}
-   * always have columns.
+   * always have columns, and so do JSON objects if the command names a field and does not take the
+   * whole item.
    *
    * @return this builder
    */
@@ -1067,7 +1072,7 @@ public final class JobBuilder {
     MessageList messages = messages();
     // A redo of the logged messages is a refresh that takes no new round.
     RerunOptions.Mode mode = messages != null && redo.all() ? RerunOptions.Mode.REFRESH : this.mode;
-    JobDescription description = describe(given.format(), mode);
+    JobDescription description = describe(given, messages != null, mode);
     Work work =
         JobException.translating(
             () ->
@@ -1421,7 +1426,8 @@ public final class JobBuilder {
     return new LocalBackend(description, plan, JobSpec.DEFAULT_BACKOFF_LIMIT, jvm::program);
   }
 
-  private JobDescription describe(ItemFormat format, RerunOptions.Mode mode) {
+  private JobDescription describe(Items items, boolean fromQueue, RerunOptions.Mode mode) {
+    ItemFormat format = items.format();
     List<String> words =
         command.isEmpty() && settings.has(JobSettings.PYTHON)
             ? List.of(PythonHandler.DEFAULT_INTERPRETER)
@@ -1462,6 +1468,8 @@ public final class JobBuilder {
     }
     JobDescription description =
         JobDescription.of(format, words.stream().map(Bytes::utf8).toList(), all);
+    Supplier<StoredInputRules> stored = () -> new StoredInputRules(locator(), named);
+    description = withFields(description, items, fromQueue, stored);
     description.check(Naming.METHOD, (method, problem) -> require(false, method + " " + problem));
     if (handler != null) {
       WorkerJvm.requireInstantiable(handler);
@@ -1470,10 +1478,33 @@ public final class JobBuilder {
       description = description.with(description.handler().withAttendedDrain());
     }
     description = description.read(env);
-    if (new SlurmVariables(description, env).needsArrayIndex()) {
-      description = description.with(description.handler().with(JobSettings.ARRAY_INDEX, true));
+    ArrayIndexUse index = new ArrayIndexUse(description.handler(), description.reading(env), env);
+    return description
+        .with(JobException.translating(() -> index.settings(() -> stored.get().areStrict())))
+        .forRun();
+  }
+
+  /** Turns on columns if the command names a field of the items, as {@link JsonFields} has it. */
+  private static JobDescription withFields(
+      JobDescription job, Items items, boolean fromQueue, Supplier<StoredInputRules> stored) {
+    JsonFields fields = new JsonFields(job.handler(), job.command());
+    if (!fields.arePossible()) {
+      return job;
     }
-    return description.forRun();
+    return JobException.translating(
+        () -> {
+          Optional<ItemSource> list = fromQueue ? Optional.empty() : items.preview();
+          StoredInputRules rules = stored.get();
+          boolean named =
+              list.isEmpty()
+                  ? fields.areExpected()
+                  : items.first().isEmpty()
+                      ? rules.giveColumns().orElseGet(fields::areExpected)
+                      : UsedKeys.haveAny(fields, list.get());
+          return named && rules.areStrict()
+              ? job.with(fromQueue ? fields.withColumnsOfMessages() : fields.withColumns())
+              : job;
+        });
   }
 
   private JobLocator locator() {

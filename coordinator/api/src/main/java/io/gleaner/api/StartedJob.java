@@ -13,6 +13,8 @@ import io.gleaner.coordinator.control.NamedJobHome;
 import io.gleaner.coordinator.control.Rerun;
 import io.gleaner.coordinator.control.RerunDecision;
 import io.gleaner.coordinator.control.RerunOptions;
+import io.gleaner.coordinator.control.StoredInputRules;
+import io.gleaner.coordinator.input.ItemFormat;
 import io.gleaner.coordinator.input.ItemSource;
 import io.gleaner.coordinator.input.OtherInputException;
 import io.gleaner.coordinator.input.Spool;
@@ -33,11 +35,14 @@ import io.gleaner.coordinator.transfer.FileSender;
 import io.gleaner.failure.ErrorKind;
 import io.gleaner.failure.FrontEnd;
 import io.gleaner.failure.GleanerException;
+import io.gleaner.item.Bytes;
 import io.gleaner.jvm.DaemonThreads;
 import io.gleaner.ledger.Phase;
 import io.gleaner.notation.JobName;
+import io.gleaner.placeholder.NumericHeader;
 import io.gleaner.queue.amqp.QueueType;
 import io.gleaner.report.WorkerLine;
+import io.gleaner.settings.HandlerSettings;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -132,6 +137,16 @@ final class StartedJob implements Job, ResultIterator.Source {
     return job;
   }
 
+  private static List<String> checkFirst(
+      JobDescription description, Bytes first, StoredInputRules stored) {
+    HandlerSettings handler = description.handler();
+    if (description.format() == ItemFormat.CSV && !handler.isStream()) {
+      NumericHeader.check(
+          handler.textsWithPlaceholders(description.command()), first, stored::areStrict);
+    }
+    return handler.checkFirst(description.command(), first, stored::areStrict);
+  }
+
   private static StartedJob open(
       JobLocator locator,
       @Nullable JobName given,
@@ -149,9 +164,7 @@ final class StartedJob implements Job, ResultIterator.Source {
         .first()
         .ifPresent(
             first ->
-                description
-                    .handler()
-                    .checkFirst(description.command(), first, locator.newJobTest(name))
+                checkFirst(description, first, new StoredInputRules(locator, given))
                     .forEach(caller::say));
     items
         .preview()

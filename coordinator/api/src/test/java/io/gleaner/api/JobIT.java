@@ -120,7 +120,6 @@ public class JobIT {
     try (Job job =
         named()
             .items(List.of("{\"name\": \"a b\"}"))
-            .columns()
             .command("echo {name} | tr a-z A-Z >upper")
             .shell()
             .workdir(home + "/work{#}")

@@ -6,7 +6,9 @@ import io.gleaner.failure.GleanerException;
 import io.gleaner.jvm.DaemonThreads;
 import io.gleaner.ledger.ColumnRecord;
 import io.gleaner.ledger.JobSummary;
+import io.gleaner.ledger.LedgerParameters;
 import io.gleaner.ledger.redis.RedisLedger;
+import io.gleaner.worker.setup.ColumnUse;
 import io.gleaner.worker.setup.WorkerLog;
 import java.time.Duration;
 import java.util.Optional;
@@ -22,16 +24,16 @@ import java.util.concurrent.TimeUnit;
 final class ColumnWait {
   private static final long POLL_MILLIS = 250;
 
-  private final boolean columnsGiven;
+  private final ColumnUse use;
   private final WorkerLog log;
   private final TerminationLog terminationLog;
   private volatile boolean waiting = true;
   private boolean saidWaitingForItem;
   private boolean cutOff;
-  private boolean newJob;
+  private LedgerParameters parameters = LedgerParameters.ofItems("");
 
-  ColumnWait(boolean columnsGiven, WorkerLog log, TerminationLog terminationLog) {
-    this.columnsGiven = columnsGiven;
+  ColumnWait(ColumnUse use, WorkerLog log, TerminationLog terminationLog) {
+    this.use = use;
     this.log = log;
     this.terminationLog = terminationLog;
   }
@@ -65,9 +67,9 @@ final class ColumnWait {
     return cutOff;
   }
 
-  /** Returns true if no item of the Job, or of an earlier version of it, had ended. */
-  boolean foundNewJob() {
-    return newJob;
+  /** Returns the parameters of the Job whose columns {@link #await} has returned. */
+  LedgerParameters parameters() {
+    return parameters;
   }
 
   private static void watch(
@@ -106,15 +108,18 @@ final class ColumnWait {
   }
 
   private Optional<ColumnRecord> columnsOf(RedisLedger ledger, JobSummary job) {
-    newJob = job.done() + job.failed() == 0 && !job.spec().hasLineage();
+    parameters = LedgerParameters.of(job.spec());
     Optional<ColumnRecord> stored =
         ColumnRecord.read(ledger.streams()).toCompletableFuture().join();
     if (stored.isEmpty() && (job.mark() > 0 || job.ended())) {
       // A filler that keeps a record stores it before any mark.
-      if (job.spec().isTable() && !columnsGiven) {
+      if (job.spec().isTable() && !use.settings().columns()) {
         log.say(
             "The Job was filled from a table, but its columns are not recorded. Add --columns if the command names one.");
       }
+      return Optional.of(ColumnRecord.NONE);
+    }
+    if (stored.isPresent() && !use.needsFirstItem(stored.get().kind(), parameters)) {
       return Optional.of(ColumnRecord.NONE);
     }
     if (!saidWaitingForItem

@@ -1,5 +1,7 @@
 package io.gleaner.worker.cli;
 
+import io.gleaner.command.ArrayIndexUse;
+import io.gleaner.command.CommandReading;
 import io.gleaner.config.EmbeddedRun;
 import io.gleaner.config.JobValues;
 import io.gleaner.config.PodEnvironment;
@@ -241,13 +243,19 @@ final class WorkerCommand implements Callable<Integer> {
     if (!stay && !values.isCompose() && !env.containsKey(TerminationLog.VARIABLE)) {
       log.adviseOnEndedJob("To wait for its next list instead, add --stay.");
     }
-    if (needsColumns) {
-      ColumnWait wait = new ColumnWait(handling.columns(), log, terminationLog);
+    CommandReading reading =
+        launch.isSeparate() && ColumnUse.hasPlaceholders(handling)
+            ? CommandReading.of(handling, command, env)
+            : CommandReading.NONE;
+    if (needsColumns || new ArrayIndexUse(handling, reading, env).isWanted()) {
+      ColumnWait wait = new ColumnWait(columnUse, log, terminationLog);
       Optional<ColumnRecord> columns = awaitColumns(wait, who);
       if (columns.isEmpty()) {
         return wait.isCutOff() ? ExitCode.ERROR : ExitCode.STOPPED;
       }
-      handling = columnUse.settingsFor(columns.get(), wait::foundNewJob);
+      handling = columnUse.settingsFor(columns.get(), wait.parameters());
+      handling =
+          new ArrayIndexUse(handling, reading, env).settings(wait.parameters().input()::strict);
       check(typed.with(JobSettings.COLUMNS, handling.columns()), command);
       choice = choose(handling, command, name, worker);
     }

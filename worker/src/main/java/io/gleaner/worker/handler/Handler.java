@@ -1,6 +1,7 @@
 package io.gleaner.worker.handler;
 
 import io.gleaner.ledger.AttemptOutcome;
+import io.gleaner.placeholder.EmptyCells;
 import io.gleaner.retry.FailurePolicy;
 import io.gleaner.settings.ItemNeeds;
 import io.gleaner.worker.scratch.LeftFiles;
@@ -80,6 +81,12 @@ public interface Handler extends AutoCloseable {
    * first attempt starts.
    */
   default void keepShell() {}
+
+  /**
+   * Fails each later item whose empty cell would end a path. Call it before the first attempt
+   * starts.
+   */
+  default void checkCells(EmptyCells cells) {}
 
   /** Gives all later attempts a checkpoint folder. Call it before the first attempt starts. */
   default void keep(Checkpoints checkpoints) {}

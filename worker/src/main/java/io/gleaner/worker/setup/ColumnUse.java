@@ -5,9 +5,12 @@ import io.gleaner.item.Bytes;
 import io.gleaner.item.OneLine;
 import io.gleaner.ledger.ByteStreams;
 import io.gleaner.ledger.ColumnRecord;
+import io.gleaner.ledger.LedgerParameters;
 import io.gleaner.placeholder.CommandWords;
+import io.gleaner.placeholder.NumericHeader;
 import io.gleaner.settings.HandlerSettings;
 import io.gleaner.settings.JobSettings;
+import io.gleaner.settings.JsonFields;
 import io.gleaner.worker.runtime.JobListener;
 import java.util.ArrayList;
 import java.util.List;
@@ -37,37 +40,62 @@ public record ColumnUse(HandlerSettings settings, List<Bytes> command, Notices n
     return settings.with(JobSettings.COLUMNS, true);
   }
 
+  /** Returns whether the first item of such a Job can change how the command reads its items. */
+  public boolean needsFirstItem(ColumnRecord.Kind kind, LedgerParameters job) {
+    return kind == ColumnRecord.Kind.OBJECTS
+        ? !takesMessages(job) && new JsonFields(settings, command).arePossible()
+        : dependsOnJob(settings, command);
+  }
+
+  private static boolean takesMessages(LedgerParameters job) {
+    return !job.input().messageLog().isEmpty();
+  }
+
   /**
    * Returns the settings for a Job with these columns. Throws a configuration error if the command
-   * names one of them, and also one that does not exist, or if a new Job's command writes to a file
-   * whose name has a misspelt column.
+   * names one of them and also one that does not exist, if it has a misspelt column, or if the
+   * Job's table seems to have no header.
    */
-  public HandlerSettings settingsFor(ColumnRecord columns, BooleanSupplier isNewJob) {
+  public HandlerSettings settingsFor(ColumnRecord columns, LedgerParameters job) {
+    BooleanSupplier isStrict = () -> job.input().strict();
+    JsonFields fields = new JsonFields(settings, command);
+    if (takesMessages(job) && isStrict.getAsBoolean() && fields.areExpected()) {
+      return fields.withColumnsOfMessages();
+    }
     Bytes sample = columns.sample();
     if (sample == null) {
       // Such a Job has ended without any item, so no column is missing.
       return columns.awaitsFirstItem() ? withColumns() : settings;
     }
+    if (job.itemFormat().equals("csv")) {
+      NumericHeader.check(settings.textsWithPlaceholders(command), sample, isStrict);
+    }
     if (settings.columns()) {
-      settings.words(command).checkBraces(sample, isNewJob).forEach(notices::say);
+      settings.words(command).checkBraces(sample, isStrict).forEach(notices::say);
       return settings;
     }
-    if (namesColumn(settings.textsWithPlaceholders(command), sample)) {
+    if (columns.kind() == ColumnRecord.Kind.OBJECTS
+        ? fields.areIn(sample)
+        : namesColumn(settings.textsWithPlaceholders(command), sample)) {
       if (readsJson() && !namesColumn(settings.textsWithPlaceholders(List.of()), sample)) {
         notices.say(
             "The command has a column's name in braces, but it also reads the whole item. The braces are therefore left unchanged, and the item is passed as JSON. To replace each name with its column's value, add --columns.");
         return settings;
       }
-      withColumns().checkFirst(command, sample, isNewJob).forEach(notices::say);
+      withColumns().checkFirst(command, sample, isStrict).forEach(notices::say);
 
-      if (!readsJson()
+      if (columns.kind() != ColumnRecord.Kind.OBJECTS
+          && !readsJson()
           && namesColumn(command.stream().filter(this::mayBeProgram).toList(), sample)) {
         notices.say(
             "The command names columns of this Job, so they are filled in. If it reads the item as JSON instead, add {} where it expects the item.");
       }
       return withColumns();
     }
-    List<String> unknown = new ArrayList<>(words(command).checkNames(sample, isNewJob));
+    // A command that takes the whole item may have the keys of its JSON in braces.
+    List<String> unknown =
+        new ArrayList<>(
+            words(command).checkNames(sample, () -> !readsJson() && isStrict.getAsBoolean()));
     unknown.addAll(
         words(settings.textsWithPlaceholders(List.of())).checkNames(sample, () -> false));
     // Braces in a command that has {} too are usually meant for its program.

@@ -274,6 +274,7 @@ public record WorkerRun(
       // A launcher shows this worker's standard error, and reports discarded work itself.
       worker.reportDiscardsTo(reporter::discarded);
     }
+    worker.tell(new CellCheckSetup(this, opened));
     if (handling.get(JobSettings.CHECKPOINTS)) {
       worker.tell(new CheckpointSetup(this, opened, ledger::streams, Notices.to(err::println)));
     }

@@ -29,7 +29,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -222,22 +221,6 @@ public record JobLocator(
   /** Returns whether a run in this folder has had private servers, here or in a cluster. */
   public static boolean hasEmbeddedData(StateFolder folder) {
     return hasLocalData(folder) || ClusterServers.areNotedIn(folder);
-  }
-
-  /**
-   * Returns a test of whether no earlier run has begun a Job. Call this method before opening the
-   * Job. The test stays valid until the first item is published, and may have to ask the ledger.
-   */
-  public BooleanSupplier newJobTest(JobName job) {
-    boolean hadFolder = folder(job).exists();
-    return () -> {
-      if (configured.isEmpty()) {
-        return !hadFolder;
-      }
-      try (JobServers servers = shared(job)) {
-        return servers.summary("run", new StopSignal()).filter(it -> it.mark() > 0).isEmpty();
-      }
-    };
   }
 
   private static boolean hasLocalData(StateFolder folder) {

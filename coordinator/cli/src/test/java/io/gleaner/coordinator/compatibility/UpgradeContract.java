@@ -236,6 +236,18 @@ abstract class UpgradeContract {
   }
 
   @ParameterizedTest(name = "stored by {0}")
+  @MethodSource("releasesWithUpdate")
+  @Tag("queue-independent")
+  void aJobThatBeganWithWholeItemsGetsNoFieldsFilledIn(String release) throws Exception {
+    Fixture stored = open(release, "updated");
+    Files.writeString(stored.file("next.txt"), "{\"order\":1}\n");
+
+    String update = "run --job %updated --update --new-command -a ./next.txt -- echo {order}";
+
+    assertThat(stored.gleaner(0, update).out()).contains("{order} {\"order\":1}");
+  }
+
+  @ParameterizedTest(name = "stored by {0}")
   @MethodSource("releasesWithLogs")
   @Tag("queue-independent")
   void largeOutputsAndLogsAreShownWhole(String release) throws Exception {

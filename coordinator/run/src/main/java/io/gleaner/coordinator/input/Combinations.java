@@ -12,7 +12,9 @@ import java.util.List;
 import java.util.OptionalLong;
 import java.util.PrimitiveIterator;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.stream.LongStream;
+import org.jspecify.annotations.Nullable;
 
 /** All combinations of some sources' rows, made when asked for. The last source changes fastest. */
 public final class Combinations implements ItemSource {
@@ -20,6 +22,7 @@ public final class Combinations implements ItemSource {
   private final ItemCut cut;
   private final boolean severalSources;
   private final long total;
+  private @Nullable String unequalPair;
 
   /**
    * Linked sources, which advance together.
@@ -47,6 +50,9 @@ public final class Combinations implements ItemSource {
         Axis before = axes.remove(axes.size() - 1);
         List<List<Bytes>> linked = new ArrayList<>(before.sources());
         linked.add(rows);
+        if (!linkAll && rows.size() != before.size() && unequalPair == null) {
+          unequalPair = "%s and %s".formatted(before.size(), rows.size());
+        }
         int size =
             linkAll ? Math.max(before.size(), rows.size()) : Math.min(before.size(), rows.size());
         axes.add(new Axis(linked, size));
@@ -62,6 +68,19 @@ public final class Combinations implements ItemSource {
       }
     }
     this.total = count;
+  }
+
+  /**
+   * Throws a configuration error if sources that are paired with a plus differ in length.
+   *
+   * @param isStrict returns false for a Job whose pairs end with the shortest source
+   */
+  public void requireEqualPairs(BooleanSupplier isStrict) {
+    if (unequalPair != null && isStrict.getAsBoolean()) {
+      throw GleanerException.configuration(
+          "The lists that :::+ or ::::+ pairs have %s values, so some would be left out or get the wrong partner. Make their lengths equal, or use --link to repeat the shorter list."
+              .formatted(unequalPair));
+    }
   }
 
   /** Reads a source. Of several sources, each row is a JSON array or object. */

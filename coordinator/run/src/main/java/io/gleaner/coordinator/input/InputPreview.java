@@ -10,6 +10,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** A stream whose beginning can be looked at, for a limited time, without being consumed. */
@@ -30,22 +31,28 @@ public final class InputPreview extends ChunkedInput {
     this.in = ChunkedInput.of(source);
   }
 
-  /** Returns the bytes that arrive promptly. Call it at most once, before any read. */
-  public byte[] peek() {
+  /**
+   * Returns the bytes that arrive promptly. Call it at most once, before any read.
+   *
+   * @param isEnough says whether the bytes so far will do. Until they do, this waits for more.
+   */
+  public byte[] peek(Predicate<byte[]> isEnough) {
     ByteArrayOutputStream seen = new ByteArrayOutputStream();
     long deadline = System.nanoTime() + FIRST_WAIT.toNanos();
+    boolean mayEnd = isEnough.test(seen.toByteArray());
     try {
-      while (seen.size() < MAX_BYTES && System.nanoTime() - deadline < 0) {
+      while (seen.size() < MAX_BYTES && (!mayEnd || System.nanoTime() - deadline < 0)) {
         FutureTask<byte @Nullable []> read = new FutureTask<>(in::readChunk);
         unfinished = read;
         DaemonThreads.start("input-preview", read);
-        byte[] chunk =
-            read.get((seen.size() == 0 ? FIRST_WAIT : SILENCE).toMillis(), TimeUnit.MILLISECONDS);
+        Duration patience = seen.size() == 0 ? FIRST_WAIT : SILENCE;
+        byte[] chunk = mayEnd ? read.get(patience.toMillis(), TimeUnit.MILLISECONDS) : read.get();
         unfinished = null;
         if (chunk == null) {
           break;
         }
         seen.writeBytes(chunk);
+        mayEnd = mayEnd || isEnough.test(seen.toByteArray());
       }
     } catch (TimeoutException | ExecutionException e) {
       // The first real read takes over the unfinished one, with its result or its error.

@@ -3,6 +3,7 @@ package io.gleaner.coordinator.input;
 import io.gleaner.item.Bytes;
 import io.gleaner.item.WorkItem;
 import io.gleaner.placeholder.CommandWords;
+import io.gleaner.settings.JsonFields;
 import java.util.Set;
 import java.util.TreeSet;
 
@@ -17,6 +18,18 @@ public final class UsedKeys {
   /** Starts a search for these names. */
   public UsedKeys(Set<String> names) {
     this.names = names;
+  }
+
+  /** Returns whether a list of JSON objects has a field that the command names. */
+  public static boolean haveAny(JsonFields fields, ItemSource list) {
+    JsonFields.Search search = fields.search();
+    try (ItemCursor items = list.items()) {
+      WorkItem item = items.next();
+      while (item != null && search.add(item.body())) {
+        item = items.next();
+      }
+    }
+    return search.found();
   }
 
   /** Returns true while a name has been seen in no item. */

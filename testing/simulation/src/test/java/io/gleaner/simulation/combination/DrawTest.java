@@ -33,6 +33,7 @@ class DrawTest {
               "--key-column",
               "--stdin",
               "--array-index",
+              "--needs-array-index",
               "--env"),
           "It only decides how one attempt is stopped, or whether it has failed.",
           List.of("--warn-signal", "--linger", "--grace", "--max-result"),

@@ -6,6 +6,7 @@ import io.gleaner.item.Bytes;
 import io.gleaner.itemlog.LogStream;
 import io.gleaner.ledger.AttemptOutcome;
 import io.gleaner.ledger.AttemptOutcome.Kind;
+import io.gleaner.placeholder.EmptyCells;
 import io.gleaner.process.ContainerControl;
 import io.gleaner.retry.FailureAction;
 import io.gleaner.retry.FailurePolicy;
@@ -102,6 +103,11 @@ public final class CommandHandler extends ThreadedHandler<ProcessAttempt> {
     if (files != null) {
       files.joined(uid);
     }
+  }
+
+  @Override
+  public void checkCells(EmptyCells cells) {
+    command.checkCells(cells);
   }
 
   @Override

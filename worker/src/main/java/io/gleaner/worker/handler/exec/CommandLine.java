@@ -5,6 +5,7 @@ import io.gleaner.item.Bytes;
 import io.gleaner.placeholder.CommandStyle;
 import io.gleaner.placeholder.CommandWords;
 import io.gleaner.placeholder.CommandWords.ReplacementValues;
+import io.gleaner.placeholder.EmptyCells;
 import io.gleaner.process.ImpliedShell;
 import io.gleaner.process.UserShell;
 import io.gleaner.shell.ShellScript;
@@ -43,6 +44,8 @@ public final class CommandLine {
    * earlier item had.
    */
   private CommandWords words;
+
+  private volatile @Nullable EmptyCells emptyCells;
 
   private CommandLine(
       CommandWords words,
@@ -162,6 +165,11 @@ public final class CommandLine {
     return words.style().startsShell();
   }
 
+  /** Makes {@link #words} throw for an item whose empty cell would end a path. */
+  void checkCells(EmptyCells cells) {
+    emptyCells = cells;
+  }
+
   boolean itemOnStdin() {
     return itemOnStdin;
   }
@@ -171,6 +179,10 @@ public final class CommandLine {
    * uses, or if a shell would evaluate the item as code.
    */
   List<Bytes> words(Assignment assignment, @Nullable Bytes output) {
+    EmptyCells cells = emptyCells;
+    if (cells != null) {
+      cells.check(assignment.item());
+    }
     CommandWords command = learnKeys(assignment.item());
     List<Bytes> expanded =
         new ArrayList<>(

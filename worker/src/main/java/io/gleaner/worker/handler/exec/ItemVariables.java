@@ -20,19 +20,21 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** The environment variables that come from --env and from an item's resources. */
 public final class ItemVariables {
-  private static final Logger LOG = LoggerFactory.getLogger(ItemVariables.class);
-
   /** Sets no variables. */
   static final ItemVariables NONE =
-      new ItemVariables(Map.of(), List.of(), 0, 0, /* setsArrayIndex= */ false, Set.of());
+      new ItemVariables(
+          Map.of(),
+          List.of(),
+          0,
+          0,
+          /* setsArrayIndex= */ false,
+          /* needsArrayIndex= */ false,
+          Set.of());
 
   /** The attempt's CPUs, as a whole number of threads. */
   static final String CPUS = "GLEANER_CPUS";
@@ -69,7 +71,7 @@ public final class ItemVariables {
   private final int slurmCpus;
 
   private final boolean setsArrayIndex;
-  private final AtomicBoolean warnedOfIndex = new AtomicBoolean();
+  private final boolean needsArrayIndex;
 
   /** The inherited variables that these replace. */
   private final Set<String> replaced;
@@ -80,8 +82,10 @@ public final class ItemVariables {
       int defaultThreads,
       int slurmCpus,
       boolean setsArrayIndex,
+      boolean needsArrayIndex,
       Set<String> replaced) {
     this.setsArrayIndex = setsArrayIndex;
+    this.needsArrayIndex = needsArrayIndex;
     this.slurmCpus = slurmCpus;
     this.threadVariables = threadVariables;
     this.defaultThreads = defaultThreads;
@@ -121,7 +125,13 @@ public final class ItemVariables {
       replaced.add(ArrayIndex.VARIABLE);
     }
     return new ItemVariables(
-        values, threadVariables, defaultThreads, slurmCpus, setsArrayIndex, replaced);
+        values,
+        threadVariables,
+        defaultThreads,
+        slurmCpus,
+        setsArrayIndex,
+        settings.get(JobSettings.NEEDS_ARRAY_INDEX),
+        replaced);
   }
 
   /** Returns the CPUs of each slot, or 0 unless a run on Slurm has started this worker. */
@@ -142,16 +152,6 @@ public final class ItemVariables {
     return new TextTemplate(
             Bytes.utf8(text), settings.columns(), settings.style().replace(), settings.keys())
         ::expand;
-  }
-
-  /** The run has checked only the first item. */
-  private void warnOfIndex(Assignment assignment) {
-    if (assignment.index() > 0 && !warnedOfIndex.getAndSet(true)) {
-      LOG.warn(
-          "{} is not a whole number, so {} is empty for it, and for any other such item.",
-          assignment.describe(),
-          ArrayIndex.VARIABLE);
-    }
   }
 
   /** Returns an environment without the variables that are set for each item. */
@@ -179,11 +179,13 @@ public final class ItemVariables {
     if (allocation.limitsMemory() && !values.containsKey(MEMORY)) {
       entries.add(Bytes.utf8(MEMORY + "=" + allocation.size().memoryBytes() / MemorySize.MIB));
     }
+    if (needsArrayIndex && ArrayIndex.of(assignment.item()).isEmpty()) {
+      throw GleanerException.configuration(
+          "the item is not a whole number, but " + ArrayIndex.NEEDED);
+    }
     if (setsArrayIndex) {
       ArrayIndex.of(assignment.item())
-          .ifPresentOrElse(
-              index -> entries.add(Bytes.utf8(ArrayIndex.VARIABLE + "=" + index)),
-              () -> warnOfIndex(assignment));
+          .ifPresent(index -> entries.add(Bytes.utf8(ArrayIndex.VARIABLE + "=" + index)));
     }
     if (values.isEmpty() && allocation.variables().isEmpty()) {
       return entries;

@@ -77,7 +77,7 @@ final class CommandAdvice {
       String quoted = Pattern.quote(name);
       String advice;
       if (hasKey(firstItem, name)) {
-        advice = "To read each line as JSON, add --jsonl.";
+        advice = "To fill in the fields of its JSON, add --columns.";
       } else if (firstItem.matches("(?is)(.*[,;\t])? *\"?" + quoted + "\"? *([,;\t].*)?")) {
         advice = "To read the input as a table with a header, give it with --csv FILE.";
       } else {

@@ -219,6 +219,11 @@ public final class CutOptions {
         || isBatched();
   }
 
+  /** Returns whether a table's first line is taken for its header without {@code --header}. */
+  boolean assumesHeader() {
+    return csv() != null && header == null;
+  }
+
   /** Returns the file of {@code --csv}. */
   @Nullable String csv() {
     return format.csv;

@@ -131,6 +131,9 @@ public final class ItemOptions {
   /** An input that can be read only once, after {@link #preview} has opened it. */
   private @Nullable InputStream previewed;
 
+  /** The beginning of that input. */
+  private byte[] beginning = new byte[0];
+
   /** The rule of the Job, once it is known to differ from the one that the options ask for. */
   private @Nullable InputRule keptRule;
 
@@ -176,7 +179,7 @@ public final class ItemOptions {
       require(sweep.isEmpty(), "The items come from --from-queue or from a list, not from both.");
       require(
           !cutting.changesRecords() && key.isEmpty(),
-          "With --from-queue, each message is one item: leave out --key, and options that cut the input, such as --csv, --jsonl, -0, --colsep, -N, --trim and --pipe. To use the fields of a JSON body, add --columns to the command's options.");
+          "With --from-queue, each message is one item: leave out --key, and options that cut the input, such as --csv, --jsonl, -0, --colsep, -N, --trim and --pipe. The command can name the fields of a JSON body, as in {order}.");
     }
     String table = cutting.csv();
     if (table != null) {
@@ -342,11 +345,40 @@ public final class ItemOptions {
     }
   }
 
+  /** Makes {@link #preview} show the first item of a pipe, however long that takes to arrive. */
+  void awaitFirstItem(CliContext context) {
+    if (pipe().isPresent() && !typed() && !fromClient) {
+      String end = cut().delimiter().latin1();
+      readBeginning(context, seen -> Bytes.wrap(seen).latin1().stripLeading().contains(end));
+    }
+  }
+
   private ItemCursor peek(CliContext context) {
-    InputPreview stream = new InputPreview(stream(context));
-    previewed = stream;
+    readBeginning(context, seen -> true);
     ItemCut cut = cutting.cut(rule(), new InputNotices(), -1);
-    return cut.read(new ByteArrayInputStream(stream.peek()), input, first -> {});
+    return cut.read(new ByteArrayInputStream(beginning), input, first -> {});
+  }
+
+  private void readBeginning(CliContext context, Predicate<byte[]> isEnough) {
+    if (previewed == null) {
+      InputPreview stream = new InputPreview(stream(context));
+      previewed = stream;
+      beginning = stream.peek(isEnough);
+    }
+  }
+
+  /** Refuses lists of different lengths that are paired, unless the Job has begun with them. */
+  public void checkPairs(BooleanSupplier isStrict) {
+    if (!combined.isEmpty() && source() instanceof Combinations lists) {
+      lists.requireEqualPairs(isStrict);
+    }
+  }
+
+  /**
+   * Returns whether the first line is taken for a header although no option says that it is one.
+   */
+  boolean assumesHeader() {
+    return cutting.assumesHeader();
   }
 
   /**
@@ -413,13 +445,16 @@ public final class ItemOptions {
     if (canReadAgain()) {
       return source().items();
     }
-    InputStream in = previewed != null ? previewed : stream(context);
+    InputStream in = stream(context);
     String name = standardInput() ? "standard input" : input;
     return cut().read(ItemCut.checked(in, endCheck), name, this::checkFirst);
   }
 
   /** Opens an input that can be read only once. */
   public InputStream stream(CliContext context) {
+    if (previewed != null) {
+      return previewed;
+    }
     if (!standardInput()) {
       return FileItemSource.stream(Path.of(input));
     }

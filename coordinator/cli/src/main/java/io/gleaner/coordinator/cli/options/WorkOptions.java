@@ -11,9 +11,12 @@ import static io.gleaner.settings.JobSettings.SEND_OUTPUT;
 import static io.gleaner.settings.JobSettings.SHELL;
 import static io.gleaner.settings.JobSettings.STDIN;
 
+import io.gleaner.command.ArrayIndexUse;
+import io.gleaner.command.CommandReading;
 import io.gleaner.config.StateFolder;
 import io.gleaner.coordinator.cli.context.CliContext;
 import io.gleaner.coordinator.cli.context.ShellWords;
+import io.gleaner.coordinator.control.StoredInputRules;
 import io.gleaner.coordinator.input.ItemCursor;
 import io.gleaner.coordinator.input.ItemFormat;
 import io.gleaner.coordinator.input.Spool;
@@ -22,17 +25,20 @@ import io.gleaner.coordinator.items.order.OrderFile;
 import io.gleaner.coordinator.job.description.StartOrder;
 import io.gleaner.coordinator.job.session.JobFiles;
 import io.gleaner.coordinator.plan.LongColumn;
+import io.gleaner.failure.GleanerException;
 import io.gleaner.item.Bytes;
 import io.gleaner.item.WorkItem;
 import io.gleaner.placeholder.CommandStyle;
 import io.gleaner.placeholder.CommandStyle.ItemUse;
 import io.gleaner.placeholder.CommandWords;
 import io.gleaner.placeholder.CommandWords.ReplacementValues;
+import io.gleaner.placeholder.NumericHeader;
 import io.gleaner.placeholder.TextTemplate;
 import io.gleaner.process.ImpliedShell;
 import io.gleaner.settings.HandlerOptions;
 import io.gleaner.settings.HandlerSettings;
 import io.gleaner.settings.JobSettings;
+import io.gleaner.settings.JsonFields;
 import io.gleaner.settings.OutputSettings;
 import io.gleaner.settings.PythonHandler;
 import io.gleaner.settings.Setting;
@@ -55,6 +61,8 @@ import org.jspecify.annotations.Nullable;
 
 /** The options that say what runs for each item. They are passed on to the workers. */
 public final class WorkOptions extends HandlerOptions {
+  private static final Set<String> DRY_RUN_OPTIONS = Set.of("--dry-run", "--dryrun");
+
   private @Nullable Bytes firstItem;
 
   /** Creates the options of {@code run}, which decides itself whether workers send their output. */
@@ -96,15 +104,44 @@ public final class WorkOptions extends HandlerOptions {
     return settings().columnNames(decodedCommand().stream().map(Bytes::utf8).toList());
   }
 
-  /** A program that reads the item, as jq does with --stdin, may have its keys in braces. */
-  private Set<String> namesMeantAsColumns() {
-    return settings().stdin() ? namesOutsidePrograms() : columnNames();
+  private Set<String> namesOutsidePrograms() {
+    return new JsonFields(settings(), command()).namesOutsidePrograms();
   }
 
-  private Set<String> namesOutsidePrograms() {
-    List<String> outsidePrograms =
-        settings().with(COLUMNS, true).words(command()).checkNames(Bytes.utf8("{}"), () -> false);
-    return settings().columnNames(outsidePrograms.stream().map(Bytes::utf8).toList());
+  /** Refuses values after {@code :::} that are plainly wrong. */
+  public void checkSweep(ItemOptions items, StoredInputRules stored) {
+    List<String> words = super.decodedCommand();
+    for (String word : words.subList(SweepSigns.indexIn(words), words.size())) {
+      if (DRY_RUN_OPTIONS.contains(word) && stored.areStrict()) {
+        throw GleanerException.configuration(
+            "%s stands after :::, where it would be an item and the command would really run. Put it before the command. If it is meant as an item, give the items in a file with -a."
+                .formatted(word));
+      }
+    }
+    items.checkPairs(stored::areStrict);
+  }
+
+  /** Turns on columns if the command names a field of the items, as {@link JsonFields} has it. */
+  public void findFields(ItemOptions items, StoredInputRules stored, CliContext context) {
+    JsonFields fields =
+        new JsonFields(settings(), decodedCommand().stream().map(Bytes::utf8).toList());
+    if (fields.arePossible()
+        && (items.fromQueue() ? fields.areExpected() : listHas(fields, items, stored, context))
+        && stored.areStrict()) {
+      set(COLUMNS, true);
+    }
+  }
+
+  private static boolean listHas(
+      JsonFields fields, ItemOptions items, StoredInputRules stored, CliContext context) {
+    if (fields.areExpected()) {
+      items.awaitFirstItem(context);
+    }
+    JsonFields.Search search = fields.search();
+    items.preview(context, search::add);
+    return search.sawItem()
+        ? search.found()
+        : stored.giveColumns().orElse(items.format() == ItemFormat.JSONL && fields.areExpected());
   }
 
   /** Tells the workers that the run has chosen the items, as it does for a refreshed Job. */
@@ -112,9 +149,17 @@ public final class WorkOptions extends HandlerOptions {
     set(JobSettings.PLANNED, true);
   }
 
-  /** Tells the workers to give each item its index, as a task of a Slurm array has one. */
-  public void setArrayIndex() {
-    set(JobSettings.ARRAY_INDEX, true);
+  /**
+   * Tells the workers to give each item its index, if the command was written for a Slurm array.
+   */
+  public void fitArrayIndex(CommandReading reading, StoredInputRules stored, CliContext context) {
+    HandlerSettings fitted =
+        new ArrayIndexUse(settings(), reading, context.env()).settings(stored::areStrict);
+    for (Setting<Boolean> flag : List.of(JobSettings.ARRAY_INDEX, JobSettings.NEEDS_ARRAY_INDEX)) {
+      if (fitted.get(flag)) {
+        set(flag, true);
+      }
+    }
   }
 
   /** Writes each item to standard input only, as --pipe does. */
@@ -271,7 +316,7 @@ public final class WorkOptions extends HandlerOptions {
 
   /** Checks the command against the first item, now or when it arrives. */
   public void checkItems(
-      ItemOptions items, Optional<StartOrder> order, BooleanSupplier isNewJob, CliContext context) {
+      ItemOptions items, Optional<StartOrder> order, BooleanSupplier isStrict, CliContext context) {
     if (items.fromQueue() && settings().columns() && !settings().isStream()) {
       // No message can be seen in advance, and one that lacks a field must fail instead of running.
       addAll(KNOWN_KEYS, namesOutsidePrograms());
@@ -285,19 +330,32 @@ public final class WorkOptions extends HandlerOptions {
         context,
         first -> {
           HandlerSettings handler = settings();
-          handler.checkFirst(command(), first, isNewJob).forEach(context::say);
+          if (items.assumesHeader() && !handler.isStream()) {
+            NumericHeader.check(handler.textsWithPlaceholders(command()), first, isStrict);
+          }
+          handler.checkFirst(command(), first, isStrict).forEach(context::say);
           if (!handler.columns() && !handler.isStream()) {
-            CommandAdvice.unsplitItemsWarning(namesMeantAsColumns(), first.text())
-                .ifPresent(context::say);
+            checkWholeItem(first, isStrict, context);
           }
         });
     if (!settings().columns() && !settings().isStream()) {
       items.checkFirstMessage(
           first ->
-              CommandAdvice.unsplitMessagesWarning(namesMeantAsColumns(), first.text())
+              CommandAdvice.unsplitMessagesWarning(namesOutsidePrograms(), first.text())
                   .ifPresent(context::say));
     }
     items.checkNeeds(settings().needs(), order, context);
+  }
+
+  /**
+   * Checks an item that the command gets whole. It may have come too late for {@link #findFields}.
+   */
+  private void checkWholeItem(Bytes first, BooleanSupplier isStrict, CliContext context) {
+    JsonFields fields = new JsonFields(settings(), command());
+    GleanerException.refuseIf(
+        fields.arePossible() && fields.areIn(first) && isStrict.getAsBoolean(),
+        "The command names a field of the first item, which had not arrived when the run began. Add --columns to fill in the fields, or {} where the command expects the whole item.");
+    CommandAdvice.unsplitItemsWarning(namesOutsidePrograms(), first.text()).ifPresent(context::say);
   }
 
   /**
@@ -341,11 +399,11 @@ public final class WorkOptions extends HandlerOptions {
     set(KEY_COLUMNS, given.isEmpty() ? JobFiles.itemNames(folder).keyColumns() : given);
   }
 
-  /** Only JSON lines can differ in their keys. */
+  /** Only JSON objects can differ in their keys. */
   private UsedKeys keysToFind(ItemOptions items) {
     HandlerSettings handler = settings();
     return new UsedKeys(
-        items.format() == ItemFormat.JSONL && handler.columns() && !handler.isStream()
+        !items.haveColumns() && handler.columns() && !handler.isStream()
             ? Set.copyOf(CommandWords.withoutKey(columnNames(), handler.keys()))
             : Set.of());
   }

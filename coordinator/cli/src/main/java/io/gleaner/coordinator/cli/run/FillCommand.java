@@ -14,6 +14,7 @@ import io.gleaner.coordinator.control.JobAttachment;
 import io.gleaner.coordinator.control.JobServers;
 import io.gleaner.coordinator.control.MessageList;
 import io.gleaner.coordinator.control.RerunOptions;
+import io.gleaner.coordinator.control.StoredInputRules;
 import io.gleaner.coordinator.input.OtherInputException;
 import io.gleaner.coordinator.lifecycle.JobRun;
 import io.gleaner.failure.ExitCode;
@@ -115,6 +116,7 @@ public final class FillCommand extends CommonOptions implements Callable<Integer
     if (newCommand && items.leavesInputOut() && !(follow || missing || items.update)) {
       return acceptNewCommand().code();
     }
+    items.checkPairs(() -> new StoredInputRules(locator(), job).areStrict());
     items.check(context, first -> {});
     if (items.kind() == ColumnRecord.Kind.BATCHES && values.passesBatchesAsJson()) {
       context.say(

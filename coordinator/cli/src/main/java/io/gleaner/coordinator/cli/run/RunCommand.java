@@ -27,12 +27,12 @@ import io.gleaner.coordinator.control.MessageList;
 import io.gleaner.coordinator.control.NamedJobHome;
 import io.gleaner.coordinator.control.RerunOptions;
 import io.gleaner.coordinator.control.RunRequest;
+import io.gleaner.coordinator.control.StoredInputRules;
 import io.gleaner.coordinator.input.InputRule;
 import io.gleaner.coordinator.input.ItemCursor;
 import io.gleaner.coordinator.input.OtherInputException;
 import io.gleaner.coordinator.job.description.JobDescription;
 import io.gleaner.coordinator.job.session.JobFiles;
-import io.gleaner.coordinator.job.sources.SlurmVariables;
 import io.gleaner.coordinator.job.sources.Surroundings;
 import io.gleaner.coordinator.job.sources.WorkSources;
 import io.gleaner.coordinator.lifecycle.JobHome;
@@ -146,6 +146,9 @@ public final class RunCommand extends CommonOptions implements Callable<Integer>
     BackendOptions place = backends.chosen();
     items.fitWorkers(backends.takeMaxArgs(), parallelism.requested());
     work.fit(items);
+    StoredInputRules stored = new StoredInputRules(locator(), job);
+    work.checkSweep(items, stored);
+    work.findFields(items, stored, context);
     messages = items.messages(job, this, options.results.jsonLines());
     if (messages != null) {
       messages.serveMetrics(options.metrics);
@@ -166,9 +169,7 @@ public final class RunCommand extends CommonOptions implements Callable<Integer>
     SlotPlan plan = parallelism.plan(work.settings(), countsItems);
     parallel.applyTo(options, work, job != null, plan.slots());
     reading = describe().reading(context.env());
-    if (new SlurmVariables(describe(), context.env()).needsArrayIndex()) {
-      work.setArrayIndex();
-    }
+    work.fitArrayIndex(reading, stored, context);
     dryRun |= parallel.dryRun;
     int backoffLimit = parallelism.backoffLimit();
     if (clientSources.describesOnly) {
@@ -190,7 +191,7 @@ public final class RunCommand extends CommonOptions implements Callable<Integer>
     }
     // The printed command for resuming repeats a generated name.
     StateFolder folder = folder(job != null ? job : relaunch.defaultName());
-    work.checkItems(items, describe().order(), locator().newJobTest(folder.job()), context);
+    work.checkItems(items, describe().order(), stored::areStrict, context);
     work.warn(context, self.optionsMap().keySet(), arguments());
     if (dryRun) {
       printCommands(() -> surroundings(place, plan, backoffLimit));

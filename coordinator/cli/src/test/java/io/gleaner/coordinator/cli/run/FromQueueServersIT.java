@@ -108,12 +108,14 @@ class FromQueueServersIT {
   }
 
   @Test
-  void aForgottenColumnsOptionGetsAWarning() {
-    queue.publish("{\"order\":1}");
+  void aRunFillsInTheFieldsOfMessagesAndFailsOneWithoutThem() {
+    queue.publish("{\"id\":1}", "{\"order\":2}");
 
-    assertThat(ok(job.gleaner(line("run", queue.name()) + " echo {order}")).err())
-        .containsOnlyOnce("gets {order} as it is")
-        .contains("add --columns");
+    Outcome outcome = run(" -- echo order={order}");
+
+    assertThat(outcome.code()).as(outcome.err()).isEqualTo(3);
+    assertThat(outcome.out()).isEqualTo("order=2\n");
+    assertThat(outcome.err()).contains("no key for {order}");
   }
 
   @Test

@@ -279,13 +279,58 @@ class RunCommandTest {
     assertThat(err.size()).isZero();
 
     assertThat(run(item, out, "run", "--dry-run", "--stdin", "cat >{id}.json")).isZero();
-    assertThat(err.toString(StandardCharsets.UTF_8)).contains("add --jsonl");
+    assertThat(err.toString(StandardCharsets.UTF_8)).contains("add --columns");
   }
 
   @Test
   void a_new_job_that_would_write_to_a_misspelt_column_is_refused() {
     assertThat(run("name\nx\n", out, "run", "--dry-run", "--csv=-", "echo >{nmae}")).isEqualTo(2);
     assertThat(err.toString(StandardCharsets.UTF_8)).contains("Did you mean {name}?");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "|-- echo ::: a --dry-run|Put it before the command",
+        "|-- echo ::: a b c :::+ 1 2|3 and 2 values",
+        "|-- echo ::: a :::+ 1 :::+ x y|1 and 2 values",
+        "0.1,1\\n0.2,2|--csv=- -- echo {1} {2}|header has only numbers",
+        "1,2\\n3,4|--csv=- -- echo {1} {2}|header has only numbers",
+        "sample\\nS1|--csv=- -- sort -o out/{sampel}.txt|Did you mean {sample}?",
+        "sample\\nS1|--csv=- --env OUT=out/{sampel} -- true|Did you mean {sample}?",
+        "|--shell -- true $SLURM_ARRAY_TASK_ID ::: a|the script needs one"
+      })
+  void input_that_is_plainly_wrong_is_refused(String input, String words, String error) {
+    assertThat(dryRun(input, words)).isEqualTo(2);
+    assertThat(err.toString(StandardCharsets.UTF_8)).contains(error);
+    assertThat(out.size()).isZero();
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '`',
+      value = {
+        "{\"order\":1}|-- echo {order}|echo 1",
+        "{\"order\":1}|--jsonl -- echo {#}-{order}|echo 1-1",
+        "{\"order\":1}|--jsonl --output {order}.txt -- cp {order} {output}|cp 1 1.txt",
+        "{\"order\":1}|--stdin -- sed {order}|sed '{order}'",
+        "{\"url\":1}|-- echo %{url}|echo '%{url}' '{\"url\":1}'",
+        "order|-- echo x{id}|echo 'x{id}' order",
+        "2025,2026\\n3,4|--csv=- -- echo {2026} {1}|echo 4 3",
+        ",2025\\nPeru,4|--csv=- -- echo {1} {2}|echo Peru 4",
+        "5,6\\n3,4|--csv=- --header : -- echo {1} {2}|echo 3 4"
+      })
+  void braces_are_filled_in_where_they_name_a_field_or_a_column(
+      String input, String words, String command) {
+    assertThat(dryRun(input, words)).isZero();
+    assertThat(out.toString(StandardCharsets.UTF_8)).isEqualTo(command + "\n");
+  }
+
+  private int dryRun(@Nullable String input, String words) {
+    String lines = input == null ? "" : input.replace("\\n", "\n") + "\n";
+    return run(lines, out, ("run --dry-run " + words).split(" "));
   }
 
   @Test
@@ -310,7 +355,7 @@ class RunCommandTest {
         "a|echo {} --output x --verbose|",
         "id,name|-- echo {name}|--csv FILE",
         "\"Name\";id|-- echo {name.}|--csv FILE",
-        "{\"name\": 1}|-- echo {name}|--jsonl",
+        "{\"name\": 1}|-- echo {name} {}|add --columns",
         "surname|-- echo {name}|",
       })
   void aLikelyMistakeGetsANotice(String input, String words, @Nullable String notice) {

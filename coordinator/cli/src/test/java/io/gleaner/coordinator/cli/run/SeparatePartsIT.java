@@ -223,22 +223,69 @@ class SeparatePartsIT {
     assertThat(worker("--", "echo", "{id}", "{nmae}")).isEqualTo(2);
     assertThat(workerLog.toString()).contains("There is no column {nmae}");
 
-    assertThat(worker("--", "echo", "{nmae}")).isZero();
-    assertThat(workerLog.toString()).contains("No column matches {nmae}");
+    assertThat(worker("--", "echo", "{other}")).isZero();
+    assertThat(workerLog.toString()).contains("No column matches {other}");
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"--|echo {id}", "--|echo", "--columns|--|echo {id}"})
-  void aMistypedColumnInAWrittenFileIsRefusedUntilAnItemHasEnded(String start) {
+  void aMistypedColumnIsRefused(String start) {
     String[] words = (start + " >" + home + "/{nmae}").split("\\|", -1);
     assertThat(fill(TABLE, "--csv=-", "--chunk=0").code).isZero();
 
     assertThat(worker(words)).isEqualTo(2);
     assertThat(workerLog.toString()).contains("There is no column {nmae}", "Did you mean {name}?");
+  }
 
-    assertThat(worker("--", "true")).isZero();
-    assertThat(worker(words)).isZero();
-    assertThat(workerLog.toString()).containsIgnoringCase("no column matches {nmae}");
+  @Test
+  void aWorkerFillsInTheFieldsOfJsonObjects() {
+    CompletableFuture<Integer> working = inBackground(() -> worker("--", "echo", "no. {order}"));
+    awaitLog("Waiting for Job " + job);
+
+    assertThat(fill("{\"order\":1}\n{\"order\":2}\n").code).isZero();
+
+    assertThat(working.join()).isZero();
+    assertThat(results()).containsExactly("no. 1", "no. 2");
+  }
+
+  @Test
+  void aWorkerLeavesTheBracesAloneIfTheItemsAreNoObjects() {
+    assertThat(fill("a\n").code).isZero();
+
+    assertThat(worker("--", "echo", "{order}")).isZero();
+    assertThat(results()).containsExactly("{order} a");
+  }
+
+  @Test
+  void aWorkerFailsAnItemWhoseEmptyCellWouldEndAPath() {
+    assertThat(fill("id,name\n1,\n2,bob\n", "--csv=-").code).isZero();
+
+    assertThat(worker("--", "echo", "data/{name}")).isEqualTo(3);
+    assertThat(String.join("", results())).isEqualTo("data/bob");
+  }
+
+  @Test
+  void aWorkerRefusesATableWithoutAHeader() {
+    assertThat(fill("0.1,1\n0.2,2\n", "--csv=-").code).isZero();
+
+    assertThat(worker("--", "echo", "{1}", "{2}")).isEqualTo(2);
+    assertThat(workerLog.toString()).contains("header has only numbers");
+  }
+
+  @Test
+  void aFillRefusesPairsOfUnequalLists() {
+    Outcome refused = fill("", ":::", "a", "b", ":::+", "1");
+
+    assertThat(refused.code).isEqualTo(2);
+    assertThat(refused.err).contains("2 and 1 values");
+  }
+
+  @Test
+  void aWorkerGivesAScriptItsArrayIndexOrFailsTheItem() {
+    assertThat(fill("7\nx\n").code).isZero();
+
+    assertThat(worker("--", "sh", "-c", "echo task $SLURM_ARRAY_TASK_ID")).isEqualTo(3);
+    assertThat(String.join("", results())).isEqualTo("task 7");
   }
 
   @ParameterizedTest

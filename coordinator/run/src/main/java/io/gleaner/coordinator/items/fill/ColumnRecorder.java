@@ -3,6 +3,7 @@ package io.gleaner.coordinator.items.fill;
 import io.gleaner.coordinator.job.session.JobSession;
 import io.gleaner.item.WorkItem;
 import io.gleaner.ledger.ColumnRecord;
+import io.gleaner.ledger.LedgerParameters;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -27,7 +28,9 @@ final class ColumnRecorder {
     Optional<ColumnRecord> stored =
         session.opened().created() ? Optional.empty() : session.calls().streams(ColumnRecord::read);
     if (stored.isPresent() || session.opened().mark() == 0) {
-      store(stored.orElse(new ColumnRecord(kind, null)));
+      boolean mayBeObjects =
+          kind == ColumnRecord.Kind.WHOLE && LedgerParameters.of(session.spec()).input().strict();
+      store(stored.orElse(new ColumnRecord(mayBeObjects ? ColumnRecord.Kind.OBJECTS : kind, null)));
     }
   }
 

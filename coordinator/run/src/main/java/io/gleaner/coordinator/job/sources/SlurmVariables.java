@@ -1,5 +1,6 @@
 package io.gleaner.coordinator.job.sources;
 
+import io.gleaner.command.ArrayIndexUse;
 import io.gleaner.command.Code;
 import io.gleaner.command.Code.VariableUse;
 import io.gleaner.coordinator.job.description.JobDescription;
@@ -21,11 +22,6 @@ import java.util.stream.Stream;
  */
 public final class SlurmVariables {
   private static final String INDEX = ArrayIndex.VARIABLE;
-  private static final String ARRAY_OPTION = "(?:.*\\s)?(?:--array[=\\s]|-a\\s*[0-9]).*";
-
-  /** Matches a word that takes the index from the script's first argument. */
-  private static final String INDEX_FROM_ARGUMENT =
-      INDEX + "(=|:?[-=])\"?\\$\\{?1\\b|\\$\\{1:?-\"?\\$\\{?" + INDEX;
 
   /** Matches the variables that belong to a whole Slurm job, and that scripts name files after. */
   private static final String JOB_VARIABLE = "SLURM_(?:JOB_?ID|TMPDIR)";
@@ -83,34 +79,6 @@ public final class SlurmVariables {
     return parts.stream().filter(part -> !part.directives().isEmpty()).toList();
   }
 
-  /**
-   * Returns whether workers should set {@link ArrayIndex#VARIABLE}, because a script asks for an
-   * array and nothing else sets it.
-   */
-  public boolean needsArrayIndex() {
-    return arrayScript().isPresent()
-        && !job.handler().columns()
-        && !env.containsKey(INDEX)
-        && !isGiven(INDEX)
-        && !takesIndexFromArgument();
-  }
-
-  /** Such a script has worked without the variable, and may rely on the item's leading zeros. */
-  private boolean takesIndexFromArgument() {
-    List<String> uses =
-        parts.stream()
-            .flatMap(part -> part.uses().stream())
-            .map(VariableUse::context)
-            .filter(word -> word.contains(INDEX))
-            .distinct()
-            .toList();
-    List<String> fallbacks =
-        uses.stream().filter(Pattern.compile(INDEX_FROM_ARGUMENT).asPredicate()).toList();
-    return !fallbacks.isEmpty()
-        && (fallbacks.size() == uses.size()
-            || fallbacks.stream().anyMatch(Pattern.compile(INDEX + ":?=").asPredicate()));
-  }
-
   /** Returns a sentence or two for each variable that the user should know about. */
   public List<String> advice(Place where, Naming naming) {
     Place place = where == Place.HERE && job.handler().usesContainer() ? Place.ELSEWHERE : where;
@@ -129,14 +97,9 @@ public final class SlurmVariables {
   }
 
   private Optional<String> aboutIndex(Place place, Naming naming) {
-    if (job.handler().get(JobSettings.ARRAY_INDEX)) {
-      return arrayScript()
-          .map(
-              script ->
-                  "%s asks for an array, so %s is set to each item that is a whole number."
-                      .formatted(script.name(), INDEX));
-    }
-    if (isSet(INDEX, place) || takesIndexFromArgument()) {
+    if (job.handler().get(JobSettings.ARRAY_INDEX)
+        || isSet(INDEX, place)
+        || new ArrayIndexUse(job.handler(), job.reading(env), env).isTakenFromArgument()) {
       return Optional.empty();
     }
     String remedy =
@@ -146,7 +109,7 @@ public final class SlurmVariables {
             : "Use the array's indexes as the items, and add %s."
                 .formatted(envOption(INDEX, job.handler().style().item(), naming));
     return parts.stream()
-        .filter(part -> part.reads(INDEX))
+        .filter(part -> part.reads(INDEX) && !part.assigned().contains(INDEX))
         .findFirst()
         .map(part -> "%s uses %s, which is not set. %s".formatted(part.name(), INDEX, remedy));
   }
@@ -246,12 +209,6 @@ public final class SlurmVariables {
                         String.join(" and ", unset),
                         unset.size() == 1 ? "is" : "are",
                         envOption(first, "VALUE", naming)));
-  }
-
-  private Optional<Code> arrayScript() {
-    return parts.stream()
-        .filter(script -> script.directives().stream().anyMatch(it -> it.matches(ARRAY_OPTION)))
-        .findFirst();
   }
 
   private boolean isSet(String name, Place place) {

@@ -2,12 +2,14 @@ package io.gleaner.coordinator.job.sources;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.gleaner.command.ArrayIndexUse;
 import io.gleaner.coordinator.input.InputRule;
 import io.gleaner.coordinator.input.ItemFormat;
 import io.gleaner.coordinator.job.description.JobDescription;
 import io.gleaner.coordinator.job.sources.SlurmVariables.Place;
 import io.gleaner.failure.FrontEnd;
 import io.gleaner.item.Bytes;
+import io.gleaner.settings.HandlerSettings;
 import io.gleaner.settings.JobSettings;
 import io.gleaner.settings.Naming;
 import io.gleaner.settings.Settings;
@@ -44,24 +46,58 @@ class SlurmVariablesTest {
         "#SBATCH -a 1-3\\ni=${SLURM_ARRAY_TASK_ID:-$1}|false",
         "#SBATCH -a 1-3\\ni=${SLURM_ARRAY_TASK_ID:-$1}\\nj=$SLURM_ARRAY_TASK_ID|true",
         "#SBATCH -p long # --array=1-3|false",
-        "set -e\\n#SBATCH --array=1-3|false"
+        "set -e\\n#SBATCH --array=1-3|false",
+        "touch out_$SLURM_ARRAY_TASK_ID|true",
+        "touch out_${SLURM_ARRAY_TASK_ID:-1}|true",
+        "SLURM_ARRAY_TASK_ID=$2\\ntouch out_$SLURM_ARRAY_TASK_ID|false"
       })
-  void theIndexIsSetIfSbatchWouldReadAnArray(String lines, boolean expected) throws IOException {
-    assertThat(new SlurmVariables(job(lines, Settings.NONE), Map.of()).needsArrayIndex())
-        .isEqualTo(expected);
+  void theIndexIsSetIfTheScriptReadsItOrAsksForAnArray(String lines, boolean expected)
+      throws IOException {
+    assertThat(use(job(lines, Settings.NONE), Map.of()).isWanted()).isEqualTo(expected);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '^',
+      quoteCharacter = '`',
+      value = {
+        "echo done >out_$SLURM_ARRAY_TASK_ID^true",
+        "Rscript -e \"Sys.getenv('SLURM_ARRAY_TASK_ID')\"^true",
+        "python3 -c \"os.environ.get('SLURM_ARRAY_TASK_ID')\"^false",
+        "touch out_${SLURM_ARRAY_TASK_ID:-1}^false",
+        "if [ -n \"$SLURM_ARRAY_TASK_ID\" ]; then touch $SLURM_ARRAY_TASK_ID; fi^false",
+        "#SBATCH --array=1-3^false"
+      })
+  void onlyAScriptWithoutAFallbackNeedsWholeNumbers(String lines, boolean expected)
+      throws IOException {
+    HandlerSettings settings = use(job(lines, Settings.NONE), Map.of()).settings(() -> true);
+
+    assertThat(settings.get(JobSettings.ARRAY_INDEX)).isTrue();
+    assertThat(settings.get(JobSettings.NEEDS_ARRAY_INDEX)).isEqualTo(expected);
+  }
+
+  @Test
+  void anOlderJobGetsTheIndexOnlyForAnArrayLine() throws IOException {
+    JobDescription job = job("touch $SLURM_ARRAY_TASK_ID", Settings.NONE);
+
+    assertThat(use(job, Map.of()).settings(() -> false)).isEqualTo(job.handler());
   }
 
   @Test
   void anIndexThatSomethingElseSetsIsLeftAlone() throws IOException {
-    for (SlurmVariables variables :
-        List.of(
-            new SlurmVariables(job(ARRAY_SCRIPT, env(INDEX + "={}")), Map.of()),
-            new SlurmVariables(job(ARRAY_SCRIPT, Settings.NONE, "env", INDEX + "={}"), Map.of()),
-            new SlurmVariables(job(ARRAY_SCRIPT, Settings.NONE, "sbatch", "--wait"), Map.of()),
-            new SlurmVariables(job(ARRAY_SCRIPT, Settings.NONE), Map.of(INDEX, "4")))) {
-      assertThat(variables.needsArrayIndex()).isFalse();
-      assertThat(variables.advice(Place.HERE, Naming.FLAG)).isEmpty();
-    }
+    assertLeftAlone(job(ARRAY_SCRIPT, env(INDEX + "={}")), Map.of());
+    assertLeftAlone(job(ARRAY_SCRIPT, Settings.NONE, "env", INDEX + "={}"), Map.of());
+    assertLeftAlone(job(ARRAY_SCRIPT, Settings.NONE, "sbatch", "--wait"), Map.of());
+    assertLeftAlone(job(ARRAY_SCRIPT, Settings.NONE), Map.of(INDEX, "4"));
+  }
+
+  private static void assertLeftAlone(JobDescription job, Map<String, String> env) {
+    assertThat(use(job, env).isWanted()).isFalse();
+    assertThat(new SlurmVariables(job, env).advice(Place.HERE, Naming.FLAG)).isEmpty();
+  }
+
+  private static ArrayIndexUse use(JobDescription job, Map<String, String> env) {
+    return new ArrayIndexUse(job.handler(), job.reading(env), env);
   }
 
   @Test

@@ -15,6 +15,7 @@ import io.gleaner.failure.GleanerException;
 import io.gleaner.failure.Notices;
 import io.gleaner.notation.JobName;
 import io.gleaner.settings.HandlerSettings;
+import io.gleaner.settings.JobSettings;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -62,7 +63,7 @@ public record KeptItems(Path folder, Notices notices) {
       } else {
         ItemSource list = ItemSource.of(spec.items().list());
         list.check(spec.handler().needs()).forEach(notices::say);
-        spec.withKeysOf(list).checkBraces(list).forEach(notices::say);
+        spec.withKeysOf(list, () -> true).checkBraces(list).forEach(notices::say);
       }
       spec.description().order().ifPresent(order -> sort(order, own.create(), uid, spec));
     } catch (RuntimeException e) {
@@ -88,7 +89,7 @@ public record KeptItems(Path folder, Notices notices) {
       while (items.next() != null) {
         // The spool copies each item as it is read.
       }
-      WorkQueueSpec known = spec.withKeysOf(spool);
+      WorkQueueSpec known = spec.withKeysOf(spool, () -> true);
       known.check(spool, () -> true).forEach(notices::say);
       if (!known.handler().keys().isEmpty()) {
         own.write(KEYS, String.join("\0", known.handler().keys()));
@@ -99,11 +100,14 @@ public record KeptItems(Path folder, Notices notices) {
   /** Returns the settings of a Job's workers, with the keys that were found among its items. */
   public HandlerSettings handler(JobName job, String uid, WorkQueueSpec spec) {
     if (spec.items().file() == null) {
-      return spec.withKeysOf(ItemSource.of(spec.items().list())).handler();
+      return spec.withKeysOf(ItemSource.of(spec.items().list()), () -> true).handler();
     }
     Path keys = folderOf(job, uid).file(KEYS);
     try {
-      return spec.handler().withKeys(Set.of(Files.readString(keys).split("\0", -1)));
+      // Only a Job whose command gets columns has keys.
+      return spec.handler()
+          .with(JobSettings.COLUMNS, true)
+          .withKeys(Set.of(Files.readString(keys).split("\0", -1)));
     } catch (NoSuchFileException e) {
       return spec.handler();
     } catch (IOException e) {

@@ -29,7 +29,9 @@ import io.gleaner.item.Bytes;
 import io.gleaner.item.WorkItem;
 import io.gleaner.ledger.LedgerSpec;
 import io.gleaner.notation.Quantities;
+import io.gleaner.placeholder.NumericHeader;
 import io.gleaner.settings.HandlerSettings;
+import io.gleaner.settings.JsonFields;
 import io.gleaner.settings.Settings;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -134,9 +136,17 @@ public record WorkQueueSpec(
         onEndUrl);
   }
 
-  /** Returns a copy whose workers know the keys that the command names and some item has. */
-  public WorkQueueSpec withKeysOf(ItemSource source) {
-    HandlerSettings handler = handler();
+  /**
+   * Returns a copy whose workers know the keys that the command names and some item has.
+   *
+   * @param isStrict returns false for a Job that fills in keys only if its spec asks for columns
+   */
+  public WorkQueueSpec withKeysOf(ItemSource source, BooleanSupplier isStrict) {
+    JsonFields fields = new JsonFields(handler(), description.command());
+    HandlerSettings handler =
+        fields.arePossible() && UsedKeys.haveAny(fields, source) && isStrict.getAsBoolean()
+            ? fields.withColumns()
+            : handler();
     if (!handler.columns() || handler.isStream() || items.cut().format() == ItemFormat.CSV) {
       return this;
     }
@@ -155,11 +165,16 @@ public record WorkQueueSpec(
   }
 
   /** Checks what each item needs, and the command against the first item. Returns any warnings. */
-  public List<String> check(ItemSource source, BooleanSupplier isNewJob) {
+  public List<String> check(ItemSource source, BooleanSupplier isStrict) {
     List<String> warnings = new ArrayList<>(source.check(handler().needs()));
-    firstItem(source)
-        .ifPresent(
-            first -> warnings.addAll(handler().checkFirst(description.command(), first, isNewJob)));
+    Optional<Bytes> first = firstItem(source);
+    if (first.isPresent()) {
+      if (items.cut().format() == ItemFormat.CSV && !handler().isStream()) {
+        NumericHeader.check(
+            handler().textsWithPlaceholders(description.command()), first.get(), isStrict);
+      }
+      warnings.addAll(handler().checkFirst(description.command(), first.get(), isStrict));
+    }
     return warnings;
   }
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.gleaner.coordinator.input.FileItemSource;
+import io.gleaner.coordinator.input.InputRule;
 import io.gleaner.coordinator.input.ItemCursor;
 import io.gleaner.coordinator.input.ItemSource;
 import io.gleaner.coordinator.service.client.KeptItems;
@@ -60,7 +61,7 @@ class ItemFilesTest {
   @Test
   void applyingToAClusterAgainFollowsTheRuleOfTheStoredJob() throws IOException {
     WorkQueueSpec spec = spec("a\r\n", "", "{}");
-    LedgerSpec withoutRule = spec.ledger();
+    LedgerSpec withoutRule = spec.description().ledgerSpec(InputRule.RAW);
     WorkQueueSpec old = spec.continuing(Optional.of(withoutRule));
     assertThat(old.ledger()).isEqualTo(withoutRule);
     assertThat(read(old)).containsExactly("a\r");
@@ -85,6 +86,14 @@ class ItemFilesTest {
 
       assertThatThrownBy(() -> keep(spec)).hasMessageContaining("Did you mean {name}?");
     }
+  }
+
+  @Test
+  void aCommandThatNamesAFieldGetsColumnsWithoutAskingForThem() throws IOException {
+    WorkQueueSpec spec = spec("{\"order\":1}\n", "", "{order}");
+    kept().keep(NAME, "u", spec);
+
+    assertThat(kept().handler(NAME, "u", spec).columns()).isTrue();
   }
 
   private WorkQueueSpec spec(String content, String fields, String argument) throws IOException {
