@@ -5,6 +5,9 @@ import io.gleaner.failure.GleanerException;
 import io.gleaner.item.Bytes;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,7 +29,7 @@ public interface SourceQueue extends AutoCloseable {
   Depth depth();
 
   /** Begins to consume, with at most {@code window} unacknowledged messages. */
-  Subscription subscribe(int window);
+  Subscription subscribe(int window, Overflow overflow);
 
   @Override
   void close();
@@ -39,8 +42,33 @@ public interface SourceQueue extends AutoCloseable {
   record Depth(long waiting, int consumers) {}
 
   /**
+   * Says where the bodies go that must not be held in memory.
+   *
+   * @param maxBytes the size of the largest body that is held in memory
+   * @param store returns an empty place for a larger one, and is called on the connection's thread
+   */
+  record Overflow(int maxBytes, Supplier<LargeBody> store) {}
+
+  /** A body that is stored piece by piece as it arrives. Closing it frees its space. */
+  interface LargeBody extends AutoCloseable {
+    void append(byte[] piece);
+
+    long size();
+
+    /** Returns a few bytes that tell this body from others. */
+    Bytes fingerprint();
+
+    /** Passes the whole body to a consumer, in pieces. */
+    void copyTo(Consumer<byte[]> pieces);
+
+    @Override
+    void close();
+  }
+
+  /**
    * A delivered message.
    *
+   * @param body the body, or its fingerprint if it is {@code large}
    * @param id the message's {@code message_id}, or an empty string
    * @param isEnd whether it has the {@link #END_HEADER}
    */
@@ -50,7 +78,18 @@ public interface SourceQueue extends AutoCloseable {
       String id,
       MessageDetails details,
       boolean redelivered,
-      boolean isEnd) {}
+      boolean isEnd,
+      Optional<LargeBody> large) {
+    /** Returns the size of the body, wherever it is. */
+    public long size() {
+      return large.map(LargeBody::size).orElse((long) body.size());
+    }
+
+    /** Passes the whole body to a consumer, in one or more pieces. */
+    public void copyBodyTo(Consumer<byte[]> pieces) {
+      large.ifPresentOrElse(it -> it.copyTo(pieces), () -> pieces.accept(body.array()));
+    }
+  }
 
   /** The error of a consumer that was sent a message which the client library cannot parse. */
   final class UnreadableMessageException extends GleanerException {

@@ -65,7 +65,18 @@ public record AmqpConnections(
    */
   public static AmqpConnections to(ServerUri uri, Duration heartbeat) {
     BrokerAddress address = BrokerAddress.parse(uri.initial());
-    ConnectionFactory factory = new ConnectionFactory();
+    return new AmqpConnections(
+        uri, address, configure(new ConnectionFactory(), address, heartbeat), "-", "-");
+  }
+
+  /** Returns a copy that connects through another factory, which is given the same settings. */
+  AmqpConnections through(ConnectionFactory other) {
+    Duration heartbeat = Duration.ofSeconds(factory.getRequestedHeartbeat());
+    return new AmqpConnections(server, address, configure(other, address, heartbeat), job, id);
+  }
+
+  private static ConnectionFactory configure(
+      ConnectionFactory factory, BrokerAddress address, Duration heartbeat) {
     factory.setVirtualHost(address.virtualHost());
     factory.setAutomaticRecoveryEnabled(false);
     factory.setTopologyRecoveryEnabled(false);
@@ -80,7 +91,7 @@ public record AmqpConnections(
       factory.useSslProtocol(trust(address));
       factory.enableHostnameVerification();
     }
-    return new AmqpConnections(uri, address, factory, "-", "-");
+    return factory;
   }
 
   /**

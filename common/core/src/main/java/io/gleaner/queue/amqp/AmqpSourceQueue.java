@@ -119,8 +119,8 @@ public final class AmqpSourceQueue implements SourceQueue {
   }
 
   @Override
-  public Subscription subscribe(int window) {
-    return SourceConsumer.start(connections, name, window, this::failure);
+  public Subscription subscribe(int window, Overflow overflow) {
+    return SourceConsumer.start(connections, name, window, overflow, this::failure);
   }
 
   private GleanerException failure(Exception error) {

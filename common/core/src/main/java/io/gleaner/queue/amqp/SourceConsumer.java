@@ -34,6 +34,7 @@ final class SourceConsumer implements SourceQueue.Subscription {
 
   private final Channel channel;
   private final String queue;
+  private final LargeBodyFilter largeBodies;
   private final Receiver receiver;
   private final Function<Exception, GleanerException> failures;
 
@@ -51,9 +52,13 @@ final class SourceConsumer implements SourceQueue.Subscription {
   private @Nullable Exception failure;
 
   private SourceConsumer(
-      Channel channel, String queue, Function<Exception, GleanerException> failures) {
+      Channel channel,
+      String queue,
+      LargeBodyFilter largeBodies,
+      Function<Exception, GleanerException> failures) {
     this.channel = channel;
     this.queue = queue;
+    this.largeBodies = largeBodies;
     this.failures = failures;
     this.receiver = new Receiver();
   }
@@ -62,17 +67,15 @@ final class SourceConsumer implements SourceQueue.Subscription {
       AmqpConnections shared,
       String queue,
       int window,
+      SourceQueue.Overflow overflow,
       Function<Exception, GleanerException> failures) {
-    ConnectionFactory factory = shared.factory().clone();
+    LargeBodyFilter largeBodies = new LargeBodyFilter(overflow);
+    ConnectionFactory factory = largeBodies.newFactory();
     factory.setSharedExecutor(new SameThread());
-    // A message above the client's limit would end every connection, and so could never be saved.
-    factory.setMaxInboundMessageBodySize(Integer.MAX_VALUE);
-    Connection connection =
-        new AmqpConnections(shared.server(), shared.address(), factory, shared.job(), shared.id())
-            .open("intake");
+    Connection connection = shared.through(factory).open("intake");
     try {
       Channel channel = AmqpConnections.channel(connection);
-      SourceConsumer consumer = new SourceConsumer(channel, queue, failures);
+      SourceConsumer consumer = new SourceConsumer(channel, queue, largeBodies, failures);
       // A quorum queue may deliver a few more messages after it has confirmed the cancellation.
       channel.setDefaultConsumer(consumer.receiver);
       channel.addShutdownListener(consumer::fail);
@@ -107,6 +110,9 @@ final class SourceConsumer implements SourceQueue.Subscription {
   private GleanerException translate(Exception error) {
     ShutdownSignalException closed = channel.getConnection().getCloseReason();
     Throwable cause = closed == null ? null : closed.getCause();
+    if (cause instanceof GleanerException ofLargeBody) {
+      return ofLargeBody;
+    }
     return cause != null && isParseError(cause)
         ? new SourceQueue.UnreadableMessageException(
             queue, GleanerException.rootMessage(cause), cause)
@@ -160,7 +166,7 @@ final class SourceConsumer implements SourceQueue.Subscription {
     }
     if (!discarding) {
       buffer.add(message);
-      bufferedBytes += message.body().size();
+      bufferedBytes += message.size();
       if (buffer.size() == 1) {
         notifyAll();
       }
@@ -238,7 +244,7 @@ final class SourceConsumer implements SourceQueue.Subscription {
     @Override
     public void handleDelivery(
         String tag, Envelope envelope, AMQP.BasicProperties properties, byte[] body) {
-      add(SourceMessages.of(envelope, properties, body));
+      add(SourceMessages.of(envelope, properties, body, largeBodies.take()));
     }
 
     @Override

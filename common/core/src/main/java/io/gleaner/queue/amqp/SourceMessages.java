@@ -13,6 +13,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -23,7 +24,11 @@ final class SourceMessages {
 
   private SourceMessages() {}
 
-  static Message of(Envelope envelope, AMQP.BasicProperties properties, byte[] body) {
+  static Message of(
+      Envelope envelope,
+      AMQP.BasicProperties properties,
+      byte[] body,
+      Optional<SourceQueue.LargeBody> large) {
     Map<String, Object> headers = Objects.requireNonNullElse(properties.getHeaders(), Map.of());
     String id = Objects.requireNonNullElse(properties.getMessageId(), "");
     // The client decodes ids as UTF-8, which can make different binary ones equal.
@@ -44,12 +49,13 @@ final class SourceMessages {
     put(set, "cluster_id", properties.getClusterId());
     return new Message(
         envelope.getDeliveryTag(),
-        Bytes.wrap(body),
+        large.map(SourceQueue.LargeBody::fingerprint).orElseGet(() -> Bytes.wrap(body)),
         isText ? id : "",
         new MessageDetails(
             envelope.getExchange(), envelope.getRoutingKey(), set, table(headers, 0)),
         envelope.isRedeliver(),
-        headers.containsKey(SourceQueue.END_HEADER));
+        headers.containsKey(SourceQueue.END_HEADER),
+        large);
   }
 
   private static void put(Map<String, Object> set, String name, @Nullable Object value) {

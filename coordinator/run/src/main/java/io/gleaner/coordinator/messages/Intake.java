@@ -1,5 +1,6 @@
 package io.gleaner.coordinator.messages;
 
+import io.gleaner.config.SizeLimits;
 import io.gleaner.coordinator.concurrent.RetryLoop;
 import io.gleaner.coordinator.concurrent.StoppedException;
 import io.gleaner.coordinator.terminal.Texts;
@@ -79,7 +80,9 @@ record Intake(
     log.write(LogLine.Consumer.CONSUMING);
     log.state.seen.beginConsumer();
     window.restart();
-    try (Subscription messages = queue.subscribe(window.size())) {
+    SourceQueue.Overflow overflow =
+        new SourceQueue.Overflow(SizeLimits.MAX_ITEM_BYTES, () -> new SpooledBody(source.log()));
+    try (Subscription messages = queue.subscribe(window.size(), overflow)) {
       IntSupplier nextBatch = () -> takeBatch(messages, log, window, synced);
       while (reason == null && retry.stopToken().pause(Duration.ZERO)) {
         if (window.wantsOtherSize()) {
@@ -136,7 +139,10 @@ record Intake(
     if (!batch.isEmpty()) {
       log.durably(() -> batch.forEach(message -> log.append(lineFor(message, log.state))));
       synced.run();
-      batch.forEach(message -> window.count(message.body().size()));
+      for (Message message : batch) {
+        window.count(message.size());
+        message.large().ifPresent(SourceQueue.LargeBody::close);
+      }
       messages.acknowledgeThrough(batch.get(batch.size() - 1));
     }
     return batch.size();
@@ -144,13 +150,13 @@ record Intake(
 
   private LogLine lineFor(Message message, LogState state) {
     LogLine line = state.lineFor(message);
-    if (line instanceof LogLine.Item item && item.body().size() > source.maxItemBytes()) {
+    if (line instanceof LogLine.Item item && message.size() > source.maxItemBytes()) {
       LogLine.Oversized saved =
-          new OversizedMessages(source.log()).save(item, state.oversized() + 1);
+          new OversizedMessages(source.log()).save(item, message, state.oversized() + 1);
       say(
           "a message of %s bytes exceeds the limit of %s for an item. It is saved in %s."
               .formatted(
-                  item.body().size(),
+                  message.size(),
                   source.maxItemBytes(),
                   source.log().resolveSibling(saved.file())));
       return saved;

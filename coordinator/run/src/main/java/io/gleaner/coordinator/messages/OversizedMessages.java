@@ -3,6 +3,7 @@ package io.gleaner.coordinator.messages;
 import io.gleaner.coordinator.terminal.Texts;
 import io.gleaner.disk.AppendChannel;
 import io.gleaner.disk.FileErrors;
+import io.gleaner.queue.SourceQueue;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -22,17 +23,17 @@ record OversizedMessages(Path log) {
    * Durably saves a body, and returns its line. The name depends on the content, so an existing
    * file can only be what a killed filler has written of the same body.
    */
-  LogLine.Oversized save(LogLine.Item message, long number) {
-    long fingerprint = message.fingerprint();
+  LogLine.Oversized save(LogLine.Item line, SourceQueue.Message message, long number) {
+    long fingerprint = line.fingerprint();
     String name = prefix() + number + "-" + HexFormat.of().toHexDigits(fingerprint);
     Path path = log.resolveSibling(name);
     MessageLog.createPrivate(path);
     try (AppendChannel file = new AppendChannel(path)) {
       file.truncate(0);
-      file.append(message.body().array());
+      message.copyBodyTo(file::append);
       file.sync();
     }
-    return new LogLine.Oversized(name, message.id(), message.details(), fingerprint);
+    return new LogLine.Oversized(name, line.id(), line.details(), fingerprint);
   }
 
   /** Returns the sentences that report the saved bodies, unless the user has removed them all. */

@@ -24,7 +24,7 @@ final class Window {
   }
 
   /** Notes that a message has been logged. */
-  void count(int bytes) {
+  void count(long bytes) {
     loggedAtSize++;
     leftToTakeSingly--;
     meanBytes += (bytes - meanBytes) / size;

@@ -10,6 +10,7 @@ import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Consumer;
 
 /** A queue in memory, with a clock that advances only while its user waits. */
@@ -44,11 +45,11 @@ final class MemorySource implements SourceQueue {
   }
 
   void publish(Bytes body, String id, MessageDetails details) {
-    ready.add(new Message(0, body, id, details, false, false));
+    ready.add(new Message(0, body, id, details, false, false, Optional.empty()));
   }
 
   void publishEnd() {
-    ready.add(new Message(0, Bytes.EMPTY, "", MessageDetails.NONE, false, true));
+    ready.add(new Message(0, Bytes.EMPTY, "", MessageDetails.NONE, false, true, Optional.empty()));
   }
 
   /** Marks the waiting messages as redelivered, as a look at them in the management page does. */
@@ -62,7 +63,8 @@ final class MemorySource implements SourceQueue {
   void requeue() {
     while (!held.isEmpty()) {
       Message it = held.remove(held.size() - 1);
-      ready.addFirst(new Message(0, it.body(), it.id(), it.details(), true, it.isEnd()));
+      ready.addFirst(
+          new Message(0, it.body(), it.id(), it.details(), true, it.isEnd(), it.large()));
     }
   }
 
@@ -78,7 +80,7 @@ final class MemorySource implements SourceQueue {
   }
 
   @Override
-  public Subscription subscribe(int window) {
+  public Subscription subscribe(int window, Overflow overflow) {
     before.accept("subscribe");
     ownConsumers++;
     windows.add(window);

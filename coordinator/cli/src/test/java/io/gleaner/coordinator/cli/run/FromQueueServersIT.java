@@ -8,6 +8,7 @@ import io.gleaner.api.Job;
 import io.gleaner.api.JobBuilder;
 import io.gleaner.api.JobException;
 import io.gleaner.api.Result;
+import io.gleaner.coordinator.cli.GleanerMain;
 import io.gleaner.coordinator.cli.run.SharedJob.Outcome;
 import io.gleaner.ledger.redis.InstalledRedis;
 import io.gleaner.queue.amqp.RealBroker;
@@ -24,6 +25,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -236,6 +238,38 @@ class FromQueueServersIT {
     refused(run(" --tolerate-failed-items=1" + options.replace(" --refresh", "")), "exceeded");
     Files.delete(Path.of(second.err().replaceAll("(?s).* is saved in (\\S+), and then.*", "$1")));
     ok(run(" --tolerate-failed-items=1" + options));
+  }
+
+  @Test
+  void aMessageThatIsLargerThanTheHeapIsSavedAndThoseBehindItAreTaken() throws Exception {
+    String large = "0123456789".repeat(1_600_000);
+    queue.publish("a", large, "b");
+    ProcessBuilder filler =
+        new ProcessBuilder(
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "-Xmx32m",
+                "-cp",
+                System.getProperty("java.class.path"),
+                GleanerMain.class.getName())
+            .redirectErrorStream(true)
+            .redirectOutput(home.resolve("said").toFile());
+    filler.command().addAll(List.of(line("fill", queue.name()).split(" ", -1)));
+    filler.environment().putAll(job.env());
+
+    Process filling = filler.start();
+    try {
+      assertThat(filling.waitFor(1, TimeUnit.MINUTES)).isTrue();
+    } finally {
+      filling.destroyForcibly();
+    }
+
+    String said = Files.readString(home.resolve("said"));
+    assertThat(filling.exitValue()).as(said).isEqualTo(2);
+    assertThat(said).contains("16000000 bytes exceeds the limit of 1048576");
+    Path saved = Path.of(said.replaceAll("(?s).* is saved in (\\S+), and then.*", "$1"));
+    assertThat(Files.readString(saved).equals(large)).isTrue();
+    assertThat(queue.waiting()).isZero();
+    assertThat(work()).containsExactlyInAnyOrder("a", "b");
   }
 
   @Test

@@ -159,8 +159,9 @@ record KilledFiller(Step fatal) implements Caller, ServerConnector {
       }
 
       @Override
-      public Subscription subscribe(int window) {
-        return new Watched(KilledFiller.this, queue.subscribe(window), new AtomicBoolean());
+      public Subscription subscribe(int window, Overflow overflow) {
+        return new Watched(
+            KilledFiller.this, queue.subscribe(window, overflow), new AtomicBoolean());
       }
 
       @Override
