@@ -2,6 +2,7 @@ package io.gleaner.item;
 
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.LongUnaryOperator;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
@@ -11,8 +12,9 @@ import java.util.stream.Collectors;
  * item by its text.
  *
  * @param keyColumns the columns that identify a row, each given by its name or its number from 1
+ * @param positions gives the position, from 0, under which users know the item with an index
  */
-public record ItemNames(List<String> keyColumns) {
+public record ItemNames(List<String> keyColumns, LongUnaryOperator positions) {
   /** Names the items of a Job that has no key. */
   public static final ItemNames WITHOUT_KEY = new ItemNames(List.of());
 
@@ -36,9 +38,19 @@ public record ItemNames(List<String> keyColumns) {
     keyColumns = List.copyOf(keyColumns);
   }
 
+  /** Creates names whose numbers follow the indexes. */
+  public ItemNames(List<String> keyColumns) {
+    this(keyColumns, LongUnaryOperator.identity());
+  }
+
+  /** Returns these names with other {@link #positions}. */
+  public ItemNames numberedBy(LongUnaryOperator others) {
+    return new ItemNames(keyColumns, others);
+  }
+
   /** Returns an item's number and name for a message, such as {@code item 2 "b.png"}. */
   public String describe(long index, Bytes item) {
-    return withNumber(index, name(item, MAX_LENGTH_IN_MESSAGES));
+    return withNumber(positions.applyAsLong(index), name(item, MAX_LENGTH_IN_MESSAGES));
   }
 
   /** Describes an item that was done before an update, and so has no number any more. */

@@ -48,16 +48,27 @@ public record Provenance(
    *
    * @param folder the digest of the folder in which compose runs the command
    * @param variables the digest of the variables that an overlay sets
+   * @param isObject whether the work is a handler object in another program
    */
-  public record Work(String digest, String host, String worker, String folder, String variables) {
+  public record Work(
+      String digest,
+      String host,
+      String worker,
+      String folder,
+      String variables,
+      boolean isObject) {
+    private static final String OBJECT = "object";
 
     /** Creates work whose folder and variables are unknown. */
     public Work(String digest, String host, String worker) {
-      this(digest, host, worker, "", "");
+      this(digest, host, worker, "", "", /* isObject= */ false);
     }
 
     private String text() {
-      Stream<String> details = hasDetails() ? Stream.of(folder, variables) : Stream.empty();
+      Stream<String> details =
+          isObject
+              ? Stream.of(folder, variables, OBJECT)
+              : hasDetails() ? Stream.of(folder, variables) : Stream.empty();
       return Stream.concat(Stream.of(digest, host, worker), details)
           .map(Work::asWord)
           .collect(Collectors.joining(" "));
@@ -71,7 +82,13 @@ public record Provenance(
       return Optional.of(
           words.length < 5
               ? new Work(words[0], words[1], words[2])
-              : new Work(words[0], words[1], words[2], words[3], words[4]));
+              : new Work(
+                  words[0],
+                  words[1],
+                  words[2],
+                  words[3],
+                  words[4],
+                  words.length > 5 && words[5].equals(OBJECT)));
     }
 
     private static String asWord(String text) {
@@ -168,6 +185,23 @@ public record Provenance(
   /** Returns whether the results come from different work, or the latest worker has other work. */
   public boolean differs() {
     return difference(allWork()).isPresent();
+  }
+
+  /**
+   * Returns whether the results count as a success only once the user has accepted them. That is so
+   * if they come from different work, or all from other work than the Job's run or latest worker.
+   * Messages and handler objects are exempt, because they are expected to outlive deployments.
+   */
+  public boolean needsChoice(LedgerSpec spec) {
+    LedgerParameters job = LedgerParameters.of(spec);
+    boolean isExempt =
+        spec.discardsResults()
+            || !job.input().messageLog().isEmpty()
+            || (run.isPresent() && job.hasHandler())
+            || allWork().stream().anyMatch(Work::isObject);
+    List<Work> compared =
+        Stream.concat(knownMakers().stream(), run.or(() -> latest).stream()).toList();
+    return !isExempt && difference(compared).isPresent();
   }
 
   /**

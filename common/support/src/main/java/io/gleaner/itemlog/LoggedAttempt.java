@@ -21,9 +21,18 @@ public record LoggedAttempt(
 
   /** Cuts the item if it is too long. */
   public LoggedAttempt {
-    if (item.size() > MAX_ITEM_BYTES) {
-      item = Bytes.wrap(Arrays.copyOf(item.array(), MAX_ITEM_BYTES));
-    }
+    item = cut(item);
+  }
+
+  private static Bytes cut(Bytes item) {
+    return item.size() > MAX_ITEM_BYTES
+        ? Bytes.wrap(Arrays.copyOf(item.array(), MAX_ITEM_BYTES))
+        : item;
+  }
+
+  /** Returns true if the attempt's item equals this one, as far as it is kept. */
+  public boolean mayHave(Bytes whole) {
+    return item.equals(cut(whole));
   }
 
   /** Returns true if {@link #item} is certainly the whole item. */

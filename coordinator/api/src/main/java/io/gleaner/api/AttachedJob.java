@@ -9,11 +9,13 @@ import io.gleaner.coordinator.control.JobAttachment;
 import io.gleaner.coordinator.control.JobDeletion;
 import io.gleaner.coordinator.control.JobLocator;
 import io.gleaner.coordinator.control.JobServers;
+import io.gleaner.coordinator.control.LaterRounds;
 import io.gleaner.coordinator.control.ResultAccess;
 import io.gleaner.coordinator.control.ResultReader;
 import io.gleaner.coordinator.lifecycle.RateChange;
 import io.gleaner.coordinator.store.ResultLog;
 import io.gleaner.failure.ExitCode;
+import io.gleaner.failure.GleanerException;
 import io.gleaner.notation.JobName;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -76,7 +78,7 @@ final class AttachedJob implements Job {
 
   @Override
   public JobSummary summary() {
-    return new JobSummary(ask(job -> job.session().summary()));
+    return new JobSummary(ask(job -> job.session().withLaterRound(job.session().summary())));
   }
 
   @Override
@@ -143,8 +145,10 @@ final class AttachedJob implements Job {
   }
 
   private void read() {
-    ExitCode unused = reader.read(closed);
+    ExitCode code = reader.read(closed);
     reader.gap().ifPresent(StartedJob::requireAllResults);
+    Optional<String> otherWork = reader.otherWork().filter(it -> code == ExitCode.COMPLETE);
+    GleanerException.refuseIf(otherWork.isPresent(), otherWork.orElse(""));
   }
 
   @Override
@@ -181,6 +185,11 @@ final class AttachedJob implements Job {
     List<JobSummary> ends = new ArrayList<>();
     Consumer<JobServers> work =
         servers -> {
+          var cancelled = new LaterRounds(servers).await(servers.own() ? closed : stop);
+          if (cancelled.isPresent()) {
+            ends.add(new JobSummary(cancelled.get()));
+            return;
+          }
           try (JobAttachment job = servers.attach("attach", closed)) {
             servers.requireRun(job.session().summary());
             awaitEnd(job, stop).ifPresent(ends::add);
@@ -201,6 +210,10 @@ final class AttachedJob implements Job {
     var end = job.watch(workers(), stop, (state, total) -> {});
     if (!end.view().isOver()) {
       return Optional.empty();
+    }
+    if (locator.configured().isPresent()) {
+      // A run's embedded servers may have ended with its Job, and that run checks this itself.
+      StartedJob.requireSameWork(job.session(), end);
     }
     try {
       job.awaitFiles(stop);

@@ -92,6 +92,9 @@ public interface Job extends AutoCloseable {
    * Waits until the Job has ended and no item runs any more.
    *
    * @return the final state, which is complete or failed
+   * @throws JobException if the Job is complete, but separate workers have made results with
+   *     another command than the current one, and {@link JobBuilder#newCommand} has not accepted
+   *     that
    * @throws InterruptedException if the thread is interrupted; the Job continues
    */
   JobSummary await() throws InterruptedException;

@@ -38,6 +38,7 @@ import io.gleaner.failure.GleanerException;
 import io.gleaner.item.Bytes;
 import io.gleaner.jvm.DaemonThreads;
 import io.gleaner.ledger.Phase;
+import io.gleaner.ledger.Provenance;
 import io.gleaner.notation.JobName;
 import io.gleaner.placeholder.NumericHeader;
 import io.gleaner.queue.amqp.QueueType;
@@ -257,6 +258,15 @@ final class StartedJob implements Job, ResultIterator.Source {
     if (owner.messages != null) {
       owner.messages.requireNoneOversized();
     }
+    requireSameWork(run.session(), run.session().summary());
+  }
+
+  /** Throws if a complete Job's results {@linkplain Provenance#needsChoice need a choice}. */
+  static void requireSameWork(JobSession session, io.gleaner.ledger.JobSummary end) {
+    Provenance work = session.provenance();
+    GleanerException.refuseIf(
+        end.view().phase() == Phase.COMPLETE && work.needsChoice(end.spec()),
+        work.notice(end.job(), FrontEnd.JAVA).orElse(""));
   }
 
   /** Throws if some results are missing. */

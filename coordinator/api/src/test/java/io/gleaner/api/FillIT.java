@@ -98,6 +98,25 @@ class FillIT {
   }
 
   @Test
+  void theResultsOfAnotherCommandAreDeliveredAndThenRefusedUntilTheyAreAccepted() throws Exception {
+    List<String> outputs = new ArrayList<>();
+    try (Job job = orders().items(List.of(1)).fill()) {
+      work("echo old {}");
+      work("echo new {}");
+
+      assertThatThrownBy(() -> job.results().forEach(result -> outputs.add(result.output())))
+          .isInstanceOf(JobException.class)
+          .hasMessageContainingAll("another command", "newCommand()");
+      assertThatThrownBy(job::await).hasMessageContaining("another command");
+    }
+    assertThat(outputs).containsExactly("old 1\n");
+
+    try (Job job = orders().items(List.of(1)).newCommand().fill()) {
+      assertThat(job.results()).hasSize(1);
+    }
+  }
+
+  @Test
   void otherItemsAreRefusedWithAdviceThatSuitsFill() {
     orders().items(List.of(1)).fill().close();
 

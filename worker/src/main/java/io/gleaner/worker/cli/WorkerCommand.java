@@ -14,6 +14,7 @@ import io.gleaner.failure.Notices;
 import io.gleaner.item.Bytes;
 import io.gleaner.ledger.ColumnRecord;
 import io.gleaner.ledger.Installation;
+import io.gleaner.ledger.JobSummary;
 import io.gleaner.ledger.redis.RedisLedger;
 import io.gleaner.ledger.redis.RedisLedgers;
 import io.gleaner.metrics.MetricsServer;
@@ -137,6 +138,12 @@ final class WorkerCommand implements Callable<Integer> {
   @Mixin private final ParallelTimeout timeout = new ParallelTimeout();
 
   @Option(
+      names = "--quiet",
+      description =
+          "Leave out the routine messages about joining a Job and its successful end. Waits, warnings, failures and the commands' own output remain.")
+  private boolean quiet;
+
+  @Option(
       names = "--verbose",
       description = "Log debug messages, and print stack traces for errors.")
   boolean verbose;
@@ -239,19 +246,17 @@ final class WorkerCommand implements Callable<Integer> {
     WorkerIdentity who = new WorkerIdentity(name, launch.uid, worker, endpoints(name));
     awaitUpdateOfList(who);
     WorkerLog log =
-        new WorkerLog(name, worker, who.endpoints(), launch.isSeparate() ? this::say : line -> {});
-    if (!stay && !values.isCompose() && !env.containsKey(TerminationLog.VARIABLE)) {
-      log.adviseOnEndedJob("To wait for its next list instead, add --stay.");
-    }
+        new WorkerLog(
+            name, worker, who.endpoints(), launch.isSeparate() ? notices() : Notices.NONE);
     CommandReading reading =
         launch.isSeparate() && ColumnUse.hasPlaceholders(handling)
             ? CommandReading.of(handling, command, env)
             : CommandReading.NONE;
     if (needsColumns || new ArrayIndexUse(handling, reading, env).isWanted()) {
-      ColumnWait wait = new ColumnWait(columnUse, log, terminationLog);
-      Optional<ColumnRecord> columns = awaitColumns(wait, who);
+      JoinWait wait = new JoinWait(log, terminationLog);
+      Optional<ColumnRecord> columns = awaitColumns(wait, who, columnUse);
       if (columns.isEmpty()) {
-        return wait.isCutOff() ? ExitCode.ERROR : ExitCode.STOPPED;
+        return wait.codeWithoutRun();
       }
       handling = columnUse.settingsFor(columns.get(), wait.parameters());
       handling =
@@ -282,11 +287,11 @@ final class WorkerCommand implements Callable<Integer> {
   }
 
   /** Returns the Job's columns, or empty if the run is gone. The metrics port answers meanwhile. */
-  private Optional<ColumnRecord> awaitColumns(ColumnWait wait, WorkerIdentity who)
+  private Optional<ColumnRecord> awaitColumns(JoinWait wait, WorkerIdentity who, ColumnUse use)
       throws InterruptedException {
     try (MetricsServer answering = metrics.serve(() -> "");
         RedisLedger ledger = serverWait().connect(() -> who.connect("worker"))) {
-      return wait.await(ledger, orphanDetector(who));
+      return wait.awaitColumns(ledger, orphanDetector(who), use);
     }
   }
 
@@ -359,13 +364,26 @@ final class WorkerCommand implements Callable<Integer> {
             /* leavesHostOut= */ launch.checkScript && handling.isPython(),
             (running, handler, ledger) -> {
               if (launch.isSeparate()) {
+                Optional<ExitCode> instead =
+                    stay
+                        ? Optional.empty()
+                        : new JoinWait(log, terminationLog)
+                            .awaitRound(ledger, orphanDetector(run.who()));
+                if (instead.isPresent()) {
+                  return instead.get();
+                }
                 Installation.of(env)
                     .ifPresent(here -> running.tell(new InstallationCheck(here, ledger)));
                 running.tell(
                     new ColumnUse(handling, run.command(), Notices.to(this::say))
                         .batchNotice(ledger.streams()));
                 WorkReporter reporter =
-                    new WorkReporter(run, ledger.streams(), values, Notices.to(this::say));
+                    new WorkReporter(
+                        run,
+                        ledger.streams(),
+                        values,
+                        /* isObject= */ false,
+                        Notices.to(this::say));
                 running.tell(reporter);
                 ledger.subscribe(reporter);
               }
@@ -388,6 +406,10 @@ final class WorkerCommand implements Callable<Integer> {
 
   private void say(String sentence) {
     err.println("gleaner worker: " + sentence);
+  }
+
+  private Notices notices() {
+    return Notices.to(this::say, quiet ? routine -> {} : this::say);
   }
 
   private ServerWait serverWait() {
@@ -489,13 +511,30 @@ final class WorkerCommand implements Callable<Integer> {
       // Write the message before completing "ended", because the shutdown hook then halts the
       // process.
       terminationLog.write(withCause(end.sentence(), end.cause()));
-      log.ended(end.sentence());
+      if (end.code() == ExitCode.COMPLETE) {
+        log.completed(end.sentence());
+      } else {
+        log.ended(end.sentence());
+      }
+      if (launch.isSeparate()
+          && (end.code() == ExitCode.COMPLETE || end.code() == ExitCode.JOB_FAILED)) {
+        summarize(ledger, log);
+      }
       return code;
     } catch (GleanerException e) {
       terminationLog.write(String.valueOf(e.getMessage()));
       throw e;
     } finally {
       ended.complete(code);
+    }
+  }
+
+  private void summarize(RedisLedger ledger, WorkerLog log) {
+    boolean withAdvice = !values.isCompose() && !env.containsKey(TerminationLog.VARIABLE);
+    try {
+      ledger.summary().filter(JobSummary::ended).ifPresent(end -> log.summarize(end, withAdvice));
+    } catch (GleanerException e) {
+      // A run's embedded servers may have ended with its Job, and that run has its own summary.
     }
   }
 

@@ -122,9 +122,14 @@ public final class HostedWorker implements ServingWorker {
   }
 
   private void addListeners(WorkerRun run, Worker worker, RedisLedger ledger) {
-    WorkerLog log = new WorkerLog(job, run.who().id(), hosting.servers(), hosting.notices()::say);
+    WorkerLog log = new WorkerLog(job, run.who().id(), hosting.servers(), hosting.notices());
     WorkReporter reporter =
-        new WorkReporter(run, ledger.streams(), new JobValues(Map.of()), hosting.notices());
+        new WorkReporter(
+            run,
+            ledger.streams(),
+            new JobValues(Map.of()),
+            /* isObject= */ true,
+            hosting.notices());
     worker.tell(log);
     worker.tell(reporter);
     worker.tell(hosting.listeners().apply(job));

@@ -33,6 +33,7 @@ public final class WorkReporter implements JobListener, Ledger.Hints {
   private final ByteStreams streams;
   private final JobValues values;
   private final Notices notices;
+  private final boolean isObject;
   private final AtomicBoolean silenced;
   private volatile @Nullable Membership membership;
   private volatile boolean hasSucceeded;
@@ -41,7 +42,14 @@ public final class WorkReporter implements JobListener, Ledger.Hints {
 
   private record Membership(LedgerSpec spec, WorkFingerprint fingerprint, Provenance.Work work) {}
 
-  public WorkReporter(WorkerRun run, ByteStreams streams, JobValues values, Notices notices) {
+  /**
+   * Creates a reporter for a worker that has not joined its Job yet.
+   *
+   * @param isObject whether the handler is an object in another program
+   */
+  public WorkReporter(
+      WorkerRun run, ByteStreams streams, JobValues values, boolean isObject, Notices notices) {
+    this.isObject = isObject;
     this.run = run;
     this.streams = streams;
     this.values = values;
@@ -102,7 +110,8 @@ public final class WorkReporter implements JobListener, Ledger.Hints {
         run.place().host(),
         run.who().id(),
         values.folder().map(Preparation::digest).orElse(""),
-        values.variablesDigest());
+        values.variablesDigest(),
+        isObject);
   }
 
   private void repeat() {

@@ -1,13 +1,15 @@
 package io.gleaner.worker.setup;
 
 import io.gleaner.endpoint.Endpoints;
+import io.gleaner.failure.Notices;
+import io.gleaner.ledger.JobSummary;
 import io.gleaner.ledger.Ledger;
 import io.gleaner.ledger.LedgerSpec;
+import io.gleaner.ledger.Phase;
 import io.gleaner.ledger.redis.RedisOptions;
 import io.gleaner.notation.JobName;
 import io.gleaner.worker.runtime.JobListener;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.Consumer;
 
 /**
  * Says when a worker waits for its Job, joins it, regains the ledger and ends. Each step is
@@ -17,13 +19,13 @@ public final class WorkerLog implements JobListener, Ledger.Hints {
   private final JobName job;
   private final String worker;
   private final Endpoints servers;
-  private final Consumer<String> lines;
+  private final Notices lines;
   private final AtomicBoolean saidWaiting = new AtomicBoolean();
   private final AtomicBoolean saidEnd = new AtomicBoolean();
   private final AtomicBoolean ledgerLost = new AtomicBoolean();
-  private volatile String advice = "";
+  private volatile boolean foundEnded;
 
-  public WorkerLog(JobName job, String worker, Endpoints servers, Consumer<String> lines) {
+  public WorkerLog(JobName job, String worker, Endpoints servers, Notices lines) {
     this.job = job;
     this.worker = worker;
     this.servers = servers;
@@ -31,7 +33,7 @@ public final class WorkerLog implements JobListener, Ledger.Hints {
   }
 
   public void say(String sentence) {
-    lines.accept(sentence);
+    lines.say(sentence);
   }
 
   @Override
@@ -46,17 +48,30 @@ public final class WorkerLog implements JobListener, Ledger.Hints {
 
   @Override
   public void joined(String uid, LedgerSpec spec) {
-    say("Joined Job %s as %s.".formatted(job, worker));
-  }
-
-  /** Sets the sentence that follows the news that the Job had ended. */
-  public void adviseOnEndedJob(String sentence) {
-    advice = " " + sentence;
+    lines.remark("Joined Job %s as %s.".formatted(job, worker));
   }
 
   @Override
   public void foundEnded() {
-    say("Job %s had already ended, so this worker runs nothing.%s".formatted(job, advice));
+    foundEnded = true;
+    lines.remark("Job %s had already ended, so this worker runs nothing.".formatted(job));
+  }
+
+  /**
+   * Says how many items of an ended Job have failed.
+   *
+   * @param withAdvice whether the user can run the commands that are suggested
+   */
+  public void summarize(JobSummary end, boolean withAdvice) {
+    if (end.failed() > 0) {
+      String count = end.failed() == 1 ? "1 item has" : end.failed() + " items have";
+      String advice =
+          " gleaner dead-letters %1$s shows the details. To try again, run gleaner retry %1$s, and then a worker."
+              .formatted(job);
+      say(count + " failed." + (withAdvice ? advice : ""));
+    } else if (foundEnded && withAdvice && end.view().phase() == Phase.COMPLETE) {
+      lines.remark("To wait for the Job's next list instead, add --stay.");
+    }
   }
 
   @Override
@@ -75,6 +90,13 @@ public final class WorkerLog implements JobListener, Ledger.Hints {
   public void ended(String sentence) {
     if (!saidEnd.getAndSet(true)) {
       say(sentence);
+    }
+  }
+
+  /** Like {@link #ended}, for the routine end of a complete Job. */
+  public void completed(String sentence) {
+    if (!saidEnd.getAndSet(true)) {
+      lines.remark(sentence);
     }
   }
 }

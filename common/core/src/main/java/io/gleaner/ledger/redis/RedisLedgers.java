@@ -16,7 +16,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
@@ -90,11 +89,9 @@ public final class RedisLedgers implements AutoCloseable {
    * Reads the basic facts of all Jobs without changing them, and returns them by name. The user
    * needs the command SCAN, and in a cluster also CLUSTER NODES.
    */
-  public static SortedMap<String, StoredJob> list(URI uri, String clientName) {
+  public static SortedMap<String, ListedJob> list(URI uri, String clientName) {
     try (RedisLedgers own = new RedisLedgers(RedisOptions.of(uri, clientName))) {
-      SortedMap<String, StoredJob> jobs = new TreeMap<>();
-      own.scan().jobs().forEach((name, job) -> jobs.put(name, job.stored()));
-      return jobs;
+      return own.scan().jobs();
     }
   }
 

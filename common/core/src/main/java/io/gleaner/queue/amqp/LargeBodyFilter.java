@@ -1,6 +1,5 @@
 package io.gleaner.queue.amqp;
 
-import java.lang.reflect.Field;
 import com.rabbitmq.client.AMQP;
 import com.rabbitmq.client.ConnectionFactory;
 import com.rabbitmq.client.MetricsCollector;
@@ -10,6 +9,7 @@ import com.rabbitmq.client.impl.Frame;
 import com.rabbitmq.client.impl.FrameHandler;
 import io.gleaner.queue.SourceQueue.LargeBody;
 import io.gleaner.queue.SourceQueue.Overflow;
+import java.lang.reflect.Field;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;

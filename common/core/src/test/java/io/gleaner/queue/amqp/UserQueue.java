@@ -82,6 +82,10 @@ public record UserQueue(String broker, String name) implements AutoCloseable {
     return ask(channel -> channel.consumerCount(name));
   }
 
+  public void purge() {
+    var unused = ask(channel -> channel.queuePurge(name));
+  }
+
   /** Takes the first message, and returns whether it had been delivered before. */
   public boolean takeIsRedelivered() {
     return ask(channel -> channel.basicGet(name, true).getEnvelope().isRedeliver());

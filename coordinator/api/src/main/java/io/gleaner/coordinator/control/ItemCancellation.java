@@ -2,7 +2,7 @@ package io.gleaner.coordinator.control;
 
 import io.gleaner.coordinator.items.fill.LostItemsCheck;
 import io.gleaner.coordinator.job.session.JobSession;
-import io.gleaner.coordinator.job.session.LaterRound;
+import io.gleaner.coordinator.job.session.MessagePositions;
 import io.gleaner.coordinator.messages.GivenUpMessages;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.ledger.ItemState;
@@ -28,6 +28,16 @@ public record ItemCancellation(Map<ItemState, BitSet> items, boolean tooLate, Bi
   public static final String NOT_YET_AN_ITEM =
       "A message of an open or cancelled round can be given up only once a fill or a run has queued it for the workers, who may start it at once.";
 
+  /** Like {@link #of}, for the items that users see at these {@link MessagePositions positions}. */
+  public static ItemCancellation at(JobSession session, Collection<Long> positions) {
+    MessagePositions known = session.positions();
+    return of(
+        session,
+        positions.stream()
+            .map(at -> known.indexOf(at).orElseThrow(() -> unknown(session, at)))
+            .toList());
+  }
+
   /**
    * Cancels the items with these indexes, none of which may be negative. Throws a configuration
    * error, and cancels nothing, if the Job has no item with one of them.
@@ -46,7 +56,7 @@ public record ItemCancellation(Map<ItemState, BitSet> items, boolean tooLate, Bi
       for (int i = 0; i < some.size(); i++) {
         ItemState state = reply.items().get(i);
         if (state == ItemState.UNKNOWN) {
-          throw unknown(session, some.get(i));
+          throw unknown(session, session.positions().positionOf(some.get(i)));
         }
         items.computeIfAbsent(state, unused -> new BitSet()).set(Math.toIntExact(some.get(i)));
         tooLate |=
@@ -78,24 +88,28 @@ public record ItemCancellation(Map<ItemState, BitSet> items, boolean tooLate, Bi
     return new ItemCancellation(items, job.ended() && unfinished, givenUp);
   }
 
-  private static GleanerException unknown(JobSession session, long index) {
+  private static GleanerException unknown(JobSession session, long position) {
     JobSummary job = session.summary();
     Optional<GivenUpMessages> messages = GivenUpMessages.of(session);
-    if (messages.filter(it -> it.ofEarlierRounds().contains(index)).isPresent()) {
-      return GleanerException.configuration(
-          "Item %s of Job %s is already given up. Nothing was cancelled."
-              .formatted(index + 1, job.job()));
+    MessagePositions positions = session.positions();
+    boolean isLeftOut = positions.indexOf(position).isEmpty();
+    String fact;
+    if (messages.filter(it -> it.ofEarlierRounds().contains(position)).isPresent()) {
+      fact = "Item %2$s of Job %1$s is already given up.";
+    } else if (isLeftOut && !positions.isPending()) {
+      fact =
+          "Item %2$s of Job %1$s is not in the current round, because it is done or was taken back for the next one. For the numbers of the failed messages, run gleaner dead-letters %1$s.";
+    } else if (messages.isPresent()
+        && (isLeftOut || (job.ended() && job.total() < 0) || session.laterRound().isPresent())) {
+      fact = "Job %s has no item %s yet. " + NOT_YET_AN_ITEM;
+    } else {
+      fact =
+          "Job %s has no item %s: "
+              + (job.total() < 0 ? "only %s have been read so far." : "it has %s.");
     }
-    if (messages.isPresent()
-        && ((job.ended() && job.total() < 0) || LaterRound.read(session).isPresent())) {
-      return GleanerException.configuration(
-          "Job %s has no item %s yet. %s Nothing was cancelled."
-              .formatted(job.job(), index + 1, NOT_YET_AN_ITEM));
-    }
-    String known = job.total() < 0 ? "only %s have been read so far" : "it has %s";
     return GleanerException.configuration(
-        "Job %s has no item %s: %s. Nothing was cancelled."
-            .formatted(job.job(), index + 1, known.formatted(job.filled())));
+        fact.formatted(job.job(), position + 1, positions.positionOf(job.filled()))
+            + " Nothing was cancelled.");
   }
 
   /** Returns true if an item could not be cancelled because it had already succeeded. */
@@ -104,7 +118,7 @@ public record ItemCancellation(Map<ItemState, BitSet> items, boolean tooLate, Bi
   }
 
   /** Returns one sentence for each state, which says what happens to its items. */
-  public List<String> sentences() {
+  public List<String> sentences(MessagePositions positions) {
     List<String> sentences = new ArrayList<>();
     items.forEach(
         (state, indexes) -> {
@@ -124,7 +138,10 @@ public record ItemCancellation(Map<ItemState, BitSet> items, boolean tooLate, Bi
               };
           sentences.add(
               "%s %s %s."
-                  .formatted(one ? "item" : "items", LostItemsCheck.ranges(indexes), outcome));
+                  .formatted(
+                      one ? "item" : "items",
+                      LostItemsCheck.ranges(positions.positionsOf(indexes)),
+                      outcome));
         });
     return sentences;
   }

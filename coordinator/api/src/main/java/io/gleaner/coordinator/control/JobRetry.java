@@ -6,7 +6,7 @@ import io.gleaner.coordinator.items.fill.Republisher;
 import io.gleaner.coordinator.job.description.JobParameters;
 import io.gleaner.coordinator.job.session.JobSession;
 import io.gleaner.coordinator.job.session.LastSeen;
-import io.gleaner.coordinator.job.session.LaterRound;
+import io.gleaner.coordinator.job.session.MessagePositions;
 import io.gleaner.coordinator.job.session.QueueAccess;
 import io.gleaner.coordinator.messages.GivenUpMessages;
 import io.gleaner.coordinator.service.objects.ObjectKey;
@@ -20,6 +20,7 @@ import io.gleaner.ledger.LedgerReply;
 import io.gleaner.ledger.Phase;
 import io.gleaner.queue.amqp.QueueType;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.HashSet;
 import java.util.List;
@@ -39,10 +40,10 @@ public record JobRetry(JobServers servers, QueueType type) {
   private static final Duration WARN_AFTER = Duration.ofSeconds(10);
 
   /**
-   * Retries the items with these indexes, or all failed items if there are none, and returns a
-   * sentence that says what happened.
+   * Retries the items at these {@link MessagePositions positions}, or all failed items if there are
+   * none, and returns a sentence that says what happened.
    */
-  public String retry(List<Long> indexes) {
+  public String retry(List<Long> positions) {
     StopSignal never = new StopSignal();
     if (servers
         .summary("retry", never)
@@ -50,20 +51,22 @@ public record JobRetry(JobServers servers, QueueType type) {
         .isPresent()) {
       try (JobSession session = servers.session("retry", never)) {
         GivenUpMessages messages = new GivenUpMessages(session);
-        return indexes.isEmpty() ? retryAllBut(messages) : takeBack(messages, indexes);
+        return positions.isEmpty() ? retryAllBut(messages) : takeBack(messages, positions);
       }
     }
-    if (!indexes.isEmpty()) {
-      requireFailed(indexes);
+    if (!positions.isEmpty()) {
+      try (JobSession session = servers.session("retry", never)) {
+        requireFailed(session, positions);
+      }
     }
-    return putBack(indexes);
+    return putBack(positions);
   }
 
   /** Retries the failed messages that are not given up. */
   private String retryAllBut(GivenUpMessages messages) {
     JobSession session = messages.session();
     String outcome =
-        LaterRound.read(session).isPresent()
+        session.laterRound().isPresent()
             ? "job %s has begun its next round, which will run the failed messages again."
                 .formatted(servers.job())
             : putBack(session.toRetry(List.of()));
@@ -77,26 +80,28 @@ public record JobRetry(JobServers servers, QueueType type) {
   }
 
   /** Retries these messages. Those that the Job cannot run now are left to the next round. */
-  private String takeBack(GivenUpMessages messages, List<Long> indexes) {
+  private String takeBack(GivenUpMessages messages, List<Long> positions) {
     JobSession session = messages.session();
     Set<Long> givenUp = messages.all();
-    requireFailed(indexes.stream().filter(index -> !givenUp.contains(index)).toList());
-    messages.takeBack(indexes.stream().filter(givenUp::contains).toList());
+    requireFailed(session, positions.stream().filter(at -> !givenUp.contains(at)).toList());
+    messages.takeBack(positions.stream().filter(givenUp::contains).toList());
     messages.requireSeenByNextRound();
     Set<Long> inJob = new HashSet<>(indexesIn(session.failedItems()));
     inJob.addAll(session.read(ledger -> ledger.indexesAwaiting(PendingStep.CANCEL)));
-    boolean roundFollows = LaterRound.read(session).isPresent();
-    List<Long> now =
-        indexes.stream()
-            .filter(index -> !roundFollows && (inJob.contains(index) || !givenUp.contains(index)))
-            .toList();
+    boolean roundFollows = session.laterRound().isPresent();
+    List<Long> now = new ArrayList<>();
+    for (long at : positions) {
+      session.positions().indexOf(at).stream()
+          .filter(index -> !roundFollows && (inJob.contains(index) || !givenUp.contains(at)))
+          .forEach(now::add);
+    }
     String later =
         "the next round will run %s again."
-            .formatted(Texts.count(indexes.size() - now.size(), "message"));
+            .formatted(Texts.count(positions.size() - now.size(), "message"));
     if (now.isEmpty()) {
       return later;
     }
-    return putBack(now) + (now.size() < indexes.size() ? " Besides, " + later : "");
+    return putBack(now) + (now.size() < positions.size() ? " Besides, " + later : "");
   }
 
   private String putBack(List<Long> indexes) {
@@ -197,20 +202,19 @@ public record JobRetry(JobServers servers, QueueType type) {
    * retry has not yet put back count as failed, and so do cancelled items that are not dead letters
    * yet.
    */
-  private void requireFailed(List<Long> indexes) {
-    try (JobSession session = servers.session("retry", new StopSignal())) {
-      Set<Long> failed =
-          new HashSet<>(session.read(ledger -> ledger.indexesAwaiting(PendingStep.REPUBLISH)));
-      failed.addAll(session.read(ledger -> ledger.indexesAwaiting(PendingStep.CANCEL)));
-      for (long index : indexes.stream().sorted().toList()) {
-        if (!failed.contains(index)) {
-          session.read(it -> it.deadLetters(index, PAGE)).forEach(dead -> failed.add(dead.index()));
-        }
-        GleanerException.refuseIf(
-            !failed.contains(index),
-            "Item %s is not a failed item. To list the failed items, run: gleaner dead-letters %s"
-                .formatted(index + 1, servers.job()));
+  private static void requireFailed(JobSession session, List<Long> positions) {
+    Set<Long> failed =
+        new HashSet<>(session.read(ledger -> ledger.indexesAwaiting(PendingStep.REPUBLISH)));
+    failed.addAll(session.read(ledger -> ledger.indexesAwaiting(PendingStep.CANCEL)));
+    for (long position : positions.stream().sorted().toList()) {
+      long index = session.positions().indexOf(position).orElse(-1);
+      if (index >= 0 && !failed.contains(index)) {
+        session.read(it -> it.deadLetters(index, PAGE)).forEach(dead -> failed.add(dead.index()));
       }
+      GleanerException.refuseIf(
+          !failed.contains(index),
+          "Item %s is not a failed item. To list the failed items, run: gleaner dead-letters %s"
+              .formatted(position + 1, session.job()));
     }
   }
 }

@@ -2,13 +2,12 @@ package io.gleaner.coordinator.control;
 
 import io.gleaner.coordinator.concurrent.StopSignal;
 import io.gleaner.coordinator.concurrent.StopToken;
-import io.gleaner.coordinator.job.description.JobParameters;
 import io.gleaner.coordinator.job.session.JobSession;
-import io.gleaner.coordinator.job.session.LaterRound;
 import io.gleaner.coordinator.job.session.LedgerCalls;
 import io.gleaner.coordinator.standstill.Diagnosis;
 import io.gleaner.coordinator.standstill.Standstill;
 import io.gleaner.ledger.JobSummary;
+import io.gleaner.ledger.LaterRound;
 import io.gleaner.ledger.LedgerReading;
 import java.time.Duration;
 import java.util.HashSet;
@@ -48,17 +47,15 @@ public record LaterRounds(JobServers servers) {
    */
   public Optional<JobSummary> cancel() {
     StopSignal never = new StopSignal();
-    if (servers.summary("cancel", never).filter(LaterRounds::mayHaveOne).isEmpty()) {
+    if (servers.summary("cancel", never).filter(LaterRound::mayFollow).isEmpty()) {
       return Optional.empty();
     }
     try (JobSession session = servers.session("cancel", never)) {
-      LaterRound.read(session).ifPresent(round -> round.cancel(session));
+      session
+          .laterRound()
+          .ifPresent(round -> session.durably(() -> session.calls().streams(round::cancel)));
     }
     return awaitUntil(never, (job, round) -> !round.isReplacing(job));
-  }
-
-  private static boolean mayHaveOne(JobSummary job) {
-    return job.ended() && JobParameters.takesMessages(job.spec());
   }
 
   /** Returns the Job with its round once they meet a condition, or nothing once it has no round. */

@@ -235,7 +235,7 @@ public final class MessageList implements ListInput, AutoCloseable {
     if (log == null) {
       return JobMessages.peekAfter(session, files, source.log(), rule, latestOnly);
     }
-    log.takeLaterRound(session, deadline, metrics);
+    log.takeLaterRound(session, files, deadline, metrics);
     return log.readAll(session, files, rule, latestOnly);
   }
 
@@ -255,8 +255,11 @@ public final class MessageList implements ListInput, AutoCloseable {
   }
 
   /** Completes the Job that has been opened for an input, if that has messages. */
-  static void noteOpened(ListInput input, JobSession session) {
-    input.messages().ifPresent(list -> list.locked().noteOpened(session));
+  static void noteOpened(ListInput input, JobServers servers, JobSession session) {
+    input
+        .messages()
+        .ifPresent(
+            list -> list.locked().noteOpened(session, servers.files(session.uid()).takeOver()));
   }
 
   @Override

@@ -61,7 +61,7 @@ final class Refill implements AutoCloseable {
         type,
         /* newCommand= */ false,
         this::prepare,
-        session -> MessageList.noteOpened(input, session));
+        session -> MessageList.noteOpened(input, servers, session));
   }
 
   /** Returns the settings that the name had before this fill, if it had a Job. */

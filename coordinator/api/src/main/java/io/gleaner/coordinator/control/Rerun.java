@@ -76,7 +76,7 @@ public final class Rerun {
         type,
         options.newCommand(),
         earlier -> spec(prepare(servers, role, earlier)),
-        session -> MessageList.noteOpened(input, session));
+        session -> MessageList.noteOpened(input, servers, session));
   }
 
   /** Returns the input rule of the Job to open. Every version reads its list as the first did. */

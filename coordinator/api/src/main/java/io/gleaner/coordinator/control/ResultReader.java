@@ -22,6 +22,7 @@ import io.gleaner.failure.GleanerException;
 import io.gleaner.failure.Notices;
 import io.gleaner.itemlog.LogFeed;
 import io.gleaner.ledger.JobSummary;
+import io.gleaner.ledger.Provenance;
 import io.gleaner.notation.JobName;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -55,6 +56,7 @@ public final class ResultReader implements AutoCloseable {
   private ResultAccess.Right right = ResultAccess.Right.NONE;
   private boolean hasDestinations;
   private boolean isApplied;
+  private Optional<String> otherWork = Optional.empty();
   private String uid = "";
   private ExitCode verdict = ExitCode.COMPLETE;
   private BiConsumer<JobSession, JobSummary> whenRead = (session, summary) -> {};
@@ -102,8 +104,8 @@ public final class ResultReader implements AutoCloseable {
   }
 
   /**
-   * Reads the results. When following, the returned code says whether the Job is complete. The
-   * caller must also look at the {@link #gap}.
+   * Reads the results, and returns the code that says whether the Job is complete, has failed or is
+   * unfinished. The caller must also look at the {@link #gap} and at {@link #otherWork}.
    */
   public ExitCode read(StopSignal stop) {
     try {
@@ -119,6 +121,11 @@ public final class ResultReader implements AutoCloseable {
   /** Returns the results that {@link #read} could not deliver, if there were any. */
   public Optional<ResultGap> gap() {
     return gap.filter(found -> !found.isEmpty());
+  }
+
+  /** Returns the explanation if the results {@linkplain Provenance#needsChoice need a choice}. */
+  public Optional<String> otherWork() {
+    return otherWork;
   }
 
   /** Returns how the user can make the Job's lost results again. */
@@ -214,8 +221,10 @@ public final class ResultReader implements AutoCloseable {
           results.print(over);
         }
         if (last) {
-          boolean failed = wish.follow() && object.end().equals(Optional.of(ConditionType.FAILED));
-          return failed ? ExitCode.JOB_FAILED : ExitCode.COMPLETE;
+          return object
+              .end()
+              .map(end -> end == ConditionType.FAILED ? ExitCode.JOB_FAILED : ExitCode.COMPLETE)
+              .orElse(ExitCode.ERROR);
         }
         stop.goOnOrThrow(STORE_POLL_INTERVAL);
       }
@@ -241,6 +250,11 @@ public final class ResultReader implements AutoCloseable {
     if (servers.own() && servers.summary("results", stop).isEmpty()) {
       showWithoutLedger("The embedded Redis of job %s has lost its data.".formatted(job));
     }
+    boolean waits = wish.follow() && !servers.own();
+    if (waits) {
+      // A round that is cancelled instead is read again below.
+      var unused = new LaterRounds(servers).await(stop);
+    }
     try (JobAttachment attached = servers.attach("results", stop)) {
       JobSession session = attached.session();
       JobFiles files = EarlierRecord.adopt(session, servers.files(session.uid()).takeOver());
@@ -249,16 +263,23 @@ public final class ResultReader implements AutoCloseable {
       FalseSuccesses wrong;
       try (ResultAccess access = new ResultAccess(attached, results, wish, right)) {
         addDestinations(results, files);
-        summary =
-            wish.follow() && !servers.own() ? awaitEnd(attached, access, stop) : session.summary();
+        summary = waits ? awaitEnd(attached, access, stop) : session.summary();
         wrong = new FalseSuccesses(session, files, locator.caller().frontEnd());
         if (wrong.retract(results.log(), () -> access.fetchRest(stop))) {
           summary = session.summary();
         }
         gap = access.showRest(summary, stop);
       }
+      JobSummary withRound = session.withLaterRound(summary);
+      if (!waits || withRound.ended()) {
+        // A round that has begun after the awaited end is the matter of a later command.
+        summary = withRound;
+      }
       whenRead.accept(session, summary);
-      session.otherWorkNotice(locator.caller().frontEnd()).ifPresent(locator.caller()::say);
+      Provenance work = session.provenance();
+      Optional<String> notice = work.notice(job.value(), locator.caller().frontEnd());
+      notice.ifPresent(locator.caller()::say);
+      otherWork = notice.filter(it -> work.needsChoice(session.spec()));
       DoubtfulResults.recall(session, locator.caller().frontEnd()).forEach(locator.caller()::say);
       LeftFileNotices.recall(
           session, locator.caller().frontEnd(), Notices.to(locator.caller()::sayLoss));
@@ -269,7 +290,7 @@ public final class ResultReader implements AutoCloseable {
                 .formatted(job));
       }
       if (!wish.follow()) {
-        return ExitCode.COMPLETE;
+        return Verdict.exitCode(summary);
       }
       servers.requireRun(summary);
       new RunWatch(servers, session).awaitFiles(stop);

@@ -2,6 +2,9 @@ package io.gleaner.coordinator.control;
 
 import io.gleaner.failure.ExitCode;
 import io.gleaner.ledger.JobSummary;
+import io.gleaner.ledger.Provenance;
+import io.gleaner.notation.JobName;
+import java.util.function.Consumer;
 
 /** Reports a Job's outcome, as a sentence for the user and as an exit code. */
 public final class Verdict {
@@ -21,6 +24,20 @@ public final class Verdict {
       case FAILED ->
           "job %s has failed (%s): %s.".formatted(job.job(), job.view().reason(), figures);
     };
+  }
+
+  /**
+   * Returns the exit code for results that {@linkplain Provenance#needsChoice need a choice}, and
+   * explains it. Any other failure comes first.
+   */
+  public static ExitCode ofOtherWork(JobName job, ExitCode otherwise, Consumer<String> error) {
+    if (otherwise != ExitCode.COMPLETE) {
+      return otherwise;
+    }
+    error.accept(
+        "The results of job %s do not all come from its current command. The exit code is 2 until you keep them or start anew."
+            .formatted(job));
+    return ExitCode.USAGE;
   }
 
   public static ExitCode exitCode(JobSummary job) {

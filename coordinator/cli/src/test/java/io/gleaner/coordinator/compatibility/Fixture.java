@@ -27,6 +27,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.UUID;
 import java.util.jar.Attributes;
 import java.util.jar.JarOutputStream;
@@ -199,13 +200,18 @@ final class Fixture implements AutoCloseable {
    * line, {@code %name} is a recorded Job and {@code ./name} a file of the recording.
    */
   Output gleaner(int exitCode, String line) {
+    return gleaner(Set.of(exitCode), line);
+  }
+
+  /** Runs a command line that may end with any of these exit codes. */
+  Output gleaner(Set<Integer> exitCodes, String line) {
     ByteArrayOutputStream out = new ByteArrayOutputStream();
     ByteArrayOutputStream err = new ByteArrayOutputStream();
     CliContext context =
         new CliContext(
             env, new ByteArrayInputStream(new byte[0]), out, new PrintStream(err, true, UTF_8));
     int code = GleanerMain.run(words(line).toArray(String[]::new), context);
-    assertThat(code).as("gleaner %s%n%s", line, err.toString(UTF_8)).isEqualTo(exitCode);
+    assertThat(code).as("gleaner %s%n%s", line, err.toString(UTF_8)).isIn(exitCodes);
     return new Output(out.toString(UTF_8), err.toString(UTF_8));
   }
 

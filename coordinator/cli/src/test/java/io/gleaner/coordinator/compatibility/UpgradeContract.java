@@ -22,6 +22,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -503,7 +504,7 @@ abstract class UpgradeContract {
           .hasSize(4)
           .allMatch(line -> line.endsWith(" unchanged"));
       assertThat(stored.gleaner(0, "dead-letters %applied-failed").out()).contains("cannot do bad");
-      assertThat(stored.gleaner(0, "results %applied-failed -k").out().lines().toList())
+      assertThat(stored.gleaner(3, "results %applied-failed -k").out().lines().toList())
           .isEqualTo(results("a c"));
 
       // For one lease after Redis has restarted, an ended Job cannot be reopened.
@@ -518,7 +519,7 @@ abstract class UpgradeContract {
               () -> {
                 stored.gleaner(0, "retry %applied-interrupted");
                 return stored
-                    .gleaner(0, "results %applied-interrupted")
+                    .gleaner(Set.of(0, 1, 3), "results %applied-interrupted")
                     .out()
                     .contains("result slow");
               });

@@ -107,7 +107,7 @@ class UpgradeServersIT extends UpgradeContract {
     work(stored, "filled", 3);
 
     assertThat(stored.started("filled")).hasSize(8).doesNotHaveDuplicates();
-    stored.gleaner(0, "results %filled --results ./filled.jsonl");
+    stored.gleaner(3, "results %filled --results ./filled.jsonl");
     assertThat(outputs(stored.file("filled.jsonl")))
         .containsExactlyInAnyOrderElementsOf(results("a b d slow f g h"));
     assertThat(Files.readString(stored.file("filled.jsonl")))

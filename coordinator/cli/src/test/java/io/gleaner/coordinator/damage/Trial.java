@@ -64,7 +64,7 @@ final class Trial {
 
   private void deliver() throws IOException, InterruptedException, TimeoutException {
     List<String> stored = StoredResults.sound(space.stateFolder(), this::staysValid);
-    int verdict = step == Step.RESULTS ? 0 : scenario.verdict();
+    int verdict = scenario.verdict();
     Outcome outcome = checked(takeStep(), verdict);
     // The exit code of a failed Job takes precedence over that for missing results.
     boolean succeeded =

@@ -8,7 +8,7 @@ import io.gleaner.coordinator.input.Spool;
 import io.gleaner.coordinator.job.description.JobParameters;
 import io.gleaner.coordinator.job.session.JobFiles;
 import io.gleaner.coordinator.job.session.JobSession;
-import io.gleaner.coordinator.job.session.LaterRound;
+import io.gleaner.coordinator.job.session.MessagePositions;
 import io.gleaner.coordinator.job.session.NumberedNotes;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.item.Bytes;
@@ -72,15 +72,20 @@ public record GivenUpMessages(JobSession session) {
   }
 
   /**
-   * Returns the messages that are given up, but are no dead letters of this Job. Those of earlier
-   * rounds are numbered after the Job's own items.
+   * Returns the messages that are given up, but are no dead letters of this Job. Each has its
+   * {@linkplain MessagePositions position} in place of an index.
    */
   public List<NumberedDeadLetter> withoutDeadLetter(JobFiles files) {
     BitSet waiting = items();
     waiting.andNot(session.failedItems());
     Map<Integer, Bytes> bodies = bodies(waiting, files);
     List<NumberedDeadLetter> letters = new ArrayList<>();
-    waiting.stream().forEach(at -> letters.add(letter(at, bodies.getOrDefault(at, Bytes.EMPTY))));
+    waiting.stream()
+        .forEach(
+            at ->
+                letters.add(
+                    letter(
+                        session.positions().positionOf(at), bodies.getOrDefault(at, Bytes.EMPTY))));
     earlier()
         .forEach(
             (index, note) ->
@@ -92,43 +97,45 @@ public record GivenUpMessages(JobSession session) {
     return new NumberedDeadLetter(index, new DeadLetter(body, 0, -1, REASON, "", List.of()));
   }
 
-  /** Returns the notes of earlier rounds that are not taken back, by the indexes that users see. */
+  /** Returns the notes of earlier rounds that are not taken back, by their positions. */
   private Map<Long, ByteStreams.State> earlier() {
     BitSet takenBack = takenBack();
     Map<Long, ByteStreams.State> earlier = new TreeMap<>();
+    boolean areLogged = session.positions().areLogged();
+    // Release 0.7.0 numbered these messages after the Job's own items.
     long index = session.summary().filled();
     for (ByteStreams.State note : notes(EARLIER).all()) {
       if (!takenBack.get(indexIn(note))) {
-        earlier.put(index, note);
+        earlier.put(areLogged ? indexIn(note) : index, note);
       }
       index++;
     }
     return earlier;
   }
 
-  /** Returns the indexes, as users see them, of the messages that earlier rounds have given up. */
+  /** Returns the positions of the messages that earlier rounds have given up. */
   public Set<Long> ofEarlierRounds() {
     return earlier().keySet();
   }
 
-  /** Returns the indexes of all messages that are given up, as users see them. */
+  /** Returns the positions of all messages that are given up. */
   public Set<Long> all() {
     Set<Long> all = new HashSet<>(earlier().keySet());
-    items().stream().forEach(index -> all.add((long) index));
+    items().stream().forEach(index -> all.add(session.positions().positionOf(index)));
     return all;
   }
 
   /** Durably lets the next round run these of {@link #all} again. */
-  public void takeBack(Collection<Long> indexes) {
+  public void takeBack(Collection<Long> positions) {
     Map<Long, ByteStreams.State> earlier = earlier();
     durably(
         () -> {
-          for (long index : indexes) {
-            ByteStreams.State note = earlier.get(index);
+          for (long position : positions) {
+            ByteStreams.State note = earlier.get(position);
             if (note != null) {
               notes(TAKEN_BACK).write(indexIn(note), "");
             } else {
-              itemNotes().remove(index);
+              session.positions().indexOf(position).ifPresent(itemNotes()::remove);
             }
           }
         });
@@ -136,9 +143,9 @@ public record GivenUpMessages(JobSession session) {
 
   /** Throws a permanent error if the next round may have read the notes before the last change. */
   public void requireSeenByNextRound() {
-    if (LaterRound.read(session).filter(it -> it.isReplacing(session.summary())).isPresent()) {
+    if (session.laterRound().filter(it -> it.isReplacing(session.summary())).isPresent()) {
       throw GleanerException.permanent(
-          "The next round of job %1$s is just starting, and may have missed this. It also changes the numbers, so run gleaner dead-letters %1$s in a moment, and repeat this if necessary."
+          "The next round of job %1$s is just starting, and may have missed this. Run gleaner dead-letters %1$s in a moment, and repeat this if necessary."
               .formatted(session.job()));
     }
   }
@@ -156,6 +163,15 @@ public record GivenUpMessages(JobSession session) {
   /** Notes where the log is, for commands that want to show a message which is still waiting. */
   void noteLog(Path log) {
     session.writeNote(LOG, log.toAbsolutePath().toString());
+  }
+
+  /**
+   * Returns the body of the message at a position, if this machine has the log. The log must not be
+   * open in this process.
+   */
+  public Optional<Bytes> loggedAt(long position) {
+    InputRule rule = JobParameters.inputRule(session.spec().parameters());
+    return MessageLog.peekAt(Path.of(session.readNote(LOG)), rule, position);
   }
 
   /**

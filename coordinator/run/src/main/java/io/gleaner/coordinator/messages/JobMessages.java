@@ -11,7 +11,7 @@ import io.gleaner.coordinator.input.Spool;
 import io.gleaner.coordinator.job.description.JobParameters;
 import io.gleaner.coordinator.job.session.JobFiles;
 import io.gleaner.coordinator.job.session.JobSession;
-import io.gleaner.coordinator.job.session.LaterRound;
+import io.gleaner.coordinator.job.session.LastSeen;
 import io.gleaner.coordinator.messages.RoundDecision.JobState;
 import io.gleaner.coordinator.standstill.WatchedJob;
 import io.gleaner.coordinator.terminal.Texts;
@@ -23,6 +23,7 @@ import io.gleaner.failure.Remedy;
 import io.gleaner.item.Bytes;
 import io.gleaner.item.WorkItem;
 import io.gleaner.ledger.JobSummary;
+import io.gleaner.ledger.LaterRound;
 import io.gleaner.metrics.MetricsServer;
 import io.gleaner.notation.JobName;
 import io.gleaner.queue.SourceQueue;
@@ -103,7 +104,7 @@ public final class JobMessages implements AutoCloseable {
   /** Returns the sentences that say how to go on after the files of a Job have been lost. */
   public static String adviceOnLostFiles(JobSession session) {
     JobSummary job = session.summary();
-    long later = LaterRound.read(session).map(LaterRound::taken).orElse(0L);
+    long later = session.laterRound().map(LaterRound::taken).orElse(0L);
     return "Logged messages that have failed or have not run: %s. To go on with only new messages, run gleaner delete %s, and move the message log away."
         .formatted(Texts.number(job.filled() - job.done() + later), job.job());
   }
@@ -293,6 +294,7 @@ public final class JobMessages implements AutoCloseable {
    */
   public void takeLaterRound(
       JobSession session,
+      JobFiles files,
       Optional<Duration> deadline,
       Function<Supplier<List<WatchedJob>>, @Nullable MetricsServer> watcher) {
     InputRule rule = JobParameters.inputRule(session.spec().parameters());
@@ -300,6 +302,10 @@ public final class JobMessages implements AutoCloseable {
     LaterRoundReport round =
         new LaterRoundReport(session, state().rounds(), () -> log().syncedItems() - known);
     report = round;
+    if (LastSeen.read(files.folder()).isPresent()) {
+      // If this process is stopped, the note of the run before must not say that all is complete.
+      LastSeen.write(files.folder(), session);
+    }
     announceRound();
     StopSignal timeout = deadline.map(StopSignal::new).orElseGet(StopSignal::new);
     Supplier<Optional<EndReason>> earlyEnd =
@@ -359,10 +365,11 @@ public final class JobMessages implements AutoCloseable {
   }
 
   /** Completes the Job that this command has created or kept. */
-  public void noteOpened(JobSession session) {
+  public void noteOpened(JobSession session, JobFiles files) {
+    next().notePositions(session, files);
     next().showGivenUp(session);
     if (report != null) {
-      LaterRound.remove(session);
+      var unused = session.calls().streams(LaterRound::remove);
       if (report.isCancelled()) {
         session.cancel();
       }

@@ -1,10 +1,10 @@
 package io.gleaner.coordinator.messages;
 
 import io.gleaner.coordinator.job.session.JobSession;
-import io.gleaner.coordinator.job.session.LaterRound;
 import io.gleaner.coordinator.standstill.Diagnosis;
 import io.gleaner.coordinator.standstill.WatchedJob;
 import io.gleaner.ledger.JobSummary;
+import io.gleaner.ledger.LaterRound;
 import java.util.List;
 import java.util.function.LongSupplier;
 
@@ -22,7 +22,7 @@ final class LaterRoundReport {
     this.session = session;
     this.number = number;
     this.taken = taken;
-    LaterRound.remove(session);
+    var unused = session.calls().streams(LaterRound::remove);
     store();
   }
 
@@ -40,7 +40,11 @@ final class LaterRoundReport {
   }
 
   private void store() {
-    LaterRound round = LaterRound.store(session, number, taken.getAsLong(), closed);
+    LaterRound round =
+        session
+            .calls()
+            .streams(
+                it -> LaterRound.store(it, number, taken.getAsLong(), session.holder(), closed));
     JobSummary job = session.summary();
     cancelled = round.cancelled();
     watched = List.of(new WatchedJob(round.applyTo(job), Diagnosis.of(job, round)));

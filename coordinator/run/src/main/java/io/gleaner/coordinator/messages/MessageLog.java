@@ -8,6 +8,7 @@ import io.gleaner.disk.FileErrors;
 import io.gleaner.disk.LineReader;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.item.Bytes;
+import io.gleaner.item.WorkItem;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.FileAlreadyExistsException;
@@ -219,9 +220,27 @@ final class MessageLog implements AutoCloseable {
   /** Returns the list of a Job that reads it straight from a log, or none if it is another log. */
   static ItemCursor peekListOf(Path path, InputRule rule, String uid) {
     LogState known = peekGivenUp(path);
-    return known.header().filter(it -> it.log().equals(rule.messages().log())).isEmpty()
+    return !isLogOf(rule, known)
         ? () -> null
         : MessageSelection.allBut(known.givenUp.leftOutOf(uid)).of(peek(path, rule.cleaned()));
+  }
+
+  /** Returns the item at a position of a Job's log, or nothing if the file is another log. */
+  static Optional<Bytes> peekAt(Path path, InputRule rule, long position) {
+    if (!isLogOf(rule, peekGivenUp(path))) {
+      return Optional.empty();
+    }
+    try (ItemCursor items = peek(path, rule.cleaned())) {
+      WorkItem item = items.next();
+      while (item != null && item.index() < position) {
+        item = items.next();
+      }
+      return Optional.ofNullable(item).map(WorkItem::body);
+    }
+  }
+
+  private static boolean isLogOf(InputRule rule, LogState known) {
+    return known.header().filter(it -> it.log().equals(rule.messages().log())).isPresent();
   }
 
   /** Reads only the header of a log, and what is given up. The log must not be open here. */

@@ -5,6 +5,7 @@ import io.gleaner.coordinator.input.ItemCursor;
 import io.gleaner.coordinator.job.description.JobParameters;
 import io.gleaner.coordinator.job.session.JobFiles;
 import io.gleaner.coordinator.job.session.JobSession;
+import io.gleaner.coordinator.job.session.MessagePositions;
 import io.gleaner.item.Bytes;
 import io.gleaner.item.WorkItem;
 import java.nio.file.Path;
@@ -25,6 +26,9 @@ final class NextList {
   private final MessageLog log;
   private BitSet repeated = new BitSet();
   private boolean differs;
+
+  /** The positions of the messages that the next Job is expected to run. */
+  private BitSet unfinished = new BitSet();
 
   NextList(MessageLog log) {
     this.log = log;
@@ -67,13 +71,17 @@ final class NextList {
       LogState state, JobSession session, JobFiles files, Function<InputRule, ItemCursor> logged) {
     GivenUpMessages notes = new GivenUpMessages(session);
     BitSet inherited = state.givenUp.leftOutOf(session.uid());
+    BitSet next = (BitSet) inherited.clone();
+    next.andNot(notes.takenBack());
+    if (session.positions().areLogged()) {
+      return union(next, session.positions().positionsOf(notes.items()));
+    }
+    // Release 0.7.0 has not recorded which message an item is, so it is found by its body.
     Collection<Bytes> bodies =
         notes
             .bodies(
                 notes.items(), files, it -> MessageSelection.allBut(inherited).of(logged.apply(it)))
             .values();
-    BitSet next = (BitSet) inherited.clone();
-    next.andNot(notes.takenBack());
     if (!bodies.isEmpty()) {
       try (ItemCursor all = logged.apply(JobParameters.inputRule(session.spec().parameters()))) {
         next.or(lastWith(bodies, all, union(inherited, superseded(state, session, files))));
@@ -145,7 +153,22 @@ final class NextList {
     record(new LogLine.GivenUp(session.uid(), givenUp, superseded));
     differs = !givenUp.equals(log.state.givenUp.leftOutOf(session.uid())) || all > known;
     repeated = selection.repeated();
+    unfinished = unfinished(session, known, all);
     return selection.of(log.firstItems(all, current.cleaned()));
+  }
+
+  private static BitSet unfinished(JobSession session, long known, long all) {
+    BitSet unfinished = new GivenUpMessages(session).takenBack();
+    unfinished.set((int) known, (int) all);
+    MessagePositions positions = session.positions();
+    BitSet done = session.endedItems();
+    done.andNot(session.failedItems());
+    for (int index = done.nextClearBit(0);
+        positions.areLogged() && positions.positionOf(index) < known;
+        index = done.nextClearBit(index + 1)) {
+      unfinished.set((int) positions.positionOf(index));
+    }
+    return unfinished;
   }
 
   /** Returns the positions in that list that must run although an equal item has. */
@@ -156,6 +179,21 @@ final class NextList {
   /** Returns whether the list has other messages than the current Job, even if they look alike. */
   boolean differs() {
     return differs;
+  }
+
+  /** Notes on a new Job which of the logged messages its items are. */
+  void notePositions(JobSession session, JobFiles files) {
+    if (!session.positions().isPending()) {
+      return;
+    }
+    InputRule rule = JobParameters.inputRule(session.spec().parameters());
+    BitSet leftOut =
+        union(log.state.givenUp.leftOutOf(session.uid()), superseded(log.state, session, files));
+    Optional<MessagePositions> positions =
+        isStored(rule, files)
+            ? new StoredList(files.items()).locate(log, known(session), rule, leftOut, unfinished)
+            : Optional.of(MessagePositions.allBut(leftOut));
+    positions.ifPresent(it -> session.durably(() -> session.calls().streams(it::storeIn)));
   }
 
   /** Shows the messages that a Job leaves out to the commands that reach only the ledger. */

@@ -45,7 +45,7 @@ public final class FingerprintIndex {
   }
 
   /** Removes and returns the number that {@link #peek} returns. */
-  int take(long key) {
+  public int take(long key) {
     int number = peek(key);
     if (number != ABSENT) {
       int slot = slotOf(key);

@@ -1,9 +1,9 @@
 package io.gleaner.coordinator.standstill;
 
-import io.gleaner.coordinator.job.session.LaterRound;
 import io.gleaner.coordinator.standstill.Facts.Idle;
 import io.gleaner.ledger.JobSummary;
 import io.gleaner.ledger.JobSummary.RegisteredWorker;
+import io.gleaner.ledger.LaterRound;
 import io.gleaner.ledger.ServerState;
 import io.gleaner.ledger.StartReading.Starts;
 import io.gleaner.ledger.WorkerInfo;
@@ -27,7 +27,7 @@ public final class Diagnosis {
   /** Returns why the Job stands still, or nothing if it moves, waits on purpose or is over. */
   public static Optional<Standstill> of(Facts facts) {
     JobSummary job = facts.job();
-    Explanations say = new Explanations(job);
+    Explanations say = new Explanations(job, facts.positions());
     ServerState server = facts.probe().server();
     if (job.ended()) {
       boolean awaitsHost = !job.view().quiescent() && job.hasLostHolder();

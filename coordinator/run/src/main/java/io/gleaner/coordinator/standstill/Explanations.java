@@ -1,13 +1,14 @@
 package io.gleaner.coordinator.standstill;
 
 import io.gleaner.coordinator.job.description.JobParameters;
-import io.gleaner.coordinator.job.session.LaterRound;
+import io.gleaner.coordinator.job.session.MessagePositions;
 import io.gleaner.coordinator.standstill.Facts.Idle;
 import io.gleaner.coordinator.terminal.Texts;
 import io.gleaner.failure.FrontEnd;
 import io.gleaner.ledger.FailingHost;
 import io.gleaner.ledger.Installation;
 import io.gleaner.ledger.JobSummary;
+import io.gleaner.ledger.LaterRound;
 import io.gleaner.ledger.PauseReport;
 import io.gleaner.ledger.ServerState;
 import io.gleaner.ledger.SoloWaiters;
@@ -21,9 +22,17 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /** Puts each cause of a standstill into words: first the facts, and then the remedy. */
-record Explanations(JobSummary job) {
+record Explanations(JobSummary job, MessagePositions positions) {
   /** After this time without a success, a pause is explained together with the ways to end it. */
   private static final long LONG_PAUSE_MILLIS = 10_000;
+
+  Explanations(JobSummary job) {
+    this(job, MessagePositions.NONE);
+  }
+
+  private long numberOf(long index) {
+    return positions.positionOf(index) + 1;
+  }
 
   Standstill suspended() {
     return of(Cause.SUSPENDED, "job %1$s is suspended. To continue it, run: gleaner resume %1$s");
@@ -107,7 +116,9 @@ record Explanations(JobSummary job) {
             : items.count() > items.indexes().size()
                 ? "the first " + Texts.number(items.indexes().size())
                 : "these items",
-        items.indexes().stream().map(it -> Long.toString(it + 1)).collect(Collectors.joining(",")));
+        items.indexes().stream()
+            .map(it -> Long.toString(numberOf(it)))
+            .collect(Collectors.joining(",")));
   }
 
   Standstill retriesWaiting() {
@@ -141,7 +152,7 @@ record Explanations(JobSummary job) {
         job.unfinished() == 1
             ? "To give up that item, run: %s --item %s. To end the Job, leave out --item"
             : "If a service is down, the Job continues by itself when it is back. To end the Job, run: %s. To give up only that item, add: --item %s";
-    return template.formatted(cancel, report.get().index() + 1);
+    return template.formatted(cancel, numberOf(report.get().index()));
   }
 
   private static String lengthOf(PauseReport pause) {
@@ -315,7 +326,7 @@ record Explanations(JobSummary job) {
     return of(
         Cause.NO_WORKER_FITS,
         "item %2$s of job %1$s %3$s. It waits for a larger worker, as does any other that is too large. Start such a worker, or give the item up with: gleaner cancel %1$s --item %2$s",
-        first + 1,
+        numberOf(first),
         reasons.values().iterator().next());
   }
 

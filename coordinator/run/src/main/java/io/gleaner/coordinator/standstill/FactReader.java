@@ -1,8 +1,9 @@
 package io.gleaner.coordinator.standstill;
 
 import io.gleaner.coordinator.concurrent.StopSignal;
-import io.gleaner.coordinator.job.session.LaterRound;
+import io.gleaner.coordinator.job.description.JobParameters;
 import io.gleaner.coordinator.job.session.LedgerCalls;
+import io.gleaner.coordinator.job.session.MessagePositions;
 import io.gleaner.coordinator.standstill.Facts.Idle;
 import io.gleaner.coordinator.standstill.Facts.Probe;
 import io.gleaner.coordinator.standstill.Facts.Waits;
@@ -11,6 +12,7 @@ import io.gleaner.ledger.Backlog;
 import io.gleaner.ledger.BlockedFiller;
 import io.gleaner.ledger.ByteStreams;
 import io.gleaner.ledger.JobSummary;
+import io.gleaner.ledger.LaterRound;
 import io.gleaner.ledger.Ledger;
 import io.gleaner.ledger.PauseReport;
 import io.gleaner.ledger.PlaceInLine;
@@ -89,7 +91,7 @@ public record FactReader(
   /** Diagnoses the Job from its summary, its reports of waits, and these further facts. */
   Optional<Standstill> lookAt(JobSummary job, Probe probe) {
     Optional<LaterRound> round =
-        job.ended() ? streams(it -> LaterRound.read(it, job)) : Optional.empty();
+        LaterRound.mayFollow(job) ? streams(it -> LaterRound.read(it, job)) : Optional.empty();
     if (round.isPresent()) {
       return Diagnosis.of(job, round.get());
     }
@@ -99,7 +101,17 @@ public record FactReader(
       waits = latest(PauseReport.parse(pauseReports(0)), Waits.NONE);
       waits = isPaused ? waits : waits.withoutPause();
     }
-    return Diagnosis.of(new Facts(job, OptionalLong.empty(), waits, probe));
+    return Diagnosis.of(facts(job, OptionalLong.empty(), waits, probe));
+  }
+
+  /** Completes the facts with the positions of the Job's items, if advice may name one. */
+  Facts facts(JobSummary job, OptionalLong unchangedMillis, Waits waits, Probe probe) {
+    boolean mayNameItem =
+        waits.pause().isPresent() || job.soloWaiters().count() > 0 || probe.idle().isPresent();
+    return mayNameItem && JobParameters.takesMessages(job.spec())
+        ? new Facts(
+            job, unchangedMillis, waits, probe, streams(it -> MessagePositions.read(it, job)))
+        : new Facts(job, unchangedMillis, waits, probe);
   }
 
   static Standstill unreachable(GleanerException error) {

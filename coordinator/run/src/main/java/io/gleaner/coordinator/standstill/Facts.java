@@ -1,5 +1,6 @@
 package io.gleaner.coordinator.standstill;
 
+import io.gleaner.coordinator.job.session.MessagePositions;
 import io.gleaner.ledger.Backlog;
 import io.gleaner.ledger.JobSummary;
 import io.gleaner.ledger.PauseReport;
@@ -14,8 +15,19 @@ import java.util.OptionalLong;
  * Everything from which {@link Diagnosis} decides.
  *
  * @param unchangedMillis for how long the observer has seen no item end; empty for a single look
+ * @param positions gives the numbers by which advice names items
  */
-public record Facts(JobSummary job, OptionalLong unchangedMillis, Waits waits, Probe probe) {
+public record Facts(
+    JobSummary job,
+    OptionalLong unchangedMillis,
+    Waits waits,
+    Probe probe,
+    MessagePositions positions) {
+  /** Creates the facts of a Job whose numbers follow its indexes. */
+  public Facts(JobSummary job, OptionalLong unchangedMillis, Waits waits, Probe probe) {
+    this(job, unchangedMillis, waits, probe, MessagePositions.NONE);
+  }
+
   /**
    * What workers have reported about the items that ask to wait.
    *

@@ -65,7 +65,7 @@ public final class Observation {
       serverWhileStill = Optional.of(probe.server());
       nextProbeAt = now + PROBE_INTERVAL_MILLIS;
     }
-    return new Facts(job, OptionalLong.of(now - changedAt), readWaits(job, now), probe);
+    return reader.facts(job, OptionalLong.of(now - changedAt), readWaits(job, now), probe);
   }
 
   private Waits readWaits(JobSummary job, long now) {

@@ -169,7 +169,7 @@ class ComposeE2E {
           .endsWith("exit 0");
       assertThat(project.set("COMMAND", "echo second").runJob())
           .contains("another command", "--redo-all in FILL_OPTIONS", "complete: 1 done")
-          .endsWith("exit 0");
+          .endsWith("exit 2");
 
       project.prepareSample(2, "set -o pipefail; echo second {} | tr a-z A-Z && echo größer");
       assertThat(project.set("FILL_OPTIONS", "--max-attempts 1").runJob())

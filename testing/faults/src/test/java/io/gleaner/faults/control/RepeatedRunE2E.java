@@ -206,7 +206,7 @@ class RepeatedRunE2E extends ShellLines {
       Process letters = shell("gleaner dead-letters seen >dead 2>>said");
       assertThat(List.of(exit(status), exit(results), exit(letters)))
           .as("%s", lines("said"))
-          .containsOnly(0);
+          .containsExactly(0, 3, 0);
       assertThat(lines("out")).isEqualTo(numbers());
       assertThat(lines("dead")).singleElement().asString().startsWith("7\t");
     }

@@ -80,7 +80,7 @@ class SharedFolderServersIT extends ShellLines {
     String paused = pause(old);
     List<String> before = checksums();
     assertThat(exit(on("b", "status", job))).isZero();
-    assertThat(exit(on("b", "results", job))).isZero();
+    assertThat(exit(on("b", "results", job))).isOne();
     assertThat(lines("b.out")).containsExactly("a 1");
     assertThat(exit(on("b", "delete", job))).isEqualTo(2);
     assertThat(errors("b")).contains("give --force");

@@ -97,7 +97,7 @@ class PlatformE2E {
   @Test
   void aChangedVariableIsReportedUntilItIsAccepted() throws IOException {
     assertThat(run("", withMode("dry"), 0)).doesNotContain("another command");
-    assertThat(run("", withMode("real"), 0)).contains("the variables that the overlay sets");
+    assertThat(run("", withMode("real"), 2)).contains("the variables that the overlay sets");
     assertThat(run("--new-command", withMode("real"), 0)).doesNotContain("another command");
   }
 

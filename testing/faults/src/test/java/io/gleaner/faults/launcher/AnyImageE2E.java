@@ -187,7 +187,9 @@ class AnyImageE2E {
     assertThat(run.await()).as("%s", run.said()).isEqualTo(130);
     awaitNoPods();
 
-    assertThat(gleaner("results kept")).hasSizeBetween(1, 5);
+    Launch unfinished = launch("results kept");
+    assertThat(unfinished.await()).as("%s", unfinished.said()).isOne();
+    assertThat(unfinished.printed()).hasSizeBetween(1, 5);
     Launch rest = run(60, words);
     assertThat(rest.await()).as("%s", rest.said()).isZero();
     assertThat(Files.readAllLines(results)).hasSize(60);

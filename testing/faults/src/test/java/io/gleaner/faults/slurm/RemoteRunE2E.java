@@ -54,7 +54,7 @@ class RemoteRunE2E {
 
     assertThat(cluster.sh("gleaner status night")).containsPattern("node +node1").contains("node2");
     assertThat(cluster.sh("gleaner logs night")).contains("began 2", "began 3");
-    assertThat(cluster.sh("gleaner results night"))
+    assertThat(cluster.sh("gleaner results night; [ $? = 1 ]"))
         .isEqualTo("result 1\ngleaner: in job night, 2 items have not ended.");
     inBackground("top", "gleaner top");
     inBackground("attach", "gleaner attach night; code=$?; test -s table.csv && exit $code");
@@ -74,7 +74,7 @@ class RemoteRunE2E {
     assertExit("attach", 3);
     assertExit("top", 0);
     cluster.until(() -> cluster.queue().isEmpty());
-    assertThat(cluster.sh("gleaner results night 2>/dev/null")).isEqualTo("result 1");
+    assertThat(cluster.sh("gleaner results night 2>/dev/null; [ $? = 3 ]")).isEqualTo("result 1");
   }
 
   @Test
@@ -136,7 +136,7 @@ class RemoteRunE2E {
             .replaceFirst("(?s).*there: ", "");
 
     assertThat(line).startsWith(program);
-    cluster.sh(line);
+    cluster.sh(line + " || [ $? = 1 ]");
     assertThat(cluster.read("so far.csv")).contains("result 1");
   }
 

@@ -132,7 +132,7 @@ public abstract class StoryContract {
     assertThat(outcome.messages()).as(step).contains("--new-command");
     if (hasSeparateWorkers()) {
       assertThat(outcome.messages()).as(step).contains("another command");
-      assertThat(outcome.code()).as("%s: %s", step, outcome).isZero();
+      assertThat(outcome.code()).as("%s: %s", step, outcome).isEqualTo(2);
     } else {
       assertThat(outcome.code()).as("%s: %s", step, outcome).isIn(0, 2);
     }

@@ -6,6 +6,8 @@ import io.gleaner.coordinator.control.JobLocator;
 import io.gleaner.coordinator.control.JobServers;
 import io.gleaner.coordinator.job.session.JobFiles;
 import io.gleaner.coordinator.job.session.JobSession;
+import io.gleaner.coordinator.job.session.MessagePositions;
+import io.gleaner.coordinator.messages.GivenUpMessages;
 import io.gleaner.coordinator.terminal.Texts;
 import io.gleaner.coordinator.watch.itemlog.LastLinesOutput;
 import io.gleaner.coordinator.watch.itemlog.LogOutput;
@@ -14,6 +16,7 @@ import io.gleaner.coordinator.watch.itemlog.LogSource;
 import io.gleaner.coordinator.watch.itemlog.LogView;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.item.Bytes;
+import io.gleaner.item.ItemNames;
 import io.gleaner.itemlog.LogFeed;
 import io.gleaner.ledger.JobSummary;
 import io.gleaner.ledger.LedgerReading;
@@ -22,6 +25,7 @@ import io.gleaner.notation.JobName;
 import java.io.ByteArrayOutputStream;
 import java.time.Duration;
 import java.util.List;
+import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /** Prints the logs of a Job's attempts for {@code gleaner logs JOB}. */
@@ -70,14 +74,21 @@ final class JobLogs {
 
   private void print(JobServers servers, JobSession session) {
     JobFiles files = servers.collectedFiles(session.uid());
-    LogView logs = view(files);
+    MessagePositions positions = session.positions();
+    Long number = query.item();
+    OptionalLong index = number == null ? OptionalLong.empty() : positions.indexOf(number - 1);
+    if (number != null && index.isEmpty()) {
+      printEarlierMessage(session, files, number);
+      return;
+    }
+    LogView logs = view(session, files, index);
     StopSignal never = new StopSignal();
     boolean last;
     do {
       // The state is read first, so that nothing which was logged before the end is missed.
       JobSummary summary = session.summary();
-      requireItem(summary);
-      last = !follow || servers.own() || isOver(session, summary, logs);
+      requireItem(summary, positions);
+      last = !follow || servers.own() || isOver(session, summary, logs, index);
       logs.update(session.logFeed(), () -> leases(servers, session));
       if (last) {
         logs.finish();
@@ -93,10 +104,14 @@ final class JobLogs {
     }
   }
 
-  private LogView view(JobFiles files) {
+  private LogView view(JobSession session, JobFiles files, OptionalLong index) {
     if (view == null) {
-      printEarlierItems(files);
-      view = new LogView(LogSource.current(files.logs(), files.itemNames()), query, out);
+      if (index.isEmpty() || !session.positions().areLogged()) {
+        printEarlierItems(files);
+      }
+      ItemNames names = files.itemNames().numberedBy(at -> session.positions().positionOf(at));
+      LogQuery inLedger = index.isEmpty() ? query : query.withItem(index.getAsLong() + 1);
+      view = new LogView(LogSource.current(files.logs(), names), inLedger, out);
       uid = files.uid();
     }
     GleanerException.refuseIf(
@@ -114,9 +129,29 @@ final class JobLogs {
           "--item counts only the items of the latest update. Leave it out to see the earlier ones too.");
       return;
     }
-    LogView past =
-        new LogView(
-            LogSource.past(files.pastLogs(), files.itemNames(), files.earlier()), query, out);
+    printPast(pastLogs(files));
+  }
+
+  /** The logs of earlier rounds have no positions, so a message is found there by its body. */
+  private void printEarlierMessage(JobSession session, JobFiles files, long number) {
+    new GivenUpMessages(session)
+        .loggedAt(number - 1)
+        .ifPresent(body -> printPast(pastLogs(files).only(body)));
+    out.release();
+    stdout.flush();
+    if (!shownEarlier) {
+      context.say(
+          "item %s is not in the current round of job %s, and this machine has no log of it."
+              .formatted(number, job));
+    }
+  }
+
+  private static LogSource pastLogs(JobFiles files) {
+    return LogSource.past(files.pastLogs(), files.itemNames(), files.earlier());
+  }
+
+  private void printPast(LogSource source) {
+    LogView past = new LogView(source, query.withItem(null), out);
     past.update(LogFeed.NONE, List::of);
     past.finish();
     shownEarlier = past.hasShownAny();
@@ -127,33 +162,35 @@ final class JobLogs {
     return servers.own() ? List.of() : session.read(ledger -> ledger.leasedItems(MAX_LEASES));
   }
 
-  private void requireItem(JobSummary summary) {
+  private void requireItem(JobSummary summary, MessagePositions positions) {
     Long item = query.item();
-    // A running item may still add items to its Job.
-    boolean mayGrow = summary.total() < 0 || (follow && !summary.ended());
-    if (item != null && item > summary.total() && !mayGrow) {
-      throw GleanerException.configuration(
-          "There is no item %s: job %s has %s."
-              .formatted(item, job, Texts.count(summary.total(), "item")));
+    if (item == null
+        || summary.total() < 0
+        || positions.indexOf(item - 1).orElse(0) < summary.total()) {
+      return;
     }
-    if (item != null && summary.total() >= 0 && item > summary.total() && !saidItemIsMissing) {
+    String total = Texts.count(positions.positionOf(summary.total()), "item");
+    // A running item may still add items to its Job.
+    GleanerException.refuseIf(
+        !follow || summary.ended(),
+        "There is no item %s: job %s has %s.".formatted(item, job, total));
+    if (!saidItemIsMissing) {
       saidItemIsMissing = true;
       stdout.notice(
           "there is no item %s yet: job %s has %s, numbered from 1. Waiting in case they add more."
-              .formatted(item, job, Texts.count(summary.total(), "item")));
+              .formatted(item, job, total));
     }
   }
 
-  /** Returns true if no further attempt can match the query. */
-  private boolean isOver(JobSession session, JobSummary summary, LogView logs) {
-    Long item = query.item();
+  /** Returns true if no further attempt can match the query, whose item has this index. */
+  private boolean isOver(JobSession session, JobSummary summary, LogView logs, OptionalLong index) {
     if (summary.view().isOver()) {
       return true;
     }
-    return item != null
-        && item <= Integer.MAX_VALUE
+    return index.isPresent()
+        && index.getAsLong() < Integer.MAX_VALUE
         && !logs.hasRunningAttempts()
-        && session.read(LedgerReading::settled).get((int) (item - 1));
+        && session.read(LedgerReading::settled).get((int) index.getAsLong());
   }
 
   private String nothingFound() {

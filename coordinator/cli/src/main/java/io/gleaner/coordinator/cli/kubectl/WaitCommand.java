@@ -24,6 +24,7 @@ import io.gleaner.failure.ExitCode;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.ledger.JobSummary;
 import io.gleaner.ledger.LedgerReading;
+import io.gleaner.ledger.Provenance;
 import io.gleaner.notation.JobName;
 import io.gleaner.queue.QueueAdmin;
 import java.time.Duration;
@@ -42,7 +43,7 @@ import picocli.CommandLine.Parameters;
     name = "wait",
     description = {
       "Wait until a Job has ended, or an object meets a condition.",
-      "With NAME, exit with 0 if the Job is complete, and with 3 if it has failed.",
+      "With NAME, exit with 0 if the Job is complete, with 3 if it has failed, and with 2 if its results do not all come from the current command of its workers.",
       "With TYPE/NAME and --for, wait for a condition of an applied object."
     },
     footer = {
@@ -161,7 +162,7 @@ public final class WaitCommand extends CommonOptions implements Callable<Integer
         JobAttachment attached = servers.attach("wait", servers.own() ? new StopSignal() : stop)) {
       JobSession session = attached.session();
       servers.requireRun(session.summary());
-      Optional<String> otherWork = session.otherWorkNotice(context.frontEnd());
+      Provenance work = session.provenance();
       Progress progress = told.of(context);
       boolean isSubmitted = session.spec().isSubmitted();
       LostItemsCheck lost =
@@ -176,9 +177,9 @@ public final class WaitCommand extends CommonOptions implements Callable<Integer
       }
       // A run's embedded servers may have ended with its Job.
       if (endpoints().isPresent()) {
-        otherWork = session.otherWorkNotice(context.frontEnd());
+        work = session.provenance();
       }
-      otherWork.ifPresent(context::say);
+      work.notice(end.job(), context.frontEnd()).ifPresent(context::say);
       context.summarize(end, Verdict.sentence(end));
       if (isSubmitted && end.view().reason().equals(LostItemsCheck.ITEMS_LOST)) {
         context.say(
@@ -194,6 +195,9 @@ public final class WaitCommand extends CommonOptions implements Callable<Integer
       }
       verdict = Verdict.exitCode(end);
       awaitFiles(attached, stop);
+      if (work.needsChoice(end.spec())) {
+        verdict = Verdict.ofOtherWork(servers.job(), verdict, context::sayError);
+      }
     }
   }
 

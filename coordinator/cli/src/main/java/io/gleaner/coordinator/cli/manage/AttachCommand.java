@@ -110,7 +110,10 @@ public final class AttachCommand extends CommonOptions implements Callable<Integ
       this.progress = progress;
       this.stop = stop;
       this.failures =
-          new FailureTally(JobFiles.itemNames(folder(job)), progress::tell, this::errorTail);
+          new FailureTally(
+              JobFiles.itemNames(folder(job)).numberedBy(this::positionOf),
+              progress::tell,
+              this::errorTail);
     }
 
     ExitCode follow() {
@@ -125,6 +128,10 @@ public final class AttachCommand extends CommonOptions implements Callable<Integ
         }
       }
       return code;
+    }
+
+    private long positionOf(long index) {
+      return session == null ? index : session.positions().positionOf(index);
     }
 
     /** Returns a sentence with the way to run the failed items again. */
@@ -181,7 +188,11 @@ public final class AttachCommand extends CommonOptions implements Callable<Integ
               failures.readDetails(current);
             });
         ExitCode code = reader.read(stop);
-        return reader.gap().map(gap -> report(gap, reader.recovery(), code)).orElse(code);
+        ExitCode checked =
+            reader.gap().map(gap -> report(gap, reader.recovery(), code)).orElse(code);
+        return reader.otherWork().isPresent()
+            ? Verdict.ofOtherWork(job, checked, context::sayError)
+            : checked;
       }
     }
 

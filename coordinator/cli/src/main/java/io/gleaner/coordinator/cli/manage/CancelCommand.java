@@ -138,18 +138,17 @@ public final class CancelCommand extends CommonOptions implements Callable<Integ
     try (JobAttachment attached = attach(servers)) {
       JobSession session = attached.session();
       ItemCancellation result =
-          ItemCancellation.of(session, numbers.stream().map(number -> number - 1).toList());
+          ItemCancellation.at(session, numbers.stream().map(number -> number - 1).toList());
       if (result.tooLate()) {
         throw GleanerException.permanent(
             Verdict.sentence(session.summary()) + " There is nothing to cancel.");
       }
-      result.sentences().forEach(context::say);
+      result.sentences(session.positions()).forEach(context::say);
       reportGivenUp(servers, session, result.givenUp());
       code = result.missedAny() ? ExitCode.ERROR : ExitCode.COMPLETE;
     }
   }
 
-  /** Numbers change with each round, so the user is shown the messages themselves. */
   private void reportGivenUp(JobServers servers, JobSession session, BitSet items) {
     if (items.isEmpty()) {
       return;
@@ -162,14 +161,12 @@ public final class CancelCommand extends CommonOptions implements Callable<Integ
       context.say(
           "item %s is given up, and no later round runs it%s"
               .formatted(
-                  index + 1,
+                  session.positions().positionOf(index) + 1,
                   body == null
                       ? ". Its message is not on this machine."
                       : ": " + names.name(body, MAX_SHOWN_LENGTH)));
     }
-    context.say(
-        "to take a message back, find its current number with gleaner dead-letters %1$s, and run: gleaner retry %1$s NUMBER"
-            .formatted(servers.job()));
+    context.say("to take a message back, run: gleaner retry %s NUMBER".formatted(servers.job()));
   }
 
   private static JobAttachment attach(JobServers servers) {

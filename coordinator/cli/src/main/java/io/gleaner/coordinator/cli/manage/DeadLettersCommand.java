@@ -57,10 +57,12 @@ public final class DeadLettersCommand extends CommonOptions implements Runnable 
       page = session.read(ledger -> ledger.deadLetters(from, 1_000));
       for (NumberedDeadLetter letter : page) {
         boolean isGivenUp = givenUp.get(Math.toIntExact(letter.index()));
+        NumberedDeadLetter shown =
+            new NumberedDeadLetter(session.positions().positionOf(letter.index()), letter.letter());
         context.println(
             format == Format.JSON
-                ? json(letter, isGivenUp)
-                : row(letter, names) + (isGivenUp ? " (given up)" : ""));
+                ? json(shown, isGivenUp)
+                : row(shown, names) + (isGivenUp ? " (given up)" : ""));
         from = letter.index() + 1;
       }
     } while (!page.isEmpty());

@@ -7,6 +7,7 @@ import io.gleaner.coordinator.concurrent.Background;
 import io.gleaner.coordinator.control.JobLocator;
 import io.gleaner.coordinator.embedded.EmbeddedServers;
 import io.gleaner.coordinator.input.ItemDigest;
+import io.gleaner.coordinator.job.description.JobParameters;
 import io.gleaner.coordinator.job.session.JobFiles;
 import io.gleaner.coordinator.job.session.LastProgress;
 import io.gleaner.coordinator.job.session.LastSeen;
@@ -18,7 +19,9 @@ import io.gleaner.coordinator.service.display.Table;
 import io.gleaner.endpoint.Endpoints;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.item.Bytes;
+import io.gleaner.ledger.LaterRound;
 import io.gleaner.ledger.Phase;
+import io.gleaner.ledger.redis.ListedJob;
 import io.gleaner.ledger.redis.RedisLedger;
 import io.gleaner.ledger.redis.RedisLedgers;
 import io.gleaner.ledger.redis.StoredJob;
@@ -35,6 +38,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.Future;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -126,10 +130,13 @@ public record JobList(Map<String, String> env, Optional<Endpoints> configured) {
         .toList();
   }
 
-  private static Entry entryOn(Endpoints servers, StateFolder folder, StoredJob job) {
-    // Jobs that have ended may be thousands, so only the others get a connection of their own.
-    boolean active = job.phase() == Phase.ACTIVE;
-    Optional<LastSeen> exact = active ? ask(servers, folder) : Optional.empty();
+  private static Entry entryOn(Endpoints servers, StateFolder folder, ListedJob listed) {
+    StoredJob job = listed.stored();
+    // Jobs that have ended may be thousands, so only those that may be open get a connection.
+    boolean mayBeOpen =
+        job.phase() == Phase.ACTIVE
+            || listed.spec().filter(JobParameters::takesMessages).isPresent();
+    Optional<LastSeen> exact = mayBeOpen ? ask(servers, folder) : Optional.empty();
     return new Entry(folder, exact.orElseGet(() -> seen(job)), Optional.empty());
   }
 
@@ -235,9 +242,12 @@ public record JobList(Map<String, String> env, Optional<Endpoints> configured) {
       }
       try (RedisLedger ledger =
           RedisLedgers.connect(servers.ledger(), job.value(), "gleaner-status-" + job)) {
-        return ledger.summary().map(summary -> LastSeen.of(folder, summary));
+        return ledger
+            .summary()
+            .map(it -> LaterRound.include(ledger.streams(), it).toCompletableFuture().join())
+            .map(summary -> LastSeen.of(folder, summary));
       }
-    } catch (GleanerException e) {
+    } catch (GleanerException | CompletionException e) {
       // The servers have just stopped or cannot be reached, so the note is used instead.
       return Optional.empty();
     }

@@ -7,6 +7,7 @@ import io.gleaner.coordinator.cli.options.ResultOptions;
 import io.gleaner.coordinator.concurrent.StopSignal;
 import io.gleaner.coordinator.control.ResultAccess;
 import io.gleaner.coordinator.control.ResultReader;
+import io.gleaner.coordinator.control.Verdict;
 import io.gleaner.coordinator.results.output.OutputPrinter.Screen;
 import io.gleaner.coordinator.store.AbsentOutputFiles;
 import io.gleaner.coordinator.store.ResultLog;
@@ -28,7 +29,7 @@ import picocli.CommandLine.Parameters;
     name = "results",
     description = {
       "Print a Job's results so far.",
-      "The exit code is 1 if the result of an item that has ended is missing. Only with --follow does the exit code also tell whether the Job has failed."
+      "The exit code is 3 if the Job has failed, 1 if it is unfinished or a result is missing, and 2 if the results do not all come from the current command of its workers."
     },
     footer = {
       "  gleaner results thumbs --tag",
@@ -43,9 +44,7 @@ public final class ResultsCommand extends CommonOptions implements Callable<Inte
   @Parameters(index = "0", paramLabel = "NAME", description = "The Job's name.")
   private JobName job;
 
-  @Option(
-      names = "--follow",
-      description = "Keep printing new results until the Job ends, and exit with 3 if it failed.")
+  @Option(names = "--follow", description = "Keep printing new results until the Job ends.")
   private boolean follow;
 
   @Option(
@@ -81,10 +80,14 @@ public final class ResultsCommand extends CommonOptions implements Callable<Inte
       if (log != null && locator().configured().isPresent()) {
         AbsentOutputFiles.describe(log).ifPresent(context::say);
       }
-      return reader
-          .gap()
-          .map(gap -> options.report(gap, reader.recovery(), code, context))
-          .orElse(code);
+      ExitCode checked =
+          reader
+              .gap()
+              .map(gap -> options.report(gap, reader.recovery(), code, context))
+              .orElse(code);
+      return reader.otherWork().isPresent()
+          ? Verdict.ofOtherWork(job, checked, context::sayError)
+          : checked;
     }
   }
 
@@ -112,6 +115,11 @@ public final class ResultsCommand extends CommonOptions implements Callable<Inte
     }
     if (!parts.isEmpty()) {
       context.say("in job %s, %s.".formatted(job, String.join(", and ", parts)));
+    }
+    if (summary.failed() > 0) {
+      context.say(
+          "gleaner dead-letters %1$s shows the details. To try again, run: gleaner retry %1$s"
+              .formatted(job));
     }
   }
 }

@@ -1,6 +1,5 @@
 package io.gleaner.coordinator.cli.monitor;
 
-import io.gleaner.coordinator.job.session.LaterRound;
 import io.gleaner.coordinator.job.session.LedgerCalls;
 import io.gleaner.coordinator.standstill.Diagnosis;
 import io.gleaner.coordinator.standstill.FactReader;
@@ -11,6 +10,7 @@ import io.gleaner.coordinator.submitted.SharedServers;
 import io.gleaner.coordinator.watch.statistics.RateMeter;
 import io.gleaner.failure.Notices;
 import io.gleaner.ledger.JobSummary;
+import io.gleaner.ledger.LaterRound;
 import java.util.Optional;
 import java.util.OptionalDouble;
 import java.util.concurrent.TimeUnit;
@@ -47,7 +47,10 @@ final class FollowedJob implements AutoCloseable {
 
   private MonitoredJob describe(JobSummary job) {
     latest = job;
-    Optional<LaterRound> round = ledger.askOnce(it -> LaterRound.read(it.streams(), job));
+    Optional<LaterRound> round =
+        LaterRound.mayFollow(job)
+            ? ledger.askOnce(it -> LaterRound.read(it.streams(), job))
+            : Optional.empty();
     if (round.isPresent()) {
       return MonitoredJob.of(
           new WatchedJob(round.get().applyTo(job), Diagnosis.of(job, round.get())),

@@ -72,7 +72,7 @@ public final class FillCommand extends CommonOptions implements Callable<Integer
   @Option(
       names = "--follow",
       description =
-          "Show progress and results until the Job ends, then exit with 0 if it completed or 3 if it failed. You must start the workers separately.")
+          "Show progress and results until the Job ends, then exit with 0 if it completed, 3 if it failed, or 2 if its results do not all come from the workers' current command. You must start the workers separately.")
   private boolean follow;
 
   @Option(

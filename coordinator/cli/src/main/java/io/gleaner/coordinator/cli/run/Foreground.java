@@ -7,9 +7,11 @@ import io.gleaner.coordinator.cli.options.ResultDelivery;
 import io.gleaner.coordinator.cli.options.ShownJob;
 import io.gleaner.coordinator.concurrent.StopSignal;
 import io.gleaner.coordinator.control.MessageList;
+import io.gleaner.coordinator.control.Verdict;
 import io.gleaner.coordinator.input.ItemSource;
 import io.gleaner.coordinator.input.Spool;
 import io.gleaner.coordinator.job.session.JobFiles;
+import io.gleaner.coordinator.job.session.JobSession;
 import io.gleaner.coordinator.lifecycle.JobRun;
 import io.gleaner.coordinator.lifecycle.RunEnd;
 import io.gleaner.coordinator.lifecycle.RunOwner;
@@ -70,7 +72,12 @@ abstract class Foreground implements RunOwner {
             options.results.plan(),
             new ShownJob(run.files(), context, options.results.screen(progress), commands));
     this.failures =
-        new FailureTally(run.files().itemNames(), progress::tell, run.session()::errorTail);
+        new FailureTally(
+            run.files()
+                .itemNames()
+                .numberedBy(index -> run.session().positions().positionOf(index)),
+            progress::tell,
+            run.session()::errorTail);
   }
 
   /** Opens the items that the options name. */
@@ -193,7 +200,7 @@ abstract class Foreground implements RunOwner {
   final ExitCode end(ExitCode verdict, boolean shown, Supplier<String> again) {
     boolean ended = verdict == ExitCode.COMPLETE || verdict == ExitCode.JOB_FAILED;
     ExitCode checked = ended && shown ? checkResults(verdict) : verdict;
-    ExitCode code = ended ? unlessOversized(checked) : checked;
+    ExitCode code = ended ? unlessOtherWork(unlessOversized(checked)) : checked;
     if (verdict == ExitCode.JOB_FAILED && messages != null) {
       adviseOnFailedMessages();
     }
@@ -223,8 +230,17 @@ abstract class Foreground implements RunOwner {
     if (!failed.isEmpty()) {
       context.say(
           "every later round tries the failed messages again. To give one up, name its number, as in: gleaner cancel %s --item %s"
-              .formatted(run.session().job(), failed.nextSetBit(0) + 1));
+              .formatted(
+                  run.session().job(),
+                  run.session().positions().positionOf(failed.nextSetBit(0)) + 1));
     }
+  }
+
+  private ExitCode unlessOtherWork(ExitCode code) {
+    JobSession session = run.session();
+    return session.provenance().needsChoice(session.spec())
+        ? Verdict.ofOtherWork(session.job(), code, context::sayError)
+        : code;
   }
 
   /** Reports the messages that were too large to run, and then returns no code of success. */

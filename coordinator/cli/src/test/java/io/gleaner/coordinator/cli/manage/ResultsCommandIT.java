@@ -101,7 +101,7 @@ class ResultsCommandIT {
       ObjectNode failed = JsonNodeFactory.instance.objectNode();
       failed.putArray("conditions").addObject().put("type", "Failed").put("status", "True");
       store.replace(job.withStatus(failed));
-      assertThat(gleaner(redis, "results", "applied")).isZero();
+      assertThat(gleaner(redis, "results", "applied")).isEqualTo(3);
       assertThat(gleaner(redis, "results", "applied", "--follow")).isEqualTo(3);
     }
   }

@@ -47,10 +47,11 @@ class ProvenanceIT {
     reported(job.worker("echo", "new"));
     for (String line : List.of("results j", "wait j", "status j", "fill --job=j --follow ::: a")) {
       Outcome outcome = job.gleaner(line);
-      reported(outcome);
+      reported(outcome, line.startsWith("status") ? 0 : 2);
       assertThat(outcome.err()).contains("gleaner fill --job j --new-command", "with --redo-all");
     }
 
+    assertThat(job.gleaner("results j").out()).isEqualTo("old a\n");
     quiet(job.gleaner("fill --job=j --new-command ::: a"));
     quiet(job.gleaner("results j"));
     reported(job.worker("echo", "third"));
@@ -72,7 +73,7 @@ class ProvenanceIT {
 
     reported(job.worker("echo", "old"));
     Outcome waited = SharedJob.on(redis, home.resolve("third")).gleaner("wait j");
-    reported(waited);
+    reported(waited, 2);
     assertThat(waited.err()).contains("is complete: 2 done");
   }
 
@@ -96,6 +97,33 @@ class ProvenanceIT {
 
     Files.writeString(script, text);
     reported(job.worker("sh", script.toString()));
+  }
+
+  @Test
+  void aFailureComesBeforeMixedResultsAndNamesTheWayOn() {
+    quiet(job.gleaner("fill --job=j --update ::: a"));
+    assertThat(job.worker("--quiet", "echo", "old").err()).isEmpty();
+    assertThat(job.worker("--quiet", "echo", "old").err()).isEmpty();
+    quiet(job.gleaner("fill --job=j --update --max-attempts=1 ::: a b"));
+    assertThat(job.gleaner("results j").code()).isOne();
+
+    for (Outcome outcome :
+        List.of(job.worker("--quiet", "false"), job.worker("false"), job.gleaner("results j"))) {
+      reported(outcome, 3);
+      assertThat(outcome.err())
+          .containsPattern("1 item (has )?failed")
+          .contains("gleaner dead-letters j", "gleaner retry j")
+          .doesNotContain("--stay");
+    }
+  }
+
+  @Test
+  void aJobWithoutResultsNeedsNoChoice() {
+    quiet(job.gleaner("fill --job=j --discard-results ::: a"));
+    quiet(job.worker("echo", "old"));
+    reported(job.worker("echo", "new"));
+
+    reported(job.gleaner("wait j"));
   }
 
   @Test
@@ -127,7 +155,7 @@ class ProvenanceIT {
     assertThat(repeated.err()).contains("is complete: 1 done").doesNotContain("run again");
 
     Outcome changed = startTogether("--update", "two");
-    reported(changed);
+    reported(changed, 2);
     assertThat(changed.err())
         .contains("--new-command in FILL_OPTIONS", "--redo-all in FILL_OPTIONS")
         .doesNotContain("--job");
@@ -203,7 +231,11 @@ class ProvenanceIT {
   }
 
   private static void reported(Outcome outcome) {
-    assertThat(outcome.code()).as(outcome.err()).isZero();
+    reported(outcome, 0);
+  }
+
+  private static void reported(Outcome outcome, int code) {
+    assertThat(outcome.code()).as(outcome.err()).isEqualTo(code);
     assertThat(outcome.err()).containsOnlyOnce(NOTICE);
   }
 }

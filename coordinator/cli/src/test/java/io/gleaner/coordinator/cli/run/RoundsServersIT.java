@@ -7,6 +7,7 @@ import io.gleaner.ledger.redis.InstalledRedis;
 import io.gleaner.queue.amqp.RealBroker;
 import io.gleaner.queue.amqp.UserQueue;
 import java.io.IOException;
+import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -57,16 +58,116 @@ class RoundsServersIT {
       assertThat(work()).containsExactly(body);
       ok(job.gleaner("wait j"));
       assertThat(job.gleaner("dead-letters j").out())
-          .isEqualTo("2\tbad\tattempts not recorded\tgiven up\n");
+          .isEqualTo("1\tbad\tattempts not recorded\tgiven up\n");
     }
-    assertThat(job.gleaner("cancel j --item 2").err()).contains("already given up");
+    assertThat(job.gleaner("cancel j --item 1").err()).contains("already given up");
     ok(job.gleaner(line("fill") + " --redo-all"));
     assertThat(work()).containsExactlyInAnyOrder("good", "second", "third");
 
-    assertThat(ok(job.gleaner("retry j 4")).err()).contains("the next round will run 1 message");
+    assertThat(ok(job.gleaner("retry j 1")).err()).contains("the next round will run 1 message");
     assertThat(job.gleaner("dead-letters j").out()).isEmpty();
     ok(fill(""));
     assertThat(work()).containsExactly("bad");
+  }
+
+  @Test
+  void aMessageKeepsItsNumberInEveryRoundAndOnEveryMachine() throws IOException {
+    SharedJob elsewhere = SharedJob.on(redis, home.resolve("elsewhere"));
+    queue.publish("first", "bad");
+    ok(fill(""));
+    assertThat(work()).containsExactlyInAnyOrder("first", "bad");
+    queue.publish("third");
+    ok(fill(""));
+    assertThat(work()).containsExactlyInAnyOrder("bad", "third");
+
+    assertThat(elsewhere.gleaner("dead-letters j").out()).startsWith("2\tbad\t");
+    assertThat(job.gleaner(line("fill") + " --follow").err())
+        .contains("item 2 \"bad\" has failed", "gleaner cancel j --item 2");
+    assertThat(elsewhere.gleaner("retry j 1").err()).contains("Item 1 is not a failed item");
+    assertThat(ok(elsewhere.gleaner("retry j 2")).err()).contains("1 item put back");
+    assertThat(work()).containsExactly("bad");
+
+    queue.publish("fourth");
+    ok(fill(""));
+    assertThat(elsewhere.gleaner("cancel j --item 1").err()).contains("not in the current round");
+    assertThat(elsewhere.gleaner("cancel j --item 5").err()).contains("no item 5: it has 4");
+    assertThat(ok(elsewhere.gleaner("cancel j --item 2")).err()).contains("item 2 is given up");
+    assertThat(work()).containsExactly("fourth");
+  }
+
+  @Test
+  void aFailedMessageKeepsItsNumberAlthoughALaterEqualOneHasSucceeded() throws IOException {
+    queue.publish("a", "a", "a");
+    ok(fill(""));
+    assertThat(job.worker("--", "test {#} != 1").code()).isEqualTo(3);
+
+    for (int round = 0; round < 2; round++) {
+      queue.publish("b");
+      ok(fill(""));
+      assertThat(job.worker("--", "test {} != a").code()).isEqualTo(3);
+      assertThat(job.gleaner("dead-letters j").out()).startsWith("1\ta\t").hasLineCount(1);
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"--update", "--refresh"})
+  void theLogOfAMessageIsFoundByItsNumber(String mode) {
+    for (String body : List.of("a", "b")) {
+      queue.publish(body);
+      ok(job.gleaner(line("run") + " -p1 %s -- echo shipped-{} >&2".formatted(mode)));
+    }
+
+    assertThat(ok(job.gleaner("logs j --item 1")).out())
+        .contains("shipped-a")
+        .doesNotContain("shipped-b");
+    assertThat(ok(job.gleaner("logs j --item 2")).out())
+        .contains("shipped-b")
+        .doesNotContain("shipped-a");
+    assertThat(job.gleaner("logs j --item 3").err()).contains("has 2 items");
+  }
+
+  @Test
+  void aRoundWithoutANoteOfPositionsKeepsTheNumbersOfRelease070() throws IOException {
+    queue.publish("a");
+    ok(fill(""));
+    assertThat(work()).containsExactly("a");
+    queue.publish("bad");
+    ok(fill(""));
+    redis.tell("HDEL gleaner:{j}:pieces messages/positions");
+
+    ok(fill(""));
+    assertThat(work()).containsExactly("bad");
+    assertThat(job.gleaner("dead-letters j").out()).startsWith("1\tbad\t");
+    ok(job.gleaner("cancel j --item 1"));
+
+    ok(fill(""));
+    assertThat(job.gleaner("dead-letters j").out()).startsWith("2\tbad\t");
+  }
+
+  @Test
+  void everyCommandSeesARoundThatWasStopped() throws IOException {
+    queue.publish("a");
+    ok(fill(""));
+    assertThat(work()).containsExactly("a");
+    queue.publish("b");
+    queue.publishUnreadable();
+    assertThat(fill("").code()).isEqualTo(2);
+
+    assertThat(job.gleaner("results j").code()).isOne();
+    assertThat(job.gleaner("status --servers").out()).contains("Interrupted", "1/?");
+    StringWriter said = new StringWriter();
+    CompletableFuture<Outcome> working = SharedJob.inBackground(() -> job.worker(said, "echo"));
+    CompletableFuture<Outcome> following =
+        SharedJob.inBackground(() -> job.gleaner("results j --follow"));
+    Awaitility.await()
+        .atMost(Duration.ofMinutes(1))
+        .until(() -> said.toString().contains("round 2 of Job j, which was interrupted"));
+    Awaitility.await().until(() -> queue.waiting() == 1);
+    queue.purge();
+    ok(fill(""));
+
+    ok(working.join());
+    assertThat(ok(following.join()).out()).contains("b\n");
   }
 
   @Test

@@ -5,7 +5,6 @@ import io.gleaner.coordinator.job.description.JobParameters;
 import io.gleaner.coordinator.owner.FolderInUseException;
 import io.gleaner.coordinator.owner.StateLock;
 import io.gleaner.failure.ErrorKind;
-import io.gleaner.failure.FrontEnd;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.failure.Notices;
 import io.gleaner.itemlog.LogFeed;
@@ -16,6 +15,7 @@ import io.gleaner.ledger.CollectingRun;
 import io.gleaner.ledger.Installation;
 import io.gleaner.ledger.JobSummary;
 import io.gleaner.ledger.JobView;
+import io.gleaner.ledger.LaterRound;
 import io.gleaner.ledger.LedgerReading;
 import io.gleaner.ledger.LedgerReading.NumberedDeadLetter;
 import io.gleaner.ledger.LedgerReply;
@@ -54,6 +54,7 @@ public final class JobSession implements AutoCloseable {
   private final @Nullable Wanted wanted;
 
   private volatile State state;
+  private volatile @Nullable MessagePositions positions;
 
   /** The settings of a command, and whether they have been stored under its lead. */
   private record Wanted(LedgerSpec spec, boolean newCommand, AtomicBoolean wasApplied) {
@@ -545,14 +546,37 @@ public final class JobSession implements AutoCloseable {
     calls.sendAndForget(streams -> BlockedFiller.record(streams, leadership.holder, blocked));
   }
 
+  /** Returns the translation between the Job's indexes and the positions that users see. */
+  public MessagePositions positions() {
+    MessagePositions known = positions;
+    if (known == null || known.isPending()) {
+      known =
+          JobParameters.takesMessages(spec()) ? readPositions(summary()) : MessagePositions.NONE;
+      positions = known;
+    }
+    return known;
+  }
+
+  private MessagePositions readPositions(JobSummary seen) {
+    return calls.streams(streams -> MessagePositions.read(streams, seen));
+  }
+
+  /** Returns the round of messages that follows this Job, if one has begun. */
+  public Optional<LaterRound> laterRound() {
+    JobSummary seen = summary();
+    return calls.streams(streams -> LaterRound.read(streams, seen));
+  }
+
+  /** Returns a state of this Job as users see it, with any round of messages that follows it. */
+  public JobSummary withLaterRound(JobSummary seen) {
+    return LaterRound.mayFollow(seen)
+        ? calls.streams(streams -> LaterRound.include(streams, seen))
+        : seen;
+  }
+
   /** Returns the record of the work that has made the Job's results. */
   public Provenance provenance() {
     return calls.streams(streams -> Provenance.read(streams, spec()));
-  }
-
-  /** Returns the notice that the Job's workers do different work, if they do. */
-  public Optional<String> otherWorkNotice(FrontEnd frontEnd) {
-    return provenance().notice(job.value(), frontEnd);
   }
 
   /** Durably lets the results so far, if there are any, count as made by this work. */

@@ -58,7 +58,7 @@ public record LastSeen(String status, String done, long openedAt) {
 
   public static void write(StateFolder folder, JobSession session) {
     try {
-      JobSummary job = session.summary();
+      JobSummary job = session.withLaterRound(session.summary());
       LastSeen seen = of(folder, job);
       String status = job.ended() ? seen.status : INTERRUPTED;
       new LastSeen(status, seen.done, seen.openedAt).write(folder);

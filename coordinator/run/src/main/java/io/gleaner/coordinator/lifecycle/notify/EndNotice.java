@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.gleaner.coordinator.concurrent.Background;
 import io.gleaner.coordinator.concurrent.StopToken;
 import io.gleaner.coordinator.job.session.JobSession;
+import io.gleaner.coordinator.job.session.MessagePositions;
 import io.gleaner.failure.Notices;
 import io.gleaner.item.OneLine;
 import io.gleaner.ledger.DeadLetter;
@@ -57,7 +58,11 @@ public record EndNotice(EndListener listener, StopToken stopToken, Notices notic
     if (end.told()) {
       return true;
     }
-    byte[] event = event(end, session.read(ledger -> ledger.deadLetters(0, MAX_LISTED_FAILURES)));
+    byte[] event =
+        event(
+            end,
+            session.positions(),
+            session.read(ledger -> ledger.deadLetters(0, MAX_LISTED_FAILURES)));
     Duration pause = Duration.ZERO;
     for (int tries = 1; tries <= MAX_ATTEMPTS && stopToken.pause(pause); tries++) {
       Optional<String> refused = listener.tell(event, stopToken);
@@ -76,7 +81,8 @@ public record EndNotice(EndListener listener, StopToken stopToken, Notices notic
   }
 
   /** Returns the event as one line of JSON, with the field names of Gleaner's other JSON output. */
-  private static byte[] event(JobSummary end, List<NumberedDeadLetter> failures) {
+  private static byte[] event(
+      JobSummary end, MessagePositions positions, List<NumberedDeadLetter> failures) {
     ObjectNode json = JsonNodeFactory.instance.objectNode();
     json.put("job", end.job()).put("uid", end.uid()).put("generation", end.generation());
     json.put("phase", end.view().phase().text());
@@ -89,7 +95,7 @@ public record EndNotice(EndListener listener, StopToken stopToken, Notices notic
       DeadLetter letter = failure.letter();
       first
           .addObject()
-          .put("number", failure.index() + 1)
+          .put("number", positions.positionOf(failure.index()) + 1)
           .put("item", OneLine.of(letter.body().text(), MAX_ITEM_LENGTH))
           .put("attempts", letter.attempts())
           .put("exitCode", letter.exitCode())

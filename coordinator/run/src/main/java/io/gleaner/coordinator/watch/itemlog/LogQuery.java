@@ -11,6 +11,11 @@ import org.jspecify.annotations.Nullable;
  * @param failedOnly whether to leave out the attempts that succeeded or are still running
  */
 public record LogQuery(@Nullable Long item, @Nullable Integer attempt, boolean failedOnly) {
+  /** Returns this query for another item, or for all items if that is null. */
+  public LogQuery withItem(@Nullable Long other) {
+    return new LogQuery(other, attempt, failedOnly);
+  }
+
   /** Returns true if the attempt has the wanted item and number. */
   boolean matches(LoggedAttempt candidate) {
     return (item == null || item == candidate.index() + 1)

@@ -94,7 +94,7 @@ public final class LogView {
   }
 
   private boolean matches(LoggedAttempt attempt) {
-    return query.matches(attempt) && source.listed().test(attempt.index());
+    return query.matches(attempt) && source.listed().test(attempt);
   }
 
   private boolean needsSelection() {

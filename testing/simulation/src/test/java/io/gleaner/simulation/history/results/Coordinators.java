@@ -120,8 +120,7 @@ final class Coordinators {
     }
     Delivery delivery = ended(outcome);
     Set<Integer> lacking = oracle.lacking(delivery, setup.destination().isFile(), exempt);
-    oracle.checkExit(
-        outcome, /* follows= */ true, lacking, places.mayCoordinatorLack(started.visible()));
+    oracle.checkExit(outcome, lacking, places.mayCoordinatorLack(started.visible()));
     if (setup.jobLog() && outcome.exitCode() == 0) {
       oracle.checkJobLog(Delivery.ofJobLog(jobLog()));
     }

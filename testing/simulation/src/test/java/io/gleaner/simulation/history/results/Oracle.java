@@ -62,14 +62,14 @@ record Oracle(Setup setup, Items items) {
   /**
    * Checks a command's exit code and its message.
    *
-   * @param follows whether the command reports a failed Job by its exit code
    * @param mayLack whether some results may be out of the command's reach
    */
-  void checkExit(Outcome outcome, boolean follows, Set<Integer> lacking, boolean mayLack) {
+  void checkExit(Outcome outcome, Set<Integer> lacking, boolean mayLack) {
     int code = outcome.exitCode();
     boolean admits = outcome.err().contains("missing");
-    if (follows && !items.failed.isEmpty()) {
-      require(code == 3, "the exit code for a failed Job is not 3: %s", code);
+    if (items.unfinished() > 0 || !items.failed.isEmpty()) {
+      int expected = items.unfinished() > 0 ? 1 : 3;
+      require(code == expected, "the exit code is not %s: %s", expected, code);
       require(lacking.isEmpty() || admits, "results are left out without a word: %s", lacking);
     } else if (code == 0) {
       require(lacking.isEmpty(), "exit 0 without all results: %s", lacking);

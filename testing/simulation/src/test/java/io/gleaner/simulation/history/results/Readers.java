@@ -46,7 +46,6 @@ record Readers(String job, Shell shell, Oracle oracle, Places places, Path folde
     oracle.checkKept(reader.before(), delivery);
     oracle.checkExit(
         outcome,
-        reader.follows(),
         oracle.lacking(delivery, reader.destination().isFile(), List.of()),
         places.mayReaderLack(reader.started().visible()));
     boolean collected = outcome.err().contains("are now collected in");

@@ -1,13 +1,6 @@
-package io.gleaner.coordinator.job.session;
+package io.gleaner.ledger;
 
-import io.gleaner.coordinator.job.description.JobParameters;
-import io.gleaner.ledger.ByteStreams;
-import io.gleaner.ledger.JobSummary;
-import io.gleaner.ledger.JobView;
-import io.gleaner.ledger.Phase;
-import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
@@ -25,19 +18,21 @@ public record LaterRound(int number, long taken, String holder, boolean closed, 
 
   /** Returns the round that follows a Job, unless it was interrupted before it took anything. */
   public static CompletionStage<Optional<LaterRound>> read(ByteStreams streams, JobSummary job) {
-    if (!job.ended() || !JobParameters.takesMessages(job.spec())) {
-      return CompletableFuture.completedFuture(Optional.empty());
-    }
     return streams
         .readNote(ROUND)
         .thenCombine(streams.readNote(CANCEL), LaterRound::parse)
-        .thenApply(round -> round.filter(it -> it.taken > 0 || it.isBeingTaken(job)));
+        .thenApply(
+            round -> round.filter(it -> mayFollow(job) && (it.taken > 0 || it.isBeingTaken(job))));
   }
 
-  /** Returns the round that follows a session's Job. */
-  public static Optional<LaterRound> read(JobSession session) {
-    JobSummary job = session.summary();
-    return session.calls().streams(streams -> read(streams, job));
+  /** Returns whether a Job is one that a round can follow. */
+  public static boolean mayFollow(JobSummary job) {
+    return job.ended() && !LedgerParameters.of(job.spec()).input().messageLog().isEmpty();
+  }
+
+  /** Returns a Job as users see it, which is unfinished while a round follows it. */
+  public static CompletionStage<JobSummary> include(ByteStreams streams, JobSummary job) {
+    return read(streams, job).thenApply(round -> round.map(it -> it.applyTo(job)).orElse(job));
   }
 
   private static Optional<LaterRound> parse(String round, String cancel) {
@@ -54,23 +49,23 @@ public record LaterRound(int number, long taken, String holder, boolean closed, 
             cancel.equals(words[3])));
   }
 
-  /** Stores the round of a session's process, and returns it with any request to cancel it. */
-  public static LaterRound store(JobSession session, int number, long taken, boolean closed) {
-    String holder = session.holder();
-    session.writeNote(ROUND, "%s %s %s %s".formatted(number, taken, closed, holder));
-    return new LaterRound(number, taken, holder, closed, session.readNote(CANCEL).equals(holder));
+  /** Stores the round of a process, and returns it with any request to cancel it. */
+  public static CompletionStage<LaterRound> store(
+      ByteStreams streams, int number, long taken, String holder, boolean closed) {
+    return streams
+        .writeNote(ROUND, "%s %s %s %s".formatted(number, taken, closed, holder))
+        .thenCompose(written -> streams.readNote(CANCEL))
+        .thenApply(cancel -> new LaterRound(number, taken, holder, closed, cancel.equals(holder)));
   }
 
   /** Removes the note, and any request to cancel the round. */
-  public static void remove(JobSession session) {
-    for (String stream : List.of(ROUND, CANCEL)) {
-      var unused = session.calls().streams(streams -> streams.remove(stream));
-    }
+  public static CompletionStage<ByteStreams.State> remove(ByteStreams streams) {
+    return streams.remove(ROUND).thenCompose(removed -> streams.remove(CANCEL));
   }
 
-  /** Durably asks the process of this round to stop. */
-  public void cancel(JobSession session) {
-    var unused = session.durably(() -> session.calls().streams(it -> it.writeNote(CANCEL, holder)));
+  /** Asks the process of this round to stop. */
+  public CompletionStage<ByteStreams.State> cancel(ByteStreams streams) {
+    return streams.writeNote(CANCEL, holder);
   }
 
   /** Returns whether the process of this round is alive. */
