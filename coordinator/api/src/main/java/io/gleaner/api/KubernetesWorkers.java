@@ -15,6 +15,7 @@ import io.gleaner.coordinator.backend.kubernetes.RunSettings.ServerSettings;
 import io.gleaner.coordinator.concurrent.RetryLoop;
 import io.gleaner.coordinator.controller.job.JobSpec;
 import io.gleaner.coordinator.job.description.JobDescription;
+import io.gleaner.coordinator.job.sources.Expectations;
 import io.gleaner.endpoint.Endpoints;
 import io.gleaner.item.Bytes;
 import java.nio.file.Path;
@@ -228,7 +229,7 @@ public final class KubernetesWorkers extends Workers {
             job.handler(),
             job.command().stream().map(Bytes::text).toList(),
             /* manifest= */ null,
-            request.env());
+            request.env()).expecting(new Expectations(job, request.env()).variables());
     Cluster.ClusterAddress address = new Cluster.ClusterAddress(kubeconfig, context, namespace);
     return new KubernetesBackend(
         stop ->

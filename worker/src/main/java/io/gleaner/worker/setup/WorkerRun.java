@@ -24,6 +24,7 @@ import io.gleaner.ledger.LedgerSpec;
 import io.gleaner.ledger.redis.RedisLedger;
 import io.gleaner.notation.JobName;
 import io.gleaner.platform.OperatingSystem;
+import io.gleaner.process.ExpectedVariables;
 import io.gleaner.process.LogLevels;
 import io.gleaner.process.ThisHost;
 import io.gleaner.queue.ItemConsumer;
@@ -143,6 +144,7 @@ public record WorkerRun(
       boolean leavesHostOut,
       Work work)
       throws InterruptedException {
+    ExpectedVariables.requireIn(System.getenv());
     if (!place.launched()) {
       // Only a standalone worker waits for the broker: a launcher has just connected to it.
       new BrokerWait(who, place.host()).await(wait);

@@ -7,7 +7,7 @@ import io.gleaner.coordinator.embedded.EmbeddedServers;
 import io.gleaner.coordinator.job.session.JobFiles;
 import io.gleaner.coordinator.job.session.JobSession;
 import io.gleaner.coordinator.job.session.UnknownResults;
-import io.gleaner.coordinator.lifecycle.DoubtfulResults;
+import io.gleaner.coordinator.lifecycle.SuccessNotices;
 import io.gleaner.coordinator.lifecycle.FalseSuccesses;
 import io.gleaner.coordinator.lifecycle.LeftFileNotices;
 import io.gleaner.coordinator.owner.Ownership;
@@ -280,7 +280,7 @@ public final class ResultReader implements AutoCloseable {
       Optional<String> notice = work.notice(job.value(), locator.caller().frontEnd());
       notice.ifPresent(locator.caller()::say);
       otherWork = notice.filter(it -> work.needsChoice(session.spec()));
-      DoubtfulResults.recall(session, locator.caller().frontEnd()).forEach(locator.caller()::say);
+      SuccessNotices.recall(session, locator.caller().frontEnd()).forEach(locator.caller()::say);
       LeftFileNotices.recall(
           session, locator.caller().frontEnd(), Notices.to(locator.caller()::sayLoss));
       wrong.requireNoneLeft(summary);

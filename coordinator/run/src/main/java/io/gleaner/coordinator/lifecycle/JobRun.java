@@ -55,6 +55,7 @@ import io.gleaner.failure.Notices;
 import io.gleaner.ledger.JobSummary;
 import io.gleaner.ledger.LedgerRequest;
 import io.gleaner.platform.OperatingSystem;
+import io.gleaner.process.ExpectedVariables;
 import io.gleaner.settings.HandlerSettings;
 import io.gleaner.settings.JobSettings;
 import io.gleaner.settings.PythonHandler;
@@ -209,11 +210,11 @@ public final class JobRun implements AutoCloseable {
       owner.notice(String.join("\n  ", advice));
     }
     if (!job.ended()
-        && (description.handler().usesContainer() || backend.surroundings().image() != null)) {
+        && description.handler().usesContainer()) {
       List<String> variables = new Expectations(description, env).variables();
       if (!variables.isEmpty()) {
         owner.notice(
-            Expectations.aboutVariables(variables, "containers").forUserOf(owner.frontEnd()));
+            ExpectedVariables.lackedBy("containers", variables).forUserOf(owner.frontEnd()));
       }
     }
     // Messages are expected to outlive deployments, so each round begins its own record.

@@ -30,7 +30,7 @@ final class WorkerReports {
   private final JobSession session;
   private final Notices notices;
   private final LeftFileNotices leftFiles;
-  private final DoubtfulResults doubtful;
+  private final SuccessNotices successes;
   private final FrontEnd frontEnd;
   private final BooleanSupplier hasPrintedResults;
   private long readTo;
@@ -44,8 +44,8 @@ final class WorkerReports {
     this.notices = owner.notices();
     this.leftFiles = new LeftFileNotices(owner.frontEnd(), Notices.to(owner::filesLeft));
     this.frontEnd = owner.frontEnd();
-    this.doubtful = new DoubtfulResults(session);
-    newReports().forEach(doubtful::add);
+    this.successes = new SuccessNotices(session);
+    newReports().forEach(successes::add);
   }
 
   /** Looks for reports if more items have ended. A worker sends them before it commits the item. */
@@ -65,12 +65,12 @@ final class WorkerReports {
         && System.nanoTime() - deadline < 0
         && stop.pause(COUNT_INTERVAL));
     leftFiles.summarize(workers::loginTo);
-    doubtful.notices(frontEnd).forEach(notices::say);
+    successes.notices(frontEnd).forEach(notices::say);
   }
 
   private void show() {
     for (WorkerReport report : newReports()) {
-      doubtful.add(report);
+      successes.add(report);
       LeftFilesReport.of(report).ifPresent(left -> found(report.worker(), left));
       if (report.kind() == WorkerReport.Kind.DONE_AFTER_WARNING && !namedWarnedItem) {
         namedWarnedItem = true;

@@ -58,6 +58,14 @@ class OutcomesIT extends ShellLines {
   }
 
   @Test
+  void aWorkerRefusesToStartWithoutAVariableThatItsRunExpects() {
+    String job = "GLEANER_EXPECTED_VARIABLES='LEVEL HOME' gleaner run 'echo {} $LEVEL' ::: a";
+
+    assertThat(run(2, job)).contains("uses LEVEL, which", "--env LEVEL");
+    run(0, "LEVEL= " + job);
+  }
+
+  @Test
   void aWriterThatLingerKillsFailsItsItem() {
     assertThat(
             run(

@@ -3,6 +3,7 @@ package io.gleaner.coordinator.backend.kubernetes;
 import io.gleaner.endpoint.Endpoints;
 import io.gleaner.notation.JobName;
 import io.gleaner.process.CallerEnvironment;
+import io.gleaner.process.ExpectedVariables;
 import io.gleaner.settings.HandlerSettings;
 import io.gleaner.settings.HiddenAssignments;
 import io.gleaner.settings.JobSettings;
@@ -146,6 +147,16 @@ public record ClusterJob(
           entryPoint,
           variables,
           maxLease);
+    }
+
+    /** Returns a copy whose workers refuse to start without these variables. */
+    public WorkerPod expecting(List<String> names) {
+      if (names.isEmpty()) {
+        return this;
+      }
+      Map<String, String> all = new HashMap<>(variables);
+      all.put(ExpectedVariables.NAMES, String.join(" ", names));
+      return new WorkerPod(image, pullPolicy, pullSecret, cpu, memory, options, command, grace, template, applied, entryPoint, Map.copyOf(all), maxLease);
     }
 
     private static boolean isPassedAsOption(Setting<?> setting) {

@@ -5,6 +5,7 @@ import io.gleaner.failure.FrontEnd;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.failure.Notices;
 import io.gleaner.failure.Remedy;
+import io.gleaner.process.ExpectedVariables;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -50,7 +51,7 @@ final class HostGaps {
         missing.stream().filter(it -> it.startsWith(VARIABLE)).map(it -> it.substring(1)).toList();
     if (!variables.isEmpty()) {
       throw GleanerException.configuration(
-          Expectations.aboutVariables(variables, host.name()).forUserOf(frontEnd));
+          ExpectedVariables.lackedBy(host.name(), variables).forUserOf(frontEnd));
     }
     List<String> files = missing.stream().filter(named::add).toList();
     if (!files.isEmpty()) {

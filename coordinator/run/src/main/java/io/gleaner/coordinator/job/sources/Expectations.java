@@ -5,8 +5,6 @@ import io.gleaner.command.CommandReading;
 import io.gleaner.command.IncidentalVariables;
 import io.gleaner.command.SystemFolder;
 import io.gleaner.coordinator.job.description.JobDescription;
-import io.gleaner.failure.Advice;
-import io.gleaner.failure.Remedy;
 import io.gleaner.process.CallerEnvironment;
 import io.gleaner.settings.JobSettings;
 import io.gleaner.settings.PythonHandler;
@@ -79,16 +77,5 @@ public final class Expectations {
     return job.handler().hasSoftware()
         && path.startsWith(
             Path.of(job.handler().get(JobSettings.SOFTWARE)).toAbsolutePath().normalize());
-  }
-
-  /** Returns the notice about variables that a place lacks. */
-  public static Advice aboutVariables(List<String> names, String place) {
-    return Advice.of(
-        "the command uses %s, which %s set here but not passed to %s. To pass %s on, %s.",
-        String.join(" and ", names),
-        names.size() == 1 ? "is" : "are",
-        place,
-        names.size() == 1 ? "it" : "them",
-        Remedy.passVariables(names));
   }
 }

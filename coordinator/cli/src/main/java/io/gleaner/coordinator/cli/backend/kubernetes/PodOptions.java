@@ -8,6 +8,7 @@ import io.gleaner.coordinator.backend.kubernetes.ClusterJob.WorkerPod;
 import io.gleaner.coordinator.backend.kubernetes.PodEndpoints;
 import io.gleaner.coordinator.cli.context.CommonOptions;
 import io.gleaner.coordinator.job.description.JobDescription;
+import io.gleaner.coordinator.job.sources.Expectations;
 import io.gleaner.coordinator.service.manifest.WorkQueueSpec;
 import io.gleaner.endpoint.Endpoints;
 import io.gleaner.failure.GleanerException;
@@ -151,7 +152,7 @@ final class PodOptions {
   /** Describes the pods of a run. Without {@code --image}, its pod template names the image. */
   WorkerPod pod(JobDescription job, Map<String, String> env) {
     List<String> command = job.command().stream().map(PodOptions::text).toList();
-    return pod(hasImage() ? image() : "", job.handler(), command, null, env);
+    return pod(hasImage() ? image() : "", job.handler(), command, null, env).expecting(new Expectations(job, env).variables());
   }
 
   /**

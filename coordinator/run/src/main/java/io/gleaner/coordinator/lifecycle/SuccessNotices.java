@@ -15,7 +15,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Gathers what workers report about suspicious successes, into one notice for each kind. */
-public final class DoubtfulResults {
+public final class SuccessNotices {
 
   private static final int MAX_NAMED = 5;
 
@@ -26,13 +26,13 @@ public final class DoubtfulResults {
 
   private @Nullable String withTemporaryPath;
 
-  DoubtfulResults(JobSession session) {
+  SuccessNotices(JobSession session) {
     this.session = session;
   }
 
   /** Returns the notices for a reader of the results, who may not have seen the run's messages. */
   public static List<String> recall(JobSession session, FrontEnd frontEnd) {
-    DoubtfulResults all = new DoubtfulResults(session);
+    SuccessNotices all = new SuccessNotices(session);
     WorkerReport.parse(session.calls().streams(streams -> WorkerReport.read(streams, 0)))
         .forEach(all::add);
     return all.notices(frontEnd);
