@@ -225,11 +225,12 @@ public final class KubernetesWorkers extends Workers {
             .map(outside -> PodEndpoints.inside(outside, clusterBroker, clusterLedger));
     ClusterJob.WorkerPod pod =
         ClusterJob.WorkerPod.of(
-            new ClusterJob.ContainerSettings(image, "IfNotPresent", pullSecret, cpu, memory),
-            job.handler(),
-            job.command().stream().map(Bytes::text).toList(),
-            /* manifest= */ null,
-            request.env()).expecting(new Expectations(job, request.env()).variables());
+                new ClusterJob.ContainerSettings(image, "IfNotPresent", pullSecret, cpu, memory),
+                job.handler(),
+                job.command().stream().map(Bytes::text).toList(),
+                /* manifest= */ null,
+                request.env())
+            .expecting(new Expectations(job, request.env()).variables());
     Cluster.ClusterAddress address = new Cluster.ClusterAddress(kubeconfig, context, namespace);
     return new KubernetesBackend(
         stop ->

@@ -193,6 +193,13 @@ public final class LeftFiles {
     reports.accept(report(place, example, counts.getOrDefault(place, 0L) - extras, kept));
   }
 
+  /** A pod may lose only its home, while its items write to a working folder that lasts. */
+  private boolean mayHaveOtherProducts() {
+    return hasOtherResults
+        || PythonHandler.isPickled(handler.handler())
+        || (!scratch.folders().isEmpty() && !scratch.folders().contains(scratch.working()));
+  }
+
   private LeftFilesReport report(
       Place place, Path example, long count, @Nullable KeptFiles keeper) {
     KeptFiles onHost = place == Place.SCRATCH_FOLDER ? keeper : null;
@@ -204,9 +211,7 @@ public final class LeftFiles {
         count,
         onHost == null ? 0 : onHost.count(),
         onHost == null ? "" : onHost.folder().toString(),
-        place == Place.SCRATCH_FOLDER
-            && !hasOtherResults
-            && !PythonHandler.isPickled(handler.handler()),
+        place == Place.SCRATCH_FOLDER && !mayHaveOtherProducts(),
         Math.max(0, cleanAt - ROUNDING_MILLIS),
         System.currentTimeMillis());
   }

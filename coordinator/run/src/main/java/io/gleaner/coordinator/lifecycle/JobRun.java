@@ -209,8 +209,7 @@ public final class JobRun implements AutoCloseable {
     if (!advice.isEmpty() && !job.ended()) {
       owner.notice(String.join("\n  ", advice));
     }
-    if (!job.ended()
-        && description.handler().usesContainer()) {
+    if (!job.ended() && description.handler().usesContainer()) {
       List<String> variables = new Expectations(description, env).variables();
       if (!variables.isEmpty()) {
         owner.notice(

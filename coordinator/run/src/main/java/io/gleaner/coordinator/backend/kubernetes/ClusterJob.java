@@ -156,7 +156,20 @@ public record ClusterJob(
       }
       Map<String, String> all = new HashMap<>(variables);
       all.put(ExpectedVariables.NAMES, String.join(" ", names));
-      return new WorkerPod(image, pullPolicy, pullSecret, cpu, memory, options, command, grace, template, applied, entryPoint, Map.copyOf(all), maxLease);
+      return new WorkerPod(
+          image,
+          pullPolicy,
+          pullSecret,
+          cpu,
+          memory,
+          options,
+          command,
+          grace,
+          template,
+          applied,
+          entryPoint,
+          Map.copyOf(all),
+          maxLease);
     }
 
     private static boolean isPassedAsOption(Setting<?> setting) {

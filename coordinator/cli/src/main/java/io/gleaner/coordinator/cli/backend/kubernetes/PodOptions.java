@@ -152,7 +152,8 @@ final class PodOptions {
   /** Describes the pods of a run. Without {@code --image}, its pod template names the image. */
   WorkerPod pod(JobDescription job, Map<String, String> env) {
     List<String> command = job.command().stream().map(PodOptions::text).toList();
-    return pod(hasImage() ? image() : "", job.handler(), command, null, env).expecting(new Expectations(job, env).variables());
+    return pod(hasImage() ? image() : "", job.handler(), command, null, env)
+        .expecting(new Expectations(job, env).variables());
   }
 
   /**
