@@ -79,7 +79,7 @@ use_java_25() {
 
 # Builds the previous release, whose workers some tests use. Without its commit, as in a shallow clone, they do without it.
 use_previous_release() {
-  local commit=fd6f6a95 sources
+  local commit=3048c3af sources
   local folder=$PWD/.gleaner/previous-$commit
   [[ -z ${GLEANER_TEST_OLD_PROGRAM:-} ]] && git cat-file -e "$commit" 2>/dev/null || return 0
   if [[ ! -d $folder ]]; then

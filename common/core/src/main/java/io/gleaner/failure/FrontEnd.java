@@ -1,6 +1,5 @@
 package io.gleaner.failure;
 
-import io.gleaner.item.SingleQuotes;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
@@ -65,7 +64,7 @@ public enum FrontEnd {
       case KEEP_RESULTS -> "add --new-command";
       case ACCEPT_WORKERS -> "repeat the run with --new-command";
       case START_ANEW -> "repeat the run with --refresh --redo-all";
-      case DECLARE_INPUTS -> "add " + each(remedy, it -> "--when-newer " + forShell(it), " ");
+
       case SEND_FILE -> "add --send FILE";
       case BRING_SOFTWARE -> "add --software DIR";
       case DECLARE_OUTPUT -> "add --output PATH";
@@ -88,8 +87,7 @@ public enum FrontEnd {
       case REFRESH, REDO_ITEM, ANOTHER_NAME -> "use another --job";
       case DECLARE_OUTPUT -> "start the workers with --output PATH";
       case PASS_VARIABLES -> forRun(remedy) + " to the options of the workers";
-      case KEEP_RESULTS, DECLARE_INPUTS, SEND_FILE, BRING_SOFTWARE ->
-          "use gleaner run, and " + forRun(remedy);
+      case KEEP_RESULTS, SEND_FILE, BRING_SOFTWARE -> "use gleaner run, and " + forRun(remedy);
       case REDO_MISSING, SHRINK_PODS, RAISE_POD_MEMORY, SET_POD_RESOURCES -> forRun(remedy);
     };
   }
@@ -104,7 +102,6 @@ public enum FrontEnd {
       case DECLARE_OUTPUT -> "add --output PATH to WORKER_OPTIONS";
       case PASS_VARIABLES -> forRun(remedy) + " to WORKER_OPTIONS";
       case KEEP_RESULTS,
-          DECLARE_INPUTS,
           SEND_FILE,
           BRING_SOFTWARE,
           SHRINK_PODS,
@@ -123,13 +120,7 @@ public enum FrontEnd {
       case SHRINK_PODS -> "lower PARALLELISM, or the workers' resources in a patch";
       case RAISE_POD_MEMORY -> "raise the workers' memory limit in a patch";
       case SET_POD_RESOURCES -> "set the workers' resources in a patch";
-      case ANOTHER_NAME,
-          DECLARE_OUTPUT,
-          PASS_VARIABLES,
-          KEEP_RESULTS,
-          DECLARE_INPUTS,
-          SEND_FILE,
-          BRING_SOFTWARE ->
+      case ANOTHER_NAME, DECLARE_OUTPUT, PASS_VARIABLES, KEEP_RESULTS, SEND_FILE, BRING_SOFTWARE ->
           forCompose(remedy);
     };
   }
@@ -139,7 +130,7 @@ public enum FrontEnd {
       case ACCEPT_LIST, REFRESH, REDO_ITEM -> forRun(remedy) + " to FILL_OPTIONS";
       case REDO_MISSING -> "add --refresh --redo missing to FILL_OPTIONS";
       case KEEP_RESULTS -> "use k8s-manifests/run-job --new-command";
-      case DECLARE_INPUTS, SEND_FILE, BRING_SOFTWARE -> forRun(remedy) + " to WORKER_OPTIONS";
+      case SEND_FILE, BRING_SOFTWARE -> forRun(remedy) + " to WORKER_OPTIONS";
       case SHRINK_PODS -> "lower PARALLELISM, or --cpu and --memory in WORKER_OPTIONS";
       case RAISE_POD_MEMORY -> "raise --memory in WORKER_OPTIONS";
       case SET_POD_RESOURCES -> "set their resources with --cpu and --memory in WORKER_OPTIONS";
@@ -162,7 +153,7 @@ public enum FrontEnd {
       case REFRESH_AND_REDO_ALL -> "call refresh().redoAll()";
       case REDO_ITEM -> "call " + each(remedy, it -> "redo(" + it + ")", ".");
       case KEEP_RESULTS, ACCEPT_WORKERS -> "call newCommand()";
-      case DECLARE_INPUTS -> "call " + each(remedy, it -> "whenNewer(" + literal(it) + ")", ".");
+
       case REDO_MISSING ->
           "use refresh() with redo() for each of them, counting from 0, or with redoAll()";
       case SHRINK_PODS, RAISE_POD_MEMORY, SET_POD_RESOURCES -> forRun(remedy);
@@ -184,8 +175,7 @@ public enum FrontEnd {
           REDO_ALL,
           REFRESH_AND_REDO_ALL,
           REDO_ITEM,
-          START_ANEW,
-          DECLARE_INPUTS ->
+          START_ANEW ->
           "use another job=";
       case KEEP_RESULTS, ACCEPT_WORKERS -> "pass if_changed=\"keep\"";
       case REDO_MISSING, SHRINK_PODS, RAISE_POD_MEMORY, SET_POD_RESOURCES -> forRun(remedy);
@@ -200,10 +190,6 @@ public enum FrontEnd {
 
   private static String each(Remedy remedy, UnaryOperator<String> spelling, String separator) {
     return remedy.arguments().stream().map(spelling).collect(Collectors.joining(separator));
-  }
-
-  private static String forShell(String text) {
-    return text.matches("[\\w./-]+") ? text : SingleQuotes.quote(text);
   }
 
   private static String literal(String text) {

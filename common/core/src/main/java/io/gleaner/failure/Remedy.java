@@ -48,8 +48,7 @@ public record Remedy(Kind kind, List<String> arguments) {
      * name.
      */
     START_ANEW,
-    /** Declares the patterns in the arguments as the items' inputs. */
-    DECLARE_INPUTS,
+
     /** Passes the variables in the arguments from the caller's environment to the commands. */
     PASS_VARIABLES,
     SEND_FILE,
@@ -85,10 +84,5 @@ public record Remedy(Kind kind, List<String> arguments) {
   /** Returns the remedy that passes these variables on. */
   public static Remedy passVariables(List<String> names) {
     return new Remedy(Kind.PASS_VARIABLES, List.copyOf(names));
-  }
-
-  /** Returns the remedy that declares these patterns as the items' inputs. */
-  public static Remedy declareInputs(List<String> patterns) {
-    return new Remedy(Kind.DECLARE_INPUTS, List.copyOf(patterns));
   }
 }

@@ -114,10 +114,8 @@ public record Copies(Path original) {
   /**
    * Frees the name {@link #first} by renaming the copy that has it, and returns that copy's new
    * name.
-   *
-   * @param forGood whether that copy stays from now on, even if it was listed
    */
-  public Optional<Path> freeFirstName(boolean forGood) throws IOException {
+  public Optional<Path> freeFirstName() throws IOException {
     int number = freeNumber(1);
     if (!Files.exists(first(), NOFOLLOW_LINKS)) {
       return Optional.empty();
@@ -127,7 +125,7 @@ public record Copies(Path original) {
     readList()
         .forEach(
             (old, listed) -> {
-              if (old != number && (old != 0 || !forGood)) {
+              if (old != number) {
                 renamed.put(old == 0 ? number : old, listed);
               }
             });

@@ -61,6 +61,17 @@ public final class FileDigests {
     return checksum(root, MAX_DATA_BYTES, entry -> false);
   }
 
+  /** Returns whether a digest is that of a single file without content. */
+  public static boolean isOfEmptyFile(String digest) {
+    CRC32C sum = new CRC32C();
+    sum.update(header("", 0));
+    return digest.equals(Long.toHexString(sum.getValue()));
+  }
+
+  private static byte[] header(String name, long size) {
+    return (name + "\0" + size + "\0").getBytes(UTF_8);
+  }
+
   private static String checksum(Path root, long maxBytesRead, Predicate<FileTree.Entry> isLeftOut)
       throws IOException {
     CRC32C sum = new CRC32C();
@@ -71,7 +82,7 @@ public final class FileDigests {
         continue;
       }
       long size = entry.attributes().size();
-      sum.update((entry.name() + "\0" + size + "\0").getBytes(UTF_8));
+      sum.update(header(entry.name(), size));
       if (read + size > maxBytesRead) {
         sum.update(entry.attributes().lastModifiedTime().toString().getBytes(UTF_8));
       } else {

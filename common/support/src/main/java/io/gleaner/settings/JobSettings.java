@@ -296,7 +296,7 @@ public final class JobSettings {
               .field("handler.whenNewer")
               .method("whenNewer")
               .help(
-                  "Declare an input file or folder of each item, with placeholders, usually '{}'. With --refresh, an item runs again when an input has changed. Otherwise an item is skipped, as by make, unless its --output is missing or older than an input. Can be repeated."));
+                  "Declare an input file or folder of each item, with placeholders. With --refresh, an item runs again when an input has changed, and only inputs that the command does not name need this. Otherwise an item is skipped, as by make, unless its --output is missing or older than an input. Can be repeated."));
 
   /** Set for the workers of a Job that {@code --refresh} has planned. */
   public static final Setting<Boolean> PLANNED =

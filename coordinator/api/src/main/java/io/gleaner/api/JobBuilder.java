@@ -447,7 +447,9 @@ public final class JobBuilder {
 
   /**
    * Keeps the results of finished items although the command, the handler's classes, the folder, a
-   * script or a variable has changed.
+   * script or a variable has changed. Without {@link #refresh}, also keeps them although their
+   * inputs have changed or their outputs are missing. {@link #start} throws after such a change
+   * unless you have chosen.
    *
    * @return this builder
    */

@@ -190,7 +190,8 @@ final class StartedJob implements Job, ResultIterator.Source {
       resources.add(run::close);
       // A new Job that fails to start leaves nothing behind.
       run.discardOnClose(isNew && run.session().opened().created());
-      Owner owner = new Owner(caller, items, messages, run.session(), rerun.isPlanned(), progress);
+      Owner owner =
+          new Owner(caller, items, messages, run.session(), rerun, options.mode(), progress);
       run.adopt(owner, description, caller.env(), options.sources(), options.newCommand());
       var unused = run.start(owner);
       run.discardOnClose(given == null);
@@ -255,6 +256,9 @@ final class StartedJob implements Job, ResultIterator.Source {
     }
     requireAllResults(run.findGap());
     run.noteShown(/* all= */ true);
+    if (run.session().summary().view().phase() == Phase.COMPLETE) {
+      run.requireOneWork();
+    }
     if (owner.messages != null) {
       owner.messages.requireNoneOversized();
     }
@@ -475,7 +479,8 @@ final class StartedJob implements Job, ResultIterator.Source {
     private final Items items;
     private final @Nullable MessageList messages;
     private final JobSession session;
-    private final boolean planned;
+    private final Rerun rerun;
+    private final RerunOptions.Mode mode;
     private final Consumer<JobSummary> progress;
     private volatile String workerError = "";
 
@@ -484,9 +489,11 @@ final class StartedJob implements Job, ResultIterator.Source {
         Items items,
         @Nullable MessageList messages,
         JobSession session,
-        boolean planned,
+        Rerun rerun,
+        RerunOptions.Mode mode,
         Consumer<JobSummary> progress) {
-      this.planned = planned;
+      this.rerun = rerun;
+      this.mode = mode;
       this.caller = caller;
       this.items = items;
       this.messages = messages;
@@ -499,7 +506,7 @@ final class StartedJob implements Job, ResultIterator.Source {
       if (messages != null) {
         return messages.open(session, files);
       }
-      return planned
+      return isPlanned()
           ? new Spool(files.items())
           : items.open(files, JobParameters.inputRule(session.spec().parameters()), caller);
     }
@@ -511,12 +518,22 @@ final class StartedJob implements Job, ResultIterator.Source {
 
     @Override
     public boolean comparesInput() {
-      return !planned;
+      return !isPlanned();
     }
 
     @Override
     public boolean isPlanned() {
-      return planned;
+      return rerun.isPlanned();
+    }
+
+    @Override
+    public boolean hasComparedFiles() {
+      return rerun.hasComparedFiles();
+    }
+
+    @Override
+    public boolean refreshes() {
+      return mode == RerunOptions.Mode.REFRESH;
     }
 
     @Override

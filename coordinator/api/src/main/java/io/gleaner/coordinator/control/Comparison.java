@@ -8,11 +8,10 @@ import io.gleaner.coordinator.input.ItemDigest;
 import io.gleaner.coordinator.input.ItemDigest.HighWaterMark;
 import io.gleaner.coordinator.input.Spool;
 import io.gleaner.coordinator.job.description.JobParameters;
+import io.gleaner.coordinator.job.session.ChoiceNeededException;
 import io.gleaner.coordinator.job.session.JobFiles;
 import io.gleaner.coordinator.job.session.JobSession;
 import io.gleaner.coordinator.job.session.PlanNote;
-import io.gleaner.coordinator.job.session.ResultSources;
-import io.gleaner.coordinator.job.sources.Role;
 import io.gleaner.coordinator.messages.JobMessages;
 import io.gleaner.coordinator.plan.ItemNumbering;
 import io.gleaner.coordinator.results.collect.ResultCheck;
@@ -23,16 +22,15 @@ import io.gleaner.coordinator.revision.PlanReport;
 import io.gleaner.coordinator.revision.Redo;
 import io.gleaner.coordinator.revision.RepeatedJob;
 import io.gleaner.coordinator.revision.Revision;
+import io.gleaner.coordinator.revision.Uncollected;
 import io.gleaner.failure.Advice;
 import io.gleaner.failure.ErrorKind;
 import io.gleaner.failure.FrontEnd;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.failure.Remedy;
 import io.gleaner.item.WorkItem;
-import io.gleaner.ledger.ItemResult;
 import io.gleaner.ledger.JobSummary;
 import io.gleaner.ledger.Phase;
-import io.gleaner.ledger.ResultPage;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -40,7 +38,6 @@ import java.util.BitSet;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.FutureTask;
 import java.util.function.Supplier;
@@ -62,7 +59,6 @@ record Comparison(
   static final String NO_JOB = "none";
 
   private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
-  private static final long PAGE_BYTES = 4L << 20;
 
   /** Throws a configuration error if results are missing, unless their items are to be redone. */
   static void requireResults(
@@ -133,17 +129,40 @@ record Comparison(
    * options.
    */
   Revision revise(NewList list) {
-    List<String> changes = changes();
-    Revision revision = revise(list, changes);
-    if (options.needsChoice(changes, revision.finished())) {
-      throw GleanerException.configuration(
-          options.askForChoice(files, changes, revision.finished()));
+    Revision revision = plan(list);
+    Optional<ChoiceNeededException> refusal =
+        askAboutWork(revision).or(() -> askAboutFiles(revision));
+    if (refusal.isPresent()) {
+      throw refusal.get();
     }
     return revision;
   }
 
-  /** Makes the plan as if these changes did not matter. */
-  Revision revise(NewList list, List<String> changes) {
+  /** Returns the refusal if the work differs from that of the finished items. */
+  Optional<ChoiceNeededException> askAboutWork(Revision revision) {
+    if (session == null) {
+      return Optional.empty();
+    }
+    List<String> changes = refreshes() ? changes() : options.changedSources(session.spec(), files);
+    return options.needsChoice(changes, revision.finished())
+        ? Optional.of(options.askForChoice(session.summary(), files, changes, revision.finished()))
+        : Optional.empty();
+  }
+
+  /** Returns the refusal if results are kept whose items' files have changed or gone. */
+  Optional<ChoiceNeededException> askAboutFiles(Revision revision) {
+    return Optional.ofNullable(session)
+        .map(JobSession::summary)
+        .flatMap(
+            job ->
+                revision
+                    .staleResults()
+                    .refusal(
+                        job.job(), options.toRunAgain(Remedy.REFRESH, job), options.frontEnd()));
+  }
+
+  /** Makes the plan as if no change needed a choice. */
+  Revision plan(NewList list) {
     Revision.Past past =
         session == null
             ? new Revision.Past(
@@ -151,29 +170,19 @@ record Comparison(
             : new Revision.Past(
                 files,
                 results.log(),
-                uncollected(session),
+                Uncollected.of(session, results),
                 unstored(session, list),
-                changes.isEmpty() && !hasChangedSourceFile()
-                    ? begunRedo(session.summary())
-                    : Set.of(),
+                changes().isEmpty() ? begunRedo(session.summary()) : Set.of(),
                 input.messages().map(MessageList::repeated).orElseGet(BitSet::new));
     return new Revision(
-        past,
-        list,
-        options.work(),
-        refreshes() ? options.redo() : null,
-        options.newCommand(),
-        stop);
+        past, list, options.work(), refreshes() ? options.redo() : null, changedFiles(), stop);
   }
 
-  /**
-   * Such a change gets only a notice, but what an unfinished redo has made is out of date again.
-   */
-  private boolean hasChangedSourceFile() {
-    return !ResultSources.changes(files, options.sources())
-        .only(Role.SOURCE_FILE::equals)
-        .all()
-        .isEmpty();
+  private Revision.ChangedFiles changedFiles() {
+    if (session == null || options.isExempt(session.spec())) {
+      return Revision.ChangedFiles.IGNORED;
+    }
+    return options.newCommand() ? Revision.ChangedFiles.ACCEPTED : Revision.ChangedFiles.REFUSED;
   }
 
   /** Returns what a refresh has to ask about. Other runs have their own checks. */
@@ -214,17 +223,6 @@ record Comparison(
             && (job.view().phase() == Phase.COMPLETE || options.redo().equals(Redo.NOTHING))
         ? Set.of()
         : files.plan().map(PlanNote::redo).orElse(Set.of());
-  }
-
-  private List<ItemResult> uncollected(JobSession job) {
-    List<ItemResult> waiting = new ArrayList<>();
-    for (OptionalLong next = OptionalLong.of(0); next.isPresent(); ) {
-      long from = next.getAsLong();
-      ResultPage page = job.read(ledger -> ledger.results(from, PAGE_BYTES));
-      page.stream().filter(results::lacks).map(results::inLog).forEach(waiting::add);
-      next = page.rest();
-    }
-    return waiting;
   }
 
   /**

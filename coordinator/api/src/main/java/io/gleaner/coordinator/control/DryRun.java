@@ -5,6 +5,7 @@ import io.gleaner.coordinator.concurrent.StopSignal;
 import io.gleaner.coordinator.control.RerunOptions.Mode;
 import io.gleaner.coordinator.input.ItemCursor;
 import io.gleaner.coordinator.job.description.JobParameters;
+import io.gleaner.coordinator.job.session.ChoiceNeededException;
 import io.gleaner.coordinator.job.session.JobFiles;
 import io.gleaner.coordinator.job.session.JobSession;
 import io.gleaner.coordinator.job.session.QueueAccess;
@@ -25,7 +26,6 @@ import io.gleaner.notation.JobName;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.Iterator;
-import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -100,23 +100,26 @@ public record DryRun(
       Comparison comparison =
           new Comparison(options, input, session, files, results, new StopSignal());
       try (NewList list = comparison.readList(scratch.file("whole-list"))) {
-        List<String> changes = comparison.changes();
-        Revision revision = comparison.revise(list, changes);
-        if (options.needsChoice(changes, revision.finished())) {
-          caller.say(
-              options.askForChoice(files, changes, revision.finished())
-                  + " This is the plan for --redo-all:");
+        Revision revision = comparison.plan(list);
+        Optional<ChoiceNeededException> aboutWork = comparison.askAboutWork(revision);
+        if (aboutWork.isPresent() && options.mode() == Mode.REFRESH) {
+          caller.say(aboutWork.get().getMessage() + " This is the plan for --redo-all:");
           comparison =
               new Comparison(
                   options.redoingAll(), input, session, files, results, new StopSignal());
-          revision = comparison.revise(list);
-        } else if (options.mode() == Mode.REFRESH
-            && revision.finished() > 0
-            && !options.newCommand()
-            && !options.redo().all()) {
-          ResultSources.changes(files, options.sources())
-              .notices(options.frontEnd())
-              .forEach(caller::say);
+          revision = comparison.plan(list);
+        } else {
+          Optional<ChoiceNeededException> aboutFiles = comparison.askAboutFiles(revision);
+          aboutWork
+              .or(() -> aboutFiles)
+              .ifPresent(
+                  it -> caller.say(it.getMessage() + " This is the plan for --new-command:"));
+          if (revision.finished() > 0 && !options.newCommand() && !options.redo().all()) {
+            ResultSources.changes(files, options.sources())
+                .only(role -> !role.needsChoice())
+                .notices(options.frontEnd())
+                .forEach(caller::say);
+          }
         }
         Plan plan = revision.plan();
         if (session != null || options.mode() != Mode.REPEAT) {

@@ -155,7 +155,7 @@ final class ReplacedJob implements AutoCloseable {
    */
   boolean hasItemsToRemake() {
     Collector.showNow(session, results());
-    return RepeatedJob.check(files, results().log(), options.work()).hasItemsToRun();
+    return RepeatedJob.hasItemsToRun(files, results().log(), options.work());
   }
 
   /**

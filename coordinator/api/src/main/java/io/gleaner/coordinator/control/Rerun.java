@@ -46,6 +46,7 @@ public final class Rerun {
   private final @Nullable EndListener listener;
   private final StopToken stop;
   private volatile boolean planned;
+  private volatile boolean comparedFiles;
 
   /**
    * Creates the decision of one run, or of one update by a fill.
@@ -67,6 +68,11 @@ public final class Rerun {
    */
   public boolean isPlanned() {
     return planned;
+  }
+
+  /** Returns whether opening the Job has compared the files of its finished items. */
+  public boolean hasComparedFiles() {
+    return comparedFiles;
   }
 
   /** Returns the request that opens the Job. If it is refused, the existing Job stays as it was. */
@@ -95,6 +101,7 @@ public final class Rerun {
         }
         case REVISE -> {
           planned = true;
+          comparedFiles = true;
           return revise(
               inquiry.existing(),
               first.queue(),
@@ -198,6 +205,7 @@ public final class Rerun {
       }
     }
     planned = true;
+    comparedFiles = true;
     return rule;
   }
 
@@ -321,9 +329,9 @@ public final class Rerun {
       Revision revision, EarlierResults results, JobFiles files, JobFiles draft, InputRule rule) {
     if (options.mode() == Mode.REFRESH) {
       files.clearForRefresh();
-      boolean accepted = options.newCommand() || revision.redo().all() || revision.finished() == 0;
+      boolean keeps = !revision.redo().all() && revision.finished() > 0;
       JobNotes notes = draft.notes();
-      ResultSources.handOn(files, options.sources(), accepted, notes);
+      ResultSources.handOn(files, options.sources(), keeps, options.newCommand(), notes);
       notes.putDeclaredInputs(options.work().inputTemplates());
       options
           .workingFolder()

@@ -163,7 +163,10 @@ final class RerunInquiry implements AutoCloseable {
     facts.add(RerunFact.LEADS);
     RerunFact.ROUND_REPLACES_JOB.addTo(facts, replacesJob);
     RerunFact.OTHER_SETTINGS.addTo(
-        facts, isRun && !SpecDifference.isNone(led.spec(), options.specFor(rule())));
+        facts,
+        isRun
+            && !(SpecDifference.isNone(led.spec(), options.specFor(rule()))
+                && options.changedSources(led.spec(), existing().files()).isEmpty()));
     RerunFact.UNDELIVERED.addTo(
         facts, facts.contains(RerunFact.FOLLOW) && new RedoRecord(led).isUndelivered());
     return true;

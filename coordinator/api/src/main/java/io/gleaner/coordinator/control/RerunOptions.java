@@ -4,19 +4,22 @@ import io.gleaner.command.CommandReading;
 import io.gleaner.coordinator.input.InputRule;
 import io.gleaner.coordinator.input.KeyColumn;
 import io.gleaner.coordinator.job.description.JobParameters;
+import io.gleaner.coordinator.job.session.ChoiceNeededException;
 import io.gleaner.coordinator.job.session.JobFiles;
 import io.gleaner.coordinator.job.session.ResultSources;
 import io.gleaner.coordinator.job.session.SpecDifference;
+import io.gleaner.coordinator.job.sources.Role;
 import io.gleaner.coordinator.job.sources.WorkSources;
 import io.gleaner.coordinator.results.collect.ResultGap;
 import io.gleaner.coordinator.revision.Redo;
 import io.gleaner.coordinator.revision.Work;
-import io.gleaner.coordinator.terminal.Texts;
 import io.gleaner.failure.FrontEnd;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.failure.Remedy;
+import io.gleaner.ledger.JobSummary;
 import io.gleaner.ledger.LedgerSpec;
 import io.gleaner.settings.HandlerSettings;
+import io.gleaner.settings.PythonHandler;
 import java.io.File;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -135,7 +138,9 @@ public record RerunOptions(
                         before ->
                             changes.add(
                                 "its folder was %s and is now %s".formatted(before, here))));
-    changes.addAll(ResultSources.changedCode(files, sources));
+    changes.addAll(
+        ResultSources.differences(
+            files, sources, isExempt(stored) ? Role::isCode : Role::needsChoice));
     changes.addAll(files.damagedRecords());
     // An input that was forgotten or mistyped would otherwise never be checked again.
     files.declaredInputs().stream()
@@ -148,6 +153,23 @@ public record RerunOptions(
     return changes;
   }
 
+  /** Returns a clause for each change of the sources that stops a run without a refresh. */
+  List<String> changedSources(LedgerSpec stored, JobFiles files) {
+    return isExempt(stored)
+        ? List.of()
+        : ResultSources.differences(files, sources, Role::needsChoice);
+  }
+
+  /**
+   * Returns whether old results stand although files or variables have changed. A fill does not
+   * know the work, messages outlive deployments, and the Python package compares by itself.
+   */
+  boolean isExempt(LedgerSpec stored) {
+    return sources.equals(WorkSources.NONE)
+        || JobParameters.takesMessages(stored)
+        || PythonHandler.isPickled(work.handler().handler());
+  }
+
   /** Returns the settings of a Job that reads its input by this rule. */
   LedgerSpec specFor(InputRule rule) {
     return asked.withParameters(JobParameters.withInputRule(asked.parameters(), rule));
@@ -158,8 +180,9 @@ public record RerunOptions(
     return !changes.isEmpty() && finished > 0 && !newCommand && !redo.all();
   }
 
-  /** Returns the sentences that ask for that choice. */
-  String askForChoice(JobFiles files, List<String> changes, int finished) {
+  /** Returns the refusal that asks for that choice. */
+  ChoiceNeededException askForChoice(
+      JobSummary job, JobFiles files, List<String> changes, int finished) {
     // Keeping the results would put one project's results into the other's table.
     boolean mayBeOtherProject =
         workingFolder.isPresent()
@@ -170,18 +193,27 @@ public record RerunOptions(
                         !workingFolder.get().toString().equals(before)
                             && new File(before).isDirectory())
                 .isPresent();
-    return "Job %s has the results of %s, but %s. %s %s to run all items again, or %s to keep the finished ones.%s"
-        .formatted(
-            files.folder().job(),
-            Texts.count(finished, "finished item"),
-            String.join(", and ", changes),
-            mayBeOtherProject
-                ? "If this is another project, %s. If it is the same one,"
-                    .formatted(frontEnd.word(Remedy.ANOTHER_NAME))
-                : "If that is intended,",
-            frontEnd.word(mode == Mode.REFRESH ? Remedy.REDO_ALL : Remedy.REFRESH_AND_REDO_ALL),
-            frontEnd.word(Remedy.KEEP_RESULTS),
-            spell(frontEnd, " Options go before the command.", ""));
+    String condition =
+        mayBeOtherProject
+            ? "If this is another project, %s. If it is the same one"
+                .formatted(frontEnd.word(Remedy.ANOTHER_NAME))
+            : "If that is intended";
+    String again =
+        mode == Mode.REFRESH
+            ? frontEnd.word(Remedy.REDO_ALL)
+            : toRunAgain(Remedy.REFRESH_AND_REDO_ALL, job);
+    return new ChoiceNeededException(
+        job.job(),
+        finished,
+        changes,
+        "%s, %s to run all items again".formatted(condition, again),
+        frontEnd);
+  }
+
+  /** Returns the instruction that makes results again in a run that does not refresh. */
+  String toRunAgain(Remedy refresh, JobSummary job) {
+    return ChoiceNeededException.toRunAgain(
+        refresh, job, work.isNumbered(), mode == Mode.UPDATE, frontEnd);
   }
 
   /** Returns these options with the choice to run all items again. */

@@ -74,12 +74,17 @@ final class HostImages {
         Source.IMAGE
             + image
             + (report.host().equals(ThisHost.name()) ? "" : " on " + report.host());
-    if (!changeTold && isChange(name, report.digest())) {
+    boolean isChange = isChange(name, report.digest());
+    if (isChange && !changeTold) {
       changeTold = true;
       changes.accept(SourceChanges.of(files.folder().job().value(), Role.IMAGE, name));
     }
     try {
       ResultSources.add(files, name, report.digest());
+      if (isChange && earlier.digests(name).isEmpty()) {
+        // A host with several digests is what later runs take for a change.
+        earlier.digests(earlier.images().get(0)).forEach(it -> ResultSources.add(files, name, it));
+      }
     } catch (GleanerException e) {
       notices.say("the digest of %s cannot be recorded: %s".formatted(name, e.getMessage()));
     }

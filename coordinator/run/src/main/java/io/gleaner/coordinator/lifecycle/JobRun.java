@@ -21,11 +21,8 @@ import io.gleaner.coordinator.job.session.JobSession;
 import io.gleaner.coordinator.job.session.KeptSuspension;
 import io.gleaner.coordinator.job.session.LastSeen;
 import io.gleaner.coordinator.job.session.QueueAccess;
-import io.gleaner.coordinator.job.session.ResultSources;
 import io.gleaner.coordinator.job.sources.Expectations;
-import io.gleaner.coordinator.job.sources.Role;
 import io.gleaner.coordinator.job.sources.SlurmVariables;
-import io.gleaner.coordinator.job.sources.SourceChanges;
 import io.gleaner.coordinator.job.sources.SourceWatch;
 import io.gleaner.coordinator.job.sources.WorkSources;
 import io.gleaner.coordinator.lifecycle.batch.BatchRun;
@@ -42,6 +39,7 @@ import io.gleaner.coordinator.results.place.PrintedRecord;
 import io.gleaner.coordinator.revision.InputStamper;
 import io.gleaner.coordinator.revision.NamedFileStamper;
 import io.gleaner.coordinator.revision.RepeatedJob;
+import io.gleaner.coordinator.revision.SkippedResults;
 import io.gleaner.coordinator.revision.Work;
 import io.gleaner.coordinator.standstill.FactReader;
 import io.gleaner.coordinator.standstill.QueueState;
@@ -109,6 +107,8 @@ public final class JobRun implements AutoCloseable {
   private final AtomicBoolean discard;
 
   private @Nullable JobDescription adopted;
+  private @Nullable SourceCheck sourceCheck;
+  private boolean acceptsChanges;
   private CommandReading reading = CommandReading.NONE;
   private Map<String, String> env = Map.of();
   private @Nullable ItemSource input;
@@ -179,7 +179,7 @@ public final class JobRun implements AutoCloseable {
   /**
    * Makes sure that the results of earlier runs are not taken for those of this one, and marks the
    * state folder as being in use until the run is closed. Throws a configuration error if the
-   * results were made in another folder, and tells the owner if they were made from other sources.
+   * results were made in another folder, or from other sources.
    *
    * @param newCommand whether the user accepts such changes
    */
@@ -216,18 +216,10 @@ public final class JobRun implements AutoCloseable {
             ExpectedVariables.lackedBy("containers", variables).forUserOf(owner.frontEnd()));
       }
     }
-    // Messages are expected to outlive deployments, so each round begins its own record.
-    boolean isNewRound = JobParameters.takesMessages(job.spec()) && session().opened().created();
-    SourceChanges changes =
-        ResultSources.compare(
-                files(),
-                session().summary(),
-                sources,
-                newCommand || isNewRound,
-                checkpoints,
-                notes,
-                doubt -> owner.notice(doubt.forUserOf(owner.frontEnd())))
-            .only(role -> !isNewRound);
+    sourceCheck = new SourceCheck(files(), job.spec(), description, sources, owner);
+    boolean hasCheckpoints =
+        checkpoints && (backend.workingFolder().isEmpty() || CheckpointPlaces.areAnyHere(files()));
+    SourceWatch edits = sourceCheck.begin(session(), hasCheckpoints, newCommand, notes);
     notes.write();
     if (!PythonHandler.isPickled(description.handler().handler())) {
       workWatch()
@@ -236,18 +228,22 @@ public final class JobRun implements AutoCloseable {
               newCommand);
     }
     String container = description.handler().values().getOrNull(JobSettings.CONTAINER);
-    pipeline.watchSources(
-        new SourceWatch(sources, changes.all()),
-        container != null ? container : backend.surroundings().image());
+    pipeline.watchSources(edits, container != null ? container : backend.surroundings().image());
     LastSeen.remove(files().folder());
     BatchRun.record(files().folder(), env, BatchRun.Stage.BEGUN);
     adopted = description;
     this.env = env;
-    // The Python package reports changed software and images itself, with advice that suits it.
-    owner.sourcesChanged(
-        PythonHandler.isPickled(description.handler().handler())
-            ? changes.only(Role.VARIABLE::equals)
-            : changes);
+    acceptsChanges = newCommand;
+  }
+
+  /**
+   * Throws a configuration error if the work has changed while the items ran. Call it when the
+   * results of a complete Job have been delivered.
+   */
+  public void requireOneWork() {
+    if (sourceCheck != null) {
+      sourceCheck.requireOneWork(session().summary());
+    }
   }
 
   /**
@@ -256,7 +252,11 @@ public final class JobRun implements AutoCloseable {
    */
   public JobSummary start(RunOwner owner) {
     lead();
-    Results opened = openResults(owner);
+    Optional<Work> work = Optional.ofNullable(adopted).map(it -> workOf(it, owner));
+    Results opened = openLog(owner);
+    work.ifPresent(it -> refuseEmptyResults(it, owner));
+    work.ifPresent(it -> compareFiles(it, owner));
+    addDestinations(owner, opened);
     if (adopted != null) {
       stopEarlierWorkers(owner);
     }
@@ -264,17 +264,8 @@ public final class JobRun implements AutoCloseable {
       pipeline.unseal();
     }
     JobSummary job = session().summary();
-    if (adopted != null) {
-      Work work =
-          new Work(adopted.handler(), adopted.command(), reading, List.of(), owner.destinations());
-      if (!owner.isPlanned()) {
-        RepeatedJob.check(files(), opened.log(), work)
-            .notices(owner.frontEnd())
-            .forEach(owner::notice);
-      }
-      if (!job.ended() && (owner.isPlanned() || !home.job().isGenerated())) {
-        stampFiles(work, owner);
-      }
+    if (!job.ended()) {
+      work.ifPresent(it -> stampFiles(it, owner));
     }
     found = job;
     owner.found(job);
@@ -382,7 +373,7 @@ public final class JobRun implements AutoCloseable {
       compareInput(owner);
     }
     try {
-      Results unused = openResults(owner);
+      addDestinations(owner, openLog(owner));
     } catch (RuntimeException e) {
       if (session().opened().created()) {
         session().delete();
@@ -533,9 +524,41 @@ public final class JobRun implements AutoCloseable {
     pipeline.endFiller(timeout);
   }
 
+  private Work workOf(JobDescription job, RunOwner owner) {
+    return new Work(job.handler(), job.command(), reading, List.of(), owner.destinations());
+  }
+
+  /** Refuses a new Job whose skipped items would put empty results in the place of real ones. */
+  private void refuseEmptyResults(Work work, RunOwner owner) {
+    if (work.comparesTimes() && session().opened().created() && !owner.isPlanned()) {
+      owner
+          .replacedResults()
+          .ifPresent(
+              place -> {
+                openInput(owner);
+                SkippedResults.refuse(work, input(), place, home.job(), owner.updates());
+              });
+    }
+  }
+
+  /** Refuses to go on with results whose items' files have changed or gone. */
+  private void compareFiles(Work work, RunOwner owner) {
+    if (!owner.hasComparedFiles() && !JobParameters.takesMessages(session().spec())) {
+      RepeatedJob.requireCurrent(
+              session(),
+              files(),
+              results(),
+              work,
+              acceptsChanges,
+              owner.updates(),
+              owner.frontEnd())
+          .forEach(owner::notice);
+    }
+  }
+
   /** Records the versions of the items' files, for later runs of the Job. */
   private void stampFiles(Work work, RunOwner owner) {
-    if (work.hasInputs()) {
+    if (work.hasInputs() && (owner.isPlanned() || !home.job().isGenerated())) {
       pipeline.watchItems(
           () -> {
             InputStamper stamper = new InputStamper(session(), files(), work, owner.notices());
@@ -543,7 +566,8 @@ public final class JobRun implements AutoCloseable {
             return stamper;
           });
     }
-    if (work.watchesNamedFiles() || work.redirectsOutput()) {
+    if ((work.watchesNamedFiles() || work.redirectsOutput())
+        && !JobParameters.takesMessages(session().spec())) {
       inputAndResults.add(NamedFileStamper.start(session(), files(), work, results())::close);
     }
   }
@@ -595,7 +619,9 @@ public final class JobRun implements AutoCloseable {
     boolean ended = session().summary().ended();
     if (!ended) {
       // A wrong input must not cost running work. A pipe may take longer to read than leases last.
-      openInput(owner);
+      if (input == null) {
+        openInput(owner);
+      }
       if (!(input() instanceof Spool)) {
         compareInput(owner);
       }
@@ -642,11 +668,15 @@ public final class JobRun implements AutoCloseable {
     }
   }
 
-  private Results openResults(RunOwner owner) {
+  private Results openLog(RunOwner owner) {
     session().announceCollecting(owner.completesFilesAtEnd());
     Results opened = owner.openResults(files());
     inputAndResults.add(opened::close);
     results = opened;
+    return opened;
+  }
+
+  private void addDestinations(RunOwner owner, Results opened) {
     ResultGap before = findGap();
     owner.addDestinations(opened);
     if (falseSuccesses(owner)
@@ -661,7 +691,6 @@ public final class JobRun implements AutoCloseable {
         owner.notice(gap.describe());
       }
     }
-    return opened;
   }
 
   /** Returns the results that the run lacks now. Call it before {@link #finish}. */

@@ -47,6 +47,29 @@ public interface RunOwner {
     return false;
   }
 
+  /** Returns whether this run has already compared the files of the finished items. */
+  default boolean hasComparedFiles() {
+    return isPlanned();
+  }
+
+  /** Returns whether the run has {@code --refresh}. */
+  default boolean refreshes() {
+    return false;
+  }
+
+  /** Returns whether the run has {@code --update}. */
+  default boolean updates() {
+    return false;
+  }
+
+  /**
+   * Returns the place of the run's results if it has earlier ones with output, which a new Job
+   * would replace.
+   */
+  default Optional<Path> replacedResults() {
+    return Optional.empty();
+  }
+
   /**
    * Returns the files to which the run itself writes, and which are no part of any input folder.
    */

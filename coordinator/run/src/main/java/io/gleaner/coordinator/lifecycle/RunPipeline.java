@@ -44,6 +44,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
@@ -69,6 +70,10 @@ final class RunPipeline {
   private final WorkWatch workWatch;
   private final StandstillWatch standstills;
   private final LiveScaling scaling = new LiveScaling();
+
+  /** When the latest of the collected attempts began, in milliseconds since the epoch. */
+  private final AtomicLong latestStart = new AtomicLong();
+
   private SendSettings send = SendSettings.NONE;
   private Optional<Supplier<Consumer<WorkItem>>> watcher = Optional.empty();
   private @Nullable String image;
@@ -209,6 +214,7 @@ final class RunPipeline {
       filler(given, owner.notices()).requireSameInput();
     }
     inputs.ifPresent(results.outputs()::protectInputs);
+    results.tell(result -> latestStart.accumulateAndGet(result.startedAt(), Math::max));
     ItemSource input = watched(given);
     StopSignal over = new StopSignal();
     StopToken whileRunning = time -> !over.requested() && stop.pause(time) && !over.requested();
@@ -295,7 +301,10 @@ final class RunPipeline {
           awaitJoinedWorkers();
         }
         reports.finish(workers, stop);
-        edited.finish();
+        edited.finish(
+            running.seen().stream().anyMatch(JobSummary::ended)
+                ? OptionalLong.of(latestStart.get())
+                : OptionalLong.empty());
         return end;
       } catch (StoppedException e) {
         if (ownsServers && !job.files().folder().isReplaced()) {

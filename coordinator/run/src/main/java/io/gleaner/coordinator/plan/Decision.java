@@ -23,6 +23,14 @@ public record Decision(State state, Action action, boolean lacksInput) {
     public boolean isOutOfDate() {
       return this != NEW && this != FAILED && this != DONE;
     }
+
+    /** Returns whether a file of the item differs from the one that its result was made with. */
+    public boolean concernsFiles() {
+      return this == INPUT_CHANGED
+          || this == OUTPUT_MISSING
+          || this == OUTPUT_UNRECORDED
+          || this == OUTPUT_OVERWRITTEN;
+    }
   }
 
   /** What becomes of an item. */

@@ -2,6 +2,7 @@ package io.gleaner.coordinator.plan;
 
 import java.util.BitSet;
 import java.util.List;
+import java.util.function.BiFunction;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 
@@ -23,6 +24,15 @@ public final class Plan {
     this.records = records;
     this.used = used;
     this.departed = departed;
+  }
+
+  /** Returns a copy in which a function of the position and the decision has decided anew. */
+  Plan with(BiFunction<Integer, Decision, Decision> change) {
+    return new Plan(
+        IntStream.range(0, size()).mapToObj(at -> change.apply(at, at(at))).toList(),
+        records,
+        used,
+        departed);
   }
 
   /** Returns the length of the list. */

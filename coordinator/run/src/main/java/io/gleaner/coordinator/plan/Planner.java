@@ -10,6 +10,8 @@ import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.function.IntFunction;
 import java.util.function.Supplier;
 
 /** The one place that decides whether an item must run again. */
@@ -54,6 +56,23 @@ public final class Planner {
       decisions.add(shared.computeIfAbsent(decision, first -> first));
     }
     return new Plan(decisions, paired, used, matching.unpaired(Standing.DONE));
+  }
+
+  /**
+   * Returns a refresh's plan in which further items run.
+   *
+   * @param reasons gives the state of a kept item whose undeclared files differ, by its position
+   */
+  public static Plan runAgain(Plan plan, IntFunction<Optional<State>> reasons) {
+    return plan.with(
+        (position, kept) ->
+            reasons
+                .apply(position)
+                .map(
+                    state ->
+                        new Decision(
+                            state, kept.lacksInput() ? Action.FAIL : Action.RUN, kept.lacksInput()))
+                .orElse(kept));
   }
 
   private static boolean lacksOutput(ItemRecord record) {

@@ -1,7 +1,6 @@
 package io.gleaner.coordinator.revision;
 
 import io.gleaner.coordinator.plan.Decision;
-import io.gleaner.coordinator.plan.Decision.State;
 import io.gleaner.coordinator.terminal.Texts;
 import io.gleaner.failure.FrontEnd;
 import io.gleaner.failure.Remedy;
@@ -11,10 +10,9 @@ import java.util.List;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-/** Collects what the user must know about results that are kept although something has changed. */
+/** Collects the notices about results that are rightly kept, although they cannot be confirmed. */
 final class KeptResults {
   private final Explanation explanation;
-  private final Tally missingOutputs = new Tally();
   private final Tally outOfDate = new Tally();
   private final Tally withoutInput = new Tally();
 
@@ -24,9 +22,7 @@ final class KeptResults {
 
   /** Adds an item, which is read and explained only if it is the first of its kind. */
   void add(Decision decision, Supplier<WorkItem> item, Function<WorkItem, String> reason) {
-    if (decision.state() == State.OUTPUT_MISSING) {
-      missingOutputs.add(() -> explanation.output(item.get()));
-    } else if (decision.state().isOutOfDate()) {
+    if (decision.state().isOutOfDate() && !decision.state().concernsFiles()) {
       outOfDate.add(() -> describe(item.get(), reason));
     }
     if (decision.lacksInput()) {
@@ -40,21 +36,10 @@ final class KeptResults {
 
   List<String> notices(FrontEnd frontEnd) {
     List<String> notices = new ArrayList<>();
-    String advice =
-        explanation.work().isNumbered()
-            ? " Such items run again if you repeat the complete Job with --when-newer."
-            : " To run such items again, %s.".formatted(frontEnd.word(Remedy.REFRESH));
-    if (missingOutputs.count > 0) {
-      notices.add(
-          "%s of finished items %s missing, such as %s.%s"
-              .formatted(
-                  Texts.count(missingOutputs.count, "--output file"),
-                  missingOutputs.verb(),
-                  missingOutputs.example,
-                  advice));
-    }
     if (outOfDate.count > 0) {
-      notices.add(outOfDate.sentence("out of date but kept") + advice);
+      notices.add(
+          outOfDate.sentence("out of date but kept")
+              + " To run such items again, %s.".formatted(frontEnd.word(Remedy.REFRESH)));
     }
     if (withoutInput.count > 0) {
       notices.add(withoutInput.sentence("kept without being checked"));
@@ -70,15 +55,11 @@ final class KeptResults {
       example = count++ == 0 ? first.get() : example;
     }
 
-    String verb() {
-      return count == 1 ? "is" : "are";
-    }
-
     String sentence(String what) {
       return "%s %s %s, %s of %s."
           .formatted(
               Texts.count(count, "result"),
-              verb(),
+              count == 1 ? "is" : "are",
               what,
               count == 1 ? "that" : "such as that",
               example);

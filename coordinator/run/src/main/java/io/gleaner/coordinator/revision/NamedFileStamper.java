@@ -9,7 +9,6 @@ import io.gleaner.coordinator.store.StampJournal;
 import io.gleaner.item.Bytes;
 import io.gleaner.item.WorkItem;
 import io.gleaner.ledger.ItemResult;
-import io.gleaner.settings.JobSettings;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
@@ -26,7 +25,7 @@ public final class NamedFileStamper implements AutoCloseable {
   private final StampJournal.Appender journal;
   private final ItemNumbering numbering;
   private final boolean resumed;
-  private final boolean watchesInputs;
+
   private final long runStartNanos = ChronoUnit.NANOS.between(Instant.EPOCH, Instant.now());
 
   private NamedFileStamper(JobFiles files, Work work, boolean resumed) {
@@ -35,22 +34,16 @@ public final class NamedFileStamper implements AutoCloseable {
     this.journal = files.stamps().appender();
     this.numbering = files.earlier().numbering();
     this.resumed = resumed;
-    this.watchesInputs = work.watchesNamedFiles() && work.handler().get(JobSettings.PLANNED);
   }
 
-  /**
-   * Starts recording for a named Job whose lead this process holds. A Job that was never refreshed
-   * is spared the cost for inputs, and its first refresh judges them by their times.
-   */
+  /** Starts recording for a Job whose lead this process holds. */
   public static NamedFileStamper start(
       JobSession session, JobFiles files, Work work, Results results) {
     NamedFileStamper stamper = new NamedFileStamper(files, work, !session.opened().created());
     if (!stamper.resumed) {
       stamper.journal.add(0, StampJournal.WATCHES_NAMED_FILES, 1);
     }
-    if (stamper.watchesInputs || work.redirectsOutput()) {
-      results.tell(stamper::record);
-    }
+    results.tell(stamper::record);
     return stamper;
   }
 
@@ -62,7 +55,7 @@ public final class NamedFileStamper implements AutoCloseable {
         journal.add(index, GoneOutputs.subjectOf(name), StampJournal.MADE);
       }
     }
-    if (watchesInputs) {
+    if (work.watchesNamedFiles()) {
       survey.inputs(item, result.startedAt()).forEach(seen -> record(result, index, seen));
     }
   }
@@ -71,7 +64,7 @@ public final class NamedFileStamper implements AutoCloseable {
     long itemStartNanos =
         TimeUnit.MILLISECONDS.toNanos(result.startedAt() - NamedFileCheck.CLOCK_SKEW_MILLIS);
     long start = seen.isShared() ? runStartNanos : Math.max(runStartNanos, itemStartNanos);
-    boolean written = seen.version().newest() > start;
+    boolean written = seen.version().newest() > start && !NamedFileCheck.isFromFuture(seen);
     if (written) {
       journal.add(index, StampJournal.written(seen.subject()), seen.version().value());
       // Such a folder is where several items put their results.

@@ -23,6 +23,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 
 /** Looks at the {@link NamedFiles} of items. Thread-safe. */
 final class NamedFileSurvey {
@@ -34,6 +35,7 @@ final class NamedFileSurvey {
 
   private final Work work;
   private final Wildcards wildcards;
+  private final Set<Path> destinations;
 
   /** The latest folders and wildcards, which further items may share. */
   private final Map<Bytes, Optional<Version>> groups = new ConcurrentHashMap<>();
@@ -71,6 +73,10 @@ final class NamedFileSurvey {
    */
   NamedFileSurvey(Work work, boolean whileItemsRun) {
     this.work = work;
+    this.destinations =
+        work.destinations().stream()
+            .map(it -> it.toAbsolutePath().normalize())
+            .collect(Collectors.toSet());
     this.wildcards = new Wildcards(/* listsLargeFolders= */ !whileItemsRun);
   }
 
@@ -113,11 +119,7 @@ final class NamedFileSurvey {
   }
 
   private static List<Bytes> namedAfterItem(List<Seen> seen) {
-    return seen.stream()
-        .map(Seen::file)
-        .filter(file -> file.origin() != Origin.WILDCARD && file.pattern().matches("(?s).*}[^/]*"))
-        .map(Named::name)
-        .toList();
+    return seen.stream().map(Seen::file).filter(Named::isNamedAfterItem).map(Named::name).toList();
   }
 
   private Optional<Seen> ofGroup(Named group, long startMillis) {
@@ -132,7 +134,7 @@ final class NamedFileSurvey {
 
   private Optional<Version> walk(Named group, long startMillis) {
     Path path = RawPath.of(group.name());
-    Walk walk = new Walk();
+    Walk walk = new Walk(destinations);
     walk.start = TimeUnit.MILLISECONDS.toNanos(startMillis - NamedFileCheck.CLOCK_TOLERANCE_MILLIS);
     try {
       for (Path root :
@@ -151,9 +153,11 @@ final class NamedFileSurvey {
   }
 
   /**
-   * Sums up files outside hidden folders. It stops early, without listing all of a large folder.
+   * Sums up files outside hidden folders, except those to which the run writes. It stops early,
+   * without listing all of a large folder.
    */
   private static final class Walk extends SimpleFileVisitor<Path> {
+    final Set<Path> destinations;
     Path root = HERE;
     int entries;
     long sum = Fingerprint.EMPTY;
@@ -161,15 +165,27 @@ final class NamedFileSurvey {
     long start;
     long newest = Long.MIN_VALUE;
 
+    Walk(Set<Path> destinations) {
+      this.destinations = destinations;
+    }
+
+    private boolean isDestination(Path path) {
+      return !destinations.isEmpty() && destinations.contains(path.toAbsolutePath().normalize());
+    }
+
     @Override
     public FileVisitResult preVisitDirectory(Path folder, BasicFileAttributes facts) {
       String name = String.valueOf(folder.getFileName());
-      boolean isGenerated = name.startsWith(".") || name.equals("__pycache__");
+      boolean isGenerated =
+          name.startsWith(".") || name.equals("__pycache__") || isDestination(folder);
       return isGenerated && !folder.equals(root) ? FileVisitResult.SKIP_SUBTREE : count();
     }
 
     @Override
     public FileVisitResult visitFile(Path file, BasicFileAttributes facts) {
+      if (isDestination(file)) {
+        return count();
+      }
       long time = facts.lastModifiedTime().to(TimeUnit.NANOSECONDS);
       Path name = root.resolveSibling("").relativize(file);
       long version =

@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class NamedFiles {
   private static final int MAX_PATH_BYTES = 4096;
-  private static final Pattern PLAIN_COLUMN = Pattern.compile("(?!output$)[A-Za-z_][\\w-]*");
+
   private static final Pattern CELL = Pattern.compile("\\{([^{}]*[^{}./])?}");
 
   /** Where a name comes from. */
@@ -41,10 +41,9 @@ final class NamedFiles {
    * A possible input of an item.
    *
    * @param name its name, relative to the run's folder unless it is absolute
-   * @param pattern what declares it with {@code --when-newer}, or an empty text if nothing does
-   * @param declared what that pattern names for this item
+   * @param isNamedAfterItem whether the last part of its name comes from the item
    */
-  record Named(Bytes name, Origin origin, Use use, String pattern, Bytes declared) {}
+  record Named(Bytes name, Origin origin, Use use, boolean isNamedAfterItem) {}
 
   private record Template(ItemPath path, Function<ReplacementValues, List<Bytes>> names) {}
 
@@ -129,54 +128,39 @@ final class NamedFiles {
       Columns row = Columns.of(item.body());
       for (int at : cells.used(item.body(), row)) {
         if (at >= 0) {
-          addCell(item, row.values().get(at), "{" + column(row, at) + "}", ofCells);
+          addCell(item, row.values().get(at), ofCells);
         }
       }
     } else {
-      addCell(item, item.body(), "{}", ofCells);
+      addCell(item, item.body(), ofCells);
     }
     ofCells.stream().filter(it -> known.add(it.name)).forEach(inputs::add);
     return inputs;
   }
 
-  /** The folder with the first wildcard declares its matches, if it is the item's own. */
   private static Named ofTemplate(ItemPath path, Bytes name) {
     String template = path.template();
-    if (Wildcards.indexIn(template) < 0) {
-      return new Named(name, Origin.TEMPLATE, path.use(), template, name);
-    }
-    String folder = beforeWildcards(template);
-    boolean isOwn = folder.contains("}") && !folder.endsWith("//}");
-    return new Named(
-        name,
-        Origin.WILDCARD,
-        path.use(),
-        isOwn && folder.lastIndexOf('{') < folder.lastIndexOf('}') ? folder : "",
-        Bytes.latin1(beforeWildcards(name.latin1())));
+    return Wildcards.indexIn(template) < 0
+        ? new Named(name, Origin.TEMPLATE, path.use(), template.matches("(?s).*}[^/]*"))
+        : new Named(name, Origin.WILDCARD, path.use(), false);
   }
 
-  private static String beforeWildcards(String name) {
-    return name.substring(0, Math.max(0, name.lastIndexOf('/', Wildcards.indexIn(name))));
+  /** Returns whether a file is named like a log. */
+  static boolean isLog(Bytes name) {
+    return name.latin1().endsWith(".log");
   }
 
   /** A relative name may start in the command's folder, or in the run's. */
-  private void addCell(WorkItem item, Bytes value, String pattern, List<Named> names) {
+  private void addCell(WorkItem item, Bytes value, List<Named> names) {
     if (!mayBePath(value)) {
       return;
     }
     Bytes folder = workdir == null || value.array()[0] == '/' ? Bytes.EMPTY : expand(workdir, item);
     if (workdir != null && mayBePath(folder)) {
       Bytes name = Bytes.latin1(folder.latin1() + value.latin1());
-      names.add(new Named(name, Origin.CELL, Use.INPUT, workdir.path.template() + pattern, name));
+      names.add(new Named(name, Origin.CELL, Use.INPUT, true));
     }
-    names.add(new Named(value, Origin.CELL, Use.INPUT, pattern, value));
-  }
-
-  private static String column(Columns row, int at) {
-    String name = row.names().isEmpty() ? "" : row.names().get(at);
-    return PLAIN_COLUMN.matcher(name).matches() && row.indexOf(name) == at
-        ? name
-        : Integer.toString(at + 1);
+    names.add(new Named(value, Origin.CELL, Use.INPUT, true));
   }
 
   private static Bytes expand(Template template, WorkItem item) {

@@ -53,8 +53,7 @@ public final class PlanReport {
                 revision.policy.kind() == Policy.Kind.REFRESH
                     ? ofRefresh(interrupted)
                     : ofUpdate(interrupted, frontEnd)));
-    revision.namedFiles.notice(frontEnd).ifPresent(sentences::add);
-    revision.goneOutputs.notice(frontEnd).ifPresent(sentences::add);
+
     KeptResults kept = new KeptResults(explanation);
     plan.positions(it -> it.keeps() && (it.lacksInput() || it.state() != State.DONE))
         .forEach(at -> kept.add(plan.at(at), () -> revision.list.item(at), this::reason));
@@ -85,19 +84,7 @@ public final class PlanReport {
     add(parts, count(State.FAILED), "failed before");
     addChanged(parts);
     add(parts, count(State.REDO), "to redo");
-    long doubtful = revision.namedFiles.changed().cardinality();
-    add(
-        parts,
-        doubtful,
-        doubtful == 1
-            ? "kept although its file has changed"
-            : "kept although their files have changed");
-    long lacking =
-        revision.goneOutputs.items().stream()
-            .filter(at -> !revision.namedFiles.changed().get(at))
-            .count();
-    add(parts, lacking, "kept although a file has gone");
-    parts.add(Texts.number(count(State.DONE) - doubtful - lacking) + " up to date");
+    parts.add(Texts.number(count(State.DONE)) + " up to date");
     add(parts, plan.departed(), "gone from the list");
     return String.join(", ", parts) + ".";
   }
@@ -162,6 +149,10 @@ public final class PlanReport {
   }
 
   private String reason(WorkItem item) {
+    FileChange undeclared = revision.undeclaredChanges.get((int) item.index());
+    if (undeclared != null) {
+      return undeclared.clause();
+    }
     int record = plan.recordOf((int) item.index());
     return record == Plan.NONE
         ? Explanation.NO_RESULT

@@ -47,6 +47,12 @@ final class RecordTable extends AbstractList<ItemRecord> {
   /** The index of the item that last wrote each output. */
   private final FingerprintIndex writers = new FingerprintIndex();
 
+  /** The used cells of the items that have written an output, by their indexes. */
+  private final LongColumn cellsOfWriters = new LongColumn();
+
+  /** The outputs of the items that were not the last to write them. */
+  private final Map<Integer, Long> earlierWriters = new HashMap<>();
+
   private long latestEnd;
 
   private RecordTable(ResultLog log, Stamps stamps, Work work) {
@@ -81,7 +87,16 @@ final class RecordTable extends AbstractList<ItemRecord> {
         table.append(result);
       }
     }
+    table.earlierWriters.forEach(table::shareOutput);
     return table;
+  }
+
+  /** An output that an equal item has written is as good as one's own. */
+  private void shareOutput(int index, long path) {
+    int last = writers.peek(path);
+    if (cellsOfWriters.get(index) == cellsOfWriters.get(last)) {
+      stamps.put(index, StampJournal.OUTPUT, stamps.get(last, StampJournal.OUTPUT));
+    }
   }
 
   private void append(ItemResult result) {
@@ -96,12 +111,8 @@ final class RecordTable extends AbstractList<ItemRecord> {
       noteOutput(index, result, output);
     }
     indexes.set(size(), index);
-    starts.set(
-        size(),
-        work.hasInputs() || work.watchesNamedFiles() || work.redirectsOutput()
-            ? result.startedAt()
-            : 0);
-    ends.set(size(), work.watchesNamedFiles() ? result.startedAt() + result.durationMillis() : 0);
+    starts.set(size(), work.hasFiles() ? result.startedAt() : 0);
+    ends.set(size(), work.hasFiles() ? result.startedAt() + result.durationMillis() : 0);
     latestEnd = Math.max(latestEnd, result.startedAt() + result.durationMillis());
     failed.set(size(), !result.done() || stamps.doubts(index, result.startedAt()));
     neverStarted.set(size(), result.attempt() == 0);
@@ -125,8 +136,10 @@ final class RecordTable extends AbstractList<ItemRecord> {
     }
     if (version != ItemRecord.NOT_WRITTEN && version != ItemRecord.OVERWRITTEN) {
       int before = writers.peek(path);
+      cellsOfWriters.set(index, work.cells().fingerprint(result.item()));
       if (before != FingerprintIndex.ABSENT) {
         stamps.put(before, StampJournal.OUTPUT, ItemRecord.OVERWRITTEN);
+        earlierWriters.put(before, path);
       }
       writers.add(path, index);
     }

@@ -2,10 +2,7 @@ package io.gleaner.coordinator.revision;
 
 import io.gleaner.coordinator.plan.Identity;
 import io.gleaner.coordinator.terminal.Texts;
-import io.gleaner.failure.FrontEnd;
 import io.gleaner.failure.GleanerException;
-import io.gleaner.failure.Remedy;
-import java.util.BitSet;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -21,7 +18,6 @@ public record Redo(boolean all, Set<Long> numbers, boolean missing) {
   public static final Redo NOTHING = new Redo(false, Set.of());
 
   private static final String ALL = "all";
-  private static final int MAX_ADVISED = 100;
 
   /** Creates a request that names its items. */
   public Redo(boolean all, Set<Long> numbers) {
@@ -46,19 +42,6 @@ public record Redo(boolean all, Set<Long> numbers, boolean missing) {
             .filter(number -> !begun.contains(mark(number, list)))
             .collect(Collectors.toSet()),
         missing);
-  }
-
-  /** Returns a sentence that says how to run the items at these positions, of so many kept ones. */
-  static String advise(BitSet positions, long kept, FrontEnd frontEnd) {
-    int count = positions.cardinality();
-    if (count > MAX_ADVISED && count == kept) {
-      return "To run them again, %s.".formatted(frontEnd.word(Remedy.REDO_ALL));
-    }
-    Remedy some = Remedy.redoItems(positions.stream().limit(MAX_ADVISED).asLongStream().toArray());
-    return "To run %s again, %s."
-        .formatted(
-            count == 1 ? "that item" : count > MAX_ADVISED ? "the first " + MAX_ADVISED : "them",
-            frontEnd.word(some));
   }
 
   boolean covers(int position) {

@@ -1,67 +1,170 @@
 package io.gleaner.coordinator.revision;
 
+import io.gleaner.coordinator.concurrent.ParallelMap;
 import io.gleaner.coordinator.input.ItemCursor;
+import io.gleaner.coordinator.job.session.ChoiceNeededException;
 import io.gleaner.coordinator.job.session.JobFiles;
+import io.gleaner.coordinator.job.session.JobSession;
 import io.gleaner.coordinator.plan.Decision;
 import io.gleaner.coordinator.plan.Identity;
 import io.gleaner.coordinator.plan.ItemNumbering;
 import io.gleaner.coordinator.plan.ItemRecord;
 import io.gleaner.coordinator.plan.Planner;
+import io.gleaner.coordinator.results.output.Results;
 import io.gleaner.coordinator.store.ResultLog;
 import io.gleaner.coordinator.store.StampJournal;
 import io.gleaner.failure.FrontEnd;
+import io.gleaner.failure.Remedy;
 import io.gleaner.item.Bytes;
+import io.gleaner.item.Fingerprint;
 import io.gleaner.item.WorkItem;
 import io.gleaner.ledger.ItemResult;
+import io.gleaner.ledger.JobSummary;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 
 /**
  * Judges the results of a Job whose list is the same as before. Each result then names its own
  * item, so the list is not needed.
  */
 public final class RepeatedJob {
+  private static final int BATCH_ITEMS = 2_000;
+  private static final int BATCH_BYTES = 1 << 20;
+
+  private final Work work;
   private final Stamps stamps;
   private final Explanation explanation;
-  private final KeptResults kept;
-  private final ItemNumbering numbering;
+  private final ResultLog log;
 
-  private boolean hasItemsToRun;
+  /** The version of each output that was written last, by the path and the cells of its item. */
+  private final Map<Long, Long> outputs = new HashMap<>();
+
+  private final List<ItemResult> batch = new ArrayList<>();
+  private long batchBytes;
+  private long latestEnd;
 
   private RepeatedJob(JobFiles files, ResultLog log, Work work) {
+    this.work = work;
+    this.log = log;
     this.stamps = Stamps.read(files.stamps());
     this.explanation =
         new Explanation(work, new FileSurvey(work, List.of(stamps.ownFiles())), work.updating());
-    this.kept = new KeptResults(explanation);
-    this.numbering = log.numbering();
+    log.doneResults(/* onlyWithFiles= */ false, this::note);
   }
 
-  /** Looks at the files of all items that are done. */
-  public static RepeatedJob check(JobFiles files, ResultLog log, Work work) {
-    RepeatedJob job = new RepeatedJob(files, log, work);
-    if (work.hasInputs()) {
-      log.doneResults(/* onlyWithFiles= */ true, job::noteOutput);
+  /** Returns whether {@code --when-newer} wants a finished item to run again. */
+  public static boolean hasItemsToRun(JobFiles files, ResultLog log, Work work) {
+    AtomicBoolean found = new AtomicBoolean();
+    new RepeatedJob(files, log, work)
+        .judgeAll(
+            some ->
+                found.compareAndSet(false, some.stream().anyMatch(it -> !it.decision().keeps())));
+    return found.get();
+  }
+
+  /**
+   * Looks at the files of all items that are done, and returns the notices about their results.
+   * Throws if any have changed or gone, unless the user accepts that.
+   *
+   * @param updates whether the run has {@code --update}
+   */
+  public static List<String> requireCurrent(
+      JobSession session,
+      JobFiles files,
+      Results results,
+      Work work,
+      boolean accepts,
+      boolean updates,
+      FrontEnd frontEnd) {
+    JobSummary summary = session.summary();
+    if (!work.hasFiles() || (summary.done() == 0 && results.bytes() == 0)) {
+      return List.of();
     }
-    log.doneResults(/* onlyWithFiles= */ !work.hasInputs(), job::judge);
-    return job;
+    RepeatedJob job = new RepeatedJob(files, results.log(), work);
+    UndeclaredFiles undeclared =
+        new UndeclaredFiles(files, work, job.stamps, job.explanation.survey(), job.latestEnd);
+    StaleResults stale = new StaleResults(job.explanation, job.stamps, accepts);
+    KeptResults kept = new KeptResults(job.explanation);
+    Consumer<List<KeptItem>> check =
+        some -> {
+          stale.add(some, undeclared.changesOf(some));
+          some.forEach(it -> kept.add(it.decision(), it::item, item -> ""));
+        };
+    job.judgeAll(check);
+    if (!work.wantsOutput()) {
+      // A killed run may have left results in the ledger. Their outputs are not yet in place.
+      Uncollected.of(session, results).stream()
+          .filter(ItemResult::done)
+          .forEach(result -> job.judge(result, check));
+      job.flush(check);
+    }
+    String refresh =
+        ChoiceNeededException.toRunAgain(
+            Remedy.REFRESH, summary, work.isNumbered(), updates, frontEnd);
+    Optional<ChoiceNeededException> refusal = stale.refusal(summary.job(), refresh, frontEnd);
+    if (refusal.isPresent()) {
+      throw refusal.get();
+    }
+    job.stamps.saveAdded(files.stamps());
+    return kept.notices(frontEnd);
   }
 
-  private void noteOutput(ItemResult result) {
+  private void note(ItemResult result) {
+    latestEnd = Math.max(latestEnd, endOf(result));
     if (result.file().isThere()) {
       stamps.ownFiles().add(StampJournal.fingerprint(result.file().name()), 0);
+      long version = stamps.get(Math.toIntExact(result.index()), StampJournal.OUTPUT);
+      if (version != ItemRecord.NOT_WRITTEN) {
+        outputs.put(outputKey(result), version);
+      }
     }
   }
 
-  private void judge(ItemResult result) {
+  /** Equal items share their output. */
+  private long outputKey(ItemResult result) {
+    return Fingerprint.add(work.cells().fingerprint(result.item()), result.file().name());
+  }
 
+  private static long endOf(ItemResult result) {
+    return result.startedAt() + result.durationMillis();
+  }
+
+  private void judgeAll(Consumer<List<KeptItem>> reader) {
+    log.doneResults(/* onlyWithFiles= */ false, result -> judge(result, reader));
+    flush(reader);
+  }
+
+  private void judge(ItemResult result, Consumer<List<KeptItem>> reader) {
+    batch.add(result);
+    batchBytes += result.item().size() + result.output().size();
+    if (batch.size() >= BATCH_ITEMS || batchBytes >= BATCH_BYTES) {
+      flush(reader);
+    }
+  }
+
+  private void flush(Consumer<List<KeptItem>> reader) {
+    reader.accept(ParallelMap.apply(batch, this::decide));
+    batch.clear();
+    batchBytes = 0;
+  }
+
+  private KeptItem decide(ItemResult result) {
     int index = Math.toIntExact(result.index());
+    ItemNumbering numbering = log.numbering();
     WorkItem item =
         new WorkItem(
             numbering.isInLedger(index) ? numbering.toLedger(index) : index, result.item());
     Identity same = new Identity(0, 0, 0);
+    long written = stamps.get(index, StampJournal.OUTPUT);
     ItemRecord record =
         new ItemRecord(
             index,
@@ -69,22 +172,10 @@ public final class RepeatedJob {
             ItemRecord.Standing.DONE,
             result.startedAt(),
             name -> stamps.get(index, name),
-            stamps.get(index, StampJournal.OUTPUT));
+            result.file().isThere() ? outputs.getOrDefault(outputKey(result), written) : written);
     Decision decision =
         Planner.decide(explanation.policy(), record, same, explanation.survey().stateOf(item));
-    hasItemsToRun |= !decision.keeps();
-    kept.add(
-        decision, () -> item, it -> explanation.of(decision.state(), it, record, result::item));
-  }
-
-  /** Returns whether {@code --when-newer} wants a finished item to run again. */
-  public boolean hasItemsToRun() {
-    return hasItemsToRun;
-  }
-
-  /** Returns a notice for each kind of result that is out of date. */
-  public List<String> notices(FrontEnd frontEnd) {
-    return kept.notices(frontEnd);
+    return new KeptItem(item, record, endOf(result), decision);
   }
 
   /** Returns the items of the current list that have ended, for a run that is given no input. */

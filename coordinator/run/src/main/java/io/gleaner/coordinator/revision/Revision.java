@@ -49,8 +49,10 @@ public final class Revision {
   final Policy policy;
   final Redo redo;
   final Plan plan;
-  final NamedFileCheck namedFiles;
-  final GoneOutputs goneOutputs;
+  private final StaleResults staleResults;
+
+  /** For each position that a refresh runs because of an undeclared file, the first change. */
+  final Map<Integer, FileChange> undeclaredChanges = new HashMap<>();
 
   /** The marks of all redos that the next Job has to complete. */
   final Set<String> redoMarks = new TreeSet<>();
@@ -77,19 +79,27 @@ public final class Revision {
       Set<String> begunRedo,
       BitSet repeated) {}
 
+  /** What becomes of a result whose item's files have changed, unless the item runs again. */
+  public enum ChangedFiles {
+    /** It stops a run that does not refresh. */
+    REFUSED,
+    /** The user accepts it as it is now. */
+    ACCEPTED,
+    /** It stands, and files that no option declares are not looked at. */
+    IGNORED
+  }
+
   /**
    * Reads the records and looks at the files.
    *
    * @param refresh what to redo in a refresh, or null for an update
-   * @param acceptsChanges whether the user accepts that items' folders have changed, and that files
-   *     which they made have gone
    */
   public Revision(
       Past past,
       NewList list,
       Work work,
       @Nullable Redo refresh,
-      boolean acceptsChanges,
+      ChangedFiles changedFiles,
       StopToken stop) {
     this.files = past.files;
     this.log = past.log;
@@ -111,7 +121,7 @@ public final class Revision {
             : work.refreshing(at -> redo.covers(at) || past.repeated.get(at));
     Iterator<WorkItem> items = list.items();
     Deque<FileState> surveyed = new ArrayDeque<>();
-    this.plan =
+    Plan byDeclaredFiles =
         Planner.plan(
             policy,
             records,
@@ -122,30 +132,51 @@ public final class Revision {
               }
               return surveyed.remove();
             });
-    this.namedFiles = new NamedFileCheck(work, stamps, records, survey, acceptsChanges);
-    this.goneOutputs = new GoneOutputs(work, stamps, records, files.placedFiles(), acceptsChanges);
-    if (refresh != null && finished() > 0) {
-      checkKeptItems(stop);
+    this.staleResults =
+        new StaleResults(
+            new Explanation(work, survey, policy), stamps, changedFiles == ChangedFiles.ACCEPTED);
+    if (changedFiles != ChangedFiles.IGNORED && byDeclaredFiles.count(Decision::keeps) > 0) {
+      checkKeptItems(byDeclaredFiles, stop);
+    }
+    this.plan =
+        undeclaredChanges.isEmpty()
+            ? byDeclaredFiles
+            : Planner.runAgain(
+                byDeclaredFiles,
+                at -> Optional.ofNullable(undeclaredChanges.get(at)).map(FileChange::state));
+  }
+
+  /** Looks at the undeclared files of the items that a plan keeps. */
+  private void checkKeptItems(Plan first, StopToken stop) {
+    if (!work.hasFiles()) {
+      return;
+    }
+    UndeclaredFiles undeclared =
+        new UndeclaredFiles(files, work, stamps, survey, records.latestEnd());
+    for (Iterator<WorkItem> all = list.items(); all.hasNext(); ) {
+      stop.goOnOrThrow(Duration.ZERO);
+      List<KeptItem> kept =
+          nextBatch(all).stream()
+              .filter(item -> first.at((int) item.index()).keeps())
+              .map(item -> asKept(item, first))
+              .toList();
+      List<List<FileChange>> changes = undeclared.changesOf(kept);
+      if (policy.kind() != Policy.Kind.REFRESH) {
+        staleResults.add(kept, changes);
+        continue;
+      }
+      for (int at = 0; at < kept.size(); at++) {
+        if (!changes.get(at).isEmpty()) {
+          undeclaredChanges.put((int) kept.get(at).item().index(), changes.get(at).get(0));
+        }
+      }
     }
   }
 
-  /** Looks at the files of the kept items that no option declares. */
-  private void checkKeptItems(StopToken stop) {
-    boolean hasOutputs = goneOutputs.prepare();
-    if (!work.watchesNamedFiles() && !hasOutputs) {
-      return;
-    }
-    for (Iterator<WorkItem> all = list.items(); all.hasNext(); ) {
-      stop.goOnOrThrow(Duration.ZERO);
-      List<WorkItem> kept =
-          nextBatch(all).stream().filter(item -> plan.at((int) item.index()).keeps()).toList();
-      if (work.watchesNamedFiles()) {
-        namedFiles.check(kept, plan);
-      }
-      if (hasOutputs) {
-        goneOutputs.check(kept, plan);
-      }
-    }
+  private KeptItem asKept(WorkItem item, Plan first) {
+    int record = first.recordOf((int) item.index());
+    return new KeptItem(
+        item, records.get(record), records.endOf(record), first.at((int) item.index()));
   }
 
   /**
@@ -237,6 +268,11 @@ public final class Revision {
   /** Returns what has been decided for each item. */
   public Plan plan() {
     return plan;
+  }
+
+  /** Returns the kept results that are out of date, of which a refresh has none. */
+  public StaleResults staleResults() {
+    return staleResults;
   }
 
   /** Returns how many results of finished items the Job has, whether or not they are listed. */

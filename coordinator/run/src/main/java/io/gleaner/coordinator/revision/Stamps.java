@@ -24,6 +24,7 @@ final class Stamps {
   private int entries;
   private boolean watchesNamedFiles;
   private @Nullable FingerprintIndex allEntries;
+  private @Nullable FingerprintIndex sharedSubjects;
 
   private record Entry(int index, long subject, long value) {}
 
@@ -74,6 +75,19 @@ final class Stamps {
       }
     }
     return allEntries.peek(Fingerprint.add(subject, value)) != FingerprintIndex.ABSENT;
+  }
+
+  /** Returns whether several items had this subject when this method was first called. */
+  boolean severalHave(long subject) {
+    if (sharedSubjects == null) {
+      FingerprintIndex seen = new FingerprintIndex();
+      sharedSubjects = new FingerprintIndex();
+      for (int entry = 1; entry <= entries; entry++) {
+        long each = subjects.get(entry);
+        (seen.peek(each) == FingerprintIndex.ABSENT ? seen : sharedSubjects).add(each, 0);
+      }
+    }
+    return sharedSubjects.peek(subject) != FingerprintIndex.ABSENT;
   }
 
   /** Returns whether the journal has the entry {@link StampJournal#WATCHES_NAMED_FILES}. */

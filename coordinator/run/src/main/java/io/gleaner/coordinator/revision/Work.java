@@ -86,6 +86,11 @@ public final class Work {
     return watchesNamedFiles;
   }
 
+  /** Returns whether items may have any file that is compared with their results. */
+  boolean hasFiles() {
+    return hasInputs() || wantsOutput() || watchesNamedFiles || redirectsOutput();
+  }
+
   /** Returns the declared inputs, with their placeholders. */
   public List<String> inputTemplates() {
     return Stream.of(JobSettings.WHEN_NEWER, JobSettings.SEND_INPUT)

@@ -11,6 +11,7 @@ import io.gleaner.item.Bytes;
 import io.gleaner.ledger.ItemResult;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -177,17 +178,24 @@ public final class ResultLog implements ResultSink {
   }
 
   /** Returns whether {@link #copy} would empty a file in which some result has output. */
-  public static boolean hasUnnamedOutput(AppendChannel file) throws IOException {
-    LineReader lines = file.lines(0);
-    while (lines.next()
-        && ResultLine.parse(lines.line()) != null
-        && ResultLine.isUnnamed(lines.line())) {
-      ItemResult result = ResultLine.decode(lines.line());
-      if (result.output().size() > 0 || result.large().isThere()) {
-        return true;
-      }
+  public static boolean hasUnnamedOutput(Path file) {
+    if (!Files.isRegularFile(file)) {
+      return false;
     }
-    return false;
+    try (AppendChannel locked = new AppendChannel(file)) {
+      LineReader lines = locked.lines(0);
+      while (lines.next()
+          && ResultLine.parse(lines.line()) != null
+          && ResultLine.isUnnamed(lines.line())) {
+        ItemResult result = ResultLine.decode(lines.line());
+        if (result.output().size() > 0 || result.large().isThere()) {
+          return true;
+        }
+      }
+      return false;
+    } catch (IOException e) {
+      throw FileErrors.reading(file, e);
+    }
   }
 
   /**

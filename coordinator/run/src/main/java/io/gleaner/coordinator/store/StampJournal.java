@@ -59,10 +59,16 @@ public record StampJournal(Path file) {
   /** The user has accepted the result of the {@link #FAILED_PIPE} with the same value. */
   public static final long ACCEPTED_PIPE = 8;
 
+  /**
+   * The user has accepted that the item's files differ from those of its result. The value is a
+   * fingerprint of the differences.
+   */
+  public static final long ACCEPTED_FILES = 11;
+
   /** The value for a {@link #made} file that existed when its item ended. */
   public static final long MADE = 1;
 
-  /** The value for a {@link #made} file of which the user has accepted that it has gone. */
+  /** The value for a {@link #made} file that the user has given up, even for a refresh. */
   public static final long NOT_NEEDED = 2;
 
   private static final int ENTRY_BYTES = 4 * Long.BYTES;

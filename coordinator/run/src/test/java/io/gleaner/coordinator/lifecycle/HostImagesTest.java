@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.gleaner.config.StateFolder;
 import io.gleaner.coordinator.job.session.JobFiles;
 import io.gleaner.coordinator.job.session.ResultSources;
+import io.gleaner.coordinator.job.sources.Role;
 import io.gleaner.coordinator.job.sources.WorkSources;
 import io.gleaner.failure.FrontEnd;
 import io.gleaner.failure.Notices;
@@ -37,13 +38,13 @@ class HostImagesTest {
   void aTagThatHasMovedOnAHostCountsAsAChangedSource() {
     assertThat(run(report("lab1", "aa"))).isEmpty();
     assertThat(run(report("lab1", "aa"), report("lab2", "aa"))).isEmpty();
-    assertThat(ResultSources.changedCode(files(), WorkSources.NONE)).isEmpty();
+    assertThat(ResultSources.differences(files(), WorkSources.NONE, Role::needsChoice)).isEmpty();
 
     assertThat(run(report("lab1", "bb")))
         .singleElement()
         .asString()
         .contains("on lab1 has changed");
-    assertThat(ResultSources.changedCode(files(), WorkSources.NONE))
+    assertThat(ResultSources.differences(files(), WorkSources.NONE, Role::needsChoice))
         .containsExactly("the image tools:1 on lab1 has changed");
   }
 

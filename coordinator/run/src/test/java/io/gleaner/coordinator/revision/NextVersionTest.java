@@ -220,7 +220,7 @@ class NextVersionTest {
               list,
               work,
               refresh,
-              /* acceptsChanges= */ false,
+              Revision.ChangedFiles.REFUSED,
               pause -> true);
       said = new PlanReport(revision).sentences(/* interrupted= */ false, FrontEnd.RUN);
       job.leave(NextVersion.write(revision, draft));

@@ -120,8 +120,9 @@ class CheckpointsIT {
 
     here.write("program.sh", program + " # edited");
     here.gleaner("retry", job);
-    assertThat(run(3, "-- sh program.sh ::: a"))
-        .contains("program.sh has changed", "continue from their checkpoints");
+    assertThat(run(2, "-- sh program.sh ::: a"))
+        .contains("has checkpoints, but program.sh has changed");
+    run(3, "--new-command -- sh program.sh ::: a");
 
     here.gleaner("retry", job);
     assertThat(run(3, "--new-command -- sh program.sh x ::: a"))

@@ -57,27 +57,6 @@ class KeptFilesIT {
   }
 
   @ParameterizedTest
-  @CsvSource({
-    "r.csv, .r.csv.replaced.1, .r.csv.replaced.2",
-    "r.jsonl, .r.jsonl.replaced, .r.jsonl.replaced.1",
-    "r/, r/.replaced/1/stdout, r/.replaced.1"
-  })
-  void anUnnamedRunThatSkipsItemsKeepsEarlierResultsOnce(
-      String results, String backup, String needless) {
-    here.write("a", "");
-    here.write("program", "cp $1 $2; echo mapped=97");
-    for (int runs = 0; runs < 4; runs++) {
-      run(
-          0,
-          "--results="
-              + results
-              + " --output={}.out --when-newer={} -- sh program {} {output} ::: a");
-    }
-    assertThat(folder.resolve(backup)).content().contains("mapped=97");
-    assertThat(folder.resolve(needless)).doesNotExist();
-  }
-
-  @ParameterizedTest
   @CsvSource({"r.jsonl, r.jsonl, .r.jsonl.replaced", "r/, r/1/stdout, r/.replaced/1/stdout"})
   void aRefreshKeepsEditedResultsAndNoOthers(String results, String edited, String copy)
       throws IOException {

@@ -6,7 +6,6 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
@@ -89,77 +88,68 @@ class RefreshIT extends ShellLines {
   }
 
   @Test
-  void changedFilesOfItemsAreCountedAndTheAdviceRunsExactlyThose() {
+  void itemsRunAgainIfTheirUndeclaredFilesHaveChanged() {
     String command = "-k 'echo {} >>ran; cat {}' ::: a b c >out";
-    assertThat(run(0, "echo 1 | tee a b >c; " + REFRESH + command)).doesNotContain("--when-newer");
+    run(0, "echo 1 | tee a b >c; " + REFRESH + command);
 
-    assertThat(run(0, "echo 2 | tee a >c; touch -t 202001010000 c; " + REFRESH + command))
-        .contains(
-            "Job again: 2 kept although their files have changed, 1 up to date.",
-            "the results of 2 items may be out of date, such as that of item 1 \"a\": its file a has changed.",
-            "add --when-newer '{}'.");
-    assertThat(lines("out")).containsExactly("1", "1", "1");
-
-    assertThat(run(0, REFRESH + "--when-newer {} " + command))
+    assertThat(
+            run(
+                0,
+                "echo 2 | tee a >c; touch -t 202001010000 c; " + REFRESH + "--dry-run " + command))
+        .contains("item 3 \"c\" would run: its file c has changed.");
+    assertThat(run(0, REFRESH + command))
         .contains("Job again: 2 changed (modified input), 1 up to date.");
+    assertThat(run(0, REFRESH + "--when-newer {} " + command)).contains("Job again: 3 up to date.");
+
     assertThat(lines("ran")).containsExactly("a", "b", "c", "a", "c");
     assertThat(lines("out")).containsExactly("2", "1", "2");
   }
 
   @ParameterizedTest
-  @CsvSource({
-    "cat in/{}/data.txt, in/{}/data.txt",
-    "cat in/{}/*.txt, in/{}",
-    "cd in/{} && cat *, in/{}"
-  })
-  void aPathWithAPlaceholderIsWatchedBesideADeclaredInput(String reading, String pattern) {
-    String line = REFRESH + "--when-newer conf %s -k 'echo {} >>ran; " + reading + "' ::: a b >out";
+  @ValueSource(strings = {"cat in/{}/data.txt", "cat in/{}/*.txt", "cd in/{} && cat *"})
+  void aPathWithAPlaceholderIsWatchedBesideADeclaredInput(String reading) {
+    String line = REFRESH + "--when-newer conf -k 'echo {} >>ran; " + reading + "' ::: a b >out";
     run(0, "mkdir -p in/a in/b; touch conf; echo 1 | tee in/a/data.txt >in/b/data.txt");
-    run(0, line.formatted(""));
+    run(0, line);
     run(0, "echo 2 >in/b/data.txt; touch -t 202001010000 in/b/data.txt");
 
-    String advice = "--when-newer '%s'".formatted(pattern);
-    assertThat(run(0, line.formatted(""))).contains("item 2 \"b\"", "add " + advice + ".");
-    assertThat(run(0, line.formatted(advice)))
-        .contains("1 changed (modified input), 1 up to date.");
+    assertThat(run(0, line)).contains("1 changed (modified input), 1 up to date.");
+
     assertThat(lines("ran")).containsExactly("a", "b", "b");
     assertThat(lines("out")).containsExactly("1", "2");
   }
 
   @Test
-  void anItemThatWritesIntoItsFolderIsRedoneAndNotDeclared() {
-    String command = "'cd {} && cat $(echo i)n >out' ::: a b";
-    run(0, "mkdir a b; touch -t 202001010000 a/in b/in; " + REFRESH + command);
+  void onlyTheFilesThatWereThereCountInAFolderToWhichAnItemWrites() {
+    String line = REFRESH + "'cd {} && cat $(echo i)n >out' ::: a b";
+    run(0, "mkdir a b; touch -t 202001010000 a/in b/in; " + line);
 
-    assertThat(run(0, "touch b/in a/plot.png; " + REFRESH + command))
-        .contains("its folder b has changed. To run that item again, add --redo 2.");
-    assertThat(run(0, "touch a/in; " + REFRESH + "--redo 2 " + command)).contains("add --redo 1.");
-    run(0, REFRESH + "--new-command " + command);
-    assertThat(run(0, REFRESH + command)).contains("Job again: 2 up to date.");
+    assertThat(run(0, "touch b/in a/plot.png; " + line)).contains("1 changed", "1 up to date");
+    assertThat(run(0, line)).contains("Job again: 2 up to date.");
   }
 
   @Test
   void aFileThatAScriptNamesIsReportedWhenItGoesOrComes() {
     write("step.awk", "BEGIN { getline <\"conf/a.txt\"; getline <\"b.txt\" }");
     String line = REFRESH + "awk -f step.awk ::: /dev/null";
-    run(0, "mkdir conf; touch conf/a.txt; " + line);
+    run(0, "mkdir conf; echo 1 >conf/a.txt; " + line);
 
-    assertThat(run(0, "rm -r conf; touch b.txt; " + line))
+    assertThat(run(2, "rm -r conf; echo 1 >b.txt; " + line))
         .contains("the file conf/a.txt", "the file b.txt");
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"'echo {} >{}.idx'", "--output {} 'echo | tee {output} >{output}.idx'"})
-  void aFileThatAnItemMadeIsMissedUntilItIsRedoneOrAccepted(String command) {
+  void aFileThatAnItemMadeIsMadeAgain(String command) {
     String rest = command + " ::: a b c";
     run(0, "gleaner run --job again " + rest);
 
-    assertThat(run(0, "rm a.idx c.idx; " + REFRESH + rest))
-        .contains("files of 2 items have gone, such as a.idx of item 1", "add --redo 1,3.");
-    assertThat(run(0, REFRESH + "--redo 1 " + rest)).contains("the file c.idx of item 3");
+    assertThat(run(2, "rm a.idx c.idx; gleaner run --job again " + rest))
+        .contains(".idx is missing", "add --refresh");
+    assertThat(run(0, REFRESH + rest)).contains("2 changed (missing output), 1 up to date.");
+
     assertThat(folder.resolve("a.idx")).exists();
-    run(0, REFRESH + "--new-command " + rest);
-    assertThat(run(0, REFRESH + rest)).contains("Job again: 3 up to date.").doesNotContain("gone");
+    assertThat(run(0, REFRESH + rest)).contains("Job again: 3 up to date.");
   }
 
   @Test
@@ -168,21 +158,21 @@ class RefreshIT extends ShellLines {
     run(0, "echo x >patterns.txt; " + line);
 
     assertThat(run(0, line + " b")).doesNotContain("patterns.txt");
-    assertThat(run(0, "echo z >patterns.txt; " + line + " b")).contains("patterns.txt has changed");
+    assertThat(run(2, "echo z >patterns.txt; " + line + " b")).contains("patterns.txt has changed");
   }
 
   @Test
-  void onlyAnEditOfASourceFileEndsAnUnfinishedRedo() {
+  void aChangedSourceEndsAnUnfinishedRedo() {
     write("step.sh", ". ./lib.sh; cat data.txt; echo $1 >>ran; [ $1 = a ] || [ ! -e broken ]");
     String line = REFRESH + "--max-attempts 1 %s sh step.sh ::: a b";
     String redo = line.formatted("--redo-all");
     run(0, "touch lib.sh data.txt; " + line.formatted(""));
     run(3, "touch broken; " + redo);
 
-    assertThat(run(3, "echo 1 >data.txt; " + redo))
-        .contains("continues the redo", "data.txt has changed");
-    assertThat(run(0, "rm broken; echo : >lib.sh; " + redo))
+    assertThat(run(3, redo)).contains("continues the redo");
+    assertThat(run(0, "rm broken; echo 1 >data.txt; " + redo))
         .doesNotContain("continues", "has changed");
+
     assertThat(lines("ran")).containsExactly("a", "b", "a", "b", "b", "a", "b");
   }
 
@@ -193,17 +183,16 @@ class RefreshIT extends ShellLines {
     run(0, "touch a b n; " + line);
 
     assertThat(run(0, "echo y >n; " + line)).contains("Job again: 2 up to date.");
-    assertThat(run(0, "echo y >b; " + line)).contains("1 item", "add --when-newer '{file}'.");
+    assertThat(run(0, "echo y >b; " + line)).contains("1 changed", "1 up to date");
   }
 
   @Test
-  void theFilesOfARunWithoutRefreshAreJudgedByTheirTimesOnce() {
+  void aRefreshComparesTheFilesOfARunWithoutIt() {
     String command = "--workdir in 'echo {} >>../ran; echo x >>{}' ::: a b";
     run(0, "mkdir in; gleaner run --job again -p 1 " + command);
 
-    assertThat(run(0, "echo y >in/b; " + REFRESH + command))
-        .contains("its file in/b has changed", "1 up to date", "add --when-newer 'in/{}'.");
-    run(0, REFRESH + "--when-newer 'in/{}' " + command);
+    assertThat(run(0, "echo y >in/b; " + REFRESH + command)).contains("1 changed", "1 up to date");
+
     assertThat(lines("ran")).containsExactly("a", "b", "b");
   }
 
@@ -249,6 +238,33 @@ class RefreshIT extends ShellLines {
     assertThat(run(2, REFRESH + "--largest-first {}.typo " + command)).contains("a.typo");
 
     run(0, REFRESH + command);
+  }
+
+  @Test
+  void equalItemsShareTheirOutput() {
+    String command = "-p 1 --output {}.out 'echo {} | tee -a ran >{output}' ::: a a";
+    run(0, "gleaner run --job again " + command);
+
+    run(0, "gleaner run --job again " + command);
+    run(0, "gleaner run --job again --update " + command);
+
+    assertThat(lines("ran")).hasSize(2);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"table.csv", "lines.jsonl", "each/"})
+  void skippedItemsReplaceNoResultsThatHaveOutput(String place) {
+    String line =
+        "echo a | gleaner run --results "
+            + place
+            + " --when-newer {} --output {}.out 'cp {} {output}; cat {}'";
+    run(0, "echo first >a; " + line);
+
+    assertThat(run(2, line)).contains("with empty ones", "add --job NAME --refresh");
+    run(0, "grep -rq first " + place);
+
+    run(0, "rm a.out; echo second >a; " + line);
+    run(0, "grep -rq second " + place);
   }
 
   @Test

@@ -8,6 +8,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Repeats a complete named Job after something has changed, which must never go unnoticed. */
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
@@ -62,15 +64,62 @@ class RepeatedJobIT extends ShellLines {
     assertThat(lines("2.out")).containsExactly("b");
   }
 
-  @Test
+  @ParameterizedTest
+  @ValueSource(strings = {"", "--update "})
   @Tag("queue-independent")
-  void missingOutputsAndResultsAreCountedButNotMadeAgain() {
-    String make = "--results all/ --output '{}.out' 'echo {} >>ran; touch {output}' ::: a b c";
+  void aMissingOutputIsRefusedUntilItIsAcceptedOrMadeAgain(String mode) {
+    String make = "--output '{}.out' 'echo {} >>ran; touch {output}' ::: a b c";
     run(0, "", make);
 
-    assertThat(run(0, "rm -r a.out b.out all/3;", "--update " + make))
-        .contains("2 --output files of finished items are missing", "all/ is missing 1 result ");
+    assertThat(run(2, "rm a.out b.out;", mode + make))
+        .contains("2 are out of date", "its output a.out is missing", "--refresh", "--new-command");
+    run(0, "", mode + "--new-command " + make);
+    assertThat(run(0, "", mode + make)).doesNotContain("out of date");
+    assertThat(run(2, "rm c.out;", mode + make)).contains("one is out of date", "c.out");
     assertThat(lines("ran")).hasSize(3);
+
+    run(0, "", "--refresh " + make);
+    assertThat(lines("ran")).hasSize(6);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"", "--update "})
+  void aChangedInputIsRefusedBeforeAnyResultIsDelivered(String mode) {
+    String count = "--results table.csv -- wc -l {} ::: a b";
+    run(0, "seq 1 >a; seq 2 >b;", count);
+
+    assertThat(run(2, "rm table.csv; seq 99 >b; touch -t 202001010000 b;", mode + count))
+        .contains("item 2 \"b\": its file b has changed", "--refresh", "--new-command");
+    assertThat(folder.resolve("table.csv")).doesNotExist();
+    run(0, "", mode + "--new-command " + count);
+    run(0, "", mode + count);
+    run(2, "seq 3 >b;", mode + count);
+
+    run(0, "", "--refresh " + count);
+    assertThat(lines("table.csv")).last().asString().endsWith("3 b");
+  }
+
+  @Test
+  @Tag("queue-independent")
+  void aCorrectedScriptNeedsNoChoiceWhileNothingHasSucceeded() {
+    String step = "--update --max-attempts 1 sh step.sh ::: a";
+    run(3, "echo 'exit 1' >step.sh;", step);
+
+    run(0, "echo 'exit 0' >step.sh;", step);
+    assertThat(run(0, "", step)).doesNotContain("changed");
+  }
+
+  @Test
+  @Tag("queue-independent")
+  void aScriptThatIsEditedBetweenTwoItemsEndsTheRunWithAChoice() {
+    String step = "-p 1 --chunk 0 --results table.csv sh step.sh ::: a b";
+    String scripts =
+        "echo 'echo new' >next; echo 'echo old; mv ne$(echo x)t step.s$(echo h)' >step.sh;";
+
+    assertThat(run(2, scripts, step)).contains("step.sh was edited while items ran", "--redo-all");
+    assertThat(lines("table.csv")).hasSize(3);
+    run(2, "", step);
+    run(0, "", "--new-command " + step);
   }
 
   @Test
@@ -80,18 +129,19 @@ class RepeatedJobIT extends ShellLines {
         .contains("2 results of job", "missing here: items 1-2");
   }
 
-  @Test
+  @ParameterizedTest
+  @ValueSource(strings = {"", "--update "})
   @Tag("queue-independent")
-  void aChangedScriptVariableOrSentFileIsNamedUntilTheChangeIsAccepted() {
-    String sim = "--env SEED=%d --env SAME=1 --send data 'sh sim.sh {} >>log' ::: a";
+  void aChangedScriptVariableOrSentFileIsRefusedUntilTheChangeIsAccepted(String mode) {
+    String sim =
+        mode + "--env SEED=%1$d --env API_TOKEN=%1$d --send data 'sh sim.sh {} >>log' ::: a";
     run(0, "echo 'echo 1' >sim.sh; mkdir data; echo 1 >data/x; touch log;", sim.formatted(1));
     assertThat(run(0, "touch sim.sh data/x;", sim.formatted(1))).doesNotContain("changed");
 
-    String edit = "echo 'echo 2' >sim.sh; echo 2 >data/x;";
-    String notice = "--env SEED, data, sim.sh have changed since job " + job;
-    assertThat(run(0, edit, "--update " + sim.formatted(2))).contains(notice, "gleaner delete");
-    assertThat(run(0, "", "--update --new-command " + sim.formatted(2))).contains(notice);
-    assertThat(run(0, "", "--update " + sim.formatted(2))).doesNotContain("changed");
+    assertThat(run(2, "echo 'echo 2' >sim.sh; echo 2 >data/x;", sim.formatted(2)))
+        .contains("but --env SEED, data, sim.sh have changed.", "--refresh --redo-all");
+    assertThat(run(0, "", "--new-command " + sim.formatted(2))).doesNotContain("changed");
+    assertThat(run(0, "", sim.formatted(2))).doesNotContain("changed");
   }
 
   /**

@@ -30,7 +30,7 @@ class RemediesE2E {
     REDO_ALL,
     REFRESH_AND_REDO_ALL,
     KEEP_RESULTS,
-    DECLARE_INPUTS,
+
     PASS_VARIABLES,
     SEND_FILE,
     BRING_SOFTWARE,
@@ -74,7 +74,7 @@ class RemediesE2E {
           new Trial(
               "gleaner run --job j --output {}.out -- cp {} {output} ::: a; rm a.out",
               "--job j --output {}.out -- cp {} {output} ::: a; cat a.out",
-              "such items again, add (.*?)\\.$",
+              "add (\\S+) to run such items",
               "",
               "old");
       case ANOTHER_NAME ->
@@ -88,7 +88,7 @@ class RemediesE2E {
               "old\nedited");
       case REFRESH_AND_REDO_ALL ->
           new Trial(
-              first + edit, "--job j -- ./work ::: a", "them again, add (.*?),", "", "old\nedited");
+              first + edit, "--job j -- ./work ::: a", "add (.*?) to run all", "", "old\nedited");
       case KEEP_RESULTS ->
           new Trial(
               refreshed + edit,
@@ -96,13 +96,6 @@ class RemediesE2E {
               "add (\\S+) to keep",
               "",
               "old");
-      case DECLARE_INPUTS ->
-          new Trial(
-              refreshed + "echo edited >a",
-              "--job j --refresh -- ./work ::: a",
-              "changes, add (.*)\\.$",
-              "",
-              "edited");
       case PASS_VARIABLES ->
           new Trial(
               ":",

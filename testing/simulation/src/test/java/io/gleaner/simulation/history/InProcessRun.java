@@ -259,6 +259,11 @@ final class InProcessRun implements Caller, ListInput, RunOwner {
   }
 
   @Override
+  public boolean updates() {
+    return invocation.has("--update");
+  }
+
+  @Override
   public void notice(String sentence) {
     say(sentence);
   }

@@ -10,17 +10,12 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Random;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /**
  * Plays a history, and compares each refresh with its dry run, with the {@link Model}, and with a
  * fresh run in an empty folder.
  */
 public final class Judge {
-  private static final Pattern OUTDATED =
-      Pattern.compile("the results? of (\\d+) items? .* add --when-newer '.*\\{reads}'\\.");
-  private static final List<String> SURROUNDINGS = List.of(Project.VARIABLE, Project.COMMON_FILE);
   private static final String IN_PLACE_WARNING = "has changed during the run";
 
   private final Driver driver;
@@ -44,7 +39,7 @@ public final class Judge {
     this.driver = driver;
     this.folder = folder;
     this.project = new Project(folder.resolve("project"), shape);
-    this.model = new Model(project);
+    this.model = new Model(project, driver.passesVariables());
     this.editor = new Editor(project, model::outputLost);
   }
 
@@ -72,9 +67,9 @@ public final class Judge {
         if (run == History.Run.EDIT_IN_PLACE) {
           refreshInPlace(random);
         } else if (invocation.has("--refresh")) {
-          Outcome outcome = refresh(invocation, random);
-          if (step.stop().isEmpty() && outdated(outcome) > 0 && random.nextBoolean()) {
-            followAdvice(outdated(outcome));
+          Outcome unused = refresh(invocation, random);
+          if (complete && !project.declaresInputs() && random.nextInt(3) == 0) {
+            declareInputs();
           }
         } else {
           runUnjudged(invocation);
@@ -95,7 +90,7 @@ public final class Judge {
       case REDO ->
           complete
                   && !sharesOutputs()
-                  && !model.mayAskAboutScript()
+                  && !model.mayAskAboutWork()
                   && model.isUnique(samples.get(row))
               ? List.of("--refresh", "--redo=" + (row + 1))
               : List.of("--refresh");
@@ -126,22 +121,11 @@ public final class Judge {
     model.editedInPlace(succeeded);
   }
 
-  /** Declares the inputs, which must run as many items as the last refresh has counted. */
-  private void followAdvice(int counted) throws IOException {
+  private void declareInputs() throws IOException {
     transcript.add("DECLARE_INPUTS");
-    boolean nothingElseRuns = complete;
     project.declareInputs();
     model.inputsDeclared();
-    Outcome outcome = runJudged(Invocation.REFRESH);
-    if (nothingElseRuns) {
-      assertThat(outcome.started()).as("the items that the advice has run").hasSize(counted);
-    }
-  }
-
-  /** Returns how many items a run has counted because of their undeclared files. */
-  private static int outdated(Outcome outcome) {
-    Matcher notice = OUTDATED.matcher(outcome.err());
-    return notice.find() ? Integer.parseInt(notice.group(1)) : 0;
+    Outcome unused = runJudged(Invocation.REFRESH);
   }
 
   /** Refreshes as a user would, who corrects what is refused. */
@@ -151,13 +135,11 @@ public final class Judge {
       transcript.add("REMOVE_ROW " + editor.removeRepeatedNames());
     }
     Invocation invocation = wanted;
-    if (model.mustAskAboutScript()
-        || (model.mayAskAboutScript()
+    if (model.mustAskAboutWork()
+        || (model.mayAskAboutWork()
             && run(Invocation.REFRESH.with("--dry-run")).err().contains("plan for --redo-all"))) {
       requireRefusal("--new-command", "--redo-all");
       invocation = wanted.with(random.nextBoolean() ? "--new-command" : "--redo-all");
-    } else if (SURROUNDINGS.stream().anyMatch(model::mayName) && random.nextInt(3) == 0) {
-      invocation = wanted.with("--new-command");
     }
     model.choose(invocation);
     if (invocation.stop().isEmpty()) {
@@ -207,9 +189,7 @@ public final class Judge {
           .as("the started items, by --dry-run")
           .containsExactlyInAnyOrderElementsOf(announced);
     }
-    if (invocation.has("--new-command") || invocation.has("--redo-all")) {
-      model.surroundingsAccepted();
-    }
+
     compareWithModel(outcome);
     if (project.inputTemplates().isEmpty() || project.read(Project.IN_PLACE).isEmpty()) {
       assertThat(outcome.err()).doesNotContain(IN_PLACE_WARNING);
@@ -253,7 +233,7 @@ public final class Judge {
           .isTrue();
     }
     List<Sample> kept = keptLines.stream().map(Sample::parse).toList();
-    checkNotices(outcome, keptLines);
+    assertThat(outcome.err()).doesNotContain("out of date");
     for (Sample sample : listed) {
       Model.Need need = model.need(sample);
       int needed = Collections.frequency(listed, sample) - Collections.frequency(kept, sample);
@@ -271,22 +251,6 @@ public final class Judge {
         .as("the exit code")
         .isEqualTo(done.size() == listed.size() ? 0 : Outcome.FAILED);
     model.refreshed(outcome, kept);
-  }
-
-  /** Checks that a refresh names what has changed since the kept results, and nothing else. */
-  private void checkNotices(Outcome outcome, List<String> keptLines) {
-    Model.Need outdated = model.outdated(keptLines);
-    assertThat(outdated(outcome))
-        .as("the items that were counted for their undeclared files")
-        .isBetween(outdated.least(), outdated.most());
-    for (String name : SURROUNDINGS) {
-      if (!model.mayName(name)) {
-        assertThat(outcome.err()).doesNotContain(name);
-      } else if (model.mustName(name, keptLines)
-          && (driver.passesVariables() || !name.equals(Project.VARIABLE))) {
-        assertThat(outcome.err()).containsOnlyOnce(name);
-      }
-    }
   }
 
   private void compareWithFreshRun(Outcome outcome) throws IOException {

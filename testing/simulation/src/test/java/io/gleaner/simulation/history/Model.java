@@ -7,7 +7,6 @@ import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -31,8 +30,9 @@ final class Model {
     List<String> inputs;
     final String line;
     final int run;
-    String script;
-    Map<String, String> surroundings;
+
+    /** The versions of the scripts, the variable and the common file. */
+    String work;
 
     /** Whether the Job must still have this result. */
     boolean certain;
@@ -46,13 +46,12 @@ final class Model {
     /** Whether the item has edited its undeclared input. */
     boolean edited;
 
-    Result(Sample sample, Project project, int run) {
+    Result(Sample sample, Project project, String work, int run) {
       this.run = run;
       this.sample = sample;
       this.inputs = project.inputVersions(sample);
       this.line = project.result(sample);
-      this.script = project.script();
-      this.surroundings = project.surroundings();
+      this.work = work;
     }
   }
 
@@ -65,16 +64,22 @@ final class Model {
   /** The lists of the last whole refresh and of the runs since. */
   private final List<Sheet> recentLists = new ArrayList<>();
 
-  /** The scripts of the same runs. */
-  private final Set<String> recentScripts = new HashSet<>();
+  /** The work of the same runs. */
+  private final Set<String> recentWork = new HashSet<>();
 
-  /** The surroundings of all runs since the user last accepted a change. */
-  private final Set<Map<String, String>> recentSurroundings = new HashSet<>();
-
+  private final boolean passesVariables;
   private int runs;
 
-  Model(Project project) {
+  Model(Project project, boolean passesVariables) {
     this.project = project;
+    this.passesVariables = passesVariables;
+  }
+
+  private String work() {
+    Map<String, String> around = project.surroundings();
+    return project.script()
+        + around.get(Project.COMMON_FILE)
+        + (passesVariables ? around.get(Project.VARIABLE) : "");
   }
 
   Need need(Sample sample) {
@@ -82,30 +87,18 @@ final class Model {
     int candidates =
         recentLists.stream().mapToInt(list -> rows(list, sample)).reduce(rows, Math::max);
     List<Result> valid = valid(sample);
-    int certain = (int) valid.stream().filter(it -> it.certain).count();
+    int certain = (int) valid.stream().filter(it -> it.certain && hasSameInputs(it)).count();
     return new Need(
         Math.max(0, rows - valid.size()), Math.min(rows, Math.max(0, candidates - certain)));
   }
 
   /**
    * Returns the results that may stand for a sample. They differ from a fresh one only after an
-   * input was deleted, an undeclared one or the common file has changed, or {@code --new-command}
-   * was given.
+   * input was deleted, a file that several items write has changed, or {@code --new-command} was
+   * given.
    */
   List<String> acceptedLines(Sample sample) {
     return valid(sample).stream().map(it -> it.line).toList();
-  }
-
-  /** Returns how many of these kept results come from an undeclared input that has changed. */
-  Need outdated(List<String> lines) {
-    int least = 0;
-    int most = 0;
-    for (String line : project.declaresInputs() ? List.<String>of() : lines) {
-      List<Result> candidates = withLine(line);
-      least += candidates.stream().allMatch(it -> it.watched && !hasSameInputs(it)) ? 1 : 0;
-      most += candidates.stream().allMatch(this::hasSameInputs) ? 0 : 1;
-    }
-    return new Need(least, most);
   }
 
   /** Records that the user has declared the inputs. */
@@ -130,36 +123,22 @@ final class Model {
         result.watched &= !result.edited;
       }
     }
+    for (Result result : results) {
+      result.watched &=
+          !result.edited
+              || results.stream()
+                  .noneMatch(it -> it != result && it.sample.reads().equals(result.sample.reads()));
+    }
   }
 
-  boolean mustAskAboutScript() {
+  boolean mustAskAboutWork() {
     return project.sheet().samples().stream()
         .flatMap(it -> valid(it).stream())
-        .anyMatch(it -> it.certain && !it.script.equals(project.script()));
+        .anyMatch(it -> it.certain && !it.work.equals(work()));
   }
 
-  boolean mayAskAboutScript() {
-    return recentScripts.stream().anyMatch(it -> !it.equals(project.script()));
-  }
-
-  /** Returns whether one of these kept results comes from another version of a variable or file. */
-  boolean mustName(String surrounding, List<String> lines) {
-    return lines.stream()
-        .anyMatch(
-            line -> withLine(line).stream().allMatch(it -> differs(it.surroundings, surrounding)));
-  }
-
-  boolean mayName(String surrounding) {
-    return recentSurroundings.stream().anyMatch(it -> differs(it, surrounding));
-  }
-
-  /** Records that a refresh has accepted all changes, and has run to its end. */
-  void surroundingsAccepted() {
-    recentSurroundings.clear();
-  }
-
-  private boolean differs(Map<String, String> earlier, String surrounding) {
-    return !Objects.equals(earlier.get(surrounding), project.surroundings().get(surrounding));
+  boolean mayAskAboutWork() {
+    return recentWork.stream().anyMatch(it -> !it.equals(work()));
   }
 
   /** Returns whether there is no doubt which result {@code --redo} discards for a sample. */
@@ -177,10 +156,9 @@ final class Model {
   /** Applies the options of a refresh that is not refused. */
   void choose(Driver.Invocation refresh) {
     if (refresh.has("--new-command")) {
-      results.forEach(it -> it.script = project.script());
-      results.forEach(it -> it.surroundings = project.surroundings());
+      results.forEach(it -> it.work = work());
     }
-    results.removeIf(it -> refresh.has("--redo-all") || !it.script.equals(project.script()));
+    results.removeIf(it -> refresh.has("--redo-all") || !it.work.equals(work()));
     refresh
         .redone()
         .ifPresent(
@@ -214,7 +192,7 @@ final class Model {
     }
     results.forEach(it -> it.unplaced = false);
     recentLists.clear();
-    recentScripts.clear();
+    recentWork.clear();
     add(outcome, /* judged= */ true);
   }
 
@@ -238,15 +216,14 @@ final class Model {
   private void add(Driver.Outcome outcome, boolean judged) {
     runs++;
     recentLists.add(project.sheet());
-    recentScripts.add(project.script());
-    recentSurroundings.add(project.surroundings());
+    recentWork.add(work());
     for (Driver.Attempt attempt : outcome.attempts()) {
       if (attempt.succeeded()) {
         Predicate<Result> overwritten =
             it -> project.shape().output() && it.sample.name().equals(attempt.sample().name());
         results.removeIf(overwritten.and(it -> attempt.committed()));
         doubt(overwritten);
-        Result result = new Result(attempt.sample(), project, runs);
+        Result result = new Result(attempt.sample(), project, work(), runs);
         result.watched = judged || project.declaresInputs();
         result.certain = attempt.committed();
         result.unplaced = outcome.exitCode() == Driver.Outcome.STOPPED;
@@ -268,16 +245,12 @@ final class Model {
     return results.stream().filter(it -> it.sample.equals(sample)).toList();
   }
 
-  private List<Result> withLine(String line) {
-    return results.stream().filter(it -> it.line.equals(line)).toList();
-  }
-
   private List<Result> valid(Sample sample) {
     return of(sample).stream().filter(this::isValid).toList();
   }
 
   private boolean isValid(Result result) {
-    return !project.declaresInputs() || !result.watched || hasSameInputs(result);
+    return !result.watched || hasSameInputs(result);
   }
 
   private boolean hasSameInputs(Result result) {

@@ -97,6 +97,9 @@ public final class ItemOptions {
    */
   public BooleanSupplier planned = () -> false;
 
+  /** Whether opening the Job has compared the files of its finished items. */
+  public BooleanSupplier comparedFiles = () -> false;
+
   @Option(
       names = "--key",
       paramLabel = "COLUMN",

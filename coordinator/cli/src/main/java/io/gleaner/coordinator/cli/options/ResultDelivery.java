@@ -24,6 +24,7 @@ import io.gleaner.failure.GleanerException;
 import io.gleaner.notation.JobName;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** Carries out a {@link ResultPlan} for one Job: it opens the log and its destinations. */
@@ -33,9 +34,11 @@ public final class ResultDelivery {
   private final ShownJob job;
   private final JobFiles files;
   private final CliContext context;
-  private boolean linesAreKept;
 
-  /** What {@code --resume} leaves out of the Job. It is known once the destinations are open. */
+  /**
+   * What {@code --resume} leaves out of the Job. It is known once the input or the destinations are
+   * open.
+   */
   private @Nullable SkippedItems skipped;
 
   /** Creates the delivery without opening anything. */
@@ -94,6 +97,7 @@ public final class ResultDelivery {
 
   /** Returns the input without what {@code --resume} skips. */
   public ItemSource remaining(ItemSource input) {
+    skipped = SkippedItems.load(skipNote());
     return skipped == null ? input : skipped.removeFrom(input);
   }
 
@@ -102,19 +106,23 @@ public final class ResultDelivery {
     return skipped != null && skipped.count() > 0;
   }
 
-  /** Keeps the earlier results that a new unnamed Job with {@code --when-newer} would replace. */
-  public void backUp() {
-    ResultPlan.Target target = plan.target();
-    if (target != null) {
-      switch (target.form()) {
-        case FOLDER -> backups().keepFolder(target.path(), files.folder().job());
-        case TABLE -> backups().keepTable(target.path());
-        case LINES -> {
-          backups().keepLines(target.path());
-          linesAreKept = true;
-        }
-      }
-    } else if (context.isOwnOutput()
+  /** Returns the place of {@code --results}, if it has results of which any has output. */
+  public Optional<Path> placeWithOutput() {
+    return Optional.ofNullable(plan.target())
+        .filter(
+            target ->
+                switch (target.form()) {
+                  case FOLDER -> FolderDestination.hasOutput(target.path());
+                  case TABLE -> ResultTable.hasOutput(target.path());
+                  case LINES -> ResultLog.hasUnnamedOutput(target.path());
+                })
+        .map(ResultPlan.Target::path);
+  }
+
+  /** Says that an unnamed Job with {@code --when-newer} cannot fill an emptied file again. */
+  public void warnOfSkippedOutput() {
+    if (plan.target() == null
+        && context.isOwnOutput()
         && Terminal.standardOutputFile().filter(file -> file.toFile().length() == 0).isPresent()) {
       context.say(
           "items that --when-newer skips print nothing, so a file written with > loses their earlier results. To get all results each time, add --job NAME --refresh.");
@@ -172,9 +180,7 @@ public final class ResultDelivery {
       return;
     }
     ResultBackups backups = backups();
-    if (!linesAreKept) {
-      results.afterClosing(backups.keepReplacedLines(file, results.log().earlier().uid()));
-    }
+    results.afterClosing(backups.keepReplacedLines(file, results.log().earlier().uid()));
     if (!files.folder().job().isGenerated()) {
       results.afterClosing(backups.keepEditedLines(file, files::shown));
     }

@@ -50,10 +50,7 @@ public final class RunRecorder {
     ItemOptions items = fill.items;
     this.folder = files.folder();
     this.handover = options.handover(folder.job(), common.context.env());
-    RunArguments arguments = RunArguments.of(run);
-    if (items.refresh || fill.job.policy().discardsResults()) {
-      arguments = arguments.withoutChoices();
-    }
+    RunArguments arguments = RunArguments.of(run).withoutChoices();
     if (!run.commandLine().getParseResult().hasMatchedOption("--job")) {
       arguments = arguments.with("--job=" + folder.job());
     }

@@ -5,6 +5,7 @@ import io.gleaner.coordinator.cli.context.CliContext;
 import io.gleaner.coordinator.cli.context.Interruption;
 import io.gleaner.coordinator.cli.options.FillOptions;
 import io.gleaner.coordinator.control.MessageList;
+import io.gleaner.coordinator.control.RerunOptions;
 import io.gleaner.coordinator.control.StoredRun;
 import io.gleaner.coordinator.control.Verdict;
 import io.gleaner.coordinator.job.session.JobFiles;
@@ -30,6 +31,7 @@ import io.gleaner.item.WorkItem;
 import io.gleaner.ledger.JobSummary;
 import io.gleaner.notation.JobName;
 import io.gleaner.settings.HandlerSettings;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -109,12 +111,37 @@ final class ForegroundRun extends Foreground {
     if (code == ExitCode.COMPLETE || code == ExitCode.JOB_FAILED) {
       run.noteShown(end.shown());
     }
-    return end(code, end.shown(), again);
+    ExitCode last = end(code, end.shown(), again);
+    if (last == ExitCode.COMPLETE) {
+      run.requireOneWork();
+    }
+    return last;
   }
 
   @Override
   public Results openResults(JobFiles jobFiles) {
     return delivery.openForRun();
+  }
+
+  @Override
+  public boolean hasComparedFiles() {
+    return options.items.comparedFiles.getAsBoolean();
+  }
+
+  @Override
+  public boolean refreshes() {
+    return options.items.mode() == RerunOptions.Mode.REFRESH;
+  }
+
+  @Override
+  public boolean updates() {
+    return options.items.mode() == RerunOptions.Mode.UPDATE;
+  }
+
+  /** The components always write results, whether or not their user wants any. */
+  @Override
+  public Optional<Path> replacedResults() {
+    return frontEnd().isOverlay() ? Optional.empty() : delivery.placeWithOutput();
   }
 
   @Override

@@ -42,6 +42,7 @@ record GivenList(
     keepKey(servers);
     Rerun rerun = new Rerun(wanted, input(), options.endListener(), stop);
     options.items.planned = rerun::isPlanned;
+    options.items.comparedFiles = rerun::hasComparedFiles;
     return rerun.request(servers, role, options.job.queueType);
   }
 

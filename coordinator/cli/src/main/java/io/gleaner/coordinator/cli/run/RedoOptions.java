@@ -14,7 +14,7 @@ public final class RedoOptions {
   @Option(
       names = "--new-command",
       description =
-          "Keep the results of finished items although the command, its folder, a script or a variable has changed, or a program in an item's shell pipeline has failed.")
+          "Keep the results of finished items although the command, its folder, a script or a variable has changed. Without --refresh, also keep them although their inputs have changed or their outputs are missing.")
   boolean newCommand;
 
   @Option(

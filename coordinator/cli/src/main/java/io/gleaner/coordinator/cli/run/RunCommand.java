@@ -32,6 +32,7 @@ import io.gleaner.coordinator.input.InputRule;
 import io.gleaner.coordinator.input.ItemCursor;
 import io.gleaner.coordinator.input.OtherInputException;
 import io.gleaner.coordinator.job.description.JobDescription;
+import io.gleaner.coordinator.job.session.ChoiceNeededException;
 import io.gleaner.coordinator.job.session.JobFiles;
 import io.gleaner.coordinator.job.sources.Surroundings;
 import io.gleaner.coordinator.job.sources.WorkSources;
@@ -219,6 +220,16 @@ public final class RunCommand extends CommonOptions implements Callable<Integer>
       return interruption
           .runWithExitMessage(() -> openAndRun(folder, description, backend, interruption))
           .code();
+    } catch (ChoiceNeededException e) {
+      ExitCode code = context.tell(e, verbose);
+      if (relaunch.isRelaunched()) {
+        context.sayToShell(
+            "give the option to the original command, gleaner run --job %s."
+                .formatted(folder.job()));
+      } else if (job == null) {
+        context.sayToShell("add --job %s as well.".formatted(folder.job()));
+      }
+      return code.code();
     } catch (NoWorkersLeftException e) {
       context.sayError(String.valueOf(e.getMessage()));
       context.sayToShell("what is done is kept. " + toResume(folder));
@@ -273,7 +284,7 @@ public final class RunCommand extends CommonOptions implements Callable<Integer>
         if (name.isGenerated()
             && !description.handler().get(JobSettings.WHEN_NEWER).isEmpty()
             && !Files.exists(open.files().results())) {
-          run.delivery.backUp();
+          run.delivery.warnOfSkippedOutput();
         }
         RunRecorder recorder = new RunRecorder(this, self, options, relaunch, open.files());
         run.observer = recorder::progress;
@@ -376,8 +387,7 @@ public final class RunCommand extends CommonOptions implements Callable<Integer>
   private void printCommands(Supplier<Surroundings> around) {
     JobDescription description = describe();
     Consumer<ItemCursor> printer = items -> work.print(items, description.order(), context);
-    WorkSources sources =
-        options.items.refresh ? sourcesOf(description, around.get()) : WorkSources.NONE;
+    WorkSources sources = job != null ? sourcesOf(description, around.get()) : WorkSources.NONE;
     RerunOptions wanted =
         rerunOptions(description, Optional.of(Path.of("").toAbsolutePath()), sources);
     JobName name = job != null ? job : JobName.generate();

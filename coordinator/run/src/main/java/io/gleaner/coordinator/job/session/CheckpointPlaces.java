@@ -64,6 +64,13 @@ public final class CheckpointPlaces {
     return wanted && listed.contains(own);
   }
 
+  /** Returns whether this machine sees a checkpoint of the Job. */
+  public static boolean areAnyHere(JobFiles files) {
+    return CheckpointFolder.listedIn(files.folder()).stream()
+        .flatMap(folder -> folder.lists().stream())
+        .anyMatch(list -> !list.items().isEmpty());
+  }
+
   /**
    * Prepares the checkpoints that this machine sees for the next version of the list. It removes
    * those of finished items, and labels those that do not identify their items. No item may be

@@ -7,87 +7,78 @@ import io.gleaner.coordinator.job.sources.SourceChange;
 import io.gleaner.coordinator.job.sources.SourceChanges;
 import io.gleaner.coordinator.job.sources.SourceRecord;
 import io.gleaner.coordinator.job.sources.WorkSources;
-import io.gleaner.failure.Advice;
-import io.gleaner.failure.Remedy;
 import io.gleaner.ledger.JobSummary;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /** Keeps a Job's {@link SourceRecord}, and compares a run's sources with it. */
 public final class ResultSources {
   private ResultSources() {}
 
   /**
-   * Compares this run's sources with those of the Job's results, and records them.
+   * Records the sources of a run, once the user has had to choose about any changes.
    *
-   * @param accept whether the user has accepted a change, so that later runs need not mention it
-   * @param checkpoints whether items may continue from the checkpoints of an earlier run
+   * @param hasResults whether results or checkpoints of earlier runs still count
+   * @param accept whether the user has accepted all changes
    * @param notes receives the new record
-   * @param notices is told if the record is damaged
    */
-  public static SourceChanges compare(
+  public static void record(
       JobFiles files,
       JobSummary job,
       WorkSources now,
+      boolean hasResults,
       boolean accept,
-      boolean checkpoints,
-      JobNotes notes,
-      Consumer<Advice> notices) {
-    boolean hasResults = job.done() > 0 || files.haveEarlier() || checkpoints;
+      JobNotes notes) {
     Note note = files.sources();
-    Optional<SourceRecord> stored = note.text().filter(text -> hasResults).map(SourceRecord::parse);
-    List<SourceChange> changes = stored.map(record -> record.changes(now)).orElse(List.of());
-    if (note.isDamaged() && hasResults && !accept) {
-      // The note stays damaged, so that no later run takes the results for those of this one.
-      notices.accept(
-          Advice.of(
-              "Gleaner cannot tell whether the results of job %s are up to date, because %s. To run all items again, %s. To keep their results, %s once.",
-              job.job(),
-              files.describeDamage(StateEntry.SOURCES),
-              Remedy.REFRESH_AND_REDO_ALL,
-              Remedy.KEEP_RESULTS));
-    } else if (stored.isPresent() && !accept) {
-      SourceRecord record = stored.get();
+    SourceRecord record = read(files);
+    if (accept) {
+      record = record.accepting(now);
+    } else if (hasResults && note.text().isPresent()) {
       if (job.ended()) {
         record.complete(now);
       } else {
         record.add(now);
       }
-      if (!note.text().equals(Optional.of(record.text()))) {
-        notes.put(StateEntry.SOURCES, record.text());
-      }
-    } else if (accept || !job.ended()) {
-      notes.put(StateEntry.SOURCES, SourceRecord.of(now).text());
+    } else if (job.ended() || (hasResults && note.isDamaged())) {
+      // A damaged note stays so, or a later run would take the results for those of this one.
+      return;
+    } else {
+      record = SourceRecord.of(now);
     }
-    return new SourceChanges(job.job(), changes, accept, checkpoints);
+    if (!note.text().equals(Optional.of(record.text()))) {
+      notes.put(StateEntry.SOURCES, record.text());
+    }
   }
 
-  /** Returns a clause for each piece of code that differs, or may differ, from an earlier run's. */
-  public static List<String> changedCode(JobFiles files, WorkSources now) {
-    if (files.sources().isDamaged()) {
-      return List.of(files.describeDamage(StateEntry.SOURCES));
-    }
-    return changes(files, now).only(Role::isCode).all().stream()
-        .map(change -> change.name() + " has changed")
-        .toList();
+  /** Returns clauses for the sources of some roles that differ, or may differ, from the record. */
+  public static List<String> differences(JobFiles files, WorkSources now, Predicate<Role> roles) {
+    return files.sources().isDamaged()
+        ? List.of(files.describeDamage(StateEntry.SOURCES))
+        : changes(files, now).only(roles).clauses();
   }
 
   /** Returns how the sources differ from an earlier run's, without recording them. */
   public static SourceChanges changes(JobFiles files, WorkSources now) {
     List<SourceChange> changes =
         files.sources().text().map(text -> SourceRecord.parse(text).changes(now)).orElse(List.of());
-    return new SourceChanges(files.folder().job().value(), changes, false, false);
+    return new SourceChanges(files.folder().job().value(), changes);
   }
 
   /**
    * Prepares the record of a refreshed Job's next version.
    *
-   * @param accept whether all results count as made from these sources
+   * @param keepsResults whether any results of the current version count in the next
+   * @param accept whether they count as made from these sources
    */
-  public static void handOn(JobFiles files, WorkSources now, boolean accept, JobNotes notes) {
-    boolean keeps = !accept && files.sources().text().isPresent();
-    notes.put(StateEntry.SOURCES, (keeps ? read(files) : SourceRecord.of(now)).text());
+  public static void handOn(
+      JobFiles files, WorkSources now, boolean keepsResults, boolean accept, JobNotes notes) {
+    SourceRecord next =
+        !keepsResults || files.sources().text().isEmpty()
+            ? SourceRecord.of(now)
+            : accept ? read(files).accepting(now) : read(files);
+    notes.put(StateEntry.SOURCES, next.text());
   }
 
   /** Returns the record, which is empty if it is missing or damaged. */

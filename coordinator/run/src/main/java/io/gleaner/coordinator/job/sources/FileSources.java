@@ -1,6 +1,7 @@
 package io.gleaner.coordinator.job.sources;
 
 import io.gleaner.command.CommandReading;
+import io.gleaner.command.IncidentalVariables;
 import io.gleaner.command.NamedFile;
 import io.gleaner.command.NamedFile.Kind;
 import io.gleaner.command.SystemFolder;
@@ -61,13 +62,15 @@ final class FileSources {
       case SYSTEM_PROGRAM ->
           isLikeHere ? Source.ofFile(Role.SYSTEM_PROGRAM, name, path) : Optional.empty();
       case SOURCE ->
-          isBelow(path, covered) ? Optional.empty() : Source.ofFile(Role.SOURCE_FILE, name, path);
+          isBelow(path, covered)
+              ? Optional.empty()
+              : Source.ofFile(Role.SOURCE_FILE, name, path, file.mayBeWritten());
       case DATA ->
-          isBelow(path, covered) || (!isLikeHere && isSystems(file.name()))
+          isBelow(path, covered) || isSecret(path) || (!isLikeHere && isSystems(file.name()))
               ? Optional.empty()
               : Source.ofFile(Role.DATA_FILE, name, path, file.mayBeWritten());
       case MISSING ->
-          isBelow(path, covered) || !isLikeHere
+          isBelow(path, covered) || isSecret(path) || !isLikeHere
               ? Optional.empty()
               : Optional.of(ofMissing(file, name));
     };
@@ -78,6 +81,12 @@ final class FileSources {
     return file.mayBeWritten() && !file.isInCommand()
         ? new Source(Role.DATA_FILE, name, Digests.ANY, null)
         : Source.ofMissingFile(name, file.path());
+  }
+
+  /** Returns whether a file has a name such as {@code token} or {@code api-key.txt}. */
+  private static boolean isSecret(Path file) {
+    String stem = String.valueOf(file.getFileName()).replaceAll("^\\.|\\.[^.]*$", "");
+    return IncidentalVariables.isSecret(stem.replace('-', '_'));
   }
 
   private static boolean isSystems(String name) {

@@ -24,7 +24,10 @@ public enum Role {
   /** An entry of a Java program's class path that does not hold its handler. */
   LIBRARY(false),
   /** The fact that code was edited while items ran. */
-  EDIT(false);
+  EDIT(false),
+
+  /** A variable that is named like a secret. It is never recorded. */
+  SECRET(false);
 
   private final boolean isCode;
 
@@ -32,11 +35,16 @@ public enum Role {
     this.isCode = isCode;
   }
 
-  /**
-   * Returns whether a change stops a refresh until the user has chosen what becomes of the finished
-   * items. Any other change may or may not matter, and only gets a notice.
-   */
+  /** Returns whether it is certain that the commands run or get this source. */
   public boolean isCode() {
     return isCode;
+  }
+
+  /**
+   * Returns whether a change stops a run until the user has chosen what becomes of the finished
+   * items. Installed programs and libraries are upgraded all the time, and only get a notice.
+   */
+  public boolean needsChoice() {
+    return this != SYSTEM_PROGRAM && this != LIBRARY && this != SECRET;
   }
 }

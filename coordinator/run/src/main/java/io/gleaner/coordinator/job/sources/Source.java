@@ -1,5 +1,6 @@
 package io.gleaner.coordinator.job.sources;
 
+import io.gleaner.command.IncidentalVariables;
 import io.gleaner.coordinator.input.ItemDigest;
 import io.gleaner.disk.FileDigests;
 import io.gleaner.item.Bytes;
@@ -10,6 +11,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.util.HexFormat;
 import java.util.Optional;
+import java.util.stream.Stream;
 import java.util.zip.ZipException;
 import org.jspecify.annotations.Nullable;
 
@@ -23,6 +25,9 @@ import org.jspecify.annotations.Nullable;
 public record Source(Role role, String name, String digest, @Nullable Watched file) {
   /** Begins the name of a variable that {@code --env} gives. */
   public static final String VARIABLE = "--env ";
+
+  /** Begins the name of a variable that the code only mentions. */
+  static final String MENTIONED = "the variable ";
 
   /** Begins the name of a file that only a script names. Its path follows. */
   static final String FILE = "the file ";
@@ -52,6 +57,13 @@ public record Source(Role role, String name, String digest, @Nullable Watched fi
   /** Returns a data file that the command names, and that does not exist. */
   static Source ofMissingFile(String name, Path path) {
     return new Source(Role.DATA_FILE, name, NO_FILE, new Watched(path, null, true));
+  }
+
+  /** Returns whether a source's name is that of a variable which is named like a secret. */
+  static boolean isSecret(String name) {
+    return Stream.of(VARIABLE, MENTIONED)
+        .filter(prefix -> name.startsWith(prefix) && !name.contains(","))
+        .anyMatch(prefix -> IncidentalVariables.isSecret(name.substring(prefix.length())));
   }
 
   /** Returns a source that is a text, of which only a hash is kept. */

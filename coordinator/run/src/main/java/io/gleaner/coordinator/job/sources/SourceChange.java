@@ -5,7 +5,7 @@ public record SourceChange(Role role, String name) {
   /** Returns the name as a sentence uses it. */
   String label() {
     if (role == Role.MENTIONED_VARIABLE && name.startsWith(Source.VARIABLE)) {
-      return "the variable " + name.substring(Source.VARIABLE.length());
+      return Source.MENTIONED + name.substring(Source.VARIABLE.length());
     }
     return role == Role.SYSTEM_PROGRAM ? "the program " + name : name;
   }

@@ -2,71 +2,58 @@ package io.gleaner.coordinator.job.sources;
 
 import io.gleaner.failure.FrontEnd;
 import io.gleaner.failure.Remedy;
-import io.gleaner.notation.JobName;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
-/**
- * What a run has found to differ from what the Job's results were made with.
- *
- * @param isAccepted whether the user has accepted the changes, so that later runs do not name them
- * @param hasCheckpoints whether items may continue from the checkpoints of an earlier run
- */
-public record SourceChanges(
-    String job, List<SourceChange> all, boolean isAccepted, boolean hasCheckpoints) {
+/** What a run has found to differ from what the Job's results were made with. */
+public record SourceChanges(String job, List<SourceChange> all) {
   private static final int MAX_NAMES_SHOWN = 5;
 
   /** Returns a change that is found while a run is under way. */
   public static SourceChanges of(String job, Role role, String name) {
-    return new SourceChanges(job, List.of(new SourceChange(role, name)), false, false);
+    return new SourceChanges(job, List.of(new SourceChange(role, name)));
   }
 
   /** Returns the changes whose roles pass a test. */
   public SourceChanges only(Predicate<Role> wanted) {
-    return new SourceChanges(
-        job,
-        all.stream().filter(it -> wanted.test(it.role())).toList(),
-        isAccepted,
-        hasCheckpoints);
+    return new SourceChanges(job, all.stream().filter(it -> wanted.test(it.role())).toList());
   }
 
-  /** Returns a notice about the code, and one about whatever else has changed. */
-  public List<String> notices(FrontEnd frontEnd) {
-    String redo = frontEnd.word(Remedy.REFRESH_AND_REDO_ALL);
-    String keep = frontEnd.word(Remedy.KEEP_RESULTS) + " once";
-    List<String> notices = new ArrayList<>();
-    List<String> code = names(Role::isCode);
-    if (!code.isEmpty()) {
-      notices.add(
-          "%s since job %s %s. To run them again, %s, or start anew with gleaner delete %s.%s"
-              .formatted(
-                  haveChanged(code),
-                  job,
-                  hasCheckpoints
-                      ? "last ran: finished items do not run again, and the others continue from their checkpoints"
-                      : "recorded results, and finished items do not run again",
-                  redo,
-                  job,
-                  isAccepted ? "" : " To accept the change, %s.".formatted(keep)));
-    }
+  /** Returns clauses that name the changes, such as "work.sh has changed". */
+  public List<String> clauses() {
     List<String> clauses = new ArrayList<>();
-    List<String> others = names(role -> !role.isCode() && role != Role.EDIT);
-    if (!others.isEmpty()) {
-      clauses.add("%s since job %s recorded results".formatted(haveChanged(others), job));
+    List<String> changed = names(role -> role != Role.EDIT);
+    if (!changed.isEmpty()) {
+      clauses.add(haveChanged(changed));
     }
-    names(Role.EDIT::equals)
-        .forEach(
-            name -> clauses.add("%s was edited while job %s was running".formatted(name, job)));
-    if (!clauses.isEmpty() && !isAccepted) {
+    names(Role.EDIT::equals).forEach(name -> clauses.add(name + " was edited while items ran"));
+    return clauses;
+  }
+
+  /**
+   * Returns a notice about changes that need a choice, which is an early word about those that
+   * happen during a run, and one about installed programs and libraries.
+   */
+  public List<String> notices(FrontEnd frontEnd) {
+    List<String> notices = new ArrayList<>();
+    List<String> during = only(Role::needsChoice).clauses();
+    if (!during.isEmpty()) {
       notices.add(
-          String.join(", and ", clauses)
-              + ", so its results may be out of date. "
-              + (JobName.isValid(job) && new JobName(job).isGenerated()
-                  ? "To run all items again, start a new run."
-                  : "To run all items again, %s, or start anew with gleaner delete %s. If that is not needed, %s."
-                      .formatted(redo, job, keep)));
+          "%s, so the items of job %s that start from now on may give other results."
+              .formatted(String.join(", and ", during), job));
+    }
+    List<String> installed = names(role -> !role.needsChoice());
+    if (!installed.isEmpty()) {
+      notices.add(
+          "%s since job %s recorded results, so its results may be out of date. To run all items again, %s, or start anew with gleaner delete %s. If that is not needed, %s once."
+              .formatted(
+                  haveChanged(installed),
+                  job,
+                  frontEnd.word(Remedy.REFRESH_AND_REDO_ALL),
+                  job,
+                  frontEnd.word(Remedy.KEEP_RESULTS)));
     }
     return notices;
   }

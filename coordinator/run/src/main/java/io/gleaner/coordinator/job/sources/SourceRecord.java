@@ -2,6 +2,7 @@ package io.gleaner.coordinator.job.sources;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.gleaner.disk.FileDigests;
 import io.gleaner.item.Digests;
 import java.net.URLDecoder;
 import java.net.URLEncoder;
@@ -35,6 +36,7 @@ public final class SourceRecord {
       record.seen.put(
           URLDecoder.decode(words[0], UTF_8), new TreeSet<>(Stream.of(words).skip(1).toList()));
     }
+    record.seen.keySet().removeIf(Source::isSecret);
     return record;
   }
 
@@ -56,7 +58,7 @@ public final class SourceRecord {
     Set<String> named = new HashSet<>();
     Set<Role> roles = EnumSet.noneOf(Role.class);
     for (Source source : withRemovedOptions(now)) {
-      if (!digestsOf(source).stream().allMatch(digest -> Digests.agree(digest, source.digest()))
+      if (!digestsOf(source).stream().allMatch(digest -> isSame(digest, source))
           && !(source.isWholeClassPath() && roles.contains(source.role()))
           && (source.file() == null
               || source.digest().equals(Source.NO_FILE)
@@ -67,15 +69,28 @@ public final class SourceRecord {
     }
     for (String name : namesBesides(now)) {
       if (name.startsWith(Source.EDIT)) {
-        changes.add(new SourceChange(Role.EDIT, name.substring(Source.EDIT.length())));
+        String edited = name.substring(Source.EDIT.length());
+        if (changes.stream().noneMatch(it -> it.name().equals(edited))) {
+          changes.add(new SourceChange(Role.EDIT, edited));
+        }
       } else if (name.startsWith(Source.IMAGE) && digests(name).size() > 1) {
         // An image on another host cannot be examined now, but its workers have reported a change.
         changes.add(new SourceChange(Role.IMAGE, name));
-      } else if (!digests(name).stream().allMatch(it -> Digests.agree(it, Source.NO_FILE))) {
+      } else if (!digests(name).stream().allMatch(SourceRecord::hasNoData)) {
         now.lossOf(name).ifPresent(changes::add);
       }
     }
     return changes;
+  }
+
+  private static boolean isSame(String digest, Source source) {
+    return Digests.agree(digest, source.digest())
+        || (source.role() == Role.DATA_FILE && hasNoData(digest) && hasNoData(source.digest()));
+  }
+
+  /** An empty file is a marker, such as a lock or a sign that a service is ready. */
+  private static boolean hasNoData(String digest) {
+    return Digests.agree(digest, Source.NO_FILE) || FileDigests.isOfEmptyFile(digest);
   }
 
   /**
@@ -147,6 +162,18 @@ public final class SourceRecord {
     SourceRecord record = new SourceRecord();
     now.all().forEach(source -> record.add(source.name(), source.digest()));
     return record;
+  }
+
+  /**
+   * Returns the record that follows when the user has accepted all changes. It still ignores the
+   * data files that the items are known to write.
+   */
+  public SourceRecord accepting(WorkSources now) {
+    SourceRecord next = of(now);
+    now.all().stream()
+        .filter(it -> it.role() == Role.DATA_FILE && digests(it.name()).contains(Digests.ANY))
+        .forEach(it -> next.add(it.name(), Digests.ANY));
+    return next;
   }
 
   /** Notes that further results will be made from these sources. */

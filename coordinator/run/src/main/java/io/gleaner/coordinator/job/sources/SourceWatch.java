@@ -26,8 +26,13 @@ public final class SourceWatch {
     GROWN
   }
 
-  /** A change of a source, which is given as it was before. */
-  public record Change(Source source, Cause cause) {}
+  /**
+   * A change of a source, which is given as it was before.
+   *
+   * @param notBefore the earliest time at which it may have happened, in milliseconds since the
+   *     epoch
+   */
+  public record Change(Source source, Cause cause, long notBefore) {}
 
   private final List<Source> watched;
   private final List<Source> grown = new ArrayList<>();
@@ -36,6 +41,7 @@ public final class SourceWatch {
   private final Set<String> changedBefore;
 
   private long nextAt = System.nanoTime();
+  private long lookedAt;
 
   /** Watches the user's code, and the data files, some of which the items may be writing. */
   public SourceWatch(WorkSources sources, List<SourceChange> sinceLastRun) {
@@ -63,6 +69,8 @@ public final class SourceWatch {
    */
   public List<Change> changed() {
     List<Change> changes = new ArrayList<>();
+    long since = lookedAt;
+    lookedAt = System.currentTimeMillis();
     for (Source before : List.copyOf(watched)) {
       Source.Watched file = Objects.requireNonNull(before.file());
       BasicFileAttributes now;
@@ -77,14 +85,15 @@ public final class SourceWatch {
               || now.size() != old.size()
               || !now.lastModifiedTime().equals(old.lastModifiedTime()))) {
         watched.remove(before);
-        causeOf(before, file, now).ifPresent(cause -> changes.add(new Change(before, cause)));
+        causeOf(before, file, now)
+            .ifPresent(cause -> changes.add(new Change(before, cause, since)));
       }
     }
     return changes;
   }
 
   private Optional<Cause> causeOf(Source before, Source.Watched file, BasicFileAttributes now) {
-    if (isProgram(before)) {
+    if (isProgram(before) && !file.mayBeWritten()) {
       Optional<Source> same =
           before.again().filter(it -> Digests.agree(it.digest(), before.digest()));
       same.ifPresent(watched::add);

@@ -58,8 +58,7 @@ final class VariableSources {
 
   /**
    * Returns the source for an array index that the workers set. It agrees with the {@code --env}
-   * that does the same. Results that were made without it may be wrong, but need not be, so it is
-   * not code.
+   * that does the same.
    */
   static Source ofArrayIndex() {
     return new Source(
@@ -91,7 +90,7 @@ final class VariableSources {
   private Optional<Source> mentioned(String name, Role role) {
     return IncidentalVariables.differsBetweenRuns(name)
         ? Optional.empty()
-        : Optional.of(Source.ofText(role, "the variable " + name, name + "=" + value(name)));
+        : Optional.of(Source.ofText(role, Source.MENTIONED + name, name + "=" + value(name)));
   }
 
   /** Returns the text of an exported function. */

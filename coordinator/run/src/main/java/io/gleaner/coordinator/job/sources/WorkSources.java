@@ -16,7 +16,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -100,7 +99,9 @@ public final class WorkSources {
   private void add(Source source) {
     byName.merge(
         source.name(),
-        source,
+        Source.isSecret(source.name())
+            ? new Source(Role.SECRET, source.name(), source.digest(), null)
+            : source,
         (first, second) -> first.role().isCode() || !second.role().isCode() ? first : second);
   }
 
@@ -203,9 +204,9 @@ public final class WorkSources {
                     Scripts.hasScriptName(name) ? Role.SOURCE_FILE : Role.DATA_FILE, name));
   }
 
-  /** Returns the sources, each of which has a name of its own. */
+  /** Returns the sources that are recorded, each of which has a name of its own. */
   public Collection<Source> all() {
-    return Collections.unmodifiableCollection(byName.values());
+    return byName.values().stream().filter(it -> it.role() != Role.SECRET).toList();
   }
 
   /**
@@ -214,10 +215,11 @@ public final class WorkSources {
    */
   public List<String> ofRunningWorkers(JobDescription job) {
     String image = job.handler().values().getOrNull(JobSettings.CONTAINER);
-    return all().stream()
+    return byName.values().stream()
         .filter(
             it ->
                 it.role().isCode()
+                    || it.role() == Role.SECRET
                     || it.role() == Role.MENTIONED_VARIABLE
                     || it.role() == Role.OPTION
                     || (it.role() == Role.SOURCE_FILE && job.handler().isStream()))

@@ -4,6 +4,7 @@ import io.gleaner.coordinator.job.session.JobFiles;
 import io.gleaner.coordinator.store.ResultLog;
 import io.gleaner.disk.OwnPath;
 import io.gleaner.itemlog.LogFolder;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.BitSet;
 import java.util.function.Function;
@@ -70,5 +71,12 @@ public final class FolderDestination implements Destination {
   @Override
   public void close() {
     copy.close();
+  }
+
+  /** Returns whether a folder has the results of items, and any of them has printed something. */
+  public static boolean hasOutput(Path folder) {
+    return Files.isDirectory(folder)
+        && ResultFolder.itemFolders(folder).stream()
+            .anyMatch(item -> item.resolve("stdout").toFile().length() > 0);
   }
 }

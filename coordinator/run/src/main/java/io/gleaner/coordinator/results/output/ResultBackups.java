@@ -9,7 +9,6 @@ import io.gleaner.disk.AppendChannel;
 import io.gleaner.disk.Copies;
 import io.gleaner.disk.DiskSpace;
 import io.gleaner.disk.FileErrors;
-import io.gleaner.disk.OwnPath;
 import io.gleaner.disk.RawPath;
 import io.gleaner.disk.TreeVersion;
 import io.gleaner.failure.Notices;
@@ -37,29 +36,10 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps the results of another Job that a run is about to replace. The last five files with a
- * successful result are kept. An unnamed run with {@code --when-newer} has empty results for the
- * items that it skips, so what it replaces is kept for good.
+ * successful result are kept.
  */
 public record ResultBackups(Notices notices) {
   private static final int KEPT_FILES = 5;
-
-  /** Frees the name under which {@link ResultTable} will keep the table that it replaces. */
-  public void keepTable(Path file) {
-    try {
-      if (!Files.isRegularFile(file) || Files.size(file) == 0) {
-        return;
-      }
-      Copies copies = new Copies(file.toRealPath());
-      Path backup = copies.first();
-      if (Files.isRegularFile(backup) && !differOnlyInTimes(file, backup)) {
-        Path older = copies.freeFirstName(/* forGood= */ true).orElseThrow();
-        notices.say(
-            "the older table in %s is now kept as %s.".formatted(backup, older.getFileName()));
-      }
-    } catch (IOException e) {
-      throw FileErrors.writing(file, e);
-    }
-  }
 
   /**
    * Keeps a table that {@code next} is about to replace, unless that or the latest copy has the
@@ -69,7 +49,7 @@ public record ResultBackups(Notices notices) {
     Copies copies = new Copies(table);
     if (!differOnlyInTimes(table, next)
         && !(Files.isRegularFile(copies.first()) && differOnlyInTimes(table, copies.first()))) {
-      Optional<Path> unusedOlder = copies.freeFirstName(/* forGood= */ false);
+      Optional<Path> unusedOlder = copies.freeFirstName();
       Path unused = copies.keepAmongLatest(KEPT_FILES, copy -> copyDurably(table, copy));
       tellSize(copies);
     }
@@ -266,59 +246,6 @@ public record ResultBackups(Notices notices) {
 
   private static String withoutTime(String row) {
     return row.replaceFirst("^([0-9]+[,\t](?:done|failed)[,\t]-?[0-9]+[,\t])[0-9.]+", "$1");
-  }
-
-  /**
-   * Keeps a file of JSON Lines with its large outputs, if an unnamed run has left any output in it.
-   */
-  public void keepLines(Path file) {
-    if (!Files.isRegularFile(file)) {
-      return;
-    }
-    // The lock shows that no run is writing the file.
-    try (AppendChannel locked = new AppendChannel(file)) {
-      if (ResultLog.hasUnnamedOutput(locked)) {
-        tell(file, new Copies(file).keepForGood(copy -> copyLines(locked, copy)));
-      }
-    } catch (IOException e) {
-      throw FileErrors.writing(file, e);
-    }
-  }
-
-  /** Moves the results out of a folder per item, if the Job may replace them and any has output. */
-  public void keepFolder(Path folder, JobName job) {
-    ResultFolder.check(folder, job);
-    List<Path> items =
-        ResultFolder.itemFolders(folder).stream()
-            .filter(item -> Files.isDirectory(item, LinkOption.NOFOLLOW_LINKS))
-            .toList();
-    if (items.stream().noneMatch(ResultBackups::hasOutput)) {
-      return;
-    }
-    Path backup = freeName(folder.resolve(".replaced"));
-    try {
-      for (Path item : items) {
-        Path kept = Files.createDirectories(backup.resolve(item.getFileName()));
-        for (String name : ResultFolder.FILES) {
-          if (Files.exists(item.resolve(name))) {
-            OwnPath.renameToFreeName(item.resolve(name), kept.resolve(name));
-          }
-        }
-      }
-    } catch (IOException e) {
-      throw FileErrors.writing(backup, e);
-    }
-    tell(folder, backup);
-  }
-
-  private static boolean hasOutput(Path item) {
-    return Stream.of("stdout", "stderr").anyMatch(name -> item.resolve(name).toFile().length() > 0);
-  }
-
-  private void tell(Path place, Path backup) {
-    notices.say(
-        "the earlier results in %s are kept as %s, because items that --when-newer skips have empty results. To get all results each time, add --job NAME --refresh."
-            .formatted(place, backup));
   }
 
   private static Path freeName(Path backup) {

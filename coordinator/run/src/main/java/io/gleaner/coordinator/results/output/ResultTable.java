@@ -32,6 +32,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.HashSet;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -168,9 +169,34 @@ public final class ResultTable {
   }
 
   private CsvReader<CsvRecord> openTable() throws IOException {
+    return open(file, separator);
+  }
+
+  private static CsvReader<CsvRecord> open(Path file, char separator) throws IOException {
     return CsvReader.builder()
         .fieldSeparator(separator)
         .ofCsvRecord(file, StandardCharsets.ISO_8859_1);
+  }
+
+  /** Returns whether a file is a table in which a done item has output. */
+  public static boolean hasOutput(Path file) {
+    try (CsvReader<CsvRecord> table = open(file, separator(file))) {
+      Iterator<CsvRecord> rows = table.iterator();
+      List<String> names = rows.hasNext() ? rows.next().getFields() : List.of();
+      // The last column has that name unless outputs were split into columns of their own.
+      int text = names.lastIndexOf("output");
+      while (rows.hasNext()) {
+        CsvRecord row = rows.next();
+        if (row.getField(1).equals("done")
+            && (text < names.size() - 1 || !row.getField(text).isEmpty())) {
+          return true;
+        }
+      }
+      return false;
+    } catch (IOException | RuntimeException e) {
+      // The check of the destination says what is wrong with such a file.
+      return false;
+    }
   }
 
   /** Returns false only if the file is a sound table in which every item has failed. */

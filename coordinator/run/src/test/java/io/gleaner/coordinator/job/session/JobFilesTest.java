@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.gleaner.config.StateEntry;
 import io.gleaner.config.StateFolder;
+import io.gleaner.coordinator.job.sources.Role;
 import io.gleaner.coordinator.job.sources.WorkSources;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.failure.Notices;
@@ -52,7 +53,8 @@ class JobFilesTest {
   void theEmptySourcesOfAnEarlierReleaseAreValid() throws IOException {
     Files.createFile(path.resolve("sources-u"));
 
-    assertThat(ResultSources.changedCode(files("u"), WorkSources.NONE)).isEmpty();
+    assertThat(ResultSources.differences(files("u"), WorkSources.NONE, Role::needsChoice))
+        .isEmpty();
   }
 
   @Test
@@ -62,17 +64,18 @@ class JobFilesTest {
     notes.write();
     Path note = path.resolve("sources-u");
     byte[] whole = Files.readAllBytes(note);
-    assertThat(ResultSources.changedCode(files("u"), WorkSources.NONE)).isEmpty();
+    assertThat(ResultSources.differences(files("u"), WorkSources.NONE, Role::needsChoice))
+        .isEmpty();
 
     for (int length = 0; length < whole.length; length++) {
       Files.write(note, Arrays.copyOf(whole, length));
-      assertThat(ResultSources.changedCode(files("u"), WorkSources.NONE))
+      assertThat(ResultSources.differences(files("u"), WorkSources.NONE, Role::needsChoice))
           .singleElement()
           .asString()
           .contains("damaged");
     }
     Files.delete(note);
-    assertThat(ResultSources.changedCode(files("u"), WorkSources.NONE))
+    assertThat(ResultSources.differences(files("u"), WorkSources.NONE, Role::needsChoice))
         .singleElement()
         .asString()
         .contains("missing");

@@ -7,7 +7,6 @@ import io.gleaner.coordinator.input.InputRule;
 import io.gleaner.coordinator.input.ItemFormat;
 import io.gleaner.coordinator.job.description.JobDescription;
 import io.gleaner.coordinator.job.sources.SlurmVariables.Place;
-import io.gleaner.failure.FrontEnd;
 import io.gleaner.item.Bytes;
 import io.gleaner.settings.HandlerSettings;
 import io.gleaner.settings.JobSettings;
@@ -170,24 +169,18 @@ class SlurmVariablesTest {
   }
 
   @Test
-  void resultsThatWereMadeWithoutTheIndexGetANoticeThatStopsNoRefresh() throws IOException {
+  void resultsThatWereMadeWithoutTheIndexNeedAChoice() throws IOException {
     JobDescription before = job(ARRAY_SCRIPT, Settings.NONE);
     JobDescription now = job(ARRAY_SCRIPT, Settings.NONE.with(JobSettings.ARRAY_INDEX, true));
     WorkSources sources = WorkSources.of(now, Map.of());
 
     SourceChanges changes =
         new SourceChanges(
-            "old",
-            SourceRecord.of(WorkSources.of(before, Map.of())).changes(sources),
-            false,
-            false);
+            "old", SourceRecord.of(WorkSources.of(before, Map.of())).changes(sources));
 
     assertThat(now.ledgerSpec(InputRule.RAW)).isEqualTo(before.ledgerSpec(InputRule.RAW));
-    assertThat(changes.only(Role::isCode).all()).isEmpty();
-    assertThat(changes.notices(FrontEnd.RUN))
-        .singleElement()
-        .asString()
-        .startsWith("the variable " + INDEX + " has changed");
+    assertThat(changes.only(Role::needsChoice).clauses())
+        .containsExactly("the variable " + INDEX + " has changed");
     assertThat(
             SourceRecord.of(sources)
                 .changes(WorkSources.of(job(ARRAY_SCRIPT, env(INDEX + "={}")), Map.of())))

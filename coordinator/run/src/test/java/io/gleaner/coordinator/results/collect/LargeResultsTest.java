@@ -153,7 +153,7 @@ class LargeResultsTest {
     Path mine = Files.writeString(outputs.resolve("2024.01.csv"), "mine");
 
     if (keepsCopy) {
-      new ResultBackups(Notices.NONE).keepLines(lines);
+      Runnable unusedReview = new ResultBackups(Notices.NONE).keepReplacedLines(lines, "next");
       assertThat(folder.resolve(".out.jsonl.replaced.files").resolve(large.getFileName())).exists();
     }
     try (Results results = Results.open(files, files.results())) {

@@ -27,7 +27,7 @@ public final class FileJudge {
   /** Any other refusal is a fault of the driver, and would leave nothing to judge. */
   private static final Pattern REFUSAL =
       Pattern.compile(
-          "Cannot write a table|Cannot append|is in use by another run"
+          "Cannot write a table|Cannot append|is in use by another run|out of date|with empty ones"
               + "|not the input that this job was started with|could never be up to date together");
 
   private final FileHistory history;

@@ -27,11 +27,11 @@ import io.gleaner.coordinator.results.output.Results;
 import io.gleaner.coordinator.results.output.TableDestination;
 import io.gleaner.coordinator.revision.Redo;
 import io.gleaner.coordinator.revision.Work;
+import io.gleaner.coordinator.store.ResultLog;
 import io.gleaner.failure.FrontEnd;
 import io.gleaner.ledger.JobSummary;
 import io.gleaner.notation.JobName;
 import io.gleaner.queue.amqp.QueueType;
-import io.gleaner.settings.JobSettings;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -115,23 +115,24 @@ final class InProcessFileRun implements ListInput, RunOwner {
     destination.ifPresent(file -> addDestination(results, file));
   }
 
+  @Override
+  public Optional<Path> replacedResults() {
+    return destination.filter(
+        file ->
+            ResultTable.isMeantBy(file)
+                ? ResultTable.hasOutput(file)
+                : ResultLog.hasUnnamedOutput(file));
+  }
+
   private void addDestination(Results results, Path file) {
     ResultBackups backups = new ResultBackups(caller);
-    boolean skips = name.isGenerated() && !job.handler().get(JobSettings.WHEN_NEWER).isEmpty();
     if (ResultTable.isMeantBy(file)) {
-      if (skips) {
-        backups.keepTable(file);
-      }
       results.deliverTo(
           new TableDestination(
               results, new ResultTable(file, false, Objects.requireNonNull(files)::shown, caller)));
       return;
     }
-    if (skips) {
-      backups.keepLines(file);
-    } else {
-      results.afterClosing(backups.keepReplacedLines(file, results.log().earlier().uid()));
-    }
+    results.afterClosing(backups.keepReplacedLines(file, results.log().earlier().uid()));
     results.deliverTo(new LinesDestination(results.log(), file));
   }
 
