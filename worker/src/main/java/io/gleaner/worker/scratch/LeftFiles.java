@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
@@ -34,6 +35,10 @@ public final class LeftFiles {
   private final String host;
   private final ScratchFolders scratch;
   private final Consumer<LeftFilesReport> reports;
+
+  /** The clock of the attempts' start times, with which the run compares those of a report. */
+  private final LongSupplier wallClock;
+
   private final VisibleFiles atStart;
   private final LookBudget folderLooks = new LookBudget();
   private final LookBudget containerLooks = new LookBudget();
@@ -57,7 +62,9 @@ public final class LeftFiles {
       HandlerSettings handler,
       String host,
       ScratchFolders scratch,
+      LongSupplier wallClock,
       Consumer<LeftFilesReport> reports) {
+    this.wallClock = wallClock;
     this.handler = handler;
     this.host = host;
     this.scratch = scratch;
@@ -115,7 +122,7 @@ public final class LeftFiles {
   }
 
   private List<Path> lookAtFolders() {
-    lookedAt = System.currentTimeMillis();
+    lookedAt = wallClock.getAsLong();
     return atStart.changed();
   }
 
@@ -213,6 +220,6 @@ public final class LeftFiles {
         onHost == null ? "" : onHost.folder().toString(),
         place == Place.SCRATCH_FOLDER && !mayHaveOtherProducts(),
         Math.max(0, cleanAt - ROUNDING_MILLIS),
-        System.currentTimeMillis());
+        wallClock.getAsLong());
   }
 }

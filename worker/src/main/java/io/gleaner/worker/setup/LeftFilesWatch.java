@@ -4,6 +4,7 @@ import io.gleaner.failure.FrontEnd;
 import io.gleaner.ledger.LedgerSpec;
 import io.gleaner.ledger.LeftFilesReport;
 import io.gleaner.worker.handler.Handler;
+import io.gleaner.worker.handler.Stopwatch;
 import io.gleaner.worker.runtime.JobListener;
 import io.gleaner.worker.scratch.LeftFiles;
 import io.gleaner.worker.scratch.ScratchFolders;
@@ -33,7 +34,13 @@ final class LeftFilesWatch implements JobListener {
     this.handler = handler;
     this.reporter = reporter;
     this.err = err;
-    this.files = new LeftFiles(run.handling(), run.place().host(), scratch, this::send);
+    this.files =
+        new LeftFiles(
+            run.handling(),
+            run.place().host(),
+            scratch,
+            () -> Stopwatch.start().startedAt(),
+            this::send);
   }
 
   private void send(LeftFilesReport report) {
