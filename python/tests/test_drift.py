@@ -5,12 +5,34 @@ pytestmark = pytest.mark.quick
 
 MODEL = """
     SCALE = 1
+    OFFSET = None
+    OPTIONS = {"round": False}
+    TITLE = "unused"
     LIMIT = 1
     LIMIT += 1
     cache = {}
+    memo = {0: 0}
+    calls = 0
+    _loaded = False
 
     def score(x):
+        global calls
+        calls += 1
+        memo[x] = load() + len(memo) + LIMIT + bool(OFFSET) + OPTIONS["round"]
         return cache.setdefault(x, x * SCALE)
+
+    def load():
+        global _loaded
+        if not _loaded:
+            _loaded = True
+        return 0
+
+    def set_scale(value):
+        global SCALE
+        SCALE = value
+
+    def report():
+        print(TITLE)
 
     class Model:
         def size(self):
@@ -19,24 +41,47 @@ MODEL = """
 
 
 @pytest.mark.parametrize(
-    ("action", "warning"),
+    ("action", "message"),
     [
         ("model.score(1)", ""),
+        ("model.TITLE = 'other'", ""),
+        ("model.SCALE = 7; options = dict(initializer=model.set_scale, initargs=[7])", ""),
+        ("model.SCALE = 7; options = dict(initializer=lambda: setattr(model, 'SCALE', 7))", ""),
+        ("model.SCALE = 7; function = lambda x: model.set_scale(x) or model.score(x)", ""),
         ("file.write_text('# A comment.' + chr(10) + file.read_text())", ""),
-        ("file.write_text(file.read_text().replace('77', '8'))", "model.py was edited"),
-        ("model.SCALE = 7", "model.SCALE is 7 here"),
-        ("file.write_text(file.read_text().replace('*', '+'))", "model.py was edited"),
+        ("file.write_text(file.read_text().replace('77', '8'))", "Warning: model.py was edited"),
+        ("file.write_text(file.read_text().replace('*', '+'))", "Warning: model.py was edited"),
+        ("model.SCALE = 7", "GleanerError: model.SCALE is 7 here"),
+        ("model.SCALE = 7; options = dict(initializer=dict)", "GleanerError: model.SCALE is 7"),
+        ("model.set_scale(7)", "GleanerError: model.SCALE is 7 here"),
+        ("model.OFFSET = 2", "GleanerError: model.OFFSET is 2 here"),
+        ("model.OPTIONS['round'] = True", "GleanerError: model.OPTIONS is"),
+        ("model.TITLE = 'a'; function = lambda _: model.TITLE", "GleanerError: model.TITLE is"),
     ],
 )
-def test_a_module_that_differs_from_its_file_gives_a_warning(action: str, warning: str) -> None:
+def test_a_module_that_differs_from_its_file_is_reported(action: str, message: str) -> None:
     write("model.py", MODEL)
     source = f"""
         import pathlib, warnings, model
         from gleaner._state._task import Task
 
-        file = pathlib.Path("model.py")
+        file, function, options = pathlib.Path("model.py"), model.score, dict()
         {action}
         warnings.simplefilter("error")
-        Task(model.score, {{}})
+        Task(function, options)
     """
-    assert warning in script(source, code=1 if warning else 0)
+    assert message in script(source, code=1 if message else 0)
+
+
+@pytest.mark.usefixtures("stand_in")
+def test_an_executor_checks_the_settings_at_each_call() -> None:
+    write("model.py", MODEL)
+    source = """
+        import gleaner, model
+
+        with gleaner.Executor(1) as pool:
+            print(pool.submit(model.score, 10).result())
+            model.SCALE = 7
+            print(pool.submit(model.score, 10).exception())
+    """
+    assert script(source).startswith("10\nmodel.SCALE is 7 here")

@@ -109,7 +109,7 @@ def refresh(function, *iterables, job: str, **options) -> list[object]:
 @pytest.mark.versions
 @pytest.mark.usefixtures("stand_in")
 class TestRules:
-    def test_a_shared_path_gets_a_warning_unless_the_calls_write_to_it(self, job) -> None:
+    def test_a_shared_path_outdates_its_calls_unless_they_write_to_it(self, job) -> None:
         def work(number, table, log, folder):
             note(log, number)
             write(f"{folder}/{number}", Path(table).read_text())
@@ -120,9 +120,10 @@ class TestRules:
         write("out/summary", "")
         refresh(work, [3, 2, 1], *shared, job=job)
         write("table", "newer")
-        with pytest.warns(RuntimeWarning, match="a change of table, which several calls name"):
-            refresh(work, [1, 2], *shared, job=job)
         assert notes("calls") == [1, 2, 3]
+        for _ in range(2):
+            refresh(work, [1, 2], *shared, job=job)
+        assert notes("calls") == [1, 1, 2, 2, 3]
 
     def test_an_output_is_made_again_each_time_that_it_is_removed(self, job) -> None:
         def work(number, target):
@@ -183,7 +184,7 @@ class TestRules:
         write("a/1", "")
         list(gleaner.map(os.listdir, ["a"], job=job))
         write("a/2", "")
-        with pytest.warns(RuntimeWarning, match=r"such as a\. .*refresh=True"):
+        with pytest.raises(gleaner.JobChangedError, match=r"change of a\. .*refresh=True"):
             list(gleaner.map(os.listdir, ["a"], job=job))
         with pytest.raises(gleaner.JobChangedError, match="pass refresh=True"):
             gleaner.map(os.listdir, ["b"], job=job)

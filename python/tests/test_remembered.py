@@ -1,4 +1,4 @@
-"""What a named Job says about the results that it does not compute again."""
+"""Which results a named Job computes again, and what it says about the others."""
 
 from __future__ import annotations
 
@@ -6,14 +6,16 @@ import argparse
 import functools
 import os
 import re
+import shutil
 from pathlib import Path
 
 import pytest
-from support import note, notes, write
+from support import note, notes, script, until, write
 
 import gleaner
 from gleaner._code import _sources
 from gleaner._code._scikit_learn import CallFingerprinter
+from gleaner._driver import _program
 from gleaner._inspection import _libraries, _variables
 from gleaner._scope import Scope
 
@@ -49,20 +51,21 @@ class TestOrigins:
         assert run(job, abs, [1]) == [1]
 
     @each_api
-    def test_a_variable_is_named_and_its_value_is_not_stored(self, run, job, monkeypatch) -> None:
-        def work(_):
-            return len(os.getenv("RATE", ""))
+    def test_a_variable_outdates_results_and_is_not_stored(self, run, job, monkeypatch) -> None:
+        def work(number):
+            note("calls", number)
+            return len(os.getenv("RATE", "")) + len(os.environ["HF_TOKEN"])
 
+        monkeypatch.setenv("HF_TOKEN", "")
         run(job, work, [1])
         monkeypatch.setenv("UNRELATED", "1")
         monkeypatch.setenv("RATE", "top-secret")
-        with pytest.warns(RuntimeWarning, match=r"made with another value of [a-z ]+ RATE\. "):
-            assert run(job, work, [1, 2]) == [0, 10]
+        assert run(job, work, [1, 2]) == [10, 10]
         stored = [it.read_bytes() for it in Path("state").rglob("*origins")]
         assert b"RATE" in b"".join(stored) and b"top-secret" not in b"".join(stored)
-        monkeypatch.delenv("RATE")
-        with pytest.warns(RuntimeWarning, match="RATE"):
-            assert run(job, work, [1, 2]) == [0, 10]
+        monkeypatch.setenv("HF_TOKEN", "renewed")
+        assert run(job, work, [1, 2], env={"RATE": "top-secret", "API_KEY": "new"}) == [10, 10]
+        assert notes("calls") == [1, 1, 2]
 
     @each_api
     def test_a_library_that_an_own_module_imports_is_named(self, run, job, monkeypatch) -> None:
@@ -92,16 +95,72 @@ class TestOrigins:
         run(job, edit, items)
         run(job, edit, items)
         write("b", "other")
-        for _ in range(2):
-            with pytest.warns(RuntimeWarning, match=r"arguments name, such as b\. "):
-                run(job, edit, items)
         assert notes("log") == [1, 1]
+        for _ in range(2):
+            run(job, edit, items)
+            assert Path("b").read_text() == "other1\n"
+
+    @each_api
+    def test_a_lost_output_is_made_again_and_a_lost_input_keeps_its_result(self, run, job) -> None:
+        items = [(write("a.in", "a"), "a.out")]
+        for _ in range(3):
+            run(job, lambda it: shutil.copy(*it), items)
+            os.remove("a.out")
+        run(job, lambda it: shutil.copy(*it), items)
+        os.remove("a.in")
+        with pytest.warns(RuntimeWarning, match=r"gone, such as a\.in"):
+            assert run(job, lambda it: shutil.copy(*it), items) == ["a.out"]
+
+    @each_api
+    def test_what_the_calls_remove_or_share_as_a_log_is_no_change(self, run, job) -> None:
+        def work(paths):
+            os.rename(paths[0], paths[0] + ".gz")
+            note(paths[1], 1)
+            note("calls", 1)
+
+        items = [(write(name, name), "all.log") for name in ("a.txt", "b.txt", "c.txt")]
+        for count in (2, 3, 3):
+            run(job, work, items[:count])
+            write("all.log", f"rotated {count}")
+        assert notes("calls") == [1, 1, 1]
+
+    def test_a_log_is_no_change_after_the_caller_was_killed(self, job) -> None:
+        source = """
+            import os, sys, gleaner
+
+            LOG = "work.log"
+
+            def work(number):
+                with open(LOG, "a") as file:
+                    print(number, file=file)
+
+            for _ in gleaner.map(work, range(4), job=sys.argv[1], parallelism=1):
+                if sys.argv[2:]:
+                    os._exit(9)
+        """
+        write("work.log", "begun\n")
+        with pytest.MonkeyPatch.context() as real:
+            real.setenv("GLEANER_PROGRAM", os.environ["REAL_PROGRAM"])
+            script(source, job, "killed", code=9)
+            until(lambda: not (_program.status(job) or {}).get("leader"))
+            note("work.log", 4)
+            script(source, job)
+
+    def test_an_executor_repeats_a_call_whose_input_another_call_has_made_anew(self, job) -> None:
+        def run() -> str:
+            with gleaner.Executor(1, job=job) as pool:
+                made = pool.submit(shutil.copy, "a.in", "a.out").result()
+                return pool.submit(Path.read_text, Path(made)).result()
+
+        for content in ("old", "old", "newer"):
+            write("a.in", content)
+            assert run() == content
 
     @each_api
     @pytest.mark.parametrize(
         "place", ["initargs", "closure", "helper", "setting", "option", "folder"]
     )
-    def test_a_file_that_all_calls_use_is_named(self, run, job, place) -> None:
+    def test_a_file_that_all_calls_use_outdates_their_results(self, run, job, place) -> None:
         model, folder = write("models/weights", "old"), Path("models")
         settings = {"model": model, "report": write("report", "old")}
 
@@ -120,14 +179,20 @@ class TestOrigins:
             "folder": lambda _: folder,
         }[place]
         options = {"initializer": len, "initargs": [model]} if place == "initargs" else {}
-        run(job, function, [1], **options)
+
+        def counted(item):
+            note("calls", item)
+            function(item)
+
+        run(job, counted, [1], **options)
         write("report", "newer")
         write("models/another", "")
-        run(job, function, [1], **options)
+        run(job, counted, [1], **options)
+        assert notes("calls") == [1]
         write(model, "newer")
         for _ in range(2):
-            with pytest.warns(RuntimeWarning, match=r"the code uses, such as models/weights\. "):
-                run(job, function, [1], **options)
+            run(job, counted, [1], **options)
+        assert notes("calls") == [1, 1]
 
     @each_api
     def test_what_the_calls_write_through_a_global_gives_no_warning(self, run, job) -> None:
@@ -166,22 +231,38 @@ class TestOrigins:
         assert len(warnings) == 1
 
     @pytest.mark.parametrize("refresh", [False, True])
-    def test_keep_accepts_a_new_value_of_a_variable(self, job, monkeypatch, refresh) -> None:
-        def ask(key, **options):
-            monkeypatch.setenv("API_KEY", key)
-            results = gleaner.map(
-                lambda _: os.environ["API_KEY"], [1], job=job, refresh=refresh, **options
-            )
-            assert list(results) == ["first"]
+    def test_map_needs_a_choice_after_a_change(self, job, monkeypatch, refresh) -> None:
+        table = write("table", "old")
 
-        ask("first")
-        for key in ("second", "third"):
-            with pytest.warns(RuntimeWarning, match="API_KEY.*pass if_changed='keep' once"):
-                ask(key)
-            with pytest.warns(RuntimeWarning, match="API_KEY.*later runs will be quiet"):
-                ask(key, if_changed="keep")
-            ask(key)
-        ask("first")
+        def ask(rate, **options):
+            monkeypatch.setenv("RATE", rate)
+
+            def work(_):
+                return os.environ["RATE"] + Path(table).read_text()
+
+            return list(gleaner.map(work, [1], job=job, refresh=refresh, **options))
+
+        ask("1")
+        for rate in "23":
+            with pytest.raises(gleaner.JobChangedError, match=r"variable RATE\. Pass if_changed="):
+                ask(rate)
+            assert ask(rate, if_changed="keep") == ask(rate) == ["1old"]
+        assert ask("1") == ["1old"]
+        write(table, "newer")
+        with pytest.raises(gleaner.JobChangedError, match="a change of table"):
+            ask("1")
+        assert ask("1", if_changed="recompute") == ask("1") == ["1newer"]
+
+    def test_keep_accepts_a_changed_input(self, job) -> None:
+        def read(content, **options):
+            return list(
+                gleaner.map(Path.read_text, [Path(write("a", content))], job=job, **options)
+            )
+
+        read("old")
+        with pytest.raises(gleaner.JobChangedError, match=r"change of a\. .*refresh=True"):
+            read("newer")
+        assert read("newer", if_changed="keep") == read("newer") == ["old"]
 
     @each_api
     def test_results_that_are_not_used_give_no_warning(self, run, job) -> None:
@@ -220,13 +301,12 @@ class TestCounts:
     @each_api
     def test_a_file_that_is_bound_to_the_function_counts_too(self, run, job) -> None:
         def look_up(item, reference):
-            return item
+            return Path(reference).read_text()
 
         bound = functools.partial(look_up, reference=write("reference", "old"))
         run(job, bound, [1])
         write("reference", "newer")
-        with pytest.warns(RuntimeWarning, match="such as reference"):
-            run(job, bound, [1])
+        assert run(job, bound, [1]) == ["newer"]
 
     @pytest.mark.parametrize("chunksize", [1, 2])
     def test_map_reports_its_calls(self, job, capsys, chunksize) -> None:

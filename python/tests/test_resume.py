@@ -183,8 +183,8 @@ def test_an_image_that_has_changed_on_a_host_is_named_by_each_later_run(job: str
             write(f"state/gleaner/jobs/{job}/python/worker-images", "the+image+tools+on+lab a b\n")
 
 
-def test_a_changed_environment_gets_a_warning(job: str) -> None:
+def test_a_changed_environment_is_refused(job: str) -> None:
     assert list(gleaner.map(os.getenv, ["RATE"], job=job, env={"RATE": "1"})) == ["1"]
     for _ in range(2):
-        with pytest.warns(RuntimeWarning, match="another value of the environment variable RATE"):
-            assert list(gleaner.map(os.getenv, ["RATE"], job=job, env={"RATE": "2"})) == ["1"]
+        with pytest.raises(gleaner.JobChangedError, match="the environment variable RATE"):
+            gleaner.map(os.getenv, ["RATE"], job=job, env={"RATE": "2"})

@@ -19,7 +19,7 @@ class GleanerError(Exception):
 
 
 class JobChangedError(GleanerError):
-    """A Job of this name exists, and it has another function or other items."""
+    """A Job of this name exists, and its code, its items or what they read have changed."""
 
     __module__ = "gleaner"
 

@@ -121,11 +121,11 @@ def map(
             the results that are missing or have failed.
         key: Gets the same arguments as the function, and returns what identifies the item when
             the Job resumes. By default, items are compared by their whole content.
-        if_changed: What to do if the Job has results from other code: raise ``JobChangedError``,
-            ``"keep"`` them, or ``"recompute"`` them. ``"keep"`` also accepts a changed variable,
-            library or shared file, so that later runs do not warn of it again.
+        if_changed: What to do if the Job has results from other code, or from before a change of a
+            file or a variable that the calls read: raise ``JobChangedError``, ``"keep"`` them, or
+            ``"recompute"`` them. ``"keep"`` accepts the change for later runs too.
         refresh: If true, the list may change in any way. Only the calls that are new, that have
-            failed, or whose own file or folder has changed are computed. It needs ``job``.
+            failed, or that name a changed file or folder are computed. It needs ``job``.
         extend: If true, the list may have new items after those that the Job already has.
         chunksize: The number of calls in each batch, or ``"auto"`` to adapt it to the calls'
             duration. Attempts, timeouts and logs then apply to whole batches.
@@ -170,16 +170,17 @@ def map(
             items, entries = Refresh(stored, task, kind, rules, known).prepare(calls), iter(())
         else:
             items, entries = _resume.open_list(stored, task, kind, calls, rules)
-            stored.describe_work(task)
         batches = BatchList(items, size) if stored.kind == "batches" else None
         total = items.count if known else calls.count_if_known
         if not known:
-            _recall(stored, items, batches, total)
+            _recall(stored, items, total)
         if detach:
             items.store_all(entries)
             return _detach(stored, task, items, batches)
         arguments = [*_order(ordered and not known), "--client-slots"]
-        names_files = not stored.is_unnamed and any(map(files_in, calls.first))
+        names_files = not stored.is_unnamed and (
+            any(task.shared_files) or any(files_in(it, or_missing=True) for it in calls.first)
+        )
         arguments += ["--client-ends"] if batches or known or names_files else []
         watcher = _Watcher(stored, task, batches, total, known)
         run = Run("run", arguments + _run_arguments(stored, task), options, watcher)
@@ -274,10 +275,9 @@ class _Watcher(Watcher):
         return counts._replace(total=self._total) if counts.total is None else counts
 
 
-def _recall(job: Job, items: ItemList, batches: BatchList | None, total: int | None) -> None:
+def _recall(job: Job, items: ItemList, total: int | None) -> None:
     """Says how many calls will not run again."""
-    index_of = batches.index_of if batches else int
-    if count := items.recall(lambda call: job.has_succeeded(index_of(call))):
+    if count := items.recall(_resume.is_cached(job, items)):
         ending = "" if total or items.is_complete() else " so far"
         Display().say(cache_notice(job.name, count, total or items.count, ending))
 

@@ -22,6 +22,7 @@ from ._scope import Scope
 PROTOCOL = 5
 SCALARS = frozenset({type(None), bool, int, float, complex, str, bytes})
 CACHED_FUNCTION = type(functools.cache(abs))
+_ATTRIBUTE_LOADS = ("LOAD_ATTR", "LOAD_METHOD", "IMPORT_FROM")
 
 # Each process must use its own of these objects: the generators behind functions such as
 # random.random, and markers that are compared by identity.
@@ -55,6 +56,15 @@ def module_global(module: str, name: str) -> Any:
     return getattr(importlib.import_module(module), name)
 
 
+def never_copied_name(value: object) -> tuple[str, str] | None:
+    """Returns the module and the name of an object of which each process has its own."""
+    module = str(getattr(type(value), "__module__", ""))
+    for name in _NEVER_COPIED.get(module, ()):
+        if value is getattr(sys.modules.get(module), name, None):
+            return module, name
+    return None
+
+
 def is_importable(value: Any) -> bool:
     """Returns whether a module other than the script has a function or a class under its name."""
     found = sys.modules.get(value.__module__)
@@ -83,10 +93,8 @@ class CodePickler(cloudpickle.CloudPickler):  # type: ignore[misc]
             return cached_function, (value.__wrapped__, value.cache_parameters())
         if kind is functools.cached_property:
             return kind, (value.func,), {"attrname": value.attrname}
-        module = str(getattr(kind, "__module__", ""))
-        for name in _NEVER_COPIED.get(module, ()):
-            if value is getattr(sys.modules.get(module), name, None):
-                return module_global, (module, name)
+        if name := never_copied_name(value):
+            return module_global, name
         if issubclass(kind, type) and getattr(value, "__module__", "") == "__main__":
             _generated.complete(value)
         parts = super().reducer_override(value)
@@ -127,6 +135,9 @@ class Needs:
         """The globals and attributes that their code mentions."""
         self.assigned: set[str] = set()
         """The globals that their code assigns to."""
+        self.read_attributes: set[str] = set()
+        """The attributes that their code reads, also with ``from ... import``."""
+        self.assigned_attributes: set[str] = set()
         self.variables: set[str] = set()
         """The environment variables that their code may read."""
         self.home_files: set[str] = set()
@@ -162,6 +173,8 @@ class Needs:
         self.variables.update(_variables.of_function(function))
         self.home_files.update(_expectations.possible_home_files(code))
         self.assigned.update(_bytecode.names(code, "STORE_GLOBAL"))
+        self.read_attributes.update(_bytecode.names(code, *_ATTRIBUTE_LOADS))
+        self.assigned_attributes.update(_bytecode.assigned_attributes(code))
         if imports := _bytecode.names(code, "IMPORT_NAME"):
             self.modules.update(imports, [function.__globals__.get("__package__") or ""])
 

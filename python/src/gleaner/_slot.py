@@ -16,6 +16,7 @@ from ._pickling import PROTOCOL, SCALARS, Codec, globals_of
 from ._wire import _failures, _items
 from ._wire._items import Files
 from ._worker._coroutines import own_loop, run_without_loop
+from ._worker._generators import Generators
 from ._worker._script import Script
 
 if TYPE_CHECKING:
@@ -52,6 +53,8 @@ class Slot:
                 globals_of(initializer),
                 set(script.manifest["assigned"]),
             )
+        self._generators = Generators(initializer)
+        self._function = self._generators.guard(self._function)
 
     def is_coroutine(self) -> bool:
         return True  # The worker offers to share a process only if the task's folder says so.
@@ -140,7 +143,7 @@ class Slot:
             nonlocal function
             if function is None or reloads:
                 self._scope.reset()
-                function = self._decode(line[1:], files)
+                function = self._generators.guard(self._decode(line[1:], files))
             return function(*arguments)
 
         return call

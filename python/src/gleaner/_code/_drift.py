@@ -9,49 +9,79 @@ import ast
 import contextlib
 import sys
 import warnings
-from collections import Counter
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterator
 from types import CodeType, ModuleType
 
+from .._errors import GleanerError, warn
 from .._inspection import _bytecode
 from .._inspection._modules import name_of
+from .._pickling import Needs
 from .._scope import Scope
 from .._wire._items import describe
 from ._fingerprint import Fingerprinter
+from ._settings import Outline, Usage
 from ._snapshot import CodeFile
 
 
 class Drift:
-    """Gives each warning once. After its first look at a file, it only compares values."""
+    """After its first look at a file, it only compares values."""
 
     def __init__(self, has_initializer: bool) -> None:
         self._has_initializer = has_initializer
-        self._literals: dict[str, dict[str, object]] = {}
+        self._outlines: dict[str, Outline] = {}
+        self._usages: dict[object, Usage] = {}
 
-    def find(self, files: Iterable[CodeFile]) -> list[str]:
-        """Returns new warnings about those of the files that are imported."""
-        found: list[str] = []
-        for file in files:
-            module = sys.modules.get(name_of(file.name))
-            # Other loaders, such as pytest's, change the code on purpose.
-            if module is not None and type(module.__loader__).__name__ == "SourceFileLoader":
-                # Comparing values runs the user's code, and a missed warning must not stop a run.
-                with contextlib.suppress(Exception):
-                    if file.name not in self._literals:
-                        found += self._first_look(file, module)
-                    found += _assigned_globals(module, self._literals[file.name])
-        return found
+    def check(self, files: list[CodeFile], *sent: Needs) -> None:
+        """Raises an error for a setting that the code reads, and that workers would not see."""
+        outlines = [self._outline(it) for it in files]
+        for file, outline in zip(files, outlines):
+            if (module := _imported(file)) is None:
+                continue
+            for name, literal in outline.literals.items():
+                value = vars(module).get(name, literal)
+                if _differ(value, literal) and self._usage(outlines, sent).depends_on(
+                    module.__name__, name
+                ):
+                    raise GleanerError(
+                        f"{module.__name__}.{name} is {describe((value,))} here, but workers import"
+                        f" {file.name} anew, where it starts as {describe((literal,))}. Pass the"
+                        " value as an argument, or set it in an initializer. If you have edited the"
+                        " file, reload the module."
+                    )
 
-    def _first_look(self, file: CodeFile, module: ModuleType) -> list[str]:
-        literals = self._literals[file.name] = {}
-        with warnings.catch_warnings():
-            warnings.simplefilter("ignore")
-            tree = ast.parse(file.text or b"")
-            if _has_edited_function(module, tree):
-                return [f"{file.name} was edited after it was imported. Workers use the new file."]
-        if not self._has_initializer:
-            literals.update(_literals(tree))
-        return []
+    def _usage(self, outlines: list[Outline], sent: tuple[Needs, ...]) -> Usage:
+        key = tuple(outlines), *(frozenset(it.names) for it in sent)
+        if key not in self._usages:
+            self._usages[key] = Usage(outlines, sent, self._has_initializer)
+        return self._usages[key]
+
+    def _outline(self, file: CodeFile) -> Outline:
+        if file.name not in self._outlines:
+            tree, is_edited = ast.Module([], []), False
+            # If the function needs a file that does not compile, its worker reports that.
+            with warnings.catch_warnings(), contextlib.suppress(Exception):
+                warnings.simplefilter("ignore")
+                tree = ast.parse(file.text or b"")
+                module = _imported(file)
+                is_edited = module is not None and _has_edited_function(module, tree)
+            outline = self._outlines[file.name] = Outline(name_of(file.name), tree)
+            if is_edited:
+                outline.literals.clear()
+                warn(f"{file.name} was edited after it was imported. Workers use the new file.")
+        return self._outlines[file.name]
+
+
+def _imported(file: CodeFile) -> ModuleType | None:
+    module = sys.modules.get(name_of(file.name))
+    # Other loaders, such as pytest's, change the code on purpose.
+    is_plain = type(getattr(module, "__loader__", None)).__name__ == "SourceFileLoader"
+    return module if is_plain else None
+
+
+def _differ(value: object, literal: object) -> bool:
+    with contextlib.suppress(Exception):  # An array has no single truth value.
+        return bool(value != literal)
+    return True
 
 
 def _has_edited_function(module: ModuleType, tree: ast.Module) -> bool:
@@ -73,34 +103,3 @@ def _inner(code: CodeType) -> Iterator[CodeType]:
         if isinstance(constant, CodeType):
             yield constant
             yield from _inner(constant)
-
-
-def _literals(tree: ast.Module) -> Iterator[tuple[str, object]]:
-    """Yields the globals that are set to a literal, and not mentioned again on import."""
-    statements = [it for it in tree.body if not isinstance(it, (ast.FunctionDef, ast.ClassDef))]
-    mentions = Counter(
-        node.id for it in statements for node in ast.walk(it) if isinstance(node, ast.Name)
-    )
-    for statement in statements:
-        if not isinstance(statement, (ast.Assign, ast.AnnAssign)) or statement.value is None:
-            continue
-        target = statement.targets[0] if isinstance(statement, ast.Assign) else statement.target
-        if not isinstance(target, ast.Name) or target.id[0] == "_" or mentions[target.id] > 1:
-            continue
-        with contextlib.suppress(ValueError):  # It is not a literal.
-            literal = ast.literal_eval(statement.value)
-            # What starts empty is usually a cache or a registry, which workers fill themselves.
-            if literal not in (None, {}, [], set()):
-                yield target.id, literal
-
-
-def _assigned_globals(module: ModuleType, literals: dict[str, object]) -> Iterator[str]:
-    """Warns of the globals that differ from their literals, and removes those literals."""
-    for name, literal in list(literals.items()):
-        if (value := vars(module).get(name, literal)) != literal:
-            del literals[name]
-            yield (
-                f"{module.__name__}.{name} is {describe((value,))} here, but workers import the"
-                f" module anew, where it starts as {describe((literal,))}. Pass the value as an"
-                " argument, or set it in an initializer."
-            )

@@ -39,20 +39,23 @@ def parse(text: bytes) -> Source:
     except RecursionError:
         content = text
     tops = frozenset(name.partition(".")[0] for name in imports)
-    names = _names(nodes)
-    variables = _variables.among((it.value for it in nodes if isinstance(it, ast.Constant)), names)
-    return Source(sha256(content).hex(), tops, names, _names(_run_on_import(tree)), variables)
+    mentioned = names(nodes)
+    constants = (it.value for it in nodes if isinstance(it, ast.Constant))
+    variables = _variables.among(constants, mentioned)
+    return Source(sha256(content).hex(), tops, mentioned, names(run_on_import(tree)), variables)
 
 
-def _names(nodes: Iterable[ast.AST]) -> frozenset[str]:
+def names(nodes: Iterable[ast.AST]) -> frozenset[str]:
+    """Returns the names, attributes and imported names among some nodes."""
     fields = {ast.Name: "id", ast.Attribute: "attr", ast.alias: "name"}
     return frozenset(getattr(it, fields[type(it)]) for it in nodes if type(it) in fields)
 
 
-def _run_on_import(tree: ast.AST) -> Iterator[ast.AST]:
+def run_on_import(tree: ast.AST) -> Iterator[ast.AST]:
+    """Yields the nodes outside functions and ``if __name__ == ...``."""
     pending = [tree]
     while pending:
         yield (node := pending.pop())
-        is_guard = isinstance(node, ast.If) and "__name__" in _names(ast.walk(node.test))
+        is_guard = isinstance(node, ast.If) and "__name__" in names(ast.walk(node.test))
         if not is_guard and not isinstance(node, (ast.FunctionDef, ast.AsyncFunctionDef)):
             pending.extend(ast.iter_child_nodes(node))

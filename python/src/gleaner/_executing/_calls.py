@@ -19,9 +19,9 @@ from .._inspection import _bytecode
 from .._pickling import SCALARS, Needs, is_importable
 from .._scope import is_script_global
 from .._slot import LOAD_FOR_EACH, LOAD_ONCE
-from .._state import _shared_files
-from .._state._memory import Memory
-from .._state._named_files import files_in
+from .._state import _origin, _shared_files
+from .._state._memory import CachedResult, Memory
+from .._state._named_files import NamedFiles, files_in
 from .._state._shared_files import SharedFiles
 from .._state._tally import Tally
 from .._state._task import Task
@@ -92,7 +92,7 @@ class Encoder:
                 if needs.functions:
                     batch.needs = needs.of(args, kwargs)
                 given = function, *args, *kwargs.values()
-                files = [] if self._memory is None else files_in(given)
+                files = [] if self._memory is None else files_in(given, or_missing=True)
                 line = None if kwargs else _items.plain(args)
                 if line is None:
                     # In one pickle, the function and the arguments keep what they share.
@@ -163,16 +163,29 @@ class Encoder:
         keys = [self._key(it, args) for it in function.fingerprints]
         found = next(filter(None, map(memory.find, keys)), None)
         with self._lock:
+            if found and not self._accept(memory.files, found, keys[0].decode(), function, files):
+                # The old result must not come back if the call now fails.
+                memory.forget(keys)
+                found = None
             self._tally.count(is_cached=found is not None)
             if found is None:
                 memory.files.begin(keys[0].decode(), files)
                 memory.files.share(keys[0].decode(), function.files.paths, function.files.folders)
                 return function, line, memory.tag(keys[0], [function.origin])
-            changed = memory.files.changed(keys[0].decode(), files)
-            self._tally.name_changed(memory.files.without_outputs(changed))
-            for origin in found.origins:
-                self._tally.warn_of(self._task.surroundings.differences(origin, function.origin))
         return Known(function, found.outcome)
+
+    def _accept(
+        self, files: NamedFiles, found: CachedResult, key: str, function: Function, named: list[str]
+    ) -> bool:
+        """Returns whether a cached result still holds, and if so, warns of what may not matter."""
+        compare = self._task.surroundings.differences
+        origins = [compare(it, function.origin, files) for it in found.origins]
+        own = files.check(key, named)
+        if own.changed or any(it.changes for it in origins):
+            return False
+        self._tally.warn_of_files(_origin.of_files(own))
+        self._tally.warn_of([phrase for it in origins for phrase in it.notices])
+        return True
 
     def _key(self, fingerprint: bytes, scalars: Arguments) -> bytes:
         call = sha256(fingerprint, of_scalars(scalars))[:20]

@@ -11,6 +11,14 @@ from collections.abc import Iterator
 from types import CodeType, FunctionType
 from typing import Any
 
+MUTATORS = frozenset(
+    {
+        *("add", "append", "clear", "discard", "extend", "insert", "pop", "popitem", "remove"),
+        *("reverse", "setdefault", "sort", "update"),
+    }
+)
+"""The methods that change a list, a set or a dictionary."""
+
 
 def _instructions(code: CodeType) -> Iterator[dis.Instruction]:
     yield from dis.get_instructions(code)
@@ -50,6 +58,38 @@ def names(code: CodeType, *operations: str) -> tuple[str, ...]:
         for step in _instructions(code)
         if (step.opname in operations if operations else step.opcode in dis.hasname)
     )
+
+
+@functools.lru_cache(maxsize=4096)
+def owners(code: CodeType, attributes: frozenset[str]) -> tuple[tuple[str, ...], ...]:
+    """Returns the dotted names of the objects from which the code loads one of these attributes.
+
+    A name is empty unless it begins with a global or a closure variable.
+    """
+    found: list[tuple[str, ...]] = []
+    path: tuple[str, ...] = ()
+    for step in _instructions(code):
+        is_load = step.opname in ("LOAD_ATTR", "LOAD_METHOD")
+        if is_load and step.argval in attributes:
+            found.append(path)
+        if step.opname in ("LOAD_GLOBAL", "LOAD_DEREF"):
+            path = (step.argval,)
+        elif step.opname != "EXTENDED_ARG":
+            path = (*path, step.argval) if is_load and path else ()
+    return tuple(found)
+
+
+@functools.lru_cache(maxsize=4096)
+def assigned_attributes(code: CodeType) -> frozenset[str]:
+    """Returns the attributes that the code assigns, or changes as in ``a.b["c"] = 1``."""
+    found, steps = set(names(code, "STORE_ATTR")), list(_instructions(code))
+    for load, second, third in zip(steps, steps[1:], steps[2:]):
+        is_changed = third.opname == "STORE_SUBSCR" or (
+            second.opname in ("LOAD_ATTR", "LOAD_METHOD") and second.argval in MUTATORS
+        )
+        if load.opname == "LOAD_ATTR" and is_changed:
+            found.add(load.argval)
+    return frozenset(found)
 
 
 def defined_in(namespace: dict[str, Any]) -> list[CodeType]:

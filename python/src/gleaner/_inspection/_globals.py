@@ -31,7 +31,7 @@ def texts_used_by(callables: Iterable[object]) -> list[object]:
                 if id(value) not in seen:
                     seen[id(value)] = value
                     pending.append(value)
-    own = [it for it in seen.values() if type(it) is FunctionType and _is_own(it.__module__)]
+    own = [it for it in seen.values() if type(it) is FunctionType and is_own(it.__module__)]
     names = {name for it in own for name in _mentions(it.__code__)}
     return list(_texts(seen.values(), names, _MAX_DEPTH))
 
@@ -40,7 +40,7 @@ def _parts(value: Any) -> Iterable[object]:
     """Returns the code that a value leads to, and the values that this code captures."""
     kind = type(value)
     if kind is FunctionType:
-        return _of_function(value) if _is_own(value.__module__) else ()
+        return _of_function(value) if is_own(value.__module__) else ()
     if kind is functools.partial:
         return [value.func, *filter(callable, [*value.args, *value.keywords.values()])]
     if kind is MethodType:
@@ -49,7 +49,7 @@ def _parts(value: Any) -> Iterable[object]:
         return [getattr(value, "__func__", None) or value.__wrapped__]
     if not issubclass(kind, type):
         return [kind]
-    if not _is_own(value.__module__):
+    if not is_own(value.__module__):
         return ()
     members = vars(value).values()
     return [*value.__bases__, *(it for it in members if hasattr(type(it), "__get__"))]
@@ -61,7 +61,7 @@ def _of_function(function: FunctionType) -> Iterator[object]:
     for name, value in _bytecode.captured(function).items():
         if name != "__file__":
             yield value
-        if type(value) is ModuleType and _is_own(value.__name__):
+        if type(value) is ModuleType and is_own(value.__name__):
             yield from map(vars(value).get, set(_bytecode.names(function.__code__)) - {"__file__"})
 
 
@@ -93,7 +93,7 @@ def _entries(value: Any, names: set[str]) -> list[object]:
     if issubclass(kind, (ModuleType, functools.partial, BaseException)):
         return []
     owner = value if issubclass(kind, type) else kind
-    if not _is_own(owner.__module__) and owner.__name__ not in ("Namespace", "SimpleNamespace"):
+    if not is_own(owner.__module__) and owner.__name__ not in ("Namespace", "SimpleNamespace"):
         return []
     if issubclass(kind, tuple):
         return [it for name, it in zip(value._fields, value) if name in names]
@@ -103,7 +103,8 @@ def _entries(value: Any, names: set[str]) -> list[object]:
     return [attributes[it] for it in names.intersection(attributes)]
 
 
-def _is_own(module: str | None) -> bool:
+def is_own(module: str | None) -> bool:
+    """Returns whether a module is the script or another of the user's."""
     if module == "__main__" or module not in sys.modules:
         return True
     file = getattr(sys.modules[module], "__file__", None)

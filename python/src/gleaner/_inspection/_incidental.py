@@ -13,6 +13,16 @@ _OF_RUN = re.compile(
 )
 # These describe a machine. A change here may matter, but another one rightly has its own.
 _OF_MACHINE = re.compile("LANG|TZ|.*PATH|VIRTUAL_ENV|(LC|CONDA)_.*|.*_HOME")
+# These let a call in, and are renewed without changing its results.
+_OF_SECRET = re.compile(
+    "(?i)(.*_)?(TOKEN|SECRETS?|CREDENTIALS?|(API|ACCESS|SECRET|PRIVATE|AUTH)_?KEY(_ID)?"
+    "|(DB|MYSQL|SMTP)_(PASS|PWD))|.*PASS(WORD|WD|PHRASE)"
+)
+
+
+def is_secret(name: str) -> bool:
+    """Returns whether a variable is named like a secret."""
+    return bool(_OF_SECRET.fullmatch(name))
 
 
 def differs_between_runs(name: str) -> bool:

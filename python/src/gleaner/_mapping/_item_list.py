@@ -20,7 +20,7 @@ from .._files import append_durably, read_whole_lines, write_durably
 from .._slot import Kind
 from .._state import _origin
 from .._state._job import Job
-from .._state._named_files import files_in
+from .._state._named_files import FileChanges, files_in
 from .._state._task import Task
 from .._wire import _items
 from .._wire._item_needs import paths_in, with_paths
@@ -56,6 +56,7 @@ class ItemList:
         self._end_mark = job.folder / "items-complete"
         self._named: dict[int, list[str]] = {}
         """The files that each call names, until the call is stored or found to be cached."""
+        self._file_changes: list[tuple[int, FileChanges]] | None = None
         self.file.touch()
         self._keys.touch()
 
@@ -65,7 +66,7 @@ class ItemList:
         """Yields an entry for each call. A refresh may give the Job another kind."""
         key, plain, has_labels = self._key, _items.plain, (refreshed_as or self._job.kind) == "map"
         needs, is_named = self._task.item_needs, not self._job.is_unnamed
-        files_of = functools.partial(files_in, or_missing=refreshed_as is not None)
+        files_of = functools.partial(files_in, or_missing=True)
         bound = files_of([self._task.function]) if is_named else []
         for number, arguments in enumerate(calls, 1):
             try:
@@ -109,23 +110,33 @@ class ItemList:
         os.truncate(self._keys, self.count * _KEY_BYTES)  # Items without a key get zeros.
         return None
 
+    def changed_files(self, is_cached: Callable[[int], bool]) -> list[str]:
+        """Returns the changed files that the cached calls name."""
+        checks = self._check_files(is_cached)
+        return list(dict.fromkeys(path for _, it in checks for path in it.changed))
+
     def recall(self, is_cached: Callable[[int], bool]) -> int:
-        """Returns how many of the stored calls are cached, and warns if their files differ."""
-        files, count, changed = self._job.files, 0, []
-        for index in range(self.count):
-            named = self._named.pop(index, [])
-            if is_cached(index):
-                count += 1
-                changed += files.changed(str(index), named)
-            else:
-                self._named[index] = named
+        """Returns how many of the stored calls are cached, and begins the others."""
+        phrases: list[str] = []
+        for index, files in self._check_files(is_cached):
+            phrases = phrases or _origin.of_files(files)
+            if self._job.accepts_changes:
+                self._job.files.accept(str(index))
+        cached = list(filter(is_cached, range(self.count)))
+        for index in cached:
+            self._named.pop(index, None)
         self._begin(range(self.count))
-        _origin.warn_of(
-            self._job.name,
-            map(_origin.of_changed_file, files.without_outputs(changed)[:1]),
-            " With refresh=True, a call is computed again when its own file or folder has changed.",
-        )
-        return count
+        _origin.warn_of(self._job.name, phrases)
+        return len(cached)
+
+    def _check_files(self, is_cached: Callable[[int], bool]) -> list[tuple[int, FileChanges]]:
+        if self._file_changes is None:
+            cached = filter(is_cached, range(self.count))
+            checks = (
+                (it, self._job.files.check(str(it), self._named.get(it, []))) for it in cached
+            )
+            self._file_changes = [it for it in checks if any(it[1])]
+        return self._file_changes
 
     def take_files(self, position: int) -> list[str]:
         """Returns the files that an encoded call names, and leaves recording them to the caller."""
@@ -203,6 +214,7 @@ class ItemList:
         for file in (self.file, self._keys):
             write_durably(file, b"")
         self.count = self.size = 0
+        self._file_changes = None
 
     def _is_same(self, line: bytes, stored_key: bytes, entry: bytes) -> bool:
         key, new_line = entry[: self._key_digits], entry[self._key_digits :]

@@ -16,6 +16,7 @@ from .._files import read_whole_lines
 from .._slot import Kind
 from .._state import _origin, _stamps
 from .._state._job import Job
+from .._state._named_files import FileChanges
 from .._state._tally import cache_notice
 from .._state._task import ITEM_CODE, Task
 from .._wire import _items
@@ -75,10 +76,8 @@ class Refresh:
                 self._job.forget_circumstances()
             known.copy_results()
             unfinished = set(known.sent) - known.finished.keys()
-            listed = self._number()
             self._job.describe_work(self._task)
-            origins = {it for call in listed for it in known.finished.get(call, ())}
-            self._job.warn_of_origins(self._task, origins)
+            listed = self._number()
             self._fill(listed, unfinished, entries)
         known.origins = [self._task.origin()]
         if count := len(known.finished.keys() & listed):
@@ -113,6 +112,7 @@ class Refresh:
         found: dict[int, int] = {}
         for calls in (sorted(known.finished), known.identities):
             match({call: known.identities[call] for call in calls}, wanted, found)
+        self._compare_origins(found)
         outdated = [found.pop(position) for position in list(self._outdated(found))]
         known.forget([*outdated, *self._outdated_twins(outdated, set(found.values()))])
         numbers = itertools.count(known.next_number())
@@ -123,6 +123,17 @@ class Refresh:
             identities[call] = old._replace(key=new.key or old.key)
         known.identify(identities)
         return listed
+
+    def _compare_origins(self, found: dict[int, int]) -> None:
+        """Applies ``if_changed`` to the results that changed variables or shared files outdate."""
+        job, task, finished = self._job, self._task, self._known.finished
+        origins = {it for call in found.values() for it in finished.get(call, ())}
+        if _resume.recomputes_after(job, job.changes_since(task, origins), self._rules):
+            self._known.forget(self._known.identities)
+            job.forget_circumstances()
+            found.clear()
+        else:
+            job.warn_of_origins(task, origins)
 
     def _outdated(self, found: dict[int, int]) -> Iterator[int]:
         """Yields the positions whose calls must begin anew, and warns of other changed paths."""
@@ -144,15 +155,14 @@ class Refresh:
         for position, paths in [*self._files.items(), *changed.items()]:
             for path in paths:
                 users[os.path.abspath(path)].add(self._wanted[position])
-        shared = []
+        doubtful = []
         for position, paths in changed.items():
-            if any(len(users[os.path.abspath(it)]) == 1 for it in paths):
+            certain, in_doubt = files.classify(paths)
+            if certain or any(len(users[os.path.abspath(it)]) == 1 for it in paths):
                 yield position
             else:
-                shared += files.without_outputs(paths)
-        phrases = [f"before a change of {it}, which several calls name" for it in shared[:1]]
-        phrases += [f"from files that are gone, such as {it}" for it in gone[:1]]
-        _origin.warn_of(self._job.name, phrases)
+                doubtful += in_doubt
+        _origin.warn_of(self._job.name, _origin.of_files(FileChanges([], doubtful, gone)))
         self._warn_of_large_folders(users)
 
     def _outdated_twins(self, outdated: list[int], listed: set[int]) -> Iterator[int]:
@@ -186,7 +196,7 @@ class Refresh:
         known.store_lists(listed, sent + [call for call in missing if call in added])
         for position, paths in self._files.items():
             if listed[position] not in known.finished:
-                job.files.begin(str(listed[position]), paths)
+                job.files.begin(str(listed[position]), paths, records_missing=True)
         job.files.sync()
         entries.seek(0)
         items.store_all(entry[:-1] for call, entry in zip(listed, entries) if call in added)

@@ -15,10 +15,17 @@ from .._state._job import Job
 from .._state._memory import Memory
 from .._state._task import Task
 from .._wire._items import Arguments
+from ._batch_list import BatchList
 from ._item_list import ItemList
 from ._iterables import Calls
 
 IfChanged = Literal["error", "keep", "recompute"]
+
+_MAX_NAMED = 3
+_CHOICES = (
+    "Pass if_changed='keep' to keep those results and compute the rest, or"
+    " if_changed='recompute' to compute all of them again."
+)
 
 
 class Rules(NamedTuple):
@@ -63,6 +70,7 @@ def open_list(
         # The task takes the first item's definitions, so that the items need not carry them.
         with contextlib.suppress(Exception):  # The item is pickled again, which reports the error.
             task.pack(calls.first[0])
+        job.describe_work(task)
         return items, items.encode(calls.arguments)
     if job.kind == "batches":
         task.item_needs.refuse_batches(f"for job {job.name}, which was started with chunksize")
@@ -74,7 +82,7 @@ def open_list(
 def _resume(
     job: Job, task: Task, items: ItemList, calls: Iterator[Arguments], rules: Rules
 ) -> Iterator[bytes]:
-    """Compares the items, and then the code that they have brought."""
+    """Compares the items, the code that they have brought, and then what the calls have read."""
     old_parts = items.writer.files()
     entries = items.encode(calls)
     with contextlib.ExitStack() as cleanup:
@@ -83,7 +91,9 @@ def _resume(
         seen = cleanup.enter_context(tempfile.TemporaryFile(dir=job.folder))
         may_recompute = rules.if_changed == "recompute"
         difference = items.skip_stored(_copied(entries, seen) if may_recompute else entries)
-        if recomputes(job, task, job.changes(task, known_only=bool(difference)), rules):
+        is_outdated = recomputes(job, task, job.changes(task, known_only=bool(difference)), rules)
+        job.describe_work(task)
+        if is_outdated or (not difference and _recomputes_for_data(job, task, items, rules)):
             job.discard_results()
             items.clear()
             cleanup.pop_all()
@@ -102,6 +112,32 @@ def _resume(
     return entries
 
 
+def is_cached(job: Job, items: ItemList) -> Callable[[int], bool]:
+    """Returns what tells whether the call at a position had succeeded when the Job was opened."""
+    index_of = BatchList(items, 1).index_of if job.kind == "batches" else int
+    return lambda call: job.has_succeeded(index_of(call))
+
+
+def _recomputes_for_data(job: Job, task: Task, items: ItemList, rules: Rules) -> bool:
+    if not job.count_done() and not job.has_checkpoints():
+        return False
+    if recomputes_after(job, job.changes_since(task, job.origins_of_results()), rules):
+        return True
+    advice = " To compute only the calls that name a changed file, pass refresh=True."
+    return recomputes_after(job, items.changed_files(is_cached(job, items)), rules, advice)
+
+
+def recomputes_after(job: Job, changes: list[str], rules: Rules, advice: str = "") -> bool:
+    """Applies ``if_changed`` to the variables and files that have changed."""
+    if changes and rules.if_changed == "error":
+        more = f" and {len(changes) - _MAX_NAMED} more" if len(changes) > _MAX_NAMED else ""
+        raise JobChangedError(
+            f"Job {job.name} has results from before a change of"
+            f" {', '.join(changes[:_MAX_NAMED])}{more}.{advice} {_CHOICES}"
+        )
+    return bool(changes) and rules.if_changed == "recompute"
+
+
 def recomputes(job: Job, task: Task, changes: list[str], rules: Rules) -> bool:
     if changes and rules.if_changed == "error":
         hint = ""
@@ -109,8 +145,7 @@ def recomputes(job: Job, task: Task, changes: list[str], rules: Rules) -> bool:
             hint = " The order of a dictionary counts, so use sorted() to build one from a set."
         raise JobChangedError(
             f"Job {job.name} has results from other code. What has changed: {', '.join(changes)}."
-            f"{hint} Pass if_changed='keep' to keep those results and compute the rest, or"
-            " if_changed='recompute' to compute all of them again."
+            f"{hint} {_CHOICES}"
         )
     return bool(changes) and rules.if_changed == "recompute"
 

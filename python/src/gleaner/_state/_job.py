@@ -23,6 +23,7 @@ from .._slot import Kind
 from . import _origin, _shared_files
 from ._folder_lock import FolderLock, InUseError
 from ._named_files import NamedFiles
+from ._origin import Differences
 from ._record import Record
 from ._task import Task
 
@@ -45,6 +46,10 @@ def stop_earlier(name: str | None, of_any_thread: bool = False) -> None:
         others = job.threads - {threading.current_thread()}
         if of_any_thread or not any(it.is_alive() for it in others):
             job.stop()
+
+
+def _name_of(origin: str | None) -> str:
+    return sha256((origin or "").encode())[:8].hex()
 
 
 class Job:
@@ -229,7 +234,7 @@ class Job:
         """Stores the task, puts failed items back, and returns the arguments of ``gleaner run``."""
         self._require_not_replaced()
         self._warn_of_circumstances(task)
-        if not self._has_copies() and self.count_done():
+        if not self._has_copies() and (self.count_done() or self.has_checkpoints()):
             self.warn_of_origins(task, self.origins_of_results())
         if not self._is_resumed:
             self.record(task)
@@ -344,19 +349,26 @@ class Job:
         write_durably(self.folder / "job.json", json.dumps(stored).encode())
         self._stored = stored
 
+    def compare_origin(self, task: Task, origin: str | None) -> Differences:
+        """Returns the differences from the task's origin that the user has not accepted."""
+        compare, now = task.surroundings.differences, task.origin()
+        found = compare(origin, now, self.files)
+        if any(found) and (accepted := self._accepted.get(_name_of(origin))):
+            since = compare(accepted, now, self.files)
+            return Differences(found.changes and since.changes, found.notices and since.notices)
+        return found
+
+    def changes_since(self, task: Task, origins: Iterable[str | None]) -> list[str]:
+        """Names the variables and shared files that outdate results of these origins."""
+        return sorted({name for it in origins for name in self.compare_origin(task, it).changes})
+
     def warn_of_origins(self, task: Task, stored: Iterable[str | None]) -> None:
-        """Warns if the stored origins of results differ from the origin of the task."""
-        differences, now = task.surroundings.differences, task.origin()
-        phrases, accepted = [], {}
-        for origin in stored:
-            name = sha256((origin or "").encode())[:8].hex()
-            if differences(origin, now) and (
-                found := differences(self._accepted.get(name) or origin, now)
-            ):
-                phrases += found
-                accepted[name] = now
+        """Warns of the differences that need no choice, and records all that are accepted."""
+        differences = {it: self.compare_origin(task, it) for it in stored}
         if self.accepts_changes:
-            self._accepted.update(accepted)
+            changed = (origin for origin, it in differences.items() if any(it))
+            self._accepted.update(dict.fromkeys(map(_name_of, changed), task.origin()))
+        phrases = (phrase for it in differences.values() for phrase in it.notices)
         _origin.warn_of(self.name, phrases, _ACCEPTED if self.accepts_changes else _HOW_TO_ACCEPT)
 
     def warn_of_replaced_files(self) -> None:

@@ -30,6 +30,20 @@ _TRUST_FACTOR = 20
 _LONG_TRUST_SECONDS = 0.5
 _MARKS_OF_RECORDS = ("__dataclass_fields__", "__attrs_attrs__", "__pydantic_complete__")
 _REMOVED = "removed"
+_PEEK_SECONDS = 1
+
+# The record of outputs says how a path has changed while calls that name it were unfinished.
+_FILE = "file"
+_LOG = "log"
+"""It has only grown."""
+_FOLDER = "folder"
+"""Several calls have filled it."""
+_SHARED = "shared"
+"""Several calls have made it, or added to it."""
+_REWRITTEN = "rewritten"
+"""Its content was replaced while several calls used it, by them or by another program."""
+_MADE_BY = "made by "
+"""Precedes the one call that has made it."""
 _LIKE_A_PATH = re.compile(r"(?!\w+://)(\S*/\S+|\S+\.[A-Za-z]\w*)")
 
 Share = tuple[tuple[str, ...], tuple[str, ...]]
@@ -85,6 +99,17 @@ def _has_content(edition: str) -> bool:
     return bool(edition) and not edition.startswith((_REMOVED, _stamps.EMPTY))
 
 
+class FileChanges(NamedTuple):
+    """What has happened to the files of a finished call."""
+
+    changed: list[str]
+    """They outdate its result."""
+    doubtful: list[str]
+    """They have changed, but are probably written by the calls."""
+    gone: list[str]
+    """Inputs without which the result could not be made again."""
+
+
 class _State(NamedTuple):
     """A file as it was last seen."""
 
@@ -129,7 +154,8 @@ class NamedFiles:
         """The large folders that count as in use until ``end_all`` lists them once more."""
         self._released: set[str] = set()
         self._lock = threading.RLock()
-        self._unfinished: dict[str, list[str]] = {}
+        self._unfinished: dict[str, tuple[list[str], list[str]]] = {}
+        """The recorded paths of each unfinished call, and those that it may make."""
         self._users: Counter[str] = Counter()
         self._bytes_left = _MAX_TOTAL_BYTES
         self._uses: Counter[str] = Counter()
@@ -140,17 +166,25 @@ class NamedFiles:
         self._sharers: Counter[Share] = Counter()
         self._folder_stamps: dict[str, str] = {}
         self._folders_of_calls: set[str] | None = None
+        self._namers: Counter[str] | None = None
+        self._peek_at = 0.0
 
-    def begin(self, call: str, paths: list[str]) -> None:
-        """Notes the files of a call that has yet to run."""
+    def begin(self, call: str, paths: list[str], records_missing: bool = False) -> None:
+        """Notes the files of a call that has yet to run.
+
+        Unless ``records_missing``, a path that is missing counts only if the call makes it.
+        """
         if paths or self._calls.get(call):
             with self._lock:
-                self._record(call, paths, {})
-                self._unfinished[call] = paths
+                awaited = [] if records_missing else [it for it in paths if self._awaits(call, it)]
+                present = [it for it in paths if it not in awaited]
+                if present or self._calls.get(call):
+                    self._record(call, present, {})
+                self._unfinished[call] = present, awaited
                 self._users.update(paths)
                 self._uses.update(paths)
                 if self._folders_of_calls is not None:
-                    self._folders_of_calls.update(_parents(paths))
+                    self._folders_of_calls.update(_parents(present))
 
     def share(self, call: str, paths: tuple[str, ...], folders: tuple[str, ...]) -> None:
         """Notes that an unfinished call may use some paths, without a record for that call.
@@ -172,8 +206,14 @@ class NamedFiles:
                 self._end_share(call)
         if call in self._unfinished:
             with self._lock:
-                for path in self._unfinished.pop(call, ()):
+                present, awaited = self._unfinished.pop(call, ([], []))
+                for path in present:
                     self._release(path)
+                for path in awaited:
+                    self._release_awaited(call, path)
+        if self._shares and time.monotonic() >= self._peek_at:
+            with self._lock:
+                self._peek()
 
     def end_all(self) -> None:
         for call in [*self._unfinished, *self._shares]:
@@ -194,12 +234,39 @@ class NamedFiles:
             compared = filter(os.path.exists, editions) if existing_only else editions
             return [it for it in compared if self._edition(it) != editions[it]]
 
+    def check(self, call: str, paths: list[str]) -> FileChanges:
+        """Judges the files of a cached call that was begun without ``records_missing``."""
+        if not paths and not self._calls.get(call):
+            return FileChanges([], [], [])
+        with self._lock:
+            gone = self.gone_inputs(call)
+            existing = list(filter(os.path.exists, paths))
+            changed = self.changed(call, existing, existing_only=bool(gone))
+            return FileChanges(*self.classify(changed), gone)
+
+    def classify(self, changed: list[str]) -> tuple[list[str], list[str]]:
+        """Returns the paths that outdate results, and those in doubt, without shared outputs."""
+        with self._lock:
+            kinds = {it: self._outputs.get(it) for it in self.without_outputs(changed)}
+            paths = [
+                it for it, kind in kinds.items() if kind != _LOG or self._count_namers(it) == 1
+            ]
+            doubtful = [it for it in paths if kinds[it] == _REWRITTEN]
+            return [it for it in paths if it not in doubtful], doubtful
+
+    def accept(self, call: str) -> None:
+        """Takes the files of a finished call as they are now."""
+        with self._lock:
+            self._record(call, list(self._editions(call)), {})
+
     def add_outputs(self, call: str, paths: list[str]) -> None:
         """Records the paths that a finished call names, and that were missing when it began."""
         with self._lock:
             editions = self._editions(call)
             if editions and (new := [it for it in paths if it not in editions]):
-                self._outputs.update({it: "file" for it in new if os.path.isfile(it)})
+                self._outputs.update(
+                    {it: _FILE for it in new if os.path.isfile(it) and not self._outputs.get(it)}
+                )
                 self._record(call, new, editions)
 
     def has_other_input(self, call: str) -> bool:
@@ -224,7 +291,7 @@ class NamedFiles:
         with self._lock:
             editions = [(it, self._edition(it)) for it in paths]
             return tuple(
-                it for it in editions if _has_content(it[1]) and self._outputs.get(it[0]) != "log"
+                it for it in editions if _has_content(it[1]) and self._outputs.get(it[0]) != _LOG
             )
 
     def there_from_the_start(self, folder: str, paths: list[str]) -> list[str]:
@@ -250,8 +317,8 @@ class NamedFiles:
             return [it for it, grew in replaced.items() if not grew or self._uses[it] < 2]
 
     def without_outputs(self, paths: Iterable[str]) -> list[str]:
-        """Leaves out the folders in which several calls put their results."""
-        return [it for it in paths if self._outputs.get(it) != "folder"]
+        """Leaves out the files and folders in which several calls put their results."""
+        return [it for it in paths if self._outputs.get(it) not in (_FOLDER, _SHARED)]
 
     def is_too_large(self, path: str) -> bool:
         return (state := self._state(path)) is not None and state.stamp == _stamps.TOO_LARGE
@@ -270,10 +337,41 @@ class NamedFiles:
                 paths, folders = share
                 for path in paths:
                     self._release(path)
-                stamps = self._folder_stamps
-                self._outputs.update(
-                    {it: "folder" for it in folders if _stamps.of_folder(it) != stamps[it]}
-                )
+                self._note_filled(folders)
+
+    def _note_filled(self, folders: Iterable[str]) -> None:
+        for folder in self.without_outputs(folders):
+            if _stamps.of_folder(folder) != self._folder_stamps[folder]:
+                self._outputs.update({folder: _FOLDER})
+
+    def _peek(self) -> None:
+        """Notes early which shared paths the calls write, because this process may be killed."""
+        self._peek_at = time.monotonic() + _PEEK_SECONDS
+        for paths, folders in +self._sharers:
+            self._note_filled(folders)
+            for path in paths:
+                if not self._outputs.get(path):
+                    self._edition(path)
+
+    def _awaits(self, call: str, path: str) -> bool:
+        return not os.path.exists(path) or self._outputs.get(path) == _MADE_BY + call
+
+    def _release_awaited(self, call: str, path: str) -> None:
+        """Records a path if the call has made it. Other calls that have read it become outdated."""
+        self._users[path] -= 1
+        if not _stamps.is_compared(path):
+            return
+        if self._uses[path] > 1 and self._outputs.get(path) != _MADE_BY + call:
+            self._outputs.update({path: _FOLDER if os.path.isdir(path) else _SHARED})
+        else:
+            self._outputs.update({path: _MADE_BY + call})
+            self._trusted_until.pop(path, None)
+            self._record(call, [path], self._editions(call))
+
+    def _count_namers(self, path: str) -> int:
+        if self._namers is None:
+            self._namers = Counter(name for _, it in self._calls.items() for name in json.loads(it))
+        return self._namers[path]
 
     def _release(self, path: str) -> None:
         """Notes how a call has left a path."""
@@ -290,7 +388,10 @@ class NamedFiles:
         return json.loads(stored) if (stored := self._calls.get(call)) else {}
 
     def _inputs(self, call: str) -> list[str]:
-        return [it for it, old in self._editions(call).items() if _has_content(old)]
+        named = (it for it, old in self._editions(call).items() if _has_content(old))
+        return [
+            it for it in self.without_outputs(named) if self._outputs.get(it) != _MADE_BY + call
+        ]
 
     def _state(self, path: str) -> _State | None:
         return _State(*stored.split(" ")) if (stored := self._states.get(path)) else None
@@ -306,13 +407,12 @@ class NamedFiles:
         if not stamp and os.path.isdir(path):
             stamp = _stamps.of_folder(path)
             self._trusted_until[path] = began + (time.monotonic() - began) * _TRUST_FACTOR
-            was_new = old and not _has_content(old.edition) and old.stamp != stamp
-            if was_new and self._users[path] > 1:
-                self._outputs.update({path: "folder"})
+            if old and old.stamp != stamp and self._users[path] and self._uses[path] > 1:
+                self._outputs.update({path: _FOLDER})
         if old and old.stamp == stamp:
             return old.edition
         digest = self._digest(path)
-        if old and self._users[path] and _has_content(old.edition) and os.path.isfile(path):
+        if old and self._users[path] and os.path.isfile(path):
             self._note_rewritten(path, old, digest)
         edition = digest or stamp or (_REMOVED if old else "")
         if old and (self._users[path] or (digest and digest == old.digest)):
@@ -324,11 +424,21 @@ class NamedFiles:
 
     def _note_rewritten(self, path: str, old: _State, digest: str) -> None:
         """Notes a file that has changed during a call. From then on, it counts as an output."""
-        if not digest or digest != old.digest:
-            kind, grew = self._outputs.get(path), _has_only_grown(path, old)
-            if old.stamp and not old.stamp.startswith("0-") and not kind:
-                self._replaced[path] = grew
-            self._outputs.update({path: "log" if grew or kind == "log" else "file"})
+        kind, is_shared = self._outputs.get(path), self._uses[path] > 1
+        if (digest and digest == old.digest) or kind == _SHARED:
+            return
+        if not _has_content(old.edition):
+            if is_shared:
+                self._outputs.update({path: _SHARED})
+            return
+        grew = _has_only_grown(path, old)
+        is_new = not kind or kind.startswith(_MADE_BY)
+        if old.stamp and not old.stamp.startswith("0-") and is_new:
+            self._replaced[path] = grew
+        if grew or kind == _LOG:
+            self._outputs.update({path: _SHARED if is_shared else _LOG})
+        elif kind != _REWRITTEN:
+            self._outputs.update({path: _REWRITTEN if is_shared else _FILE})
 
     def _digest(self, path: str) -> str:
         with contextlib.suppress(OSError):

@@ -1,6 +1,7 @@
 """The folder, software, libraries, variables and shared files with which results were made.
 
-They often change without affecting any result, so a difference gives only a warning.
+A change of a variable or a file that the calls read outdates their results. The others often change
+without affecting any result, and give only a warning.
 """
 
 from __future__ import annotations
@@ -8,18 +9,31 @@ from __future__ import annotations
 import json
 import os
 from collections.abc import Iterable
-from typing import Any
+from typing import Any, NamedTuple
 
 from .._code._digest import sha256
 from .._code._snapshot import Uses
 from .._driver import _program
 from .._errors import warn
 from .._inspection import _libraries
-from .._inspection._incidental import differs_between_runs
+from .._inspection._incidental import differs_between_runs, is_secret
 from .._options import Options, words
 from . import _work
+from ._named_files import FileChanges, NamedFiles
 from ._shared_files import SharedFiles
 from ._work import Change, Work
+
+_FILE_ROLES = ("PROGRAM", "SENT_FILE", "SOURCE_FILE", "DATA_FILE")
+_VARIABLE_ROLES = ("VARIABLE", "MENTIONED_VARIABLE", "SECRET")
+
+
+class Differences(NamedTuple):
+    """How the origin of a result differs from the current one."""
+
+    changes: list[str]
+    """The variables and files whose change outdates the result."""
+    notices: list[str]
+    """A phrase for each of the other differences."""
 
 
 class Surroundings:
@@ -30,7 +44,7 @@ class Surroundings:
         self._environment = {**os.environ, **(options.get("env") or {})}
         self._options = options
         self._origins: dict[tuple[SharedFiles, tuple[Uses, ...]], str] = {}
-        self._differences: dict[tuple[str | None, str], list[str]] = {}
+        self._differences: dict[tuple[str | None, str], Differences] = {}
         self._assumed = ""
         self.work = Work("", {})
 
@@ -61,13 +75,20 @@ class Surroundings:
             self._origins[files, uses] = json.dumps(origin, sort_keys=True)
         return self._origins[files, uses]
 
-    def differences(self, stored: str | None, current: str) -> list[str]:
-        """Returns a phrase for each difference between a result's origin, if known, and now."""
+    def differences(self, stored: str | None, current: str, files: NamedFiles) -> Differences:
+        """Compares a result's origin with the current one, in what both of them know."""
         if (stored, current) not in self._differences:
-            old = json.loads(stored or "{}")
-            changes = self.work.changes.get(old.get("sources", self._assumed), [])
-            found = _differences(old, json.loads(current)) if old else []
-            self._differences[stored, current] = [*map(_phrase, changes), *found]
+            old, new = json.loads(stored or "{}"), json.loads(current)
+            found = Differences([], _notices(old, new) if old else [])
+            for change in self.work.changes.get(old.get("sources", self._assumed), []):
+                _add_change(found, change, old.get("variables", {}).keys() & new["variables"])
+            for name in _changed(old, new, "variables"):
+                if not differs_between_runs(name) and not is_secret(name):
+                    found.changes.append(f"the environment variable {name}")
+            paths, doubtful = files.classify(_changed(old, new, "files"))
+            found.changes.extend(paths)
+            found.notices.extend(map(_of_rewritten_file, doubtful[:1]))
+            self._differences[stored, current] = found
         return self._differences[stored, current]
 
     def _checksum(self, variable: str) -> str:
@@ -77,14 +98,26 @@ class Surroundings:
         return sha256(os.fsencode(f"{variable}={value}"))[:3].hex()
 
 
-def _phrase(change: Change) -> str:
-    if change.role == "VARIABLE":
-        return f"with another value of the environment variable {change.name}"
-    return f"before a change of {_program.with_keywords(change.name)}"
+def _changed(old: dict[str, Any], new: dict[str, Any], part: str) -> list[str]:
+    now = new.get(part, {})
+    return [name for name, it in old.get(part, {}).items() if now.get(name, it) != it]
 
 
-def _differences(old: dict[str, Any], new: dict[str, Any]) -> list[str]:
-    """Compares two origins in what both of them know, and only this process can see."""
+def _add_change(found: Differences, change: Change, compared_variables: set[str]) -> None:
+    """Adds what the program has found. Passing on a variable's old value with env= is no change."""
+    name = _program.with_keywords(change.name)
+    if change.role in _FILE_ROLES:
+        found.changes.append(name)
+    elif change.role not in _VARIABLE_ROLES:
+        found.notices.append(f"before a change of {name}")
+    elif differs_between_runs(name):
+        found.notices.append(f"with another value of the environment variable {name}")
+    elif not is_secret(name) and name not in compared_variables:
+        found.changes.append(f"the environment variable {name}")
+
+
+def _notices(old: dict[str, Any], new: dict[str, Any]) -> list[str]:
+    """Compares what only this process can see, and what may not matter."""
     found = [] if old["folder"] == new["folder"] else [f"in another folder ({old['folder']})"]
     if bool(old.get("software", new["software"])) != bool(new["software"]):
         found.append("before a change of software=")
@@ -95,19 +128,18 @@ def _differences(old: dict[str, Any], new: dict[str, Any]) -> list[str]:
     for name, version in old["libraries"].items():
         if (now := new["libraries"].get(name, version)) != version:
             found.append(f"with {name} {version} instead of {now}")
-    for name, checksum in old["variables"].items():
-        if new["variables"].get(name, checksum) != checksum and not differs_between_runs(name):
-            found.append(f"with another value of the environment variable {name}")
-    files = new.get("files", {})
-    changed = [path for path, it in old.get("files", {}).items() if files.get(path, it) != it]
-    return found + [
-        f"before a change of files that the code uses, such as {it}" for it in changed[:1]
-    ]
+    return found
 
 
-def of_changed_file(path: str) -> str:
-    """Returns the phrase for results whose arguments name files that have changed."""
-    return f"before a change of files that their arguments name, such as {path}"
+def _of_rewritten_file(path: str) -> str:
+    """Returns the phrase for a changed file that is probably, but not surely, the calls' output."""
+    return f"before a change of {path}, which has also changed while calls were running"
+
+
+def of_files(files: FileChanges) -> list[str]:
+    """Returns the phrases for those files of cached calls that outdate no result."""
+    gone = [f"from files that are gone, such as {it}" for it in files.gone[:1]]
+    return [*map(_of_rewritten_file, files.doubtful[:1]), *gone]
 
 
 def warn_of(job: str, phrases: Iterable[str], advice: str = "") -> None:

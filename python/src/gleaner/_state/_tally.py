@@ -38,10 +38,10 @@ class Tally:
             _origin.warn_of(self._job, new)
             self._differences |= new
 
-    def name_changed(self, files: list[str]) -> None:
-        """Warns of the first file that has changed since a cached call named it."""
-        if files and not self._has_named_file:
-            _origin.warn_of(self._job, [_origin.of_changed_file(files[0])])
+    def warn_of_files(self, phrases: list[str]) -> None:
+        """Warns of the first file of a cached call that is gone or in doubt."""
+        if phrases and not self._has_named_file:
+            _origin.warn_of(self._job, phrases)
             self._has_named_file = True
 
     def report_so_far(self) -> None:

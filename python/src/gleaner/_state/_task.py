@@ -20,7 +20,7 @@ from .._code._digest import sha256
 from .._code._drift import Drift
 from .._code._fingerprint import Fingerprinter
 from .._code._snapshot import Reach, Snapshot, Uses
-from .._errors import GleanerError, warn
+from .._errors import GleanerError
 from .._files import copy_file
 from .._inspection import _bytecode, _expectations, _libraries
 from .._options import Options
@@ -120,10 +120,11 @@ class Task:
         self._common_paths |= paths
 
     def reach(self, needs: Needs) -> Reach:
-        """Returns the code in modules that some values may run, and warns if it has drifted."""
+        """Returns the code in modules that some values may run, and checks it for drift."""
         reach = self.snapshot.reach(needs)
-        for message in self._drift.find(reach.files):
-            warn(message)
+        # The initializer of an Executor may set a module's globals from another module.
+        files = dict.fromkeys([*reach.files, *self.snapshot.reach(self._needs).files])
+        self._drift.check(list(files), needs, self._needs)
         return reach
 
     def origin(self, call: Reach | None = None, files: SharedFiles | None = None) -> str:

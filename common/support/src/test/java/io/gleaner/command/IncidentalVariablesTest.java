@@ -41,6 +41,8 @@ class IncidentalVariablesTest {
 
     assertThat(patterns)
         .containsExactly(
-            IncidentalVariables.OF_RUN.pattern(), IncidentalVariables.OF_MACHINE.pattern());
+            IncidentalVariables.OF_RUN.pattern(),
+            IncidentalVariables.OF_MACHINE.pattern(),
+            IncidentalVariables.OF_SECRET.pattern());
   }
 }
