@@ -56,12 +56,7 @@ public record Copies(Path original) {
    * previous such copy.
    */
   public Path moveAsideHidden(boolean forGood) throws IOException {
-    return forGood ? keepForGood(this::moveTo) : moveAsideAmongLatest(1);
-  }
-
-  /** Moves the original to a hidden name, and keeps only the latest {@code count} such copies. */
-  public Path moveAsideAmongLatest(int count) throws IOException {
-    return keepAmongLatest(count, this::moveTo);
+    return forGood ? keepForGood(this::moveTo) : keepAmongLatest(1, this::moveTo);
   }
 
   private void moveTo(Path copy) throws IOException {

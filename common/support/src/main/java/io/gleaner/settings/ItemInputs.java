@@ -22,6 +22,8 @@ public final class ItemInputs {
   /** One placeholder without a modifier, such as {@code {}} or {@code {file}}. */
   private static final Pattern WHOLE_VALUE = Pattern.compile("\\{(?:[^{}]*[^{}./#])?}");
 
+  private static final int MAX_PATH_BYTES = 4096;
+
   private final boolean columns;
   private final boolean editsInPlace;
   private final UsedCells cells;
@@ -32,9 +34,14 @@ public final class ItemInputs {
 
   /** Reads the patterns in valid settings that have an output. */
   public ItemInputs(HandlerSettings handler, List<Bytes> command) {
+    this(handler, new UsedCells(handler, command));
+  }
+
+  /** Reads the patterns in valid settings that have an output, given the cells in use. */
+  public ItemInputs(HandlerSettings handler, UsedCells cells) {
     String output = plain(Objects.requireNonNull(handler.output()).file());
     this.columns = handler.columns();
-    this.cells = new UsedCells(handler, command);
+    this.cells = cells;
     this.declared = new ItemFiles(handler, input -> !plain(input).equals(output));
     this.editedValue = WHOLE_VALUE.matcher(output).matches() ? output : "";
     // A cell that is only the output's name, as in --output {to}, says nothing about an input.
@@ -82,6 +89,28 @@ public final class ItemInputs {
     return editsInPlace;
   }
 
+  /** Returns the cells on which an item's result depends. */
+  public UsedCells cells() {
+    return cells;
+  }
+
+  /** Returns the names that may be inputs of an item, without looking at any file. */
+  public List<Bytes> names(WorkItem item) {
+    List<Bytes> names = new ArrayList<>(declared.inputs(item));
+    if (columns) {
+      names.addAll(cells.valuesApartFrom(editedValue, item.body()));
+    } else if (editedValue.isEmpty()) {
+      names.add(item.body());
+    }
+    names.removeIf(name -> !mayBePath(name));
+    return names;
+  }
+
+  /** Returns whether a file can have this name. */
+  public static boolean mayBePath(Bytes name) {
+    return name.size() > 0 && name.size() < MAX_PATH_BYTES && name.latin1().indexOf('\0') < 0;
+  }
+
   private static String plain(String pattern) {
     return pattern.replaceFirst("^(\\./)+", "");
   }
@@ -91,21 +120,13 @@ public final class ItemInputs {
    * comes with its target.
    */
   public List<Path> of(WorkItem item) {
-    List<Bytes> names = new ArrayList<>(declared.inputs(item));
-    if (columns) {
-      names.addAll(cells.valuesApartFrom(editedValue, item.body()));
-    } else if (editedValue.isEmpty()) {
-      names.add(item.body());
-    }
     List<Path> found = new ArrayList<>();
-    for (Bytes name : names) {
-      if (name.size() > 0 && name.latin1().indexOf('\0') < 0) {
-        try {
-          found.add(RawPath.of(name).toRealPath());
-          found.add(placeOf(RawPath.of(name)));
-        } catch (IOException e) {
-          // The value names no file.
-        }
+    for (Bytes name : names(item)) {
+      try {
+        found.add(RawPath.of(name).toRealPath());
+        found.add(placeOf(RawPath.of(name)));
+      } catch (IOException e) {
+        // The value names no file.
       }
     }
     return found;

@@ -30,6 +30,7 @@ import io.gleaner.coordinator.lifecycle.RunOwner;
 import io.gleaner.coordinator.lifecycle.ScaleClient;
 import io.gleaner.coordinator.results.collect.ResultGap;
 import io.gleaner.coordinator.results.output.Results;
+import io.gleaner.coordinator.revision.OutputClashes;
 import io.gleaner.coordinator.store.ResultLog;
 import io.gleaner.coordinator.transfer.FileSender;
 import io.gleaner.failure.ErrorKind;
@@ -170,6 +171,11 @@ final class StartedJob implements Job, ResultIterator.Source {
     items
         .preview()
         .ifPresent(source -> source.check(description.handler().needs()).forEach(caller::say));
+    items
+        .preview()
+        .ifPresent(
+            source ->
+                OutputClashes.refuse(description.handler(), description.command(), source::items));
     FileSender.check(description.handler().send());
     StateFolder folder = locator.folder(name);
     CloseStack resources = claim(folder);

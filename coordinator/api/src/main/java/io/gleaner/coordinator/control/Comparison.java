@@ -18,6 +18,7 @@ import io.gleaner.coordinator.results.collect.ResultCheck;
 import io.gleaner.coordinator.results.output.Results;
 import io.gleaner.coordinator.results.place.ResultPlace;
 import io.gleaner.coordinator.revision.NewList;
+import io.gleaner.coordinator.revision.NewList.SharedOutputs;
 import io.gleaner.coordinator.revision.PlanReport;
 import io.gleaner.coordinator.revision.Redo;
 import io.gleaner.coordinator.revision.RepeatedJob;
@@ -25,7 +26,6 @@ import io.gleaner.coordinator.revision.Revision;
 import io.gleaner.coordinator.revision.Uncollected;
 import io.gleaner.failure.Advice;
 import io.gleaner.failure.ErrorKind;
-import io.gleaner.failure.FrontEnd;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.failure.Remedy;
 import io.gleaner.item.WorkItem;
@@ -84,16 +84,12 @@ record Comparison(
    */
   static NewList copyList(
       ListInput input, Supplier<ItemCursor> list, Path copy, RerunOptions options, StopToken stop) {
-    Optional<String> sameOutput =
-        Optional.of(
-                input.messages().isEmpty()
-                    ? "Remove one"
-                    : options.frontEnd() == FrontEnd.JAVA
-                        ? "Run them from the command line with --update"
-                        : "Use --update instead of --refresh from now on, which runs both")
-            .filter(advice -> options.mode() == Mode.REFRESH);
+    SharedOutputs shared =
+        input.messages().isPresent()
+            ? SharedOutputs.ANY
+            : options.mode() == Mode.REFRESH ? SharedOutputs.NONE : SharedOutputs.OF_EQUAL_ITEMS;
     FutureTask<NewList> reading =
-        new FutureTask<>(() -> NewList.read(list.get(), copy, options.work(), sameOutput));
+        new FutureTask<>(() -> NewList.read(list.get(), copy, options.work(), shared));
     Thread reader = Background.run("list", reading, failure -> {});
     while (!reading.isDone()) {
       Background.join(reader, POLL_INTERVAL);

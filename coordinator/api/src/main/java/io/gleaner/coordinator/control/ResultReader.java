@@ -269,6 +269,7 @@ public final class ResultReader implements AutoCloseable {
           summary = session.summary();
         }
         gap = access.showRest(summary, stop);
+        summary = session.afterRetractions(summary);
       }
       JobSummary withRound = session.withLaterRound(summary);
       if (!waits || withRound.ended()) {

@@ -306,10 +306,10 @@ public final class JobRun implements AutoCloseable {
       return end;
     }
     FalseSuccesses wrong = falseSuccesses(owner);
-    RunEnd checked =
-        wrong.retract(results().log(), () -> Collector.collectNow(session(), results()))
-            ? new RunEnd(session().summary(), end.shown())
-            : end;
+    boolean unused =
+        wrong.retract(results().log(), () -> Collector.collectNow(session(), results()));
+    // The collector retracts too, if outputs clash.
+    RunEnd checked = new RunEnd(session().afterRetractions(end.job()), end.shown());
     if (!home.isApplied()) {
       wrong.requireNoneLeft(checked.job());
     }

@@ -21,6 +21,7 @@ import io.gleaner.coordinator.job.session.QueueAccess;
 import io.gleaner.coordinator.job.sources.SourceWatch;
 import io.gleaner.coordinator.job.sources.WorkSources;
 import io.gleaner.coordinator.results.collect.LogCollector;
+import io.gleaner.coordinator.results.output.ListedInputs;
 import io.gleaner.coordinator.results.output.Results;
 import io.gleaner.coordinator.standstill.StandstillWatch;
 import io.gleaner.coordinator.transfer.FileSender;
@@ -227,7 +228,10 @@ final class RunPipeline {
     filler = items;
     items.beforePublishing(publishing);
     owner.itemKind().ifPresent(items::recordColumns);
+    ListedInputs listed = new ListedInputs(given, items::itemsAtHand, inputs.orElse(null));
+    results.outputs().owners().protect(listed);
     try (sender;
+        listed;
         TimeLeftReporter timeLeft = TimeLeftReporter.start(session, items.input(), results)) {
       return withWorkers(
           backend,

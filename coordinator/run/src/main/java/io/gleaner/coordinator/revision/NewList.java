@@ -16,7 +16,6 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.NoSuchElementException;
 import java.util.Objects;
-import java.util.Optional;
 
 /**
  * A whole list, copied to a file so that it can be read several times, with the identities of its
@@ -34,17 +33,27 @@ public final class NewList implements AutoCloseable {
     this.spool = new Spool(file);
   }
 
+  /** Which items of a list may have one output. */
+  public enum SharedOutputs {
+    /** A refresh has one record for each output. */
+    NONE,
+    OF_EQUAL_ITEMS,
+    /** Messages cannot be taken out of their list, so the collector fails the later one. */
+    ANY
+  }
+
   /**
-   * Reads a list to its end, and closes the cursor with the copy.
-   *
-   * @param sameOutput if present, two items with the same output are a configuration error, which
-   *     begins its advice with these words
+   * Reads a list to its end, and closes the cursor with the copy. Throws a configuration error if
+   * its outputs clash.
    */
-  public static NewList read(ItemCursor input, Path file, Work work, Optional<String> sameOutput) {
+  public static NewList read(ItemCursor input, Path file, Work work, SharedOutputs shared) {
     NewList list = new NewList(file);
     try (ItemCursor items = list.spool.record(input).bufferedItems()) {
       for (WorkItem item = items.next(); item != null; item = items.next()) {
-        list.add(item, work, sameOutput);
+        list.add(item, work, shared);
+      }
+      if (shared != SharedOutputs.ANY) {
+        OutputClashes.refuse(work, list);
       }
       return list;
     } catch (RuntimeException e) {
@@ -54,20 +63,19 @@ public final class NewList implements AutoCloseable {
     }
   }
 
-  private void add(WorkItem item, Work work, Optional<String> sameOutput) {
+  private void add(WorkItem item, Work work, SharedOutputs shared) {
     work.requireKey(item);
     Bytes name = work.files().output(item);
     long output = name == null ? 0 : StampJournal.fingerprint(name);
     if (name != null) {
       int other = outputs.peek(output);
-      if (sameOutput.isPresent() && other != FingerprintIndex.ABSENT) {
+      if (shared == SharedOutputs.NONE && other != FingerprintIndex.ABSENT) {
         throw GleanerException.configuration(
-            "Both %s and %s have the output %s, so they could never be up to date together. %s, or put what tells them apart into the name of the output."
+            "Both %s and %s have the output %s, so they could never be up to date together. Remove one, or put what tells them apart into the name of the output."
                 .formatted(
                     work.names().describe(other, item(other).body()),
                     work.names().describe(item.index(), item.body()),
-                    Explanation.shown(name),
-                    sameOutput.get()));
+                    Explanation.shown(name)));
       }
       outputs.add(output, identities.size());
     }
@@ -95,6 +103,10 @@ public final class NewList implements AutoCloseable {
         return Objects.requireNonNull(cursor.next());
       }
     };
+  }
+
+  ItemCursor cursor() {
+    return spool.bufferedItems();
   }
 
   /** Returns the item at a position. This reads all items before it. */

@@ -28,7 +28,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
@@ -213,7 +212,7 @@ class NextVersionTest {
                 ItemSource.of(List.of(items)).items(),
                 draft.folder().file("list"),
                 work,
-                Optional.empty())) {
+                NewList.SharedOutputs.ANY)) {
       Revision revision =
           new Revision(
               new Revision.Past(job, log, List.of(), new BitSet(), Set.of(), new BitSet()),

@@ -106,16 +106,12 @@ class OutcomesIT extends ShellLines {
   }
 
   @Test
-  void displacedOutputsAreKeptAndATemporaryPathIsReportedOnce() {
+  void aTemporaryPathIsReportedOnce() {
     assertThat(
             run(
                 0,
-                "seq -f %g/same 8 | gleaner run -p 1 --chunk 0 --output out/{/} 'echo {} >{output}; wc -l {output}'"))
-        .containsOnlyOnce("temporary path")
-        .containsOnlyOnce(".same.replaced");
-
-    run(0, "cat out/same out/.same.replaced out/.same.replaced.[0-9] >all");
-    assertThat(lines("all")).hasSize(6).doesNotHaveDuplicates();
+                "seq 8 | gleaner run -p 1 --chunk 0 --output out/{} 'echo {} >{output}; wc -l {output}'"))
+        .containsOnlyOnce("temporary path");
   }
 
   @Test

@@ -22,6 +22,7 @@ import io.gleaner.coordinator.input.ValueSource;
 import io.gleaner.coordinator.items.order.Weigher;
 import io.gleaner.coordinator.job.description.StartOrder;
 import io.gleaner.coordinator.job.session.JobFiles;
+import io.gleaner.coordinator.revision.OutputClashes;
 import io.gleaner.coordinator.terminal.Terminal;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.failure.Remedy;
@@ -29,6 +30,7 @@ import io.gleaner.item.Bytes;
 import io.gleaner.item.WorkItem;
 import io.gleaner.ledger.ColumnRecord;
 import io.gleaner.notation.JobName;
+import io.gleaner.settings.HandlerSettings;
 import io.gleaner.settings.ItemNeeds;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -404,6 +406,13 @@ public final class ItemOptions {
       source().check(needs, Weigher.cellCheck(order)).forEach(context::say);
     } else {
       firstCheck = firstCheck.andThen(first -> needs.checkFirst(first).forEach(context::say));
+    }
+  }
+
+  /** Refuses items whose outputs clash, if the input can be read again. */
+  public void checkOutputs(HandlerSettings handler, List<Bytes> command) {
+    if (canReadAgain()) {
+      OutputClashes.refuse(handler, command, () -> source().items());
     }
   }
 

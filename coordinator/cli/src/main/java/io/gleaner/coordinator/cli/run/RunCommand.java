@@ -193,6 +193,10 @@ public final class RunCommand extends CommonOptions implements Callable<Integer>
     // The printed command for resuming repeats a generated name.
     StateFolder folder = folder(job != null ? job : relaunch.defaultName());
     work.checkItems(items, describe().order(), stored::areStrict, context);
+    // A refresh checks the outputs when it has copied its list.
+    if (dryRun || items.mode() != RerunOptions.Mode.REFRESH) {
+      items.checkOutputs(work.settings(), work.command());
+    }
     work.warn(context, self.optionsMap().keySet(), arguments());
     if (dryRun) {
       printCommands(() -> surroundings(place, plan, backoffLimit));

@@ -304,23 +304,69 @@ class RoundsServersIT {
     assertThat(Files.readAllLines(home.resolve("ran"))).containsExactly("a", "a", "b", "c");
   }
 
-  @Test
-  void anUpdateRunsAllMessagesOfARoundThatARefreshHasRefused() throws IOException {
-    Path script =
-        Files.writeString(
-            home.resolve("pack"), "echo \"$1\" | tee -a %s/ran >\"$2\"".formatted(home));
+  @ParameterizedTest
+  @ValueSource(strings = {"--refresh", "--update"})
+  void aLaterMessageWithTheOutputOfAnEarlierOneFailsUntilItIsGivenUp(String mode)
+      throws IOException {
+    Path script = Files.writeString(home.resolve("pack"), "echo \"$1\" >\"$2\"");
     String run =
         line("run")
-            + " -p1 --refresh --output=%s/out/{/} -- sh %s {} {output}".formatted(home, script);
+            + " -p1 %s --output=%s/out/{/} -- sh %s {} {output}".formatted(mode, home, script);
     queue.publish("x/a");
     ok(job.gleaner(run));
+
+    for (String body : List.of("y/a", "b")) {
+      queue.publish(body);
+      assertThat(job.gleaner(run).code()).isEqualTo(3);
+      assertThat(job.gleaner("dead-letters j").out()).hasLineCount(1).startsWith("2\ty/a\t");
+    }
+    ok(job.gleaner("cancel j --item 2"));
+    queue.publish("c");
+    ok(job.gleaner(run));
+
+    assertThat(home.resolve("out/a")).hasContent("x/a");
+    assertThat(home.resolve("out").toFile().list()).containsExactlyInAnyOrder("a", "b", "c");
+  }
+
+  @Test
+  void theLaterOfTwoMessagesWithOneOutputFailsEvenIfItEndsFirst() throws IOException {
+    Path script =
+        Files.writeString(
+            home.resolve("pack"),
+            "until [ $1 = y/a ] || [ -e %s/out/a ]; do sleep 0.05; done; echo $1 >$2"
+                .formatted(home));
     queue.publish("x/a", "y/a");
 
-    assertThat(job.gleaner(run).err()).contains("Use --update instead of --refresh");
-    ok(job.gleaner(run.replace("--refresh", "--update")));
+    Outcome run =
+        job.gleaner(
+            line("run")
+                + " -p2 --chunk=0 --update --output=%s/out/{/} -- sh %s {} {output}"
+                    .formatted(home, script));
 
-    assertThat(Files.readAllLines(home.resolve("ran")))
-        .containsExactlyInAnyOrder("x/a", "x/a", "y/a");
+    assertThat(run.code()).as(run.err()).isEqualTo(3);
+    assertThat(job.gleaner("dead-letters j").out()).hasLineCount(1).startsWith("2\ty/a\t");
+    assertThat(home.resolve("out/a")).hasContent("x/a");
+  }
+
+  @Test
+  void theCollectorOfSeparateWorkersFailsTheLaterMessage() throws IOException {
+    queue.publish("x/a", "y/a");
+    ok(fill(""));
+    var unused =
+        job.worker(
+            "--output=%s/out/{/}".formatted(home),
+            "--",
+            "sh",
+            "-c",
+            "echo $0 >$1",
+            "{}",
+            "{output}");
+
+    Outcome results = job.gleaner("results j");
+
+    assertThat(results.code()).as(results.err()).isEqualTo(3);
+    assertThat(job.gleaner("dead-letters j").out()).hasLineCount(1).startsWith("2\ty/a\t");
+    assertThat(home.resolve("out/a")).hasContent("x/a");
   }
 
   @Test

@@ -219,6 +219,14 @@ public final class Filler {
   }
 
   /**
+   * Returns how many items another cursor can read without waiting for the input. May be called
+   * from any thread.
+   */
+  public long itemsAtHand() {
+    return checked >= 0 ? 0 : Math.max(itemsRead, session.opened().mark());
+  }
+
+  /**
    * Returns how many items have been compared with an earlier run's input, or read for sorting. It
    * is empty unless that step, which precedes the start of workers, is in progress. May be called
    * from any thread.

@@ -55,6 +55,7 @@ public final class JobSession implements AutoCloseable {
 
   private volatile State state;
   private volatile @Nullable MessagePositions positions;
+  private volatile boolean hasRetracted;
 
   /** The settings of a command, and whether they have been stored under its lead. */
   private record Wanted(LedgerSpec spec, boolean newCommand, AtomicBoolean wasApplied) {
@@ -386,8 +387,14 @@ public final class JobSession implements AutoCloseable {
 
   /** Durably makes failed items of done ones. This does not require leadership. */
   public void retract(List<LedgerRequest.Retract> requests) {
+    hasRetracted = true;
     var unused =
         durably(() -> requests.stream().map(request -> present(calls.send(request))).toList());
+  }
+
+  /** Returns a summary, or reads a new one if this session's retractions may have outdated it. */
+  public JobSummary afterRetractions(JobSummary earlier) {
+    return hasRetracted ? summary() : earlier;
   }
 
   /**

@@ -67,13 +67,7 @@ public final class Collector {
     this.results = results;
     results.readLogsFrom(session.logFeed());
     this.failed = failed;
-    this.files =
-        new OutputFileMover(
-            session,
-            results.itemNames(),
-            results.outputs().stamps(),
-            results.outputs()::rules,
-            results.outputs().copyReport(session.notices()));
+    this.files = new OutputFileMover(session, results.itemNames(), results.outputs());
     this.receiver = new StreamReceiver(session.calls(), results.attempts());
     this.outputs = new AttemptOutputs(session, results.attempts(), receiver, results.itemNames());
   }

@@ -7,6 +7,7 @@ import static java.nio.file.StandardOpenOption.TRUNCATE_EXISTING;
 import io.gleaner.config.OutputFolders;
 import io.gleaner.coordinator.job.session.JobSession;
 import io.gleaner.coordinator.results.output.CopyReport;
+import io.gleaner.coordinator.results.output.OutputRecords;
 import io.gleaner.coordinator.results.output.OutputRules;
 import io.gleaner.coordinator.results.output.OutputStamps;
 import io.gleaner.coordinator.results.output.PlacedFiles;
@@ -58,23 +59,17 @@ final class OutputFileMover {
   private final OutputStamps stamps;
   private final Supplier<OutputRules> rules;
   private final CopyReport copies;
+  private final ClashGuard clashes;
   private final Set<Path> folders = new HashSet<>();
-  private long openedAt = -1;
   private long upToDate;
-  private long replaced;
-  private boolean namedDisplaced;
   private @Nullable HiddenFiles hidden;
   private long keptFailures;
 
-  OutputFileMover(
-      JobSession session,
-      ItemNames names,
-      OutputStamps stamps,
-      Supplier<OutputRules> rules,
-      CopyReport copies) {
-    this.rules = rules;
-    this.copies = copies;
-    this.stamps = stamps;
+  OutputFileMover(JobSession session, ItemNames names, OutputRecords records) {
+    this.rules = records::rules;
+    this.copies = records.copyReport(session.notices());
+    this.stamps = records.stamps();
+    this.clashes = new ClashGuard(session, names, records.owners(), rules);
     this.session = session;
     this.names = names;
     this.job = session.job().value();
@@ -86,8 +81,9 @@ final class OutputFileMover {
   }
 
   /**
-   * Durably moves the files into place, and returns the results with the final file names. It is
-   * safe to repeat until {@link #clean} has been called.
+   * Durably moves the files into place, and returns the results with the final file names. A result
+   * that the {@link ClashGuard} turns into a failure is left out. It is safe to repeat until {@link
+   * #clean} has been called.
    */
   List<ItemResult> place(List<ItemResult> results) {
     List<ItemResult> placed = new ArrayList<>();
@@ -106,6 +102,9 @@ final class OutputFileMover {
                 "Worker %s has written the output of %s to %s, which this version of Gleaner cannot put in place. Collect the results with the worker's version."
                     .formatted(result.worker(), describe(result), path));
           }
+          if (!clashes.admitSkipped(result, path)) {
+            continue;
+          }
           upToDate++;
           stamps.notWritten(result.index());
         } else if (stamps.acceptsLosses()
@@ -116,6 +115,9 @@ final class OutputFileMover {
         } else {
           path = temporary.target();
           OutputPlacement placement = place(result, temporary);
+          if (placement == null) {
+            continue;
+          }
           changed.addAll(placement.changed);
           stamps.placed(result.index(), path, placement.beside);
         }
@@ -132,7 +134,7 @@ final class OutputFileMover {
     return placed;
   }
 
-  private OutputPlacement place(ItemResult result, PrivateFile temporary) {
+  private @Nullable OutputPlacement place(ItemResult result, PrivateFile temporary) {
     Path target = temporary.target();
     try {
       if (result.file().isSent()) {
@@ -145,14 +147,18 @@ final class OutputFileMover {
           new OutputPlacement(
               temporary,
               result.file().isSent(),
-              this::openedAt,
               rules.get(),
               new WorkItem(result.index(), result.item()));
-      report(result, DiskSpace.insist(target, placement::run));
+      boolean isAdmitted = clashes.admit(result, target, placement.plan());
+      if (isAdmitted) {
+        DiskSpace.insist(target, placement::run)
+            .setAside
+            .forEach(copy -> copies.add(describe(result), copy));
+      }
       if (result.file().isSent()) {
         temporary.remove();
       }
-      return placement;
+      return isAdmitted ? placement : null;
     } catch (NoSuchFileException e) {
       throw GleanerException.permanent(
           ("Cannot find the file %s that worker %s wrote for %s. Collect the results with gleaner results %s --take-over on"
@@ -183,24 +189,6 @@ final class OutputFileMover {
   private Path target(ItemResult result) {
     Path path = RawPath.of(result.file().path());
     return PrivateFile.at(path, job, result.index()).map(PrivateFile::target).orElse(path);
-  }
-
-  /** Reports the first case of each kind, and counts them all. */
-  private void report(ItemResult result, OutputPlacement placement) {
-    for (Path path : placement.overwritten) {
-      if (++replaced == 1) {
-        session.tell(
-            "%s has replaced %s, which was written while the job ran: do several items write to that name?"
-                .formatted(describe(result), path));
-      }
-    }
-    if (!placement.displaced.isEmpty() && !namedDisplaced) {
-      namedDisplaced = true;
-      session.tell(
-          "the replaced file is kept as %s. Up to %s such hidden copies are kept for each name."
-              .formatted(placement.displaced.get(0), OutputPlacement.MAX_DISPLACED));
-    }
-    placement.setAside.forEach(copy -> copies.add(describe(result), copy));
   }
 
   /** Writes a file that a remote worker has sent. Its path must be inside the current folder. */
@@ -234,11 +222,6 @@ final class OutputFileMover {
           }
           return Files.write(to.path(), file.content().array(), CREATE, TRUNCATE_EXISTING, DSYNC);
         });
-  }
-
-  private long openedAt() {
-    openedAt = openedAt < 0 ? session.summary().openedAt() : openedAt;
-    return openedAt;
   }
 
   /**
@@ -306,16 +289,13 @@ final class OutputFileMover {
     return false;
   }
 
-  /** Reports how many items were skipped and how many files were overwritten. */
+  /** Reports how many items were skipped, and which files were kept. */
   void finish() {
     if (upToDate > 0) {
       session.remark(
           "skipped because the --output file is up to date: "
               + Texts.count(upToDate, "item")
               + ".");
-    }
-    if (replaced > 0) {
-      session.tell("overwritten by other items' --output: " + Texts.count(replaced, "file") + ".");
     }
     copies.finish();
     if (keptFailures > MAX_FAILURES_NAMED) {

@@ -17,7 +17,6 @@ import java.io.IOException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.FileTime;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -25,7 +24,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -40,15 +38,6 @@ final class OutputPlacement {
   private static final int EXECUTE = 0111;
   private static final int OWNER_WRITE = 0200;
 
-  /** How many files of one name are kept that other items have displaced. */
-  static final int MAX_DISPLACED = 5;
-
-  /** The paths that were replaced although they had been written while the Job ran. */
-  final List<Path> overwritten = new ArrayList<>();
-
-  /** The copies of those of them that were ordinary files with another content. */
-  final List<Path> displaced = new ArrayList<>();
-
   /** What was in the way, and has been kept. */
   final List<SetAside> setAside = new ArrayList<>();
 
@@ -60,7 +49,6 @@ final class OutputPlacement {
 
   private final PrivateFile temporary;
   private final boolean sent;
-  private final LongSupplier jobOpenedAt;
   private final OutputRules rules;
   private final WorkItem item;
   private @Nullable List<Path> inputs;
@@ -70,23 +58,19 @@ final class OutputPlacement {
    *
    * @param sent whether the files are this process's own copies of what a worker has sent
    */
-  OutputPlacement(
-      PrivateFile temporary,
-      boolean sent,
-      LongSupplier jobOpenedAt,
-      OutputRules rules,
-      WorkItem item) {
+  OutputPlacement(PrivateFile temporary, boolean sent, OutputRules rules, WorkItem item) {
     this.rules = rules;
     this.item = item;
     this.temporary = temporary;
     this.sent = sent;
-    this.jobOpenedAt = jobOpenedAt;
   }
 
   /** Moves whatever is still in the attempt's folder. Throws if that folder does not exist. */
   OutputPlacement run() throws IOException {
     List<Path> others = temporary.others();
     Map<Path, Path> moves = planMoves(others);
+    changed.add(temporary.target().getParent());
+    moves.values().stream().filter(to -> !to.equals(temporary.target())).forEach(beside::add);
     PlacedFiles record = rules.placed();
     boolean repeated = !sent && record != null && isRecorded(record);
     for (Map.Entry<Path, Path> move : moves.entrySet()) {
@@ -108,15 +92,17 @@ final class OutputPlacement {
     return this;
   }
 
-  /** Returns the final path for each path that is renamed, with the output last. */
+  /** Returns the final path for each path that {@link #run} would rename, with the output last. */
+  Map<Path, Path> plan() throws IOException {
+    return planMoves(temporary.others());
+  }
+
   private Map<Path, Path> planMoves(List<Path> others) throws IOException {
     Path target = temporary.target();
-    changed.add(target.getParent());
     Map<Path, Path> moves = new LinkedHashMap<>();
     for (Path other : others) {
       merge(other, target.resolveSibling(other.getFileName()), moves);
     }
-    beside.addAll(moves.values());
     if (Files.exists(temporary.path(), NOFOLLOW_LINKS)) {
       moves.put(temporary.path(), target);
     }
@@ -234,12 +220,6 @@ final class OutputPlacement {
     boolean editsInPlace = rules.editsInPlace() && to.equals(temporary.target());
     Reason reason =
         reasonToKeep(from, to, recorded != TreeVersion.NONE && !unedited && !editsInPlace);
-    if (reason != Reason.EDITED && wasWrittenDuringJob(from, to)) {
-      overwritten.add(to);
-      if (reason == null && !editsInPlace && !TreeVersion.haveEqualContent(from, to)) {
-        keepDisplaced(to);
-      }
-    }
     if (reason == null || TreeVersion.haveEqualContent(from, to)) {
       if (isFolder(to)) {
         temporary.discardEqual(to);
@@ -251,17 +231,6 @@ final class OutputPlacement {
       setAside.add(new SetAside(to, copy, reason, forGood, unedited));
       beside.addAll(List.of(copy, copies.list()));
     }
-  }
-
-  private void keepDisplaced(Path file) throws IOException {
-    Copies copies = new Copies(file);
-    // The first copy stays for good, so the usual single collision needs no list beside it.
-    Path copy =
-        Files.exists(copies.first(), NOFOLLOW_LINKS)
-            ? copies.moveAsideAmongLatest(MAX_DISPLACED - 1)
-            : copies.moveAsideHidden(/* forGood= */ true);
-    displaced.add(copy);
-    beside.addAll(List.of(copy, copies.list()));
   }
 
   private @Nullable Reason reasonToKeep(Path from, Path to, boolean edited) throws IOException {
@@ -282,13 +251,6 @@ final class OutputPlacement {
     }
     Path place = ItemInputs.placeOf(path);
     return inputs.stream().anyMatch(input -> input.startsWith(place));
-  }
-
-  /** Judges by the time of the last status change, which a command cannot set as it likes. */
-  private boolean wasWrittenDuringJob(Path from, Path to) throws IOException {
-    FileTime time = (FileTime) attribute(to, "ctime");
-    return time.toMillis() >= jobOpenedAt.getAsLong()
-        && !attribute(from, "ino").equals(attribute(to, "ino"));
   }
 
   /**
@@ -319,10 +281,6 @@ final class OutputPlacement {
   }
 
   private static int number(Path path, String name) throws IOException {
-    return (Integer) attribute(path, name);
-  }
-
-  private static Object attribute(Path path, String name) throws IOException {
-    return Files.getAttribute(path, "unix:" + name, NOFOLLOW_LINKS);
+    return (Integer) Files.getAttribute(path, "unix:" + name, NOFOLLOW_LINKS);
   }
 }

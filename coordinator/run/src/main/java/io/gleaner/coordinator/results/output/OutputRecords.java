@@ -14,12 +14,14 @@ import org.jspecify.annotations.Nullable;
 public final class OutputRecords {
 
   private final ItemNumbering numbering;
+  private final OutputOwners owners;
   private OutputStamps stamps = OutputStamps.NONE;
   private volatile OutputRules rules = OutputRules.NONE;
   private volatile @Nullable CopyReport copyReport;
 
   OutputRecords(ResultLog log, @Nullable JobFiles files) {
     this.numbering = log.numbering();
+    this.owners = new OutputOwners(log);
     if (files == null) {
       return;
     }
@@ -44,6 +46,11 @@ public final class OutputRecords {
     return stamps;
   }
 
+  /** Returns what knows the item to which a file belongs. */
+  public OutputOwners owners() {
+    return owners;
+  }
+
   /** Returns the report on replaced files, which is finished when the results are closed. */
   public synchronized CopyReport copyReport(Notices notices) {
     CopyReport report = copyReport == null ? new CopyReport(notices) : copyReport;
@@ -61,6 +68,7 @@ public final class OutputRecords {
    * cannot see.
    */
   public void protectInputs(ItemInputs inputs) {
+    owners.judgeBy(inputs);
     OutputRules old = rules;
     rules =
         new OutputRules(

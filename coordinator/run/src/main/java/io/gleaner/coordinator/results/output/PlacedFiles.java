@@ -9,7 +9,6 @@ import io.gleaner.disk.LineReader;
 import io.gleaner.disk.RawPath;
 import io.gleaner.disk.TreeVersion;
 import io.gleaner.item.Bytes;
-import io.gleaner.item.Fingerprint;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -23,6 +22,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.function.Supplier;
 
 /**
@@ -42,7 +42,6 @@ public final class PlacedFiles {
   public static final long EDITED = 2;
 
   private static final long SEVERAL_WRITERS = 1;
-  private static final int MAX_REMEMBERED_FOLDERS = 1_000;
 
   /** The record is rewritten once more than one in this many lines has been replaced. */
   private static final int LINES_PER_REPLACED_LINE = 10;
@@ -59,8 +58,7 @@ public final class PlacedFiles {
   /** The working folder with a slash at its end, or empty if none is known. */
   private String base = "";
 
-  /** The real names of folders, each with a slash at its end. */
-  private final Map<String, String> realFolders = new HashMap<>();
+  private final PathKeys keys = new PathKeys();
 
   private FingerprintIndex rows = new FingerprintIndex();
   private final LongColumn versions = new LongColumn();
@@ -107,6 +105,17 @@ public final class PlacedFiles {
   public boolean hasSeveralWriters(Path path) {
     int row = rowOf(key(path));
     return row != FingerprintIndex.ABSENT && writers.get(row) == SEVERAL_WRITERS;
+  }
+
+  /**
+   * Returns the key of the one output with which a path was written, unless it is the given one.
+   */
+  public OptionalLong otherWriter(Path path, Path output) {
+    int row = rowOf(key(path));
+    long writer = row == FingerprintIndex.ABSENT ? SEVERAL_WRITERS : writers.get(row);
+    return writer == SEVERAL_WRITERS || writer == key(output)
+        ? OptionalLong.empty()
+        : OptionalLong.of(writer);
   }
 
   /** Returns the latest placement of an output. */
@@ -176,33 +185,11 @@ public final class PlacedFiles {
 
   /** Returns a fingerprint that all names of a file share, also those through a linked folder. */
   public long key(Path path) {
-    return key(RawPath.name(path.toAbsolutePath()).latin1());
+    return keys.of(path);
   }
 
-  /** Works on a name, because creating a path for each line of a long record takes too long. */
   private long key(String name) {
-    int start = name.lastIndexOf('/') + 1;
-    String folder = name.substring(0, start);
-    String real = realFolders.get(folder);
-    if (real == null) {
-      if (realFolders.size() >= MAX_REMEMBERED_FOLDERS) {
-        realFolders.clear();
-      }
-      Path parent = realPath(pathOf(folder + ".")).normalize();
-      real = RawPath.name(parent).latin1() + (parent.getParent() == null ? "" : "/");
-      realFolders.put(folder, real);
-    }
-    return Fingerprint.of(Bytes.latin1(real.concat(name.substring(start))));
-  }
-
-  /** Resolves the links in as much of a path as exists. */
-  private static Path realPath(Path path) {
-    try {
-      return path.toRealPath();
-    } catch (IOException missing) {
-      Path parent = path.getParent();
-      return parent == null ? path : realPath(parent).resolve(path.getFileName());
-    }
+    return keys.ofName(name.startsWith("/") ? name : base + name);
   }
 
   private int rowOf(PlacementLine.Entry entry) {

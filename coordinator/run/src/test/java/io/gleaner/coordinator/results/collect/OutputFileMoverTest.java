@@ -29,7 +29,6 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.FileTime;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -70,7 +69,7 @@ class OutputFileMoverTest {
 
   @Test
   void onlyTheAttemptThatCountsGetsTheName() throws IOException {
-    Path target = Files.writeString(folder.resolve("a.txt"), "of another item");
+    Path target = Files.writeString(folder.resolve("a.txt"), "of an earlier run");
     PrivateFile superseded = written(target, 0, 1, "half a fi");
     done(0, 2, OutputFile.at(RawPath.name(written(target, 0, 2, "whole").path())));
 
@@ -78,7 +77,7 @@ class OutputFileMoverTest {
 
     assertThat(target).hasContent("whole");
     assertThat(superseded.path()).doesNotExist();
-    assertThat(names()).containsExactly(".a.txt.replaced", "a.txt");
+    assertThat(names()).containsExactly("a.txt");
     assertThat(collected).extracting(ItemResult::file).containsExactly(OutputFile.at(name(target)));
   }
 
@@ -167,13 +166,7 @@ class OutputFileMoverTest {
   private OutputFileMover moverThatHasPlacedAFile() throws IOException {
     done(0, 1, OutputFile.at(name(written(folder.resolve("first"), 0, 1, "first").path())));
     try (Results results = results()) {
-      OutputFileMover mover =
-          new OutputFileMover(
-              session,
-              results.itemNames(),
-              results.outputs().stamps(),
-              results.outputs()::rules,
-              results.outputs().copyReport(session.notices()));
+      OutputFileMover mover = new OutputFileMover(session, results.itemNames(), results.outputs());
       assertThat(mover.place(Collector.read(session, 0).stream().toList())).hasSize(1);
       return mover;
     }
@@ -262,20 +255,31 @@ class OutputFileMoverTest {
   }
 
   @Test
-  void itemsOfOneNameAreToldOnceAndCountedInTheEnd() throws IOException {
+  void ofItemsWithOneOutputTheFirstStaysAndTheOthersFail() throws IOException {
     Path target = folder.resolve("a.txt");
-    for (int i = 0; i < 3; i++) {
-      done(i, 1, OutputFile.at(name(written(target, i, 1, "of " + i).path())));
-    }
-    try (Results results = results()) {
-      assertThat(new Collector(session, results, error -> {}).finish(new StopSignal())).isTrue();
-    }
-    assertThat(target).hasContent("of 2");
-    assertThat(stage.notices)
-        .satisfiesExactly(
-            first -> assertThat(first).contains("item 2", "has replaced " + target),
-            copy -> assertThat(copy).contains("is kept as"),
-            last -> assertThat(last).contains("overwritten", "2 files"));
+    done(0, 1, OutputFile.at(name(written(target, 0, 1, "of 0").path())));
+    done(1, 1, OutputFile.at(name(written(target, 1, 1, "of 1").path())));
+    collect();
+    // Another collector knows the owner only from the log.
+    done(2, 1, OutputFile.at(name(written(target, 2, 1, "of 2").path())));
+    collect();
+
+    assertThat(target).hasContent("of 0");
+    assertThat(names()).containsExactly("a.txt");
+    assertThat(collected).extracting(ItemResult::done).containsExactly(true, false, false);
+    assertThat(collected.get(1).error()).contains(target + " is also that of item 1");
+    assertThat(session.summary().failed()).isEqualTo(2);
+  }
+
+  @Test
+  void anItemThatIsSkippedForTheOutputOfAnotherFails() throws IOException {
+    Path target = folder.resolve("a.txt");
+    done(0, 1, OutputFile.at(name(written(target, 0, 1, "of 0").path())));
+    done(1, 1, OutputFile.at(name(target)));
+
+    collect();
+
+    assertThat(collected).extracting(ItemResult::done).containsExactly(true, false);
   }
 
   @Test
@@ -293,17 +297,19 @@ class OutputFileMoverTest {
   }
 
   @Test
-  void itemsThatWriteOneNameBesideTheirOutputsAreNoticedWhateverItsModificationTime()
-      throws IOException {
-    for (int i = 0; i < 2; i++) {
+  void itemsMayWriteOneNameBesideTheirOutputsOnlyWithEqualContent() throws IOException {
+    for (int i = 0; i < 3; i++) {
       PrivateFile file = written(folder.resolve(i + ".out"), i, 1, "");
-      Path log = Files.writeString(file.path().resolveSibling("log"), "of " + i);
-      Files.setLastModifiedTime(log, FileTime.fromMillis(0));
+      Path plots = Files.createDirectory(file.path().resolveSibling("plots"));
+      Files.writeString(plots.resolve("summary"), i < 2 ? "first" : "other");
       done(i, 1, OutputFile.at(name(file.path())));
     }
+
     collect();
-    assertThat(stage.notices).first().asString().contains("replaced " + folder + "/log");
-    assertThat(folder.resolve(".log.replaced")).hasContent("of 0");
+
+    assertThat(collected).extracting(ItemResult::done).containsExactly(true, true, false);
+    assertThat(folder.resolve("plots/summary")).hasContent("first");
+    assertThat(names()).containsExactly("0.out", "1.out", "plots");
   }
 
   @Test
@@ -313,13 +319,11 @@ class OutputFileMoverTest {
     PrivateFile made = PrivateFile.of(target, "primes", session.uid(), 0, 1);
     Files.writeString(Files.createDirectories(made.path()).resolve("contigs"), "new");
     done(0, 1, OutputFile.at(name(made.path())));
-    done(1, 1, OutputFile.at(name(written(target, 1, 1, "a file").path())));
 
     collect();
 
-    assertThat(target).hasContent("a file");
     assertThat(folder.resolve("a.asm.replaced/notes")).hasContent("precious");
-    assertThat(folder.resolve("a.asm.replaced-2").toFile().list()).containsExactly("contigs");
+    assertThat(target.toFile().list()).containsExactly("contigs");
     assertThat(stage.notices).anyMatch(notice -> notice.contains("kept as a.asm.replaced "));
   }
 
@@ -391,7 +395,7 @@ class OutputFileMoverTest {
     AttemptOutcome outcome =
         new AttemptOutcome(kind, 0, Bytes.EMPTY, "", "", 0, 5, List.of(), OutputFile.NONE)
             .with(file);
-    Commit commit = new Commit(grant, attempt, Bytes.utf8("item"), outcome, 0);
+    Commit commit = new Commit(grant, attempt, Bytes.utf8("item" + grant.index()), outcome, 0);
     worker.send(new LedgerRequest.Exchange("w", List.of(commit), List.of()));
   }
 

@@ -309,12 +309,7 @@ class OutputPlacementTest {
             inPlace,
             null);
     OutputPlacement placement =
-        new OutputPlacement(
-                attempt,
-                /* sent= */ false,
-                () -> Long.MAX_VALUE,
-                rules,
-                new WorkItem(0, Bytes.utf8(item)))
+        new OutputPlacement(attempt, /* sent= */ false, rules, new WorkItem(0, Bytes.utf8(item)))
             .run();
     placement.setAside.forEach(kept -> report.add("item", kept));
   }

@@ -25,6 +25,7 @@ import io.gleaner.coordinator.input.TableRule;
 import io.gleaner.coordinator.input.UsedKeys;
 import io.gleaner.coordinator.job.description.JobDescription;
 import io.gleaner.coordinator.job.description.JobParameters;
+import io.gleaner.coordinator.revision.OutputClashes;
 import io.gleaner.item.Bytes;
 import io.gleaner.item.WorkItem;
 import io.gleaner.ledger.LedgerSpec;
@@ -167,6 +168,7 @@ public record WorkQueueSpec(
   /** Checks what each item needs, and the command against the first item. Returns any warnings. */
   public List<String> check(ItemSource source, BooleanSupplier isStrict) {
     List<String> warnings = new ArrayList<>(source.check(handler().needs()));
+    OutputClashes.refuse(handler(), description.command(), source::items);
     Optional<Bytes> first = firstItem(source);
     if (first.isPresent()) {
       if (items.cut().format() == ItemFormat.CSV && !handler().isStream()) {

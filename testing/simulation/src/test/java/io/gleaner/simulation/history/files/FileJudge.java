@@ -28,7 +28,8 @@ public final class FileJudge {
   private static final Pattern REFUSAL =
       Pattern.compile(
           "Cannot write a table|Cannot append|is in use by another run|out of date|with empty ones"
-              + "|not the input that this job was started with|could never be up to date together");
+              + "|not the input that this job was started with|could never be up to date together"
+              + "|so one would replace the other|which is the input of");
 
   private final FileHistory history;
   private final FileDriver driver;
