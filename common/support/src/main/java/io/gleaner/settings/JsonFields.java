@@ -17,6 +17,9 @@ import java.util.stream.Collectors;
 public final class JsonFields {
   private static final Pattern FIELD = Pattern.compile("(?U)(?!print\\b)\\w[\\w .:/-]*(?<! )");
 
+  /** A list of objects may begin with a comment, or with a line that is damaged. */
+  private static final int MAX_OTHER_ITEMS = 50;
+
   private final HandlerSettings settings;
   private final List<Bytes> command;
   private final Set<String> names;
@@ -37,7 +40,7 @@ public final class JsonFields {
   }
 
   /** Returns whether an item is a JSON object that has any field. */
-  public static boolean isObject(Bytes item) {
+  private static boolean isObject(Bytes item) {
     return !Columns.of(item).names().isEmpty();
   }
 
@@ -88,10 +91,11 @@ public final class JsonFields {
     return new Search();
   }
 
-  /** Looks at a list's items in order, for as long as they are JSON objects. Not thread-safe. */
+  /** Looks at a list's items in order, while nearly all are JSON objects. Not thread-safe. */
   public final class Search {
     private boolean sawItem;
     private boolean found;
+    private int otherItems;
 
     private Search() {}
 
@@ -99,7 +103,7 @@ public final class JsonFields {
     public boolean add(Bytes item) {
       sawItem = true;
       found = areIn(item);
-      return !found && isObject(item);
+      return !found && (isObject(item) || ++otherItems <= MAX_OTHER_ITEMS);
     }
 
     /** Returns whether the list has shown any item. */

@@ -32,6 +32,7 @@ import io.gleaner.placeholder.CommandStyle;
 import io.gleaner.placeholder.CommandStyle.ItemUse;
 import io.gleaner.placeholder.CommandWords;
 import io.gleaner.placeholder.CommandWords.ReplacementValues;
+import io.gleaner.placeholder.EmptyCells;
 import io.gleaner.placeholder.NumericHeader;
 import io.gleaner.placeholder.TextTemplate;
 import io.gleaner.process.ImpliedShell;
@@ -64,6 +65,9 @@ public final class WorkOptions extends HandlerOptions {
   private static final Set<String> DRY_RUN_OPTIONS = Set.of("--dry-run", "--dryrun");
 
   private @Nullable Bytes firstItem;
+
+  /** Says whether the Job fails an item for its {@link EmptyCells}. */
+  private BooleanSupplier checksCells = () -> true;
 
   /** Creates the options of {@code run}, which decides itself whether workers send their output. */
   public WorkOptions() {
@@ -224,10 +228,12 @@ public final class WorkOptions extends HandlerOptions {
       ItemCursor cursor = sorted == null ? list : sorted;
       Function<WorkItem, Bytes> lines = lines();
       Set<String> keys = settings().keys();
+      EmptyCells cells = new EmptyCells(words(), settings().textsWithPlaceholders(command()));
       for (WorkItem item = cursor.next(); item != null; item = cursor.next()) {
         out.write(lines.apply(item).array());
         out.write('\n');
         warnOfMissingKeys(item, keys, context);
+        warnOfEmptyCell(item, cells, context);
       }
     } catch (IOException e) {
       CliContext.throwUnlessReaderLeft(e);
@@ -249,6 +255,16 @@ public final class WorkOptions extends HandlerOptions {
     return sorted
         .map(item -> new WorkItem(item.index() + gaps.get((int) item.index()), item.body()))
         .closing(sorted::close);
+  }
+
+  private void warnOfEmptyCell(WorkItem item, EmptyCells cells, CliContext context) {
+    try {
+      cells.check(item.body());
+    } catch (GleanerException e) {
+      if (checksCells.getAsBoolean()) {
+        context.say("item %s would fail: %s".formatted(item.index() + 1, e.getMessage()));
+      }
+    }
   }
 
   private static void warnOfMissingKeys(WorkItem item, Set<String> keys, CliContext context) {
@@ -317,6 +333,7 @@ public final class WorkOptions extends HandlerOptions {
   /** Checks the command against the first item, now or when it arrives. */
   public void checkItems(
       ItemOptions items, Optional<StartOrder> order, BooleanSupplier isStrict, CliContext context) {
+    checksCells = isStrict;
     if (items.fromQueue() && settings().columns() && !settings().isStream()) {
       // No message can be seen in advance, and one that lacks a field must fail instead of running.
       addAll(KNOWN_KEYS, namesOutsidePrograms());

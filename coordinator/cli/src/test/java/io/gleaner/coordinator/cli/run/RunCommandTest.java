@@ -328,6 +328,13 @@ class RunCommandTest {
     assertThat(out.toString(StandardCharsets.UTF_8)).isEqualTo(command + "\n");
   }
 
+  @Test
+  void a_comment_above_json_objects_does_not_hide_their_fields() {
+    assertThat(dryRun("// exported\n{\"order\":1}", "-- echo {order}")).isZero();
+    assertThat(out.toString(StandardCharsets.UTF_8)).endsWith("echo 1\n");
+    assertThat(err.toString(StandardCharsets.UTF_8)).contains("item 1 would fail");
+  }
+
   private int dryRun(@Nullable String input, String words) {
     String lines = input == null ? "" : input.replace("\\n", "\n") + "\n";
     return run(lines, out, ("run --dry-run " + words).split(" "));
@@ -357,6 +364,7 @@ class RunCommandTest {
         "\"Name\";id|-- echo {name.}|--csv FILE",
         "{\"name\": 1}|-- echo {name} {}|add --columns",
         "surname|-- echo {name}|",
+        "{\"name\": \"\"}|-- rm -r data/{name}|item 1 would fail: an empty cell",
       })
   void aLikelyMistakeGetsANotice(String input, String words, @Nullable String notice) {
     assertThat(run(input, out, ("run --dry-run " + words).split(" "))).isZero();
