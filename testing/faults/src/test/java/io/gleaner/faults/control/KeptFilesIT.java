@@ -90,7 +90,7 @@ class KeptFilesIT {
     here.write("a.txt", "one");
     here.write("b.txt", "two");
     here.write("c.txt", "three");
-    here.write("sheet.csv", "from,to,unused\nb.txt,b.txt,\nb.txt,c.txt,c.txt");
+    here.write("sheet.csv", "from,to,unused\nb.txt,b.txt,\na.txt,c.txt,c.txt");
 
     assertThat(run(0, "--output={} -- sh program {} {output} ::: a.txt"))
         .doesNotContain("replaced");
