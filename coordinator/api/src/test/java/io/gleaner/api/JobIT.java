@@ -26,6 +26,7 @@ import java.util.TimeZone;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -528,16 +529,15 @@ public class JobIT {
   }
 
   @Test
-  void aRefreshNamesTheMethodThatRunsTheItemsWhoseFilesHaveChanged() throws IOException {
+  void anItemWhoseFileHasChangedIsRefusedUntilARefreshRunsItAgain() throws IOException {
     Path file = Files.writeString(home.resolve("data"), "old");
-    List<String> notices = new CopyOnWriteArrayList<>();
-    JobBuilder builder = script("cat $1").items(List.of(file.toString())).onNotice(notices::add);
-    assertThat(refreshed(builder)).containsExactly("0 old");
+    Supplier<JobBuilder> builder = () -> script("cat $1").items(List.of(file.toString()));
+    assertThat(refreshed(builder.get())).containsExactly("0 old");
     Files.writeString(file, "newer");
 
-    assertThat(refreshed(builder)).containsExactly("0 old");
-    assertThat(notices).filteredOn(it -> it.endsWith("call whenNewer(\"{}\").")).hasSize(1);
-    assertThat(refreshed(builder.whenNewer("{}"))).containsExactly("0 newer");
+    assertThatThrownBy(() -> builder.get().start())
+        .hasMessageContainingAll("data has changed", "call refresh()", "call newCommand()");
+    assertThat(refreshed(builder.get())).containsExactly("0 newer");
   }
 
   private static List<String> refreshed(JobBuilder builder) {
