@@ -16,6 +16,9 @@ final class Call {
       Pattern.compile("-[oO]|--?(out|log|dest|cache)[\\w-]*|of");
   private static final Set<String> NOT_OPENING =
       Set.of("echo", "printf", "test", "[", "[[", "dirname", "basename");
+  private static final Pattern ONLY_READING =
+      Pattern.compile(
+          "(z|bz|xz|zstd)?(cat|[ef]?grep)|wc|head|tail|cut|sort|paste|join|tac|jq|diff|cmp|cp|stat|file|(ck|md5|b2|sha\\d*)sum");
   private static final Set<String> WRITING_ALL = Set.of("mkdir", "touch", "rm", "truncate");
   private static final Set<String> WRITING_LAST = Set.of("cp", "mv", "ln", "rsync", "install");
 
@@ -90,6 +93,11 @@ final class Call {
     return mayWrite(at)
         ? Use.PROBABLE_OUTPUT
         : NOT_OPENING.contains(program) ? Use.MENTIONED : Use.INPUT;
+  }
+
+  /** Returns whether the program is known to leave the file at a word as it is. */
+  boolean onlyReads(int at) {
+    return ONLY_READING.matcher(program).matches() && !mayWrite(at);
   }
 
   /** Returns whether a word is in a place where programs usually take a file to write. */

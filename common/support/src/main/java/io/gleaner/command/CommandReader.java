@@ -103,6 +103,7 @@ final class CommandReader {
     if (workdir != null) {
       start.enter(hide(Names.encode(workdir)));
       itemPaths.add("", start.folder(), ItemPath.Use.INPUT);
+      itemPaths.mayEdit("", start.folder());
     }
     Scope top = start.subshell();
     readShell(line(words), start, command);
@@ -120,6 +121,7 @@ final class CommandReader {
             .toList(),
         finder.files(),
         itemPaths.all(),
+        itemPaths.onlyRead(),
         Map.copyOf(functions));
   }
 

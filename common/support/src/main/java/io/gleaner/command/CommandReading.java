@@ -13,16 +13,18 @@ import java.util.stream.Stream;
  *
  * @param code the command itself, followed by its scripts
  * @param files the files that are the same for all items
+ * @param onlyRead the templates of the items' paths that the code is known not to change
  * @param functions the texts of the exported bash functions that the command calls, by their names
  */
 public record CommandReading(
     List<Code> code,
     List<NamedFile> files,
     List<ItemPath> itemPaths,
+    List<String> onlyRead,
     Map<String, String> functions) {
   /** The reading of a command that is not known, or that names nothing. */
   public static final CommandReading NONE =
-      new CommandReading(List.of(), List.of(), List.of(), Map.of());
+      new CommandReading(List.of(), List.of(), List.of(), List.of(), Map.of());
 
   /** Reads a command with valid settings, which starts in this process's working folder. */
   public static CommandReading of(

@@ -1,9 +1,12 @@
 package io.gleaner.command;
 
 import io.gleaner.command.ItemPath.Use;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -23,6 +26,9 @@ final class ItemPaths {
   /** For each path, how little its word looks like the name of a file. */
   private final Map<ItemPath, Integer> doubts = new LinkedHashMap<>();
 
+  /** The paths that the code writes, or gives to a program that may. */
+  private final Set<String> editable = new HashSet<>();
+
   ItemPaths(Project project, Placeholders placeholders) {
     this.project = project;
     this.placeholders = placeholders;
@@ -30,17 +36,34 @@ final class ItemPaths {
 
   /** Adds a name in a folder, unless the path is the same for all items or partly unknown. */
   void add(String folder, String word, Use use) {
+    nameOf(folder, word)
+        .filter(name -> use != Use.OUTPUT || isWorthKeeping(name))
+        .ifPresent(
+            name ->
+                doubts.merge(
+                    new ItemPath(Names.decode(name), use),
+                    use == Use.OUTPUT ? 0 : doubtOf(word),
+                    Math::min));
+  }
+
+  /** Notes that the code may change the file with a name. */
+  void mayEdit(String folder, String word) {
+    nameOf(folder, word).map(Names::decode).ifPresent(editable::add);
+  }
+
+  private Optional<String> nameOf(String folder, String word) {
     String path = Names.join(folder, word);
     if (!Placeholders.areIn(path) || path.indexOf(Names.UNKNOWN) >= 0 || path.contains("://")) {
-      return;
+      return Optional.empty();
     }
     String name = placeholders.show(project.relative(BRACE_LIST.matcher(path).replaceAll("*")));
-    if (name.indexOf('\0') < 0
-        && OF_ATTEMPT.stream().noneMatch(name::contains)
-        && (use != Use.OUTPUT || isWorthKeeping(name))) {
-      doubts.merge(
-          new ItemPath(Names.decode(name), use), use == Use.OUTPUT ? 0 : doubtOf(word), Math::min);
-    }
+    return Optional.of(name)
+        .filter(it -> it.indexOf('\0') < 0 && OF_ATTEMPT.stream().noneMatch(it::contains));
+  }
+
+  /** Returns the templates of the paths that the code is known to read and never to change. */
+  List<String> onlyRead() {
+    return all().stream().map(ItemPath::template).filter(it -> !editable.contains(it)).toList();
   }
 
   private boolean isWorthKeeping(String output) {

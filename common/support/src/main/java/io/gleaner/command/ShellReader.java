@@ -23,6 +23,9 @@ import java.util.stream.Stream;
 
 /** Goes through the commands of one shell text, and takes each word for a possible name. */
 final class ShellReader {
+  /** Stands in place of the index of a word for the name behind {@code <}. */
+  private static final int REDIRECTED_INPUT = -2;
+
   private static final Pattern THIS_FOLDER =
       Pattern.compile("\\$\\(pwd\\)|`pwd`|\\$PWD\\b|\\$\\{PWD}");
   private static final Pattern VARIABLE = Pattern.compile("\\$\\{?\\w+}?");
@@ -135,7 +138,7 @@ final class ShellReader {
       boolean isOutput = redirection.operator().matches("[1&]?>[|&]?");
       addTarget(target.text(), value, isOutput, call.scope);
     } else if (!redirection.isText()) {
-      addName(call, -1, target.text(), value, Use.INPUT);
+      addName(call, REDIRECTED_INPUT, target.text(), value, Use.INPUT);
     } else if (ShellCall.isShell(call.program)) {
       reader.readShell(value, call.scope.subshell(), code);
     } else {
@@ -153,6 +156,7 @@ final class ShellReader {
         reader.finder.addWritten(path, code.isCommand());
       }
       reader.finder.addProbablyWritten(path);
+      reader.itemPaths.mayEdit(scope.folder(), name);
       if (isOutput) {
         reader.itemPaths.add(scope.folder(), name, Use.OUTPUT);
       }
@@ -285,7 +289,7 @@ final class ShellReader {
   /**
    * Looks up a name.
    *
-   * @param at the index of the word that it ends, or -1 if it is no argument of its own
+   * @param at the index of the word that it ends, which is negative if it is no argument of its own
    */
   private void lookUp(Call call, int at, String typed, String name, Use use) {
     if (name.isEmpty() || name.length() > Names.MAX_LENGTH) {
@@ -301,6 +305,10 @@ final class ShellReader {
     boolean isProgram = at >= 0 && at <= call.start;
     if (!name.startsWith("-") && (!isProgram || name.contains("/") || Placeholders.areIn(name))) {
       reader.itemPaths.add(scope.folder(), name, use);
+      if (at != REDIRECTED_INPUT
+          && (isProgram || at < 0 || at >= call.values.size() || !call.onlyReads(at))) {
+        reader.itemPaths.mayEdit(scope.folder(), name);
+      }
     }
     if (use == Use.PROBABLE_OUTPUT) {
       reader.finder.addProbablyWritten(name);

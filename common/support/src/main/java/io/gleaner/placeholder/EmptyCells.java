@@ -6,6 +6,7 @@ import io.gleaner.item.OneLine;
 import io.gleaner.shell.ShellScript;
 import io.gleaner.shell.Values;
 import java.util.List;
+import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
@@ -33,28 +34,33 @@ public final class EmptyCells {
   /** Prepares to check a command's words, and other texts that have its placeholders. */
   public EmptyCells(CommandWords command, List<Bytes> texts) {
     this.command = command;
-    this.texts =
-        texts.stream()
-            .map(Bytes::latin1)
-            .filter(text -> command.columns() && text.contains("{"))
-            .toList();
+    this.texts = texts.stream().map(Bytes::latin1).filter(text -> text.contains("{")).toList();
   }
 
   /** Throws a configuration error if an empty cell of this item would end a path. */
   public void check(Bytes item) {
-    if (texts.isEmpty()) {
-      return;
+    if (command.columns() && !texts.isEmpty()) {
+      pathEndedBy(item)
+          .ifPresent(
+              text -> {
+                throw GleanerException.configuration(
+                    "an empty cell would be the last part of a path in %s, so that path would name a whole folder. Fill in the cell, or write /. after its placeholder if the folder is meant."
+                        .formatted(text));
+              });
     }
+  }
+
+  /** Returns the first text in which an empty value of this item would end a path. */
+  public Optional<String> pathEndedBy(Bytes item) {
     Expansion expansion = Expansion.lenient(command, item);
     for (String text : texts) {
       String outline = expansion.markWord(text).fill(EmptyCells::outline).replace("\\/", "x");
       if (outline.contains(EMPTY)
           && PATH_END.matcher(SUBSTITUTION.matcher(outline).replaceAll("x")).find()) {
-        throw GleanerException.configuration(
-            "an empty cell would be the last part of a path in %s, so that path would name a whole folder. Fill in the cell, or write /. after its placeholder if the folder is meant."
-                .formatted(OneLine.of(Bytes.latin1(text).text(), 200)));
+        return Optional.of(OneLine.of(Bytes.latin1(text).text(), 200));
       }
     }
+    return Optional.empty();
   }
 
   /** Reduces a value to whether it is empty, names a folder, or is anything else. */

@@ -18,7 +18,7 @@ import java.util.concurrent.TimeUnit;
  */
 final class NamedFileCheck {
   /** The version of a file that has changed before it was recorded, which no file has. */
-  private static final long LOST_VERSION = 1;
+  static final long LOST_VERSION = 1;
 
   /** Allows for rounding, and for the clocks of a worker and a file server. */
   static final long CLOCK_TOLERANCE_MILLIS = 50;

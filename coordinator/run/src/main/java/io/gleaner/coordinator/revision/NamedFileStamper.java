@@ -56,7 +56,22 @@ public final class NamedFileStamper implements AutoCloseable {
       }
     }
     if (work.watchesNamedFiles()) {
-      survey.inputs(item, result.startedAt()).forEach(seen -> record(result, index, seen));
+      for (Seen seen : survey.inputs(item, result.startedAt())) {
+        if (!seen.isGroup() && work.namedFiles().isOnlyRead(item, seen.file().name())) {
+          recordRead(result, index, seen);
+        } else {
+          record(result, index, seen);
+        }
+      }
+    }
+  }
+
+  /** Another program has made any change since the attempt began, perhaps after it was read. */
+  private void recordRead(ItemResult result, int index, Seen seen) {
+    if (result.done()) {
+      boolean hasChanged = NamedFileCheck.isModifiedAfter(seen, result.startedAt());
+      journal.add(
+          index, seen.subject(), hasChanged ? NamedFileCheck.LOST_VERSION : seen.value(false));
     }
   }
 

@@ -1,5 +1,6 @@
 package io.gleaner.coordinator.revision;
 
+import io.gleaner.command.CommandReading;
 import io.gleaner.command.ItemPath;
 import io.gleaner.command.ItemPath.Use;
 import io.gleaner.command.Wildcards;
@@ -49,6 +50,8 @@ final class NamedFiles {
 
   private final List<Template> templates = new ArrayList<>();
   private final List<Template> outputs = new ArrayList<>();
+  private final List<Template> onlyRead = new ArrayList<>();
+  private final List<Template> editable = new ArrayList<>();
   private final HandlerSettings handler;
   private final UsedCells cells;
   private final ItemFiles files;
@@ -58,7 +61,8 @@ final class NamedFiles {
   private final boolean passesItem;
 
   /** Takes a command with valid settings. */
-  NamedFiles(HandlerSettings handler, List<ItemPath> paths, UsedCells cells, ItemFiles files) {
+  NamedFiles(HandlerSettings handler, CommandReading reading, UsedCells cells, ItemFiles files) {
+    List<ItemPath> paths = reading.itemPaths();
     this.handler = handler;
     this.cells = cells;
     this.files = files;
@@ -69,6 +73,8 @@ final class NamedFiles {
             || paths.stream().anyMatch(path -> CELL.matcher(path.template()).matches());
     for (ItemPath path : paths) {
       String text = path.template();
+      (reading.onlyRead().contains(text) && !handler.stdin() ? onlyRead : editable)
+          .add(compile(path));
       // The folder of an item's file has the other items' files too.
       if (text.endsWith("//}") || isDeclared(text)) {
         continue;
@@ -77,6 +83,9 @@ final class NamedFiles {
         outputs.add(compile(path));
       } else if (!CELL.matcher(text).matches()) {
         templates.add(compile(path));
+        if (path.use() == Use.PROBABLE_OUTPUT && isWorthKeeping(text)) {
+          outputs.add(compile(path));
+        }
       }
     }
     String folder = handler.style().workdir();
@@ -84,6 +93,20 @@ final class NamedFiles {
         folder == null
             ? null
             : compile(new ItemPath(folder.endsWith("/") ? folder : folder + "/", Use.INPUT));
+  }
+
+  /** Nobody misses a log or a temporary file. */
+  private static boolean isWorthKeeping(String template) {
+    return !template.startsWith("/tmp/")
+        && !template.startsWith("/var/tmp/")
+        && !isLog(Bytes.utf8(template))
+        && Wildcards.indexIn(template) < 0;
+  }
+
+  /** Returns whether the command is known to read an item's file, and never to change it. */
+  boolean isOnlyRead(WorkItem item, Bytes name) {
+    return onlyRead.stream().anyMatch(it -> expand(it, item).equals(name))
+        && editable.stream().noneMatch(it -> expand(it, item).equals(name));
   }
 
   private boolean isDeclared(String template) {
@@ -102,12 +125,12 @@ final class NamedFiles {
         || (!isDeclared("{}") && (passesItem || !files.hasInputs()));
   }
 
-  /** Returns whether the command redirects its output to a file of the item's. */
+  /** Returns whether the command names files that an item makes. */
   boolean hasOutputs() {
     return !outputs.isEmpty();
   }
 
-  /** Returns the files to which the command redirects an item's output. */
+  /** Returns the files that the command makes for an item, as with {@code >} or {@code -o}. */
   List<Bytes> outputs(WorkItem item) {
     return outputs.stream().map(it -> expand(it, item)).filter(NamedFiles::mayBePath).toList();
   }

@@ -46,7 +46,7 @@ public final class Work {
     this.handler = handler;
     this.cells = new UsedCells(handler, command);
     this.files = new ItemFiles(handler);
-    this.named = new NamedFiles(handler, reading.itemPaths(), cells, files);
+    this.named = new NamedFiles(handler, reading, cells, files);
     this.watchesNamedFiles = named.mayHaveInputs() && !PythonHandler.isPickled(handler.handler());
     this.hasInputsOfItems =
         inputTemplates().stream()

@@ -139,7 +139,12 @@ class RefreshIT extends ShellLines {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"'echo {} >{}.idx'", "--output {} 'echo | tee {output} >{output}.idx'"})
+  @ValueSource(
+      strings = {
+        "'echo {} >{}.idx'",
+        "sort -o {}.idx /dev/null",
+        "--output {} 'echo | tee {output} >{output}.idx'"
+      })
   void aFileThatAnItemMadeIsMadeAgain(String command) {
     String rest = command + " ::: a b c";
     run(0, "gleaner run --job again " + rest);
@@ -238,6 +243,25 @@ class RefreshIT extends ShellLines {
     assertThat(run(2, REFRESH + "--largest-first {}.typo " + command)).contains("a.typo");
 
     run(0, REFRESH + command);
+  }
+
+  @Test
+  void aFileThatChangesWhileAnItemOnlyReadsItRunsTheItemAgain() {
+    write(
+        "other-program",
+        "#!/bin/sh\n[ -e $0.ran ] || { touch $0.ran; n=a; seq 50 >>$n; touch -d '1 second' $n; }");
+    String line = REFRESH + "'wc -l {}; sh other-program' ::: a >out";
+    run(0, "seq 3 >a; " + line);
+
+    assertThat(run(0, line)).contains("1 changed");
+    assertThat(lines("out")).containsExactly("53 a");
+  }
+
+  @Test
+  void anEmptyValueThatWouldEndAPathIsRefused() {
+    assertThat(run(2, "mkdir -p data/y; gleaner run rm -rf data/{} ::: x ''"))
+        .contains("A value after ::: is empty");
+    assertThat(folder.resolve("data/y")).exists();
   }
 
   @Test

@@ -12,6 +12,7 @@ import java.util.regex.Pattern;
 /** Decides whether the exit codes of a pipe show a failure that the pipe's own code has hidden. */
 final class PipeVerdict {
   private static final int ENDED_BY_SIGPIPE = 141;
+  private static final int XARGS_FAILED = 123;
 
   private static final String COMPARING = "(?:[efpuz]|bz|xz|zstd)?grep|rg|ag|z?diff|z?cmp";
 
@@ -19,7 +20,7 @@ final class PipeVerdict {
   private static final List<HarmlessCode> HARMLESS_CODES =
       List.of(
           new HarmlessCode(1, COMPARING),
-          new HarmlessCode(123, "xargs\\s(?:.*\\s)?(?:" + COMPARING + ")"),
+          new HarmlessCode(XARGS_FAILED, "xargs\\s(?:.*\\s)?(?:" + COMPARING + ")"),
           new HarmlessCode(23, "curl"));
 
   /** How programs that survive SIGPIPE say that their reader has ended. */
@@ -28,6 +29,17 @@ final class PipeVerdict {
           "(?i)broken ?pipe|EPIPE|SIGPIPE|signal 13|closed pipe|(echo|printf): I/O error");
 
   private static final Pattern FAILED_WRITE = Pattern.compile("(?i)\\bwrit(e|ing)\\b");
+
+  /** Matches a stage that sends its messages to a file or into the pipe, and does not drop them. */
+  private static final Pattern DIVERTS_ERRORS = Pattern.compile("\\s2>>?+\\s*+(?!/dev/null|&-)");
+
+  /** These read all their input, so they never close a pipe. */
+  private static final Pattern READS_ALL =
+      Pattern.compile("wc|sort|uniq|tee|cat|cut|tr|tail|b?gzip|pigz|bzip2|xz|zstd|\\w+sum");
+
+  /** With xargs, this message alone tells an error from the lack of a match. */
+  private static final Pattern ERROR_OF_GREP =
+      Pattern.compile("(?m)^\\w*grep: (?!.*(?i:binary file))");
 
   private PipeVerdict() {}
 
@@ -57,7 +69,9 @@ final class PipeVerdict {
     for (int at = codes.size() - 2; at >= 0; at--) {
       int code = codes.get(at);
       boolean wasKilled = new ExitStatus(code, 0).showsSignal();
-      if (isHarmless(pipes, at, code) || (!wasKilled && errors.isBlank())) {
+      boolean isSilent = errors.isBlank() && !hasMessagesElsewhere(stages, at);
+      boolean hidesError = code == XARGS_FAILED && ERROR_OF_GREP.matcher(errors).find();
+      if ((isHarmless(pipes, at, code) && !hidesError) || (!wasKilled && isSilent)) {
         continue;
       }
       if (!wasKilled && closedPipes < reportsOfClosedPipe(errors, stages.get(at + 1))) {
@@ -67,6 +81,14 @@ final class PipeVerdict {
       }
     }
     return first;
+  }
+
+  /**
+   * Returns whether a stage may have reported a failure, other than a closed pipe, out of sight.
+   */
+  private static boolean hasMessagesElsewhere(List<Stage> stages, int at) {
+    return DIVERTS_ERRORS.matcher(stages.get(at).text()).find()
+        && stages.stream().skip(at + 1L).allMatch(it -> READS_ALL.matcher(it.program()).matches());
   }
 
   /** A test sees a failure only if the pipe's last program has failed too. */

@@ -49,6 +49,8 @@ class PipeWatchTest {
         "cd / || exit; for n in 1; do cat /missing; done | :",
         "grep x /dev/null | true || true; cat /missing | true",
         "grep x /missing | true",
+        "cat /missing 2>&1 | wc -l",
+        "echo /missing | xargs grep x | wc -l",
         "cat /missing | grep x | true",
         "sh -c 'kill -KILL $$' 2>/dev/null | true",
         "cat /missing | sh -c 'echo Broken pipe >&2; exit 1' | head -n 1"

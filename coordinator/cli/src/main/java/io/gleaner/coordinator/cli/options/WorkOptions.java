@@ -123,6 +123,17 @@ public final class WorkOptions extends HandlerOptions {
       }
     }
     items.checkPairs(stored::areStrict);
+    if (!settings().columns()
+        && words.subList(SweepSigns.indexIn(words), words.size()).contains("")) {
+      Optional<String> path =
+          new EmptyCells(words(), settings().textsWithPlaceholders(command()))
+              .pathEndedBy(Bytes.EMPTY);
+      if (path.isPresent() && stored.areStrict()) {
+        throw GleanerException.configuration(
+            "A value after ::: is empty, and would be the last part of a path in %s, so that path would name a whole folder. Leave the value out, or write /. after its placeholder if the folder is meant."
+                .formatted(path.get()));
+      }
+    }
   }
 
   /** Turns on columns if the command names a field of the items, as {@link JsonFields} has it. */
