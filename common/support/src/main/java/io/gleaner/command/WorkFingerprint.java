@@ -62,6 +62,7 @@ public record WorkFingerprint(
     }
     handler.setup().variables().stream()
         .filter(it -> !IncidentalVariables.differsBetweenMachines(it.split("=", 2)[0]))
+        .filter(it -> !IncidentalVariables.isSecret(it.split("=", 2)[0]))
         .forEach(it -> terms.add("--env " + it));
     return terms;
   }

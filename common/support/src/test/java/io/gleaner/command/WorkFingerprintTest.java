@@ -31,7 +31,7 @@ class WorkFingerprintTest {
         HandlerSettings.DEFAULT
             .withConcurrency(8)
             .with(JobSettings.ITEM_TIMEOUT, Duration.ofHours(1))
-            .with(JobSettings.ENV, List.of("CUDA_VISIBLE_DEVICES=1"));
+            .with(JobSettings.ENV, List.of("CUDA_VISIBLE_DEVICES=1", "API_TOKEN=new"));
 
     assertThat(digest(two, larger, "")).isEqualTo(digest(one, HandlerSettings.DEFAULT, ""));
   }

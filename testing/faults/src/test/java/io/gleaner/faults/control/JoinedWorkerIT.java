@@ -21,7 +21,7 @@ class JoinedWorkerIT extends ShellLines {
     write("item.sh", "echo $$ >>started; until [ -e go ]; do sleep 0.1; done");
     run = shell("exec gleaner run --job joined -p 1 -- sh item.sh ::: 1 2");
     eventually(() -> lines("started").size() == 1);
-    worker = shell("exec gleaner worker --job joined -- sh item.sh {} 2>said");
+    worker = shell("exec gleaner worker --job joined -- sh item.sh 2>said");
     eventually(() -> lines("started").size() == 2);
   }
 

@@ -72,7 +72,7 @@ class PipeWatchTest {
         "if cat /missing | sort; then echo sorted; fi",
         "if true; then cat /missing | true; else true | true; fi",
         "{ cat /missing; } |& tee /dev/stderr",
-        "cat /missing - <<END | true\ntext\nEND"
+        "cat /missing - <<END | wc -l\ntext\nEND"
       })
   void bashShowsFailuresThatOtherShellsDoNot(String script) throws Exception {
     assertThat(run("bash", script).error()).contains("before the end of the pipe");
