@@ -124,6 +124,10 @@ public enum StateEntry {
       "the folders with partial outputs, which go with the Job, and the uids that mark those"),
   PLACED_FILES(
       "placed-files", UNSYNCED, "the files that items have put in place, with their versions"),
+  REPLACED_FILES(
+      "replaced-files",
+      UNSYNCED,
+      "the files that outputs have replaced before all items were known"),
   FILE_PATTERNS("file-patterns", CHECKED_HINT, "the last run's patterns of outputs and inputs"),
   WORKER_LOGS("logs", UNSYNCED, "what the workers themselves have printed", REMOVED_ON_REFRESH),
   LOCAL_WORKERS("local-workers", UNSYNCED, "the locks of local workers", REMOVED_ON_TAKEOVER),

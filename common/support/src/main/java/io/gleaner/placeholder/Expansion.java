@@ -109,7 +109,11 @@ final class Expansion {
     for (String word : command.words()) {
       MarkedText text = markWord(word);
       if (text.values().isEmpty() && command.columns() && isBracedName(word)) {
-        throw noColumn(word, " To pass this text unchanged, put a space inside its braces.");
+        throw item.names().isEmpty() && item.values().equals(List.of(values.item()))
+            ? GleanerException.configuration(
+                "There is no column %s. The item is not a JSON object."
+                    .formatted(Bytes.latin1(word).text()))
+            : noColumn(word, " To pass this text unchanged, put a space inside its braces.");
       }
       marked.add(text);
     }

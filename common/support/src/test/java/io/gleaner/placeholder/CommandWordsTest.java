@@ -109,6 +109,12 @@ class CommandWordsTest {
   }
 
   @Test
+  void anItemThatIsNotJsonIsSaidToBeNoObject() {
+    assertThatThrownBy(() -> expand("not json", "{id}"))
+        .hasMessage("There is no column {id}. The item is not a JSON object.");
+  }
+
+  @Test
   void aColumnThatIsNotThereIsRefused() {
     assertThatThrownBy(() -> expand(ROW, "{nmae}"))
         .isInstanceOf(GleanerException.class)

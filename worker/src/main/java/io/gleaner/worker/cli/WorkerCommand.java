@@ -532,7 +532,10 @@ final class WorkerCommand implements Callable<Integer> {
   private void summarize(RedisLedger ledger, WorkerLog log) {
     boolean withAdvice = !values.isCompose() && !env.containsKey(TerminationLog.VARIABLE);
     try {
-      ledger.summary().filter(JobSummary::ended).ifPresent(end -> log.summarize(end, withAdvice));
+      ledger
+          .summary()
+          .filter(JobSummary::ended)
+          .ifPresent(end -> log.summarize(end, withAdvice, stay));
     } catch (GleanerException e) {
       // A run's embedded servers may have ended with its Job, and that run has its own summary.
     }

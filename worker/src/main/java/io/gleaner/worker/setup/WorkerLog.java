@@ -61,15 +61,16 @@ public final class WorkerLog implements JobListener, Ledger.Hints {
    * Says how many items of an ended Job have failed.
    *
    * @param withAdvice whether the user can run the commands that are suggested
+   * @param stays whether this worker goes on to wait for a retry
    */
-  public void summarize(JobSummary end, boolean withAdvice) {
+  public void summarize(JobSummary end, boolean withAdvice, boolean stays) {
     if (end.failed() > 0) {
       String count = end.failed() == 1 ? "1 item has" : end.failed() + " items have";
       String advice =
-          " gleaner dead-letters %1$s shows the details. To try again, run gleaner retry %1$s, and then a worker."
-              .formatted(job);
+          " gleaner dead-letters %1$s shows the details. To try again, run gleaner retry %1$s%2$s."
+              .formatted(job, stays ? "" : ", and then a worker");
       say(count + " failed." + (withAdvice ? advice : ""));
-    } else if (foundEnded && withAdvice && end.view().phase() == Phase.COMPLETE) {
+    } else if (foundEnded && withAdvice && !stays && end.view().phase() == Phase.COMPLETE) {
       lines.remark("To wait for the Job's next list instead, add --stay.");
     }
   }

@@ -10,6 +10,7 @@ import io.gleaner.coordinator.job.session.LastSeen;
 import io.gleaner.coordinator.lifecycle.PollingLoop;
 import io.gleaner.coordinator.lifecycle.ScaleClient;
 import io.gleaner.coordinator.lifecycle.leftovers.Leftovers;
+import io.gleaner.coordinator.results.collect.Collector;
 import io.gleaner.coordinator.results.place.ResultPlace;
 import io.gleaner.coordinator.service.objects.ObjectKey;
 import io.gleaner.coordinator.standstill.StandstillWatch;
@@ -75,6 +76,11 @@ public record JobAttachment(JobServers servers, JobSession session) implements A
    */
   public void awaitFiles(StopToken stop) {
     new RunWatch(servers, session).awaitFiles(stop);
+  }
+
+  /** Returns whether output files wait to be put into place, and no process leads the Job. */
+  public boolean hasAbandonedFiles() {
+    return Collector.hasAbandonedFiles(session);
   }
 
   /** Suspends the Job at once, which interrupts its running items. */

@@ -48,6 +48,21 @@ class OutputClashesIT extends ShellLines {
   }
 
   @Test
+  void anInputThatAPipeDeliversAfterItWasReplacedIsPutBack() {
+    write("p", "one");
+    write("p.bak", "two");
+    write("q", "three");
+    write("q.bak", "old");
+    String late = "(echo q; echo p; until grep -q one p.bak; do sleep 0.1; done; echo p.bak)";
+
+    assertThat(run(3, late + " | gleaner run --output {}.bak cp {} {output}")).contains("2 failed");
+
+    assertThat(lines("p.bak")).containsExactly("two");
+    assertThat(lines("q.bak")).containsExactly("three");
+    assertThat(folder.toFile().list()).noneMatch(name -> name.contains("replaced"));
+  }
+
+  @Test
   void withAPipeTheFirstFileStaysAndTheRunFailsEachTime() {
     for (String before : List.of("", "gleaner retry j; ")) {
       assertThat(run(3, before + "printf 'x/a\\ny/a\\nb\\n' | gleaner run --job j -p 1" + BY_NAME))

@@ -62,6 +62,7 @@ class StayingWorkerIT extends SeparateWorkers {
     awaitLines("worker", WAITS, 1);
     succeed(fill);
     awaitLines("worker", WAITS, 2);
+    assertThat(text("worker")).contains("run gleaner retry j.").doesNotContain("then a worker");
 
     succeed(fill);
     assertThat(text("said")).contains("retrying 1 failed item").doesNotContain("nothing ran");

@@ -195,6 +195,11 @@ public final class WaitCommand extends CommonOptions implements Callable<Integer
       }
       verdict = Verdict.exitCode(end);
       awaitFiles(attached, stop);
+      if ((servers.own() || endpoints().isPresent()) && attached.hasAbandonedFiles()) {
+        context.say(
+            "the --output files of job %1$s are not all in place, because nobody has collected them. To put them there, run: gleaner results %1$s"
+                .formatted(end.job()));
+      }
       if (work.needsChoice(end.spec())) {
         verdict = Verdict.ofOtherWork(servers.job(), verdict, context::sayError);
       }

@@ -13,6 +13,8 @@ import io.gleaner.coordinator.store.AbsentOutputFiles;
 import io.gleaner.coordinator.store.ResultLog;
 import io.gleaner.coordinator.terminal.Texts;
 import io.gleaner.failure.ExitCode;
+import io.gleaner.item.WorkItem;
+import io.gleaner.ledger.ItemResult;
 import io.gleaner.ledger.JobSummary;
 import io.gleaner.notation.JobName;
 import java.time.Duration;
@@ -20,6 +22,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -36,6 +39,7 @@ import picocli.CommandLine.Parameters;
       "  gleaner results thumbs --results out.jsonl --follow"
     })
 public final class ResultsCommand extends CommonOptions implements Callable<Integer> {
+  private static final int MAX_REASONS = 3;
   private static final Duration LONGEST_STOP = Duration.ofSeconds(5);
 
   @Mixin private final ResultOptions options = new ResultOptions();
@@ -72,9 +76,10 @@ public final class ResultsCommand extends CommonOptions implements Callable<Inte
             locator(),
             job,
             new ResultAccess.Wish(follow, takeOver),
-            options.forReader(context, Screen.NONE, results -> {}),
+            options.forReader(
+                context, Screen.NONE, results -> results.outputs().allowReadingStoredList()),
             (servers, session) -> cluster.workers(servers, session, seen -> Optional.empty()))) {
-      reader.whenRead((session, summary) -> reportUnfinished(summary));
+      reader.whenRead((session, summary) -> reportUnfinished(summary, reader.log()));
       ExitCode code = reader.read(stop);
       ResultLog log = reader.log();
       if (log != null && locator().configured().isPresent()) {
@@ -92,7 +97,7 @@ public final class ResultsCommand extends CommonOptions implements Callable<Inte
   }
 
   /** Says how many items have no successful result, so that a part is not taken for the whole. */
-  private void reportUnfinished(JobSummary summary) {
+  private void reportUnfinished(JobSummary summary, @Nullable ResultLog log) {
     if (summary.spec().discardsResults()) {
       context.say(
           "job %s has no results, because it was %s. For its progress, run: gleaner status %1$s"
@@ -117,9 +122,31 @@ public final class ResultsCommand extends CommonOptions implements Callable<Inte
       context.say("in job %s, %s.".formatted(job, String.join(", and ", parts)));
     }
     if (summary.failed() > 0) {
+      List<String> reasons = log == null ? List.of() : reasonsOfRetractions(log);
+      reasons.forEach(context::say);
       context.say(
-          "gleaner dead-letters %1$s shows the details. To try again, run: gleaner retry %1$s"
-              .formatted(job));
+          "gleaner dead-letters %1$s shows the details. %2$s, run: gleaner retry %1$s"
+              .formatted(
+                  job, reasons.isEmpty() ? "To try again" : "After you have removed the cause"));
     }
+  }
+
+  /** Explains the first failures that no worker has reported, because the command had succeeded. */
+  private static List<String> reasonsOfRetractions(ResultLog log) {
+    List<String> reasons = new ArrayList<>();
+    long unused =
+        log.read(
+            0,
+            entry -> {
+              if (reasons.size() < MAX_REASONS
+                  && entry.outcome().mayRetract()
+                  && log.isNewest(entry)) {
+                ItemResult result = log.numbering().toLedger(entry.outcome());
+                reasons.add(
+                    "%s has failed: %s"
+                        .formatted(new WorkItem(result.index(), result.item()), result.error()));
+              }
+            });
+    return reasons;
   }
 }

@@ -36,12 +36,11 @@ final class ClashGuard {
       "its output %s is also that of %s, whose file stays. Put what tells the items apart into --output";
   private static final String SAME_FILE =
       "it has written %s beside its output, as has %s, whose file stays. Give that file a name of its own, such as {output}.log";
-  private static final String INPUT =
-      "it would replace %s, which is the input of another item. Choose another --output";
 
   private final JobSession session;
   private final ItemNames names;
   private final OutputOwners owners;
+  private final InputGuard inputs;
   private final Supplier<OutputRules> rules;
 
   /** The latest items whose files were admitted, by index. */
@@ -60,10 +59,15 @@ final class ClashGuard {
   }
 
   ClashGuard(
-      JobSession session, ItemNames names, OutputOwners owners, Supplier<OutputRules> rules) {
+      JobSession session,
+      ItemNames names,
+      OutputOwners owners,
+      InputGuard inputs,
+      Supplier<OutputRules> rules) {
     this.session = session;
     this.names = names;
     this.owners = owners;
+    this.inputs = inputs;
     this.rules = rules;
   }
 
@@ -81,7 +85,7 @@ final class ClashGuard {
         continue;
       }
       OptionalLong owner = otherOwner(to, output, result.item());
-      boolean isInput = owner.isEmpty() && owners.isInputOfOther(to, result.item());
+      boolean isInput = owner.isEmpty() && inputs.isInputOfOther(to, result.item());
       if ((owner.isEmpty() && !isInput) || losesNothing(move.getKey(), to, output)) {
         continue;
       }
@@ -90,11 +94,18 @@ final class ClashGuard {
       if (other != null && takesMessages() && other.item.index() > result.index()) {
         laterMessages.put(other, error.formatted(to, describe(success)));
       } else {
-        fail(success, isInput ? INPUT.formatted(to) : error.formatted(to, describe(other)));
+        fail(
+            success,
+            isInput
+                ? InputGuard.REPLACES_INPUT.formatted(to)
+                : error.formatted(to, describe(other)));
         return false;
       }
     }
     laterMessages.forEach(this::fail);
+    for (Map.Entry<Path, Path> move : moves.entrySet()) {
+      inputs.keepIfInDoubt(move.getKey(), move.getValue(), result.item());
+    }
     // A placement that is repeated after a crash may have moved the output already.
     owners.add(
         result, Stream.concat(moves.values().stream(), Stream.of(output)).distinct().toList());

@@ -8,6 +8,7 @@ import io.gleaner.coordinator.results.output.OutputPrinter.OutputClosedException
 import io.gleaner.coordinator.results.output.Results;
 import io.gleaner.ledger.ItemResult;
 import io.gleaner.ledger.JobView;
+import io.gleaner.ledger.LedgerReading;
 import io.gleaner.ledger.LedgerRequest;
 import io.gleaner.ledger.ResultPage;
 import java.time.Duration;
@@ -15,6 +16,8 @@ import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
@@ -81,6 +84,7 @@ public final class Collector {
       Collector collector = new Collector(session, results, error -> {});
       collector.receiver.receiveBriefly();
       collector.catchUp();
+      collector.files.settleReplacedFiles(collector::catchUp);
     } else {
       results.readLogsFrom(session.logFeed());
       results.refresh();
@@ -111,6 +115,25 @@ public final class Collector {
     } catch (OutputClosedException e) {
       return false;
     }
+  }
+
+  /** Returns whether output files wait to be put into place, and no process leads the Job. */
+  public static boolean hasAbandonedFiles(JobSession session) {
+    boolean waits =
+        session
+            .read(LedgerReading::summary)
+            .filter(job -> job.waitingResults() > 0 && job.leader().isEmpty())
+            .isPresent();
+    OptionalLong from = waits ? OptionalLong.of(0) : OptionalLong.empty();
+    while (from.isPresent()) {
+      ResultPage page = read(session, from.getAsLong());
+      Optional<ItemResult> done = page.stream().filter(ItemResult::done).findFirst();
+      if (done.isPresent()) {
+        return done.get().file().isThere();
+      }
+      from = page.rest();
+    }
+    return false;
   }
 
   /** Starts collecting and printing in the background. */
@@ -314,6 +337,7 @@ public final class Collector {
    */
   public boolean finish(StopSignal hurry) {
     catchUp();
+    files.settleReplacedFiles(this::catchUp);
     JobView end = session.summary().view();
     over = end.phase().terminal();
     try {

@@ -59,6 +59,7 @@ final class OutputFileMover {
   private final OutputStamps stamps;
   private final Supplier<OutputRules> rules;
   private final CopyReport copies;
+  private final InputGuard inputs;
   private final ClashGuard clashes;
   private final Set<Path> folders = new HashSet<>();
   private long upToDate;
@@ -69,7 +70,8 @@ final class OutputFileMover {
     this.rules = records::rules;
     this.copies = records.copyReport(session.notices());
     this.stamps = records.stamps();
-    this.clashes = new ClashGuard(session, names, records.owners(), rules);
+    this.inputs = new InputGuard(session, records);
+    this.clashes = new ClashGuard(session, names, records.owners(), inputs, rules);
     this.session = session;
     this.names = names;
     this.job = session.job().value();
@@ -86,6 +88,7 @@ final class OutputFileMover {
    * #clean} has been called.
    */
   List<ItemResult> place(List<ItemResult> results) {
+    inputs.beginPage();
     List<ItemResult> placed = new ArrayList<>();
     Set<Path> changed = new HashSet<>();
     for (ItemResult result : results) {
@@ -289,6 +292,11 @@ final class OutputFileMover {
     return false;
   }
 
+  /** See {@link InputGuard#settle}. */
+  void settleReplacedFiles(Runnable collect) {
+    inputs.settle(collect);
+  }
+
   /** Reports how many items were skipped, and which files were kept. */
   void finish() {
     if (upToDate > 0) {
@@ -298,6 +306,7 @@ final class OutputFileMover {
               + ".");
     }
     copies.finish();
+    inputs.report();
     if (keptFailures > MAX_FAILURES_NAMED) {
       session.tell(
           "the files of %s are kept in the same way."

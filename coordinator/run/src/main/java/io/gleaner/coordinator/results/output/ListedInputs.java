@@ -2,16 +2,11 @@ package io.gleaner.coordinator.results.output;
 
 import io.gleaner.coordinator.input.ItemCursor;
 import io.gleaner.coordinator.input.ItemSource;
-import io.gleaner.coordinator.plan.FingerprintIndex;
-import io.gleaner.coordinator.plan.LongColumn;
-import io.gleaner.disk.RawPath;
 import io.gleaner.item.Bytes;
 import io.gleaner.item.WorkItem;
 import io.gleaner.settings.ItemInputs;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.function.LongSupplier;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,38 +16,37 @@ import org.jspecify.annotations.Nullable;
 public final class ListedInputs implements AutoCloseable {
   private final ItemSource list;
   private final LongSupplier available;
-  private final @Nullable ItemInputs inputs;
-  private final PathKeys keys = new PathKeys();
-
-  /** For each input, the first item that reads it, and then one with other work if there is any. */
-  private final List<FingerprintIndex> readers =
-      List.of(new FingerprintIndex(), new FingerprintIndex());
-
-  private final LongColumn identities = new LongColumn();
+  private final InputIndex index;
   private @Nullable ItemCursor cursor;
   private int count;
+  private boolean isWhole;
   private boolean closed;
 
   /**
    * Creates the index without reading the list.
    *
    * @param available how many items can be read without waiting for the list's producer
-   * @param inputs is null if the command is unknown. The item itself is then taken for its input.
+   * @param inputs is null if the command is unknown. The item and its cells are then its inputs.
    */
   public ListedInputs(ItemSource list, LongSupplier available, @Nullable ItemInputs inputs) {
     this.list = list;
     this.available = available;
-    this.inputs = inputs;
+    this.index = new InputIndex(inputs);
   }
 
   /** Returns whether a path is the input of an item that does other work than the given one. */
   synchronized boolean isInputOfOther(Path path, Bytes item) {
     readOn();
-    long key = keys.of(path);
-    long identity = OutputOwners.identity(inputs, item);
-    return readers.stream()
-        .map(index -> index.peek(key))
-        .anyMatch(row -> row != FingerprintIndex.ABSENT && identities.get(row) != identity);
+    return index.isInputOfOther(path, item);
+  }
+
+  /** Returns whether the list has ended, and the inputs of all its items are known. */
+  synchronized boolean isWhole() {
+    if (!isWhole) {
+      readOn();
+      isWhole = count >= list.total().orElse(Long.MAX_VALUE);
+    }
+    return isWhole;
   }
 
   private void readOn() {
@@ -67,27 +61,8 @@ public final class ListedInputs implements AutoCloseable {
       if (item == null) {
         return;
       }
-      add(item);
+      index.add(item);
     }
-  }
-
-  private void add(WorkItem item) {
-    long identity = OutputOwners.identity(inputs, item.body());
-    identities.set(count, identity);
-    for (Bytes name : inputs == null ? asName(item.body()) : inputs.names(item)) {
-      long key = keys.of(RawPath.of(name));
-      int first = readers.get(0).peek(key);
-      if (first == FingerprintIndex.ABSENT) {
-        readers.get(0).add(key, count);
-      } else if (identities.get(first) != identity
-          && readers.get(1).peek(key) == FingerprintIndex.ABSENT) {
-        readers.get(1).add(key, count);
-      }
-    }
-  }
-
-  private static List<Bytes> asName(Bytes item) {
-    return Stream.of(item).filter(ItemInputs::mayBePath).toList();
   }
 
   @Override

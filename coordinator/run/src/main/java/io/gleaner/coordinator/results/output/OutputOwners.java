@@ -93,6 +93,21 @@ public final class OutputOwners {
     return listed != null && listed.isInputOfOther(path, item);
   }
 
+  /** Returns whether this process reads the Job's list. */
+  public synchronized boolean hasList() {
+    return listed != null;
+  }
+
+  /** Returns whether {@link #isInputOfOther} knows every item of the list. */
+  public synchronized boolean knowsWholeList() {
+    return listed != null && listed.isWhole();
+  }
+
+  /** Returns an empty index for the inputs of this Job's items. */
+  public synchronized InputIndex newInputIndex() {
+    return new InputIndex(inputs);
+  }
+
   /** Returns false if items that seem to differ may do so only in cells that nothing uses. */
   public synchronized boolean knowsUsedCells() {
     return inputs != null;

@@ -1,12 +1,15 @@
 package io.gleaner.coordinator.results.output;
 
 import io.gleaner.config.OutputFolders;
+import io.gleaner.config.StateEntry;
 import io.gleaner.coordinator.job.session.JobFiles;
 import io.gleaner.coordinator.job.session.PlanNote;
 import io.gleaner.coordinator.plan.ItemNumbering;
 import io.gleaner.coordinator.store.ResultLog;
 import io.gleaner.failure.Notices;
 import io.gleaner.settings.ItemInputs;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -15,13 +18,18 @@ public final class OutputRecords {
 
   private final ItemNumbering numbering;
   private final OutputOwners owners;
+  private final ResultLog log;
+  private final @Nullable JobFiles files;
   private OutputStamps stamps = OutputStamps.NONE;
+  private volatile boolean readsStoredList;
   private volatile OutputRules rules = OutputRules.NONE;
   private volatile @Nullable CopyReport copyReport;
 
   OutputRecords(ResultLog log, @Nullable JobFiles files) {
     this.numbering = log.numbering();
     this.owners = new OutputOwners(log);
+    this.log = log;
+    this.files = files;
     if (files == null) {
       return;
     }
@@ -49,6 +57,34 @@ public final class OutputRecords {
   /** Returns what knows the item to which a file belongs. */
   public OutputOwners owners() {
     return owners;
+  }
+
+  /** Returns the log of the results whose files these are. */
+  public ResultLog log() {
+    return log;
+  }
+
+  /**
+   * Returns the list of replaced files that may turn out to be inputs, if there is a state folder.
+   */
+  public Optional<Path> replacedFiles() {
+    return Optional.ofNullable(files)
+        .map(it -> it.folder().file(StateEntry.REPLACED_FILES.fileName()));
+  }
+
+  /**
+   * Lets the collector read the stored list. Only a process that never runs the Job may call this,
+   * because reading that file would release the process's lock on it.
+   */
+  public void allowReadingStoredList() {
+    readsStoredList = true;
+  }
+
+  /** Returns the copy of the Job's list, if the state folder has one that may be read. */
+  public Optional<Path> storedList() {
+    return Optional.ofNullable(files)
+        .map(JobFiles::items)
+        .filter(it -> readsStoredList && Files.exists(it));
   }
 
   /** Returns the report on replaced files, which is finished when the results are closed. */
