@@ -203,6 +203,7 @@ def test_a_killed_search_resumes_on_two_hosts(job: str, monkeypatch: pytest.Monk
 
 
 # Each score says which run and which host computed it. In run 1, half of the fits never end.
+# The run's number is in a variable that is named like a secret, so it outdates no result.
 SEARCH = """
     import json, os, signal, socket, sys
     import gleaner.joblib, joblib
@@ -212,13 +213,13 @@ SEARCH = """
 
     class Tree(DecisionTreeClassifier):
         def fit(self, X, y):
-            if self.max_depth > 3 and os.getenv("RUN") == "1":
+            if self.max_depth > 3 and os.getenv("RUN_TOKEN") == "1":
                 signal.pause()
             return super().fit(X, y)
 
     def score(tree, X, y):
         host = {"host1": 1, "host2": 2}.get(socket.gethostname(), 0)
-        return {"score": tree.score(X, y), "run": int(os.getenv("RUN", 0)), "host": host}
+        return {"score": tree.score(X, y), "run": int(os.getenv("RUN_TOKEN", 0)), "host": host}
 
     def search():
         data = make_classification(2000, random_state=0)
@@ -241,7 +242,7 @@ def kill_and_resume_search(job: str, options: dict[str, object]) -> set[int]:
     """Returns the numbers of the hosts that made the fits."""
 
     def variables(run: str) -> dict[str, str]:
-        settings = options | {"job": job, "env": {"RUN": run}}
+        settings = options | {"job": job, "env": {"RUN_TOKEN": run}}
         return {"PYTHONHASHSEED": run, "OPTIONS": json.dumps(settings)}
 
     words, log = [sys.executable, write("search.py", SEARCH)], Path("log")
@@ -277,9 +278,10 @@ def test_searches_resume_in_a_new_process_with_a_larger_grid(job: str) -> None:
         frame = frame.assign(text=texts, kind=pandas.Categorical(texts))
         y = pandas.Series(["no", "yes"] * 1500)
         run = int(os.environ["PYTHONHASHSEED"])
+        os.environ["RUN_TOKEN"] = str(run)  # A change of a secret outdates no result.
 
         def score(*_):
-            return int(os.environ["PYTHONHASHSEED"])
+            return int(os.environ["RUN_TOKEN"])
 
         with joblib.parallel_config("gleaner", job=sys.argv[1], parallelism=1):
             for step, X in [

@@ -242,7 +242,7 @@ class RepeatedRunE2E extends ShellLines {
         .contains("1 item put back", "resume again --run");
     assertThat(exit(shell("gleaner status again >shown 2>said"))).isZero();
     assertThat(lines("shown")).anyMatch(line -> line.matches("phase +Active .interrupted."));
-    assertThat(exit(shell(run))).isEqualTo(3);
+    assertThat(exit(shell(run.replace("--job", "--new-command --job")))).isEqualTo(3);
     assertThat(lines("out.jsonl")).hasSize(5);
     assertThat(lines("out.jsonl"))
         .filteredOn(line -> line.contains("\"status\":\"failed\""))

@@ -132,7 +132,8 @@ class ProductionE2E {
             "COMMAND=echo {name} again; : {}",
             "PARALLELISM=1",
             "FILL_OPTIONS=--csv /job/ITEMS --max-attempts 1");
-    fetch("two", 0);
+    // The results now come from different commands, so they are delivered with exit code 2.
+    fetch("two", 2);
     assertThat(Files.readString(fetched.resolve("results.jsonl")))
         .contains("bad again")
         .doesNotContain("good again");
@@ -147,7 +148,7 @@ class ProductionE2E {
             "COMMAND=echo {name} too",
             "PARALLELISM=1",
             "FILL_OPTIONS=--csv /job/ITEMS --max-attempts 1 --update");
-    fetch("two", 0);
+    fetch("two", 2);
     assertThat(Files.readString(fetched.resolve("results.jsonl"))).contains("new too", "bad again");
 
     cluster().kubectl("delete", "-k", two);

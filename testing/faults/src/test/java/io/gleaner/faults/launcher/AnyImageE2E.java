@@ -190,7 +190,7 @@ class AnyImageE2E {
     Launch unfinished = launch("results kept");
     assertThat(unfinished.await()).as("%s", unfinished.said()).isOne();
     assertThat(unfinished.printed()).hasSizeBetween(1, 5);
-    Launch rest = run(60, words);
+    Launch rest = run(60, "--new-command " + words);
     assertThat(rest.await()).as("%s", rest.said()).isZero();
     assertThat(Files.readAllLines(results)).hasSize(60);
     assertThat(rest.said()).anyMatch(line -> line.endsWith("gleaner delete kept."));
