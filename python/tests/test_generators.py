@@ -37,6 +37,30 @@ SCRIPT = """
 
     simulation = Simulation()
 
+    class Walk:
+        def __init__(self, seed):
+            self.seed = seed
+            self.rng = random.Random(self.seed)
+            self.rng.seed(seed)
+
+        def __call__(self, n):
+            return self.rng.random()
+
+    class Reseeding(Walk):
+        def run(self, n):
+            self.rng.seed(n)
+            return self(n)
+
+    def unrelated(n):
+        local = random.Random()
+        local.seed(n)
+        return local.random() + rng.random()
+
+    def aliased(n):
+        local = rng
+        local.seed(n)
+        return rng.random()
+
     def helper():
         return rng.random()
 
@@ -66,11 +90,16 @@ SCRIPT = """
         awaited=awaited,
         simulation=lambda n: simulation.step(),
         seeded=draws.from_seeded,
+        unrelated=unrelated,
+        method=Walk(1).__call__,
+        object=Walk(1),
     )
     RIGHT = dict(
         seeds=lambda n: rng.seed(n) or rng.random(),
         reseeds=lambda n: reseed(rng, n) or rng.random(),
         with_state=with_state,
+        aliased=aliased,
+        reseeding=Reseeding(1).run,
         unused=lambda n: rng and n,
         shared=lambda n: shared() + numpy.random.rand(),
         one_each=lambda n: one_each[n].random(),
@@ -91,6 +120,7 @@ SCRIPT = """
                 outcome = "failed" if "without seeding it" in str(error) else error
             if outcome != ("failed" if name in WRONG else 3):
                 print(name, outcome)
+        assert len({pool.submit(Walk(n), 0).result() for n in range(3)}) == 3
 """
 
 

@@ -158,7 +158,7 @@ class TestOrigins:
 
     @each_api
     @pytest.mark.parametrize(
-        "place", ["initargs", "closure", "helper", "setting", "option", "folder"]
+        "place", ["initargs", "closure", "helper", "setting", "option", "folder", "literal"]
     )
     def test_a_file_that_all_calls_use_outdates_their_results(self, run, job, place) -> None:
         model, folder = write("models/weights", "old"), Path("models")
@@ -177,6 +177,7 @@ class TestOrigins:
             "setting": lambda _: settings["model"],
             "option": lambda _: arguments.model,
             "folder": lambda _: folder,
+            "literal": lambda _: Path("models/weights").read_text(),
         }[place]
         options = {"initializer": len, "initargs": [model]} if place == "initargs" else {}
 
@@ -252,6 +253,38 @@ class TestOrigins:
         with pytest.raises(gleaner.JobChangedError, match="a change of table"):
             ask("1")
         assert ask("1", if_changed="recompute") == ask("1") == ["1newer"]
+
+    @pytest.mark.parametrize("chunksize", [1, 2])
+    def test_a_refused_refresh_leaves_the_job_as_it_was(self, job, chunksize) -> None:
+        def ask(**options):
+            def work(_):
+                return Path("table").read_text()
+
+            return list(gleaner.map(work, [1], job=job, chunksize=chunksize, **options))
+
+        write("table", "old")
+        ask()
+        write("table", "newer")
+        with pytest.raises(gleaner.JobChangedError, match="a change of table"):
+            ask(refresh=True)
+        assert ask(if_changed="recompute") == ["newer"]
+
+    @each_api
+    def test_a_literal_that_calls_write_or_never_use_is_no_change(self, run, job) -> None:
+        class Work:
+            def __call__(self, number):
+                with open("log", "a") as file:
+                    print(number, file=file)
+                return {"data": number}
+
+            def report(self):
+                Path("report").write_text(Path("log").read_text())
+
+        for count in (1, 2, 3, 3):
+            run(job, Work(), list(range(count)))
+            Work().report()
+            write("data/part", str(count))
+        assert notes("log") == [0, 1, 2]
 
     def test_keep_accepts_a_changed_input(self, job) -> None:
         def read(content, **options):

@@ -125,7 +125,8 @@ class Executor(concurrent.futures.Executor):
         pace = Pace() if chunksize == "auto" else None
         size = 1 if chunksize == "auto" else chunksize
         self._queue.check_open()
-        while (batch := self._queue.encoder.batch(itertools.islice(calls, size))).calls:
+        encode = self._queue.encoder.batch
+        while (batch := encode(itertools.islice(calls, size), is_mapped=True)).calls:
             batch.pace = pace
             self._queue.add(batch)
             yield batch

@@ -131,6 +131,8 @@ class Needs:
     def __init__(self) -> None:
         self.modules: set[str] = set()
         """The modules that they name or import."""
+        self.held_modules: set[str] = set()
+        """Those that their code has as a whole, so that it can read their globals."""
         self.names: set[str] = set()
         """The globals and attributes that their code mentions."""
         self.assigned: set[str] = set()
@@ -156,6 +158,7 @@ class Needs:
     def add_reference(self, value: Any) -> None:
         if isinstance(value, ModuleType):
             self.modules.add(value.__name__)
+            self.held_modules.add(value.__name__)
         elif callable(value):
             with contextlib.suppress(Exception):  # An object may define __getattr__ in any way.
                 self.modules.add(str(value.__module__ or ""))
@@ -176,6 +179,7 @@ class Needs:
         self.read_attributes.update(_bytecode.names(code, *_ATTRIBUTE_LOADS))
         self.assigned_attributes.update(_bytecode.assigned_attributes(code))
         if imports := _bytecode.names(code, "IMPORT_NAME"):
+            self.held_modules.update(imports)
             self.modules.update(imports, [function.__globals__.get("__package__") or ""])
 
 

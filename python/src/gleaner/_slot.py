@@ -26,6 +26,8 @@ Kind = Literal["map", "batches", "executor"]
 
 # In an Executor's batch, one of these precedes the function of the calls that follow.
 LOAD_ONCE, LOAD_FOR_EACH = b"!", b"*"
+# This follows the mark if the function is mapped over items.
+MAPPED = b"*"
 
 
 class Slot:
@@ -54,7 +56,7 @@ class Slot:
                 set(script.manifest["assigned"]),
             )
         self._generators = Generators(initializer)
-        self._function = self._generators.guard(self._function)
+        self._function = self._generators.guard(self._function, is_mapped=True)
 
     def is_coroutine(self) -> bool:
         return True  # The worker offers to share a process only if the task's folder says so.
@@ -138,12 +140,13 @@ class Slot:
     def _submitted(self, line: bytes, files: Files) -> Callable[..., object]:
         """Returns what calls a new copy of a function that was given to an Executor."""
         function, reloads = None, line.startswith(LOAD_FOR_EACH)
+        is_mapped, code = line.startswith(MAPPED, 1), line[1:].removeprefix(MAPPED)
 
         def call(*arguments: object) -> object:
             nonlocal function
             if function is None or reloads:
                 self._scope.reset()
-                function = self._generators.guard(self._decode(line[1:], files))
+                function = self._generators.guard(self._decode(code, files), is_mapped)
             return function(*arguments)
 
         return call

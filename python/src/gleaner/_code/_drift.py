@@ -9,8 +9,9 @@ import ast
 import contextlib
 import sys
 import warnings
-from collections.abc import Iterator
+from collections.abc import Iterator, Mapping
 from types import CodeType, ModuleType
+from typing import Any
 
 from .._errors import GleanerError, warn
 from .._inspection import _bytecode
@@ -18,7 +19,9 @@ from .._inspection._modules import name_of
 from .._pickling import Needs
 from .._scope import Scope
 from .._wire._items import describe
+from . import _assignments, _fresh
 from ._fingerprint import Fingerprinter
+from ._fresh import Setting
 from ._settings import Outline, Usage
 from ._snapshot import CodeFile
 
@@ -26,7 +29,13 @@ from ._snapshot import CodeFile
 class Drift:
     """After its first look at a file, it only compares values."""
 
-    def __init__(self, has_initializer: bool) -> None:
+    def __init__(self, has_initializer: bool, env: Mapping[str, str]) -> None:
+        self._environments = [env, {}] if env else [env]
+        self._edited: set[str] = set()
+        self._written: dict[int, set[str]] = {}
+        """What the caller assigns, by the number of cells that its notebook has run."""
+        self._assigned: dict[object, list[Setting]] = {}
+        self._imports: dict[object, dict[str, dict[Setting, Any]]] = {}
         self._has_initializer = has_initializer
         self._outlines: dict[str, Outline] = {}
         self._usages: dict[object, Usage] = {}
@@ -42,12 +51,58 @@ class Drift:
                 if _differ(value, literal) and self._usage(outlines, sent).depends_on(
                     module.__name__, name
                 ):
-                    raise GleanerError(
-                        f"{module.__name__}.{name} is {describe((value,))} here, but workers import"
-                        f" {file.name} anew, where it starts as {describe((literal,))}. Pass the"
-                        " value as an argument, or set it in an initializer. If you have edited the"
-                        " file, reload the module."
-                    )
+                    raise _error(file, name, value, f"starts as {describe((literal,))}")
+        if files and self._edited.isdisjoint(it.name for it in files):
+            self._check_computed(files, self._usage(outlines, sent))
+
+    def _check_computed(self, files: list[CodeFile], usage: Usage) -> None:
+        """Compares the settings that the caller's code assigns with those of a new import."""
+        modules = {it: module for it in files if (module := _imported(it))}
+        names = tuple(it.__name__ for it in modules.values())
+        for file, module in modules.items():
+            assigned = self._assigned_settings(module, usage)
+            now = _fresh.settings(vars(module), {it[0] for it in assigned})
+            for setting in filter(now.__contains__, assigned):
+                if _fresh.is_simple(value := now[setting]) and (
+                    start := self._other_start(names, module.__name__, setting, value)
+                ):
+                    raise _error(file, ".".join(setting), value, start)
+
+    def _assigned_settings(self, module: ModuleType, usage: Usage) -> list[Setting]:
+        """Returns the settings on which calls depend, and that the caller's code may assign."""
+        name, cells = module.__name__, len(_assignments.cells())
+        if (name, usage, cells) not in self._assigned:
+            read = sorted(vars(module).keys() & usage.read_globals(name))
+            self._assigned[name, usage, cells] = [
+                it
+                for it in _fresh.settings(vars(module), read)
+                if not self._written_by_caller(cells).isdisjoint([*it, f"{name}.{it[0]}"])
+                and usage.depends_on_computed(name, it)
+            ]
+        return self._assigned[name, usage, cells]
+
+    def _written_by_caller(self, cells: int) -> set[str]:
+        if cells not in self._written:
+            self._written = {cells: _assignments.of_caller().written}
+        return self._written[cells]
+
+    def _other_start(
+        self, modules: tuple[str, ...], module: str, setting: Setting, value: object
+    ) -> str:
+        """Says how a setting starts, unless an import gives its value with or without ``env=``."""
+        starts = []
+        for number, env in enumerate(self._environments):
+            if (modules, number) not in self._imports:
+                self._imports[modules, number] = _fresh.load(list(modules), env)
+            if (fresh := self._imports[modules, number].get(module)) is None:
+                return ""
+            if setting not in fresh:
+                starts.append("is not set")
+            elif (start := fresh[setting]) is ... or start == value or repr(start) == repr(value):
+                return ""
+            else:
+                starts.append(f"starts as {describe((start,))}")
+        return starts[0]
 
     def _usage(self, outlines: list[Outline], sent: tuple[Needs, ...]) -> Usage:
         key = tuple(outlines), *(frozenset(it.names) for it in sent)
@@ -67,8 +122,17 @@ class Drift:
             outline = self._outlines[file.name] = Outline(name_of(file.name), tree)
             if is_edited:
                 outline.literals.clear()
+                self._edited.add(file.name)
                 warn(f"{file.name} was edited after it was imported. Workers use the new file.")
         return self._outlines[file.name]
+
+
+def _error(file: CodeFile, name: str, value: object, start: str) -> GleanerError:
+    return GleanerError(
+        f"{name_of(file.name)}.{name} is {describe((value,))} here, but workers import {file.name}"
+        f" anew, where it {start}. Pass the value as an argument, or set it in an initializer. If"
+        " you have edited the file, reload the module."
+    )
 
 
 def _imported(file: CodeFile) -> ModuleType | None:

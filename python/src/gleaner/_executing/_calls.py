@@ -18,7 +18,7 @@ from .._errors import GleanerError
 from .._inspection import _bytecode
 from .._pickling import SCALARS, Needs, is_importable
 from .._scope import is_script_global
-from .._slot import LOAD_FOR_EACH, LOAD_ONCE
+from .._slot import LOAD_FOR_EACH, LOAD_ONCE, MAPPED
 from .._state import _origin, _shared_files
 from .._state._memory import CachedResult, Memory
 from .._state._named_files import NamedFiles, files_in
@@ -73,7 +73,9 @@ class Encoder:
             sent = [self._task.scope.definitions.get(token) for token in self._tokens]
         return all(it is not None and is_script_global(it) for it in sent)
 
-    def batch(self, calls: Iterable[Submitted], context: object = None) -> Batch:
+    def batch(
+        self, calls: Iterable[Submitted], context: object = None, is_mapped: bool = False
+    ) -> Batch:
         """Returns a batch, which runs in the context manager that ``context`` makes, if given."""
         batch = Batch(self._parts)
         paths = self._task.paths and self._task.paths.another()
@@ -101,7 +103,7 @@ class Encoder:
                 elif paths:
                     paths.see_all(args)
                 if function is not previous:
-                    packed, previous = self._pack(function, batch.hold, paths), function
+                    packed, previous = self._pack(function, batch.hold, paths, is_mapped), function
                 if self._memory is None:
                     batch.calls.append((packed, line, b""))
                 else:
@@ -112,7 +114,9 @@ class Encoder:
             batch.paths = paths.found
         return batch
 
-    def _pack(self, function: object, hold: Hold, paths: PathFinder | None) -> Function:
+    def _pack(
+        self, function: object, hold: Hold, paths: PathFinder | None, is_mapped: bool
+    ) -> Function:
         task, codec = self._task, self._task.new_codec(paths)
         if self._check is not None:
             codec.needs = _CheckedNeeds(self._check)
@@ -134,6 +138,7 @@ class Encoder:
             origin = task.origin(reach, files)
             fingerprints = self._fingerprints(function, definitions, reach)
         mark = LOAD_ONCE if _is_stateless(function) else LOAD_FOR_EACH
+        mark += MAPPED if is_mapped else b""
         return Function(mark + line, fingerprints, origin, definitions, files)
 
     def _fingerprints(

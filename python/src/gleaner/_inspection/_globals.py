@@ -1,4 +1,4 @@
-"""Finds the texts that the user's own code takes from globals, closures and defaults."""
+"""Finds the texts that the user's own code takes from globals, closures, defaults and literals."""
 
 from __future__ import annotations
 
@@ -8,16 +8,23 @@ import sys
 from collections.abc import Iterable, Iterator
 from pathlib import Path
 from types import CodeType, FunctionType, MethodType, ModuleType
-from typing import Any
+from typing import Any, NamedTuple
 
-from . import _bytecode, _modules
+from . import _bytecode, _modules, _variables
 
 _CACHED_FUNCTION = type(functools.cache(abs))
 _MAX_DEPTH = 3
 _MAX_CHILDREN = 100
 
 
-def texts_used_by(callables: Iterable[object]) -> list[object]:
+class Texts(NamedTuple):
+    """The strings and paths that some code uses."""
+
+    captured: list[object]
+    literals: set[str]
+
+
+def texts_used_by(callables: list[object]) -> Texts:
     """Returns the strings and paths that functions use, also through the user's other code.
 
     Of a dictionary or an object, only the entries count whose names occur in that code. The others
@@ -33,7 +40,23 @@ def texts_used_by(callables: Iterable[object]) -> list[object]:
                     pending.append(value)
     own = [it for it in seen.values() if type(it) is FunctionType and is_own(it.__module__)]
     names = {name for it in own for name in _mentions(it.__code__)}
-    return list(_texts(seen.values(), names, _MAX_DEPTH))
+    bound = [*callables, *(it.__func__ for it in seen.values() if type(it) is MethodType)]
+    given = set(map(id, bound))
+    used = {name for it in own for name in _bytecode.names(it.__code__)}
+    called = (it for it in own if id(it) in given or not _is_unused_method(it, used))
+    literals = {text for it in called for text in _literals(it.__code__)}
+    return Texts(list(_texts(seen.values(), names, _MAX_DEPTH)), literals)
+
+
+def _is_unused_method(function: FunctionType, names: set[str]) -> bool:
+    owner, _, name = function.__qualname__.rpartition(".")
+    is_method = bool(owner) and not owner.endswith(">") and name.isidentifier()
+    return is_method and not name.startswith("__") and name not in names
+
+
+@functools.lru_cache(maxsize=4096)
+def _literals(code: CodeType) -> frozenset[str]:
+    return frozenset(it for it in _variables.constants(code) if type(it) is str and "\n" not in it)
 
 
 def _parts(value: Any) -> Iterable[object]:

@@ -69,14 +69,18 @@ class Refresh:
                 on_error.callback(self._items.writer.keep_only, old_parts)
                 self._read(calls, entries)
                 recomputes = self._recomputes()
+                self._job.describe_work(self._task)
+                if not self._job.is_refreshed():
+                    identities = dict(enumerate(self._items.stored_identities()))
+                    self._refuse_changed_origins(identities)
                 on_error.pop_all()
-            self._take_over()
+            if not self._job.is_refreshed():
+                self._take_over(identities)
             if recomputes:
                 known.forget(known.identities)
                 self._job.forget_circumstances()
             known.copy_results()
             unfinished = set(known.sent) - known.finished.keys()
-            self._job.describe_work(self._task)
             listed = self._number()
             self._fill(listed, unfinished, entries)
         known.origins = [self._task.origin()]
@@ -98,13 +102,21 @@ class Refresh:
             changes = [it for it in changes if not it.startswith(ITEM_CODE)]
         return _resume.recomputes(self._job, self._task, changes, self._rules)
 
-    def _take_over(self) -> None:
+    def _refuse_changed_origins(self, identities: dict[int, Identity]) -> None:
+        """Raises the error of ``_compare_origins`` before the Job is taken over."""
+        job = self._job
+        if changes := job.changes_since(self._task, job.origins_of_results()):
+            # A batch that has failed may have results too.
+            cached = filter(job.has_succeeded, identities) if job.kind == "map" else identities
+            found: dict[int, int] = {}
+            match({call: identities[call] for call in cached}, self._wanted, found)
+            _resume.recomputes_after(job, changes if found else [], self._rules)
+
+    def _take_over(self, identities: dict[int, Identity]) -> None:
         """Numbers the calls of a Job that has not been refreshed yet by their positions."""
-        if not self._job.is_refreshed():
-            identities = dict(enumerate(self._items.stored_identities()))
-            self._known.identify(identities)
-            self._known.store_lists(list(identities), list(identities))
-            self._job.mark_refreshed(self._job.kind, self._task)
+        self._known.identify(identities)
+        self._known.store_lists(list(identities), list(identities))
+        self._job.mark_refreshed(self._job.kind, self._task)
 
     def _number(self) -> list[int]:
         """Returns the call for each position, which is a new one unless a known one still holds."""

@@ -17,7 +17,7 @@ _MAX_FOLDER_ENTRIES = 100
 
 
 class SharedFiles(NamedTuple):
-    """The files that ``initargs`` or a global names, as they are now."""
+    """The files that ``initargs``, a global or a literal names, as they are now."""
 
     paths: tuple[str, ...] = ()
     folders: tuple[str, ...] = ()
@@ -30,8 +30,11 @@ def look(function: object, options: Options, files: NamedFiles) -> SharedFiles:
     """Finds the files of a function and its initializer."""
     initializer = options.get("initializer")
     paths = files.without_outputs(files_in([initializer, *(options.get("initargs") or ())]))
+    texts = _globals.texts_used_by([function, initializer])
+    # A literal that names a folder is often only a word, such as the key "data".
+    paths += files.without_outputs(filter(os.path.isfile, texts.literals))
     folders = []
-    for path in files.without_outputs(files_in(_globals.texts_used_by([function, initializer]))):
+    for path in files.without_outputs(files_in(texts.captured)):
         if not os.path.isdir(path):
             paths.append(path)
         elif (inside := _files_below(path)) is not None and not files.has_call_below(path):

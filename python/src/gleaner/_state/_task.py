@@ -65,7 +65,7 @@ class Task:
         """Those that a release before 0.5.0 has computed in another way."""
         self.with_dictionaries: set[str] = set()
         initializer, initargs = options.get("initializer"), tuple(options.get("initargs") or ())
-        self._drift = Drift(has_initializer=initializer is not None)
+        self._drift = Drift(initializer is not None, options.get("env") or {})
         self.paths = PathFinder.of(options)
         """Finds the paths in the items of ``map``, if they run in a container."""
         self._code_paths = self.paths and self.paths.another()

@@ -16,8 +16,8 @@ from .._errors import GleanerError
 from .._inspection import _bytecode
 from .._inspection._globals import is_own
 from .._pickling import CACHED_FUNCTION, SCALARS, is_importable, never_copied_name
+from ._seeding import SEEDERS, may_seed_others
 
-_SEEDERS = frozenset({"seed", "setstate", "set_state", "__setstate__", "advance"})
 _KINDS = {"random": ("Random",), "numpy.random": ("Generator", "RandomState", "BitGenerator")}
 _MAX_VALUES = 1000
 
@@ -29,11 +29,14 @@ class Generators:
 
     def __init__(self, initializer: object) -> None:
         """Must be called after the initializer, whose generators are its own responsibility."""
-        self._initialized = _Search(initializer, is_initializer=True).found
+        self._initialized = _Search(_code_in(initializer), is_initializer=True).found
 
-    def guard(self, function: Callable[..., Any]) -> Callable[..., Any]:
-        """Returns the function, wrapped if it has generators that it does not seed."""
-        search = _Search(function)
+    def guard(self, function: Callable[..., Any], is_mapped: bool) -> Callable[..., Any]:
+        """Returns the function, wrapped if it has generators that it does not seed.
+
+        If it is mapped over items, the object of a method counts too, because all calls share it.
+        """
+        search = _Search([*_code_in(function), *([_owner(function)] if is_mapped else [])])
         if not search.found or search.may_seed_any:
             return function
         exempt = search.seeded | self._initialized.keys()
@@ -86,13 +89,13 @@ class _Search:
     It does not look into containers, which usually have one generator for each call.
     """
 
-    def __init__(self, function: object, is_initializer: bool = False) -> None:
+    def __init__(self, roots: Iterable[object], is_initializer: bool = False) -> None:
         self.found: dict[int, Named] = {}
         self.seeded: set[int] = set()
         self.may_seed_any = False
         self._is_initializer = is_initializer
         self._seen: dict[int, object] = {}
-        self._pending: list[Named] = [("", it) for it in _code_in(function)]
+        self._pending: list[Named] = [("self", it) for it in roots]
         while self._pending and len(self._seen) < _MAX_VALUES:
             name, value = self._pending.pop()
             if type(value) not in SCALARS and id(value) not in self._seen:
@@ -144,11 +147,10 @@ class _Search:
 
     def _note_seeding(self, code: CodeType, captured: dict[str, Any]) -> None:
         sets_state = "state" in _bytecode.names(code, "STORE_ATTR")
-        for path in _bytecode.owners(
-            code, _SEEDERS | {"bit_generator"} if sets_state else _SEEDERS
-        ):
+        for path in _bytecode.owners(code, SEEDERS | {"bit_generator"} if sets_state else SEEDERS):
             if not path or path[0] not in captured:
-                self.may_seed_any = True
+                names = frozenset(captured)
+                self.may_seed_any |= sets_state or may_seed_others(code, code.co_filename, names)
                 continue
             owner = captured[path[0]]
             for name in path[1:]:
@@ -167,6 +169,15 @@ def _code_in(function: object) -> Iterator[object]:
         yield from (function.__func__, type(function.__self__))
     else:
         yield function if isinstance(function, (FunctionType, type)) else type(function)
+
+
+def _owner(function: object) -> object:
+    """Returns the object of a method, or else the callable itself."""
+    if isinstance(function, functools.partial):
+        return _owner(function.func)
+    return (
+        function.__self__ if isinstance(function, (MethodType, BuiltinFunctionType)) else function
+    )
 
 
 def _of_class(kind: type) -> Iterator[Named]:
