@@ -70,13 +70,6 @@ start_engines() {
   require software
 }
 
-# The tests of the AOT cache and of virtual threads need Java 25. Without an installed one, they are skipped.
-use_java_25() {
-  local release
-  release=$(grep -ls '^JAVA_VERSION="25' /usr/lib/jvm/*/release | head -n 1) || true
-  export GLEANER_TEST_JAVA_25=${GLEANER_TEST_JAVA_25:-${release%/release}}
-}
-
 # Builds the previous release, whose workers some tests use. Without its commit, as in a shallow clone, they do without it.
 use_previous_release() {
   local commit=3048c3af sources

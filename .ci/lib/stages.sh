@@ -65,7 +65,6 @@ stage_examples() {
   start_servers
   GLEANER_BROKER=$GLEANER_TEST_BROKER GLEANER_LEDGER=$GLEANER_TEST_LEDGER check testing/java-example -Pprebuilt
   command -v curl >/dev/null || .ci/install curl
-  use_java_25
   check testing/spring-boot/run -Pprebuilt
   use_python
   check pytest examples
@@ -88,7 +87,6 @@ stage_runs() {
   command -v jq >/dev/null || .ci/install jq
   command -v prometheus >/dev/null || .ci/install prometheus
   require browser,prometheus
-  use_java_25
   [[ -z $soak ]] || use_previous_release
   check testing/smoke "$GLEANER_PROGRAM"
   start_servers

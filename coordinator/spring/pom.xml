@@ -14,8 +14,8 @@
 
   <!-- A service's own Spring Boot decides these versions. testing/spring-boot repeats the tests with each supported one. -->
   <properties>
-    <spring-boot.version>4.2.0</spring-boot.version>
-    <micrometer.version>1.18.0</micrometer.version>
+    <spring-boot.version>4.2.1</spring-boot.version>
+    <micrometer.version>1.18.1</micrometer.version>
   </properties>
 
   <dependencies>

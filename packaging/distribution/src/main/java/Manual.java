@@ -99,9 +99,8 @@ final class Manual {
   private String fish() {
     String first = "complete -c gleaner -f -n __fish_use_subcommand -a %s -d %s%n";
     return each((name, command) -> first.formatted(name, quoted(summary(command))))
-        + each(
-            (name, command) ->
-                options(command).stream().map(o -> fish(name, o)).collect(joining()));
+        + each((name, command) ->
+            options(command).stream().map(o -> fish(name, o)).collect(joining()));
   }
 
   private static String fish(String command, OptionSpec option) {
@@ -136,10 +135,9 @@ final class Manual {
     }
     if (command == gleaner) {
       page.append(".SH COMMANDS\n");
-      commands.forEach(
-          (sub, spec) ->
-              page.append(
-                  ".TP\n\\fBgleaner\\-%s\\fR(1)\n%s\n".formatted(roff(sub), roff(summary(spec)))));
+      commands.forEach((sub, spec) ->
+          page.append(
+              ".TP\n\\fBgleaner\\-%s\\fR(1)\n%s\n".formatted(roff(sub), roff(summary(spec)))));
     }
     String examples = String.join("\n", command.usageMessage().footer());
     return page.append(".SH EXAMPLES\n.nf\n%s\n.fi\n".formatted(roff(examples))).toString();

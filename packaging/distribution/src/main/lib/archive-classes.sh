@@ -1,6 +1,6 @@
-# Part of bin/gleaner, which has set gleaner_java, gleaner_major, GLEANER_JAVA_FLAGS and GLEANER_HOME. It makes lib/worker.jsa and
+# Part of bin/gleaner, which has set gleaner_java, GLEANER_JAVA_FLAGS and GLEANER_HOME. It makes lib/worker.jsa and
 # lib/coordinator.jsa, which hold the classes that a run loads. A program that finds its archive starts in about half the time.
-# From Java 25 on, these files are AOT caches, in which the classes are also linked.
+# Where Java can make safe ones, these files are AOT caches, in which the classes are also linked.
 #
 # An archive is valid for one Java and for jars of one path, size and modification time. If it does not fit, Java starts without it.
 
@@ -44,7 +44,7 @@ archive() { # program, main class
   jar=$(echo "$lib/gleaner-$1"-[0-9]*.jar)
   class_list "$2" "$work" "$lib" >"$work/$1.classes" || return
   {
-    { [ "${gleaner_major:-0}" -ge 25 ] && record "$1" &&
+    { record "$1" &&
       create_aot_cache "$work/$1.recording" "$work/$1.jsa" "$jar" "$gleaner_java" $GLEANER_JAVA_FLAGS; } ||
       "$gleaner_java" $GLEANER_JAVA_FLAGS -Xlog:disable -Xshare:dump "-XX:SharedClassListFile=$work/$1.classes" \
         "-XX:SharedArchiveFile=$work/$1.jsa" -cp "$jar"

@@ -10,7 +10,7 @@ amqp_classes() {
 # class_list MAIN FOLDER LIB
 # Prints the classes to archive for the main class MAIN, from the files classes.* that -XX:DumpLoadedClassList has written to FOLDER.
 class_list() (
-  # From JDK 24 on, a name is followed by a number, which is valid for one process only.
+  # A name is followed by a number, which is valid for one process only.
   lists=$(grep -l "^$1\( \|\$\)" "$2"/classes.*) || exit
   # picocli is compiled for Java 5. If the list had a lambda for one of its interfaces, Java would archive neither that
   # interface nor the classes that implement it.

@@ -16,26 +16,25 @@ public final class UncaughtErrors {
    * {@code reporter} and then halts the JVM with exit code 1.
    */
   public static void onUncaughtErrors(Consumer<String> reporter) {
-    Thread.setDefaultUncaughtExceptionHandler(
-        (thread, error) -> {
-          if (isHandlerThread(thread) && !(error instanceof VirtualMachineError)) {
-            // Print the exception as the JVM would, and continue. The user's handler is responsible
-            // for its own threads.
-            System.err.print("Exception in thread \"" + thread.getName() + "\" ");
-            error.printStackTrace();
-            return;
-          }
-          try {
-            reporter.accept(message(thread, error));
-            if (!(error instanceof OutOfMemoryError)) {
-              error.printStackTrace();
-            }
-          } finally {
-            // No cleanup is needed: the guard process kills running commands, and the leases
-            // expire.
-            Runtime.getRuntime().halt(ExitCode.ERROR.code());
-          }
-        });
+    Thread.setDefaultUncaughtExceptionHandler((thread, error) -> {
+      if (isHandlerThread(thread) && !(error instanceof VirtualMachineError)) {
+        // Print the exception as the JVM would, and continue. The user's handler is responsible
+        // for its own threads.
+        System.err.print("Exception in thread \"" + thread.getName() + "\" ");
+        error.printStackTrace();
+        return;
+      }
+      try {
+        reporter.accept(message(thread, error));
+        if (!(error instanceof OutOfMemoryError)) {
+          error.printStackTrace();
+        }
+      } finally {
+        // No cleanup is needed: the guard process kills running commands, and the leases
+        // expire.
+        Runtime.getRuntime().halt(ExitCode.ERROR.code());
+      }
+    });
   }
 
   /**

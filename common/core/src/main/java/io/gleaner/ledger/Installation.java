@@ -18,12 +18,11 @@ public record Installation(String namespace, String id, String authority) {
   public static Optional<Installation> of(Map<String, String> env) {
     return Optional.of(word(env, "GLEANER_OVERLAY_NAMESPACE"))
         .filter(namespace -> !namespace.isEmpty())
-        .map(
-            namespace ->
-                new Installation(
-                    namespace,
-                    word(env, "GLEANER_OVERLAY_INSTALLATION"),
-                    word(env, "GLEANER_OVERLAY_AUTHORITY")));
+        .map(namespace ->
+            new Installation(
+                namespace,
+                word(env, "GLEANER_OVERLAY_INSTALLATION"),
+                word(env, "GLEANER_OVERLAY_AUTHORITY")));
   }
 
   /** Returns the installation that has started a Job, if one has. */
@@ -56,10 +55,9 @@ public record Installation(String namespace, String id, String authority) {
   /** Returns the notice that another installation has run an ended Job, if one has. */
   public Optional<String> notice(JobSummary job) {
     return describeOther(job.spec())
-        .map(
-            other ->
-                "job %s was last run by %s, which uses the same servers. To keep their Jobs apart, use another JOB or other servers."
-                    .formatted(job.job(), other));
+        .map(other ->
+            "job %s was last run by %s, which uses the same servers. To keep their Jobs apart, use another JOB or other servers."
+                .formatted(job.job(), other));
   }
 
   /** Returns the spec with this installation as the one that has started the Job. */
@@ -70,13 +68,12 @@ public record Installation(String namespace, String id, String authority) {
   private Optional<String> describeOther(LedgerSpec spec) {
     return of(spec)
         .filter(this::differsFrom)
-        .map(
-            other ->
-                "another installation, in the namespace "
-                    + other.namespace
-                    + (other.namespace.equals(namespace)
-                        ? " of another cluster or with another volume"
-                        : ""));
+        .map(other ->
+            "another installation, in the namespace "
+                + other.namespace
+                + (other.namespace.equals(namespace)
+                    ? " of another cluster or with another volume"
+                    : ""));
   }
 
   private boolean differsFrom(Installation other) {

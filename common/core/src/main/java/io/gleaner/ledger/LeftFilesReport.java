@@ -136,18 +136,17 @@ public record LeftFilesReport(
     return Stream.of(Fix.values())
         .filter(fix -> fix.name().equals(fields.get(3)))
         .findAny()
-        .map(
-            fix ->
-                new LeftFilesReport(
-                    fields.get(0),
-                    fields.get(1),
-                    fields.get(2),
-                    fix,
-                    Long.parseLong(fields.get(5)),
-                    Long.parseLong(fields.get(6)),
-                    fields.get(4),
-                    hasTimes && Boolean.parseBoolean(fields.get(7)),
-                    hasTimes ? Long.parseLong(fields.get(8)) : 0,
-                    hasTimes ? Long.parseLong(fields.get(9)) : 0));
+        .map(fix ->
+            new LeftFilesReport(
+                fields.get(0),
+                fields.get(1),
+                fields.get(2),
+                fix,
+                Long.parseLong(fields.get(5)),
+                Long.parseLong(fields.get(6)),
+                fields.get(4),
+                hasTimes && Boolean.parseBoolean(fields.get(7)),
+                hasTimes ? Long.parseLong(fields.get(8)) : 0,
+                hasTimes ? Long.parseLong(fields.get(9)) : 0));
   }
 }

@@ -67,15 +67,14 @@ public record PauseReport(
         .lines()
         .map(LINE::matcher)
         .filter(Matcher::lookingAt)
-        .map(
-            line ->
-                new PauseReport(
-                    Long.parseLong(line.group(1)),
-                    Long.parseLong(line.group(2)),
-                    line.group(3),
-                    line.group(4),
-                    line.group(5),
-                    line.group(6) != null))
+        .map(line ->
+            new PauseReport(
+                Long.parseLong(line.group(1)),
+                Long.parseLong(line.group(2)),
+                line.group(3),
+                line.group(4),
+                line.group(5),
+                line.group(6) != null))
         .toList();
   }
 }

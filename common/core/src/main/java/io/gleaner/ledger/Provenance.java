@@ -265,28 +265,26 @@ public record Provenance(
       ByteStreams streams, CompletionStage<ByteStreams.State> after) {
     return after
         .thenCompose(done -> streams.list(MAKER, "", MAX_NOTES))
-        .thenCompose(
-            notes -> {
-              CompletionStage<ByteStreams.State> removed = after;
-              for (ByteStreams.State note : notes) {
-                removed = removed.thenCompose(done -> streams.remove(note.name()));
-              }
-              return removed;
-            });
+        .thenCompose(notes -> {
+          CompletionStage<ByteStreams.State> removed = after;
+          for (ByteStreams.State note : notes) {
+            removed = removed.thenCompose(done -> streams.remove(note.name()));
+          }
+          return removed;
+        });
   }
 
   /** Returns the notice for the user if the record {@link #differs}. */
   public Optional<String> notice(String job, FrontEnd reader) {
     FrontEnd frontEnd = frontEndFor(reader);
     return difference(allWork())
-        .map(
-            difference ->
-                "%s The difference is in %s. Finished items do not run again. To keep their results, %s. To start anew, %s."
-                    .formatted(
-                        describe(job),
-                        difference,
-                        frontEnd.word(Remedy.acceptWorkers(job)),
-                        frontEnd.word(Remedy.startAnew(job))));
+        .map(difference ->
+            "%s The difference is in %s. Finished items do not run again. To keep their results, %s. To start anew, %s."
+                .formatted(
+                    describe(job),
+                    difference,
+                    frontEnd.word(Remedy.acceptWorkers(job)),
+                    frontEnd.word(Remedy.startAnew(job))));
   }
 
   /**

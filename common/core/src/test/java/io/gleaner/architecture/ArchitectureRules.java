@@ -92,14 +92,6 @@ public final class ArchitectureRules {
             driverOnlyIn(
                 "io.lettuce..", "io.gleaner.ledger.redis..", "io.gleaner.benchmark.servers.."),
             noDriverIn("java.util.logging..", "slf4j is the one logger"),
-            noClasses()
-                .that()
-                .resideOutsideOfPackage("io.gleaner.faults..")
-                .should()
-                .dependOnClassesThat()
-                .resideInAPackage("java.util.random..")
-                .allowEmptyShould(true)
-                .because("packaging/images/small-java leaves out Java 17's jdk.random"),
             telling(),
             onlyDiskDeletes(),
             fewFoldersAreOwn(),

@@ -72,10 +72,8 @@ class ArchitectureRulesTest {
 
   @Test
   void aCycleOfPackagesIsFound() {
-    assertThatThrownBy(
-            () ->
-                ArchitectureRules.noCycles("io.gleaner.(**)")
-                    .check(classes(Left.class, Right.class)))
+    assertThatThrownBy(() ->
+            ArchitectureRules.noCycles("io.gleaner.(**)").check(classes(Left.class, Right.class)))
         .isInstanceOf(AssertionError.class)
         .hasMessageContaining("Cycle detected");
   }

@@ -163,11 +163,9 @@ class EndpointsTest {
         .hasMessageStartingWith("GLEANER_BROKER has the wrong scheme");
     assertRefused(() -> find(given(null, null, file, null), Map.of("GLEANER_LEDGER", LEDGER)))
         .hasMessageStartingWith("The content of %s (--broker-file) has the".formatted(file));
-    assertRefused(
-            () ->
-                find(
-                    Map.of(),
-                    Map.of("GLEANER_BROKER", BROKER, "GLEANER_LEDGER_FILE", file.toString())))
+    assertRefused(() ->
+            find(
+                Map.of(), Map.of("GLEANER_BROKER", BROKER, "GLEANER_LEDGER_FILE", file.toString())))
         .hasMessageStartingWith("The content of %s (GLEANER_LEDGER_FILE) has".formatted(file));
   }
 

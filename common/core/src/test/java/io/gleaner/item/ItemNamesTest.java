@@ -12,7 +12,8 @@ class ItemNamesTest {
   private static final Bytes ROW =
       Bytes.utf8(
           """
-          {"sample":"S3","lane":"L1","fastq":"fq/S3_R1.fastq.gz","note":"","ok":true,"by":"Zoë","n":-1.5}""");
+          {"sample":"S3","lane":"L1","fastq":"fq/S3_R1.fastq.gz","note":"","ok":true,"by":"Zoë","n":-1.5}\
+          """);
 
   @ParameterizedTest
   @CsvSource(

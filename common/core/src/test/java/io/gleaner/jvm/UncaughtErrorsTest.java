@@ -62,10 +62,9 @@ class UncaughtErrorsTest {
     public static void main(String[] args) throws InterruptedException {
       UncaughtErrors.onUncaughtErrors(System.out::println);
       Thread own =
-          new Thread(
-              () -> {
-                throw new IllegalStateException("the handler's own");
-              });
+          new Thread(() -> {
+            throw new IllegalStateException("the handler's own");
+          });
       own.setContextClassLoader(new URLClassLoader(new URL[0]));
       own.start();
       own.join();

@@ -154,11 +154,10 @@ abstract class BacklogRules extends ExtendedLeaseRules {
     Ledger ledger = feed(outOfMemory(), 40);
 
     Map.of(79L, 70L, 69L, 60L, 49L, 40L, 39L, 40L)
-        .forEach(
-            (largest, asked) -> {
-              allowGrowth(ledger, largest, Long.MAX_VALUE);
-              assertThat(backlog(ledger).next().get(0).needs().size()).isEqualTo(memory(asked));
-            });
+        .forEach((largest, asked) -> {
+          allowGrowth(ledger, largest, Long.MAX_VALUE);
+          assertThat(backlog(ledger).next().get(0).needs().size()).isEqualTo(memory(asked));
+        });
   }
 
   @Test

@@ -132,9 +132,8 @@ record Hosts(LedgerDraft draft) {
 
   LedgerReply forget() {
     draft.state.hosts.keySet().forEach(this::clear);
-    draft.state.placements.forEach(
-        (index, place) ->
-            draft.state.placements = draft.state.placements.plus(index, place.waitingUntil(0)));
+    draft.state.placements.forEach((index, place) ->
+        draft.state.placements = draft.state.placements.plus(index, place.waitingUntil(0)));
     draft.state.failureLimit = Math.min(draft.state.failureLimit, FIRST_FAILURE_LIMIT);
     return expect(false);
   }

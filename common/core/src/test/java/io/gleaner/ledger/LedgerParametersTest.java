@@ -20,7 +20,8 @@ class LedgerParametersTest {
       "handler":"stream","output":"{}.out","counts":false,"discardResults":true,\
       "order":{"by":"{1}","bySize":true,"columns":false},\
       "input":{"cleaned":true,"slots":4,"updated":true,"lineage":"u1","kept":7,"work":"a b c;",\
-      "redo":true,"messageLog":"log","round":2},"installation":"ns/id/"}""";
+      "redo":true,"messageLog":"log","round":2},"installation":"ns/id/"}\
+      """;
 
   @Test
   void writesTheBytesOfEarlierReleases() {

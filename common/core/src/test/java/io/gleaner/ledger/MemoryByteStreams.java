@@ -51,102 +51,94 @@ public final class MemoryByteStreams implements ByteStreams {
   @Override
   public CompletionStage<State> append(
       String name, long offset, Bytes piece, String note, long bound) {
-    return answer(
-        () -> {
-          boolean grows = piece.size() > 0 || !streams.containsKey(name);
-          if (offset == state(name).end() && !(grows && waiting(name) >= bound)) {
-            Stream stream = streams.computeIfAbsent(name, unused -> new Stream());
-            if (piece.size() > 0) {
-              stream.pieces.put(offset, piece);
-            }
-            stream.end += piece.size();
-            stream.note = note;
-            mostWaiting = Math.max(mostWaiting, waiting(name));
-          }
-          return state(name);
-        });
+    return answer(() -> {
+      boolean grows = piece.size() > 0 || !streams.containsKey(name);
+      if (offset == state(name).end() && !(grows && waiting(name) >= bound)) {
+        Stream stream = streams.computeIfAbsent(name, unused -> new Stream());
+        if (piece.size() > 0) {
+          stream.pieces.put(offset, piece);
+        }
+        stream.end += piece.size();
+        stream.note = note;
+        mostWaiting = Math.max(mostWaiting, waiting(name));
+      }
+      return state(name);
+    });
   }
 
   @Override
   public CompletionStage<State> feed(String name, Bytes piece, long capacity) {
-    return answer(
-        () -> {
-          Stream stream = streams.computeIfAbsent(name, unused -> new Stream());
-          if (piece.size() > 0) {
-            stream.pieces.put(stream.end, piece);
-          }
-          stream.end += piece.size();
-          while (stream.end - stream.start() > capacity) {
-            stream.pieces.pollFirstEntry();
-          }
-          return state(name);
-        });
+    return answer(() -> {
+      Stream stream = streams.computeIfAbsent(name, unused -> new Stream());
+      if (piece.size() > 0) {
+        stream.pieces.put(stream.end, piece);
+      }
+      stream.end += piece.size();
+      while (stream.end - stream.start() > capacity) {
+        stream.pieces.pollFirstEntry();
+      }
+      return state(name);
+    });
   }
 
   @Override
   public CompletionStage<Slice> read(String name, long from, int maxBytes) {
-    return answer(
-        () -> {
-          Stream stream = streams.getOrDefault(name, new Stream());
-          long first = Math.max(from, stream.start());
-          ByteArrayOutputStream all = new ByteArrayOutputStream();
-          Bytes piece;
-          while (all.size() < maxBytes && (piece = stream.pieces.get(first + all.size())) != null) {
-            all.writeBytes(piece.array());
-          }
-          return new Slice(first, Bytes.wrap(all.toByteArray()));
-        });
+    return answer(() -> {
+      Stream stream = streams.getOrDefault(name, new Stream());
+      long first = Math.max(from, stream.start());
+      ByteArrayOutputStream all = new ByteArrayOutputStream();
+      Bytes piece;
+      while (all.size() < maxBytes && (piece = stream.pieces.get(first + all.size())) != null) {
+        all.writeBytes(piece.array());
+      }
+      return new Slice(first, Bytes.wrap(all.toByteArray()));
+    });
   }
 
   @Override
   public CompletionStage<State> drop(String name, long through) {
-    return answer(
-        () -> {
-          streams.getOrDefault(name, new Stream()).drop(through);
-          return state(name);
-        });
+    return answer(() -> {
+      streams.getOrDefault(name, new Stream()).drop(through);
+      return state(name);
+    });
   }
 
   @Override
   public CompletionStage<Portion> consume(String name, long dropThrough, long from, int count) {
-    return answer(
-        () -> {
-          Stream stream = streams.getOrDefault(name, new Stream());
-          stream.drop(dropThrough);
-          ByteArrayOutputStream all = new ByteArrayOutputStream();
-          if (from >= stream.start()) {
-            stream.pieces.forEach(
-                (at, piece) -> {
-                  long first = Math.max(from, at);
-                  long end = Math.min(from + count, at + piece.size());
-                  if (first < end) {
-                    all.write(piece.array(), (int) (first - at), (int) (end - first));
-                  }
-                });
+    return answer(() -> {
+      Stream stream = streams.getOrDefault(name, new Stream());
+      stream.drop(dropThrough);
+      ByteArrayOutputStream all = new ByteArrayOutputStream();
+      if (from >= stream.start()) {
+        stream.pieces.forEach((at, piece) -> {
+          long first = Math.max(from, at);
+          long end = Math.min(from + count, at + piece.size());
+          if (first < end) {
+            all.write(piece.array(), (int) (first - at), (int) (end - first));
           }
-          return new Portion(stream.end, Bytes.wrap(all.toByteArray()));
         });
+      }
+      return new Portion(stream.end, Bytes.wrap(all.toByteArray()));
+    });
   }
 
   @Override
   public CompletionStage<State> remove(String name) {
-    return answer(
-        () -> {
-          State before = state(name);
-          streams.remove(name);
-          return before;
-        });
+    return answer(() -> {
+      State before = state(name);
+      streams.remove(name);
+      return before;
+    });
   }
 
   @Override
   public CompletionStage<List<State>> list(String prefix, String after, int max) {
-    return answer(
-        () ->
-            streams.tailMap(after, false).keySet().stream()
-                .filter(name -> name.startsWith(prefix))
-                .limit(max)
-                .map(this::state)
-                .toList());
+    return answer(() ->
+        streams.tailMap(after, false).keySet().stream()
+            .filter(name -> name.startsWith(prefix))
+            .limit(max)
+            .map(this::state)
+            .toList());
   }
 
   private State state(String name) {

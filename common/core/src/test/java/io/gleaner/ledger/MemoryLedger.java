@@ -36,17 +36,16 @@ public final class MemoryLedger implements Ledger, LedgerReading, StartReading {
 
   @Override
   public CompletionStage<LedgerReply> send(LedgerRequest request) {
-    return stage(
-        () -> {
-          LedgerReply reply = server.apply(uid, request);
-          trusted.compareAndSet(-1, server.connections());
-          if (reply instanceof LedgerReply.Opened opened) {
-            uid = opened.uid();
-          } else if (reply instanceof LedgerReply.Registered registered) {
-            uid = registered.uid();
-          }
-          return reply;
-        });
+    return stage(() -> {
+      LedgerReply reply = server.apply(uid, request);
+      trusted.compareAndSet(-1, server.connections());
+      if (reply instanceof LedgerReply.Opened opened) {
+        uid = opened.uid();
+      } else if (reply instanceof LedgerReply.Registered registered) {
+        uid = registered.uid();
+      }
+      return reply;
+    });
   }
 
   @Override
@@ -166,12 +165,11 @@ public final class MemoryLedger implements Ledger, LedgerReading, StartReading {
       return found;
     }
     state.leases.forEach((index, lease) -> found.add(leasedItems(index, lease, false)));
-    state.backups.forEach(
-        (index, backup) -> {
-          if (backup instanceof Backup.Running running) {
-            found.add(leasedItems(index, running.lease(), true));
-          }
-        });
+    state.backups.forEach((index, backup) -> {
+      if (backup instanceof Backup.Running running) {
+        found.add(leasedItems(index, running.lease(), true));
+      }
+    });
     return found;
   }
 

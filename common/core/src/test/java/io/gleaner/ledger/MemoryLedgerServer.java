@@ -234,11 +234,10 @@ public final class MemoryLedgerServer {
         || request instanceof LedgerRequest.Exchange) {
       Set<Long> freed = new HashSet<>(before.leases.keySet());
       freed.removeAll(after.leases.keySet());
-      freed.removeIf(
-          index ->
-              after.terminal(index)
-                  && !before.placements.containsKey(index)
-                  && !(before.backups.get(index) instanceof Backup.Running));
+      freed.removeIf(index ->
+          after.terminal(index)
+              && !before.placements.containsKey(index)
+              && !(before.backups.get(index) instanceof Backup.Running));
       freed.forEach(index -> all.forEach(connection -> connection.hint(h -> h.freed(index))));
     }
   }

@@ -62,12 +62,11 @@ final class Workers {
     }
     if (renew.complete()) {
       List.copyOf(draft.state.grants.entrySet())
-          .forEach(
-              entry -> {
-                if (entry.getValue().equals(worker) && !listed.contains(entry.getKey())) {
-                  draft.state.grants = draft.state.grants.minus(entry.getKey());
-                }
-              });
+          .forEach(entry -> {
+            if (entry.getValue().equals(worker) && !listed.contains(entry.getKey())) {
+              draft.state.grants = draft.state.grants.minus(entry.getKey());
+            }
+          });
     }
     return new Renewed(answers, cancelling, draft.view(), draft.state.spec);
   }
@@ -188,13 +187,12 @@ final class Workers {
     draft.cause = new Refunds.Cause(revoke.reason(), revoke.refund());
     SortedSet<Long> held = new TreeSet<>();
     List.copyOf(draft.state.leases.entrySet())
-        .forEach(
-            entry -> {
-              if (entry.getValue().worker().equals(revoke.worker())) {
-                held.add(entry.getKey());
-                lose(draft, entry.getKey(), entry.getValue());
-              }
-            });
+        .forEach(entry -> {
+          if (entry.getValue().worker().equals(revoke.worker())) {
+            held.add(entry.getKey());
+            lose(draft, entry.getKey(), entry.getValue());
+          }
+        });
     for (long index : List.copyOf(draft.state.backups.keySet())) {
       Lease backup = draft.backup(index);
       if (backup != null && backup.worker().equals(revoke.worker())) {
@@ -218,11 +216,10 @@ final class Workers {
     draft.state.workers = draft.state.workers.minus(worker);
     draft.state.excused = draft.state.excused.minus(worker);
     List.copyOf(draft.state.grants.entrySet())
-        .forEach(
-            entry -> {
-              if (entry.getValue().equals(worker)) {
-                draft.state.grants = draft.state.grants.minus(entry.getKey());
-              }
-            });
+        .forEach(entry -> {
+          if (entry.getValue().equals(worker)) {
+            draft.state.grants = draft.state.grants.minus(entry.getKey());
+          }
+        });
   }
 }

@@ -137,11 +137,10 @@ public final class MemoryQueue {
   /** How many items these have. */
   public synchronized int items() {
     return ready.stream()
-        .mapToInt(
-            message ->
-                Chunk.is(message.index())
-                    ? Chunk.unpack(new WorkItem(message.index(), message.body())).size()
-                    : 1)
+        .mapToInt(message ->
+            Chunk.is(message.index())
+                ? Chunk.unpack(new WorkItem(message.index(), message.body())).size()
+                : 1)
         .sum();
   }
 

@@ -27,13 +27,12 @@ class ServerWaitTest {
   @Test
   void aMessageWithoutAFullStopGetsOne() {
     limited(LONG)
-        .connect(
-            () -> {
-              if (++tries == 1) {
-                throw GleanerException.unreachable("the connection broke", null);
-              }
-              return "connected";
-            });
+        .connect(() -> {
+          if (++tries == 1) {
+            throw GleanerException.unreachable("the connection broke", null);
+          }
+          return "connected";
+        });
     assertThat(said).containsExactly("the connection broke. Waiting for it.");
   }
 
@@ -48,14 +47,12 @@ class ServerWaitTest {
 
   @Test
   void whatWaitingDoesNotMendIsNotWaitedFor() {
-    assertThatThrownBy(
-            () ->
-                limited(LONG)
-                    .connect(
-                        () -> {
-                          tries++;
-                          throw GleanerException.configuration("Wrong password.");
-                        }))
+    assertThatThrownBy(() ->
+            limited(LONG)
+                .connect(() -> {
+                  tries++;
+                  throw GleanerException.configuration("Wrong password.");
+                }))
         .hasMessage("Wrong password.");
     assertThat(tries).isEqualTo(1);
   }

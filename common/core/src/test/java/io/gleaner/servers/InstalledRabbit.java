@@ -148,14 +148,13 @@ public final class InstalledRabbit implements RabbitServer {
     Awaitility.await()
         .atMost(Duration.ofMinutes(2))
         .ignoreExceptions()
-        .until(
-            () ->
-                HttpClient.newBuilder()
-                        .version(HttpClient.Version.HTTP_1_1)
-                        .build()
-                        .send(request, HttpResponse.BodyHandlers.discarding())
-                        .statusCode()
-                    < 300);
+        .until(() ->
+            HttpClient.newBuilder()
+                    .version(HttpClient.Version.HTTP_1_1)
+                    .build()
+                    .send(request, HttpResponse.BodyHandlers.discarding())
+                    .statusCode()
+                < 300);
   }
 
   /** Runs rabbitmqctl on it, and fails if that does. */
@@ -191,15 +190,14 @@ public final class InstalledRabbit implements RabbitServer {
       Awaitility.await()
           .atMost(Duration.ofMinutes(3))
           .ignoreExceptions()
-          .until(
-              () -> {
-                if (process.isAlive()) {
-                  ConnectionFactory login = new ConnectionFactory();
-                  login.setUri(uri());
-                  login.newConnection().close();
-                }
-                return true;
-              });
+          .until(() -> {
+            if (process.isAlive()) {
+              ConnectionFactory login = new ConnectionFactory();
+              login.setUri(uri());
+              login.newConnection().close();
+            }
+            return true;
+          });
     } catch (ConditionTimeoutException e) {
       return false;
     }

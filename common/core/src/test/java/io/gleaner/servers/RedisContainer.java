@@ -36,19 +36,18 @@ public final class RedisContainer implements AutoCloseable {
     private static ImageFromDockerfile valkey(String version, String distribution) {
       String sources = "deb http://deb.debian.org/debian " + distribution + " main";
       return new ImageFromDockerfile("gleaner-test-valkey:" + version, false)
-          .withDockerfileFromBuilder(
-              file ->
-                  file.from("debian:trixie-slim")
-                      .run(
-                          "echo '"
-                              + sources
-                              + "' >/etc/apt/sources.list.d/valkey.list"
-                              + " && apt-get -q -o Acquire::Check-Valid-Until=false update"
-                              + " && apt-get -q -y --no-install-recommends install valkey-server"
-                              + " && ln -s valkey-cli /usr/bin/redis-cli"
-                              + " && ln -s valkey-server /usr/bin/redis-server"
-                              + " && rm -rf /var/lib/apt/lists/*")
-                      .build());
+          .withDockerfileFromBuilder(file ->
+              file.from("debian:trixie-slim")
+                  .run(
+                      "echo '"
+                          + sources
+                          + "' >/etc/apt/sources.list.d/valkey.list"
+                          + " && apt-get -q -o Acquire::Check-Valid-Until=false update"
+                          + " && apt-get -q -y --no-install-recommends install valkey-server"
+                          + " && ln -s valkey-cli /usr/bin/redis-cli"
+                          + " && ln -s valkey-server /usr/bin/redis-server"
+                          + " && rm -rf /var/lib/apt/lists/*")
+                  .build());
     }
   }
 

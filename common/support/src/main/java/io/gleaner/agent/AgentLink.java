@@ -8,6 +8,7 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.net.ConnectException;
 import java.net.UnixDomainSocketAddress;
+import java.nio.channels.Channels;
 import java.nio.channels.SocketChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -32,7 +33,7 @@ public final class AgentLink {
   public static void main(String[] args) throws IOException, InterruptedException {
     Path path = Path.of(args[0], HostAgent.LINK_SOCKET);
     try (SocketChannel socket = SocketChannel.open(UnixDomainSocketAddress.of(path))) {
-      new AgentLink().run(new SocketStreams(socket));
+      new AgentLink().run(Channels.newInputStream(socket), Channels.newOutputStream(socket));
     } catch (IOException e) {
       if (e instanceof ConnectException || Files.notExists(path)) {
         System.exit(NO_AGENT);
@@ -41,10 +42,10 @@ public final class AgentLink {
     }
   }
 
-  private void run(SocketStreams agent) throws InterruptedException {
-    DaemonThreads.start("to-agent", () -> copy(System.in, agent.output()));
+  private void run(InputStream fromAgent, OutputStream toAgent) throws InterruptedException {
+    DaemonThreads.start("to-agent", () -> copy(System.in, toAgent));
     DaemonThreads.start(
-        "from-agent", () -> copy(agent.input(), new FileOutputStream(FileDescriptor.out)));
+        "from-agent", () -> copy(fromAgent, new FileOutputStream(FileDescriptor.out)));
     while (Objects.equals(
         stillOpen.poll(HostAgent.MAX_SILENCE.toSeconds(), TimeUnit.SECONDS), true)) {
       // The wait is limited, because after a cut both threads may be blocked for hours.

@@ -3,6 +3,7 @@ package io.gleaner.agent;
 import io.gleaner.disk.OwnPath;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.jvm.DaemonThreads;
+import java.io.BufferedInputStream;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.IOException;
@@ -11,6 +12,7 @@ import java.io.OutputStream;
 import java.io.PrintStream;
 import java.net.StandardProtocolFamily;
 import java.net.UnixDomainSocketAddress;
+import java.nio.channels.Channels;
 import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
 import java.nio.charset.StandardCharsets;
@@ -173,13 +175,13 @@ public final class HostAgent {
     if (ending || tunnel.isLast()) {
       return;
     }
-    SocketStreams streams = new SocketStreams(link);
+    OutputStream out = Channels.newOutputStream(link);
     try {
-      say(streams.output(), "ready");
+      say(out, "ready");
     } catch (IOException e) {
       // The tunnel fails in the same way, and closes the socket.
     }
-    tunnel = startTunnel(streams.input(), streams.output(), workers);
+    tunnel = startTunnel(new BufferedInputStream(Channels.newInputStream(link)), out, workers);
   }
 
   private void awaitNoUse() {

@@ -86,9 +86,8 @@ public final class ArrayIndexUse {
     return !uses.isEmpty()
         && !isAssignedByScript()
         && uses.stream()
-            .noneMatch(
-                use ->
-                    TESTS.contains(use.program()) || WITH_FALLBACK.matcher(use.context()).find());
+            .noneMatch(use ->
+                TESTS.contains(use.program()) || WITH_FALLBACK.matcher(use.context()).find());
   }
 
   private boolean isAssignedByScript() {

@@ -49,11 +49,8 @@ final class Call {
     this.submitsJob = values.stream().anyMatch(word -> Names.base(word).equals("sbatch"));
     this.interpreter =
         IntStream.range(start, values.size())
-            .filter(
-                at ->
-                    Language.ofProgram(values.get(at))
-                        .filter(it -> it != Language.SHELL)
-                        .isPresent())
+            .filter(at ->
+                Language.ofProgram(values.get(at)).filter(it -> it != Language.SHELL).isPresent())
             .findFirst()
             .orElse(values.size());
   }

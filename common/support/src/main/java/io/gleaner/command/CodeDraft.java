@@ -105,13 +105,9 @@ final class CodeDraft {
         List.copyOf(directives),
         calls.stream().map(call -> call.stream().map(placeholders::show).toList()).toList(),
         uses.stream()
-            .map(
-                use ->
-                    new VariableUse(
-                        use.name(),
-                        use.hasDefault(),
-                        placeholders.show(use.context()),
-                        use.program()))
+            .map(use ->
+                new VariableUse(
+                    use.name(), use.hasDefault(), placeholders.show(use.context()), use.program()))
             .toList(),
         Set.copyOf(assigned),
         paths.stream().map(placeholders::show).map(Bytes::latin1).toList(),

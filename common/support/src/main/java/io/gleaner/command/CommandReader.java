@@ -81,12 +81,11 @@ final class CommandReader {
             .flatMap(list -> Stream.of(list.split(",", -1)))
             .collect(Collectors.toSet());
     Map<String, String> variables = new HashMap<>();
-    env.forEach(
-        (name, value) -> {
-          if (!handler.usesContainer() || named.contains(name) || name.equals("HOME")) {
-            variables.put(name, Names.encode(value));
-          }
-        });
+    env.forEach((name, value) -> {
+      if (!handler.usesContainer() || named.contains(name) || name.equals("HOME")) {
+        variables.put(name, Names.encode(value));
+      }
+    });
     for (String assignment : handler.setup().variables()) {
       String[] parts = assignment.split("=", 2);
       variables.put(parts[0], hide(Names.encode(parts[1])));

@@ -140,12 +140,11 @@ final class FileFinder {
     List<Path> files =
         Stream.concat(scope.folders().stream(), scope.entries("PYTHONPATH"))
             .filter(folder -> top.matches("[\\w\\x80-\\xff]+"))
-            .flatMap(
-                folder ->
-                    names.stream()
-                        .map(name -> Names.join(folder, name))
-                        .filter(project::isFile)
-                        .limit(1))
+            .flatMap(folder ->
+                names.stream()
+                    .map(name -> Names.join(folder, name))
+                    .filter(project::isFile)
+                    .limit(1))
             .map(project::path)
             .toList();
     if (files.isEmpty()) {
@@ -249,10 +248,9 @@ final class FileFinder {
     return all.values().stream()
         .filter(file -> !writtenByCommand.contains(file.path().normalize()))
         .filter(file -> file.isInCommand() || !isWrittenByScript(file.path()))
-        .map(
-            file ->
-                new NamedFile(
-                    file.kind(), file.name(), file.path(), file.isInCommand(), mayBeWritten(file)))
+        .map(file ->
+            new NamedFile(
+                file.kind(), file.name(), file.path(), file.isInCommand(), mayBeWritten(file)))
         .toList();
   }
 

@@ -38,12 +38,11 @@ final class ItemPaths {
   void add(String folder, String word, Use use) {
     nameOf(folder, word)
         .filter(name -> use != Use.OUTPUT || isWorthKeeping(name))
-        .ifPresent(
-            name ->
-                doubts.merge(
-                    new ItemPath(Names.decode(name), use),
-                    use == Use.OUTPUT ? 0 : doubtOf(word),
-                    Math::min));
+        .ifPresent(name ->
+            doubts.merge(
+                new ItemPath(Names.decode(name), use),
+                use == Use.OUTPUT ? 0 : doubtOf(word),
+                Math::min));
   }
 
   /** Notes that the code may change the file with a name. */

@@ -74,13 +74,12 @@ public final class Wildcards {
                     .replaceAll(it -> it.group().startsWith("*") ? "\\\\E.*\\\\Q" : "\\\\E.\\\\Q")
                 + "\\E");
     return list(folder)
-        .map(
-            names ->
-                names.tailSet(prefix).stream()
-                    .takeWhile(name -> name.startsWith(prefix))
-                    .filter(name -> !prefix.isEmpty() || !name.startsWith("."))
-                    .filter(pattern.asMatchPredicate())
-                    .toList());
+        .map(names ->
+            names.tailSet(prefix).stream()
+                .takeWhile(name -> name.startsWith(prefix))
+                .filter(name -> !prefix.isEmpty() || !name.startsWith("."))
+                .filter(pattern.asMatchPredicate())
+                .toList());
   }
 
   private Optional<NavigableSet<String>> list(Path folder) {

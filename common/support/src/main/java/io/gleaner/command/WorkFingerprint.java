@@ -43,13 +43,12 @@ public record WorkFingerprint(
   private List<NamedFile> ownCode() {
     Project project = new Project(Path.of("").toAbsolutePath(), "");
     return reading.files().stream()
-        .filter(
-            file ->
-                switch (file.kind()) {
-                  case PROGRAM, PACKAGE -> true;
-                  case SOURCE -> !file.mayBeWritten();
-                  case SYSTEM_PROGRAM, DATA, MISSING -> false;
-                })
+        .filter(file ->
+            switch (file.kind()) {
+              case PROGRAM, PACKAGE -> true;
+              case SOURCE -> !file.mayBeWritten();
+              case SYSTEM_PROGRAM, DATA, MISSING -> false;
+            })
         .filter(file -> !project.isInstalled(file.path().normalize().resolveSibling("")))
         .toList();
   }

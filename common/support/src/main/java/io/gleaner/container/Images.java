@@ -135,11 +135,10 @@ public final class Images {
   private List<Engine> allowed() {
     return Stream.of(Engine.values())
         .filter(engine -> engine.usesFiles() || !needsApptainer(name))
-        .filter(
-            engine ->
-                chosen == null
-                    ? engine != Engine.DOCKER || !isOnSlurm()
-                    : engine.command().equals(chosen))
+        .filter(engine ->
+            chosen == null
+                ? engine != Engine.DOCKER || !isOnSlurm()
+                : engine.command().equals(chosen))
         .toList();
   }
 

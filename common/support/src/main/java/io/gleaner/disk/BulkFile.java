@@ -48,13 +48,12 @@ public final class BulkFile implements Closeable {
     this.folder = Objects.requireNonNull(path.toAbsolutePath().getParent());
     this.stopped = stopped;
     this.channel =
-        insist(
-            () ->
-                FileChannel.open(
-                    path,
-                    StandardOpenOption.CREATE,
-                    StandardOpenOption.READ,
-                    StandardOpenOption.WRITE));
+        insist(() ->
+            FileChannel.open(
+                path,
+                StandardOpenOption.CREATE,
+                StandardOpenOption.READ,
+                StandardOpenOption.WRITE));
   }
 
   /** Returns the path with which the file was opened. */

@@ -118,12 +118,11 @@ public record Copies(Path original) {
     Files.move(first(), hidden(number));
     Map<Integer, Listed> renamed = new LinkedHashMap<>();
     readList()
-        .forEach(
-            (old, listed) -> {
-              if (old != number) {
-                renamed.put(old == 0 ? number : old, listed);
-              }
-            });
+        .forEach((old, listed) -> {
+          if (old != number) {
+            renamed.put(old == 0 ? number : old, listed);
+          }
+        });
     writeList(renamed);
     return Optional.of(hidden(number));
   }

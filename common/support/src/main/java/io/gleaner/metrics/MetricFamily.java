@@ -55,16 +55,15 @@ public record MetricFamily<T>(
     boolean isCounter = name.endsWith("_total");
     for (Map.Entry<String, T> source : sources.entrySet()) {
       Labels own = Labels.of(label, source.getKey());
-      values.forEach(
-          (extra, value) -> {
-            Labels labels = extraLabel.isEmpty() ? own : own.add(extraLabel, extra);
-            double sample = value.applyAsDouble(source.getValue());
-            if (isCounter) {
-              counter.dataPoint(new CounterDataPointSnapshot(sample, labels, null, 0));
-            } else if (!Double.isNaN(sample)) {
-              gauge.dataPoint(new GaugeDataPointSnapshot(sample, labels, null));
-            }
-          });
+      values.forEach((extra, value) -> {
+        Labels labels = extraLabel.isEmpty() ? own : own.add(extraLabel, extra);
+        double sample = value.applyAsDouble(source.getValue());
+        if (isCounter) {
+          counter.dataPoint(new CounterDataPointSnapshot(sample, labels, null, 0));
+        } else if (!Double.isNaN(sample)) {
+          gauge.dataPoint(new GaugeDataPointSnapshot(sample, labels, null));
+        }
+      });
     }
     return isCounter ? counter.build() : gauge.build();
   }

@@ -41,12 +41,11 @@ public final class EmptyCells {
   public void check(Bytes item) {
     if (command.columns() && !texts.isEmpty()) {
       pathEndedBy(item)
-          .ifPresent(
-              text -> {
-                throw GleanerException.configuration(
-                    "an empty cell would be the last part of a path in %s, so that path would name a whole folder. Fill in the cell, or write /. after its placeholder if the folder is meant."
-                        .formatted(text));
-              });
+          .ifPresent(text -> {
+            throw GleanerException.configuration(
+                "an empty cell would be the last part of a path in %s, so that path would name a whole folder. Fill in the cell, or write /. after its placeholder if the folder is meant."
+                    .formatted(text));
+          });
     }
   }
 

@@ -148,10 +148,9 @@ final class Expansion {
   /** Returns a notice for each number that was taken for a column, but may be a count. */
   List<String> ambiguityNotices() {
     return ambiguous.stream()
-        .map(
-            number ->
-                "{%1$s} is replaced with the column %2$s. If it is a count in a regular expression, write {%1$s,%1$s}. If it is that column, write {%2$s}."
-                    .formatted(number, item.names().get(position(number, false))))
+        .map(number ->
+            "{%1$s} is replaced with the column %2$s. If it is a count in a regular expression, write {%1$s,%1$s}. If it is that column, write {%2$s}."
+                .formatted(number, item.names().get(position(number, false))))
         .toList();
   }
 

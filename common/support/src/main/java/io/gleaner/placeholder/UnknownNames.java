@@ -93,21 +93,20 @@ final class UnknownNames {
   private String tagged(String word) {
     return Expansion.BRACES
         .matcher(word)
-        .replaceAll(
-            braces -> {
-              if (word.startsWith("$", braces.start() - 1)
-                  || !expansion.unknownColumns().contains(braces.group())) {
-                return Matcher.quoteReplacement(braces.group());
-              }
-              // Curl has %{name}, and templates have {{name}}.
-              inPrograms.set(
-                  occurrences.size(),
-                  word.startsWith("%", braces.start() - 1)
-                      || (word.startsWith("{", braces.start() - 1)
-                          && word.startsWith("}", braces.end())));
-              occurrences.add(braces.group());
-              return "\uE001" + (occurrences.size() - 1) + "\uE001";
-            })
+        .replaceAll(braces -> {
+          if (word.startsWith("$", braces.start() - 1)
+              || !expansion.unknownColumns().contains(braces.group())) {
+            return Matcher.quoteReplacement(braces.group());
+          }
+          // Curl has %{name}, and templates have {{name}}.
+          inPrograms.set(
+              occurrences.size(),
+              word.startsWith("%", braces.start() - 1)
+                  || (word.startsWith("{", braces.start() - 1)
+                      && word.startsWith("}", braces.end())));
+          occurrences.add(braces.group());
+          return "\uE001" + (occurrences.size() - 1) + "\uE001";
+        })
         .replace(ShellScript.MARKER, 'x');
   }
 

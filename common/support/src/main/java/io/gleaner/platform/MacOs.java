@@ -85,13 +85,11 @@ public final class MacOs implements OperatingSystem {
     String bytes =
         ESCAPE
             .matcher(name)
-            .replaceAll(
-                escape ->
-                    Matcher.quoteReplacement(
-                        escape.group(1).startsWith("x")
-                            ? Character.toString(
-                                HexFormat.fromHexDigits(escape.group(1).substring(1)))
-                            : escape.group().translateEscapes()));
+            .replaceAll(escape ->
+                Matcher.quoteReplacement(
+                    escape.group(1).startsWith("x")
+                        ? Character.toString(HexFormat.fromHexDigits(escape.group(1).substring(1)))
+                        : escape.group().translateEscapes()));
     return new String(bytes.getBytes(ISO_8859_1), UTF_8);
   }
 

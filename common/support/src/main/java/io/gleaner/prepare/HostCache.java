@@ -206,21 +206,20 @@ final class HostCache {
 
   private static void remove(Path copy) {
     OwnPath.ifMarked(copy, MARKER)
-        .ifPresent(
-            own -> {
-              // This goes first, so that a builder that was only frozen cannot use what remains.
-              own.child(USED).deleteQuietly();
-              try (Stream<Path> folders =
-                  Files.find(copy, Integer.MAX_VALUE, (file, it) -> it.isDirectory())) {
-                folders.forEach(folder -> folder.toFile().setWritable(true));
-              } catch (IOException | UncheckedIOException e) {
-                // What cannot be listed cannot be deleted either.
-              }
-              own.child(FILES).deleteQuietly();
-              // What remains keeps its marker and has no link, so a later process tries again.
-              if (Files.notExists(copy.resolve(FILES))) {
-                own.deleteQuietly();
-              }
-            });
+        .ifPresent(own -> {
+          // This goes first, so that a builder that was only frozen cannot use what remains.
+          own.child(USED).deleteQuietly();
+          try (Stream<Path> folders =
+              Files.find(copy, Integer.MAX_VALUE, (file, it) -> it.isDirectory())) {
+            folders.forEach(folder -> folder.toFile().setWritable(true));
+          } catch (IOException | UncheckedIOException e) {
+            // What cannot be listed cannot be deleted either.
+          }
+          own.child(FILES).deleteQuietly();
+          // What remains keeps its marker and has no link, so a later process tries again.
+          if (Files.notExists(copy.resolve(FILES))) {
+            own.deleteQuietly();
+          }
+        });
   }
 }

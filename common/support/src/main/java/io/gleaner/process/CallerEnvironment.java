@@ -89,13 +89,12 @@ public final class CallerEnvironment {
     Map<String, String> wanted = new HashMap<>(own);
     restore(wanted);
     wanted.putAll(variables);
-    own.forEach(
-        (name, value) -> {
-          if (own.containsKey(SAVED + name)) {
-            variables.put(SAVED + name, wanted.containsKey(name) ? "=" + wanted.get(name) : "");
-            variables.put(name, value);
-          }
-        });
+    own.forEach((name, value) -> {
+      if (own.containsKey(SAVED + name)) {
+        variables.put(SAVED + name, wanted.containsKey(name) ? "=" + wanted.get(name) : "");
+        variables.put(name, value);
+      }
+    });
     openFiles(own).ifPresent(limit -> variables.put(OPEN_FILES, Long.toString(limit)));
     for (String name : javaHandler ? List.<String>of() : JAVA_OPTIONS) {
       if (wanted.containsKey(name)) {
@@ -117,10 +116,8 @@ public final class CallerEnvironment {
   public static List<String> withCallerLimits(Map<String, String> env, List<String> command) {
     List<String> words = new ArrayList<>();
     openFiles(env)
-        .ifPresent(
-            limit ->
-                words.addAll(
-                    List.of("/bin/sh", "-c", "ulimit -Sn " + limit + "; exec \"$@\"", "sh")));
+        .ifPresent(limit ->
+            words.addAll(List.of("/bin/sh", "-c", "ulimit -Sn " + limit + "; exec \"$@\"", "sh")));
     words.addAll(command);
     return words;
   }
@@ -133,12 +130,11 @@ public final class CallerEnvironment {
   public static void applyMachineProperties() {
     Map<String, String> properties = machineProperties(System.getenv());
     String explicit = System.getenv().getOrDefault("GLEANER_JAVA_OPTS", "");
-    properties.forEach(
-        (name, value) -> {
-          if (!explicit.contains("-D" + name + "=")) {
-            System.setProperty(name, value);
-          }
-        });
+    properties.forEach((name, value) -> {
+      if (!explicit.contains("-D" + name + "=")) {
+        System.setProperty(name, value);
+      }
+    });
   }
 
   static Map<String, String> machineProperties(Map<String, String> env) {

@@ -25,10 +25,8 @@ public final class OwnSession {
     // A child of the JVM is not a process group leader, so setsid does not fork.
     return Executables.onPath("setsid", env)
         .map(setsid -> List.of(setsid.toString()))
-        .or(
-            () ->
-                Executables.onPath("perl", env)
-                    .map(perl -> List.of(perl.toString(), "-e", PERL, "--")))
+        .or(() ->
+            Executables.onPath("perl", env).map(perl -> List.of(perl.toString(), "-e", PERL, "--")))
         .orElse(List.of("/bin/sh", "-c", SHELL, "gleaner-worker"));
   }
 }

@@ -22,11 +22,8 @@ public final class SchedulerJob {
             List.of("LSB_JOBID", "LSB_JOBINDEX"),
             List.of("SGE_TASK_ID", "JOB_ID"))
         .filter(names -> env.containsKey(names.get(0)))
-        .map(
-            names ->
-                names.stream()
-                    .map(name -> env.getOrDefault(name, ""))
-                    .collect(Collectors.joining(" ")))
+        .map(names ->
+            names.stream().map(name -> env.getOrDefault(name, "")).collect(Collectors.joining(" ")))
         .findFirst()
         .orElse("");
   }

@@ -368,12 +368,11 @@ public record HandlerSettings(Settings values) {
         new ArrayList<>(words(command).check(item, () -> !isStream() && isStrict.getAsBoolean()));
     if (columns() && !isStream()) {
       Stream.concat(setup().values(), Stream.ofNullable(style().workdir()).map(Bytes::utf8))
-          .forEach(
-              value ->
-                  warnings.addAll(
-                      CommandWords.of(List.of(value), true, true)
-                          .withKeys(keys())
-                          .check(item, isStrict)));
+          .forEach(value ->
+              warnings.addAll(
+                  CommandWords.of(List.of(value), true, true)
+                      .withKeys(keys())
+                      .check(item, isStrict)));
     }
     pathTemplates().forEach(path -> new PathTemplate(path, columns()).check(item, keys()));
     GleanerException.refuseIf(

@@ -126,20 +126,18 @@ public final class ItemNeeds {
     for (; next != null; next = items.get()) {
       WorkItem item = next;
       for (Source source : sources) {
-        bad.check(
-            () -> {
-              var unused = apply(source, item, settings);
-            });
+        bad.check(() -> {
+          var unused = apply(source, item, settings);
+        });
       }
       bad.check(() -> otherCell.accept(item));
       unseen.removeIf(source -> source.value().hasColumns(item));
     }
     bad.throwIfAny();
     return unseen.stream()
-        .map(
-            source ->
-                "no item has the column %s, so all get %s=%s."
-                    .formatted(source.value(), source.target().name(), source.ifEmpty()))
+        .map(source ->
+            "no item has the column %s, so all get %s=%s."
+                .formatted(source.value(), source.target().name(), source.ifEmpty()))
         .toList();
   }
 
@@ -150,10 +148,9 @@ public final class ItemNeeds {
     return sources.stream()
         .filter(
             source -> source.ifEmpty() != null && !source.value().hasColumns(new WorkItem(0, item)))
-        .map(
-            source ->
-                "the first item has no column %s, so it gets %s=%s."
-                    .formatted(source.value(), source.target().name(), source.ifEmpty()))
+        .map(source ->
+            "the first item has no column %s, so it gets %s=%s."
+                .formatted(source.value(), source.target().name(), source.ifEmpty()))
         .toList();
   }
 

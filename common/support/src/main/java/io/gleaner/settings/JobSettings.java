@@ -465,10 +465,9 @@ public final class JobSettings {
               .require(
                   words ->
                       words.stream()
-                          .noneMatch(
-                              it ->
-                                  it.matches(
-                                      "-i?[dt][dit]*|--(detach|tty|name|restart|entrypoint|init|pid|rm)(=.*)?")),
+                          .noneMatch(it ->
+                              it.matches(
+                                  "-i?[dt][dit]*|--(detach|tty|name|restart|entrypoint|init|pid|rm)(=.*)?")),
                   "cannot pass --detach, --tty, --name, --restart, --entrypoint, --init, --pid or --rm, because Gleaner starts, signals and removes the containers itself.")
               .help(
                   "Pass a further argument to the engine when it starts a container, as in --container-arg=--volume=/data:/data. Can be repeated."));

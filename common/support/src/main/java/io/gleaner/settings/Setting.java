@@ -296,12 +296,11 @@ public final class Setting<T> {
 
     /** Refuses a value that is not valid, with a phrase that mentions the value. */
     Builder<T> require(Predicate<T> valid, Function<T, String> problem) {
-      return check(
-          (value, problems) -> {
-            if (!valid.test(value)) {
-              problems.accept(problem.apply(value));
-            }
-          });
+      return check((value, problems) -> {
+        if (!valid.test(value)) {
+          problems.accept(problem.apply(value));
+        }
+      });
     }
 
     /** Adds a rule that may find several problems in one value. */

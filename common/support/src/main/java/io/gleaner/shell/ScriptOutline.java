@@ -290,11 +290,10 @@ public record ScriptOutline(
     private void handle(int from, int to, Handling handling) {
       pipes
           .subList(from, to)
-          .replaceAll(
-              pipe ->
-                  pipe.handling == Handling.TOLERATED
-                      ? pipe
-                      : new Pipe(pipe.stages, handling, pipe.mayBeSkipped));
+          .replaceAll(pipe ->
+              pipe.handling == Handling.TOLERATED
+                  ? pipe
+                  : new Pipe(pipe.stages, handling, pipe.mayBeSkipped));
     }
 
     private void endList(Block block) {

@@ -69,14 +69,13 @@ public final class ShellSyntax {
       } catch (StackOverflowError nestedTooDeeply) {
         isWhole = false;
       }
-      commands.replaceAll(
-          it ->
-              new SimpleCommand(
-                  it.subshell(),
-                  it.function(),
-                  List.copyOf(it.assignments()),
-                  List.copyOf(it.words()),
-                  List.copyOf(it.redirections())));
+      commands.replaceAll(it ->
+          new SimpleCommand(
+              it.subshell(),
+              it.function(),
+              List.copyOf(it.assignments()),
+              List.copyOf(it.words()),
+              List.copyOf(it.redirections())));
     }
 
     private SimpleCommand current() {

@@ -68,11 +68,10 @@ public final class ExtendedEnvironments {
   private static String unescape(String literal) {
     return ESCAPE
         .matcher(literal)
-        .replaceAll(
-            it ->
-                Matcher.quoteReplacement(
-                    it.group(1) == null
-                        ? it.group(2)
-                        : Character.toString(Integer.parseInt(it.group(1), 16))));
+        .replaceAll(it ->
+            Matcher.quoteReplacement(
+                it.group(1) == null
+                    ? it.group(2)
+                    : Character.toString(Integer.parseInt(it.group(1), 16))));
   }
 }

@@ -135,14 +135,13 @@ public final class TransferWindow {
     public <T> CompletableFuture<T> use(CompletionStage<T> call, ToIntFunction<T> carriedBytes) {
       used = true;
       return call.toCompletableFuture()
-          .whenComplete(
-              (reply, error) -> {
-                if (error == null) {
-                  answered(this, carriedBytes.applyAsInt(reply));
-                } else {
-                  failed(this);
-                }
-              });
+          .whenComplete((reply, error) -> {
+            if (error == null) {
+              answered(this, carriedBytes.applyAsInt(reply));
+            } else {
+              failed(this);
+            }
+          });
     }
 
     /** Frees the room if no call has used it. */

@@ -55,10 +55,9 @@ class FolderRemovalTest {
   @Test
   void otherErrorsAreNotHidden() throws IOException {
     FolderRemoval denied =
-        new FolderRemoval(
-            path -> {
-              throw new AccessDeniedException(path.toString());
-            });
+        new FolderRemoval(path -> {
+          throw new AccessDeniedException(path.toString());
+        });
     Path job = job("a");
     assertThatThrownBy(() -> denied.remove(job, () -> {}))
         .isInstanceOf(AccessDeniedException.class);

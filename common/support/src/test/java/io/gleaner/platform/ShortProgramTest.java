@@ -53,11 +53,10 @@ class ShortProgramTest {
 
     Result result =
         shell("tail -f /dev/null & echo $! >&2; wait")
-            .onErrorLine(
-                pid -> {
-                  children.add(ProcessHandle.of(Long.parseLong(pid)).orElseThrow());
-                  caller.interrupt();
-                })
+            .onErrorLine(pid -> {
+              children.add(ProcessHandle.of(Long.parseLong(pid)).orElseThrow());
+              caller.interrupt();
+            })
             .run();
 
     assertThat(Thread.interrupted()).isTrue();

@@ -97,10 +97,8 @@ class ItemNeedsTest {
     ItemNeeds needs = needs("--columns --item-cpus={1} --item-memory={2}");
     var rows = new ArrayDeque<>(List.of(item("[0,7]"), item("[1,8]")));
 
-    assertThatThrownBy(
-            () ->
-                needs.check(
-                    rows::poll, row -> GleanerException.refuseIf(rows.isEmpty(), "no weight")))
+    assertThatThrownBy(() ->
+            needs.check(rows::poll, row -> GleanerException.refuseIf(rows.isEmpty(), "no weight")))
         .hasMessageContainingAll("4 values cannot be used:", "'0'", "'7'", "'8'", "no weight");
   }
 

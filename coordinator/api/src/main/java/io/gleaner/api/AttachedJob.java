@@ -86,11 +86,10 @@ final class AttachedJob implements Job {
     requireOpen();
     List<Optional<Standstill>> answers = new ArrayList<>();
     // Attaching would wait for a Redis that refuses writes, which is one of the causes.
-    JobException.translating(
-        () ->
-            locator
-                .reading()
-                .use(name, servers -> answers.add(servers.diagnose(closed).map(Standstill::new))));
+    JobException.translating(() ->
+        locator
+            .reading()
+            .use(name, servers -> answers.add(servers.diagnose(closed).map(Standstill::new))));
     return answers.get(answers.size() - 1);
   }
 
@@ -108,9 +107,8 @@ final class AttachedJob implements Job {
   public Stream<Result> failures() {
     // Like the other reading methods, this follows the name, but one stream keeps to one Job.
     String current = ask(job -> job.session().uid());
-    return Failures.stream(
-        from ->
-            ask(job -> job.session().read(ledger -> Failures.page(ledger, name(), current, from))));
+    return Failures.stream(from ->
+        ask(job -> job.session().read(ledger -> Failures.page(ledger, name(), current, from))));
   }
 
   private synchronized ResultIterator.Source source() {
@@ -131,10 +129,9 @@ final class AttachedJob implements Job {
 
       @Override
       public Map<Long, String> errorOutput(Set<Long> indexes) {
-        return ask(
-            job ->
-                ResultIterator.errorOutput(
-                    job.session(), Objects.requireNonNull(reader.log()), indexes));
+        return ask(job ->
+            ResultIterator.errorOutput(
+                job.session(), Objects.requireNonNull(reader.log()), indexes));
       }
 
       @Override
@@ -195,14 +192,13 @@ final class AttachedJob implements Job {
             awaitEnd(job, stop).ifPresent(ends::add);
           }
         };
-    JobException.translating(
-        () -> {
-          try {
-            locator.reading().follow(name, stop, work);
-          } catch (StoppedException e) {
-            // The caller finds out whether the time is up, or the handle was closed.
-          }
-        });
+    JobException.translating(() -> {
+      try {
+        locator.reading().follow(name, stop, work);
+      } catch (StoppedException e) {
+        // The caller finds out whether the time is up, or the handle was closed.
+      }
+    });
     return ends.stream().findFirst();
   }
 

@@ -58,10 +58,11 @@ final class ClientJob implements Job {
 
   @Override
   public Optional<Standstill> standstill() {
-    return ask((session, call) -> {
-          var now = session.summary();
-          return client.servers().facts(session.calls(), now).diagnose(now);
-        })
+    return ask(
+            (session, call) -> {
+              var now = session.summary();
+              return client.servers().facts(session.calls(), now).diagnose(now);
+            })
         .map(Standstill::new);
   }
 
@@ -82,9 +83,8 @@ final class ClientJob implements Job {
 
   @Override
   public Stream<Result> failures() {
-    return Failures.stream(
-        from ->
-            ask((session, call) -> session.read(it -> Failures.page(it, name(), job.uid(), from))));
+    return Failures.stream(from ->
+        ask((session, call) -> session.read(it -> Failures.page(it, name(), job.uid(), from))));
   }
 
   @Override
@@ -210,29 +210,27 @@ final class ClientJob implements Job {
   private void control(
       BiConsumer<JobSession, BoundedCalls.Call> ofSubmitted, Consumer<Job> ofOtherKind) {
     boolean unused =
-        ask(
-            (session, call) -> {
-              if (job.submission().isPresent()) {
-                ofSubmitted.accept(session, call);
-                return true;
-              }
-              var unusedBefore = session.summary();
-              try (Job attached = client.job(name()).attach()) {
-                // This throws if the name has passed to a later Job.
-                var unusedAfter = session.summary();
-                ofOtherKind.accept(attached);
-              }
-              return true;
-            });
+        ask((session, call) -> {
+          if (job.submission().isPresent()) {
+            ofSubmitted.accept(session, call);
+            return true;
+          }
+          var unusedBefore = session.summary();
+          try (Job attached = client.job(name()).attach()) {
+            // This throws if the name has passed to a later Job.
+            var unusedAfter = session.summary();
+            ofOtherKind.accept(attached);
+          }
+          return true;
+        });
   }
 
   private <T> T ask(BiFunction<JobSession, BoundedCalls.Call, T> question) {
-    return client.call(
-        call -> {
-          try (JobSession session = client.servers().session(job, call.retry())) {
-            return question.apply(session, call);
-          }
-        });
+    return client.call(call -> {
+      try (JobSession session = client.servers().session(job, call.retry())) {
+        return question.apply(session, call);
+      }
+    });
   }
 
   @Override

@@ -56,10 +56,9 @@ public final class Gleaner {
   public static GleanerClient connect(Map<String, String> variables) {
     return new GleanerClient(
         Checked.argument(() -> Endpoints.find(Map.of(), variables))
-            .orElseThrow(
-                () ->
-                    new IllegalArgumentException(
-                        "No servers are configured: set GLEANER_BROKER and GLEANER_LEDGER, or call connect(broker, ledger).")));
+            .orElseThrow(() ->
+                new IllegalArgumentException(
+                    "No servers are configured: set GLEANER_BROKER and GLEANER_LEDGER, or call connect(broker, ledger).")));
   }
 
   /**

@@ -96,12 +96,11 @@ sealed interface Items {
   /** Returns the first item, if there is one and it can be read without consuming the input. */
   default Optional<Bytes> first() {
     return preview()
-        .flatMap(
-            source -> {
-              try (ItemCursor cursor = source.items()) {
-                return Optional.ofNullable(cursor.next()).map(WorkItem::body);
-              }
-            });
+        .flatMap(source -> {
+          try (ItemCursor cursor = source.items()) {
+            return Optional.ofNullable(cursor.next()).map(WorkItem::body);
+          }
+        });
   }
 
   /** Opens the items for filling. The caller closes the source. */

@@ -1076,14 +1076,13 @@ public final class JobBuilder {
     RerunOptions.Mode mode = messages != null && redo.all() ? RerunOptions.Mode.REFRESH : this.mode;
     JobDescription description = describe(given, messages != null, mode);
     Work work =
-        JobException.translating(
-            () ->
-                new Work(
-                    description.handler(),
-                    description.command(),
-                    description.reading(env),
-                    List.of(),
-                    List.of()));
+        JobException.translating(() ->
+            new Work(
+                description.handler(),
+                description.command(),
+                description.reading(env),
+                List.of(),
+                List.of()));
     try {
       RerunOptions.check(
           mode,
@@ -1112,18 +1111,17 @@ public final class JobBuilder {
             redo,
             FrontEnd.JAVA);
     Consumer<JobSummary> progress = onProgress != null ? onProgress : summary -> {};
-    return JobException.translating(
-        () ->
-            StartedJob.start(
-                locator(),
-                name,
-                description,
-                given,
-                messages,
-                options,
-                backend,
-                own == null ? () -> {} : own::requireStopped,
-                progress));
+    return JobException.translating(() ->
+        StartedJob.start(
+            locator(),
+            name,
+            description,
+            given,
+            messages,
+            options,
+            backend,
+            own == null ? () -> {} : own::requireStopped,
+            progress));
   }
 
   /**
@@ -1161,10 +1159,9 @@ public final class JobBuilder {
         locator.configured().isPresent(),
         "fill() needs the servers that the workers use: call servers(broker, ledger), or set GLEANER_BROKER and GLEANER_LEDGER.");
     String uid =
-        JobException.translating(
-            () ->
-                new JobFill(locator, given, messages, settings)
-                    .run(known, newCommand, redo.all(), mode != RerunOptions.Mode.REPEAT));
+        JobException.translating(() ->
+            new JobFill(locator, given, messages, settings)
+                .run(known, newCommand, redo.all(), mode != RerunOptions.Mode.REPEAT));
     return new AttachedJob(locator, known, uid);
   }
 
@@ -1379,15 +1376,14 @@ public final class JobBuilder {
         SlotPlan.ofSlots(
             hasConcurrency ? handling.concurrency() : parallelism, handling, /* onDemand= */ false);
     SlotPlan plan =
-        JobException.translating(
-            () ->
-                ResourceBudget.fit(
-                    wanted,
-                    parallelismGiven || hasConcurrency,
-                    /* countsItems= */ true,
-                    handling,
-                    env,
-                    onNotice));
+        JobException.translating(() ->
+            ResourceBudget.fit(
+                wanted,
+                parallelismGiven || hasConcurrency,
+                /* countsItems= */ true,
+                handling,
+                env,
+                onNotice));
     return new LocalBackend(
         description,
         plan,
@@ -1416,12 +1412,11 @@ public final class JobBuilder {
             ? SlotPlan.ofSlots(parallelism, description.handler(), /* onDemand= */ false)
             : SlotPlan.ofWorkers(parallelism, description.handler());
     SlotPlan plan =
-        JobException.translating(
-            () -> {
-              ProcessBudget.requireRoom(/* inProcess= */ false);
-              return ResourceBudget.fit(
-                  wanted, parallelismGiven, countsItems, description.handler(), env, onNotice);
-            });
+        JobException.translating(() -> {
+          ProcessBudget.requireRoom(/* inProcess= */ false);
+          return ResourceBudget.fit(
+              wanted, parallelismGiven, countsItems, description.handler(), env, onNotice);
+        });
     if (handler == null) {
       plan = ProcessBudget.fit(plan, onNotice);
     }
@@ -1493,20 +1488,19 @@ public final class JobBuilder {
     if (!fields.arePossible()) {
       return job;
     }
-    return JobException.translating(
-        () -> {
-          Optional<ItemSource> list = fromQueue ? Optional.empty() : items.preview();
-          StoredInputRules rules = stored.get();
-          boolean named =
-              list.isEmpty()
-                  ? fields.areExpected()
-                  : items.first().isEmpty()
-                      ? rules.giveColumns().orElseGet(fields::areExpected)
-                      : UsedKeys.haveAny(fields, list.get());
-          return named && rules.areStrict()
-              ? job.with(fromQueue ? fields.withColumnsOfMessages() : fields.withColumns())
-              : job;
-        });
+    return JobException.translating(() -> {
+      Optional<ItemSource> list = fromQueue ? Optional.empty() : items.preview();
+      StoredInputRules rules = stored.get();
+      boolean named =
+          list.isEmpty()
+              ? fields.areExpected()
+              : items.first().isEmpty()
+                  ? rules.giveColumns().orElseGet(fields::areExpected)
+                  : UsedKeys.haveAny(fields, list.get());
+      return named && rules.areStrict()
+          ? job.with(fromQueue ? fields.withColumnsOfMessages() : fields.withColumns())
+          : job;
+    });
   }
 
   private JobLocator locator() {

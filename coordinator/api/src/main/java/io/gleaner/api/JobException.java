@@ -32,10 +32,9 @@ public sealed class JobException extends RuntimeException permits ServersUnavail
 
   static void translating(Runnable work) {
     boolean unused =
-        translating(
-            () -> {
-              work.run();
-              return true;
-            });
+        translating(() -> {
+          work.run();
+          return true;
+        });
   }
 }

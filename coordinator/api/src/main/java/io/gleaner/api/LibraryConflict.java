@@ -26,10 +26,9 @@ final class LibraryConflict {
     return Stream.of(error.getStackTrace())
         .map(StackTraceElement::getClassName)
         .takeWhile(name -> !name.startsWith("io.gleaner."))
-        .allMatch(
-            name ->
-                name.matches("(java|jdk|reactor)\\..*")
-                    || LIBRARIES.stream().anyMatch(it -> name.startsWith(it.prefix)));
+        .allMatch(name ->
+            name.matches("(java|jdk|reactor)\\..*")
+                || LIBRARIES.stream().anyMatch(it -> name.startsWith(it.prefix)));
   }
 
   /** Returns the explanation, if a class or method of one of Gleaner's libraries is missing. */
@@ -42,9 +41,8 @@ final class LibraryConflict {
     return LIBRARIES.stream()
         .filter(library -> missing.contains(library.prefix))
         .findFirst()
-        .map(
-            library ->
-                "The version of %s on the class path does not suit Gleaner (%s). Use %s or later. Under Spring Boot, set the Maven property %s."
-                    .formatted(library.name, linkage, library.oldest, library.property));
+        .map(library ->
+            "The version of %s on the class path does not suit Gleaner (%s). Use %s or later. Under Spring Boot, set the Maven property %s."
+                .formatted(library.name, linkage, library.oldest, library.property));
   }
 }

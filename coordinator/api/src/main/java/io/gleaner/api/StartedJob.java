@@ -130,12 +130,10 @@ final class StartedJob implements Job, ResultIterator.Source {
                     progress,
                     death));
     var unused =
-        death.thenAccept(
-            error ->
-                job.run.fail(
-                    GleanerException.permanent(
-                        "The run has stopped because one of its threads has died of " + error,
-                        error)));
+        death.thenAccept(error ->
+            job.run.fail(
+                GleanerException.permanent(
+                    "The run has stopped because one of its threads has died of " + error, error)));
     return job;
   }
 
@@ -164,18 +162,16 @@ final class StartedJob implements Job, ResultIterator.Source {
     JobName name = given != null ? given : JobName.generate();
     items
         .first()
-        .ifPresent(
-            first ->
-                checkFirst(description, first, new StoredInputRules(locator, given))
-                    .forEach(caller::say));
+        .ifPresent(first ->
+            checkFirst(description, first, new StoredInputRules(locator, given))
+                .forEach(caller::say));
     items
         .preview()
         .ifPresent(source -> source.check(description.handler().needs()).forEach(caller::say));
     items
         .preview()
-        .ifPresent(
-            source ->
-                OutputClashes.refuse(description.handler(), description.command(), source::items));
+        .ifPresent(source ->
+            OutputClashes.refuse(description.handler(), description.command(), source::items));
     FileSender.check(description.handler().send());
     StateFolder folder = locator.folder(name);
     CloseStack resources = claim(folder);
@@ -359,12 +355,11 @@ final class StartedJob implements Job, ResultIterator.Source {
 
   @Override
   public void suspend() {
-    JobException.translating(
-        () -> {
-          if (!session().summary().ended()) {
-            session().suspend(true);
-          }
-        });
+    JobException.translating(() -> {
+      if (!session().summary().ended()) {
+        session().suspend(true);
+      }
+    });
   }
 
   @Override
@@ -410,21 +405,20 @@ final class StartedJob implements Job, ResultIterator.Source {
 
   @Override
   public synchronized void retry() {
-    JobException.translating(
-        () -> {
-          if (!writer().isDone() && !session().summary().ended()) {
-            session().retry();
-            if (!session().summary().ended()) {
-              return;
-            }
-          }
-          boolean unused = writer().join(FOREVER);
-          var end = session().summary();
-          if (end.failed() > 0 || end.view().phase() != Phase.COMPLETE) {
-            run.reopen();
-            begin();
-          }
-        });
+    JobException.translating(() -> {
+      if (!writer().isDone() && !session().summary().ended()) {
+        session().retry();
+        if (!session().summary().ended()) {
+          return;
+        }
+      }
+      boolean unused = writer().join(FOREVER);
+      var end = session().summary();
+      if (end.failed() > 0 || end.view().phase() != Phase.COMPLETE) {
+        run.reopen();
+        begin();
+      }
+    });
   }
 
   @Override

@@ -240,10 +240,9 @@ public final class WorkerBuilder {
     Endpoints endpoints =
         Optional.ofNullable(servers)
             .or(() -> Checked.argument(() -> Endpoints.find(Map.of(), System.getenv())))
-            .orElseThrow(
-                () ->
-                    new IllegalArgumentException(
-                        "The worker needs the Job's servers: call servers(broker, ledger), or set GLEANER_BROKER and GLEANER_LEDGER."));
+            .orElseThrow(() ->
+                new IllegalArgumentException(
+                    "The worker needs the Job's servers: call servers(broker, ledger), or set GLEANER_BROKER and GLEANER_LEDGER."));
     WorkerEvents events = new WorkerEvents(listeners, onEnd == null ? end -> {} : onEnd);
     Hosting hosting =
         new Hosting(

@@ -106,11 +106,10 @@ record WorkerJvm(@Nullable Class<?> handler, List<String> options) {
     return Optional.ofNullable(type.getProtectionDomain().getCodeSource())
         .map(CodeSource::getLocation)
         .flatMap(WorkerJvm::file)
-        .orElseThrow(
-            () ->
-                new IllegalArgumentException(
-                    "Workers cannot load %s, because it is not in a plain jar or folder. If the program is a jar that contains other jars, unpack it first, as with java -Djarmode=tools -jar app.jar extract."
-                        .formatted(type.getName())));
+        .orElseThrow(() ->
+            new IllegalArgumentException(
+                "Workers cannot load %s, because it is not in a plain jar or folder. If the program is a jar that contains other jars, unpack it first, as with java -Djarmode=tools -jar app.jar extract."
+                    .formatted(type.getName())));
   }
 
   private static Optional<Path> file(URL url) {

@@ -90,9 +90,8 @@ public final class WorkerState {
   @JsonValue
   Map<String, Object> toJson() {
     SortedMap<String, Object> causes = new TreeMap<>();
-    standstills.forEach(
-        (job, it) ->
-            causes.put(job, new TreeMap<>(Map.of("cause", it.cause(), "message", it.message()))));
+    standstills.forEach((job, it) ->
+        causes.put(job, new TreeMap<>(Map.of("cause", it.cause(), "message", it.message()))));
     Map<String, Object> json = new LinkedHashMap<>();
     json.put("phase", phase.name());
     json.put("problem", problem);

@@ -46,17 +46,15 @@ class ClientWorkerIT extends ClientFixture {
         worker(client)
             .concurrency(3)
             .onEnd(ends::add)
-            .handler(
-                (context, item) -> {
-                  peak.accumulateAndGet(running.incrementAndGet(), Math::max);
-                  attempts.merge(
-                      context.job() + " " + item.text(), context.attempt(), Integer::sum);
-                  if (context.job().equals(name)) {
-                    largeItems.acquire();
-                  }
-                  running.decrementAndGet();
-                  return Bytes.EMPTY;
-                })
+            .handler((context, item) -> {
+              peak.accumulateAndGet(running.incrementAndGet(), Math::max);
+              attempts.merge(context.job() + " " + item.text(), context.attempt(), Integer::sum);
+              if (context.job().equals(name)) {
+                largeItems.acquire();
+              }
+              running.decrementAndGet();
+              return Bytes.EMPTY;
+            })
             .start();
     Job large = client.job(name).items(ids(3_000)).maxAttempts(1).submit();
     await(() -> running.get() == 3);
@@ -68,12 +66,11 @@ class ClientWorkerIT extends ClientFixture {
             .map(job -> stored(job.name()))
             .filter(job -> job.queueSuffix().isPresent())
             .toList();
-    await(
-        () -> {
-          // Only an item that ends gives its slot to another Job.
-          largeItems.release(largeItems.hasQueuedThreads() ? 1 : 0);
-          return ends.size() == 8;
-        });
+    await(() -> {
+      // Only an item that ends gives its slot to another Job.
+      largeItems.release(largeItems.hasQueuedThreads() ? 1 : 0);
+      return ends.size() == 8;
+    });
 
     assertThat(large.summary().state()).isEqualTo(State.ACTIVE);
     await(() -> small.stream().noneMatch(this::queuesExist));
@@ -92,14 +89,13 @@ class ClientWorkerIT extends ClientFixture {
     client.job(prefix + "stalled").items(List.of("fails")).retryDelay(Duration.ofHours(1)).submit();
     RunningWorker unused =
         worker(client)
-            .handler(
-                (context, item) -> {
-                  ran.add(item.text());
-                  if (item.text().equals("fails")) {
-                    throw new IOException("later");
-                  }
-                  return Bytes.EMPTY;
-                })
+            .handler((context, item) -> {
+              ran.add(item.text());
+              if (item.text().equals("fails")) {
+                throw new IOException("later");
+              }
+              return Bytes.EMPTY;
+            })
             .start();
     await(() -> ran.size() == 1);
 
@@ -140,14 +136,13 @@ class ClientWorkerIT extends ClientFixture {
     List<Boolean> existed = new CopyOnWriteArrayList<>();
     RunningWorker unused =
         worker(replica())
-            .onEnd(
-                end -> {
-                  existed.add(client.find(name).isPresent());
-                  if (existed.size() == 1) {
-                    throw new IOException("the mail server is down");
-                  }
-                  ends.add(end);
-                })
+            .onEnd(end -> {
+              existed.add(client.find(name).isPresent());
+              if (existed.size() == 1) {
+                throw new IOException("the mail server is down");
+              }
+              ends.add(end);
+            })
             .start();
 
     await(() -> !isStored(name));
@@ -175,15 +170,14 @@ class ClientWorkerIT extends ClientFixture {
     RunningWorker unused =
         worker(client)
             .handler(failingWhileBroken)
-            .onEnd(
-                end -> {
-                  Job job = client.find(end.name()).orElseThrow();
-                  if (broken.getAndSet(false)) {
-                    job.retry();
-                  } else {
-                    job.delete();
-                  }
-                })
+            .onEnd(end -> {
+              Job job = client.find(end.name()).orElseThrow();
+              if (broken.getAndSet(false)) {
+                job.retry();
+              } else {
+                job.delete();
+              }
+            })
             .start();
 
     client.job(name).items(ids(2)).submit();
@@ -198,11 +192,10 @@ class ClientWorkerIT extends ClientFixture {
     CountDownLatch begun = new CountDownLatch(1);
     RunningWorker first =
         worker(client)
-            .onEnd(
-                end -> {
-                  begun.countDown();
-                  new CountDownLatch(1).await();
-                })
+            .onEnd(end -> {
+              begun.countDown();
+              new CountDownLatch(1).await();
+            })
             .start();
     client.job(name).items(ids(1)).lease(SHORT_LEASE).submit();
     begun.await();
@@ -321,13 +314,12 @@ class ClientWorkerIT extends ClientFixture {
             .concurrency(4)
             .listener(counting)
             .onEnd(ends::add)
-            .handler(
-                (context, item) -> {
-                  if (item.text().equals("1")) {
-                    throw new IOException("broken");
-                  }
-                  return Bytes.EMPTY;
-                })
+            .handler((context, item) -> {
+              if (item.text().equals("1")) {
+                throw new IOException("broken");
+              }
+              return Bytes.EMPTY;
+            })
             .start();
 
     client.job(name).items(ids(3_000)).maxAttempts(2).retryDelay(Duration.ZERO).submit();
@@ -346,9 +338,8 @@ class ClientWorkerIT extends ClientFixture {
       }
     }
 
-    await(
-        () ->
-            Thread.getAllStackTraces().keySet().stream()
-                .noneMatch(thread -> thread.getName().contains(prefix)));
+    await(() ->
+        Thread.getAllStackTraces().keySet().stream()
+            .noneMatch(thread -> thread.getName().contains(prefix)));
   }
 }

@@ -129,10 +129,9 @@ class FailureLogIT {
         try (RunningWorker worker =
             Gleaner.worker(name)
                 .servers(redis, redis)
-                .handler(
-                    (context, item) -> {
-                      throw new PermanentFailure("outage!");
-                    })
+                .handler((context, item) -> {
+                  throw new PermanentFailure("outage!");
+                })
                 .start()) {
           assertThat(worker.await()).isEqualTo(RunningWorker.Outcome.FAILED);
         }

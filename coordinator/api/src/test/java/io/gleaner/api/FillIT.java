@@ -152,33 +152,30 @@ class FillIT {
         name ->
             orders()
                 .stateHome(home.resolve(name))
-                .onNotice(
-                    notice -> {
-                      if (notice.contains("is in use by")) {
-                        othersWait.countDown();
-                      }
-                    })
+                .onNotice(notice -> {
+                  if (notice.contains("is in use by")) {
+                    othersWait.countDown();
+                  }
+                })
                 .items(List.of(1, 2))
                 .discardResults()
                 .redoAll()
                 .parallelism(1)
-                .handler(
-                    (context, item) -> {
-                      othersWait.await();
-                      ran.add(item.text());
-                      return Bytes.EMPTY;
-                    });
+                .handler((context, item) -> {
+                  othersWait.await();
+                  ran.add(item.text());
+                  return Bytes.EMPTY;
+                });
     List<FutureTask<Long>> others = new ArrayList<>();
 
     try (Job first = replica.apply("a").start()) {
       for (String name : List.of("b", "c")) {
         FutureTask<Long> other =
-            new FutureTask<>(
-                () -> {
-                  try (Job job = replica.apply(name).start()) {
-                    return job.await().succeeded();
-                  }
-                });
+            new FutureTask<>(() -> {
+              try (Job job = replica.apply(name).start()) {
+                return job.await().succeeded();
+              }
+            });
         others.add(other);
         new Thread(other).start();
       }

@@ -134,14 +134,13 @@ class HandlerObjectIT {
             .redoAll()
             .parallelism(1)
             .drain(Duration.ZERO)
-            .handler(
-                (context, item) -> {
-                  ran.add(item.text());
-                  if (item.text().equals("long")) {
-                    Thread.currentThread().join();
-                  }
-                  return item;
-                });
+            .handler((context, item) -> {
+              ran.add(item.text());
+              if (item.text().equals("long")) {
+                Thread.currentThread().join();
+              }
+              return item;
+            });
 
     for (int expected : List.of(2, 3)) {
       try (Job job = builder.items(List.of("a", "long")).start()) {
@@ -164,19 +163,17 @@ class HandlerObjectIT {
             .itemTimeout(Duration.ofMillis(100))
             .grace(Duration.ofMillis(100))
             .drain(Duration.ZERO)
-            .handler(
-                (context, item) -> {
-                  release.acquireUninterruptibly();
-                  return item;
-                })
+            .handler((context, item) -> {
+              release.acquireUninterruptibly();
+              return item;
+            })
             .start();
     try {
       await()
           .atMost(Duration.ofMinutes(1))
-          .untilAsserted(
-              () ->
-                  assertThat(job.standstill().map(Standstill::message).orElse(""))
-                      .contains("deaf", "HandlerObjectIT.java", "Semaphore"));
+          .untilAsserted(() ->
+              assertThat(job.standstill().map(Standstill::message).orElse(""))
+                  .contains("deaf", "HandlerObjectIT.java", "Semaphore"));
 
       assertThatThrownBy(job::close).isInstanceOf(JobException.class).hasMessageContaining("deaf");
     } finally {

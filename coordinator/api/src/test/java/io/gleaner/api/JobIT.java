@@ -227,13 +227,12 @@ public class JobIT {
     assertThat(home.resolve("gleaner/jobs")).isEmptyDirectory();
     assertThat(ProcessHandle.current().descendants()).isSubsetOf(processes);
     await()
-        .untilAsserted(
-            () ->
-                assertThat(
-                        Thread.getAllStackTraces().keySet().stream()
-                            .filter(it -> !threads.contains(it))
-                            .map(Thread::getName))
-                    .allMatch(JDK_THREADS.asMatchPredicate()));
+        .untilAsserted(() ->
+            assertThat(
+                    Thread.getAllStackTraces().keySet().stream()
+                        .filter(it -> !threads.contains(it))
+                        .map(Thread::getName))
+                .allMatch(JDK_THREADS.asMatchPredicate()));
   }
 
   @Test
@@ -266,11 +265,10 @@ public class JobIT {
 
       assertThat(failed.partialOutput()).isEqualTo("half");
       assertThat(List.<Runnable>of(failed::output, failed::outputBytes, failed::openOutput))
-          .allSatisfy(
-              read ->
-                  assertThatThrownBy(read::run)
-                      .isInstanceOf(JobException.class)
-                      .hasMessageStartingWith("a failed: "));
+          .allSatisfy(read ->
+              assertThatThrownBy(read::run)
+                  .isInstanceOf(JobException.class)
+                  .hasMessageStartingWith("a failed: "));
     }
   }
 
@@ -389,10 +387,9 @@ public class JobIT {
   @Tag("queue-independent")
   void anErrorInTheStreamOfItemsEndsTheJob() {
     Stream<Object> items =
-        Stream.generate(
-            () -> {
-              throw new ExceptionInInitializerError("no setting");
-            });
+        Stream.generate(() -> {
+          throw new ExceptionInInitializerError("no setting");
+        });
     try (Job job = script("true").items(items).start()) {
       assertThatThrownBy(job::await)
           .isInstanceOf(JobException.class)
@@ -408,12 +405,11 @@ public class JobIT {
         script("echo fatal >&2; exec tail -f /dev/null")
             .items(List.of(1))
             .drain(Duration.ZERO)
-            .onNotice(
-                line -> {
-                  if (line.contains("fatal")) {
-                    throw new AssertionError("from the listener");
-                  }
-                });
+            .onNotice(line -> {
+              if (line.contains("fatal")) {
+                throw new AssertionError("from the listener");
+              }
+            });
     try (Job job = builder.start()) {
       assertThatThrownBy(job::await)
           .isInstanceOf(JobException.class)
@@ -577,9 +573,8 @@ public class JobIT {
       assertThat(job.results())
           .hasSize(3)
           .allMatch(result -> result.attempt() == 1)
-          .allMatch(
-              result ->
-                  result.host().equals(ThisHost.name()) && result.hosts().contains(result.host()));
+          .allMatch(result ->
+              result.host().equals(ThisHost.name()) && result.hosts().contains(result.host()));
       assertThatThrownBy(() -> job.scale(2)).hasMessageContaining("has ended");
     }
   }

@@ -107,13 +107,12 @@ class RunningWorkerIT {
     public static void main(String[] args) {
       RunningWorker unused =
           Gleaner.worker(args[0])
-              .handler(
-                  (context, item) -> {
-                    System.out.print("!");
-                    System.out.flush();
-                    Thread.currentThread().join();
-                    return item;
-                  })
+              .handler((context, item) -> {
+                System.out.print("!");
+                System.out.flush();
+                Thread.currentThread().join();
+                return item;
+              })
               .start();
     }
   }

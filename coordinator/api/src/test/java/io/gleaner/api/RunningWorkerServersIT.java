@@ -89,13 +89,12 @@ class RunningWorkerServersIT extends RunningWorkerIT {
     await()
         .pollInSameThread()
         .atMost(Duration.ofSeconds(30))
-        .untilAsserted(
-            () -> {
-              assertThat(Thread.getAllStackTraces().keySet())
-                  .filteredOn(it -> !it.getName().startsWith("ForkJoinPool"))
-                  .isSubsetOf(threads);
-              assertThat(usedHeap() - heap).isLessThan(MAX_HEAP_GROWTH);
-            });
+        .untilAsserted(() -> {
+          assertThat(Thread.getAllStackTraces().keySet())
+              .filteredOn(it -> !it.getName().startsWith("ForkJoinPool"))
+              .isSubsetOf(threads);
+          assertThat(usedHeap() - heap).isLessThan(MAX_HEAP_GROWTH);
+        });
     assertThat(Map.copyOf(System.getProperties())).isEqualTo(properties);
   }
 

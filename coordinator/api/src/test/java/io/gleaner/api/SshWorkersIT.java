@@ -110,11 +110,10 @@ public class SshWorkersIT {
             job().command("tool").software(home).container("busybox"),
             "PATH",
             job().command("tool").software(home).env("PATH", "/bin"))
-        .forEach(
-            (words, job) ->
-                assertThatIllegalArgumentException()
-                    .isThrownBy(job::start)
-                    .withMessageContaining(words));
+        .forEach((words, job) ->
+            assertThatIllegalArgumentException()
+                .isThrownBy(job::start)
+                .withMessageContaining(words));
   }
 
   private JobBuilder job() {

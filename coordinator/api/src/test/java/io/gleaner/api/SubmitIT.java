@@ -47,12 +47,11 @@ class SubmitIT extends ClientFixture {
   }
 
   private void awaitPublished(String job) {
-    await(
-        () -> {
-          try (var queue = queuesOf(stored(job))) {
-            return queue.admin().depth().items() > 0;
-          }
-        });
+    await(() -> {
+      try (var queue = queuesOf(stored(job))) {
+        return queue.admin().depth().items() > 0;
+      }
+    });
   }
 
   @Test
@@ -112,15 +111,14 @@ class SubmitIT extends ClientFixture {
     Supplier<Stream<String>> failing =
         () ->
             IntStream.rangeClosed(0, PUBLISHED_EARLY)
-                .mapToObj(
-                    i -> {
-                      if (i < PUBLISHED_EARLY) {
-                        return "old" + i;
-                      }
-                      readers.add(Thread.currentThread());
-                      tried.complete(stored(name));
-                      throw failure;
-                    })
+                .mapToObj(i -> {
+                  if (i < PUBLISHED_EARLY) {
+                    return "old" + i;
+                  }
+                  readers.add(Thread.currentThread());
+                  tried.complete(stored(name));
+                  throw failure;
+                })
                 .onClose(() -> readers.add(Thread.currentThread()));
 
     assertThatThrownBy(() -> client.job(name).items(failing).submit()).isSameAs(failure);
@@ -165,13 +163,12 @@ class SubmitIT extends ClientFixture {
     var first = stored(name);
     try (var ledger = ledgerOf(first)) {
       // The submitter renews its lead, so this may take more than one try.
-      await(
-          () -> {
-            ledger.send(new LedgerRequest.StepDown(0));
-            ledger.send(
-                new LedgerRequest.BeginDeletion(LedgerRequest.BeginDeletion.Cause.ABANDONED, 1));
-            return stored(name).submission().orElseThrow().deleting();
-          });
+      await(() -> {
+        ledger.send(new LedgerRequest.StepDown(0));
+        ledger.send(
+            new LedgerRequest.BeginDeletion(LedgerRequest.BeginDeletion.Cause.ABANDONED, 1));
+        return stored(name).submission().orElseThrow().deleting();
+      });
     }
 
     Job winner = client.job(name).items(List.of("new")).submit();
@@ -234,15 +231,14 @@ class SubmitIT extends ClientFixture {
   @Test
   @Tag("queue-independent")
   void settingsThatNeedADiskOrACoordinatorAreRefusedByName() {
-    assertThatThrownBy(
-            () ->
-                client
-                    .job(name)
-                    .items(ids(1))
-                    .redoAll()
-                    .longestFirst("{}")
-                    .onProgress(it -> {})
-                    .submit())
+    assertThatThrownBy(() ->
+            client
+                .job(name)
+                .items(ids(1))
+                .redoAll()
+                .longestFirst("{}")
+                .onProgress(it -> {})
+                .submit())
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageContainingAll("redoAll()", "longestFirst()", "onProgress()");
     assertThatThrownBy(() -> client.job(name).items(ids(1)).handler(recording).submit())
@@ -303,19 +299,18 @@ class SubmitIT extends ClientFixture {
     RunningWorker unused =
         worker(replica())
             .onEnd(ends::add)
-            .handler(
-                (context, item) -> {
-                  if (item.text().equals("bad")) {
-                    throw new PermanentFailure("no address");
-                  }
-                  try {
-                    running.countDown();
-                    new CountDownLatch(1).await();
-                    return Bytes.EMPTY;
-                  } finally {
-                    ran.add("stopped");
-                  }
-                })
+            .handler((context, item) -> {
+              if (item.text().equals("bad")) {
+                throw new PermanentFailure("no address");
+              }
+              try {
+                running.countDown();
+                new CountDownLatch(1).await();
+                return Bytes.EMPTY;
+              } finally {
+                ran.add("stopped");
+              }
+            })
             .concurrency(2)
             .start();
     Job job = client.job(name).items(List.of("bad", "slow")).submit();
@@ -352,12 +347,11 @@ class SubmitIT extends ClientFixture {
 
       CompletableFuture<Thread> caller = new CompletableFuture<>();
       Future<Boolean> keptStatus =
-          threads.submit(
-              () -> {
-                caller.complete(Thread.currentThread());
-                assertThatThrownBy(job::summary).isExactlyInstanceOf(JobException.class);
-                return Thread.interrupted();
-              });
+          threads.submit(() -> {
+            caller.complete(Thread.currentThread());
+            assertThatThrownBy(job::summary).isExactlyInstanceOf(JobException.class);
+            return Thread.interrupted();
+          });
       await(() -> caller.get().getState() == Thread.State.TIMED_WAITING);
       caller.get().interrupt();
       assertThat(keptStatus.get()).isTrue();

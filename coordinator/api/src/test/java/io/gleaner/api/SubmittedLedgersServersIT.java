@@ -64,13 +64,12 @@ class SubmittedLedgersServersIT extends ClientFixture {
       RunningWorker unused =
           replica
               .worker(jobName)
-              .handler(
-                  (context, item) -> {
-                    if (broken.get()) {
-                      throw new IllegalStateException("broken");
-                    }
-                    return Bytes.EMPTY;
-                  })
+              .handler((context, item) -> {
+                if (broken.get()) {
+                  throw new IllegalStateException("broken");
+                }
+                return Bytes.EMPTY;
+              })
               .onEnd(ends::add)
               .start();
       Job job = replica.job(jobName).items(ids(2)).maxAttempts(1).submit();

@@ -14,7 +14,8 @@ final class ServerFailureAnalyzer extends AbstractFailureAnalyzer<InvalidServerE
           gleaner.ledger=redis://:password@host:6379
 
       The environment variables GLEANER_BROKER and GLEANER_LEDGER work too. To read an address \
-      from a file, set gleaner.broker-file or gleaner.ledger-file instead.""";
+      from a file, set gleaner.broker-file or gleaner.ledger-file instead.\
+      """;
 
   @Override
   protected FailureAnalysis analyze(Throwable rootFailure, InvalidServerException cause) {

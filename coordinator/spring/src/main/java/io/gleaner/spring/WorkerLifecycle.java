@@ -107,17 +107,16 @@ final class WorkerLifecycle implements SmartLifecycle {
   }
 
   private void startWorkers(Map<String, WorkerBuilder> all) {
-    all.forEach(
-        (bean, builder) -> {
-          try {
-            started.add(new Started(bean, builder.pattern(), builder.start()));
-          } catch (RuntimeException e) {
-            // A context whose start fails publishes no event that it closes.
-            stop();
-            throw new IllegalStateException(
-                "The worker of the bean '%s' cannot start: %s".formatted(bean, e.getMessage()), e);
-          }
-        });
+    all.forEach((bean, builder) -> {
+      try {
+        started.add(new Started(bean, builder.pattern(), builder.start()));
+      } catch (RuntimeException e) {
+        // A context whose start fails publishes no event that it closes.
+        stop();
+        throw new IllegalStateException(
+            "The worker of the bean '%s' cannot start: %s".formatted(bean, e.getMessage()), e);
+      }
+    });
   }
 
   /** Drains all workers at the same time, and waits no longer than Spring's shutdown timeout. */

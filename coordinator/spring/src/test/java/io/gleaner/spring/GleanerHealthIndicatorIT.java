@@ -22,12 +22,9 @@ class GleanerHealthIndicatorIT extends ServiceFixture {
   private ConfigurableApplicationContext startWithWorker() {
     properties.put("spring.jmx.enabled", true);
     properties.put("management.endpoint.health.probes.enabled", true);
-    return start(
-        context ->
-            addWorker(
-                context,
-                "exports",
-                it -> it.worker("export-*").handler((work, item) -> Bytes.EMPTY)));
+    return start(context ->
+        addWorker(
+            context, "exports", it -> it.worker("export-*").handler((work, item) -> Bytes.EMPTY)));
   }
 
   private static Health health(ConfigurableApplicationContext service) {
@@ -54,7 +51,8 @@ class GleanerHealthIndicatorIT extends ServiceFixture {
             """
             {"servers": [{"role": "broker", "address": "127.0.0.1:PORT", "problem": ""},
                          {"role": "ledger", "address": "127.0.0.1:PORT", "problem": ""}],
-             "workers": {"exports": {"phase": "IDLE", "problem": "", "jobs": [], "standstills": {}}}}"""
+             "workers": {"exports": {"phase": "IDLE", "problem": "", "jobs": [], "standstills": {}}}}\
+            """
                 .replace("PORT", String.valueOf(redis.port())));
   }
 

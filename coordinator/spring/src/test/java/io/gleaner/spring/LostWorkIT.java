@@ -92,18 +92,17 @@ class LostWorkIT extends ServiceFixture {
     Job job = submit(JOB, ITEMS);
     Audit audit = new Audit();
 
-    start(
-        context -> {
-          addWorker(
-              context,
-              recipe,
-              (work, item) -> {
-                context.publishEvent(new Exported(item.text()));
-                return Bytes.EMPTY;
-              });
-          context.registerBean("slow", InitializingBean.class, () -> () -> takeLong(job));
-          context.registerBean(Audit.class, () -> audit);
-        });
+    start(context -> {
+      addWorker(
+          context,
+          recipe,
+          (work, item) -> {
+            context.publishEvent(new Exported(item.text()));
+            return Bytes.EMPTY;
+          });
+      context.registerBean("slow", InitializingBean.class, () -> () -> takeLong(job));
+      context.registerBean(Audit.class, () -> audit);
+    });
 
     assertThat(job.await().state()).isEqualTo(JobSummary.State.COMPLETE);
     assertThat(audit.heard).hasSize(heard);
@@ -159,24 +158,22 @@ class LostWorkIT extends ServiceFixture {
           migrated.set(true);
         };
 
-    start(
-        context -> {
-          addWorker(
-              context,
-              recipe,
-              (work, item) -> {
-                assertThat(migrated).isTrue();
-                return Bytes.EMPTY;
-              });
-          switch (time) {
-            case CREATION_OF_A_BEAN ->
-                context.registerBean("migration", InitializingBean.class, () -> migration::run);
-            case LAST_PHASE ->
-                context.registerBean(Connection.class, () -> new Connection(migration));
-            case REFRESHED_EVENT ->
-                context.registerBean(AfterRefresh.class, () -> new AfterRefresh(migration));
-          }
-        });
+    start(context -> {
+      addWorker(
+          context,
+          recipe,
+          (work, item) -> {
+            assertThat(migrated).isTrue();
+            return Bytes.EMPTY;
+          });
+      switch (time) {
+        case CREATION_OF_A_BEAN ->
+            context.registerBean("migration", InitializingBean.class, () -> migration::run);
+        case LAST_PHASE -> context.registerBean(Connection.class, () -> new Connection(migration));
+        case REFRESHED_EVENT ->
+            context.registerBean(AfterRefresh.class, () -> new AfterRefresh(migration));
+      }
+    });
 
     assertThat(job.await().failed()).isEqualTo(deadLetters);
   }
@@ -190,18 +187,17 @@ class LostWorkIT extends ServiceFixture {
     // It then refuses tasks before the first phase stops.
     executor.setStrictEarlyShutdown(true);
     ConfigurableApplicationContext service =
-        start(
-            context -> {
-              context.registerBean(Connection.class, () -> new Connection(() -> {}));
-              context.registerBean(ThreadPoolTaskExecutor.class, () -> executor);
-              addWorker(
-                  context,
-                  recipe,
-                  (work, item) -> {
-                    useBeansDuringTheShutdown(context, running, stopped);
-                    return Bytes.EMPTY;
-                  });
-            });
+        start(context -> {
+          context.registerBean(Connection.class, () -> new Connection(() -> {}));
+          context.registerBean(ThreadPoolTaskExecutor.class, () -> executor);
+          addWorker(
+              context,
+              recipe,
+              (work, item) -> {
+                useBeansDuringTheShutdown(context, running, stopped);
+                return Bytes.EMPTY;
+              });
+        });
     Job job = submit(JOB, 1);
     await(running::get);
 
@@ -219,11 +215,10 @@ class LostWorkIT extends ServiceFixture {
     Connection connection = context.getBean(Connection.class);
     List<WorkerLifecycle.Started> workers = context.getBean(WorkerLifecycle.class).workers();
     running.set(true);
-    await(
-        () ->
-            !factory.isRunning()
-                || workers.stream()
-                    .anyMatch(it -> it.worker().state().phase() == WorkerState.Phase.STOPPED));
+    await(() ->
+        !factory.isRunning()
+            || workers.stream()
+                .anyMatch(it -> it.worker().state().phase() == WorkerState.Phase.STOPPED));
     noteUnless("redis", () -> cache.opsForValue().get("absent") == null, stopped);
     noteUnless("executor", () -> executor.submitCompletable(() -> true).join(), stopped);
     noteUnless("connection", connection::isRunning, stopped);
@@ -243,28 +238,27 @@ class LostWorkIT extends ServiceFixture {
   void aRunnerThatAwaitsItsJobKeepsTheServiceUnready(@TempDir Path home) {
     List<ReadinessState> seen = new CopyOnWriteArrayList<>();
 
-    start(
-        context -> {
-          WorkHandler handler =
-              (work, item) -> {
-                seen.add(readiness(context));
-                return Bytes.EMPTY;
-              };
-          ApplicationRunner runner =
-              arguments -> {
-                try (Job job =
-                    Gleaner.job(JOB)
-                        .servers(redis.uri(), redis.uri())
-                        .stateHome(home)
-                        .items(List.of(1, 2))
-                        .handler(handler)
-                        .discardResults()
-                        .start()) {
-                  job.await();
-                }
-              };
-          context.registerBean(ApplicationRunner.class, () -> runner);
-        });
+    start(context -> {
+      WorkHandler handler =
+          (work, item) -> {
+            seen.add(readiness(context));
+            return Bytes.EMPTY;
+          };
+      ApplicationRunner runner =
+          arguments -> {
+            try (Job job =
+                Gleaner.job(JOB)
+                    .servers(redis.uri(), redis.uri())
+                    .stateHome(home)
+                    .items(List.of(1, 2))
+                    .handler(handler)
+                    .discardResults()
+                    .start()) {
+              job.await();
+            }
+          };
+      context.registerBean(ApplicationRunner.class, () -> runner);
+    });
 
     assertThat(seen).hasSize(2).containsOnly(ReadinessState.REFUSING_TRAFFIC);
   }
@@ -281,17 +275,16 @@ class LostWorkIT extends ServiceFixture {
   void theServiceIsReadyWhileItsBackfillRuns() throws Exception {
     AtomicBoolean mayFinish = new AtomicBoolean();
     ConfigurableApplicationContext service =
-        start(
-            context -> {
-              context.registerBean(Backfill.class);
-              addWorker(
-                  context,
-                  Recipe.STARTER,
-                  (work, item) -> {
-                    await(mayFinish::get);
-                    return Bytes.EMPTY;
-                  });
-            });
+        start(context -> {
+          context.registerBean(Backfill.class);
+          addWorker(
+              context,
+              Recipe.STARTER,
+              (work, item) -> {
+                await(mayFinish::get);
+                return Bytes.EMPTY;
+              });
+        });
     await(() -> outside.find(JOB).filter(job -> job.summary().running() > 0).isPresent());
 
     assertThat(readiness(service)).isEqualTo(ReadinessState.ACCEPTING_TRAFFIC);

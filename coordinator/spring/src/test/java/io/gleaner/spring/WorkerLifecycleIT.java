@@ -66,11 +66,10 @@ class WorkerLifecycleIT extends ServiceFixture {
 
   @Test
   void aRunnerCanAwaitAJob() {
-    start(
-        context -> {
-          addWorker(context, "exports", it -> it.worker(JOB).handler(NOTHING));
-          context.registerBean(ApplicationRunner.class, () -> arguments -> submit(JOB, 1).await());
-        });
+    start(context -> {
+      addWorker(context, "exports", it -> it.worker(JOB).handler(NOTHING));
+      context.registerBean(ApplicationRunner.class, () -> arguments -> submit(JOB, 1).await());
+    });
 
     assertThat(outside.jobs(JOB)).extracting(JobSummary::succeeded).containsExactly(1L);
   }
@@ -107,26 +106,23 @@ class WorkerLifecycleIT extends ServiceFixture {
 
   @Test
   void aWorkerForAFilledJobIsStartedToo() throws Exception {
-    start(
-        context ->
-            addWorker(
-                context,
-                "orders",
-                unused ->
-                    Gleaner.worker(JOB).servers(redis.uri(), redis.uri()).stay().handler(NOTHING)));
+    start(context ->
+        addWorker(
+            context,
+            "orders",
+            unused ->
+                Gleaner.worker(JOB).servers(redis.uri(), redis.uri()).stay().handler(NOTHING)));
 
     assertThat(submit(JOB, 3).await().succeeded()).isEqualTo(3);
   }
 
   @Test
   void aBuilderWithoutAHandlerFailsTheStartAndLeavesNoWorker() {
-    assertThatThrownBy(
-            () ->
-                start(
-                    context -> {
-                      addWorker(context, "exports", it -> it.worker("export-*").handler(NOTHING));
-                      addWorker(context, "reports", it -> it.worker("report-*"));
-                    }))
+    assertThatThrownBy(() ->
+            start(context -> {
+              addWorker(context, "exports", it -> it.worker("export-*").handler(NOTHING));
+              addWorker(context, "reports", it -> it.worker("report-*"));
+            }))
         .hasMessageContainingAll("'reports'", "call handler");
 
     await(() -> !aWorkerRuns());
@@ -134,12 +130,11 @@ class WorkerLifecycleIT extends ServiceFixture {
 
   @Test
   void aBeanThatStartsItsOwnWorkerGetsAWarning(CapturedOutput output) {
-    start(
-        context ->
-            context.registerBean(
-                "exports",
-                RunningWorker.class,
-                () -> context.getBean(GleanerClient.class).worker(JOB).handler(NOTHING).start()));
+    start(context ->
+        context.registerBean(
+            "exports",
+            RunningWorker.class,
+            () -> context.getBean(GleanerClient.class).worker(JOB).handler(NOTHING).start()));
 
     assertThat(output.getAll()).contains("The bean 'exports' is a RunningWorker");
   }
@@ -148,24 +143,20 @@ class WorkerLifecycleIT extends ServiceFixture {
   void allWorkersStopTakingItemsAtOnce() {
     AtomicInteger running = new AtomicInteger();
     ConfigurableApplicationContext service =
-        start(
-            context -> {
-              WorkHandler untilBothDrain =
-                  (work, item) -> {
-                    List<WorkerLifecycle.Started> both =
-                        context.getBean(WorkerLifecycle.class).workers();
-                    running.incrementAndGet();
-                    await(
-                        () ->
-                            both.stream()
-                                .allMatch(
-                                    it ->
-                                        it.worker().state().phase() == WorkerState.Phase.STOPPED));
-                    return Bytes.EMPTY;
-                  };
-              addWorker(context, "a", it -> it.worker("a").handler(untilBothDrain));
-              addWorker(context, "b", it -> it.worker("b").handler(untilBothDrain));
-            });
+        start(context -> {
+          WorkHandler untilBothDrain =
+              (work, item) -> {
+                List<WorkerLifecycle.Started> both =
+                    context.getBean(WorkerLifecycle.class).workers();
+                running.incrementAndGet();
+                await(() ->
+                    both.stream()
+                        .allMatch(it -> it.worker().state().phase() == WorkerState.Phase.STOPPED));
+                return Bytes.EMPTY;
+              };
+          addWorker(context, "a", it -> it.worker("a").handler(untilBothDrain));
+          addWorker(context, "b", it -> it.worker("b").handler(untilBothDrain));
+        });
     List<Job> jobs = List.of(submit("a", 1), submit("b", 1));
     await(() -> running.get() == 2);
 
@@ -186,12 +177,11 @@ class WorkerLifecycleIT extends ServiceFixture {
           return Bytes.EMPTY;
         };
     ConfigurableApplicationContext service =
-        start(
-            context ->
-                addWorker(
-                    context,
-                    "exports",
-                    it -> it.worker(JOB).drain(Duration.ofHours(1)).handler(endless)));
+        start(context ->
+            addWorker(
+                context,
+                "exports",
+                it -> it.worker(JOB).drain(Duration.ofHours(1)).handler(endless)));
     Job job = submit(JOB, 1);
     await(running::get);
 

@@ -27,9 +27,8 @@ class WorkerMetersIT extends ServiceFixture {
       };
 
   private MeterRegistry startWithWorker() {
-    return start(
-            context ->
-                addWorker(context, "exports", it -> it.worker("export-*").handler(REFUSES_BAD)))
+    return start(context ->
+            addWorker(context, "exports", it -> it.worker("export-*").handler(REFUSES_BAD)))
         .getBean(MeterRegistry.class);
   }
 

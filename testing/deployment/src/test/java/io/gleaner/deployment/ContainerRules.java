@@ -62,11 +62,10 @@ final class ContainerRules {
         name,
         manifests ->
             manifests.podTemplates().stream()
-                .flatMap(
-                    pod ->
-                        pod.containers().stream()
-                            .filter(container -> !kept.test(pod, container))
-                            .map(c -> pod.owner() + " " + c.path("name").asText())));
+                .flatMap(pod ->
+                    pod.containers().stream()
+                        .filter(container -> !kept.test(pod, container))
+                        .map(c -> pod.owner() + " " + c.path("name").asText())));
   }
 
   /** Init containers only prepare a pod. */

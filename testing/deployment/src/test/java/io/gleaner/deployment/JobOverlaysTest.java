@@ -64,10 +64,9 @@ class JobOverlaysTest {
 
     assertThat(render(folder.toString()).objects())
         .filteredOn(object -> object.has("subjects"))
-        .allSatisfy(
-            binding ->
-                assertThat(binding.path("subjects").findValuesAsText("namespace"))
-                    .containsOnly("other"));
+        .allSatisfy(binding ->
+            assertThat(binding.path("subjects").findValuesAsText("namespace"))
+                .containsOnly("other"));
   }
 
   @ParameterizedTest
@@ -91,19 +90,17 @@ class JobOverlaysTest {
         .extracting(Manifests::name)
         .doesNotHaveDuplicates();
     assertThat(jobs.objects())
-        .allSatisfy(
-            object -> {
-              assertThat(schema.problems(object)).isEmpty();
-              assertThat(object.at("/metadata/name").asText()).startsWith(jobOf(object) + "-");
-            });
+        .allSatisfy(object -> {
+          assertThat(schema.problems(object)).isEmpty();
+          assertThat(object.at("/metadata/name").asText()).startsWith(jobOf(object) + "-");
+        });
     assertThat(jobs.podTemplates())
         .hasSize(6)
-        .allSatisfy(
-            pod -> {
-              String values = pod.node().findValue("configMap").path("name").asText();
-              assertThat(jobs.named("ConfigMap", values).at("/data/JOB").asText())
-                  .isEqualTo(jobOf(pod.node()));
-            });
+        .allSatisfy(pod -> {
+          String values = pod.node().findValue("configMap").path("name").asText();
+          assertThat(jobs.named("ConfigMap", values).at("/data/JOB").asText())
+              .isEqualTo(jobOf(pod.node()));
+        });
   }
 
   @ParameterizedTest
@@ -238,20 +235,18 @@ class JobOverlaysTest {
 
     assertThat(mounting)
         .hasSize(3)
-        .allSatisfy(
-            pod -> {
-              JsonNode term =
-                  pod.node()
-                      .at(
-                          "/spec/affinity/podAffinity/requiredDuringSchedulingIgnoredDuringExecution/0");
-              assertThat(term.path("topologyKey").asText()).isEqualTo("kubernetes.io/hostname");
-              assertThat(all.podTemplates())
-                  .filteredOn(
-                      other ->
-                          NetworkPolicies.selects(
-                              term.path("labelSelector"), other.node().at("/metadata/labels")))
-                  .isEqualTo(mounting);
-            });
+        .allSatisfy(pod -> {
+          JsonNode term =
+              pod.node()
+                  .at(
+                      "/spec/affinity/podAffinity/requiredDuringSchedulingIgnoredDuringExecution/0");
+          assertThat(term.path("topologyKey").asText()).isEqualTo("kubernetes.io/hostname");
+          assertThat(all.podTemplates())
+              .filteredOn(other ->
+                  NetworkPolicies.selects(
+                      term.path("labelSelector"), other.node().at("/metadata/labels")))
+              .isEqualTo(mounting);
+        });
     assertThat(
             mounting.stream()
                 .map(pod -> pod.node().at("/spec/securityContext/seLinuxOptions/level").asText())
@@ -262,13 +257,9 @@ class JobOverlaysTest {
     assertThat(mounting)
         .filteredOn(Manifests.Part::isGleaner)
         .hasSize(2)
-        .allSatisfy(
-            pod ->
-                assertThat(
-                        pod.node()
-                            .at("/metadata/annotations/karpenter.sh~1do-not-disrupt")
-                            .asText())
-                    .isEqualTo("true"));
+        .allSatisfy(pod ->
+            assertThat(pod.node().at("/metadata/annotations/karpenter.sh~1do-not-disrupt").asText())
+                .isEqualTo("true"));
   }
 
   @Test
@@ -277,13 +268,13 @@ class JobOverlaysTest {
     Files.writeString(
         Path.of(overlay, "kustomization.yaml"),
         """
-      patches:
-      - patch: |-
-          apiVersion: batch/v1
-          kind: Job
-          metadata: {name: a-worker, namespace: gleaner}
-          spec: {template: {spec: {containers: [{name: worker, volumeMounts: [{name: mine, mountPath: /dev/shm}]}]}}}
-      """,
+        patches:
+        - patch: |-
+            apiVersion: batch/v1
+            kind: Job
+            metadata: {name: a-worker, namespace: gleaner}
+            spec: {template: {spec: {containers: [{name: worker, volumeMounts: [{name: mine, mountPath: /dev/shm}]}]}}}
+        """,
         StandardOpenOption.APPEND);
 
     assertThat(
@@ -329,12 +320,12 @@ class JobOverlaysTest {
     Files.writeString(
         overlay.resolve("kustomization.yaml"),
         """
-      components: %s
-      images: [{name: command-image, newName: python, newTag: "3.13"}]
-      configMapGenerator:
-      - name: gleaner-job
-        literals: [JOB=%s, ITEMS=x, COMMAND=echo, PARALLELISM=7, SCHEDULE=5 4 * * *]
-      """
+        components: %s
+        images: [{name: command-image, newName: python, newTag: "3.13"}]
+        configMapGenerator:
+        - name: gleaner-job
+          literals: [JOB=%s, ITEMS=x, COMMAND=echo, PARALLELISM=7, SCHEDULE=5 4 * * *]
+        """
             .formatted(Stream.of(components).map(sources::resolve).toList(), name));
     return overlay.toString();
   }

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.networknt.schema.Error;
+import com.networknt.schema.InputFormat;
 import com.networknt.schema.Schema;
 import com.networknt.schema.SchemaRegistry;
 import com.networknt.schema.SpecificationVersion;
@@ -40,7 +41,10 @@ final class KubernetesSchema {
     if (definition.isMissingNode()) {
       return List.of("the schema has no " + kind);
     }
-    return kinds.computeIfAbsent(definition.asText(), this::schema).validate(object).stream()
+    return kinds
+        .computeIfAbsent(definition.asText(), this::schema)
+        .validate(object.toString(), InputFormat.JSON)
+        .stream()
         .map(Error::toString)
         .toList();
   }
@@ -49,6 +53,6 @@ final class KubernetesSchema {
     ObjectNode schema = whole.objectNode();
     schema.put("$ref", "#/$defs/" + definition);
     schema.set("$defs", whole.path("$defs"));
-    return REGISTRY.getSchema(schema);
+    return REGISTRY.getSchema(schema.toString(), InputFormat.JSON);
   }
 }

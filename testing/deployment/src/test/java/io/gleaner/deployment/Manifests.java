@@ -58,11 +58,9 @@ record Manifests(List<ObjectNode> objects) {
   private List<Part> parts(String kind, String path, String otherKind, String otherPath) {
     return objects.stream()
         .filter(object -> kind.equals(kind(object)) || otherKind.equals(kind(object)))
-        .map(
-            object ->
-                new Part(
-                    name(object),
-                    (ObjectNode) object.at(kind.equals(kind(object)) ? path : otherPath)))
+        .map(object ->
+            new Part(
+                name(object), (ObjectNode) object.at(kind.equals(kind(object)) ? path : otherPath)))
         .toList();
   }
 

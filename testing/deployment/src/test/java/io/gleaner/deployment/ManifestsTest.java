@@ -181,10 +181,8 @@ class ManifestsTest {
   @Test
   void everyRuleHasAViolation() {
     assertThat(rules())
-        .allSatisfy(
-            rule ->
-                assertThat(violations())
-                    .anyMatch(violation -> rule.name().contains(violation.rule())));
+        .allSatisfy(rule ->
+            assertThat(violations()).anyMatch(violation -> rule.name().contains(violation.rule())));
   }
 
   @ParameterizedTest

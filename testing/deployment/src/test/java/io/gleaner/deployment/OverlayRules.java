@@ -47,11 +47,10 @@ final class OverlayRules {
               "a network policy closes every pod",
               manifests ->
                   manifests.podTemplates().stream()
-                      .filter(
-                          pod ->
-                              manifests
-                                  .ofKind("NetworkPolicy")
-                                  .noneMatch(NetworkPolicies.closing(pod.node())))
+                      .filter(pod ->
+                          manifests
+                              .ofKind("NetworkPolicy")
+                              .noneMatch(NetworkPolicies.closing(pod.node())))
                       .map(pod -> pod.owner())),
           objects(
               "a network policy names ports, and whom it lets in",

@@ -209,10 +209,9 @@ record PlantedMistake(String name, String rule, Consumer<Manifests> planting) {
   private static void config(Manifests all, String prefix, String file, String line) {
     all.ofKind("ConfigMap")
         .filter(map -> map.at("/metadata/name").asText().startsWith(prefix))
-        .forEach(
-            map ->
-                ((ObjectNode) map.path("data"))
-                    .put(file, map.path("data").path(file).asText() + line + "\n"));
+        .forEach(map ->
+            ((ObjectNode) map.path("data"))
+                .put(file, map.path("data").path(file).asText() + line + "\n"));
   }
 
   private static ObjectNode metadata(ObjectNode object) {

@@ -34,15 +34,15 @@ import org.junit.jupiter.params.provider.ValueSource;
 class PodScriptsTest {
   private static final String STAND_IN =
       """
-     #!/bin/sh
-     if [ "$1" = overlay-plan-night ]; then exec "$JAVA" -XX:TieredStopAtLevel=1 "$MAIN" "$@"; fi
-     echo "${GLEANER_COMPOSE_FROM_BROKER_FILE-}" >"$TOP/from-broker-file"
-     if [ "$1" = delete ]; then eval echo "\\${$#}" >>"$TOP/deleted"; exit; fi
-     if [ "$1" = status ]; then cat "$TOP/status"; exit; fi
-     printf '%s\\n' "$@" >"$TOP/arguments"
-     if [ "$CODE" = wait ]; then trap 'exit 75' TERM; echo started; while :; do sleep 0.05; done; fi
-     exit "$CODE"
-     """;
+      #!/bin/sh
+      if [ "$1" = overlay-plan-night ]; then exec "$JAVA" -XX:TieredStopAtLevel=1 "$MAIN" "$@"; fi
+      echo "${GLEANER_COMPOSE_FROM_BROKER_FILE-}" >"$TOP/from-broker-file"
+      if [ "$1" = delete ]; then eval echo "\\${$#}" >>"$TOP/deleted"; exit; fi
+      if [ "$1" = status ]; then cat "$TOP/status"; exit; fi
+      printf '%s\\n' "$@" >"$TOP/arguments"
+      if [ "$CODE" = wait ]; then trap 'exit 75' TERM; echo started; while :; do sleep 0.05; done; fi
+      exit "$CODE"
+      """;
   private static final long FIFTH_OF_JANUARY_2027 = 29_985_240;
 
   @TempDir private Path top;

@@ -148,7 +148,7 @@ class ScriptsTest {
     Files.copy(start, bin.resolve("gleaner"), StandardCopyOption.COPY_ATTRIBUTES);
     Path java = Files.writeString(bin.resolve("java"), "#!/bin/sh\necho \"$@\"\n");
     StandInProgram.makeExecutable(java);
-    Files.writeString(folder.resolve("release"), "JAVA_VERSION=\"17\"\n");
+    Files.writeString(folder.resolve("release"), "JAVA_VERSION=\"25\"\n");
     Files.copy(
         Path.of("../..", "gleaner"), folder.resolve("x"), StandardCopyOption.COPY_ATTRIBUTES);
     String line =
@@ -174,7 +174,7 @@ class ScriptsTest {
     Files.copy(start, folder.resolve("start"), StandardCopyOption.COPY_ATTRIBUTES);
     String line =
         """
-        mkdir .mvn bin && touch LICENSE pom.xml && echo 'JAVA_VERSION="17"' >release
+        mkdir .mvn bin && touch LICENSE pom.xml && echo 'JAVA_VERSION="25"' >release
         for m in m common/m coordinator/m packaging/m; do mkdir -p $m && touch $m/pom.xml; done
         cat >bin/mvn <<'END'
         #!/bin/sh
@@ -206,7 +206,7 @@ class ScriptsTest {
         Path.of("../../packaging/distribution/src/main/bin/gleaner"), folder.resolve("start"));
     String line =
         """
-        mkdir bin lib && touch lib/gleaner-coordinator-1.jar && echo 'JAVA_VERSION="17"' >release
+        mkdir bin lib && touch lib/gleaner-coordinator-1.jar && echo 'JAVA_VERSION="25"' >release
         printf '#!/bin/sh\\necho "${GLEANER_CALLER_DESCRIPTORS#* }"\\n' >bin/java && chmod +x bin/java
         echo 'rm "$0"; . ./start' >bin/gleaner
         JAVA_HOME=$PWD bash bin/gleaner 7>log

@@ -47,20 +47,18 @@ record JobContact(ServerUri ledger, JobName job, Duration timeout) {
   void awaitUpdate(long startNanos, Notices notices) {
     boolean unused =
         new ServerWait(timeout, notices)
-            .connect(
-                () -> {
-                  try (RedisLedger connected = connect()) {
-                    Predicate<Optional<JobSummary>> updated =
-                        state -> state.isEmpty() || isCurrent(state.get(), connected, startNanos);
-                    if (!updated.test(connected.summary())) {
-                      notices.say(
-                          "Waiting for the coordinator to update the list of Job %s."
-                              .formatted(job));
-                      await(connected, updated);
-                    }
-                    return true;
-                  }
-                });
+            .connect(() -> {
+              try (RedisLedger connected = connect()) {
+                Predicate<Optional<JobSummary>> updated =
+                    state -> state.isEmpty() || isCurrent(state.get(), connected, startNanos);
+                if (!updated.test(connected.summary())) {
+                  notices.say(
+                      "Waiting for the coordinator to update the list of Job %s.".formatted(job));
+                  await(connected, updated);
+                }
+                return true;
+              }
+            });
   }
 
   private static boolean isCurrent(JobSummary state, RedisLedger connected, long startNanos) {

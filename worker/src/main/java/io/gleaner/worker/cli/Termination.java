@@ -29,10 +29,9 @@ final class Termination {
    */
   void listen(boolean stays) {
     if (ownsProcess) {
-      SIGNALS.forEach(
-          (name, number) ->
-              Signals.handle(
-                  name, () -> received(stays ? ExitCode.STOPPED.code() : SIGNALLED + number)));
+      SIGNALS.forEach((name, number) ->
+          Signals.handle(
+              name, () -> received(stays ? ExitCode.STOPPED.code() : SIGNALLED + number)));
     }
   }
 

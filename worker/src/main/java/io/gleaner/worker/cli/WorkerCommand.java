@@ -477,10 +477,9 @@ final class WorkerCommand implements Callable<Integer> {
     try {
       servers
           .endpoints(env)
-          .ifPresent(
-              it ->
-                  new JobContact(it.ledgerUri(), new JobName(job), timeout)
-                      .reportMisconfiguration(sentence));
+          .ifPresent(it ->
+              new JobContact(it.ledgerUri(), new JobName(job), timeout)
+                  .reportMisconfiguration(sentence));
     } catch (GleanerException | CompletionException e) {
       // The error has been printed, and a second one would only distract from it.
     }
@@ -545,11 +544,10 @@ final class WorkerCommand implements Callable<Integer> {
     return servers
         .endpoints(env)
         .or(() -> EmbeddedRun.endpoints(StateFolder.of(name, env)))
-        .orElseThrow(
-            () ->
-                GleanerException.configuration(
-                    ("No servers for Job '%s': give --broker and --ledger (or GLEANER_BROKER and"
-                            + " GLEANER_LEDGER), or start the Job here with 'gleaner run --job %s'.")
-                        .formatted(name, name)));
+        .orElseThrow(() ->
+            GleanerException.configuration(
+                ("No servers for Job '%s': give --broker and --ledger (or GLEANER_BROKER and"
+                        + " GLEANER_LEDGER), or start the Job here with 'gleaner run --job %s'.")
+                    .formatted(name, name)));
   }
 }

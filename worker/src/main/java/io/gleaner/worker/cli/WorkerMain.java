@@ -81,33 +81,30 @@ public final class WorkerMain {
         // The arguments of the user's command may begin with @ or look like options.
         .setExpandAtFiles(false)
         .setStopAtPositional(true)
-        .setExecutionStrategy(
-            parsed -> {
-              for (String warning : IneffectiveOptions.warnings(parsed, env)) {
-                err.println("gleaner worker: " + warning);
-              }
-              return new CommandLine.RunLast().execute(parsed);
-            })
-        .setExecutionExceptionHandler(
-            (error, line, parsed) -> {
-              line.getErr().println("gleaner worker: " + WorkerRun.sentence(error));
-              command.reportExit(error);
-              if (command.verbose) {
-                error.printStackTrace(line.getErr());
-              }
-              if (ExitCode.of(error) == ExitCode.USAGE) {
-                command.reportMisconfiguration(WorkerRun.sentence(error));
-              }
-              return ExitCode.of(error).code();
-            })
-        .setParameterExceptionHandler(
-            (error, parsed) -> {
-              CommandLine line = error.getCommandLine();
-              line.getErr().println("gleaner worker: " + error.getMessage());
-              terminationLog.write(String.valueOf(error.getMessage()));
-              line.getErr().println("Try 'gleaner worker --help'.");
-              command.reportMisconfiguration(String.valueOf(error.getMessage()));
-              return ExitCode.USAGE.code();
-            });
+        .setExecutionStrategy(parsed -> {
+          for (String warning : IneffectiveOptions.warnings(parsed, env)) {
+            err.println("gleaner worker: " + warning);
+          }
+          return new CommandLine.RunLast().execute(parsed);
+        })
+        .setExecutionExceptionHandler((error, line, parsed) -> {
+          line.getErr().println("gleaner worker: " + WorkerRun.sentence(error));
+          command.reportExit(error);
+          if (command.verbose) {
+            error.printStackTrace(line.getErr());
+          }
+          if (ExitCode.of(error) == ExitCode.USAGE) {
+            command.reportMisconfiguration(WorkerRun.sentence(error));
+          }
+          return ExitCode.of(error).code();
+        })
+        .setParameterExceptionHandler((error, parsed) -> {
+          CommandLine line = error.getCommandLine();
+          line.getErr().println("gleaner worker: " + error.getMessage());
+          terminationLog.write(String.valueOf(error.getMessage()));
+          line.getErr().println("Try 'gleaner worker --help'.");
+          command.reportMisconfiguration(String.valueOf(error.getMessage()));
+          return ExitCode.USAGE.code();
+        });
   }
 }

@@ -73,12 +73,11 @@ public abstract class ThreadedHandler<R extends RunningAttempt> implements Handl
    */
   protected ThreadedHandler(String name, Consumer<Thread> configureThread) {
     this.executor =
-        Executors.newCachedThreadPool(
-            task -> {
-              Thread thread = new HandlerThread(task, name + "-" + threads.incrementAndGet());
-              configureThread.accept(thread);
-              return thread;
-            });
+        Executors.newCachedThreadPool(task -> {
+          Thread thread = new HandlerThread(task, name + "-" + threads.incrementAndGet());
+          configureThread.accept(thread);
+          return thread;
+        });
   }
 
   /** Creates the handle for an attempt that is about to start. */

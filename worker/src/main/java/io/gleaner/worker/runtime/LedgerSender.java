@@ -97,16 +97,15 @@ final class LedgerSender {
     long sentAt = Mailbox.now();
     ledger
         .send(request)
-        .whenComplete(
-            (reply, error) -> {
-              // The worker's thread may come to the reply much later.
-              long tookMillis = Mailbox.now() - sentAt;
-              mailbox.run(() -> ended(request, sentIn, sentAt, tookMillis, reply, error));
-              if (request instanceof LedgerRequest.Renew) {
-                // Its reply may say that nothing else is to start.
-                mailbox.hurry();
-              }
-            });
+        .whenComplete((reply, error) -> {
+          // The worker's thread may come to the reply much later.
+          long tookMillis = Mailbox.now() - sentAt;
+          mailbox.run(() -> ended(request, sentIn, sentAt, tookMillis, reply, error));
+          if (request instanceof LedgerRequest.Renew) {
+            // Its reply may say that nothing else is to start.
+            mailbox.hurry();
+          }
+        });
   }
 
   private void ended(

@@ -23,13 +23,12 @@ public record Mount(Path point, String source, String type, boolean isWritable) 
   public static List<Mount> parseAll(String text) {
     return LINE.matcher(text)
         .results()
-        .map(
-            line ->
-                new Mount(
-                    RawPath.of(unescape(line.group(2))),
-                    line.group(1),
-                    line.group(4),
-                    line.group(3).equals("rw")))
+        .map(line ->
+            new Mount(
+                RawPath.of(unescape(line.group(2))),
+                line.group(1),
+                line.group(4),
+                line.group(3).equals("rw")))
         .toList();
   }
 
@@ -37,10 +36,8 @@ public record Mount(Path point, String source, String type, boolean isWritable) 
     return Bytes.latin1(
         ESCAPE
             .matcher(field)
-            .replaceAll(
-                code ->
-                    Matcher.quoteReplacement(
-                        Character.toString(Integer.parseInt(code.group(1), 8)))));
+            .replaceAll(code ->
+                Matcher.quoteReplacement(Character.toString(Integer.parseInt(code.group(1), 8)))));
   }
 
   /**

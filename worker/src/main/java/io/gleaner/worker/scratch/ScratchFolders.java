@@ -54,14 +54,13 @@ public record ScratchFolders(
         Stream.of(working, home)
             .distinct()
             .filter(folder -> folder.equals(working) || folder.getNameCount() > 0)
-            .filter(
-                folder ->
-                    mounts.stream()
-                        .filter(mount -> folder.startsWith(mount.point()))
-                        .max(Comparator.comparingInt(mount -> mount.point().getNameCount()))
-                        .filter(Mount::isWritable)
-                        .filter(mount -> mount.point().getNameCount() == 0 || mount.isDisposable())
-                        .isPresent())
+            .filter(folder ->
+                mounts.stream()
+                    .filter(mount -> folder.startsWith(mount.point()))
+                    .max(Comparator.comparingInt(mount -> mount.point().getNameCount()))
+                    .filter(Mount::isWritable)
+                    .filter(mount -> mount.point().getNameCount() == 0 || mount.isDisposable())
+                    .isPresent())
             .toList();
     // The folders are among the skipped ones, so that one inside the other is not read twice.
     Stream<Path> skipped = Stream.concat(mounts.stream().map(Mount::point), folders.stream());

@@ -105,11 +105,10 @@ final class AttemptReporter implements Ledger.Hints, JobListener {
     return report
         .sendTo(streams)
         .toCompletableFuture()
-        .whenComplete(
-            (state, error) -> {
-              if (error != null) {
-                unsent.add(report);
-              }
-            });
+        .whenComplete((state, error) -> {
+          if (error != null) {
+            unsent.add(report);
+          }
+        });
   }
 }

@@ -131,19 +131,18 @@ public final class WorkReporter implements JobListener, Ledger.Hints {
     lastReport =
         work.recordPresence(streams)
             .thenCombine(Provenance.read(streams, spec), (written, record) -> record.seenBy(work))
-            .thenCompose(
-                record -> {
-                  record
-                      .notice(run.who().job().value(), values.frontEnd())
-                      .filter(notice -> !silenced.getAndSet(true))
-                      .ifPresent(notices::say);
-                  if (record.awaitsNewWork()) {
-                    return work.recordAcceptance(streams);
-                  }
-                  return record.isCompletedBy(work)
-                      ? work.recordSuccess(streams)
-                      : CompletableFuture.completedFuture(null);
-                })
+            .thenCompose(record -> {
+              record
+                  .notice(run.who().job().value(), values.frontEnd())
+                  .filter(notice -> !silenced.getAndSet(true))
+                  .ifPresent(notices::say);
+              if (record.awaitsNewWork()) {
+                return work.recordAcceptance(streams);
+              }
+              return record.isCompletedBy(work)
+                  ? work.recordSuccess(streams)
+                  : CompletableFuture.completedFuture(null);
+            })
             .toCompletableFuture();
   }
 }

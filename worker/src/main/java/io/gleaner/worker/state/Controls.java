@@ -63,8 +63,7 @@ final class Controls {
         .map(item -> item.outcome)
         .filter(Objects::nonNull)
         .map(AttemptOutcome::kind)
-        .anyMatch(
-            kind ->
-                kind == AttemptOutcome.Kind.IGNORED || kind == AttemptOutcome.Kind.FAILED_THE_JOB);
+        .anyMatch(kind ->
+            kind == AttemptOutcome.Kind.IGNORED || kind == AttemptOutcome.Kind.FAILED_THE_JOB);
   }
 }

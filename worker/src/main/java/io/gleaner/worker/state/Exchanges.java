@@ -140,11 +140,10 @@ final class Exchanges {
         item -> item.outcome == null && (draft.draining() || !draft.due(draft.admission.turnAt())));
     waiting.removeIf(item -> item.outcome == null && !Reservations.mayRun(draft, item));
     waiting.sort(
-        Comparator.<InFlightItem>comparingInt(
-                item ->
-                    item.isolated
-                        ? 0
-                        : item.extraShares > 0 ? 1 : item.suspect ? 2 : item.offered ? 3 : 4)
+        Comparator.<InFlightItem>comparingInt(item ->
+                item.isolated
+                    ? 0
+                    : item.extraShares > 0 ? 1 : item.suspect ? 2 : item.offered ? 3 : 4)
             .thenComparing(InFlightItem::goesLast)
             .thenComparingLong(item -> Reservations.rank(draft, item))
             .thenComparingLong(ChunkRoom::rank));

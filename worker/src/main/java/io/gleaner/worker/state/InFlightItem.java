@@ -223,16 +223,15 @@ final class InFlightItem implements Cloneable {
 
   /** Returns a copy of this item in step {@code next} that keeps its grant and outcome. */
   InFlightItem moveTo(Step next) {
-    return copyWith(
-        item -> {
-          item.step = next;
-          item.bodyWanted = false;
-          item.deliveredAgain = false;
-          item.parkedUntil = 0;
-          item.commitAt = 0;
-          item.reviewAt = 0;
-          item.splitting = false;
-        });
+    return copyWith(item -> {
+      item.step = next;
+      item.bodyWanted = false;
+      item.deliveredAgain = false;
+      item.parkedUntil = 0;
+      item.commitAt = 0;
+      item.reviewAt = 0;
+      item.splitting = false;
+    });
   }
 
   /**

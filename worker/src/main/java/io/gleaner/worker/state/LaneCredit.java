@@ -48,23 +48,21 @@ final class LaneCredit {
         // With slow barriers, many deliveries are acknowledged at once, and their lanes would then
         // receive as many new ones. Prevent that by cancelling each lane whose credit is used up.
         Map<Integer, Integer> before = draft.lanes.credits();
-        before.forEach(
-            (lane, credit) -> {
-              if (credit > 0 && unused.getOrDefault(lane, 0) <= 0) {
-                cancel(draft, unused, lane);
-              }
-            });
+        before.forEach((lane, credit) -> {
+          if (credit > 0 && unused.getOrDefault(lane, 0) <= 0) {
+            cancel(draft, unused, lane);
+          }
+        });
       }
       draft.effect(new WorkerEffect.OpenLane(draft.lanes.open(missing), missing));
     }
     Map<Integer, Integer> after = draft.lanes.credits();
-    after.forEach(
-        (lane, credit) -> {
-          if (credit == 0 && unused.getOrDefault(lane, 0) == 0) {
-            draft.lanes.close(lane);
-            draft.effect(new WorkerEffect.CloseLane(lane));
-          }
-        });
+    after.forEach((lane, credit) -> {
+      if (credit == 0 && unused.getOrDefault(lane, 0) == 0) {
+        draft.lanes.close(lane);
+        draft.effect(new WorkerEffect.CloseLane(lane));
+      }
+    });
   }
 
   /**
@@ -136,12 +134,11 @@ final class LaneCredit {
    */
   private static List<Integer> lanesToCancel(Map<Integer, Integer> unused, int surplus) {
     NavigableMap<Integer, Integer> candidates = new TreeMap<>(Comparator.reverseOrder());
-    unused.forEach(
-        (lane, credit) -> {
-          if (credit > 0) {
-            candidates.put(lane, credit);
-          }
-        });
+    unused.forEach((lane, credit) -> {
+      if (credit > 0) {
+        candidates.put(lane, credit);
+      }
+    });
     List<Integer> chosen = new ArrayList<>();
     int left = surplus;
     for (Map.Entry<Integer, Integer> lane : candidates.entrySet()) {

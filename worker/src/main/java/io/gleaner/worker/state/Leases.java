@@ -56,12 +56,11 @@ final class Leases {
       return;
     }
     draft.items.put(
-        item.copyWith(
-            each -> {
-              each.stop = alreadyAsked ? each.stop : why;
-              each.terminatedAt = alreadyAsked ? each.terminatedAt : draft.now;
-              each.killed = hard;
-            }));
+        item.copyWith(each -> {
+          each.stop = alreadyAsked ? each.stop : why;
+          each.terminatedAt = alreadyAsked ? each.terminatedAt : draft.now;
+          each.killed = hard;
+        }));
     draft.effect(new WorkerEffect.StopHandler(Objects.requireNonNull(item.grant), hard));
   }
 

@@ -36,11 +36,10 @@ final class RunningChunks {
     if (!chunk.splitting) {
       draft.effect(new WorkerEffect.SplitChunk(Objects.requireNonNull(chunk.grant)));
       draft.items.put(
-          chunk.copyWith(
-              each -> {
-                each.splitting = true;
-                each.reviewAt = 0;
-              }));
+          chunk.copyWith(each -> {
+            each.splitting = true;
+            each.reviewAt = 0;
+          }));
     }
   }
 
@@ -74,12 +73,11 @@ final class RunningChunks {
     measure(draft, chunk, event.done(), event.done().size(), event.tookMicros());
     List<Commit> done = event.done().stream().map(it -> commit(event.chunk(), it)).toList();
     InFlightItem advanced =
-        chunk.copyWith(
-            each -> {
-              Stream<Long> indexes = done.stream().map(commit -> commit.grant().index());
-              each.doneInParts = Stream.concat(chunk.doneInParts.stream(), indexes).toList();
-              each.awaitsPart = true;
-            });
+        chunk.copyWith(each -> {
+          Stream<Long> indexes = done.stream().map(commit -> commit.grant().index());
+          each.doneInParts = Stream.concat(chunk.doneInParts.stream(), indexes).toList();
+          each.awaitsPart = true;
+        });
     draft.items.put(advanced);
     draft.send(
         LedgerRequest.CommitChunk.part(

@@ -108,11 +108,10 @@ final class Shutdown {
       AttemptOutcome outcome = Objects.requireNonNull(item.outcome);
       if (outcome.kind() != AttemptOutcome.Kind.DONE && item.stop == Stop.NO) {
         InFlightItem stopped =
-            item.copyWith(
-                each -> {
-                  each.stop = Stop.LEAVING;
-                  each.terminatedAt = draft.now;
-                });
+            item.copyWith(each -> {
+              each.stop = Stop.LEAVING;
+              each.terminatedAt = draft.now;
+            });
         handlerEnded(draft, stopped, outcome);
       }
     }

@@ -263,11 +263,10 @@ public final class InputFiles {
               : new Columns(List.of(), List.of(assignment.item()));
       List<Bytes> values =
           columns.values().stream()
-              .map(
-                  value ->
-                      copied.containsKey(new SentPath(value))
-                          ? RawPath.name(new SentPath(value).copyIn(folder))
-                          : value)
+              .map(value ->
+                  copied.containsKey(new SentPath(value))
+                      ? RawPath.name(new SentPath(value).copyIn(folder))
+                      : value)
               .toList();
       GleanerException.refuseIf(
           values.equals(columns.values()),

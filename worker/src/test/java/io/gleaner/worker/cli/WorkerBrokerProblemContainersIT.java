@@ -129,11 +129,10 @@ class WorkerBrokerProblemContainersIT {
     Set<String> bodies = ConcurrentHashMap.newKeySet();
     Awaitility.await()
         .atMost(Duration.ofMinutes(1))
-        .untilAsserted(
-            () -> {
-              bodies.addAll(ForeignMessages.take(broker().uri(), name));
-              assertThat(bodies).isEqualTo(expected);
-            });
+        .untilAsserted(() -> {
+          bodies.addAll(ForeignMessages.take(broker().uri(), name));
+          assertThat(bodies).isEqualTo(expected);
+        });
   }
 
   private int work(String uri) {

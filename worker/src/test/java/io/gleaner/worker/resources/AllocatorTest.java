@@ -215,15 +215,14 @@ class AllocatorTest {
       throws InterruptedException {
     CountDownLatch waiting = new CountDownLatch(1);
     CompletableFuture<Allocation> allocation =
-        CompletableFuture.supplyAsync(
-            () ->
-                requireNonNull(
-                    worker.allocate(
-                        item,
-                        () -> {
-                          waiting.countDown();
-                          return false;
-                        })));
+        CompletableFuture.supplyAsync(() ->
+            requireNonNull(
+                worker.allocate(
+                    item,
+                    () -> {
+                      waiting.countDown();
+                      return false;
+                    })));
     waiting.await();
     return allocation;
   }

@@ -166,11 +166,10 @@ final class SimulatedWorker {
     }
     if (effect instanceof WorkerEffect.Send send) {
       long sentAt = agenda.nowMillis();
-      overLink(
-          () -> {
-            LedgerReply reply = ledger.send(send.request()).toCompletableFuture().join();
-            overLink(() -> post(new WorkerEvent.Answered(send.request(), reply, sentAt)));
-          });
+      overLink(() -> {
+        LedgerReply reply = ledger.send(send.request()).toCompletableFuture().join();
+        overLink(() -> post(new WorkerEvent.Answered(send.request(), reply, sentAt)));
+      });
     } else if (effect instanceof WorkerEffect.Barrier barrier) {
       overLink(() -> overLink(() -> post(new WorkerEvent.BarrierPassed(barrier.number()))));
     } else if (effect instanceof WorkerEffect.Exit) {

@@ -30,12 +30,11 @@ class WorkerTest extends WorkerCase {
         .extracting(attempt -> attempt.assignment().item())
         .containsExactlyInAnyOrderElementsOf(bodies(20));
     assertThat(handler.attempts())
-        .allSatisfy(
-            attempt -> {
-              assertThat(attempt.assignment().job()).isEqualTo("job");
-              assertThat(attempt.assignment().attempt()).isEqualTo(1);
-              assertThat(attempt.assignment().slot()).isBetween(1, 3);
-            });
+        .allSatisfy(attempt -> {
+          assertThat(attempt.assignment().job()).isEqualTo("job");
+          assertThat(attempt.assignment().attempt()).isEqualTo(1);
+          assertThat(attempt.assignment().slot()).isBetween(1, 3);
+        });
     assertThat(server.state().done).hasSize(20);
     assertThat(server.state().workers).isEmpty();
     assertThat(queue.size()).isZero();
@@ -49,15 +48,14 @@ class WorkerTest extends WorkerCase {
     for (String error : List.of("The broker refuses.", "")) {
       queueError = error;
       Awaitility.await()
-          .untilAsserted(
-              () -> {
-                // A reconnection makes the next heartbeat due at once.
-                server.cut("test");
-                server.mend();
-                assertThat(ledger.summary().orElseThrow().workers())
-                    .extracting(worker -> worker.info().error())
-                    .containsExactly(error);
-              });
+          .untilAsserted(() -> {
+            // A reconnection makes the next heartbeat due at once.
+            server.cut("test");
+            server.mend();
+            assertThat(ledger.summary().orElseThrow().workers())
+                .extracting(worker -> worker.info().error())
+                .containsExactly(error);
+          });
     }
     assertThat(exit).isNotDone();
   }

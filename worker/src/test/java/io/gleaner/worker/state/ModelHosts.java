@@ -60,31 +60,29 @@ final class ModelHosts {
   /** Adds what the ledger knows about hosts to a fingerprint. */
   static void print(LedgerState state, Print print) {
     print.add(state.failureLimit);
-    state.hosts.forEach(
-        (name, host) -> {
-          print.add(
-              Objects.hash(
-                  name,
-                  host.failures(),
-                  host.streak(),
-                  host.probes(),
-                  host.probing(),
-                  host.leftOut(),
-                  host.goodChunk() > 0));
-          print.time(host.resumeAt());
-          print.add(host.accusedAt() > 0);
-          if (host.accusedAt() > 0) {
-            print.time(host.trialAt());
-            state.leases.values().forEach(lease -> print.add(lease.token() > host.accusedAt()));
-          }
-        });
-    state.placements.forEach(
-        (index, place) -> {
-          print.item(index);
-          print.add(place.hasNoOtherHost());
-          print.add(place.failedOn().toString().hashCode());
-          print.add(state.offers.containsKey(index));
-          print.time(place.waitUntil() == 0 ? WorkerState.NEVER : place.waitUntil());
-        });
+    state.hosts.forEach((name, host) -> {
+      print.add(
+          Objects.hash(
+              name,
+              host.failures(),
+              host.streak(),
+              host.probes(),
+              host.probing(),
+              host.leftOut(),
+              host.goodChunk() > 0));
+      print.time(host.resumeAt());
+      print.add(host.accusedAt() > 0);
+      if (host.accusedAt() > 0) {
+        print.time(host.trialAt());
+        state.leases.values().forEach(lease -> print.add(lease.token() > host.accusedAt()));
+      }
+    });
+    state.placements.forEach((index, place) -> {
+      print.item(index);
+      print.add(place.hasNoOtherHost());
+      print.add(place.failedOn().toString().hashCode());
+      print.add(state.offers.containsKey(index));
+      print.time(place.waitUntil() == 0 ? WorkerState.NEVER : place.waitUntil());
+    });
   }
 }

@@ -99,16 +99,15 @@ record ModelSizes(List<Size> workers, List<Size> items, int maxParked) {
   static void print(LedgerState state, Print print) {
     print.add(state.highestRank);
     print.time(state.growthUntil);
-    state.backlog.forEach(
-        (index, entry) -> {
-          print.item(index);
-          print.add(entry.rank());
-          print.add(entry.doublings());
-          print.add(state.addedBy.getOrDefault(index, "").hashCode());
-          print.time(state.taken.getOrDefault(index, WorkerState.NEVER));
-          BacklogEntry.Awaited awaited = state.awaited.get(index);
-          print.add(awaited == null ? 0 : awaited.worker().hashCode());
-          print.time(awaited == null ? WorkerState.NEVER : awaited.until());
-        });
+    state.backlog.forEach((index, entry) -> {
+      print.item(index);
+      print.add(entry.rank());
+      print.add(entry.doublings());
+      print.add(state.addedBy.getOrDefault(index, "").hashCode());
+      print.time(state.taken.getOrDefault(index, WorkerState.NEVER));
+      BacklogEntry.Awaited awaited = state.awaited.get(index);
+      print.add(awaited == null ? 0 : awaited.worker().hashCode());
+      print.time(awaited == null ? WorkerState.NEVER : awaited.until());
+    });
   }
 }

@@ -29,11 +29,10 @@ final class WorkerPrint extends Print {
     add(worker.handlers().size());
     worker
         .handlers()
-        .forEach(
-            (grant, generation) -> {
-              grant(grant);
-              add(generation);
-            });
+        .forEach((grant, generation) -> {
+          grant(grant);
+          add(generation);
+        });
     add(worker.queued().size());
     for (ModelWorker.Queued each : worker.queued()) {
       grant(each.grant());
@@ -61,11 +60,10 @@ final class WorkerPrint extends Print {
     add(worker.unacked().size());
     worker
         .unacked()
-        .forEach(
-            (id, index) -> {
-              lane(id);
-              item(index);
-            });
+        .forEach((id, index) -> {
+          lane(id);
+          item(index);
+        });
     lanes(worker.lanes());
     machine();
   }
@@ -226,11 +224,10 @@ final class WorkerPrint extends Print {
 
   private void lanes(Map<Integer, Integer> some) {
     add(some.size());
-    some.forEach(
-        (number, credit) -> {
-          lane((int) number);
-          add(credit);
-        });
+    some.forEach((number, credit) -> {
+      lane((int) number);
+      add(credit);
+    });
   }
 
   void lane(int number) {
@@ -304,22 +301,20 @@ final class WorkerPrint extends Print {
     if (request instanceof LedgerRequest.Exchange exchange) {
       exchange
           .commits()
-          .forEach(
-              commit -> {
-                grant(commit.grant());
-                add(commit.attempt());
-                add(commit.outcome().kind().ordinal());
-              });
+          .forEach(commit -> {
+            grant(commit.grant());
+            add(commit.attempt());
+            add(commit.outcome().kind().ordinal());
+          });
       exchange
           .claims()
-          .forEach(
-              claim -> {
-                item(claim.index());
-                add(claim.body() == null);
-                add(claim.batch());
-                add(claim.isolated());
-                add(claim.pausable());
-              });
+          .forEach(claim -> {
+            item(claim.index());
+            add(claim.body() == null);
+            add(claim.batch());
+            add(claim.isolated());
+            add(claim.pausable());
+          });
     } else if (request instanceof LedgerRequest.CommitChunk commit) {
       grant(commit.chunk());
       commit.done().forEach(done -> item(done.grant().index()));
@@ -329,15 +324,14 @@ final class WorkerPrint extends Print {
     } else if (request instanceof LedgerRequest.Renew renew) {
       renew
           .held()
-          .forEach(
-              held -> {
-                grant(held.grant());
-                add(held.attempt());
-                add(held.batch());
-                add(held.live());
-                add(held.pausable());
-                add(held.extendMillis());
-              });
+          .forEach(held -> {
+            grant(held.grant());
+            add(held.attempt());
+            add(held.batch());
+            add(held.live());
+            add(held.pausable());
+            add(held.extendMillis());
+          });
       add(renew.complete());
       epoch(renew.epoch());
     } else if (request instanceof LedgerRequest.TakeItems take) {

@@ -145,14 +145,13 @@ final class WorkerWithout {
 
   private static Stream<JobView> views(LedgerReply reply) {
     return Stream.of(reply)
-        .flatMap(
-            each ->
-                each instanceof LedgerReply.Exchanged exchanged
-                    ? Stream.of(exchanged.view())
-                    : each instanceof LedgerReply.Renewed renewed
-                        ? Stream.of(renewed.view())
-                        : each instanceof LedgerReply.Released released
-                            ? Stream.of(released.view())
-                            : Stream.empty());
+        .flatMap(each ->
+            each instanceof LedgerReply.Exchanged exchanged
+                ? Stream.of(exchanged.view())
+                : each instanceof LedgerReply.Renewed renewed
+                    ? Stream.of(renewed.view())
+                    : each instanceof LedgerReply.Released released
+                        ? Stream.of(released.view())
+                        : Stream.empty());
   }
 }

@@ -69,10 +69,9 @@ final class Connection {
   CompletableFuture<@Nullable Void> load(List<LuaScript> scripts) {
     return CompletableFuture.allOf(
         scripts.stream()
-            .map(
-                script ->
-                    command(redis -> redis.scriptLoad(script.text()))
-                        .thenAccept(sha -> SHA.put(script, sha)))
+            .map(script ->
+                command(redis -> redis.scriptLoad(script.text()))
+                    .thenAccept(sha -> SHA.put(script, sha)))
             .toArray(CompletableFuture[]::new));
   }
 
@@ -106,15 +105,14 @@ final class Connection {
     return command
         .apply(delegate.async())
         .toCompletableFuture()
-        .whenComplete(
-            (value, error) -> {
-              ended(error == null);
-              if (RedisErrors.needsReconnect(error)) {
-                // Closing forces a reconnect, which finds the current primary and loads the scripts
-                // again.
-                close();
-              }
-            });
+        .whenComplete((value, error) -> {
+          ended(error == null);
+          if (RedisErrors.needsReconnect(error)) {
+            // Closing forces a reconnect, which finds the current primary and loads the scripts
+            // again.
+            close();
+          }
+        });
   }
 
   private void ended(boolean succeeded) {
@@ -139,36 +137,28 @@ final class Connection {
   CompletableFuture<Host> primary(String name) {
     CommandArgs<byte[], byte[]> arguments =
         new CommandArgs<>(ByteArrayCodec.INSTANCE).add("GET-MASTER-ADDR-BY-NAME").add(name);
-    return command(
-            redis ->
-                redis.dispatch(
-                    CommandType.SENTINEL,
-                    new ValueListOutput<>(ByteArrayCodec.INSTANCE),
-                    arguments))
-        .thenApply(
-            found -> {
-              if (found.size() != 2) {
-                throw GleanerException.configuration(
-                    ("the sentinels do not know a primary named %s: add the correct name"
-                            + " to the end of the ledger's URI, as in #mymaster")
-                        .formatted(name));
-              }
-              return new Host(
-                  Bytes.wrap(found.get(0)).text(),
-                  Integer.parseInt(Bytes.wrap(found.get(1)).text()));
-            });
+    return command(redis ->
+            redis.dispatch(
+                CommandType.SENTINEL, new ValueListOutput<>(ByteArrayCodec.INSTANCE), arguments))
+        .thenApply(found -> {
+          if (found.size() != 2) {
+            throw GleanerException.configuration(
+                ("the sentinels do not know a primary named %s: add the correct name"
+                        + " to the end of the ledger's URI, as in #mymaster")
+                    .formatted(name));
+          }
+          return new Host(
+              Bytes.wrap(found.get(0)).text(), Integer.parseInt(Bytes.wrap(found.get(1)).text()));
+        });
   }
 
   /** Asks the sentinel on this connection how many replicas of a primary are not down. */
   CompletableFuture<Long> liveReplicas(String name) {
     CommandArgs<byte[], byte[]> arguments =
         new CommandArgs<>(ByteArrayCodec.INSTANCE).add("REPLICAS").add(name);
-    return command(
-            redis ->
-                redis.dispatch(
-                    CommandType.SENTINEL,
-                    new ListOfMapsOutput<>(ByteArrayCodec.INSTANCE),
-                    arguments))
+    return command(redis ->
+            redis.dispatch(
+                CommandType.SENTINEL, new ListOfMapsOutput<>(ByteArrayCodec.INSTANCE), arguments))
         .thenApply(replicas -> replicas.stream().filter(replica -> !isDown(replica)).count());
   }
 
@@ -223,10 +213,8 @@ final class Connection {
   CompletableFuture<Long> waitForSyncs(int syncs, long timeoutMillis) {
     CommandArgs<byte[], byte[]> arguments =
         new CommandArgs<>(ByteArrayCodec.INSTANCE).add(syncs).add(0).add(timeoutMillis);
-    return command(
-            redis ->
-                redis.dispatch(
-                    WAITAOF, new NestedMultiOutput<>(ByteArrayCodec.INSTANCE), arguments))
+    return command(redis ->
+            redis.dispatch(WAITAOF, new NestedMultiOutput<>(ByteArrayCodec.INSTANCE), arguments))
         .thenApply(counts -> (Long) counts.get(0));
   }
 

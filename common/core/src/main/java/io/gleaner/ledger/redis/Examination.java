@@ -37,23 +37,21 @@ final class Examination {
         .checkHoldsKeys(KEYS)
         .thenCompose(here -> CompletableFuture.allOf(info, config, time, state))
         .thenCompose(done -> RequiredCommands.checkScripts(connection))
-        .thenCompose(
-            done ->
-                RequiredCommands.checkBarrier(
-                    connection, ServerFacts.of(info.join(), config.join()), policy))
-        .thenApply(
-            done -> {
-              ServerFacts facts = ServerFacts.of(info.join(), config.join());
-              List<Finding> found = new ArrayList<>(Durability.problems(facts, policy));
-              if (!ServerStates.canEvict(info.join())) {
-                found.addAll(memory(state.join()));
-              }
-              found.addAll(disk(state.join()));
-              found.addAll(replicas(state.join(), policy.wanted(facts.replicas())));
-              long seconds = Long.parseLong(Bytes.wrap(time.join().get(0)).text());
-              found.addAll(clock(seconds - clock.instant().getEpochSecond()));
-              return found;
-            });
+        .thenCompose(done ->
+            RequiredCommands.checkBarrier(
+                connection, ServerFacts.of(info.join(), config.join()), policy))
+        .thenApply(done -> {
+          ServerFacts facts = ServerFacts.of(info.join(), config.join());
+          List<Finding> found = new ArrayList<>(Durability.problems(facts, policy));
+          if (!ServerStates.canEvict(info.join())) {
+            found.addAll(memory(state.join()));
+          }
+          found.addAll(disk(state.join()));
+          found.addAll(replicas(state.join(), policy.wanted(facts.replicas())));
+          long seconds = Long.parseLong(Bytes.wrap(time.join().get(0)).text());
+          found.addAll(clock(seconds - clock.instant().getEpochSecond()));
+          return found;
+        });
   }
 
   static List<Finding> memory(ServerState state) {

@@ -52,11 +52,10 @@ final class FailoverGuard {
         .info("replication")
         .thenApply(info -> Math.max(wanted, Replicas.countResponsive(info)))
         .thenCompose(all -> connection.waitForReplicas(all, timeoutMillis))
-        .thenCompose(
-            confirmed ->
-                replicas()
-                    .thenCompose(now -> ruleOutPromotion(now, confirmed))
-                    .thenApply(done -> confirmed));
+        .thenCompose(confirmed ->
+            replicas()
+                .thenCompose(now -> ruleOutPromotion(now, confirmed))
+                .thenApply(done -> confirmed));
   }
 
   /** Looks for a promotion without a barrier, so that an idle client follows a failover too. */
@@ -82,19 +81,17 @@ final class FailoverGuard {
       long confirmed, long since, Executor executor) {
     return CompletableFuture.supplyAsync(
             () -> Duration.ofNanos(System.nanoTime() - since), executor)
-        .thenCompose(
-            waited ->
-                SentinelPoll.ask(nodes.current(), primary)
-                    // A demotion closes the connection, which must end the wait.
-                    .thenCompose(poll -> connection.info("replication").thenApply(open -> poll))
-                    .thenApply(poll -> verdictOn(poll, confirmed, waited)))
-        .thenCompose(
-            verdict ->
-                switch (verdict) {
-                  case STILL_PRIMARY -> CompletableFuture.completedFuture(null);
-                  case UNDECIDED -> pollSentinels(confirmed, since, AFTER_POLL_INTERVAL);
-                  case REPLACED -> leave();
-                });
+        .thenCompose(waited ->
+            SentinelPoll.ask(nodes.current(), primary)
+                // A demotion closes the connection, which must end the wait.
+                .thenCompose(poll -> connection.info("replication").thenApply(open -> poll))
+                .thenApply(poll -> verdictOn(poll, confirmed, waited)))
+        .thenCompose(verdict ->
+            switch (verdict) {
+              case STILL_PRIMARY -> CompletableFuture.completedFuture(null);
+              case UNDECIDED -> pollSentinels(confirmed, since, AFTER_POLL_INTERVAL);
+              case REPLACED -> leave();
+            });
   }
 
   private Verdict verdictOn(SentinelPoll.Result poll, long confirmed, Duration waited) {

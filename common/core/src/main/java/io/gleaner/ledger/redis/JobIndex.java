@@ -67,12 +67,11 @@ public final class JobIndex {
   /** Works like {@link #add}, and returns only when the entry would survive a crash of Redis. */
   public void addDurably(Entry entry) {
     keeper.await(
-        keeper.call(
-            session ->
-                session
-                    .connection()
-                    .evalCached(SCRIPT, keys, words("add", text(entry)))
-                    .thenCompose(added -> session.pass())));
+        keeper.call(session ->
+            session
+                .connection()
+                .evalCached(SCRIPT, keys, words("add", text(entry)))
+                .thenCompose(added -> session.pass())));
   }
 
   /** Reads the entries that have become due at or after a time, in the order of their stamps. */

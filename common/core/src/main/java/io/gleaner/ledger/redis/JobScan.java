@@ -42,10 +42,9 @@ final class JobScan {
     try {
       return scan.scanPrimaries();
     } finally {
-      scan.opened.forEach(
-          connection -> {
-            var unused = connection.thenAccept(Connection::close);
-          });
+      scan.opened.forEach(connection -> {
+        var unused = connection.thenAccept(Connection::close);
+      });
     }
   }
 
@@ -83,11 +82,10 @@ final class JobScan {
             node);
     return ClusterPartitionParser.parse(table).stream()
         .filter(each -> !each.hasNoSlots())
-        .map(
-            each ->
-                each.is(RedisClusterNode.NodeFlag.MYSELF)
-                    ? node
-                    : new Host(each.getUri().getHost(), each.getUri().getPort()))
+        .map(each ->
+            each.is(RedisClusterNode.NodeFlag.MYSELF)
+                ? node
+                : new Host(each.getUri().getHost(), each.getUri().getPort()))
         .toList();
   }
 
@@ -95,11 +93,10 @@ final class JobScan {
   private Map.Entry<Host, Map<String, String>> entryNode() {
     try {
       return nodes
-          .follow(
-              node ->
-                  open(node)
-                      .thenCompose(connection -> timed(connection.info()))
-                      .thenApply(info -> Map.entry(requireCurrent(node, info), info)))
+          .follow(node ->
+              open(node)
+                  .thenCompose(connection -> timed(connection.info()))
+                  .thenApply(info -> Map.entry(requireCurrent(node, info), info)))
           .join();
     } catch (CompletionException e) {
       throw new RedisErrors(nodes.options().toString()).translate(e);
@@ -125,26 +122,24 @@ final class JobScan {
         reads.put(
             name.group(1),
             ListedJob.read(connection, new JobKeys(name.group(1)))
-                .exceptionallyCompose(
-                    error ->
-                        isRefused(error, "NOPERM") || isRefused(error, "WRONGTYPE")
-                            ? CompletableFuture.completedFuture(Optional.empty())
-                            : CompletableFuture.failedFuture(error)));
+                .exceptionallyCompose(error ->
+                    isRefused(error, "NOPERM") || isRefused(error, "WRONGTYPE")
+                        ? CompletableFuture.completedFuture(Optional.empty())
+                        : CompletableFuture.failedFuture(error)));
       }
     }
     return reads;
   }
 
   private <T> CompletableFuture<T> needing(String permission, CompletableFuture<T> reply) {
-    return reply.exceptionallyCompose(
-        error ->
-            CompletableFuture.failedFuture(
-                isRefused(error, "NOPERM")
-                    ? GleanerException.configuration(
-                        "%s does not permit this user to list Jobs: grant it %s (see docs/guides/security.md)."
-                            .formatted(nodes.options(), permission),
-                        error)
-                    : error));
+    return reply.exceptionallyCompose(error ->
+        CompletableFuture.failedFuture(
+            isRefused(error, "NOPERM")
+                ? GleanerException.configuration(
+                    "%s does not permit this user to list Jobs: grant it %s (see docs/guides/security.md)."
+                        .formatted(nodes.options(), permission),
+                    error)
+                : error));
   }
 
   private static boolean isRefused(Throwable error, String code) {

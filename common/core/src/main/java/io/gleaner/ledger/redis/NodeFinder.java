@@ -79,16 +79,15 @@ record NodeFinder(PubSubClient client, RedisOptions options, @Nullable ServerUri
         options.sentinels()
             ? primary().thenCompose(named -> follow(named, true, 0, use))
             : follow(options.nodes(), use);
-    return used.handle(
-        (value, error) -> {
-          if (error != null) {
-            throw classify(new RedisErrors(options.toString()).translate(error));
-          }
-          if (server != null) {
-            server.recordAccepted();
-          }
-          return value;
-        });
+    return used.handle((value, error) -> {
+      if (error != null) {
+        throw classify(new RedisErrors(options.toString()).translate(error));
+      }
+      if (server != null) {
+        server.recordAccepted();
+      }
+      return value;
+    });
   }
 
   /** Turns a refusal into an outage if a file may soon hold what Redis accepts. */
@@ -105,38 +104,32 @@ record NodeFinder(PubSubClient client, RedisOptions options, @Nullable ServerUri
     CompletableFuture<T> used = follow(nodes.get(0), false, 0, use);
     return nodes.size() == 1
         ? used
-        : used.exceptionallyCompose(
-            error ->
-                follow(nodes.subList(1, nodes.size()), use)
-                    .exceptionallyCompose(
-                        next -> CompletableFuture.failedFuture(moreInformative(error, next))));
+        : used.exceptionallyCompose(error ->
+            follow(nodes.subList(1, nodes.size()), use)
+                .exceptionallyCompose(
+                    next -> CompletableFuture.failedFuture(moreInformative(error, next))));
   }
 
   private <T> CompletableFuture<T> follow(
       Host node, boolean named, int redirects, Function<Host, CompletableFuture<T>> use) {
     return retryOnClientRace(() -> use.apply(node), 1)
-        .exceptionallyCompose(
-            error -> {
-              Host there = RedisErrors.movedTo(error, node);
-              return there != null && redirects < MAX_REDIRECTS
-                  ? follow(there, true, redirects + 1, use)
-                  : CompletableFuture.failedFuture(errors(node, named).translate(error));
-            });
+        .exceptionallyCompose(error -> {
+          Host there = RedisErrors.movedTo(error, node);
+          return there != null && redirects < MAX_REDIRECTS
+              ? follow(there, true, redirects + 1, use)
+              : CompletableFuture.failedFuture(errors(node, named).translate(error));
+        });
   }
 
   private CompletableFuture<Host> primary() {
     return SentinelPoll.ask(this, null)
-        .thenCompose(
-            result ->
-                result
-                    .view()
-                    .map(view -> CompletableFuture.completedFuture(view.primary()))
-                    .orElseGet(
-                        () ->
-                            CompletableFuture.failedFuture(
-                                result.errors().stream()
-                                    .reduce(this::moreInformative)
-                                    .orElseThrow())));
+        .thenCompose(result ->
+            result
+                .view()
+                .map(view -> CompletableFuture.completedFuture(view.primary()))
+                .orElseGet(() ->
+                    CompletableFuture.failedFuture(
+                        result.errors().stream().reduce(this::moreInformative).orElseThrow())));
   }
 
   private CompletableFuture<SentinelView> view(Connection sentinel) {
@@ -157,11 +150,10 @@ record NodeFinder(PubSubClient client, RedisOptions options, @Nullable ServerUri
     return ask(
         () ->
             open(options.uri(sentinel, false))
-                .exceptionallyCompose(
-                    error ->
-                        RedisErrors.requiresLogin(error)
-                            ? open(options.uri(sentinel, true))
-                            : CompletableFuture.failedFuture(error)),
+                .exceptionallyCompose(error ->
+                    RedisErrors.requiresLogin(error)
+                        ? open(options.uri(sentinel, true))
+                        : CompletableFuture.failedFuture(error)),
         this::view);
   }
 
@@ -178,12 +170,11 @@ record NodeFinder(PubSubClient client, RedisOptions options, @Nullable ServerUri
         () ->
             opener
                 .get()
-                .thenCompose(
-                    connection ->
-                        question
-                            .apply(connection)
-                            .orTimeout(options.timeout().toMillis(), TimeUnit.MILLISECONDS)
-                            .whenComplete((answer, error) -> connection.close())),
+                .thenCompose(connection ->
+                    question
+                        .apply(connection)
+                        .orTimeout(options.timeout().toMillis(), TimeUnit.MILLISECONDS)
+                        .whenComplete((answer, error) -> connection.close())),
         1);
   }
 
@@ -221,18 +212,17 @@ record NodeFinder(PubSubClient client, RedisOptions options, @Nullable ServerUri
       Supplier<CompletableFuture<T>> attempt, int number) {
     return attempt
         .get()
-        .exceptionallyCompose(
-            error -> {
-              if (number == MAX_ATTEMPTS || !isClientRace(error)) {
-                return CompletableFuture.failedFuture(error);
-              }
-              // The ledger's timer is not used, because after its shutdown the caller would wait
-              // forever.
-              Duration pause = PAUSES.after(number, ThreadLocalRandom.current().nextDouble());
-              return new CompletableFuture<Boolean>()
-                  .completeOnTimeout(true, pause.toMillis(), TimeUnit.MILLISECONDS)
-                  .thenComposeAsync(over -> retryOnClientRace(attempt, number + 1));
-            });
+        .exceptionallyCompose(error -> {
+          if (number == MAX_ATTEMPTS || !isClientRace(error)) {
+            return CompletableFuture.failedFuture(error);
+          }
+          // The ledger's timer is not used, because after its shutdown the caller would wait
+          // forever.
+          Duration pause = PAUSES.after(number, ThreadLocalRandom.current().nextDouble());
+          return new CompletableFuture<Boolean>()
+              .completeOnTimeout(true, pause.toMillis(), TimeUnit.MILLISECONDS)
+              .thenComposeAsync(over -> retryOnClientRace(attempt, number + 1));
+        });
   }
 
   /**

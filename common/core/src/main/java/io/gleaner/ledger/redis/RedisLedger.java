@@ -136,9 +136,8 @@ public final class RedisLedger implements Ledger, LedgerReading, StartReading {
           public void connected() {
             var unused =
                 keeper
-                    .call(
-                        session ->
-                            session.connection().subscribe(channel, message -> listener.run()))
+                    .call(session ->
+                        session.connection().subscribe(channel, message -> listener.run()))
                     .whenComplete((subscribed, refused) -> listener.run());
           }
         });

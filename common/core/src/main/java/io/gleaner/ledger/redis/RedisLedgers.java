@@ -120,12 +120,11 @@ public final class RedisLedgers implements AutoCloseable {
     try (RedisLedgers own = new RedisLedgers(options)) {
       DurabilityPolicy policy = options.durability();
       return own.nodes
-          .follow(
-              node ->
-                  own.nodes
-                      .open(node, options.timeout())
-                      .thenCompose(it -> Examination.of(it, policy, clock))
-                      .orTimeout(options.timeout().toMillis(), TimeUnit.MILLISECONDS))
+          .follow(node ->
+              own.nodes
+                  .open(node, options.timeout())
+                  .thenCompose(it -> Examination.of(it, policy, clock))
+                  .orTimeout(options.timeout().toMillis(), TimeUnit.MILLISECONDS))
           .join();
     } catch (CompletionException e) {
       throw new RedisErrors(options.toString()).translate(e);

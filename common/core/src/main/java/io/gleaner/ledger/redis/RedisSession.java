@@ -146,26 +146,25 @@ final class RedisSession {
     StartedBarrier before = keeper.latestBarrier.get();
     return barrierConnection
         .script(LuaScript.BARRIER, keeper.keys.ofBarrier(), arguments)
-        .thenApply(
-            answer -> {
-              ReplyFields in = new ReplyFields(answer);
-              if (!in.text().equals(runId)) {
-                throw GleanerException.unreachable(
-                    "the latest writes are not confirmed as durable: Redis was restarted", null);
-              }
-              StartedBarrier begun =
-                  new StartedBarrier(runId, in.text(), in.number(), in.number(), in.integer());
-              if (!begun.uid.isEmpty() && !begun.follows(before)) {
-                throw GleanerException.permanent(
-                    keeper.options
-                        + " has come back with an older state of this Job than it had"
-                        + " confirmed: an old backup was restored, or writes were lost by"
-                        + " its disk or in a failover. Items that finished since then may"
-                        + " be missing. Repeat the gleaner run or gleaner fill command"
-                        + " with the same input, then run gleaner fill --missing");
-              }
-              return begun;
-            });
+        .thenApply(answer -> {
+          ReplyFields in = new ReplyFields(answer);
+          if (!in.text().equals(runId)) {
+            throw GleanerException.unreachable(
+                "the latest writes are not confirmed as durable: Redis was restarted", null);
+          }
+          StartedBarrier begun =
+              new StartedBarrier(runId, in.text(), in.number(), in.number(), in.integer());
+          if (!begun.uid.isEmpty() && !begun.follows(before)) {
+            throw GleanerException.permanent(
+                keeper.options
+                    + " has come back with an older state of this Job than it had"
+                    + " confirmed: an old backup was restored, or writes were lost by"
+                    + " its disk or in a failover. Items that finished since then may"
+                    + " be missing. Repeat the gleaner run or gleaner fill command"
+                    + " with the same input, then run gleaner fill --missing");
+          }
+          return begun;
+        });
   }
 
   /**
@@ -187,11 +186,10 @@ final class RedisSession {
         };
     int wanted = keeper.options.durability().wanted(replicas);
     return local
-        .thenCompose(
-            done ->
-                guard == null
-                    ? barrierConnection.waitForReplicas(wanted, timeoutMillis)
-                    : guard.replicate(wanted, timeoutMillis))
+        .thenCompose(done ->
+            guard == null
+                ? barrierConnection.waitForReplicas(wanted, timeoutMillis)
+                : guard.replicate(wanted, timeoutMillis))
         .thenAccept(count -> requireReplicated(count, wanted, replicas));
   }
 
@@ -216,20 +214,19 @@ final class RedisSession {
     Executor later = CompletableFuture.delayedExecutor(pause, TimeUnit.MILLISECONDS);
     return CompletableFuture.runAsync(() -> {}, later)
         .thenCompose(due -> barrierConnection.info())
-        .thenCompose(
-            info -> {
-              String now = info.getOrDefault("aof_delayed_fsync", "");
-              if (!now.equals(delayed)) {
-                // This is the first poll, or a sync was delayed, so the wait of two intervals
-                // starts again.
-                return pollUntilSynced(now, TWO_INTERVALS_MILLIS, polls + 1);
-              } else if (Objects.equals(info.get("aof_last_write_status"), "ok")
-                  && Objects.equals(info.get("aof_pending_bio_fsync"), "0")) {
-                return CompletableFuture.completedFuture(null);
-              }
-              requireInTime(0, polls < MAX_POLLS ? 0 : 1, SYNCED);
-              return pollUntilSynced(now, POLL_INTERVAL_MILLIS, polls + 1);
-            });
+        .thenCompose(info -> {
+          String now = info.getOrDefault("aof_delayed_fsync", "");
+          if (!now.equals(delayed)) {
+            // This is the first poll, or a sync was delayed, so the wait of two intervals
+            // starts again.
+            return pollUntilSynced(now, TWO_INTERVALS_MILLIS, polls + 1);
+          } else if (Objects.equals(info.get("aof_last_write_status"), "ok")
+              && Objects.equals(info.get("aof_pending_bio_fsync"), "0")) {
+            return CompletableFuture.completedFuture(null);
+          }
+          requireInTime(0, polls < MAX_POLLS ? 0 : 1, SYNCED);
+          return pollUntilSynced(now, POLL_INTERVAL_MILLIS, polls + 1);
+        });
   }
 
   private static void requireInTime(long count, int wanted, String what) {

@@ -50,20 +50,18 @@ final class RequiredCommands {
 
   private static CompletableFuture<?> required(CompletableFuture<?> call, String missing) {
     return supported(call)
-        .exceptionally(
-            error -> {
-              throw GleanerException.configuration(
-                  "this Redis cannot keep a ledger: it has no command " + missing, error);
-            });
+        .exceptionally(error -> {
+          throw GleanerException.configuration(
+              "this Redis cannot keep a ledger: it has no command " + missing, error);
+        });
   }
 
   private static CompletableFuture<?> supported(CompletableFuture<?> call) {
-    return call.handle(
-        (answer, error) -> {
-          if (error != null && RedisErrors.isUnsupported(error)) {
-            throw new CompletionException(RedisErrors.unwrapped(error));
-          }
-          return true;
-        });
+    return call.handle((answer, error) -> {
+      if (error != null && RedisErrors.isUnsupported(error)) {
+        throw new CompletionException(RedisErrors.unwrapped(error));
+      }
+      return true;
+    });
   }
 }

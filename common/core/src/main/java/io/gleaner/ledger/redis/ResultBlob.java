@@ -105,12 +105,11 @@ record ResultBlob(ByteBuffer buffer, boolean packed) {
   static Stream<ItemResult> results(long first, List<byte[]> blobs) {
     AtomicLong next = new AtomicLong(first);
     return blobs.stream()
-        .mapMulti(
-            (blob, reader) -> {
-              List<ItemResult> results = results(next.get(), blob);
-              next.addAndGet(results.size());
-              results.forEach(reader);
-            });
+        .mapMulti((blob, reader) -> {
+          List<ItemResult> results = results(next.get(), blob);
+          next.addAndGet(results.size());
+          results.forEach(reader);
+        });
   }
 
   /**

@@ -73,54 +73,49 @@ final class SentinelPoll {
       NodeFinder nodes, @Nullable Node connected, List<Host> disputing, long deadline) {
     return new SentinelPoll(nodes, connected, disputing)
         .collect()
-        .thenCompose(
-            result -> {
-              if (!result.isDisputed()) {
-                TwoPrimariesException.clearWarning(nodes.options());
-                return CompletableFuture.completedFuture(result);
-              }
-              if (System.nanoTime() - deadline >= 0) {
-                throw new TwoPrimariesException(nodes.options(), result.describeVotes());
-              }
-              List<Host> voters = result.votes().stream().map(Vote::sentinel).toList();
-              return CompletableFuture.runAsync(() -> {}, AFTER_POLL_INTERVAL)
-                  .thenCompose(due -> ask(nodes, connected, voters, deadline));
-            });
+        .thenCompose(result -> {
+          if (!result.isDisputed()) {
+            TwoPrimariesException.clearWarning(nodes.options());
+            return CompletableFuture.completedFuture(result);
+          }
+          if (System.nanoTime() - deadline >= 0) {
+            throw new TwoPrimariesException(nodes.options(), result.describeVotes());
+          }
+          List<Host> voters = result.votes().stream().map(Vote::sentinel).toList();
+          return CompletableFuture.runAsync(() -> {}, AFTER_POLL_INTERVAL)
+              .thenCompose(due -> ask(nodes, connected, voters, deadline));
+        });
   }
 
   private CompletableFuture<Result> collect() {
     List<CompletableFuture<Vote>> votes = nodes.options().nodes().stream().map(this::vote).toList();
     List<CompletableFuture<Optional<Throwable>>> errors =
         votes.stream()
-            .map(
-                vote ->
-                    vote.handle(
-                        (value, error) -> {
-                          stopWaitingSoonIfEnough(votes);
-                          return Optional.ofNullable(error);
-                        }))
+            .map(vote ->
+                vote.handle((value, error) -> {
+                  stopWaitingSoonIfEnough(votes);
+                  return Optional.ofNullable(error);
+                }))
             .toList();
     return CompletableFuture.allOf(errors.toArray(CompletableFuture[]::new))
-        .thenApply(
-            done ->
-                new Result(
-                    votes.stream()
-                        .filter(SentinelPoll::succeeded)
-                        .map(CompletableFuture::join)
-                        .toList(),
-                    countAnswers() > 0,
-                    errors.stream().flatMap(error -> error.join().stream()).toList()));
+        .thenApply(done ->
+            new Result(
+                votes.stream()
+                    .filter(SentinelPoll::succeeded)
+                    .map(CompletableFuture::join)
+                    .toList(),
+                countAnswers() > 0,
+                errors.stream().flatMap(error -> error.join().stream()).toList()));
   }
 
   /** Keeps a silent sentinel from delaying every connection by the whole timeout. */
   private void stopWaitingSoonIfEnough(List<CompletableFuture<Vote>> votes) {
     if (2 * countAnswers() >= views.size() && votes.stream().anyMatch(SentinelPoll::succeeded)) {
-      views.forEach(
-          (sentinel, view) -> {
-            if (!disputing.contains(sentinel)) {
-              var unused = view.orTimeout(GRACE_MILLIS, TimeUnit.MILLISECONDS);
-            }
-          });
+      views.forEach((sentinel, view) -> {
+        if (!disputing.contains(sentinel)) {
+          var unused = view.orTimeout(GRACE_MILLIS, TimeUnit.MILLISECONDS);
+        }
+      });
     }
   }
 
@@ -134,11 +129,10 @@ final class SentinelPoll {
 
   private CompletableFuture<Vote> vote(Host sentinel) {
     return Objects.requireNonNull(views.get(sentinel))
-        .thenCompose(
-            view ->
-                named
-                    .computeIfAbsent(view.primary(), this::identify)
-                    .thenApply(node -> new Vote(sentinel, node, view.candidates())));
+        .thenCompose(view ->
+            named
+                .computeIfAbsent(view.primary(), this::identify)
+                .thenApply(node -> new Vote(sentinel, node, view.candidates())));
   }
 
   /** Completes with the node at this address, or fails if it is gone or is no primary. */
@@ -149,23 +143,22 @@ final class SentinelPoll {
     RedisErrors errors = nodes.errors(address, /* named= */ true);
     return nodes
         .info(address)
-        .handle(
-            (info, error) -> {
-              if (error != null) {
-                GleanerException failure = errors.translate(error);
-                if (isGone(failure)) {
-                  throw failure;
-                }
-                return new Node(address, UNKNOWN_RUN_ID);
-              }
-              if (!Objects.equals(info.get("role"), "master")) {
-                throw GleanerException.unreachable(errors.where() + " is not a primary", null);
-              }
-              String runId = info.getOrDefault("run_id", UNKNOWN_RUN_ID);
-              return connected != null && connected.runId().equals(runId)
-                  ? connected
-                  : new Node(address, runId);
-            });
+        .handle((info, error) -> {
+          if (error != null) {
+            GleanerException failure = errors.translate(error);
+            if (isGone(failure)) {
+              throw failure;
+            }
+            return new Node(address, UNKNOWN_RUN_ID);
+          }
+          if (!Objects.equals(info.get("role"), "master")) {
+            throw GleanerException.unreachable(errors.where() + " is not a primary", null);
+          }
+          String runId = info.getOrDefault("run_id", UNKNOWN_RUN_ID);
+          return connected != null && connected.runId().equals(runId)
+              ? connected
+              : new Node(address, runId);
+        });
   }
 
   private static boolean isGone(GleanerException failure) {

@@ -33,11 +33,10 @@ final class ServerStates {
   static CompletableFuture<ServerState> read(Connection connection, DurabilityPolicy policy) {
     return connection
         .info()
-        .thenCompose(
-            info ->
-                minReplicas(connection, info)
-                    .thenCombine(
-                        diskError(connection, info), (min, disk) -> of(info, policy, min, disk)));
+        .thenCompose(info ->
+            minReplicas(connection, info)
+                .thenCombine(
+                    diskError(connection, info), (min, disk) -> of(info, policy, min, disk)));
   }
 
   /** Reads min-replicas-to-write, which counts as 1 if it is set but may not be read. */

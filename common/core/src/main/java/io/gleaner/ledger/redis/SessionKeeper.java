@@ -92,11 +92,10 @@ final class SessionKeeper implements AutoCloseable {
           await(
               start()
                   .thenApply(done -> true)
-                  .exceptionallyCompose(
-                      error ->
-                          RedisErrors.unwrapped(error) instanceof TwoPrimariesException
-                              ? CompletableFuture.completedFuture(false)
-                              : CompletableFuture.failedFuture(error)));
+                  .exceptionallyCompose(error ->
+                      RedisErrors.unwrapped(error) instanceof TwoPrimariesException
+                          ? CompletableFuture.completedFuture(false)
+                          : CompletableFuture.failedFuture(error)));
     }
   }
 
@@ -120,18 +119,15 @@ final class SessionKeeper implements AutoCloseable {
     CompletableFuture<@Nullable Void> loaded =
         known == null
             ? connection.load(keys.scripts())
-            : info.thenCompose(
-                fields ->
-                    connection.load(
-                        known.equals(fields.get("run_id")) ? List.of() : keys.scripts()));
+            : info.thenCompose(fields ->
+                connection.load(known.equals(fields.get("run_id")) ? List.of() : keys.scripts()));
     CompletableFuture<@Nullable Void> subscribed =
         connection.subscribe(keys.named("hints"), this::onHint);
     // Check the server's facts first, because they may explain why the other commands failed.
     return info.thenCombine(config, ServerFacts::of)
-        .thenCompose(
-            facts ->
-                CompletableFuture.allOf(loaded, subscribed)
-                    .thenCompose(done -> session(node, connection, facts)));
+        .thenCompose(facts ->
+            CompletableFuture.allOf(loaded, subscribed)
+                .thenCompose(done -> session(node, connection, facts)));
   }
 
   private CompletableFuture<RedisSession> session(
@@ -166,21 +162,19 @@ final class SessionKeeper implements AutoCloseable {
       Host node, Function<Connection, CompletableFuture<RedisSession>> use) {
     return nodes
         .open(node, Duration.ofNanos(handshakeNanos()))
-        .thenCompose(
-            connection -> {
-              CompletableFuture<RedisSession> handshake = use.apply(connection);
-              watchHandshake(connection, handshake);
-              return handshake.whenComplete(
-                  (fresh, error) -> {
-                    if (RedisErrors.needsReconnect(error)) {
-                      // The scripts may have been flushed.
-                      silentRunId = null;
-                    }
-                    if (error != null) {
-                      connection.close();
-                    }
-                  });
-            });
+        .thenCompose(connection -> {
+          CompletableFuture<RedisSession> handshake = use.apply(connection);
+          watchHandshake(connection, handshake);
+          return handshake.whenComplete((fresh, error) -> {
+            if (RedisErrors.needsReconnect(error)) {
+              // The scripts may have been flushed.
+              silentRunId = null;
+            }
+            if (error != null) {
+              connection.close();
+            }
+          });
+        });
   }
 
   private void watchHandshake(Connection connection, CompletableFuture<RedisSession> handshake) {
@@ -215,14 +209,13 @@ final class SessionKeeper implements AutoCloseable {
       current = session;
     }
     return call.apply(current)
-        .handle(
-            (value, error) -> {
-              if (error != null) {
-                throw translate(error);
-              }
-              lastBarrierSession.compareAndSet(null, current);
-              return value;
-            });
+        .handle((value, error) -> {
+          if (error != null) {
+            throw translate(error);
+          }
+          lastBarrierSession.compareAndSet(null, current);
+          return value;
+        });
   }
 
   private GleanerException translate(Throwable error) {
@@ -250,17 +243,16 @@ final class SessionKeeper implements AutoCloseable {
    * requests.
    */
   CompletableFuture<@Nullable Void> barrier() {
-    return call(
-        current -> {
-          RedisSession before = lastBarrierSession.getAndSet(current);
-          if (before != null && before != current) {
-            return CompletableFuture.failedFuture(
-                GleanerException.unreachable(
-                    "the latest writes are not confirmed as durable: the connection was lost since the previous barrier",
-                    null));
-          }
-          return current.pass();
-        });
+    return call(current -> {
+      RedisSession before = lastBarrierSession.getAndSet(current);
+      if (before != null && before != current) {
+        return CompletableFuture.failedFuture(
+            GleanerException.unreachable(
+                "the latest writes are not confirmed as durable: the connection was lost since the previous barrier",
+                null));
+      }
+      return current.pass();
+    });
   }
 
   synchronized void subscribe(Ledger.Hints listener) {

@@ -124,13 +124,12 @@ public abstract class SessionConsumer<S extends Lanes> implements ItemConsumer {
   @Override
   public final void close() {
     boolean worthWaiting = session != null;
-    post(
-        () -> {
-          setListener(null);
-          disconnect();
-          session = null;
-          thread.shutdown();
-        });
+    post(() -> {
+      setListener(null);
+      disconnect();
+      session = null;
+      thread.shutdown();
+    });
     try {
       if (worthWaiting && !thread.awaitTermination(CLOSE_TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
         LOG.warn("The connection to the queue did not close in time.");
@@ -223,13 +222,12 @@ public abstract class SessionConsumer<S extends Lanes> implements ItemConsumer {
    * no session at that time.
    */
   public final void inSession(Consumer<S> task) {
-    post(
-        () -> {
-          S current = session;
-          if (current != null) {
-            task.accept(current);
-          }
-        });
+    post(() -> {
+      S current = session;
+      if (current != null) {
+        task.accept(current);
+      }
+    });
   }
 
   /** Runs a task on the consumer's thread. */

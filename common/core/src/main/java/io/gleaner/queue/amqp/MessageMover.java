@@ -85,11 +85,10 @@ final class MessageMover implements AutoCloseable {
    * been requeued and will be delivered again.
    */
   void move(Supplier<List<Copy>> copies, BooleanSupplier stillHeld, Runnable done) {
-    thread.execute(
-        () -> {
-          moveUntilDone(new ArrayDeque<>(copies.get()), stillHeld, done);
-          error = "";
-        });
+    thread.execute(() -> {
+      moveUntilDone(new ArrayDeque<>(copies.get()), stillHeld, done);
+      error = "";
+    });
   }
 
   /** Returns why the messages that are due cannot be published, or an empty text. */

@@ -52,16 +52,15 @@ final class AddBatches {
     var unused =
         CompletableFuture.completedFuture(batch)
             .thenCompose(call)
-            .whenComplete(
-                (answer, error) -> {
-                  if (error == null) {
-                    reply.complete(answer);
-                    sendWaiting();
-                  } else {
-                    reply.completeExceptionally(error);
-                    nextReply().completeExceptionally(error);
-                  }
-                });
+            .whenComplete((answer, error) -> {
+              if (error == null) {
+                reply.complete(answer);
+                sendWaiting();
+              } else {
+                reply.completeExceptionally(error);
+                nextReply().completeExceptionally(error);
+              }
+            });
   }
 
   private synchronized CompletableFuture<List<?>> nextReply() {

@@ -63,19 +63,18 @@ final class RedisItemPublisher implements ItemPublisher {
     var unused =
         batches
             .add(StreamEntry.fields(uid, message))
-            .whenComplete(
-                (answer, error) -> {
-                  windowBytes.release(size);
-                  if (error != null) {
-                    window.fail(RedisQueue.translate(error));
-                    return;
-                  }
-                  // All earlier messages are stored too, though their callbacks may run later.
-                  window.confirm(sequence, true);
-                  if (!full) {
-                    blockIfFull((Long) answer.get(0));
-                  }
-                });
+            .whenComplete((answer, error) -> {
+              windowBytes.release(size);
+              if (error != null) {
+                window.fail(RedisQueue.translate(error));
+                return;
+              }
+              // All earlier messages are stored too, though their callbacks may run later.
+              window.confirm(sequence, true);
+              if (!full) {
+                blockIfFull((Long) answer.get(0));
+              }
+            });
   }
 
   @Override
@@ -105,13 +104,12 @@ final class RedisItemPublisher implements ItemPublisher {
     var unused =
         queue
             .send("depth", List.of())
-            .whenComplete(
-                (answer, error) -> {
-                  if (error == null) {
-                    blockIfFull((Long) answer.get(2));
-                  } else {
-                    window.fail(RedisQueue.translate(error));
-                  }
-                });
+            .whenComplete((answer, error) -> {
+              if (error == null) {
+                blockIfFull((Long) answer.get(2));
+              } else {
+                window.fail(RedisQueue.translate(error));
+              }
+            });
   }
 }

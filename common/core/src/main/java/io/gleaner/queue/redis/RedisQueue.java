@@ -78,13 +78,12 @@ public record RedisQueue(String job, RedisKeyspace space) implements QueueAdmin 
     Stream<byte[]> all = Stream.concat(Stream.of(bytes(command)), arguments.stream());
     return space
         .send(SCRIPT, KEYS, all.toArray(byte[][]::new))
-        .thenApply(
-            answer -> {
-              if (answer.isEmpty()) {
-                throw GleanerException.permanent("The queue of Job " + job + " is not there.");
-              }
-              return answer;
-            });
+        .thenApply(answer -> {
+          if (answer.isEmpty()) {
+            throw GleanerException.permanent("The queue of Job " + job + " is not there.");
+          }
+          return answer;
+        });
   }
 
   /**

@@ -202,19 +202,17 @@ final class StreamSession implements Lanes {
     var unused =
         queue
             .send("take", List.of(name, liveness, room, bytes(search ? "1" : "0")))
-            .whenComplete(
-                (answer, error) ->
-                    consumer.inSession(
-                        current -> {
-                          // Ignore a reply to an earlier session. Its messages are requeued because
-                          // that session's consumer is gone.
-                          if (current == this) {
-                            taking = false;
-                            backoff.answered(
-                                sentAt, now(), search, ThreadLocalRandom.current().nextDouble());
-                            taken(answer, error);
-                          }
-                        }));
+            .whenComplete((answer, error) ->
+                consumer.inSession(current -> {
+                  // Ignore a reply to an earlier session. Its messages are requeued because
+                  // that session's consumer is gone.
+                  if (current == this) {
+                    taking = false;
+                    backoff.answered(
+                        sentAt, now(), search, ThreadLocalRandom.current().nextDouble());
+                    taken(answer, error);
+                  }
+                }));
   }
 
   private void taken(@Nullable List<?> answer, @Nullable Throwable error) {
@@ -279,11 +277,10 @@ final class StreamSession implements Lanes {
     var unused =
         queue
             .send(command, arguments)
-            .whenComplete(
-                (answer, error) -> {
-                  if (error != null && RedisQueue.translate(error).kind() == ErrorKind.TRANSIENT) {
-                    consumer.post(() -> refused.add(() -> sendWithRetry(command, arguments)));
-                  }
-                });
+            .whenComplete((answer, error) -> {
+              if (error != null && RedisQueue.translate(error).kind() == ErrorKind.TRANSIENT) {
+                consumer.post(() -> refused.add(() -> sendWithRetry(command, arguments)));
+              }
+            });
   }
 }

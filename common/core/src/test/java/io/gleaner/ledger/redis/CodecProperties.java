@@ -141,15 +141,14 @@ class CodecProperties {
 
   private static DeadLetter letter(Random random) {
     List<FailedAttempt> failures =
-        Stream.generate(
-                () ->
-                    new FailedAttempt(
-                        random.nextInt(),
-                        text(random).replace(' ', '_'),
-                        random.nextInt(),
-                        random.nextLong(),
-                        random.nextLong(),
-                        text(random)))
+        Stream.generate(() ->
+                new FailedAttempt(
+                    random.nextInt(),
+                    text(random).replace(' ', '_'),
+                    random.nextInt(),
+                    random.nextLong(),
+                    random.nextLong(),
+                    text(random)))
             .limit(random.nextInt(4))
             .toList();
     return new DeadLetter(

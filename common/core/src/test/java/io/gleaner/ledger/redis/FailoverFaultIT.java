@@ -121,10 +121,9 @@ class FailoverFaultIT {
     sentinel.tell("SENTINEL SET main down-after-milliseconds 2000");
     replica.kill();
     await()
-        .untilAsserted(
-            () ->
-                assertThat(SentinelPoll.ask(nodes, null).join().view())
-                    .contains(new SentinelView(named, 0)));
+        .untilAsserted(() ->
+            assertThat(SentinelPoll.ask(nodes, null).join().view())
+                .contains(new SentinelView(named, 0)));
     sentinel.kill();
     assertThat(SentinelPoll.ask(nodes, null).join().view()).isEmpty();
   }
@@ -322,14 +321,13 @@ class FailoverFaultIT {
     await()
         .atMost(Duration.ofMinutes(2))
         .ignoreExceptions()
-        .until(
-            () -> {
-              if (!isPrimary(replica)) {
-                replica.clusterFailover(false);
-                await().atMost(Duration.ofSeconds(6)).until(() -> isPrimary(replica));
-              }
-              return true;
-            });
+        .until(() -> {
+          if (!isPrimary(replica)) {
+            replica.clusterFailover(false);
+            await().atMost(Duration.ofSeconds(6)).until(() -> isPrimary(replica));
+          }
+          return true;
+        });
   }
 
   private static boolean isPrimary(RedisCommands<String, String> node) {

@@ -184,16 +184,14 @@ public final class InstalledRedis implements AutoCloseable {
   /** Uses none of the program's classes, which the tests of the packaged program do not have. */
   private static String installed() {
     return Stream.of("redis-server", "valkey-server")
-        .flatMap(
-            name ->
-                Stream.of(System.getenv().getOrDefault("PATH", "").split(":", -1))
-                    .map(folder -> Path.of(folder, name)))
+        .flatMap(name ->
+            Stream.of(System.getenv().getOrDefault("PATH", "").split(":", -1))
+                .map(folder -> Path.of(folder, name)))
         .filter(Files::isExecutable)
         .findFirst()
-        .orElseThrow(
-            () ->
-                new IllegalStateException(
-                    "the tests need a redis-server or valkey-server: install one"))
+        .orElseThrow(() ->
+            new IllegalStateException(
+                "the tests need a redis-server or valkey-server: install one"))
         .toString();
   }
 
@@ -201,11 +199,10 @@ public final class InstalledRedis implements AutoCloseable {
     Awaitility.await()
         .pollInterval(Duration.ofMillis(10))
         .ignoreExceptions()
-        .until(
-            () -> {
-              try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
-                return socket.isConnected();
-              }
-            });
+        .until(() -> {
+          try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
+            return socket.isConnected();
+          }
+        });
   }
 }

@@ -92,10 +92,8 @@ class JobScanTest {
       one.clusterMeet("127.0.0.1", high.port());
       Awaitility.await()
           .atMost(Duration.ofMinutes(1))
-          .until(
-              () ->
-                  one.clusterInfo().contains("state:ok")
-                      && other.clusterInfo().contains("state:ok"));
+          .until(() ->
+              one.clusterInfo().contains("state:ok") && other.clusterInfo().contains("state:ok"));
       // The hash slots of b and c are below 8192, and those of a and d are above.
       open(low.uri(), "a", "b", "c", "d");
 

@@ -106,11 +106,10 @@ class ConfirmWindowTest {
   void aFailureWakesWhoWaitsAndTheFirstOneStays() throws Exception {
     reserve(window, 0);
     FutureTask<Boolean> flush =
-        waiting(
-            () -> {
-              window.awaitAll();
-              return true;
-            });
+        waiting(() -> {
+          window.awaitAll();
+          return true;
+        });
     window.fail(GleanerException.unreachable("first", null));
     window.fail(GleanerException.unreachable("second", null));
     assertThatThrownBy(flush::get)

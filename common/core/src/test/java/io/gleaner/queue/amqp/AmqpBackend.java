@@ -86,27 +86,25 @@ final class AmqpBackend implements QueueBackend {
   }
 
   void publishRaw(BasicProperties properties, byte[] body) {
-    onChannel(
-        channel -> {
-          channel.confirmSelect();
-          channel.basicPublish("", names().items(), true, properties, body);
-          channel.waitForConfirmsOrDie(10_000);
-          return true;
-        });
+    onChannel(channel -> {
+      channel.confirmSelect();
+      channel.basicPublish("", names().items(), true, properties, body);
+      channel.waitForConfirmsOrDie(10_000);
+      return true;
+    });
   }
 
   /** Takes everything out of a queue. */
   List<GetResponse> takeAll(String queue) {
-    return onChannel(
-        channel -> {
-          List<GetResponse> taken = new ArrayList<>();
-          for (GetResponse got = channel.basicGet(queue, true);
-              got != null;
-              got = channel.basicGet(queue, true)) {
-            taken.add(got);
-          }
-          return taken;
-        });
+    return onChannel(channel -> {
+      List<GetResponse> taken = new ArrayList<>();
+      for (GetResponse got = channel.basicGet(queue, true);
+          got != null;
+          got = channel.basicGet(queue, true)) {
+        taken.add(got);
+      }
+      return taken;
+    });
   }
 
   @Override

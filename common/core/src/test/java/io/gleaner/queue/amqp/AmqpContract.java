@@ -117,12 +117,11 @@ abstract class AmqpContract extends QueueContract {
     admin.create();
 
     int consumers =
-        raw.onChannel(
-            channel -> {
-              channel.basicConsume(raw.names().foreign(), new DefaultConsumer(channel));
-              admin.delete();
-              return channel.queueDeclarePassive(raw.names().foreign()).getConsumerCount();
-            });
+        raw.onChannel(channel -> {
+          channel.basicConsume(raw.names().foreign(), new DefaultConsumer(channel));
+          admin.delete();
+          return channel.queueDeclarePassive(raw.names().foreign()).getConsumerCount();
+        });
 
     assertThat(consumers).isEqualTo(1);
   }

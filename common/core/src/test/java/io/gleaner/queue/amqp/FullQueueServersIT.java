@@ -50,11 +50,10 @@ class FullQueueServersIT extends QueueTestCase {
     declareLimited(type);
     CountDownLatch refused = new CountDownLatch(1);
     ItemPublisher publisher = closedAtEnd(backend.publisher(UID, 2));
-    publisher.whenFull(
-        () -> {
-          refused.countDown();
-          return Action.WAIT;
-        });
+    publisher.whenFull(() -> {
+      refused.countDown();
+      return Action.WAIT;
+    });
     Thread filler = new Thread(() -> items(0, 40).forEach(publisher::publish));
     filler.start();
     refused.await();
@@ -62,11 +61,10 @@ class FullQueueServersIT extends QueueTestCase {
 
     List<Long> taken = new ArrayList<>();
     soon()
-        .until(
-            () -> {
-              taken.addAll(takeAll());
-              return publisher.confirmedBelow() == 40;
-            });
+        .until(() -> {
+          taken.addAll(takeAll());
+          return publisher.confirmedBelow() == 40;
+        });
     taken.addAll(takeAll());
     filler.join();
     assertThat(taken).containsExactlyInAnyOrderElementsOf(upTo(40));
@@ -86,10 +84,9 @@ class FullQueueServersIT extends QueueTestCase {
     declareLimited(QueueType.CLASSIC);
     GleanerException stop = GleanerException.permanent("stopped");
     ItemPublisher publisher = closedAtEnd(backend.publisher(UID, 100));
-    publisher.whenFull(
-        () -> {
-          throw stop;
-        });
+    publisher.whenFull(() -> {
+      throw stop;
+    });
     items(0, LIMIT).forEach(publisher::publish);
     publisher.flush();
     publisher.publish(new WorkItem(LIMIT, Bytes.EMPTY));

@@ -55,14 +55,13 @@ abstract class RabbitContract extends AmqpContract {
     QueueNames names = amqp().names();
     admin.create();
     amqp()
-        .onChannel(
-            channel -> {
-              BrokerTraits traits = BrokerTraits.of(channel.getConnection().getServerProperties());
-              Map<String, Object> arguments = traits.itemsArguments(QueueType.QUORUM, names);
-              arguments.put("x-delivery-limit", 1);
-              channel.queueDelete(names.items());
-              return channel.queueDeclare(names.items(), true, false, false, arguments);
-            });
+        .onChannel(channel -> {
+          BrokerTraits traits = BrokerTraits.of(channel.getConnection().getServerProperties());
+          Map<String, Object> arguments = traits.itemsArguments(QueueType.QUORUM, names);
+          arguments.put("x-delivery-limit", 1);
+          channel.queueDelete(names.items());
+          return channel.queueDeclare(names.items(), true, false, false, arguments);
+        });
     fill(1);
     TestConsumer consumer = started();
     consumer.open(1, 1);

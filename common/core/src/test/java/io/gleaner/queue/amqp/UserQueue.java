@@ -57,21 +57,20 @@ public record UserQueue(String broker, String name) implements AutoCloseable {
 
   private void send(List<String> bodies, boolean withIds, @Nullable Map<String, Object> headers) {
     var unused =
-        ask(
-            channel -> {
-              channel.confirmSelect();
-              for (String body : bodies) {
-                AMQP.BasicProperties properties =
-                    new AMQP.BasicProperties.Builder()
-                        .deliveryMode(2)
-                        .messageId(withIds ? body : null)
-                        .headers(headers)
-                        .build();
-                channel.basicPublish("", name, properties, body.getBytes(StandardCharsets.UTF_8));
-              }
-              channel.waitForConfirmsOrDie();
-              return true;
-            });
+        ask(channel -> {
+          channel.confirmSelect();
+          for (String body : bodies) {
+            AMQP.BasicProperties properties =
+                new AMQP.BasicProperties.Builder()
+                    .deliveryMode(2)
+                    .messageId(withIds ? body : null)
+                    .headers(headers)
+                    .build();
+            channel.basicPublish("", name, properties, body.getBytes(StandardCharsets.UTF_8));
+          }
+          channel.waitForConfirmsOrDie();
+          return true;
+        });
   }
 
   public long waiting() {
@@ -93,11 +92,10 @@ public record UserQueue(String broker, String name) implements AutoCloseable {
 
   /** Does something while another program consumes the queue without acknowledging. */
   public <T> T whileConsumed(Supplier<T> action) {
-    return ask(
-        channel -> {
-          var unused = channel.basicConsume(name, new DefaultConsumer(channel));
-          return action.get();
-        });
+    return ask(channel -> {
+      var unused = channel.basicConsume(name, new DefaultConsumer(channel));
+      return action.get();
+    });
   }
 
   private <T> T ask(Request<T> request) {

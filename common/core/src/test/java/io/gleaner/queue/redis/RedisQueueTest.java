@@ -218,13 +218,12 @@ class RedisQueueTest extends QueueContract {
     ItemPublisher publisher = ((RedisQueue) admin).publisher(UID, true);
     AtomicInteger sent = new AtomicInteger();
     Thread filler =
-        new Thread(
-            () -> {
-              for (int i = 0; i <= most; i++) {
-                publisher.publish(new WorkItem(i, Bytes.wrap(new byte[size])));
-                sent.incrementAndGet();
-              }
-            });
+        new Thread(() -> {
+          for (int i = 0; i <= most; i++) {
+            publisher.publish(new WorkItem(i, Bytes.wrap(new byte[size])));
+            sent.incrementAndGet();
+          }
+        });
     REDIS.signal("STOP");
     try {
       filler.start();

@@ -149,12 +149,10 @@ record Comparison(
   Optional<ChoiceNeededException> askAboutFiles(Revision revision) {
     return Optional.ofNullable(session)
         .map(JobSession::summary)
-        .flatMap(
-            job ->
-                revision
-                    .staleResults()
-                    .refusal(
-                        job.job(), options.toRunAgain(Remedy.REFRESH, job), options.frontEnd()));
+        .flatMap(job ->
+            revision
+                .staleResults()
+                .refusal(job.job(), options.toRunAgain(Remedy.REFRESH, job), options.frontEnd()));
   }
 
   /** Makes the plan as if no change needed a choice. */

@@ -53,25 +53,19 @@ public record EarlierJob(
 
   /** Creates and returns the Job that a killed run was about to create, if there is one. */
   Optional<JobSummary> completeReplacement(JobServers servers, LedgerSpec asked, StopToken stop) {
-    return leftByUpdate.map(
-        left -> {
-          LedgerSpec spec = asked.withParameters(keptParameters(left, asked));
-          try (JobSession session =
-              servers
-                  .ledger("update", stop)
-                  .handOver(
-                      calls -> {
-                        queue.createFor(servers.job(), calls);
-                        return JobSession.open(
-                            calls,
-                            servers.job(),
-                            spec,
-                            /* newCommand= */ false,
-                            servers.caller().holder());
-                      })) {
-            return session.summary();
-          }
-        });
+    return leftByUpdate.map(left -> {
+      LedgerSpec spec = asked.withParameters(keptParameters(left, asked));
+      try (JobSession session =
+          servers
+              .ledger("update", stop)
+              .handOver(calls -> {
+                queue.createFor(servers.job(), calls);
+                return JobSession.open(
+                    calls, servers.job(), spec, /* newCommand= */ false, servers.caller().holder());
+              })) {
+        return session.summary();
+      }
+    });
   }
 
   private static String keptParameters(JobFiles left, LedgerSpec asked) {

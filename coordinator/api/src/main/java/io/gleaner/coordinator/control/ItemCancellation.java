@@ -120,29 +120,26 @@ public record ItemCancellation(Map<ItemState, BitSet> items, boolean tooLate, Bi
   /** Returns one sentence for each state, which says what happens to its items. */
   public List<String> sentences(MessagePositions positions) {
     List<String> sentences = new ArrayList<>();
-    items.forEach(
-        (state, indexes) -> {
-          boolean one = indexes.cardinality() == 1;
-          String outcome =
-              switch (state) {
-                case RUNNING ->
-                    one
-                        ? "is cancelled, and is being stopped"
-                        : "are cancelled, and are being stopped";
-                case WAITING ->
-                    one ? "is cancelled, and will not start" : "are cancelled, and will not start";
-                case DONE -> "could not be cancelled: already done";
-                case FAILED -> "had already failed";
-                case CANCELLED -> "had already been cancelled";
-                case UNKNOWN -> "could not be found";
-              };
-          sentences.add(
-              "%s %s %s."
-                  .formatted(
-                      one ? "item" : "items",
-                      LostItemsCheck.ranges(positions.positionsOf(indexes)),
-                      outcome));
-        });
+    items.forEach((state, indexes) -> {
+      boolean one = indexes.cardinality() == 1;
+      String outcome =
+          switch (state) {
+            case RUNNING ->
+                one ? "is cancelled, and is being stopped" : "are cancelled, and are being stopped";
+            case WAITING ->
+                one ? "is cancelled, and will not start" : "are cancelled, and will not start";
+            case DONE -> "could not be cancelled: already done";
+            case FAILED -> "had already failed";
+            case CANCELLED -> "had already been cancelled";
+            case UNKNOWN -> "could not be found";
+          };
+      sentences.add(
+          "%s %s %s."
+              .formatted(
+                  one ? "item" : "items",
+                  LostItemsCheck.ranges(positions.positionsOf(indexes)),
+                  outcome));
+    });
     return sentences;
   }
 }

@@ -181,12 +181,11 @@ public record JobAttachment(JobServers servers, JobSession session) implements A
       return;
     }
     Installation.of(servers.caller().env())
-        .ifPresent(
-            here -> {
-              JobSummary job = session.summary();
-              here.requireOwnOrEnded(job);
-              here.notice(job).ifPresent(servers.caller()::say);
-            });
+        .ifPresent(here -> {
+          JobSummary job = session.summary();
+          here.requireOwnOrEnded(job);
+          here.notice(job).ifPresent(servers.caller()::say);
+        });
     // The Python package deletes a Job without results in order to start it anew.
     GleanerException.refuseIf(
         !force && servers.wasCancelledWhileQueued(session.summary()),
@@ -236,13 +235,12 @@ public record JobAttachment(JobServers servers, JobSession session) implements A
   private void warnOfQueuedRun(String outlook) {
     servers
         .queuedRun(session.summary())
-        .ifPresent(
-            run ->
-                servers
-                    .caller()
-                    .say(
-                        "%s %s To remove it, run: %s"
-                            .formatted(run.waitingSentence(), outlook, run.cancelCommand())));
+        .ifPresent(run ->
+            servers
+                .caller()
+                .say(
+                    "%s %s To remove it, run: %s"
+                        .formatted(run.waitingSentence(), outlook, run.cancelCommand())));
   }
 
   private Leftovers leftovers() {

@@ -206,11 +206,10 @@ public record JobLocator(
     return configured
         .or(() -> EmbeddedServers.find(folder(job)))
         .map(endpoints -> remote(job, endpoints))
-        .orElseThrow(
-            () ->
-                GleanerException.configuration(
-                    "No servers are configured: give --broker and --ledger, or set GLEANER_BROKER and"
-                        + " GLEANER_LEDGER. (Only gleaner run starts servers of its own.)"));
+        .orElseThrow(() ->
+            GleanerException.configuration(
+                "No servers are configured: give --broker and --ledger, or set GLEANER_BROKER and"
+                    + " GLEANER_LEDGER. (Only gleaner run starts servers of its own.)"));
   }
 
   /** Returns the Job's state folder, which need not exist. */
@@ -276,15 +275,11 @@ public record JobLocator(
         .map(endpoints -> remote(job, endpoints))
         .or(() -> running(job, folder))
         .or(() -> new RemoteRun(folder).reach(caller))
-        .or(
-            () ->
-                running(job, ControlPlane.folder(caller.env()))
-                    .filter(found -> !hasEmbeddedData(folder) || found.haveApplied()))
-        .or(
-            () ->
-                hasEmbeddedData(folder)
-                    ? Optional.of(start(job, new StopSignal()))
-                    : Optional.empty())
+        .or(() ->
+            running(job, ControlPlane.folder(caller.env()))
+                .filter(found -> !hasEmbeddedData(folder) || found.haveApplied()))
+        .or(() ->
+            hasEmbeddedData(folder) ? Optional.of(start(job, new StopSignal())) : Optional.empty())
         .orElseThrow(() -> unknown(folder));
   }
 
@@ -298,10 +293,9 @@ public record JobLocator(
     String stored =
         new UnknownResults(folder)
             .latest()
-            .map(
-                files ->
-                    " The results that it has stored are in %s, as JSON Lines, and gleaner delete --force %s removes them."
-                        .formatted(files.results(), job))
+            .map(files ->
+                " The results that it has stored are in %s, as JSON Lines, and gleaner delete --force %s removes them."
+                    .formatted(files.results(), job))
             .orElse("");
     return GleanerException.configuration(
         ("Job %s is not known on this machine; gleaner status lists the known jobs.%s A"
@@ -325,16 +319,15 @@ public record JobLocator(
   /** Returns another process's embedded servers. They are not waited for once it has ended. */
   private Optional<JobServers> running(JobName job, StateFolder folder) {
     return EmbeddedServers.find(folder)
-        .map(
-            endpoints -> {
-              Runnable requireUp =
-                  () -> {
-                    if (!EmbeddedRun.remains(folder, endpoints)) {
-                      throw new ServersEndedException(job);
-                    }
-                  };
-              return new JobServers(job, endpoints, null, requireUp, caller);
-            });
+        .map(endpoints -> {
+          Runnable requireUp =
+              () -> {
+                if (!EmbeddedRun.remains(folder, endpoints)) {
+                  throw new ServersEndedException(job);
+                }
+              };
+          return new JobServers(job, endpoints, null, requireUp, caller);
+        });
   }
 
   private JobServers start(JobName job, StopToken stop) {

@@ -219,10 +219,9 @@ public record JobServers(
     // A Redis that this process has started on this machine is there, however slowly it answers.
     boolean isLocal = started != null && !(started instanceof ClusterServers);
     LedgerCalls calls = isLocal ? new RetryLoop(whileUp, caller).insist(connect) : connect.get();
-    return calls.aloneOnlyIf(
-        found ->
-            (started == null || !started.mayHaveTwin())
-                && new EarlierLocalWorkers(folder()).areTheOnlyOnes(found));
+    return calls.aloneOnlyIf(found ->
+        (started == null || !started.mayHaveTwin())
+            && new EarlierLocalWorkers(folder()).areTheOnlyOnes(found));
   }
 
   private void afterUpgrade(StoredJob upgraded) {

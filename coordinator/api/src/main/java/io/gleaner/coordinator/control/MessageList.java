@@ -122,17 +122,16 @@ public final class MessageList implements ListInput, AutoCloseable {
         source
             .broker()
             .or(() -> servers.filter(it -> !it.brokerIsRedis()).map(Endpoints::brokerUri))
-            .orElseThrow(
-                () ->
-                    GleanerException.configuration(
-                        "Job %s has no RabbitMQ to take the queue %s from: set %s to the broker's URI, or %s."
-                            .formatted(
-                                job,
-                                source.queue(),
-                                Endpoints.FROM_BROKER_VARIABLE,
-                                frontEnd == FrontEnd.JAVA
-                                    ? "call fromBroker()"
-                                    : "add --from-broker-file FILE")));
+            .orElseThrow(() ->
+                GleanerException.configuration(
+                    "Job %s has no RabbitMQ to take the queue %s from: set %s to the broker's URI, or %s."
+                        .formatted(
+                            job,
+                            source.queue(),
+                            Endpoints.FROM_BROKER_VARIABLE,
+                            frontEnd == FrontEnd.JAVA
+                                ? "call fromBroker()"
+                                : "add --from-broker-file FILE")));
     return new JobMessages(
         job,
         source,

@@ -16,9 +16,8 @@ record RemoteRun(StateFolder folder) {
     return Ownership.elsewhere(folder)
         .flatMap(owner -> GatewayNote.read(folder))
         .flatMap(GatewayNote::reach)
-        .map(
-            servers ->
-                new JobServers(folder.job(), servers, null, () -> requireUp(servers), caller));
+        .map(servers ->
+            new JobServers(folder.job(), servers, null, () -> requireUp(servers), caller));
   }
 
   /**

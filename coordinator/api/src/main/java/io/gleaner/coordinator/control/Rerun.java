@@ -304,12 +304,11 @@ public final class Rerun {
         files
             .plan()
             .map(plan -> plan.list().equals(list.mark()))
-            .orElseGet(
-                () ->
-                    !files.haveEarlier()
-                        && (input.canReadAgain() || (foreignWorkers && Spool.hasEnd(files.items())))
-                        && list.mark()
-                            .equals(new HighWaterMark(job.total(), session.opened().digest())));
+            .orElseGet(() ->
+                !files.haveEarlier()
+                    && (input.canReadAgain() || (foreignWorkers && Spool.hasEnd(files.items())))
+                    && list.mark()
+                        .equals(new HighWaterMark(job.total(), session.opened().digest())));
     boolean hasRunningWork =
         foreignWorkers
             ? job.hasLiveWorkers()

@@ -129,15 +129,12 @@ public record RerunOptions(
     List<String> changes = new ArrayList<>(SpecDifference.ofCommand(stored, asked));
     workingFolder
         .map(Path::toString)
-        .ifPresent(
-            here ->
-                files
-                    .workingFolder()
-                    .filter(before -> !before.equals(here))
-                    .ifPresent(
-                        before ->
-                            changes.add(
-                                "its folder was %s and is now %s".formatted(before, here))));
+        .ifPresent(here ->
+            files
+                .workingFolder()
+                .filter(before -> !before.equals(here))
+                .ifPresent(before ->
+                    changes.add("its folder was %s and is now %s".formatted(before, here))));
     changes.addAll(
         ResultSources.differences(
             files, sources, isExempt(stored) ? Role::isCode : Role::needsChoice));
@@ -145,11 +142,10 @@ public record RerunOptions(
     // An input that was forgotten or mistyped would otherwise never be checked again.
     files.declaredInputs().stream()
         .filter(input -> !work.inputTemplates().contains(input))
-        .forEach(
-            input ->
-                changes.add(
-                    "its input %s is no longer declared with %s"
-                        .formatted(input, spell(frontEnd, "--when-newer", "whenNewer()"))));
+        .forEach(input ->
+            changes.add(
+                "its input %s is no longer declared with %s"
+                    .formatted(input, spell(frontEnd, "--when-newer", "whenNewer()"))));
     return changes;
   }
 
@@ -188,10 +184,9 @@ public record RerunOptions(
         workingFolder.isPresent()
             && files
                 .workingFolder()
-                .filter(
-                    before ->
-                        !workingFolder.get().toString().equals(before)
-                            && new File(before).isDirectory())
+                .filter(before ->
+                    !workingFolder.get().toString().equals(before)
+                        && new File(before).isDirectory())
                 .isPresent();
     String condition =
         mayBeOtherProject

@@ -59,8 +59,7 @@ final class RunWatch {
     return session
         .calls()
         .streams(CollectingRun::read)
-        .filter(
-            it ->
-                (mayRegain || it.holder().equals(job.leader())) && !Caller.hasExited(it.holder()));
+        .filter(it ->
+            (mayRegain || it.holder().equals(job.leader())) && !Caller.hasExited(it.holder()));
   }
 }

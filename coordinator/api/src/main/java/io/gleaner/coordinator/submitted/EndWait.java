@@ -26,11 +26,10 @@ public final class EndWait {
       if (job.view().isOver() || (!job.ended() && Chore.isPastDeadline(job))) {
         // Unlike a summary, a request makes the ledger notice its deadline and a restart of Redis.
         job =
-            session.durably(
-                () -> {
-                  session.checkDeadline();
-                  return session.summary();
-                });
+            session.durably(() -> {
+              session.checkDeadline();
+              return session.summary();
+            });
       }
       if (job.view().isOver()) {
         return job;

@@ -119,12 +119,11 @@ public record JobRemoval(SharedServers servers, LedgerCalls ledger, JobSummary j
   private void deleteQueues(long queues) {
     ledger
         .retry()
-        .insistOn(
-            () -> {
-              try (QueueAccess queue = servers.queue(job, queues, ledger.retry().notices())) {
-                queue.admin().delete();
-              }
-            });
+        .insistOn(() -> {
+          try (QueueAccess queue = servers.queue(job, queues, ledger.retry().notices())) {
+            queue.admin().delete();
+          }
+        });
   }
 
   private JobIndex.Entry entry() {

@@ -171,9 +171,8 @@ public final class JobWatcher {
   public SortedMap<String, Standstill> standstills() {
     SortedMap<String, Standstill> found = new TreeMap<>();
     jobs.values()
-        .forEach(
-            job ->
-                job.progress.standstill().ifPresent(it -> found.put(job.entry.entry().job(), it)));
+        .forEach(job ->
+            job.progress.standstill().ifPresent(it -> found.put(job.entry.entry().job(), it)));
     return found;
   }
 

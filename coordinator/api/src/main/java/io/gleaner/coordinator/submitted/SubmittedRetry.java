@@ -134,14 +134,13 @@ public final class SubmittedRetry {
   private LedgerRequest publishSome(long token) {
     // A worker would acknowledge an item that a crash of Redis has made a dead letter again.
     List<WorkItem> items = session.durably(() -> session.read(LedgerReading::toRepublish));
-    withQueues(
-        queue -> {
-          try (ItemPublisher publisher =
-              queue.publishers().open(session.uid(), /* awaitsRoom= */ false)) {
-            items.forEach(publisher::publish);
-            publisher.flush();
-          }
-        });
+    withQueues(queue -> {
+      try (ItemPublisher publisher =
+          queue.publishers().open(session.uid(), /* awaitsRoom= */ false)) {
+        items.forEach(publisher::publish);
+        publisher.flush();
+      }
+    });
     return new LedgerRequest.Republished(token, items.stream().map(WorkItem::index).toList());
   }
 
@@ -151,13 +150,12 @@ public final class SubmittedRetry {
     Submission submission = job.submission().orElseThrow();
     if (submission.hasQueues()) {
       declared.put(submission.queues(), job);
-      retry.insistOn(
-          () -> {
-            try (QueueAccess queue = servers.queue(job, submission.queues(), retry.notices())) {
-              boolean unused = queue.admin().create();
-              use.accept(queue);
-            }
-          });
+      retry.insistOn(() -> {
+        try (QueueAccess queue = servers.queue(job, submission.queues(), retry.notices())) {
+          boolean unused = queue.admin().create();
+          use.accept(queue);
+        }
+      });
     }
   }
 

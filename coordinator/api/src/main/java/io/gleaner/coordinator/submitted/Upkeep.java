@@ -131,14 +131,13 @@ public final class Upkeep {
       progress.dueSince = job.now();
     }
     due.filter(it -> !it.mayBeUnderWay() || job.now() - progress.dueSince >= TAKEOVER_MILLIS)
-        .ifPresent(
-            chore ->
-                begin(
-                    chores,
-                    progress.choreRuns,
-                    job,
-                    progress,
-                    () -> carryOut(chore, entry, job, progress)));
+        .ifPresent(chore ->
+            begin(
+                chores,
+                progress.choreRuns,
+                job,
+                progress,
+                () -> carryOut(chore, entry, job, progress)));
   }
 
   private void begin(
@@ -150,16 +149,15 @@ public final class Upkeep {
     if (runs.getAndSet(true)) {
       return;
     }
-    pool.execute(
-        () -> {
-          try {
-            work.run();
-          } catch (RuntimeException e) {
-            report(job, e, progress);
-          } finally {
-            runs.set(false);
-          }
-        });
+    pool.execute(() -> {
+      try {
+        work.run();
+      } catch (RuntimeException e) {
+        report(job, e, progress);
+      } finally {
+        runs.set(false);
+      }
+    });
   }
 
   private void report(JobSummary job, RuntimeException error, Progress progress) {
@@ -219,11 +217,10 @@ public final class Upkeep {
             .filter(it -> it.uid().equals(entry.entry().uid()))
             .filter(it -> Chore.of(it, /* stalled= */ false).equals(Optional.of(Chore.SETTLE)));
     job.map(Chore::millisToKeep)
-        .ifPresent(
-            keep ->
-                keep.ifPresentOrElse(
-                    millis -> servers.index().postpone(entry, Duration.ofMillis(millis)),
-                    () -> servers.index().settle(entry)));
+        .ifPresent(keep ->
+            keep.ifPresentOrElse(
+                millis -> servers.index().postpone(entry, Duration.ofMillis(millis)),
+                () -> servers.index().settle(entry)));
     return job.isPresent();
   }
 

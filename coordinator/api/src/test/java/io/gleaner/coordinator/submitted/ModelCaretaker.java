@@ -138,9 +138,8 @@ final class ModelCaretaker extends ModelProcess {
         Invariant.ON_END_FOLLOWS_THE_END);
     world.require(
         world.processes.stream()
-            .noneMatch(
-                it ->
-                    it.step == Step.IN_ON_END && it.uid.equals(uid) && it.generation == generation),
+            .noneMatch(it ->
+                it.step == Step.IN_ON_END && it.uid.equals(uid) && it.generation == generation),
         Invariant.ON_END_RUNS_ALONE);
     world.handled.add(uid + generation);
     step = Step.IN_ON_END;

@@ -60,13 +60,12 @@ final class DoctorCommand extends CommonOptions implements Callable<Integer> {
     look("state folder", () -> Machine.room(folder().create().path()));
     int before = wrong;
     Optional<Endpoints> servers = endpoints();
-    servers.ifPresent(
-        given -> {
-          look("Redis", () -> RedisLedgers.examine(given.ledger(), InstantSource.system()));
-          if (!given.brokerIsRedis()) {
-            look("RabbitMQ", () -> broker(given));
-          }
-        });
+    servers.ifPresent(given -> {
+      look("Redis", () -> RedisLedgers.examine(given.ledger(), InstantSource.system()));
+      if (!given.brokerIsRedis()) {
+        look("RabbitMQ", () -> broker(given));
+      }
+    });
     if (wrong == before) {
       report(
           "a job of one item",

@@ -107,9 +107,8 @@ public record OptionTopic(String heading, Set<Object> members) {
             .collect(Collectors.groupingBy(option -> of(option).orElseThrow()));
     return ALL.stream()
         .filter(options::containsKey)
-        .map(
-            topic ->
-                "\n" + topic.heading() + ":\n" + help.optionListExcludingGroups(options.get(topic)))
+        .map(topic ->
+            "\n" + topic.heading() + ":\n" + help.optionListExcludingGroups(options.get(topic)))
         .collect(Collectors.joining());
   }
 

@@ -37,12 +37,11 @@ final class TrialJob {
     this.folder = folder;
     this.job = folder.job().value();
     this.env = new HashMap<>(environment);
-    servers.ifPresent(
-        given -> {
-          env.keySet().removeAll(Endpoints.VARIABLES);
-          env.put(Endpoints.BROKER_VARIABLE, given.broker().toString());
-          env.put(Endpoints.LEDGER_VARIABLE, given.ledger().toString());
-        });
+    servers.ifPresent(given -> {
+      env.keySet().removeAll(Endpoints.VARIABLES);
+      env.put(Endpoints.BROKER_VARIABLE, given.broker().toString());
+      env.put(Endpoints.LEDGER_VARIABLE, given.ledger().toString());
+    });
   }
 
   /** Runs the Job for at most {@code limit}, deletes it, and returns what went wrong. */

@@ -155,9 +155,8 @@ class BrokerTroubleContainersIT {
     ExecutorService threads = Executors.newSingleThreadExecutor();
     try {
       Future<Integer> exit =
-          threads.submit(
-              () ->
-                  fill(broker().uri("crowded", "secret-word"), "item\n", "--await-servers", "2m"));
+          threads.submit(() ->
+              fill(broker().uri("crowded", "secret-word"), "item\n", "--await-servers", "2m"));
       awaitSaid("Waiting for it.");
       assertThat(exit.isDone()).as("%s", said()).isFalse();
       broker().ctl("clear_user_limits", "crowded", "max-channels");

@@ -155,10 +155,8 @@ class GleanerMainTest {
     CommandLine line = GleanerMain.commandLine(context(), "--help");
     assertThat(line.getSubcommands().values())
         .isNotEmpty()
-        .allSatisfy(
-            command ->
-                assertThat(command.getCommandSpec().usageMessage().description()[0])
-                    .matches(".*[.)]"));
+        .allSatisfy(command ->
+            assertThat(command.getCommandSpec().usageMessage().description()[0]).matches(".*[.)]"));
   }
 
   private int run(String... args) {

@@ -136,11 +136,11 @@ class NamespacesTest {
 
   private static String target(String namespace) {
     return """
-        apiVersion: v1
-        kind: ConfigMap
-        metadata: {name: target, namespace: %s}
-        data: {DATABASE: %s-db}
-        """
+    apiVersion: v1
+    kind: ConfigMap
+    metadata: {name: target, namespace: %s}
+    data: {DATABASE: %s-db}
+    """
         .formatted(namespace, namespace);
   }
 

@@ -86,12 +86,11 @@ class ReferenceTest {
       return OptionTopic.of(option)
           .filter(topic -> describesWork)
           .map(OptionTopic::heading)
-          .or(
-              () ->
-                  COMMAND_TOPICS.stream()
-                      .filter(topic -> topic.commands().containsAll(commands))
-                      .map(CommandTopic::heading)
-                      .findFirst());
+          .or(() ->
+              COMMAND_TOPICS.stream()
+                  .filter(topic -> topic.commands().containsAll(commands))
+                  .map(CommandTopic::heading)
+                  .findFirst());
     }
   }
 
@@ -115,13 +114,12 @@ class ReferenceTest {
   void everyOptionHasATopic() {
     assertThat(documentedOptions())
         .isNotEmpty()
-        .allSatisfy(
-            shared ->
-                assertThat(shared.topic())
-                    .as(
-                        "%s of %s needs a place in OptionTopic or COMMAND_TOPICS",
-                        shared.option().longestName(), shared.commands())
-                    .isPresent());
+        .allSatisfy(shared ->
+            assertThat(shared.topic())
+                .as(
+                    "%s of %s needs a place in OptionTopic or COMMAND_TOPICS",
+                    shared.option().longestName(), shared.commands())
+                .isPresent());
   }
 
   @Test
@@ -133,11 +131,10 @@ class ReferenceTest {
             .map(line -> line.substring(0, line.indexOf(" | ")))
             .toList();
     assertThat(commands.keySet())
-        .allSatisfy(
-            name ->
-                assertThat(firstCells)
-                    .as(name)
-                    .anyMatch(cell -> cell.matches(".*`" + name + "[ `].*")));
+        .allSatisfy(name ->
+            assertThat(firstCells)
+                .as(name)
+                .anyMatch(cell -> cell.matches(".*`" + name + "[ `].*")));
   }
 
   private static Map<String, CommandLine> commands() {
@@ -155,20 +152,19 @@ class ReferenceTest {
 
   private Collection<SharedOption> documentedOptions() {
     Map<String, SharedOption> byText = new LinkedHashMap<>();
-    commands.forEach(
-        (name, command) -> {
-          for (OptionSpec option : command.getCommandSpec().options()) {
-            if (!option.usageHelp()
-                && !(option.hidden() && isInternal(option))
-                && !OptionTopic.isRefused(command.getCommandSpec(), option)) {
-              byText
-                  .computeIfAbsent(
-                      line(option, ""), text -> new SharedOption(option, new ArrayList<>()))
-                  .commands()
-                  .add(name);
-            }
-          }
-        });
+    commands.forEach((name, command) -> {
+      for (OptionSpec option : command.getCommandSpec().options()) {
+        if (!option.usageHelp()
+            && !(option.hidden() && isInternal(option))
+            && !OptionTopic.isRefused(command.getCommandSpec(), option)) {
+          byText
+              .computeIfAbsent(
+                  line(option, ""), text -> new SharedOption(option, new ArrayList<>()))
+              .commands()
+              .add(name);
+        }
+      }
+    });
     return byText.values();
   }
 

@@ -73,11 +73,10 @@ class ResourcesIT {
         .containsExactly(1, 3, 1);
     assertThat(byItem)
         .extractingByKey("300")
-        .satisfies(
-            result -> {
-              assertThat(result.path("peakMemoryBytes").asLong() >> 20).isBetween(300L, 310L);
-              assertThat(result.path("cpuMillis").asLong()).isPositive();
-            });
+        .satisfies(result -> {
+          assertThat(result.path("peakMemoryBytes").asLong() >> 20).isBetween(300L, 310L);
+          assertThat(result.path("cpuMillis").asLong()).isPositive();
+        });
   }
 
   @Test

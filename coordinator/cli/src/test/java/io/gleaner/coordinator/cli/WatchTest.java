@@ -61,12 +61,11 @@ class WatchTest {
   private void awaitRows(String... rows) {
     Awaitility.await()
         .atMost(Duration.ofSeconds(30))
-        .untilAsserted(
-            () ->
-                assertThat(text(out).lines().map(WatchTest::firstThree))
-                    .containsExactly(
-                        Stream.concat(Stream.of("NAME STATUS COMPLETIONS"), Stream.of(rows))
-                            .toArray(String[]::new)));
+        .untilAsserted(() ->
+            assertThat(text(out).lines().map(WatchTest::firstThree))
+                .containsExactly(
+                    Stream.concat(Stream.of("NAME STATUS COMPLETIONS"), Stream.of(rows))
+                        .toArray(String[]::new)));
   }
 
   private static String firstThree(String line) {

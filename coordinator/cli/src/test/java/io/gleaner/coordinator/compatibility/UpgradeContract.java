@@ -414,12 +414,11 @@ abstract class UpgradeContract {
       try (Stream<Result> failures = job.failures()) {
         assertThat(failures)
             .singleElement()
-            .satisfies(
-                failure -> {
-                  assertThat(failure.item()).isEqualTo("bad");
-                  assertThat(failure.attempt()).isEqualTo(2);
-                  assertThat(failure.errorOutput()).contains("cannot do bad", "at SubmitJobs");
-                });
+            .satisfies(failure -> {
+              assertThat(failure.item()).isEqualTo("bad");
+              assertThat(failure.attempt()).isEqualTo(2);
+              assertThat(failure.errorOutput()).contains("cannot do bad", "at SubmitJobs");
+            });
       }
 
       try (RunningWorker worker = workOnSubmittedJobs(client, ran, ends)) {
@@ -438,11 +437,10 @@ abstract class UpgradeContract {
       GleanerClient client, List<String> ran, BlockingQueue<JobSummary> ends) {
     return client
         .worker("submitted-*")
-        .handler(
-            (context, item) -> {
-              ran.add(item.text());
-              return Bytes.EMPTY;
-            })
+        .handler((context, item) -> {
+          ran.add(item.text());
+          return Bytes.EMPTY;
+        })
         .onEnd(ends::add)
         .start();
   }
@@ -515,14 +513,13 @@ abstract class UpgradeContract {
       await()
           .atMost(Duration.ofMinutes(2))
           .pollInterval(Duration.ofSeconds(1))
-          .until(
-              () -> {
-                stored.gleaner(0, "retry %applied-interrupted");
-                return stored
-                    .gleaner(Set.of(0, 1, 3), "results %applied-interrupted")
-                    .out()
-                    .contains("result slow");
-              });
+          .until(() -> {
+            stored.gleaner(0, "retry %applied-interrupted");
+            return stored
+                .gleaner(Set.of(0, 1, 3), "results %applied-interrupted")
+                .out()
+                .contains("result slow");
+          });
       for (String job : List.of("%applied-interrupted", "%applied-failed")) {
         stored.gleaner(0, "wait wqj/" + job + " --for=condition=Complete --timeout 2m");
       }

@@ -71,10 +71,9 @@ public final class RecordingFolder {
         .filter(kind -> kind.recognises(json))
         .findFirst()
         .map(kind -> kind.read(base, json))
-        .orElseThrow(
-            () ->
-                GleanerException.configuration(
-                    file + " is no recording: it has none of the shapes that are known."));
+        .orElseThrow(() ->
+            GleanerException.configuration(
+                file + " is no recording: it has none of the shapes that are known."));
   }
 
   private static JsonNode json(Path file) {

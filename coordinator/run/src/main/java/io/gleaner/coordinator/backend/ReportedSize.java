@@ -14,12 +14,11 @@ public final class ReportedSize {
   public void observe(Backlog backlog, Set<String> workers) {
     backlog
         .workers()
-        .forEach(
-            (id, capacity) -> {
-              if (workers.contains(id)) {
-                size = Optional.of(capacity);
-              }
-            });
+        .forEach((id, capacity) -> {
+          if (workers.contains(id)) {
+            size = Optional.of(capacity);
+          }
+        });
   }
 
   /** Returns the capacity, once a worker has reported it. */

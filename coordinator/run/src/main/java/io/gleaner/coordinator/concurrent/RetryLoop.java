@@ -74,11 +74,10 @@ public record RetryLoop(StopToken stopToken, Notices notices) {
    */
   public void insistOn(Runnable call) {
     var unused =
-        insist(
-            () -> {
-              call.run();
-              return true;
-            });
+        insist(() -> {
+          call.run();
+          return true;
+        });
   }
 
   public static String sentence(GleanerException e) {

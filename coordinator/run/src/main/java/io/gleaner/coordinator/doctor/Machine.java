@@ -39,12 +39,11 @@ public final class Machine {
         .results()
         .map(found -> found.group(1))
         .filter(limit -> Long.parseLong(limit) < FEW)
-        .map(
-            limit ->
-                new Finding(
-                    "at most %s %s are allowed, and each item that runs takes some"
-                        .formatted(limit, what),
-                    "ulimit -%s 4096, or more in /etc/security/limits.conf".formatted(option)));
+        .map(limit ->
+            new Finding(
+                "at most %s %s are allowed, and each item that runs takes some"
+                    .formatted(limit, what),
+                "ulimit -%s 4096, or more in /etc/security/limits.conf".formatted(option)));
   }
 
   /** Reports if an existing folder has little free space. */

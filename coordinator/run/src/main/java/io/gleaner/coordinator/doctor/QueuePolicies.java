@@ -154,10 +154,8 @@ public final class QueuePolicies {
   private static List<String> given(JsonNode policy, List<String> settings) {
     return settings.stream()
         .filter(name -> setting(policy, name).asLong(-1) >= 0)
-        .map(
-            name ->
-                "a policy gives our queues a %s of %s"
-                    .formatted(name, setting(policy, name).asText()))
+        .map(name ->
+            "a policy gives our queues a %s of %s".formatted(name, setting(policy, name).asText()))
         .toList();
   }
 

@@ -61,14 +61,13 @@ final class RedisBinary {
             .flatMap(programs -> programs)
             .filter(RedisBinary::isUsable)
             .findFirst()
-            .orElseThrow(
-                () ->
-                    GleanerException.configuration(
-                        ("No redis-server or valkey-server %s or later is on the PATH. Install one"
-                                + " (Debian and Ubuntu: apt-get install redis-server; Fedora, and RHEL with EPEL:"
-                                + " dnf install valkey; Alpine: apk add redis; macOS: brew install redis;"
-                                + " without root: conda install -c conda-forge valkey-server), or give --broker and --ledger.")
-                            .formatted(MIN_VERSION)));
+            .orElseThrow(() ->
+                GleanerException.configuration(
+                    ("No redis-server or valkey-server %s or later is on the PATH. Install one"
+                            + " (Debian and Ubuntu: apt-get install redis-server; Fedora, and RHEL with EPEL:"
+                            + " dnf install valkey; Alpine: apk add redis; macOS: brew install redis;"
+                            + " without root: conda install -c conda-forge valkey-server), or give --broker and --ledger.")
+                        .formatted(MIN_VERSION)));
     folder.write(PROGRAM_FILE, found.toString());
     return found;
   }

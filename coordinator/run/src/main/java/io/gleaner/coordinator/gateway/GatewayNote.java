@@ -55,13 +55,12 @@ public final class GatewayNote {
     StateFolder files = new StateFolder(state.job(), state.file(FOLDER));
     return EmbeddedRun.endpoints(state)
         .map(Endpoints::ledger)
-        .flatMap(
-            redis ->
-                files
-                    .note(AUTHORITY)
-                    .filter(text -> text.startsWith(redis.getRawUserInfo() + "@"))
-                    .flatMap(text -> Authority.parse(text, /* defaultPort= */ 0))
-                    .map(authority -> new GatewayNote(files, redis, authority.hosts())));
+        .flatMap(redis ->
+            files
+                .note(AUTHORITY)
+                .filter(text -> text.startsWith(redis.getRawUserInfo() + "@"))
+                .flatMap(text -> Authority.parse(text, /* defaultPort= */ 0))
+                .map(authority -> new GatewayNote(files, redis, authority.hosts())));
   }
 
   /** Returns the addresses at which the gateway listens. */

@@ -44,13 +44,12 @@ final class EditedSources {
   void finish(OptionalLong latestStart) {
     record(watch.changed());
     watch.grown().forEach(source -> add(source.name(), source.digest()));
-    edits.forEach(
-        (source, unchangedAt) -> {
-          if (latestStart.orElse(Long.MAX_VALUE) < unchangedAt) {
-            String name = Source.EDIT + source.name();
-            update(name, () -> ResultSources.remove(files, name, source.digest()));
-          }
-        });
+    edits.forEach((source, unchangedAt) -> {
+      if (latestStart.orElse(Long.MAX_VALUE) < unchangedAt) {
+        String name = Source.EDIT + source.name();
+        update(name, () -> ResultSources.remove(files, name, source.digest()));
+      }
+    });
   }
 
   private void record(List<SourceWatch.Change> changes) {

@@ -46,10 +46,9 @@ final class HostImages {
     Set<String> here = earlier.digests(Source.IMAGE + image);
     List<String> hosts =
         earlier.images().stream()
-            .filter(
-                name ->
-                    name.startsWith(prefix)
-                        && !earlier.digests(name).stream().allMatch(it -> isAmong(here, it)))
+            .filter(name ->
+                name.startsWith(prefix)
+                    && !earlier.digests(name).stream().allMatch(it -> isAmong(here, it)))
             .map(name -> name.substring(prefix.length()))
             .toList();
     if (!hosts.isEmpty() && !image.contains("@sha256:")) {

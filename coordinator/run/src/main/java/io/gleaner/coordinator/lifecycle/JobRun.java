@@ -139,12 +139,11 @@ public final class JobRun implements AutoCloseable {
   public static JobRun open(JobHome home, WorkerBackend backend, StopSignal stop) {
     AtomicBoolean discard = new AtomicBoolean(home.isNew());
     CloseStack resources = new CloseStack();
-    resources.add(
-        () -> {
-          if (discard.get()) {
-            home.forget();
-          }
-        });
+    resources.add(() -> {
+      if (discard.get()) {
+        home.forget();
+      }
+    });
     resources.add(backend::close);
     try {
       backend.prepare(home.job(), stop);
@@ -533,11 +532,10 @@ public final class JobRun implements AutoCloseable {
     if (work.comparesTimes() && session().opened().created() && !owner.isPlanned()) {
       owner
           .replacedResults()
-          .ifPresent(
-              place -> {
-                openInput(owner);
-                SkippedResults.refuse(work, input(), place, home.job(), owner.updates());
-              });
+          .ifPresent(place -> {
+            openInput(owner);
+            SkippedResults.refuse(work, input(), place, home.job(), owner.updates());
+          });
     }
   }
 
@@ -559,12 +557,11 @@ public final class JobRun implements AutoCloseable {
   /** Records the versions of the items' files, for later runs of the Job. */
   private void stampFiles(Work work, RunOwner owner) {
     if (work.hasInputs() && (owner.isPlanned() || !home.job().isGenerated())) {
-      pipeline.watchItems(
-          () -> {
-            InputStamper stamper = new InputStamper(session(), files(), work, owner.notices());
-            results().tell(stamper::ended);
-            return stamper;
-          });
+      pipeline.watchItems(() -> {
+        InputStamper stamper = new InputStamper(session(), files(), work, owner.notices());
+        results().tell(stamper::ended);
+        return stamper;
+      });
     }
     if ((work.watchesNamedFiles() || work.redirectsOutput())
         && !JobParameters.takesMessages(session().spec())) {

@@ -41,19 +41,17 @@ public final class LeftFileNotices {
     for (WorkerReport report :
         WorkerReport.parse(session.calls().streams(streams -> WorkerReport.read(streams, 0)))) {
       LeftFilesReport.of(report)
-          .ifPresent(
-              left ->
-                  all.latest.put(new Source(report.worker(), left.place(), left.keptIn()), left));
+          .ifPresent(left ->
+              all.latest.put(new Source(report.worker(), left.place(), left.keptIn()), left));
     }
     all.summarize(worker -> List.of());
     all.latest.values().stream()
         .filter(it -> it.count() != 0)
-        .map(
-            it ->
-                it.kept() > 0
-                    ? "%s has kept them in %s. %s"
-                        .formatted(it.host(), it.keptIn(), it.fix().advice(frontEnd))
-                    : it.fix().advice(frontEnd))
+        .map(it ->
+            it.kept() > 0
+                ? "%s has kept them in %s. %s"
+                    .formatted(it.host(), it.keptIn(), it.fix().advice(frontEnd))
+                : it.fix().advice(frontEnd))
         .distinct()
         .forEach(notices::say);
   }
@@ -82,14 +80,13 @@ public final class LeftFileNotices {
   void summarize(Function<String, List<String>> logins) {
     Map<String, List<LeftFilesReport>> byPlace = new LinkedHashMap<>();
     Map<String, Long> keptByLine = new LinkedHashMap<>();
-    latest.forEach(
-        (source, report) -> {
-          byPlace.computeIfAbsent(report.place(), place -> new ArrayList<>()).add(report);
-          List<String> login = report.kept() > 0 ? logins.apply(source.worker()) : List.of();
-          if (!login.isEmpty()) {
-            keptByLine.merge(fetchLine(login, report.keptIn()), report.kept(), Long::sum);
-          }
-        });
+    latest.forEach((source, report) -> {
+      byPlace.computeIfAbsent(report.place(), place -> new ArrayList<>()).add(report);
+      List<String> login = report.kept() > 0 ? logins.apply(source.worker()) : List.of();
+      if (!login.isEmpty()) {
+        keptByLine.merge(fetchLine(login, report.keptIn()), report.kept(), Long::sum);
+      }
+    });
     for (List<LeftFilesReport> reports : byPlace.values()) {
       // A worker that was lost has reported one file, and no count.
       long total = reports.stream().mapToLong(it -> isCounted(it) ? it.count() : 1).sum();
@@ -101,11 +98,10 @@ public final class LeftFileNotices {
     if (latest.values().stream().anyMatch(it -> !it.keptIn().isEmpty() && it.kept() < it.count())) {
       notices.say("not all of them were kept, because a host keeps at most 1 GiB.");
     }
-    keptByLine.forEach(
-        (line, count) ->
-            notices.say(
-                "%s can be fetched, until another Job leaves files on that host: %s"
-                    .formatted(Texts.count(count, "file"), line)));
+    keptByLine.forEach((line, count) ->
+        notices.say(
+            "%s can be fetched, until another Job leaves files on that host: %s"
+                .formatted(Texts.count(count, "file"), line)));
   }
 
   /** Returns a shell command that fetches the files into a folder named after their host. */

@@ -54,9 +54,8 @@ final class LostHosts {
   /** Returns a sentence for each host whose items a run that is stopping could not stop. */
   static List<String> leftRunning(JobSummary job) {
     return LostHost.overdue(job).stream()
-        .map(
-            it ->
-                "%s does not answer, and may go on running %s.".formatted(it.name(), it.holding()))
+        .map(it ->
+            "%s does not answer, and may go on running %s.".formatted(it.name(), it.holding()))
         .toList();
   }
 }

@@ -50,14 +50,13 @@ final class StoredDoubts {
 
   private void addStamps(StampJournal stamps) {
     Set<Attempt> accepted = new HashSet<>();
-    stamps.read(
-        (index, subject, value) -> {
-          if (subject == StampJournal.FAILED_PIPE) {
-            attempts.add(new Attempt(index, value));
-          } else if (subject == StampJournal.ACCEPTED_PIPE) {
-            accepted.add(new Attempt(index, value));
-          }
-        });
+    stamps.read((index, subject, value) -> {
+      if (subject == StampJournal.FAILED_PIPE) {
+        attempts.add(new Attempt(index, value));
+      } else if (subject == StampJournal.ACCEPTED_PIPE) {
+        accepted.add(new Attempt(index, value));
+      }
+    });
     attempts.removeAll(accepted);
   }
 

@@ -117,11 +117,10 @@ public final class WorkWatch {
     Optional<Provenance.Work> current =
         record
             .latest()
-            .filter(
-                it ->
-                    !record.latest().equals(earlierWorker)
-                        || registered.stream()
-                            .anyMatch(worker -> worker.info().id().equals(it.worker())));
+            .filter(it ->
+                !record.latest().equals(earlierWorker)
+                    || registered.stream()
+                        .anyMatch(worker -> worker.info().id().equals(it.worker())));
     if (heardFromWorker || current.isEmpty()) {
       return record;
     }

@@ -81,15 +81,12 @@ public record GivenUpMessages(JobSession session) {
     Map<Integer, Bytes> bodies = bodies(waiting, files);
     List<NumberedDeadLetter> letters = new ArrayList<>();
     waiting.stream()
-        .forEach(
-            at ->
-                letters.add(
-                    letter(
-                        session.positions().positionOf(at), bodies.getOrDefault(at, Bytes.EMPTY))));
+        .forEach(at ->
+            letters.add(
+                letter(session.positions().positionOf(at), bodies.getOrDefault(at, Bytes.EMPTY))));
     earlier()
-        .forEach(
-            (index, note) ->
-                letters.add(letter(index, Bytes.wrap(Base64.getDecoder().decode(note.note())))));
+        .forEach((index, note) ->
+            letters.add(letter(index, Bytes.wrap(Base64.getDecoder().decode(note.note())))));
     return letters;
   }
 
@@ -128,17 +125,16 @@ public record GivenUpMessages(JobSession session) {
   /** Durably lets the next round run these of {@link #all} again. */
   public void takeBack(Collection<Long> positions) {
     Map<Long, ByteStreams.State> earlier = earlier();
-    durably(
-        () -> {
-          for (long position : positions) {
-            ByteStreams.State note = earlier.get(position);
-            if (note != null) {
-              notes(TAKEN_BACK).write(indexIn(note), "");
-            } else {
-              session.positions().indexOf(position).ifPresent(itemNotes()::remove);
-            }
-          }
-        });
+    durably(() -> {
+      for (long position : positions) {
+        ByteStreams.State note = earlier.get(position);
+        if (note != null) {
+          notes(TAKEN_BACK).write(indexIn(note), "");
+        } else {
+          session.positions().indexOf(position).ifPresent(itemNotes()::remove);
+        }
+      }
+    });
   }
 
   /** Throws a permanent error if the next round may have read the notes before the last change. */
@@ -224,11 +220,10 @@ public record GivenUpMessages(JobSession session) {
 
   private void durably(Runnable writes) {
     boolean unused =
-        session.durably(
-            () -> {
-              writes.run();
-              return true;
-            });
+        session.durably(() -> {
+          writes.run();
+          return true;
+        });
   }
 
   private NumberedNotes itemNotes() {

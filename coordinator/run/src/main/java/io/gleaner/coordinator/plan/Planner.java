@@ -64,15 +64,13 @@ public final class Planner {
    * @param reasons gives the state of a kept item whose undeclared files differ, by its position
    */
   public static Plan runAgain(Plan plan, IntFunction<Optional<State>> reasons) {
-    return plan.with(
-        (position, kept) ->
-            reasons
-                .apply(position)
-                .map(
-                    state ->
-                        new Decision(
-                            state, kept.lacksInput() ? Action.FAIL : Action.RUN, kept.lacksInput()))
-                .orElse(kept));
+    return plan.with((position, kept) ->
+        reasons
+            .apply(position)
+            .map(state ->
+                new Decision(
+                    state, kept.lacksInput() ? Action.FAIL : Action.RUN, kept.lacksInput()))
+            .orElse(kept));
   }
 
   private static boolean lacksOutput(ItemRecord record) {

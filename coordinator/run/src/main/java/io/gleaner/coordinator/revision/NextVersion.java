@@ -271,11 +271,9 @@ public final class NextVersion {
         has -> {
           BitSet given = new BitSet();
           kept.stream()
-              .filter(
-                  at ->
-                      has.covers(
-                          records.offsetOf(plan.recordOf(at)),
-                          records.logIndexOf(plan.recordOf(at))))
+              .filter(at ->
+                  has.covers(
+                      records.offsetOf(plan.recordOf(at)), records.logIndexOf(plan.recordOf(at))))
               .forEach(given::set);
           return given;
         });

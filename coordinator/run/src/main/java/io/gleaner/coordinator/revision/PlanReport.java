@@ -60,11 +60,9 @@ public final class PlanReport {
     sentences.addAll(kept.notices(frontEnd));
     int[] blank =
         plan.positions(Decision::keeps)
-            .filter(
-                at ->
-                    revision.stamps.has(
-                        revision.records.logIndexOf(plan.recordOf(at)),
-                        StampJournal.WITHOUT_RESULT))
+            .filter(at ->
+                revision.stamps.has(
+                    revision.records.logIndexOf(plan.recordOf(at)), StampJournal.WITHOUT_RESULT))
             .toArray();
     if (blank.length > 0 && revision.policy.kind() == Policy.Kind.REFRESH) {
       sentences.add(

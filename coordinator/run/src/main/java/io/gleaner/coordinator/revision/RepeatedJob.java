@@ -65,9 +65,8 @@ public final class RepeatedJob {
   public static boolean hasItemsToRun(JobFiles files, ResultLog log, Work work) {
     AtomicBoolean found = new AtomicBoolean();
     new RepeatedJob(files, log, work)
-        .judgeAll(
-            some ->
-                found.compareAndSet(false, some.stream().anyMatch(it -> !it.decision().keeps())));
+        .judgeAll(some ->
+            found.compareAndSet(false, some.stream().anyMatch(it -> !it.decision().keeps())));
     return found.get();
   }
 

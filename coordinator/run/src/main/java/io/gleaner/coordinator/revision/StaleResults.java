@@ -82,10 +82,9 @@ public final class StaleResults {
     long tolerance = NamedFileCheck.CLOCK_TOLERANCE_MILLIS;
     return now.inputs().stream()
         .filter(input -> Planner.hasChanged(explanation.policy(), kept.record(), input, now))
-        .allMatch(
-            input ->
-                input.modifiedAt() >= kept.startedAt() - tolerance
-                    && input.modifiedAt() <= kept.endedAt() + tolerance);
+        .allMatch(input ->
+            input.modifiedAt() >= kept.startedAt() - tolerance
+                && input.modifiedAt() <= kept.endedAt() + tolerance);
   }
 
   /**

@@ -35,18 +35,17 @@ final class Stamps {
   /** Reads the Job's own files, and the entries of some items. */
   static Stamps read(StampJournal journal, IntPredicate wanted) {
     Stamps stamps = new Stamps();
-    journal.read(
-        (index, subject, value) -> {
-          if (subject == StampJournal.OWN_FILE) {
-            stamps.ownFiles.add(value, 0);
-          } else if (subject == StampJournal.WATCHES_NAMED_FILES) {
-            stamps.watchesNamedFiles = true;
-          } else if (wanted.test(index)
-              && (subject != StampJournal.OUTPUT || !stamps.has(index, subject))) {
-            // After a kill an output is stamped again, and may have been edited in between.
-            stamps.put(index, subject, value);
-          }
-        });
+    journal.read((index, subject, value) -> {
+      if (subject == StampJournal.OWN_FILE) {
+        stamps.ownFiles.add(value, 0);
+      } else if (subject == StampJournal.WATCHES_NAMED_FILES) {
+        stamps.watchesNamedFiles = true;
+      } else if (wanted.test(index)
+          && (subject != StampJournal.OUTPUT || !stamps.has(index, subject))) {
+        // After a kill an output is stamped again, and may have been edited in between.
+        stamps.put(index, subject, value);
+      }
+    });
     return stamps;
   }
 

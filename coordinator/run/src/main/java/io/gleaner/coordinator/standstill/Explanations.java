@@ -130,10 +130,8 @@ record Explanations(JobSummary job, MessagePositions positions) {
   Standstill paused(Optional<PauseReport> report, long unchangedMillis) {
     String message =
         report
-            .map(
-                it ->
-                    "%s has paused the Job for %s: %s"
-                        .formatted(it.item(), lengthOf(it), reason(it)))
+            .map(it ->
+                "%s has paused the Job for %s: %s".formatted(it.item(), lengthOf(it), reason(it)))
             .orElse("an item has paused the Job, and its log has the error");
     if (unchangedMillis >= LONG_PAUSE_MILLIS) {
       message +=
@@ -195,10 +193,9 @@ record Explanations(JobSummary job, MessagePositions positions) {
             .formatted(
                 job.job(),
                 hosts.stream()
-                    .map(
-                        host ->
-                            "%s If you know that it is dead, end the wait with: %s"
-                                .formatted(host.describe(), host.declareDeadCommand()))
+                    .map(host ->
+                        "%s If you know that it is dead, end the wait with: %s"
+                            .formatted(host.describe(), host.declareDeadCommand()))
                     .collect(Collectors.joining("\n  "))));
   }
 
@@ -278,11 +275,10 @@ record Explanations(JobSummary job, MessagePositions positions) {
   Standstill noWorker(Idle idle) {
     StringBuilder details = new StringBuilder();
     idle.gaveUp()
-        .ifPresent(
-            it ->
-                details.append(
-                    " The last one that gave up, on %s, said: %s"
-                        .formatted(it.worker(), sentence(it.sentence()))));
+        .ifPresent(it ->
+            details.append(
+                " The last one that gave up, on %s, said: %s"
+                    .formatted(it.worker(), sentence(it.sentence()))));
     if (idle.queue() instanceof QueueState.Unreachable queue) {
       details.append(" The broker cannot be reached from here: ").append(sentence(queue.error()));
     }

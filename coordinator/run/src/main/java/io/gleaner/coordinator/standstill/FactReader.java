@@ -72,12 +72,11 @@ public record FactReader(
     }
     new StopSignal().goOnOrThrow(REFUSALS_REPEAT_WITHIN);
     return summary()
-        .flatMap(
-            later -> {
-              boolean hasMoved = later.done() != job.done() || later.failed() != job.failed();
-              return lookAt(
-                  later, probe(later, hasMoved ? Optional.empty() : Optional.of(probe.server())));
-            });
+        .flatMap(later -> {
+          boolean hasMoved = later.done() != job.done() || later.failed() != job.failed();
+          return lookAt(
+              later, probe(later, hasMoved ? Optional.empty() : Optional.of(probe.server())));
+        });
   }
 
   /** Returns whether only a second look can tell if Redis is still refusing writes. */

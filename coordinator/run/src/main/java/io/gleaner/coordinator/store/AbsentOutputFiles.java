@@ -31,10 +31,9 @@ public final class AbsentOutputFiles {
       long unused = log.read(offset, files::check);
     }
     return Optional.ofNullable(files.example)
-        .map(
-            path ->
-                "this machine lacks %s of job %s, such as %s. Output files stay where they were first collected, so copy them from there."
-                    .formatted(Texts.count(files.count, "output file"), log.job(), path));
+        .map(path ->
+            "this machine lacks %s of job %s, such as %s. Output files stay where they were first collected, so copy them from there."
+                .formatted(Texts.count(files.count, "output file"), log.job(), path));
   }
 
   private void check(ResultLog.Entry entry) {

@@ -51,12 +51,11 @@ final class DamagedLines {
    * read the file as JSON Lines again.
    */
   void blank(AppendChannel file) {
-    zeroed.forEach(
-        (from, to) -> {
-          for (long at = Math.max(0, from - 1); at < to - 1; at += MAX_BLANK_BYTES) {
-            file.overwrite(at, spaces(to - 1 - at));
-          }
-        });
+    zeroed.forEach((from, to) -> {
+      for (long at = Math.max(0, from - 1); at < to - 1; at += MAX_BLANK_BYTES) {
+        file.overwrite(at, spaces(to - 1 - at));
+      }
+    });
     zeroed.clear();
   }
 

@@ -211,9 +211,8 @@ public final class FileSender implements AutoCloseable {
     String name = FileRequest.answerStream(id);
     long end =
         ledger
-            .streams(
-                streams ->
-                    streams.append(name, transfer.written, transfer.piece, "", MAX_WAITING_BYTES))
+            .streams(streams ->
+                streams.append(name, transfer.written, transfer.piece, "", MAX_WAITING_BYTES))
             .end();
     if (end != transfer.written + transfer.piece.size()) {
       return false;

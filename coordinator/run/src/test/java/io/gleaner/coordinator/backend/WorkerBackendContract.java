@@ -178,15 +178,14 @@ public abstract class WorkerBackendContract {
     await()
         .pollInSameThread()
         .atMost(Duration.ofMinutes(1))
-        .until(
-            () -> {
-              for (Report report = pending.poll(); report != null; report = pending.poll()) {
-                reports.add(report);
-                pool.settle(report.worker(), report.end(), Instant.now());
-              }
-              step.run();
-              return condition.call();
-            });
+        .until(() -> {
+          for (Report report = pending.poll(); report != null; report = pending.poll()) {
+            reports.add(report);
+            pool.settle(report.worker(), report.end(), Instant.now());
+          }
+          step.run();
+          return condition.call();
+        });
   }
 
   protected static JobSummary job(boolean suspended) {

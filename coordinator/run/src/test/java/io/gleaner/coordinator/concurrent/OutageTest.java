@@ -52,12 +52,11 @@ class OutageTest {
   private void waitFor(String name, Runnable meanwhile) {
     AtomicInteger attempts = new AtomicInteger();
     new RetryLoop(pause -> true, Notices.to(notices::add))
-        .insistOn(
-            () -> {
-              if (attempts.incrementAndGet() < 6) {
-                throw new ServerUnavailableException(name, "it is down", null);
-              }
-              meanwhile.run();
-            });
+        .insistOn(() -> {
+          if (attempts.incrementAndGet() < 6) {
+            throw new ServerUnavailableException(name, "it is down", null);
+          }
+          meanwhile.run();
+        });
   }
 }

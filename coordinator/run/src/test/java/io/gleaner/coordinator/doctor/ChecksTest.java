@@ -24,13 +24,12 @@ class ChecksTest {
   @Test
   void theErrorOfACheckReachesTheCaller() {
     GleanerException refusal = GleanerException.configuration("refused");
-    assertThatThrownBy(
-            () ->
-                Checks.within(
-                    Duration.ofMinutes(1),
-                    () -> {
-                      throw refusal;
-                    }))
+    assertThatThrownBy(() ->
+            Checks.within(
+                Duration.ofMinutes(1),
+                () -> {
+                  throw refusal;
+                }))
         .isSameAs(refusal);
   }
 }

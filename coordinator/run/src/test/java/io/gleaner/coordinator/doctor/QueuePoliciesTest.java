@@ -93,13 +93,15 @@ class QueuePoliciesTest {
 
   private static String limited(String overflow) {
     return """
-        {"name":"a","pattern":".*","definition":{"max-length":200,"overflow":"%s"}}"""
+    {"name":"a","pattern":".*","definition":{"max-length":200,"overflow":"%s"}}\
+    """
         .formatted(overflow);
   }
 
   private static String policy(String name, String to, int priority, String setting, long value) {
     return """
-        {"name":"%s","pattern":"^gleaner","apply-to":"%s","priority":%d,"definition":{"%s":%d}}"""
+    {"name":"%s","pattern":"^gleaner","apply-to":"%s","priority":%d,"definition":{"%s":%d}}\
+    """
         .formatted(name, to, priority, setting, value);
   }
 }

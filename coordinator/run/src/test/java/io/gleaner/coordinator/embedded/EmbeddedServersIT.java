@@ -122,10 +122,9 @@ class EmbeddedServersIT {
           .contains("redis.conf");
       try (Stream<ProcessHandle> all = ProcessHandle.allProcesses()) {
         all.map(process -> Path.of("/proc", String.valueOf(process.pid())))
-            .forEach(
-                proc ->
-                    assertThat(bytes(proc.resolve("cmdline")) + bytes(proc.resolve("environ")))
-                        .doesNotContain(password));
+            .forEach(proc ->
+                assertThat(bytes(proc.resolve("cmdline")) + bytes(proc.resolve("environ")))
+                    .doesNotContain(password));
       }
     }
   }

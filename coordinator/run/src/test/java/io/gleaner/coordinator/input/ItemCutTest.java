@@ -101,12 +101,11 @@ class ItemCutTest {
   @Test
   void aTableInUtf16IsRefusedIfItIsNotCleaned() {
     byte[] table = "\u00ff\u00fea\0".getBytes(ISO_8859_1);
-    assertThatThrownBy(
-            () ->
-                new ItemCut(ItemFormat.CSV, LIMIT)
-                    .with(Cleaning.of(InputRule.RAW, new InputNotices()))
-                    .read(new ByteArrayInputStream(table), "t.csv", first -> {})
-                    .next())
+    assertThatThrownBy(() ->
+            new ItemCut(ItemFormat.CSV, LIMIT)
+                .with(Cleaning.of(InputRule.RAW, new InputNotices()))
+                .read(new ByteArrayInputStream(table), "t.csv", first -> {})
+                .next())
         .hasMessage("t.csv is UTF-16. Save it as UTF-8.");
   }
 
@@ -127,9 +126,8 @@ class ItemCutTest {
     assertThatThrownBy(
             () -> drain(new ItemCut(ItemFormat.LINES, LIMIT).with(TableRule.separatedBy("(")), "a"))
         .hasMessage("--colsep '(' is not a regular expression: unclosed group.");
-    assertThatThrownBy(
-            () ->
-                drain(new ItemCut(ItemFormat.LINES, LIMIT).with(TableRule.separatedBy("|")), "a|b"))
+    assertThatThrownBy(() ->
+            drain(new ItemCut(ItemFormat.LINES, LIMIT).with(TableRule.separatedBy("|")), "a|b"))
         .hasMessageContaining("write | as '[|]'");
     assertThat(
             drain(new ItemCut(ItemFormat.LINES, LIMIT).with(TableRule.separatedBy("[|]")), "a|b"))

@@ -128,11 +128,10 @@ class SuspendedRunTest {
   private WorkerPool.Status finish() throws Exception {
     stop.request();
     await()
-        .until(
-            () ->
-                askedToStop() >= 2
-                    && workers.stream()
-                        .allMatch(worker -> worker.end.isDone() || worker.stopRequest.isDone()));
+        .until(() ->
+            askedToStop() >= 2
+                && workers.stream()
+                    .allMatch(worker -> worker.end.isDone() || worker.stopRequest.isDone()));
     endAll();
     return end.get();
   }

@@ -169,7 +169,8 @@ class IntakeTest {
             """
             {"body":"a","id":"1","exchange":"e","routingKey":"k","deathQueues":"shipping",\
             "properties":{"priority":3},"headers":{"odd":[{"base64":"/w=="},"NaN",true,"\\""],\
-            "x-death":[{"queue":"shipping"}]}}""");
+            "x-death":[{"queue":"shipping"}]}}\
+            """);
   }
 
   @Test

@@ -124,14 +124,13 @@ class OwnershipTest {
           node("b", FAST),
           folder,
           new StopSignal(),
-          Notices.to(
-              notice -> {
-                try {
-                  generation.beat(1);
-                } catch (IOException e) {
-                  throw new UncheckedIOException(e);
-                }
-              }));
+          Notices.to(notice -> {
+            try {
+              generation.beat(1);
+            } catch (IOException e) {
+              throw new UncheckedIOException(e);
+            }
+          }));
       assertThat(lock.isReplaced()).isFalse();
     }
   }

@@ -36,18 +36,18 @@ class PlannerTest {
       delimiter = '|',
       textBlock =
           """
-      unused cells and the order do not matter  | REFRESH       | a1x b1x   | b1y a1y     | KEEP KEEP
-      a used cell matters                       | REFRESH       | a1x       | a2x         | RUN
-      equal rows stay separate items            | REFRESH       | a1x a1y   | a1z a1z a1z | KEEP KEEP RUN
-      a row that returns is still done          | REFRESH       | -a1x a2x  | a1x         | KEEP
-      a failed row runs                         | REFRESH       | !a1x      | a1x         | RUN
-      a row that never started hides no result  | REFRESH       | -a1x ?a1y | a1y         | KEEP
-      an update compares all bytes              | UPDATE        | a1x b1x   | a1y b1x     | RUN KEEP
-      a finished key is not redone              | UPDATE_BY_KEY | a1x       | a2y         | KEEP
-      rows with one key are told apart          | UPDATE_BY_KEY | !a1x a2x  | a1y a2y     | RUN KEEP
-      a second row of a finished key is new     | UPDATE_BY_KEY | a2x       | a1x a2x     | RUN KEEP
-      a key that two rows had stands for no row | UPDATE_BY_KEY | !a1x a2x  | a3x         | RUN
-      """)
+          unused cells and the order do not matter  | REFRESH       | a1x b1x   | b1y a1y     | KEEP KEEP
+          a used cell matters                       | REFRESH       | a1x       | a2x         | RUN
+          equal rows stay separate items            | REFRESH       | a1x a1y   | a1z a1z a1z | KEEP KEEP RUN
+          a row that returns is still done          | REFRESH       | -a1x a2x  | a1x         | KEEP
+          a failed row runs                         | REFRESH       | !a1x      | a1x         | RUN
+          a row that never started hides no result  | REFRESH       | -a1x ?a1y | a1y         | KEEP
+          an update compares all bytes              | UPDATE        | a1x b1x   | a1y b1x     | RUN KEEP
+          a finished key is not redone              | UPDATE_BY_KEY | a1x       | a2y         | KEEP
+          rows with one key are told apart          | UPDATE_BY_KEY | !a1x a2x  | a1y a2y     | RUN KEEP
+          a second row of a finished key is new     | UPDATE_BY_KEY | a2x       | a1x a2x     | RUN KEEP
+          a key that two rows had stands for no row | UPDATE_BY_KEY | !a1x a2x  | a3x         | RUN
+          """)
   void itemsAreRecognized(String rule, Kind kind, String before, String now, String actions) {
     List<ItemRecord> records = new ArrayList<>();
     for (String row : before.split(" ", -1)) {
@@ -85,14 +85,14 @@ class PlannerTest {
       delimiter = '|',
       textBlock =
           """
-      nothing has changed                | REFRESH | 100 | 100 | 100 | DONE              | KEEP
-      an older input counts              | REFRESH | 100 | 99  | 100 | INPUT_CHANGED     | RUN
-      a deleted input does not           | REFRESH |     | 100 | 100 | DONE              | KEEP
-      no item runs without its input     | REFRESH |     | 99  | 100 | INPUT_CHANGED     | FAIL
-      a missing output is made again     | REFRESH | 100 | 100 |     | OUTPUT_MISSING    | RUN
-      so is an edited one                | REFRESH | 100 | 100 | 101 | OUTPUT_UNRECORDED | RUN
-      an update only notices the changes | UPDATE  | 100 | 100 |     | OUTPUT_MISSING    | KEEP
-      """)
+          nothing has changed                | REFRESH | 100 | 100 | 100 | DONE              | KEEP
+          an older input counts              | REFRESH | 100 | 99  | 100 | INPUT_CHANGED     | RUN
+          a deleted input does not           | REFRESH |     | 100 | 100 | DONE              | KEEP
+          no item runs without its input     | REFRESH |     | 99  | 100 | INPUT_CHANGED     | FAIL
+          a missing output is made again     | REFRESH | 100 | 100 |     | OUTPUT_MISSING    | RUN
+          so is an edited one                | REFRESH | 100 | 100 | 101 | OUTPUT_UNRECORDED | RUN
+          an update only notices the changes | UPDATE  | 100 | 100 |     | OUTPUT_MISSING    | KEEP
+          """)
   void filesAreJudged(
       String rule,
       Kind kind,

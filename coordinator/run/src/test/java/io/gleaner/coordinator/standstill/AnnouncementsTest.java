@@ -21,11 +21,10 @@ class AnnouncementsTest {
   void aCauseThatComesAndGoesIsNotToldMoreOften() {
     assertThat(
             LongStream.range(0, 100)
-                .filter(
-                    second ->
-                        second % 5 == 4
-                            ? announcements.next(Optional.empty(), 0, second * 1_000).isPresent()
-                            : isTold(Cause.PAUSED, second, 0)))
+                .filter(second ->
+                    second % 5 == 4
+                        ? announcements.next(Optional.empty(), 0, second * 1_000).isPresent()
+                        : isTold(Cause.PAUSED, second, 0)))
         .containsExactly(1L, 61L);
   }
 

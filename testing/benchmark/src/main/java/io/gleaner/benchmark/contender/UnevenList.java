@@ -34,14 +34,13 @@ record UnevenList(List<Item> items) {
   static UnevenList generate(long seed, int count) {
     Random random = new Random(seed);
     return new UnevenList(
-        Stream.generate(
-                () ->
-                    new Item(
-                        Math.min(
-                            MAX_SECONDS,
-                            MIN_SECONDS * Math.pow(1 - random.nextDouble(), -1 / PARETO_SHAPE)),
-                        CPUS.get(random.nextInt(CPUS.size())),
-                        GIB.get(random.nextInt(GIB.size()))))
+        Stream.generate(() ->
+                new Item(
+                    Math.min(
+                        MAX_SECONDS,
+                        MIN_SECONDS * Math.pow(1 - random.nextDouble(), -1 / PARETO_SHAPE)),
+                    CPUS.get(random.nextInt(CPUS.size())),
+                    GIB.get(random.nextInt(GIB.size()))))
             .limit(count)
             .toList());
   }

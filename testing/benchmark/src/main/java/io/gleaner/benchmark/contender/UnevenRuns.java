@@ -77,20 +77,19 @@ final class UnevenRuns {
         items,
         "uneven items " + where,
         site.checkouts().stream()
-            .map(
-                each -> {
-                  Callable<Timing> runs =
-                      runs(gleaner.formatted(OWN_NEEDS), each, new OverlappingRuns());
-                  return new Contender(
-                      each.name(),
-                      missing,
-                      () -> {
-                        if (isRemote) {
-                          ssh.installOnce(each);
-                        }
-                        return runs.call();
-                      });
-                }),
+            .map(each -> {
+              Callable<Timing> runs =
+                  runs(gleaner.formatted(OWN_NEEDS), each, new OverlappingRuns());
+              return new Contender(
+                  each.name(),
+                  missing,
+                  () -> {
+                    if (isRemote) {
+                      ssh.installOnce(each);
+                    }
+                    return runs.call();
+                  });
+            }),
         new Contender(
             "a simulated longest-first schedule",
             missing,
@@ -109,9 +108,8 @@ final class UnevenRuns {
   private Callable<Timing> runs(String line, Checkout checkout, OverlappingRuns together) {
     Iterator<Callable<Timing>> runs =
         tables.stream()
-            .map(
-                table ->
-                    together.add(() -> new Script(line, table, List.of()).time(site, checkout)))
+            .map(table ->
+                together.add(() -> new Script(line, table, List.of()).time(site, checkout)))
             .toList()
             .iterator();
     return () -> runs.next().call();

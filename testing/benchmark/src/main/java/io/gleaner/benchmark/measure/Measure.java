@@ -9,29 +9,34 @@ public enum Measure {
 """
 Commands get their items through a pipe, as in `cat items | gleaner run -p 2 -- true` and `cat items | xargs -P 2 -n 1 true`. \
 Every program starts one process for each item. \
-A run counts only if it exits with 0, every checksum is correct, and the other commands print nothing."""),
+A run counts only if it exits with 0, every checksum is correct, and the other commands print nothing.\
+"""),
   PYTHON(
       "Python calls",
 """
 Each program uses two processes and returns its results in order, as in `gleaner.map(f, range(n), parallelism=2, progress=False)`. \
 A tiny call squares a number, and a call of 20 ms also keeps a core busy for that long. A run counts only if every square is correct. \
 By default, Gleaner records the result of each call on disk. The other libraries send calls in batches and keep the results in memory. \
-With `chunksize="auto"`, Gleaner also uses batches, and records each batch."""),
+With `chunksize="auto"`, Gleaner also uses batches, and records each batch.\
+"""),
   LATENCY(
       "The latency of a Python call",
 """
 These figures leave out the start of the program. Each is the median time of `executor.submit(square, n).result()`, \
-on two processes that have already made 200 calls."""),
+on two processes that have already made 200 calls.\
+"""),
   ASYNC(
       "Asynchronous calls",
 """
 An `async def` function asks a mock on loopback with aiohttp, through `gleaner.map` with `parallelism=200`. \
-Memory is the proportional set size of the script and all that it starts, except the mock, sampled each second."""),
+Memory is the proportional set size of the script and all that it starts, except the mock, sampled each second.\
+"""),
   JOBLIB(
       "The joblib backend",
 """
 Each program uses two processes. \
-The search fits random forests through Gleaner's joblib backend, with `job=`, so that it could resume. It counts only if every run gives the same scores."""),
+The search fits random forests through Gleaner's joblib backend, with `job=`, so that it could resume. It counts only if every run gives the same scores.\
+"""),
   RUN(
       "A short run",
       "This is the fixed cost of a run. It is short and varies much, so it is repeated five times as often as the other measures."),
@@ -42,7 +47,8 @@ The search fits random forests through Gleaner's joblib backend, with `job=`, so
 Each item copies an empty file, as in `gleaner run -p 2 --job copy --refresh -a items --when-newer 'in/{}' --output 'out/{}' -- cp 'in/{}' '{output}'`. \
 The peers have one pattern rule and also use two processes. \
 Before each timed run, one input is changed, and the run counts only if it copies that file and no other. \
-Gleaner's first run is not timed. The peers' outputs are created directly, so Snakemake has no records of earlier runs to check. Snakemake runs once."""),
+Gleaner's first run is not timed. The peers' outputs are created directly, so Snakemake has no records of earlier runs to check. Snakemake runs once.\
+"""),
   SSH(
       "SSH hosts",
       "The last rows run one item on one host, and are timed until the result is printed. A new host does not have Gleaner's files yet."),
@@ -51,17 +57,20 @@ Gleaner's first run is not timed. The peers' outputs are created directly, so Sn
       """
       One item starts the Python of a conda environment on one SSH host that already has Gleaner's files. \
       In the first run, `--software` sends the environment. Its peer packs, copies and unpacks it by hand, and then runs the same item. Both compress in parallel. \
-      In the second run, the host has the environment in its cache, and the peer uses the copy that was made by hand."""),
+      In the second run, the host has the environment in its cache, and the peer uses the copy that was made by hand.\
+      """),
   DISTANCE(
       "Idle slots on a distant host",
 """
 `testing/rigs/line` adds 40 ms each way to the connection to one SSH host. \
-The figure is the mean time from one start in a slot to the next, less the item's 0.2 s, in round trips of 80 ms. It includes the time that starting the commands takes."""),
+The figure is the mean time from one start in a slot to the next, less the item's 0.2 s, in round trips of 80 ms. It includes the time that starting the commands takes.\
+"""),
   TRANSFER(
       "Files to and from a distant host",
 """
 One file of random bytes travels over the line of the previous section. Both times leave out the login. \
-Gleaner's is the time between two commands in one slot, and that of `scp` is what it needs beyond its time for a tiny file."""),
+Gleaner's is the time between two commands in one slot, and that of `scp` is what it needs beyond its time for a tiny file.\
+"""),
   UNEVEN(
       "Uneven items",
 """
@@ -69,17 +78,20 @@ Each item sleeps for 1 to 25 s, drawn from a Pareto distribution, and needs 1 to
 The capacities are stated: 16 CPUs and 64 GiB on one machine, or hosts with 12 CPUs and 48 GiB and with 4 CPUs and 8 GiB. The small host cannot hold the largest item. \
 GNU parallel cannot reserve resources for each item, so it gets as many slots as are safe for the largest item, and a sorted list. \
 The simulation starts the longest item that fits anywhere, at no cost. \
-The five repetitions are the lists of the seeds 1 to 5. Their runs overlap, because the items only sleep."""),
+The five repetitions are the lists of the seeds 1 to 5. Their runs overlap, because the items only sleep.\
+"""),
   MEMORY(
       "Short items with resource requests",
 """
 Each row states a memory between 100 and 1,000 MB, as in `cat items | gleaner run -p 2 --item-memory {} -- true`. \
-Gleaner reserves that memory for each item, and `xargs` ignores it."""),
+Gleaner reserves that memory for each item, and `xargs` ignores it.\
+"""),
   CONTAINER(
       "Items in containers",
 """
 Each item runs `echo` in a new container of BusyBox, two at a time, as in `cat items | gleaner run -p 2 --container busybox -- echo`. \
-`xargs` calls `docker run --rm --network host`, the same with Podman, or `apptainer exec --containall`. The image is already on the machine."""),
+`xargs` calls `docker run --rm --network host`, the same with Podman, or `apptainer exec --containall`. The image is already on the machine.\
+"""),
   KUBERNETES(
       "Short items on Kubernetes",
       """
@@ -88,25 +100,29 @@ Each item runs `echo` in a new container of BusyBox, two at a time, as in `cat i
       The Indexed Jobs always use the image without Gleaner, and their results are read with `kubectl logs`. \
       One pod for each item lets Kubernetes track and retry each item, as Gleaner does. \
       Splitting the list is the usual choice for short items, but a pod that fails repeats its whole share. \
-      All runs are timed from the start to the last result, which leaves out cleaning up."""),
+      All runs are timed from the start to the last result, which leaves out cleaning up.\
+      """),
   CELERY(
       "Python calls on RabbitMQ and Redis",
       """
       `gleaner.map` and Celery use the same two servers and two worker processes, and return their results in order. A tiny call squares a number. \
       Celery acknowledges late (`task_acks_late`) and stores its results in Redis, and otherwise has its defaults. \
       The first row has the default message sizes of both. Gleaner always records each call, whereas Celery's `chunks` record only each batch. When both send batches, Celery is faster. \
-      Both are timed from the start, which includes that of their workers, to the last result."""),
+      Both are timed from the start, which includes that of their workers, to the last result.\
+      """),
   FILL(
       "Filling a RabbitMQ queue",
 """
 `gleaner fill` and RabbitMQ's load generator PerfTest each publish 200,000 items of 64 bytes to a quorum queue, with confirms. \
 The second row publishes 5,000,000 items in [chunks](scaling.md#short-items), which is Gleaner's default. \
-Only the second half of a run is timed, which leaves out the start of the JVM, and that time is scaled to a million items."""),
+Only the second half of a run is timed, which leaves out the start of the JVM, and that time is scaled to a million items.\
+"""),
   DRAIN(
       "Draining a RabbitMQ queue",
 """
 Two workers with an empty Java handler, or two consumers of PerfTest, drain the queues of the previous section, and are timed in the same way. \
-Gleaner also commits each result to Redis, whereas PerfTest records nothing."""),
+Gleaner also commits each result to Redis, whereas PerfTest records nothing.\
+"""),
   SLEEPS(
       "Items of milliseconds",
 """
@@ -115,7 +131,8 @@ BullMQ uses the same Redis, adds its jobs in bulk and removes the completed ones
 db-scheduler uses a PostgreSQL that syncs every commit, inserts in batches and polls with lock-and-fetch. \
 Gleaner commits the finished items of a [chunk](scaling.md#short-items) in parts, twice a second, whereas the peers record each item, so a crash repeats more of Gleaner's work. \
 The producer and the workers start together, and are timed until the producer has seen the end. That includes the start of Gleaner's JVMs, which the sleeping alone lacks. \
-The last columns give the CPU time of the servers for one item."""),
+The last columns give the CPU time of the servers for one item.\
+"""),
   BACKFILL(
       "A backfill on PostgreSQL",
 """
@@ -128,12 +145,14 @@ Every contender has 32 threads and the guide's 10 connections for the updates, a
 - db-scheduler inserts in batches, and polls with lock-and-fetch.
 - Spring Batch has a step with 32 partitions, a paging reader and a JDBC job repository. It commits 500 ids at a time, so in the first row it sends their statements as one JDBC batch. The others commit each statement.
 
-Each run has a new table, includes the start of its JVMs, and counts only if every row is updated. Gleaner is timed until its worker has exited. The last row runs once."""),
+Each run has a new table, includes the start of its JVMs, and counts only if every row is updated. Gleaner is timed until its worker has exited. The last row runs once.\
+"""),
   INTAKE(
       "Taking messages from a queue",
 """
 A quorum queue holds persistent messages of 64 bytes. `gleaner fill --from-queue` syncs them to its log, publishes them to the Job's queue and seals the Job. PerfTest only consumes them. \
-Both are timed from their start. A run counts only if every message has become an item, and if the filler has stayed within the 512 MiB that the manifests allow. The last two rows run once."""),
+Both are timed from their start. A run counts only if every message has become an item, and if the filler has stayed within the 512 MiB that the manifests allow. The last two rows run once.\
+"""),
   SUBMITTED(
       "Submitted Jobs",
 """
@@ -141,7 +160,8 @@ One JVM with a heap of 256 MiB has two clients. One submits the Jobs, and the ot
 The idle worker has already served one Job. \
 The small Jobs are submitted one after another, and are timed until each has had its `onEnd` and its queues are deleted. \
 The large Job's worker starts at the seal, as does that of the filled Job, which also keeps no results. \
-A run counts only if every Job that has a worker is complete. The second and the last row run once."""),
+A run counts only if every Job that has a worker is complete. The second and the last row run once.\
+"""),
   WORKERS(
       "Many workers on RabbitMQ",
 """
@@ -153,12 +173,14 @@ With resource requests, an item needs 1 to 16 CPUs and 0.5 to 64 GiB, and any wo
 
 Each row is one run, measured from 30 to 50 s after its first result. \
 The window is only as long as an item, so the items a second are accurate to a few percent, and can exceed the limit of one for every 20 workers. \
-In the largest runs, a tenth of the workers then gets SIGKILL, and the others finish the Job."""),
+In the largest runs, a tenth of the workers then gets SIGKILL, and the others finish the Job.\
+"""),
   QUIET(
       "A quiet run",
 """
 `gleaner run` has one worker and 5,000 long items on RabbitMQ. Redis' commands, including those inside scripts, are counted once, for 10 s in which no item starts or ends. \
-Without resource requests, eight items run. With the requests of the previous section, as many run as fit into 32 CPUs and 256 GB.""");
+Without resource requests, eight items run. With the requests of the previous section, as many run as fit into 32 CPUs and 256 GB.\
+""");
 
   /** The number of lists of {@link #UNEVEN}. */
   public static final int UNEVEN_SEEDS = 5;

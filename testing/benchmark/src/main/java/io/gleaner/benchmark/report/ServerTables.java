@@ -43,7 +43,8 @@ public final class ServerTables {
         """
         | Redis commands a second, without resource requests | With resource requests | Ratio |
         |--:|--:|--:|
-        | %,.0f | %,.0f | %.2f |""",
+        | %,.0f | %,.0f | %.2f |\
+        """,
         plain,
         withSizes,
         withSizes / plain);

@@ -42,11 +42,11 @@ public final class ThroughputPlot {
     plot.series(
         "with resource requests", "#e69f00", 4, runs.stream().filter(CrowdFigures::sizes).toList());
     return """
-        <svg xmlns='http://www.w3.org/2000/svg' width='640' height='365' font-family='sans-serif' font-size='13'>
-        <title>Throughput against workers</title>
-        <rect width='640' height='365' fill='white'/>
-        %s</svg>
-        """
+    <svg xmlns='http://www.w3.org/2000/svg' width='640' height='365' font-family='sans-serif' font-size='13'>
+    <title>Throughput against workers</title>
+    <rect width='640' height='365' fill='white'/>
+    %s</svg>
+    """
         .formatted(plot.svg);
   }
 

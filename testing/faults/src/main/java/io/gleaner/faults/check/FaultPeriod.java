@@ -10,11 +10,10 @@ record FaultPeriod(JournalEvent injected, JournalEvent healed) {
   static List<FaultPeriod> all(Evidence evidence) {
     List<JournalEvent> healings = evidence.of(EventKind.HEALED);
     return evidence.of(EventKind.FAULT).stream()
-        .flatMap(
-            fault ->
-                healings.stream()
-                    .filter(healed -> healed.index() == fault.index())
-                    .map(healed -> new FaultPeriod(fault, healed)))
+        .flatMap(fault ->
+            healings.stream()
+                .filter(healed -> healed.index() == fault.index())
+                .map(healed -> new FaultPeriod(fault, healed)))
         .toList();
   }
 

@@ -44,10 +44,9 @@ final class Freezes {
             .filter(
                 frozen -> frozen.worker().equals(event.worker()) && frozen.line() < event.line())
             .reduce((first, second) -> second)
-            .filter(
-                frozen ->
-                    frozen.detail().equals(JournalEvent.WORKER_ONLY)
-                        && frozen.line() > attempt.start().line())
+            .filter(frozen ->
+                frozen.detail().equals(JournalEvent.WORKER_ONLY)
+                    && frozen.line() > attempt.start().line())
             .isEmpty();
   }
 }

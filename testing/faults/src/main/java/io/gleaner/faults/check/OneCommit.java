@@ -83,12 +83,11 @@ final class OneCommit implements Invariant {
         .filter(start -> start.line() < end.get().line())
         .skip(evidence.speculates() ? 1 : 0)
         .findFirst()
-        .ifPresent(
-            newer ->
-                found.add(
-                    "item %d was committed under the token %d, though attempt %d had started before"
-                            .formatted(result.index(), result.token(), newer.attempt())
-                        + " under the token "
-                        + newer.token()));
+        .ifPresent(newer ->
+            found.add(
+                "item %d was committed under the token %d, though attempt %d had started before"
+                        .formatted(result.index(), result.token(), newer.attempt())
+                    + " under the token "
+                    + newer.token()));
   }
 }

@@ -43,9 +43,8 @@ final class Order implements Invariant {
     }
     evidence.results().stream()
         .filter(result -> !result.uid().equals(ledger.uid()))
-        .forEach(
-            result ->
-                found.add("the result of item %d is another Job's".formatted(result.index())));
+        .forEach(result ->
+            found.add("the result of item %d is another Job's".formatted(result.index())));
     return found;
   }
 

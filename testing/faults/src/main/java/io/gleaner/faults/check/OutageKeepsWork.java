@@ -38,14 +38,13 @@ final class OutageKeepsWork implements Invariant {
           .filter(next -> isProtected(evidence, attempt, next, faults))
           .filter(next -> !failed(attempt) && !attempt.isOverdueAt(next, evidence))
           .filter(next -> !wasKilled(evidence, attempt, next))
-          .ifPresent(
-              next ->
-                  found.add(
-                      "%s was discarded after %d ms: %s"
-                          .formatted(
-                              attempt.describe(),
-                              attempt.last().millis() - attempt.start().millis(),
-                              attempt.last().text())));
+          .ifPresent(next ->
+              found.add(
+                  "%s was discarded after %d ms: %s"
+                      .formatted(
+                          attempt.describe(),
+                          attempt.last().millis() - attempt.start().millis(),
+                          attempt.last().text())));
     }
     return found;
   }
@@ -90,14 +89,12 @@ final class OutageKeepsWork implements Invariant {
   private static boolean wasKilled(Evidence evidence, Attempt attempt, JournalEvent next) {
     String worker = attempt.start().worker();
     return evidence.of(EventKind.KILLED).stream()
-        .filter(
-            kill ->
-                kill.millis() > attempt.start().millis() - evidence.leaseMillis()
-                    && kill.line() < next.line())
-        .anyMatch(
-            kill ->
-                kill.worker().equals(worker)
-                    || (kill.worker().startsWith(JournalEvent.COORDINATOR)
-                        && evidence.isLocal(worker)));
+        .filter(kill ->
+            kill.millis() > attempt.start().millis() - evidence.leaseMillis()
+                && kill.line() < next.line())
+        .anyMatch(kill ->
+            kill.worker().equals(worker)
+                || (kill.worker().startsWith(JournalEvent.COORDINATOR)
+                    && evidence.isLocal(worker)));
   }
 }

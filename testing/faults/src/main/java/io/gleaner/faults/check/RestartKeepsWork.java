@@ -59,13 +59,11 @@ final class RestartKeepsWork implements Invariant {
     return evidence.events().stream()
         .filter(event -> event.millis() >= restart.millis() - 2 * lease / 3)
         .filter(event -> event.millis() <= restart.millis() + lease / 2)
-        .anyMatch(
-            event ->
-                switch (event.kind()) {
-                  case FAULT, HEALED -> event.index() != restart.index();
-                  case SUICIDE, KILLED, ASKED, FROZEN, THAWED, GONE, EXIT, SCALE, OVER -> true;
-                  case START, TICK, LEFT, PAUSED, SAVED, END, QUIT, BEGAN, CANCEL, CANCELLED ->
-                      false;
-                });
+        .anyMatch(event ->
+            switch (event.kind()) {
+              case FAULT, HEALED -> event.index() != restart.index();
+              case SUICIDE, KILLED, ASKED, FROZEN, THAWED, GONE, EXIT, SCALE, OVER -> true;
+              case START, TICK, LEFT, PAUSED, SAVED, END, QUIT, BEGAN, CANCEL, CANCELLED -> false;
+            });
   }
 }

@@ -24,11 +24,10 @@ final class SoundEnd implements Invariant {
     evidence
         .firstSuccess()
         .filter(success -> !evidence.ledger().complete())
-        .ifPresent(
-            success ->
-                found.add(
-                    "%s exited 0, but the ledger's phase is '%s'"
-                        .formatted(success.worker(), evidence.ledger().phase())));
+        .ifPresent(success ->
+            found.add(
+                "%s exited 0, but the ledger's phase is '%s'"
+                    .formatted(success.worker(), evidence.ledger().phase())));
     for (Evidence.Verdict verdict : evidence.firstVerdicts()) {
       check(evidence, verdict, found);
     }

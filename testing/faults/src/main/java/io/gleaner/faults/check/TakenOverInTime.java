@@ -22,10 +22,9 @@ final class TakenOverInTime implements Invariant {
     return Takeovers.of(evidence).stream()
         .filter(Takeover::alone)
         .filter(takeover -> late(takeover, evidence.leaseMillis()))
-        .map(
-            takeover ->
-                "item %d of a worker that was gone (%s) ran elsewhere only after %d ms"
-                    .formatted(takeover.index(), takeover.way(), takeover.millis()))
+        .map(takeover ->
+            "item %d of a worker that was gone (%s) ran elsewhere only after %d ms"
+                .formatted(takeover.index(), takeover.way(), takeover.millis()))
         .toList();
   }
 

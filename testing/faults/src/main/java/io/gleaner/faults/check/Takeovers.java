@@ -119,10 +119,8 @@ public final class Takeovers {
   private boolean mayHaveGrown(long token, JournalEvent gone) {
     return evidence.workload().leasesGrow()
         && evidence.of(EventKind.START).stream()
-            .anyMatch(
-                start ->
-                    start.token() == token
-                        && gone.millis() - start.millis() > evidence.leaseMillis());
+            .anyMatch(start ->
+                start.token() == token && gone.millis() - start.millis() > evidence.leaseMillis());
   }
 
   /**

@@ -52,10 +52,9 @@ final class WorkerActivity {
   /** Returns true if any worker but the given one has a free slot. */
   boolean free(String but) {
     return running.entrySet().stream()
-        .anyMatch(
-            e ->
-                !e.getKey().equals(but)
-                    && !frozen.contains(e.getKey())
-                    && e.getValue().size() < concurrency);
+        .anyMatch(e ->
+            !e.getKey().equals(but)
+                && !frozen.contains(e.getKey())
+                && e.getValue().size() < concurrency);
   }
 }

@@ -18,12 +18,11 @@ record KillCoordinator(Span span) implements Fault {
   @Override
   public Optional<Injection> inject(FaultSite site, RandomGenerator random) {
     return Fault.choose(site.coordinators(), random)
-        .map(
-            target -> {
-              site.holdRestarts(true);
-              site.note(EventKind.KILLED, target.id(), "-");
-              Signal.KILL.send(target.pid());
-              return new Injection(target.id(), () -> site.holdRestarts(false));
-            });
+        .map(target -> {
+          site.holdRestarts(true);
+          site.note(EventKind.KILLED, target.id(), "-");
+          Signal.KILL.send(target.pid());
+          return new Injection(target.id(), () -> site.holdRestarts(false));
+        });
   }
 }

@@ -23,11 +23,10 @@ record KillWorker(boolean launched) implements Fault {
   @Override
   public Optional<Injection> inject(FaultSite site, RandomGenerator random) {
     return Fault.choose(launched ? site.launched() : site.lone(), random)
-        .map(
-            target -> {
-              site.note(EventKind.KILLED, target.id(), "-");
-              Signal.KILL.send(target.pid());
-              return Injection.moment(target.id());
-            });
+        .map(target -> {
+          site.note(EventKind.KILLED, target.id(), "-");
+          Signal.KILL.send(target.pid());
+          return Injection.moment(target.id());
+        });
   }
 }

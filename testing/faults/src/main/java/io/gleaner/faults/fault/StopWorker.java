@@ -24,11 +24,10 @@ record StopWorker() implements Fault {
     List<Target> all = new ArrayList<>(site.lone());
     all.addAll(site.launched());
     return Fault.choose(all, random)
-        .map(
-            target -> {
-              site.note(EventKind.ASKED, target.id(), "-");
-              Signal.TERM.send(target.pid());
-              return Injection.moment(target.id());
-            });
+        .map(target -> {
+          site.note(EventKind.ASKED, target.id(), "-");
+          Signal.TERM.send(target.pid());
+          return Injection.moment(target.id());
+        });
   }
 }

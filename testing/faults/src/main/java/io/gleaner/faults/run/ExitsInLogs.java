@@ -22,11 +22,10 @@ final class ExitsInLogs {
   /** Returns the journal with the exit codes from the logs filled in. */
   static List<JournalEvent> added(List<JournalEvent> journal, Path logs) {
     return journal.stream()
-        .map(
-            event ->
-                event.kind() == EventKind.GONE
-                    ? event.withDetail(code(logs.resolve(event.worker() + ".log")))
-                    : event)
+        .map(event ->
+            event.kind() == EventKind.GONE
+                ? event.withDetail(code(logs.resolve(event.worker() + ".log")))
+                : event)
         .toList();
   }
 

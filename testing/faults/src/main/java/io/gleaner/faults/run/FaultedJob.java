@@ -230,14 +230,12 @@ public final class FaultedJob {
   private static int backups(Evidence evidence) {
     return (int)
         evidence.of(EventKind.START).stream()
-            .filter(
-                start ->
-                    evidence.events().subList(start.line(), evidence.events().size()).stream()
-                        .anyMatch(
-                            event ->
-                                event.byHandler()
-                                    && event.index() == start.index()
-                                    && event.token() < start.token()))
+            .filter(start ->
+                evidence.events().subList(start.line(), evidence.events().size()).stream()
+                    .anyMatch(event ->
+                        event.byHandler()
+                            && event.index() == start.index()
+                            && event.token() < start.token()))
             .count();
   }
 

@@ -245,10 +245,9 @@ final class JobProcesses implements FaultSite, AutoCloseable {
     // Kill the remaining launched workers and handlers, including frozen ones.
     Signal.KILL.send(
         ProcFs.pids().stream()
-            .filter(
-                pid ->
-                    ProcFs.commandLine(pid).contains(job)
-                        || ProcFs.hasVariable(pid, "GLEANER_JOB=" + job))
+            .filter(pid ->
+                ProcFs.commandLine(pid).contains(job)
+                    || ProcFs.hasVariable(pid, "GLEANER_JOB=" + job))
             .filter(pid -> pid != ProcessHandle.current().pid())
             .toList());
     loneWires.forEach(Wires::close);

@@ -119,13 +119,12 @@ class SpringExampleComposeE2E {
             "--format",
             "{{range .NetworkSettings.Networks}}{{.IPAddress}}{{end}}",
             container(replica));
-    await(
-        () ->
-            number(
-                    "SELECT COUNT(*) FROM pg_stat_activity WHERE wait_event = 'PgSleep' AND client_addr = '"
-                        + address
-                        + "'")
-                > 0);
+    await(() ->
+        number(
+                "SELECT COUNT(*) FROM pg_stat_activity WHERE wait_event = 'PgSleep' AND client_addr = '"
+                    + address
+                    + "'")
+            > 0);
   }
 
   private void start(int replica) throws Exception {

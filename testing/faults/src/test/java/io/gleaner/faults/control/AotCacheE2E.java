@@ -1,27 +1,21 @@
 package io.gleaner.faults.control;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /**
  * Makes the AOT caches in a copy of the distribution, and runs it while they fit and after that.
- *
- * <p>It needs a JDK 25 in {@code GLEANER_TEST_JAVA_25}, which the stage {@code runs} looks for in
- * {@code /usr/lib/jvm}.
  */
 class AotCacheE2E extends ShellLines {
-  private static final String JAVA = "GLEANER_TEST_JAVA_25";
+
   private static final String CACHED =
       "io.gleaner.process.ClassPreloader source: shared objects file";
 
-  private final String home = System.getenv().getOrDefault(JAVA, "");
-
   @Test
   void bothProgramsUseTheirCachesAndOneThatDoesNotFitOnlyCostsTime() {
-    assumeTrue(!home.isEmpty(), JAVA + " names no JDK of version 25 or newer");
+
     succeed("cp -R \"$(dirname gleaner )/..\" copy && $copy archive-classes");
 
     assertThat(logOfRun("-Xshare:auto"))
@@ -54,13 +48,7 @@ class AotCacheE2E extends ShellLines {
   }
 
   private void succeed(String line) {
-    int code =
-        exit(
-            shell(
-                "set -e; export JAVA_HOME='"
-                    + home
-                    + "'; copy=copy/bin/gleaner; exec >out 2>&1; "
-                    + line));
+    int code = exit(shell("set -e; copy=copy/bin/gleaner; exec >out 2>&1; " + line));
     assertThat(code).as("%s: %s", line, lines("out")).isZero();
   }
 }

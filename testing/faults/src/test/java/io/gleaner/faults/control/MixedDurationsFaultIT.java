@@ -105,12 +105,11 @@ class MixedDurationsFaultIT extends SeparateWorkers {
     lines("ran").stream()
         .map(line -> List.of(line.split(" ", -1)).stream().mapToLong(Long::parseLong).toArray())
         .sorted(Comparator.comparingLong(run -> run[1]))
-        .forEach(
-            run -> {
-              assertThat(run[1])
-                  .as("the start of item %s", run[0])
-                  .isGreaterThanOrEqualTo(lastEnd.getOrDefault(run[0], 0L));
-              lastEnd.put(run[0], run[2]);
-            });
+        .forEach(run -> {
+          assertThat(run[1])
+              .as("the start of item %s", run[0])
+              .isGreaterThanOrEqualTo(lastEnd.getOrDefault(run[0], 0L));
+          lastEnd.put(run[0], run[2]);
+        });
   }
 }

@@ -82,7 +82,8 @@ class OutcomesIT extends ShellLines {
         """
         [ $1 = missing ] || echo made >$GLEANER_OUTPUT
         case $1 in signal) kill $$;; child) exit 139;; slow) trap 'exit 1' TERM; sleep 60 & wait;; esac
-        exit 1""");
+        exit 1\
+        """);
     assertThat(run(3, "gleaner run --max-attempts 1 false ::: a")).contains("--on-exit 1=Succeed");
 
     assertThat(

@@ -37,10 +37,9 @@ class PacedRunE2E {
   void noSecondHasMoreThanOneStartBeyondTheRateAndNearlyNoneIsMissed() {
     // Collect the futures first, so that all three runs start before any is awaited.
     Stream.of(1, 4, 16)
-        .map(
-            workers ->
-                CompletableFuture.runAsync(
-                    () -> checkRunWith(workers), task -> new Thread(task).start()))
+        .map(workers ->
+            CompletableFuture.runAsync(
+                () -> checkRunWith(workers), task -> new Thread(task).start()))
         .toList()
         .forEach(CompletableFuture::join);
   }

@@ -34,10 +34,9 @@ class ChangedWorkE2E {
     /** Returns the lines that are neither the plan, nor progress, nor the summary. */
     List<String> notices() {
       return err.lines()
-          .filter(
-              line ->
-                  !line.matches(
-                      "(gleaner: )?(complete: .*|.* is complete: .*|.* done \\(.*|.*\\d up to date\\b.*)"))
+          .filter(line ->
+              !line.matches(
+                  "(gleaner: )?(complete: .*|.* is complete: .*|.* done \\(.*|.*\\d up to date\\b.*)"))
           .toList();
     }
   }

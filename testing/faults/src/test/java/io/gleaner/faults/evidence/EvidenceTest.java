@@ -36,7 +36,8 @@ class EvidenceTest {
     String line =
         """
         {"index":3,"status":"done","uid":"u","job":"j","item":"x","attempt":2,"worker":"w",\
-        "exitCode":0,"durationMillis":5,"output":"1730000000000001\\n"}""";
+        "exitCode":0,"durationMillis":5,"output":"1730000000000001\\n"}\
+        """;
     assertThat(RunFiles.result(line))
         .isEqualTo(new Result(3, true, "u", 2, "w", 1_730_000_000_000_001L));
   }

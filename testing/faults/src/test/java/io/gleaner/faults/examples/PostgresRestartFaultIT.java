@@ -40,7 +40,8 @@ class PostgresRestartFaultIT {
       insert into users select n, 'User' || n from generate_series(1, %s) n;
       create function slowly() returns trigger language plpgsql
         as 'begin perform pg_sleep(0.002); return new; end';
-      create trigger slowly before update on users for each row execute function slowly()"""
+      create trigger slowly before update on users for each row execute function slowly()\
+      """
           .formatted(ROWS);
 
   @TempDir(cleanup = CleanupMode.ON_SUCCESS)

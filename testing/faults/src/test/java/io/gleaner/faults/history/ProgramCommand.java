@@ -59,12 +59,11 @@ final class ProgramCommand implements ResultDriver.Command {
   @Override
   public boolean catchUp() {
 
-    waitUntil(
-        () ->
-            !process.isAlive()
-                || (coordinates
-                    ? hasReportedProgress() && allCollected.getAsBoolean()
-                    : redis.hasClient("gleaner-results")));
+    waitUntil(() ->
+        !process.isAlive()
+            || (coordinates
+                ? hasReportedProgress() && allCollected.getAsBoolean()
+                : redis.hasClient("gleaner-results")));
     return process.isAlive();
   }
 

@@ -113,9 +113,8 @@ final class ProgramDriver implements Driver, AutoCloseable {
         });
     words.add("--");
     words.addAll(project.command());
-    words.replaceAll(
-        word ->
-            word.replace(project.path("") + "/out", "out").replace(project.path("") + "/in", "in"));
+    words.replaceAll(word ->
+        word.replace(project.path("") + "/out", "out").replace(project.path("") + "/in", "in"));
     return words;
   }
 

@@ -16,27 +16,27 @@ record Bucket(Installation site, Path folder) implements AutoCloseable {
   private static final String IMAGE = "registry.example/bucket:1";
   private static final String SERVER =
       """
-     apiVersion: v1
-     kind: Service
-     metadata: {name: s3}
-     spec: {selector: {app: s3}, ports: [{port: 8080}]}
-     ---
-     apiVersion: v1
-     kind: Pod
-     metadata: {name: s3, labels: {app: s3}}
-     spec:
-       terminationGracePeriodSeconds: 0
-       securityContext: {runAsNonRoot: true, seccompProfile: {type: RuntimeDefault}}
-       containers:
-       - name: s3
-         image: registry.example/bucket:1
-         command:
-         - sh
-         - -c
-         - mkdir -p s3/photos s3/compressed && exec rclone serve s3 s3 --addr :8080 --auth-key my-key,my-secret --dir-cache-time 0
-         readinessProbe: {tcpSocket: {port: 8080}, periodSeconds: 1}
-         securityContext: {allowPrivilegeEscalation: false, capabilities: {drop: [ALL]}}
-     """;
+      apiVersion: v1
+      kind: Service
+      metadata: {name: s3}
+      spec: {selector: {app: s3}, ports: [{port: 8080}]}
+      ---
+      apiVersion: v1
+      kind: Pod
+      metadata: {name: s3, labels: {app: s3}}
+      spec:
+        terminationGracePeriodSeconds: 0
+        securityContext: {runAsNonRoot: true, seccompProfile: {type: RuntimeDefault}}
+        containers:
+        - name: s3
+          image: registry.example/bucket:1
+          command:
+          - sh
+          - -c
+          - mkdir -p s3/photos s3/compressed && exec rclone serve s3 s3 --addr :8080 --auth-key my-key,my-secret --dir-cache-time 0
+          readinessProbe: {tcpSocket: {port: 8080}, periodSeconds: 1}
+          securityContext: {allowPrivilegeEscalation: false, capabilities: {drop: [ALL]}}
+      """;
 
   /**
    * In the test's image, this stands before rclone. With BROKEN set, it dies after the first line
@@ -44,11 +44,11 @@ record Bucket(Installation site, Path folder) implements AutoCloseable {
    */
   private static final String UNRELIABLE_RCLONE =
       """
-     #!/bin/sh
-     [ "$1" = lsf ] && [ -n "$BROKEN" ] || exec /usr/local/bin/rclone "$@"
-     /usr/local/bin/rclone "$@" | head -n 1
-     kill -KILL $$
-     """;
+      #!/bin/sh
+      [ "$1" = lsf ] && [ -n "$BROKEN" ] || exec /usr/local/bin/rclone "$@"
+      /usr/local/bin/rclone "$@" | head -n 1
+      kill -KILL $$
+      """;
 
   /**
    * Builds the example's image with the rclone that GLEANER_TEST_RCLONE names, and starts the

@@ -72,24 +72,24 @@ final class Deployment implements AutoCloseable {
                 List.of("gleaner-worker", "gleaner-coordinator"),
                 afterImages
                     + """
-                patches:
-                # A server that is process 1 could not be killed from inside its pod.
-                - target: {kind: StatefulSet}
-                  patch: |-
-                    - {op: add, path: /spec/template/spec/shareProcessNamespace, value: true}
-                - target: {kind: Job}
-                  patch: |-
-                    - {op: replace, path: /spec/template/metadata/labels/gleaner.io~1job, value: %s}
-                - target: {kind: Job, name: gleaner-coordinator}
-                  patch: |-
-                    - {op: add, path: /spec/template/spec/containers/0/args/-, value: %s}
-                - target: {kind: Job, name: gleaner-worker}
-                  patch: |-
-                    - {op: replace, path: /spec/backoffLimit, value: %d}
-                    - op: replace
-                      path: /spec/template/spec/containers/0/args
-                      value:%s
-                """
+                    patches:
+                    # A server that is process 1 could not be killed from inside its pod.
+                    - target: {kind: StatefulSet}
+                      patch: |-
+                        - {op: add, path: /spec/template/spec/shareProcessNamespace, value: true}
+                    - target: {kind: Job}
+                      patch: |-
+                        - {op: replace, path: /spec/template/metadata/labels/gleaner.io~1job, value: %s}
+                    - target: {kind: Job, name: gleaner-coordinator}
+                      patch: |-
+                        - {op: add, path: /spec/template/spec/containers/0/args/-, value: %s}
+                    - target: {kind: Job, name: gleaner-worker}
+                      patch: |-
+                        - {op: replace, path: /spec/backoffLimit, value: %d}
+                        - op: replace
+                          path: /spec/template/spec/containers/0/args
+                          value:%s
+                    """
                         .formatted(job, fillOption, backoffLimit, words));
     cluster.apply(overlay);
     if (cluster.get("pods", "-l", "app.kubernetes.io/component=reader").isEmpty()) {

@@ -244,10 +244,10 @@ final class Installation implements AutoCloseable {
     Files.writeString(
         own.resolve("kustomization.yaml"),
         """
-      components: [%s]
-      images: [{name: command-image, newName: "%s"}]
-      configMapGenerator: [{name: gleaner-job, files: %s, envs: [values]}]
-      """
+        components: [%s]
+        images: [{name: command-image, newName: "%s"}]
+        configMapGenerator: [{name: gleaner-job, files: %s, envs: [values]}]
+        """
             .formatted(
                 own.relativize(Overlay.MANIFESTS.resolve(component).toRealPath()),
                 image,

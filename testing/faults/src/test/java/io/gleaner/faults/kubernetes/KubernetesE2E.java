@@ -154,10 +154,9 @@ class KubernetesE2E {
     eventually().until(() -> deployment.cluster().hasCondition(job, "Complete"));
     everyItemOnce(deployment.results(job));
     eventually()
-        .until(
-            () ->
-                deployment.cluster().get("jobs").stream()
-                    .noneMatch(left -> left.at("/metadata/name").asText().equals(job + "-run")));
+        .until(() ->
+            deployment.cluster().get("jobs").stream()
+                .noneMatch(left -> left.at("/metadata/name").asText().equals(job + "-run")));
   }
 
   /**
@@ -196,9 +195,8 @@ class KubernetesE2E {
         .allMatch(index -> index >= 0 && index < ITEMS);
     assertThat(results).allMatch(result -> result.path("status").asText().equals("done"));
     assertThat(results)
-        .allMatch(
-            result ->
-                result.path("output").asText().startsWith(result.path("item").asText() + ":"));
+        .allMatch(result ->
+            result.path("output").asText().startsWith(result.path("item").asText() + ":"));
   }
 
   private static Deployment deployment() {

@@ -177,16 +177,15 @@ class PlatformE2E {
           patch: '- {op: add, path: /spec/template/metadata/labels/app.kubernetes.io~1part-of, value: billing}'
         """);
     eventually()
-        .until(
-            () ->
-                site()
-                    .cluster()
-                    .get(
-                        "pods",
-                        "-l",
-                        "app.kubernetes.io/component in (coordinator,reader)",
-                        "--field-selector=status.phase=Running")
-                    .isEmpty());
+        .until(() ->
+            site()
+                .cluster()
+                .get(
+                    "pods",
+                    "-l",
+                    "app.kubernetes.io/component in (coordinator,reader)",
+                    "--field-selector=status.phase=Running")
+                .isEmpty());
     site().cluster().apply(overlay);
 
     Programs.Ended ended = site().script("fetch", "", "stranded", folder.toString());

@@ -209,11 +209,11 @@ class ProductionE2E {
         Files.writeString(
             Files.createDirectory(fetched.resolve("bin")).resolve("kubectl"),
             """
-     #!/bin/sh
-     PATH=${PATH#*:}
-     [ "$2 $3" != "get job" ] || kubectl "$1" delete job stale-coordinator >&2
-     exec kubectl "$@"
-     """);
+            #!/bin/sh
+            PATH=${PATH#*:}
+            [ "$2 $3" != "get job" ] || kubectl "$1" delete job stale-coordinator >&2
+            exec kubectl "$@"
+            """);
     assertThat(kubectl.toFile().setExecutable(true)).isTrue();
 
     Programs.Ended ended =
@@ -328,15 +328,14 @@ class ProductionE2E {
       bucket.breakLister(true);
       site().startNight("bucket", "second");
       eventually()
-          .until(
-              () ->
-                  !cluster()
-                      .get(
-                          "pods",
-                          "-l",
-                          "job-name=bucket-second",
-                          "--field-selector=status.phase=Failed")
-                      .isEmpty());
+          .until(() ->
+              !cluster()
+                  .get(
+                      "pods",
+                      "-l",
+                      "job-name=bucket-second",
+                      "--field-selector=status.phase=Failed")
+                  .isEmpty());
       assertThat(bucket.takeOutputs()).isEmpty();
       bucket.breakLister(false);
 
@@ -373,13 +372,12 @@ class ProductionE2E {
 
   private static long collected(String job) {
     return site().running(job, "coordinator").stream()
-        .mapToLong(
-            pod ->
-                cluster()
-                    .tried("", "exec", pod, "--", "cat", job + "/results.jsonl")
-                    .output()
-                    .lines()
-                    .count())
+        .mapToLong(pod ->
+            cluster()
+                .tried("", "exec", pod, "--", "cat", job + "/results.jsonl")
+                .output()
+                .lines()
+                .count())
         .sum();
   }
 

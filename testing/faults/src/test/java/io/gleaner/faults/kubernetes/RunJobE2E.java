@@ -200,10 +200,9 @@ class RunJobE2E {
         .until(
             () ->
                 site().running(job, "worker").stream()
-                    .filter(
-                        pod ->
-                            site().cluster().tried("", "exec", pod, "--", "ls", "/tmp/held").code()
-                                == 0)
+                    .filter(pod ->
+                        site().cluster().tried("", "exec", pod, "--", "ls", "/tmp/held").code()
+                            == 0)
                     .toList(),
             pods -> !pods.isEmpty())
         .get(0);

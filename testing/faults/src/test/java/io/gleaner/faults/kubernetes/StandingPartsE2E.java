@@ -79,12 +79,11 @@ class StandingPartsE2E {
             .formatted(site.cluster().namespace(), pod);
     Awaitility.await()
         .atMost(Duration.ofMinutes(1))
-        .untilAsserted(
-            () ->
-                assertThat(site.cluster().kubectl("get", "--raw", metrics))
-                    .contains(
-                        "gleaner_job_phase{job_name=\"orders\",phase=\"Failed\"} 1.0",
-                        "gleaner_monitor_server_up{server=\"broker\"} 1.0"));
+        .untilAsserted(() ->
+            assertThat(site.cluster().kubectl("get", "--raw", metrics))
+                .contains(
+                    "gleaner_job_phase{job_name=\"orders\",phase=\"Failed\"} 1.0",
+                    "gleaner_monitor_server_up{server=\"broker\"} 1.0"));
   }
 
   @Test
@@ -102,7 +101,7 @@ class StandingPartsE2E {
                     null,
                     null,
                     null,
-                    "--release=17",
+                    "--release=25",
                     "-cp",
                     classpath,
                     "-d",

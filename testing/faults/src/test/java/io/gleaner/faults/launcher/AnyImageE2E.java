@@ -112,14 +112,13 @@ class AnyImageE2E {
     await()
         .atMost(Duration.ofMinutes(2))
         .pollInterval(Duration.ofSeconds(1))
-        .until(
-            () ->
-                namespace
-                    .kubectl(
-                        "get",
-                        "secret/long-gleaner-uris",
-                        "--template={{index .data \"max-lease\" | base64decode}}")
-                    .equals("7200s"));
+        .until(() ->
+            namespace
+                .kubectl(
+                    "get",
+                    "secret/long-gleaner-uris",
+                    "--template={{index .data \"max-lease\" | base64decode}}")
+                .equals("7200s"));
 
     assertThat(linesIn(pod, "started")).containsExactlyInAnyOrder("1", "2");
     namespace.tryInPod(pod, "touch /tmp/finish-2");

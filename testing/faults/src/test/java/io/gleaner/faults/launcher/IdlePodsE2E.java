@@ -122,12 +122,11 @@ class IdlePodsE2E {
 
   private List<String> podsThatStarted(String item) {
     return running().stream()
-        .filter(
-            pod ->
-                namespace
-                    .kubectl("exec", pod, "--", "sh", "-c", "cat /tmp/started 2>/dev/null || true")
-                    .lines()
-                    .anyMatch(item::equals))
+        .filter(pod ->
+            namespace
+                .kubectl("exec", pod, "--", "sh", "-c", "cat /tmp/started 2>/dev/null || true")
+                .lines()
+                .anyMatch(item::equals))
         .toList();
   }
 

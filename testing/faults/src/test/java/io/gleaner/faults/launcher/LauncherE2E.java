@@ -211,14 +211,13 @@ class LauncherE2E {
         .atMost(Duration.ofMinutes(4))
         .pollInterval(Duration.ofSeconds(1))
         .ignoreExceptions()
-        .until(
-            () -> {
-              if (run.said().stream().anyMatch(line -> line.contains("has failed, attempt"))) {
-                return true;
-              }
-              namespace().kubectl("exec", "job/strict", "--", "sh", "-c", "touch /tmp/go");
-              return false;
-            });
+        .until(() -> {
+          if (run.said().stream().anyMatch(line -> line.contains("has failed, attempt"))) {
+            return true;
+          }
+          namespace().kubectl("exec", "job/strict", "--", "sh", "-c", "touch /tmp/go");
+          return false;
+        });
     assertThat(run.await()).as("%s", run.said()).isZero();
     assertThat(run.said()).anyMatch(line -> line.contains("creating it again"));
     assertThat(run.printed()).containsExactlyInAnyOrder("item 1", "item 3");
@@ -298,12 +297,10 @@ class LauncherE2E {
     Awaitility.await()
         .atMost(Duration.ofMinutes(2))
         .pollInterval(Duration.ofSeconds(1))
-        .untilAsserted(
-            () ->
-                assertThat(
-                        namespace()
-                            .kubectl("get", "job,secret,pods,service,statefulset", "-o", "name"))
-                    .doesNotContain(job));
+        .untilAsserted(() ->
+            assertThat(
+                    namespace().kubectl("get", "job,secret,pods,service,statefulset", "-o", "name"))
+                .doesNotContain(job));
   }
 
   private static void awaitSomeOf(int items, Launch run) {

@@ -78,15 +78,12 @@ final class Namespace implements AutoCloseable {
   /** Skips the test if there is no cluster, or fails it if the build has promised one. */
   static void required() {
     missing()
-        .ifPresent(
-            why -> {
-              boolean promised =
-                  System.getenv().getOrDefault("GLEANER_TEST_BACKENDS", "").contains("kubernetes");
-              assertThat(promised)
-                  .as("GLEANER_TEST_BACKENDS promises kubernetes: " + why)
-                  .isFalse();
-              Assumptions.abort(why);
-            });
+        .ifPresent(why -> {
+          boolean promised =
+              System.getenv().getOrDefault("GLEANER_TEST_BACKENDS", "").contains("kubernetes");
+          assertThat(promised).as("GLEANER_TEST_BACKENDS promises kubernetes: " + why).isFalse();
+          Assumptions.abort(why);
+        });
   }
 
   /** Returns why there is no cluster to test on, or empty if there is one. */

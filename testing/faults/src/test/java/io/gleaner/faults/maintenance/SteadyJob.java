@@ -87,9 +87,8 @@ final class SteadyJob implements AutoCloseable {
     RedisNodes.await(
         "item " + next + " has a result",
         () -> {
-          processes.forEach(
-              (name, process) ->
-                  assertThat(process.isAlive()).as("%s runs: %s", name, messages(name)).isTrue());
+          processes.forEach((name, process) ->
+              assertThat(process.isAlive()).as("%s runs: %s", name, messages(name)).isTrue());
           return lines("coordinator.out").contains(next);
         });
   }

@@ -44,10 +44,9 @@ final class Browser implements AutoCloseable {
   /** Returns the path of an installed Chromium or Chrome, if there is one. */
   static Optional<Path> program() {
     return Stream.of(System.getenv("PATH").split(":", -1))
-        .flatMap(
-            folder ->
-                Stream.of("chromium", "chromium-browser", "google-chrome")
-                    .map(Path.of(folder)::resolve))
+        .flatMap(folder ->
+            Stream.of("chromium", "chromium-browser", "google-chrome")
+                .map(Path.of(folder)::resolve))
         .filter(Files::isExecutable)
         .findFirst();
   }

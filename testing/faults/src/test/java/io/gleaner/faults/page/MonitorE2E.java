@@ -64,7 +64,8 @@ class MonitorE2E {
         for i = 1, tonumber(ARGV[2]) do
           redis.call('COPY', key, (key:gsub('}', '-' .. i .. '}')))
         end
-      end""";
+      end\
+      """;
 
   private final List<Process> started = new ArrayList<>();
   private final HttpClient http = HttpClient.newHttpClient();
@@ -218,13 +219,12 @@ class MonitorE2E {
     fillAndWork("orders", FAILS_AT_LAST, 3);
     await().until(() -> query(address, "gleaner_job_items_failed==1").size() == 2);
     await()
-        .untilAsserted(
-            () ->
-                assertThat(query(address, "ALERTS"))
-                    .extracting(
-                        it -> it.at("/metric/alertname").asText(),
-                        it -> it.at("/metric/alertstate").asText())
-                    .containsExactly(Tuple.tuple("GleanerJobFailed", "firing")));
+        .untilAsserted(() ->
+            assertThat(query(address, "ALERTS"))
+                .extracting(
+                    it -> it.at("/metric/alertname").asText(),
+                    it -> it.at("/metric/alertstate").asText())
+                .containsExactly(Tuple.tuple("GleanerJobFailed", "firing")));
 
     assertThat(gleaner("retry", "orders").waitFor()).isZero();
     work("orders", "true", 0);
@@ -257,12 +257,11 @@ class MonitorE2E {
         .during(Duration.ofSeconds(45))
         .atMost(Duration.ofMinutes(2))
         .pollInterval(Duration.ofSeconds(1))
-        .until(
-            () -> {
-              slowest.merge("list", millisFor(monitor.page + "api/look", "ended-"), Math::max);
-              slowest.merge("scrape", millisFor(monitor.metrics, "\"open-99\""), Math::max);
-              return true;
-            });
+        .until(() -> {
+          slowest.merge("list", millisFor(monitor.page + "api/look", "ended-"), Math::max);
+          slowest.merge("scrape", millisFor(monitor.metrics, "\"open-99\""), Math::max);
+          return true;
+        });
 
     double share = (redisCpuSeconds() - cpuBefore) / ((System.nanoTime() - begin) / 1e9);
     System.out.printf(

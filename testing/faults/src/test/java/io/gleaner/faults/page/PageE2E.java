@@ -130,10 +130,11 @@ class PageE2E {
 
   private static String painted(String plot, String colour) {
     return """
-        (canvas => canvas?.offsetWidth === $('%1$s').clientWidth && new Uint32Array(
-            canvas.getContext('2d').getImageData(0, 0, canvas.width, canvas.height).data.buffer)
-          .includes(parseInt('ff' + colour('%2$s').match(/\\w\\w/g).reverse().join(''), 16))
-        )($('%1$s').querySelector('canvas'))"""
+    (canvas => canvas?.offsetWidth === $('%1$s').clientWidth && new Uint32Array(
+        canvas.getContext('2d').getImageData(0, 0, canvas.width, canvas.height).data.buffer)
+      .includes(parseInt('ff' + colour('%2$s').match(/\\w\\w/g).reverse().join(''), 16))
+    )($('%1$s').querySelector('canvas'))\
+    """
         .formatted(plot, colour);
   }
 
@@ -158,7 +159,8 @@ class PageE2E {
         """
         show({...shown, total: 1, done: 1, failed: 0, over: true, left: null,
           course: {from: shown.now, width: 100, done: [1], failed: [0]},
-          durations: {count: 1, median: 0, p95: 0, longest: 0, spans: [{from: 0, to: 1, count: 1}]}})""");
+          durations: {count: 1, median: 0, p95: 0, longest: 0, spans: [{from: 0, to: 1, count: 1}]}})\
+        """);
     awaitPlots(browser);
     browser.evaluate("show({...shown, course: {done: []}, durations: {count: 0}})");
     assertThat(browser.text()).contains("Over time\n\nNo item has ended yet.");

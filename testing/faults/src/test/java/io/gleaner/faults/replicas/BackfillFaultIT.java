@@ -50,7 +50,8 @@ class BackfillFaultIT {
       create table listed (list text, id bigint);
       create table runs (list text, id bigint, replica text);
       create table ends (job text, state text, succeeded bigint);
-      create table pace as select 0.1 as seconds"""
+      create table pace as select 0.1 as seconds\
+      """
           .formatted(ROWS);
 
   @TempDir(cleanup = CleanupMode.ON_SUCCESS)
@@ -187,10 +188,9 @@ class BackfillFaultIT {
     void awaitItemsOnEveryReplica() {
       Map<String, Long> before = new HashMap<>();
       running.keySet().forEach(name -> before.put(name, runsOn(name)));
-      before.forEach(
-          (name, count) ->
-              Polling.require(
-                  PATIENCE, "replica " + name + " runs items", () -> runsOn(name) > count + 50));
+      before.forEach((name, count) ->
+          Polling.require(
+              PATIENCE, "replica " + name + " runs items", () -> runsOn(name) > count + 50));
     }
 
     private long runsOn(String replica) {

@@ -51,13 +51,12 @@ public final class BackfillService {
         .concurrency(4)
         .drain(Duration.ofSeconds(5))
         .handler((context, item) -> backfill(item.text()))
-        .onEnd(
-            end ->
-                database.run(
-                    "insert into ends values (?, ?, ?)",
-                    end.name(),
-                    end.state().name(),
-                    end.succeeded()))
+        .onEnd(end ->
+            database.run(
+                "insert into ends values (?, ?, ?)",
+                end.name(),
+                end.state().name(),
+                end.succeeded()))
         .start();
     Job job = gleaner.job(JOB).items(this::list).submit();
     System.out.println(job.created() ? "submit: created" : "submit: found");
@@ -69,13 +68,12 @@ public final class BackfillService {
     List<String> ids =
         database.run("insert into listed select ?, id from accounts returning id", list);
     return IntStream.range(0, ids.size())
-        .mapToObj(
-            index -> {
-              if (hesitates && index == ids.size() / 2) {
-                hesitate();
-              }
-              return list + " " + ids.get(index);
-            });
+        .mapToObj(index -> {
+          if (hesitates && index == ids.size() / 2) {
+            hesitate();
+          }
+          return list + " " + ids.get(index);
+        });
   }
 
   private static void hesitate() {
@@ -94,7 +92,8 @@ public final class BackfillService {
         """
         select pg_sleep(seconds) from pace;
         update accounts set filled = true where id = ?;
-        insert into runs values (?, ?, ?)""",
+        insert into runs values (?, ?, ?)\
+        """,
         id,
         words[0],
         id,

@@ -23,18 +23,16 @@ public final class ExportService {
     Gleaner.connect()
         .worker(args[0])
         .concurrency(4)
-        .handler(
-            (context, item) -> {
-              boolean unused = hurry.await(2, TimeUnit.MILLISECONDS);
-              return Bytes.EMPTY;
-            })
-        .onEnd(
-            end -> {
-              System.out.printf("onEnd %s %s %s%n", end.name(), end.state(), end.succeeded());
-              if (List.of(args).contains(HANGS)) {
-                hurry.await();
-              }
-            })
+        .handler((context, item) -> {
+          boolean unused = hurry.await(2, TimeUnit.MILLISECONDS);
+          return Bytes.EMPTY;
+        })
+        .onEnd(end -> {
+          System.out.printf("onEnd %s %s %s%n", end.name(), end.state(), end.succeeded());
+          if (List.of(args).contains(HANGS)) {
+            hurry.await();
+          }
+        })
         .start();
     System.out.println("started");
     int unused = System.in.read();

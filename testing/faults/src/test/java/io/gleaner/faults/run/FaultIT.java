@@ -48,15 +48,14 @@ class FaultIT extends SoakRuns {
             .filter(fault -> fault.name().matches(".*(cancelled|scaled).*"))
             .toList();
     RunOutcome outcome =
-        holds(
-            (gleaner, backend) ->
-                new FaultedJob(gleaner, backend, /* hosts= */ null, kinds, () -> false)
-                    .run(
-                        0,
-                        SEED,
-                        Shape.of(0, SEED, 2 * ITEMS, LEASE_MILLIS),
-                        FaultSchedule.of(SEED, 0, kinds.size()),
-                        folder.resolve("run")));
+        holds((gleaner, backend) ->
+            new FaultedJob(gleaner, backend, /* hosts= */ null, kinds, () -> false)
+                .run(
+                    0,
+                    SEED,
+                    Shape.of(0, SEED, 2 * ITEMS, LEASE_MILLIS),
+                    FaultSchedule.of(SEED, 0, kinds.size()),
+                    folder.resolve("run")));
     // A running item may end before the command reaches the ledger, so either kind will do.
     assertThat(outcome.faults().keySet())
         .anyMatch(name -> name.endsWith("item cancelled"))
@@ -73,14 +72,13 @@ class FaultIT extends SoakRuns {
         Collections.nCopies(
             12, new Planned(0, 2 * LEASE_MILLIS, 0, /* overlapping= */ false, SEED));
     RunOutcome unused =
-        holds(
-            (gleaner, backend) ->
-                new FaultedJob(gleaner, backend, /* hosts= */ null, kinds, () -> false)
-                    .run(
-                        0,
-                        SEED,
-                        Shape.of(0, SEED, 4 * ITEMS, LEASE_MILLIS),
-                        schedule,
-                        folder.resolve("run")));
+        holds((gleaner, backend) ->
+            new FaultedJob(gleaner, backend, /* hosts= */ null, kinds, () -> false)
+                .run(
+                    0,
+                    SEED,
+                    Shape.of(0, SEED, 4 * ITEMS, LEASE_MILLIS),
+                    schedule,
+                    folder.resolve("run")));
   }
 }

@@ -56,18 +56,17 @@ abstract class SoakRuns {
       int run = firstRun + count * Shape.PERIOD;
       System.err.println(getClass().getSimpleName() + ": seed " + SEED + ", run " + run);
       RunOutcome outcome =
-          runWithoutViolations(
-              (gleaner, backend) ->
-                  new Soak(
-                          gleaner,
-                          backend,
-                          /* hosts= */ null,
-                          SEED,
-                          items,
-                          LEASE_MILLIS,
-                          folder,
-                          () -> false)
-                      .run(run));
+          runWithoutViolations((gleaner, backend) ->
+              new Soak(
+                      gleaner,
+                      backend,
+                      /* hosts= */ null,
+                      SEED,
+                      items,
+                      LEASE_MILLIS,
+                      folder,
+                      () -> false)
+                  .run(run));
       faults += faultCount(outcome);
     }
     assertThat(faults).as("faults").isGreaterThanOrEqualTo(MIN_FAULTS);

@@ -38,7 +38,8 @@ class ApptainerE2E {
 """
 -p 2 -c 1 --slurm '-p long' --container docker-archive:///tmp/busybox.tar --output '{}.out' -- \
 'trap "" TERM; echo $SLURM_JOB_ID >>started; until [ -e end ]; do echo $GLEANER_FENCING_TOKEN >>{}.ticks; sleep 0.2; done; \
-echo $(id -un) $APPTAINER_NAME >{output}' ::: a b""");
+echo $(id -un) $APPTAINER_NAME >{output}' ::: a b\
+""");
       cluster.sh("scancel " + cluster.awaitStarts(2)[0]);
       cluster.awaitStarts(3);
       cluster.sh("touch end");

@@ -58,15 +58,13 @@ class RemoteRunE2E {
         .isEqualTo("result 1\ngleaner: in job night, 2 items have not ended.");
     inBackground("top", "gleaner top");
     inBackground("attach", "gleaner attach night; code=$?; test -s table.csv && exit $code");
-    cluster.until(
-        () ->
-            cluster.read("top").contains("1 of 3") && cluster.read("attach").contains("result 1"));
+    cluster.until(() ->
+        cluster.read("top").contains("1 of 3") && cluster.read("attach").contains("result 1"));
 
     String worker = cluster.read("worker-node2");
     TestCluster.hosts("root", "node2", "kill", "-STOP", worker);
-    cluster.until(
-        () ->
-            cluster.sh("gleaner declare-dead night node2 || :").contains("node2 is declared dead"));
+    cluster.until(() ->
+        cluster.sh("gleaner declare-dead night node2 || :").contains("node2 is declared dead"));
     TestCluster.hosts("root", "node2", "kill", "-CONT", worker);
     assertThat(cluster.sh("gleaner scale night -p 1")).contains("is scaled to 1");
     assertThat(cluster.sh("gleaner cancel night")).contains("is cancelled with 1 item done");
@@ -85,20 +83,20 @@ class RemoteRunE2E {
     String printed =
         cluster.sh(
             """
-        cat >Follow.java <<'END'
-        class Follow {
-          public static void main(String[] args) throws Exception {
-            try (var job = io.gleaner.api.Gleaner.attach("night")) {
-              job.scale(1);
-              new java.io.File("go").createNewFile();
-              System.out.println(job.results().count() + " " + job.await().state());
+            cat >Follow.java <<'END'
+            class Follow {
+              public static void main(String[] args) throws Exception {
+                try (var job = io.gleaner.api.Gleaner.attach("night")) {
+                  job.scale(1);
+                  new java.io.File("go").createNewFile();
+                  System.out.println(job.results().count() + " " + job.await().state());
+                }
+              }
             }
-          }
-        }
-        END
-        java -cp "${PATH%%:*}/../lib/*" Follow.java
-        test -s table.csv
-        """);
+            END
+            java -cp "${PATH%%:*}/../lib/*" Follow.java
+            test -s table.csv
+            """);
 
     assertThat(printed).contains("3 COMPLETE");
   }

@@ -150,11 +150,8 @@ class SoftwareE2E {
     hosts.control("slow host2 0 200000");
 
     Process run = here.begin("--ssh host2 --software sw -- tool ::: 1");
-    here.await(
-        () ->
-            !hosts
-                .asRoot("host2", "ls %s/*/files/data 2>/dev/null; true".formatted(CACHE))
-                .isEmpty());
+    here.await(() ->
+        !hosts.asRoot("host2", "ls %s/*/files/data 2>/dev/null; true".formatted(CACHE)).isEmpty());
     hosts.control("cut host2");
     here.await(() -> here.text("err").contains("copying the software failed"));
     hosts.control("slow host2 0 0");

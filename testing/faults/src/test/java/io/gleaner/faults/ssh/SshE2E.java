@@ -400,12 +400,11 @@ class SshE2E {
     Awaitility.await()
         .pollInSameThread()
         .atMost(Duration.ofSeconds(50))
-        .untilAsserted(
-            () -> {
-              for (String host : names) {
-                assertThat(hosts.processes(host)).as("processes on %s", host).isEmpty();
-                assertThat(hosts.sessionFolders(host)).isEmpty();
-              }
-            });
+        .untilAsserted(() -> {
+          for (String host : names) {
+            assertThat(hosts.processes(host)).as("processes on %s", host).isEmpty();
+            assertThat(hosts.sessionFolders(host)).isEmpty();
+          }
+        });
   }
 }

@@ -65,7 +65,7 @@ class StandInSshIT {
         .containsOnlyOnce("down is not available, and will be tried again: " + REFUSED)
         .contains("locked is left out of this run: me@locked: Permission denied (publickey).")
         .contains("bare is left out of this run: there is no command tool in PATH")
-        .containsPattern("arm is left out of this run: it has no Java 17 .* Linux-riscv32. Install")
+        .containsPattern("arm is left out of this run: it has no Java 25 .* Linux-riscv32. Install")
         .containsPattern(
             "old is left out .* needs glibc 2.[0-9]+ or newer, not glibc 2.1. Install");
     assertThat(here.sh("ls -A home/.cache/gleaner"))

@@ -83,10 +83,9 @@ class UnequalHostsE2E {
     Process run =
         here.begin(
             "--job j -a items -k --max-attempts 1 --worker-cpus 9 --item-cpus {} -- sh -c 'touch began$0; if [ $0 = 2 ]; then until [ -e go ]; do sleep 0.1; done; else test -e fixed && echo $0 >go; fi'");
-    here.await(
-        () ->
-            Files.exists(folder.resolve("began1"))
-                && here.sh("gleaner status j -o json").matches("(?s).*\"failed\" : 1.*"));
+    here.await(() ->
+        Files.exists(folder.resolve("began1"))
+            && here.sh("gleaner status j -o json").matches("(?s).*\"failed\" : 1.*"));
     here.write("items", "7\n");
     here.write("fixed", "");
 

@@ -37,9 +37,8 @@ class CombinationsServersIT {
   void workersThatShareAMachineKeepTheRate() {
     Soak.run(
         Feature.QUEUES.stream()
-            .map(
-                queue ->
-                    first(draw -> true, Feature.SIZES, Feature.RATE, Feature.OUTPUT_FILES, queue)));
+            .map(queue ->
+                first(draw -> true, Feature.SIZES, Feature.RATE, Feature.OUTPUT_FILES, queue)));
   }
 
   /** Returns the first suitable draw that has exactly these features. */

@@ -94,12 +94,11 @@ final class Coordinator implements Caller, ListInput, RunOwner, AutoCloseable {
   Future<?> control(Function<JobSession, ?> action) {
     return session
         .thenApplyAsync(action, task -> DaemonThreads.start("control", task))
-        .whenComplete(
-            (result, error) -> {
-              if (error != null) {
-                ending.completeExceptionally(error);
-              }
-            });
+        .whenComplete((result, error) -> {
+          if (error != null) {
+            ending.completeExceptionally(error);
+          }
+        });
   }
 
   private Ending run(JobName name, JobDescription job, Endpoints servers) {

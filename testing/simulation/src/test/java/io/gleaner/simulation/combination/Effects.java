@@ -26,10 +26,9 @@ record Effects(Observations seen, Coordinator.Ending end) {
               .limit(5)
               .allMatch(it -> it.row.rank() < seen.items.rows().size() / 2);
       case RATE ->
-          anyPair(
-              (one, next) ->
-                  Math.abs(next.token - one.token - LimitCheck.STEP_MICROS)
-                      < LimitCheck.STEP_MICROS / 2);
+          anyPair((one, next) ->
+              Math.abs(next.token - one.token - LimitCheck.STEP_MICROS)
+                  < LimitCheck.STEP_MICROS / 2);
       // Items share a grant only while a chunk takes under a second, which containers seldom allow.
       case CHUNKS ->
           seen.draw.has(Feature.CONTAINERS)
@@ -39,18 +38,16 @@ record Effects(Observations seen, Coordinator.Ending end) {
           end.job().continuations() > 0 && anyAttempt(it -> it.foundCheckpoint && it.exitedWith(0));
       case OUTPUT_FILES -> anyResult(it -> !it.file().equals(OutputFile.NONE));
       case EXIT_RULES ->
-          anyResult(
-                  it ->
-                      it.exitCode() == DrawnOptions.FAIL_INDEX_CODE
-                          && it.attempt() < seen.draw.maxAttempts())
+          anyResult(it ->
+              it.exitCode() == DrawnOptions.FAIL_INDEX_CODE
+                  && it.attempt() < seen.draw.maxAttempts())
               && anyResult(it -> it.done() && seen.rowOf(it).kind() == Row.Kind.IGNORED);
       case BAD_HOST ->
-          anyPair(
-              (one, other) ->
-                  seen.draw.isBad(one.host)
-                      && one.failed()
-                      && other.exitedWith(0)
-                      && one.row.equals(other.row));
+          anyPair((one, other) ->
+              seen.draw.isBad(one.host)
+                  && one.failed()
+                  && other.exitedWith(0)
+                  && one.row.equals(other.row));
       case CONTAINERS -> !anyAttempt(it -> !it.inContainer);
       case REFRESH -> end.results().size() > seen.results.size();
       case MESSAGES -> JobParameters.takesMessages(end.job().spec());

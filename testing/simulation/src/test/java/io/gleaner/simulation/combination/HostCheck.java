@@ -39,9 +39,8 @@ record HostCheck(Observations seen) implements Check {
     long elsewhere = failures().filter(it -> it.host != attempt.host).count();
     long[] grants =
         failures()
-            .filter(
-                it ->
-                    it.host == attempt.host && hasSoundHost(it.row) && !seen.disturbed.contains(it))
+            .filter(it ->
+                it.host == attempt.host && hasSoundHost(it.row) && !seen.disturbed.contains(it))
             .mapToLong(it -> it.token)
             .sorted()
             .toArray();

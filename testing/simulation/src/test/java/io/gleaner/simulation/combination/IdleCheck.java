@@ -104,17 +104,15 @@ final class IdleCheck implements Check {
   /** An item waits for the host that has its checkpoint, or for one on which it has not failed. */
   private boolean waitsForAnotherHost(Row row, Host host) {
     return seen.draw.soundHosts().stream()
-        .filter(
-            other ->
-                other != host
-                    && seen.reportedSlots(other) > 0
-                    && other.fits(row, memoryOf(row), List.of())
-                    && !hasFailedOn(row, other))
-        .anyMatch(
-            other ->
-                hasFailedOn(row, host)
-                    || (seen.draw.hasLocalCheckpoints()
-                        && seen.attemptsAt(row).anyMatch(it -> it.host == other)));
+        .filter(other ->
+            other != host
+                && seen.reportedSlots(other) > 0
+                && other.fits(row, memoryOf(row), List.of())
+                && !hasFailedOn(row, other))
+        .anyMatch(other ->
+            hasFailedOn(row, host)
+                || (seen.draw.hasLocalCheckpoints()
+                    && seen.attemptsAt(row).anyMatch(it -> it.host == other)));
   }
 
   private boolean hasFailedOn(Row row, Host host) {

@@ -201,12 +201,11 @@ final class Observations {
   List<Row> waiting() {
     Set<Row> running = running().stream().map(it -> it.row).collect(Collectors.toSet());
     return known()
-        .filter(
-            row ->
-                row.kind() != Row.Kind.KEPT
-                    && !results.containsKey(row)
-                    && !cancelled.contains(row)
-                    && !running.contains(row))
+        .filter(row ->
+            row.kind() != Row.Kind.KEPT
+                && !results.containsKey(row)
+                && !cancelled.contains(row)
+                && !running.contains(row))
         .toList();
   }
 

@@ -95,9 +95,8 @@ record PromiseCheck(Observations seen, Path outputs) implements Check {
   private boolean isSuperseded(Attempt attempt) {
     return !seen.draw.has(Feature.SPECULATION)
         && seen.attemptsAt(attempt.row)
-            .anyMatch(
-                it ->
-                    it.token > attempt.token
-                        && !(seen.draw.has(Feature.FAILOVER) && seen.disturbed.contains(it)));
+            .anyMatch(it ->
+                it.token > attempt.token
+                    && !(seen.draw.has(Feature.FAILOVER) && seen.disturbed.contains(it)));
   }
 }

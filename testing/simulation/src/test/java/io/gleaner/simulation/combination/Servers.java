@@ -30,15 +30,14 @@ final class Servers implements AutoCloseable {
       startNode(folder.resolve("replica"), "--replicaof 127.0.0.1 " + nodes.get(0).port());
       // From then on, the replica's files have all that it has confirmed.
       await()
-          .until(
-              () ->
-                  info(0).contains("state=online")
-                      && Stream.of(
-                              "master_link_status:up",
-                              "aof_enabled:1",
-                              "aof_rewrite_in_progress:0",
-                              "aof_rewrite_scheduled:0")
-                          .allMatch(info(1)::contains));
+          .until(() ->
+              info(0).contains("state=online")
+                  && Stream.of(
+                          "master_link_status:up",
+                          "aof_enabled:1",
+                          "aof_rewrite_in_progress:0",
+                          "aof_rewrite_scheduled:0")
+                      .allMatch(info(1)::contains));
     }
     String ledger =
         "redis://" + String.join(",", nodes.stream().map(it -> it.uri().getAuthority()).toList());

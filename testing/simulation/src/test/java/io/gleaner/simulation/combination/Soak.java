@@ -38,10 +38,9 @@ final class Soak {
     String unused = RealBroker.uri();
     Soak soak = new Soak(draws);
     CompletableFuture.allOf(
-            Stream.generate(
-                    () ->
-                        CompletableFuture.runAsync(
-                            soak::work, task -> DaemonThreads.start("soak", task)))
+            Stream.generate(() ->
+                    CompletableFuture.runAsync(
+                        soak::work, task -> DaemonThreads.start("soak", task)))
                 .limit(AT_ONCE)
                 .toArray(CompletableFuture<?>[]::new))
         .join();

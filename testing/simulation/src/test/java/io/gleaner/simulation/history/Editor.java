@@ -41,11 +41,9 @@ final class Editor {
     project.setSurrounding(Project.VARIABLE, nextVersion());
     project.setSurrounding(Project.COMMON_FILE, nextVersion());
     project.setSheet(
-        Sheet.EMPTY.withRows(
-            rows ->
-                IntStream.range(0, 4)
-                    .forEach(
-                        i -> rows.add(row(NAMES.get(i), LEVELS.get(i % 2), READS.get(i % 3))))));
+        Sheet.EMPTY.withRows(rows ->
+            IntStream.range(0, 4)
+                .forEach(i -> rows.add(row(NAMES.get(i), LEVELS.get(i % 2), READS.get(i % 3))))));
     earlier.add(project.sheet());
     Stream.concat(LEVELS.stream(), READS.stream())
         .forEach(it -> replaceInput(project.input(it), false));
@@ -63,11 +61,9 @@ final class Editor {
     return switch (edit) {
       case ADD_ROW ->
           save(
-              sheet.withRows(
-                  rows ->
-                      rows.add(
-                          place,
-                          row(pick(NAMES, random), pick(LEVELS, random), pick(READS, random)))));
+              sheet.withRows(rows ->
+                  rows.add(
+                      place, row(pick(NAMES, random), pick(LEVELS, random), pick(READS, random)))));
       case REMOVE_ROW -> save(size == 1 ? sheet : sheet.withRows(rows -> rows.remove(row)));
       case DUPLICATE_ROW -> save(sheet.withRows(rows -> rows.add(place, rows.get(row))));
       case REORDER_ROWS -> save(sheet.withRows(rows -> Collections.shuffle(rows, random)));

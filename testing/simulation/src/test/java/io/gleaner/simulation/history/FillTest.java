@@ -126,11 +126,10 @@ class FillTest {
         Instance second = new Instance(site, "a b", Flag.REDO_ALL).elsewhere()) {
       first.open();
       Filler filler = first.start();
-      second.whenWaiting(
-          () -> {
-            first.finish(filler);
-            assertThat(site.work("once", ALL)).containsExactly("a", "b");
-          });
+      second.whenWaiting(() -> {
+        first.finish(filler);
+        assertThat(site.work("once", ALL)).containsExactly("a", "b");
+      });
       second.fill();
     }
     assertThat(site.work("twice", ALL)).isEmpty();
@@ -145,12 +144,11 @@ class FillTest {
         Instance second = new Instance(site, "a b", Flag.REDO_ALL).elsewhere()) {
       leader.open();
       Filler filler = leader.start();
-      second.whenWaiting(
-          () -> {
-            leader.finish(filler);
-            new Instance(site, "a b", Flag.REDO_ALL).fill();
-            assertThat(site.work("tuesday", 1)).containsExactly("a");
-          });
+      second.whenWaiting(() -> {
+        leader.finish(filler);
+        new Instance(site, "a b", Flag.REDO_ALL).fill();
+        assertThat(site.work("tuesday", 1)).containsExactly("a");
+      });
       second.fill();
     }
     assertThat(site.work("tuesday", ALL)).containsExactly("b");

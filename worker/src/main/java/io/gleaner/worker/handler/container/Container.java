@@ -155,10 +155,9 @@ public final class Container implements Enclosure {
           CPU_TIME
               .matcher(times)
               .results()
-              .mapToLong(
-                  it ->
-                      TimeUnit.MINUTES.toMillis(Long.parseLong(it.group(1)))
-                          + Math.round(1000 * Double.parseDouble(it.group(2) + "." + it.group(3))))
+              .mapToLong(it ->
+                  TimeUnit.MINUTES.toMillis(Long.parseLong(it.group(1)))
+                      + Math.round(1000 * Double.parseDouble(it.group(2) + "." + it.group(3))))
               .sum();
     }
     files.count();

@@ -30,14 +30,13 @@ record ContainerFiles(
   /** Looks into a container that waits for an item, and whose first process may be visible. */
   void look(Supplier<Optional<ProcessHandle>> first) {
     if (left != null) {
-      left.lookInto(
-          () ->
-              Stream.concat(
-                      inHome().stream().map(file -> Map.entry(Place.CONTAINER_HOME, file)),
-                      first.get().stream()
-                          .flatMap(process -> inPrivateFolders(process).stream())
-                          .map(file -> Map.entry(Place.CONTAINER, file)))
-                  .toList());
+      left.lookInto(() ->
+          Stream.concat(
+                  inHome().stream().map(file -> Map.entry(Place.CONTAINER_HOME, file)),
+                  first.get().stream()
+                      .flatMap(process -> inPrivateFolders(process).stream())
+                      .map(file -> Map.entry(Place.CONTAINER, file)))
+              .toList());
     }
   }
 

@@ -41,20 +41,20 @@ public final class ContainerTrial {
    */
   private static final String SCRIPT =
       """
-    home=$2 user=$3
-    command -v bash || echo /bin/sh
-    if ! file=$(command -v "$0"); then
-      echo missing
-    elif [ -f "$file" ] && [ -r "$file" ] && read -r line <"$file"; then
-      case $line in
-        '#!'*"$(printf '\\r')") echo crlf ;;
-        '#!'*) set -- "$1" ${line#??} && [ -x "${2:-/}" ] || echo "needs $2" ;;
-      esac
-    fi
-    while read -r line; do printf '%s\\n' "$line"; done </proc/self/mountinfo >"$1/mounts"
-    (list_homes "$home" "$user") >"$1/homes"
-    while [ -e "$1/started" ]; do sleep 0.02 || sleep 1; done
-    """;
+      home=$2 user=$3
+      command -v bash || echo /bin/sh
+      if ! file=$(command -v "$0"); then
+        echo missing
+      elif [ -f "$file" ] && [ -r "$file" ] && read -r line <"$file"; then
+        case $line in
+          '#!'*"$(printf '\\r')") echo crlf ;;
+          '#!'*) set -- "$1" ${line#??} && [ -x "${2:-/}" ] || echo "needs $2" ;;
+        esac
+      fi
+      while read -r line; do printf '%s\\n' "$line"; done </proc/self/mountinfo >"$1/mounts"
+      (list_homes "$home" "$user") >"$1/homes"
+      while [ -e "$1/started" ]; do sleep 0.02 || sleep 1; done
+      """;
 
   private final HandlerSettings settings;
   private final CommandReading reading;

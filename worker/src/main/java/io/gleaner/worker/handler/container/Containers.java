@@ -109,11 +109,10 @@ public final class Containers {
     // A command that mentions the home folder means the real one.
     boolean usesHome = reading.certainCode().stream().anyMatch(Code::usesHome);
     this.inherited =
-        own.filter(
-                name ->
-                    named.contains(name)
-                        || (usesHome && name.equals("HOME"))
-                        || INHERITED.matcher(name).matches())
+        own.filter(name ->
+                named.contains(name)
+                    || (usesHome && name.equals("HOME"))
+                    || INHERITED.matcher(name).matches())
             .entries();
   }
 

@@ -68,13 +68,10 @@ record PrivateFolders(List<Path> folders, Set<Path> mountPoints) {
     modified.forEach(unchanged::remove);
     return atEnd.stream()
         .filter(file -> !unchanged.contains(file))
-        .filter(
-            file ->
-                folders.stream()
-                    .anyMatch(
-                        folder ->
-                            file.startsWith(folder)
-                                && VisibleFiles.mayBeResult(folder.relativize(file))))
+        .filter(file ->
+            folders.stream()
+                .anyMatch(folder ->
+                    file.startsWith(folder) && VisibleFiles.mayBeResult(folder.relativize(file))))
         .toList();
   }
 
@@ -83,10 +80,8 @@ record PrivateFolders(List<Path> folders, Set<Path> mountPoints) {
     UnaryOperator<Path> inside = file -> Path.of("/").resolve(root.relativize(file));
     return folders.stream()
         .map(folder -> root.resolve(Path.of("/").relativize(folder)))
-        .flatMap(
-            folder ->
-                VisibleFiles.below(folder, file -> mountPoints.contains(inside.apply(file)))
-                    .stream())
+        .flatMap(folder ->
+            VisibleFiles.below(folder, file -> mountPoints.contains(inside.apply(file))).stream())
         .map(inside)
         .toList();
   }

@@ -53,10 +53,9 @@ final class ChecksumCheck {
                 .filter(file -> hasChecksum(beginning(file), temporary))
                 .findFirst()
                 .map(file -> "the checksum file " + file.getFileName());
-    return place.map(
-        it ->
-            it
-                + " names the temporary path that {output} stands for; write the file's final name instead, or pass the file on standard input, as in sha256sum <{output}");
+    return place.map(it ->
+        it
+            + " names the temporary path that {output} stands for; write the file's final name instead, or pass the file on standard input, as in sha256sum <{output}");
   }
 
   private static boolean hasLikelyName(Path file) {

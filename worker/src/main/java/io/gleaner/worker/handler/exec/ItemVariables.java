@@ -192,22 +192,20 @@ public final class ItemVariables {
     }
     ReplacementValues item =
         new ReplacementValues(assignment.item(), assignment.index(), assignment.slot(), output);
-    values.forEach(
-        (name, template) -> {
-          String value = template.apply(item).latin1();
-          GleanerException.refuseIf(
-              value.indexOf('\0') >= 0,
-              "the item contains a NUL byte, which cannot be put into the variable " + name);
-          entries.add(Bytes.latin1(name + "=" + value));
-        });
+    values.forEach((name, template) -> {
+      String value = template.apply(item).latin1();
+      GleanerException.refuseIf(
+          value.indexOf('\0') >= 0,
+          "the item contains a NUL byte, which cannot be put into the variable " + name);
+      entries.add(Bytes.latin1(name + "=" + value));
+    });
     allocation
         .variables()
-        .forEach(
-            (name, value) -> {
-              if (!values.containsKey(name)) {
-                entries.add(Bytes.utf8(name + "=" + value));
-              }
-            });
+        .forEach((name, value) -> {
+          if (!values.containsKey(name)) {
+            entries.add(Bytes.utf8(name + "=" + value));
+          }
+        });
     return entries;
   }
 }

@@ -97,11 +97,10 @@ public final class OutputFiles {
       List<Bytes> gone = sources.stream().filter(it -> isGone(it) && !isFetched.test(it)).toList();
       List<Bytes> present = sources.stream().filter(it -> !gone.contains(it)).toList();
       if (present.isEmpty() || OutputSettings.isUpToDate(target, present)) {
-        gone.forEach(
-            input ->
-                notices.say(
-                    "is skipped and keeps its output, because its input %s is gone"
-                        .formatted(input.text())));
+        gone.forEach(input ->
+            notices.say(
+                "is skipped and keeps its output, because its input %s is gone"
+                    .formatted(input.text())));
         return watch
             .outcome(Kind.DONE, 0, Bytes.EMPTY, "", "")
             .with(OutputFile.at(RawPath.name(target)));
@@ -298,9 +297,8 @@ public final class OutputFiles {
     // The open file has no name, so a worker that is killed leaves nothing behind.
     try (FileChannel archive =
         OwnPath.createTempFile(TEMPORARY, "gleaner-output-", "")
-            .openAndDelete(
-                file ->
-                    FileChannel.open(file, StandardOpenOption.READ, StandardOpenOption.WRITE))) {
+            .openAndDelete(file ->
+                FileChannel.open(file, StandardOpenOption.READ, StandardOpenOption.WRITE))) {
       FileArchive.pack(output.attemptFolder(), Channels.newOutputStream(archive));
       return sender.send(outcome, archive.position(0), /* archive= */ true);
     }

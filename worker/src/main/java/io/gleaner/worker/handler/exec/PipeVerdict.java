@@ -102,11 +102,9 @@ final class PipeVerdict {
         || code == ENDED_BY_SIGPIPE
         || HARMLESS_CODES.stream()
             .filter(harmless -> harmless.code == code)
-            .anyMatch(
-                harmless ->
-                    pipes.stream()
-                        .anyMatch(
-                            pipe -> harmless.call.matcher(pipe.stages().get(at).text()).find()));
+            .anyMatch(harmless ->
+                pipes.stream()
+                    .anyMatch(pipe -> harmless.call.matcher(pipe.stages().get(at).text()).find()));
   }
 
   private static long reportsOfClosedPipe(String errors, Stage reader) {
@@ -114,11 +112,10 @@ final class PipeVerdict {
     boolean readsOnlyStart = reader.program().equals("head");
     return errors
         .lines()
-        .filter(
-            line ->
-                CLOSED_PIPE.matcher(line).find()
-                    || line.contains(localized)
-                    || (readsOnlyStart && FAILED_WRITE.matcher(line).find()))
+        .filter(line ->
+            CLOSED_PIPE.matcher(line).find()
+                || line.contains(localized)
+                || (readsOnlyStart && FAILED_WRITE.matcher(line).find()))
         .count();
   }
 

@@ -89,11 +89,10 @@ final class SharedCall implements SignalTarget {
       replying = true;
     }
     room.acquireUninterruptibly();
-    events.add(
-        () -> {
-          room.release();
-          handle(kind, data);
-        });
+    events.add(() -> {
+      room.release();
+      handle(kind, data);
+    });
   }
 
   void receive(Death end) {

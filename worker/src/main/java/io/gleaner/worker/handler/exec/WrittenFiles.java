@@ -41,10 +41,8 @@ public final class WrittenFiles {
     if (templates == null) {
       templates =
           CommandReading.of(handler, command, System.getenv()).itemPaths().stream()
-              .filter(
-                  path ->
-                      path.use() == ItemPath.Use.OUTPUT
-                          || path.use() == ItemPath.Use.PROBABLE_OUTPUT)
+              .filter(path ->
+                  path.use() == ItemPath.Use.OUTPUT || path.use() == ItemPath.Use.PROBABLE_OUTPUT)
               .map(path -> new PathTemplate(path.template(), handler.columns()))
               .toList();
     }

@@ -39,9 +39,8 @@ final class HandlerTrace {
     return userFrame(stack, handlerClass).map(frame -> "in " + describe(frame) + ", ").orElse("")
         + "with this stack: "
         + calledByWorker(stack)
-            .map(
-                frame ->
-                    frame.getClassName().replaceFirst(".*\\.", "") + "." + frame.getMethodName())
+            .map(frame ->
+                frame.getClassName().replaceFirst(".*\\.", "") + "." + frame.getMethodName())
             .collect(Collectors.joining(", "));
   }
 

@@ -138,12 +138,11 @@ public final class JavaHandler extends ThreadedHandler<JavaAttempt> {
   public List<String> stuckAttempts() {
     stuck.keySet().removeIf(run -> run.ended);
     return stuck.entrySet().stream()
-        .map(
-            entry ->
-                "%s. Its thread is %s"
-                    .formatted(
-                        entry.getValue(),
-                        HandlerTrace.inOneLine(entry.getKey().stack(), handlerClass())))
+        .map(entry ->
+            "%s. Its thread is %s"
+                .formatted(
+                    entry.getValue(),
+                    HandlerTrace.inOneLine(entry.getKey().stack(), handlerClass())))
         .sorted()
         .toList();
   }

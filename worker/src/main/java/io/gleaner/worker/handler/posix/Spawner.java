@@ -129,11 +129,10 @@ public final class Spawner {
         Memory file = strings(List.of(path));
         Memory argv = strings(arguments);
         Memory envp = strings(environment)) {
-      return OrphanReaper.exempt(
-          () -> {
-            check(Libc.posix_spawn(pid, file.getPointer(0), actions, attributes, argv, envp));
-            return new Child(pid.getInt(0), !onlyOldCalls && !Libc.MACOS);
-          });
+      return OrphanReaper.exempt(() -> {
+        check(Libc.posix_spawn(pid, file.getPointer(0), actions, attributes, argv, envp));
+        return new Child(pid.getInt(0), !onlyOldCalls && !Libc.MACOS);
+      });
     }
   }
 

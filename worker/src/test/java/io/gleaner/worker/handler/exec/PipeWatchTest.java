@@ -190,10 +190,10 @@ class PipeWatchTest {
       delimiter = '@',
       textBlock =
           """
-      echo "${BASH_VERSION:+bash}\\t{}" | cat @ false @ bash\ta
-      echo "${BASH_VERSION:+bash}|{}"         @ false @ |a
-      echo "${BASH_VERSION:+bash}:{}" | cat   @ true  @ :a
-      """)
+          echo "${BASH_VERSION:+bash}\\t{}" | cat @ false @ bash\ta
+          echo "${BASH_VERSION:+bash}|{}"         @ false @ |a
+          echo "${BASH_VERSION:+bash}:{}" | cat   @ true  @ :a
+          """)
   void aPipeSelectsBashWithTheEchoOfShUnlessTheJobKeepsItsShell(
       String script, boolean keepsShell, String printed) throws Exception {
     assumeTrue(run("/bin/sh", "test -z \"$BASH_VERSION\"").kind() == Kind.DONE);

@@ -219,11 +219,10 @@ public final class Interruption {
 
   /** Makes Ctrl-C run an action and exit, in a command that does not call {@link #listen}. */
   public static void exitAtCtrlC(Runnable last) {
-    onCtrlC(
-        () -> {
-          last.run();
-          exit(ExitCode.INTERRUPTED.code());
-        });
+    onCtrlC(() -> {
+      last.run();
+      exit(ExitCode.INTERRUPTED.code());
+    });
   }
 
   /** Makes Ctrl-C run an action, after which {@link #exit} treats the process as interrupted. */

@@ -54,14 +54,13 @@ final class ConfigEntries {
     document.put("apiVersion", "v1").put("kind", key.kind().text());
     document.putObject("metadata").put("name", key.name());
     entries(context)
-        .forEach(
-            (name, value) -> {
-              boolean secret = key.kind() == Kind.SECRET;
-              Optional<String> text = ConfigData.text(value).filter(unused -> !secret);
-              document
-                  .withObjectProperty(secret || text.isPresent() ? "data" : "binaryData")
-                  .put(name, text.orElseGet(() -> Base64.getEncoder().encodeToString(value)));
-            });
+        .forEach((name, value) -> {
+          boolean secret = key.kind() == Kind.SECRET;
+          Optional<String> text = ConfigData.text(value).filter(unused -> !secret);
+          document
+              .withObjectProperty(secret || text.isPresent() ? "data" : "binaryData")
+              .put(name, text.orElseGet(() -> Base64.getEncoder().encodeToString(value)));
+        });
     String json = document.toString();
     ManifestFile checked =
         new ManifestReader().read(key.toString(), json.getBytes(StandardCharsets.UTF_8));

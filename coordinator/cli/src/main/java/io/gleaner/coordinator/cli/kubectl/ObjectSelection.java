@@ -58,17 +58,16 @@ public record ObjectSelection(
   /** Reads the selected objects. A name that does not exist is an error unless that is ignored. */
   public List<ListedObjects> read(ControlPlane plane, boolean ignoreNotFound) {
     List<ListedObjects> all = new ArrayList<>();
-    wanted.forEach(
-        (type, names) -> {
-          ListedObjects listed = readIfThere(plane, type);
-          for (String name : names) {
-            ObjectKey key = new ObjectKey(type, name);
-            if (!ignoreNotFound && !listed.keys().contains(key)) {
-              throw ObjectNames.notFound(key);
-            }
-          }
-          all.add(listed);
-        });
+    wanted.forEach((type, names) -> {
+      ListedObjects listed = readIfThere(plane, type);
+      for (String name : names) {
+        ObjectKey key = new ObjectKey(type, name);
+        if (!ignoreNotFound && !listed.keys().contains(key)) {
+          throw ObjectNames.notFound(key);
+        }
+      }
+      all.add(listed);
+    });
     return all;
   }
 

@@ -109,15 +109,12 @@ record ObjectWaiter(ControlPlane plane, WaitCondition condition, Duration timeou
   /** Explains a timeout if a worker is waiting for a ConfigMap or a Secret. */
   private String obstacle(ObjectKey key) {
     return plane.workers().workers().stream()
-        .filter(
-            worker ->
-                worker.owner().key().equals(key)
-                    || key.equals(new ObjectKey(Kind.WORKER, worker.name())))
+        .filter(worker ->
+            worker.owner().key().equals(key)
+                || key.equals(new ObjectKey(Kind.WORKER, worker.name())))
         .filter(worker -> worker.configError() != null)
-        .map(
-            worker ->
-                ": worker %s is waiting to start: %s"
-                    .formatted(worker.name(), worker.configError()))
+        .map(worker ->
+            ": worker %s is waiting to start: %s".formatted(worker.name(), worker.configError()))
         .findFirst()
         .orElse("");
   }

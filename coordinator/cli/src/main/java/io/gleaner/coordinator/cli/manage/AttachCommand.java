@@ -182,11 +182,10 @@ public final class AttachCommand extends CommonOptions implements Callable<Integ
               new ResultAccess.Wish(/* follow= */ true, /* takeOver= */ false),
               options.forReader(context, options.screen(progress), opened -> results = opened),
               this::watch)) {
-        reader.whenRead(
-            (current, state) -> {
-              seen(current, state);
-              failures.readDetails(current);
-            });
+        reader.whenRead((current, state) -> {
+          seen(current, state);
+          failures.readDetails(current);
+        });
         ExitCode code = reader.read(stop);
         ExitCode checked =
             reader.gap().map(gap -> report(gap, reader.recovery(), code)).orElse(code);

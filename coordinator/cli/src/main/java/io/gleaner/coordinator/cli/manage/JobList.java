@@ -86,12 +86,11 @@ public record JobList(Map<String, String> env, Optional<Endpoints> configured) {
     return Optional.of(entry.folder())
         .filter(folder -> seen.status().equals(INTERRUPTED))
         .flatMap(folder -> BatchRun.queued(folder, env))
-        .map(
-            run ->
-                new Entry(
-                    entry.folder(),
-                    new LastSeen(WAITING, seen.done(), seen.openedAt()),
-                    Optional.of(run.waitingSentence())))
+        .map(run ->
+            new Entry(
+                entry.folder(),
+                new LastSeen(WAITING, seen.done(), seen.openedAt()),
+                Optional.of(run.waitingSentence())))
         .orElse(entry);
   }
 
@@ -169,9 +168,8 @@ public record JobList(Map<String, String> env, Optional<Endpoints> configured) {
     String digest = HexFormat.of().formatHex(ItemDigest.sha256(call));
     own.write(CALL, digest);
     return folders().stream()
-        .filter(
-            folder ->
-                !folder.path().equals(own.path()) && folder.note(CALL).equals(Optional.of(digest)))
+        .filter(folder ->
+            !folder.path().equals(own.path()) && folder.note(CALL).equals(Optional.of(digest)))
         .filter(folder -> LastSeen.read(folder).orElse(KILLED).status().equals(INTERRUPTED))
         .max(Comparator.comparingLong(folder -> folder.file(CALL).toFile().lastModified()))
         .map(StateFolder::job);

@@ -263,11 +263,8 @@ public final class StatusCommand extends CommonOptions implements Runnable {
 
   private static void addStandstill(ObjectNode json, Optional<Standstill> standstill) {
     json.putNull("standstill");
-    standstill.ifPresent(
-        it ->
-            json.putObject("standstill")
-                .put("cause", it.cause().word())
-                .put("message", it.message()));
+    standstill.ifPresent(it ->
+        json.putObject("standstill").put("cause", it.cause().word()).put("message", it.message()));
   }
 
   private void addCluster(ObjectNode json, JobServers servers) {

@@ -54,20 +54,18 @@ final class Buttons {
       return pending;
     }
     FutureTask<String> outcome =
-        new FutureTask<>(
-            () -> {
-              try (JobServers servers = new JobServers(job, endpoints, null, () -> {}, caller)) {
-                return work.apply(servers);
-              } catch (GleanerException e) {
-                caller.say(
-                    "the button %s of job %s has failed: %s"
-                        .formatted(action, job, e.getMessage()));
-                throw e;
-              } finally {
-                underWay.remove(key);
-                afterwards.run();
-              }
-            });
+        new FutureTask<>(() -> {
+          try (JobServers servers = new JobServers(job, endpoints, null, () -> {}, caller)) {
+            return work.apply(servers);
+          } catch (GleanerException e) {
+            caller.say(
+                "the button %s of job %s has failed: %s".formatted(action, job, e.getMessage()));
+            throw e;
+          } finally {
+            underWay.remove(key);
+            afterwards.run();
+          }
+        });
     Background.join(Background.run("monitor-button", outcome, failure -> {}), ANSWER_WITHIN);
     return outcome.isDone() ? Background.result(outcome) : pending;
   }

@@ -57,14 +57,13 @@ final class JobTables {
                     .thenComparing(MonitoredJob::name))
             .collect(Collectors.groupingBy(Group::of, TreeMap::new, Collectors.toList()));
     List<Section> sections = new ArrayList<>();
-    groups.forEach(
-        (group, jobs) ->
-            sections.add(
-                new Section(
-                    "%s (%s)".formatted(group.heading, Texts.number(jobs.size())),
-                    COLUMNS,
-                    jobs.stream().limit(MAX_ROWS).map(job -> row(job, now)).toList(),
-                    Math.max(0, jobs.size() - MAX_ROWS))));
+    groups.forEach((group, jobs) ->
+        sections.add(
+            new Section(
+                "%s (%s)".formatted(group.heading, Texts.number(jobs.size())),
+                COLUMNS,
+                jobs.stream().limit(MAX_ROWS).map(job -> row(job, now)).toList(),
+                Math.max(0, jobs.size() - MAX_ROWS))));
     String whenEmpty =
         snapshot.readAt() == 0
             ? "The Jobs have not been read yet."

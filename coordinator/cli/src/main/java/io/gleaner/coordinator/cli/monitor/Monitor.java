@@ -137,13 +137,12 @@ final class Monitor implements AutoCloseable {
     Map<String, MonitoredJob> found = new HashMap<>();
     listing
         .jobs()
-        .forEach(
-            (name, job) -> {
-              found.put(name, MonitoredJob.of(name, job).following(jobs.get(name), now));
-              if (job.spec().isPresent() && job.stored().phase() == Phase.ACTIVE) {
-                wanted.add(name);
-              }
-            });
+        .forEach((name, job) -> {
+          found.put(name, MonitoredJob.of(name, job).following(jobs.get(name), now));
+          if (job.spec().isPresent() && job.stored().phase() == Phase.ACTIVE) {
+            wanted.add(name);
+          }
+        });
     jobs = found;
     wanted.addAll(awaitingRounds(listing));
     for (String name : List.copyOf(followed.keySet())) {

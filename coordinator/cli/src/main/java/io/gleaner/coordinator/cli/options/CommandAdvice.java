@@ -62,10 +62,9 @@ final class CommandAdvice {
         .map(word -> word.split("=", 2)[0])
         .filter(DISTINCTIVE_OPTIONS::contains)
         .findFirst()
-        .map(
-            option ->
-                "%s is passed to %s as an argument. Gleaner's options go before the command. If it is meant for the command, put -- before that."
-                    .formatted(option, command.get(0)));
+        .map(option ->
+            "%s is passed to %s as an argument. Gleaner's options go before the command. If it is meant for the command, put -- before that."
+                .formatted(option, command.get(0)));
   }
 
   /**

@@ -309,11 +309,10 @@ public final class ItemOptions {
         combined.isEmpty()
             ? Stream.of(standardInput() ? "/dev/stdin" : input)
             : combined.stream()
-                .flatMap(
-                    each ->
-                        each instanceof ValueSource.Arguments arguments
-                            ? arguments.values().stream().map(Bytes::text)
-                            : Stream.of(each.name()));
+                .flatMap(each ->
+                    each instanceof ValueSource.Arguments arguments
+                        ? arguments.values().stream().map(Bytes::text)
+                        : Stream.of(each.name()));
     return Files.exists(file) && names.anyMatch(name -> isSame(name, file));
   }
 

@@ -109,13 +109,12 @@ public final class ResultDelivery {
   /** Returns the place of {@code --results}, if it has results of which any has output. */
   public Optional<Path> placeWithOutput() {
     return Optional.ofNullable(plan.target())
-        .filter(
-            target ->
-                switch (target.form()) {
-                  case FOLDER -> FolderDestination.hasOutput(target.path());
-                  case TABLE -> ResultTable.hasOutput(target.path());
-                  case LINES -> ResultLog.hasUnnamedOutput(target.path());
-                })
+        .filter(target ->
+            switch (target.form()) {
+              case FOLDER -> FolderDestination.hasOutput(target.path());
+              case TABLE -> ResultTable.hasOutput(target.path());
+              case LINES -> ResultLog.hasUnnamedOutput(target.path());
+            })
         .map(ResultPlan.Target::path);
   }
 

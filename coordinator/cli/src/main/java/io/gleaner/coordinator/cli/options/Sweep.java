@@ -65,9 +65,8 @@ public final class Sweep {
   boolean hasPipe() {
     return sources.stream()
         .map(Source::file)
-        .anyMatch(
-            file ->
-                file != null && (file.equals("-") || !FileItemSource.canReadAgain(Path.of(file))));
+        .anyMatch(file ->
+            file != null && (file.equals("-") || !FileItemSource.canReadAgain(Path.of(file))));
   }
 
   /** Reads all sources into memory. */

@@ -257,11 +257,10 @@ public final class WorkOptions extends HandlerOptions {
     AtomicInteger count = new AtomicInteger();
     ItemCursor sorted =
         OrderFile.temporary(
-            items.map(
-                item -> {
-                  gaps.set(count.get(), item.index() - count.get());
-                  return new WorkItem(count.getAndIncrement(), item.body());
-                }),
+            items.map(item -> {
+              gaps.set(count.get(), item.index() - count.get());
+              return new WorkItem(count.getAndIncrement(), item.body());
+            }),
             order);
     return sorted
         .map(item -> new WorkItem(item.index() + gaps.get((int) item.index()), item.body()))
@@ -367,10 +366,9 @@ public final class WorkOptions extends HandlerOptions {
           }
         });
     if (!settings().columns() && !settings().isStream()) {
-      items.checkFirstMessage(
-          first ->
-              CommandAdvice.unsplitMessagesWarning(namesOutsidePrograms(), first.text())
-                  .ifPresent(context::say));
+      items.checkFirstMessage(first ->
+          CommandAdvice.unsplitMessagesWarning(namesOutsidePrograms(), first.text())
+              .ifPresent(context::say));
     }
     items.checkNeeds(settings().needs(), order, context);
   }
@@ -392,14 +390,13 @@ public final class WorkOptions extends HandlerOptions {
    */
   public Optional<Bytes> firstItem(StateFolder folder) {
     JobFiles.keptInputs(folder)
-        .forEach(
-            file ->
-                Spool.peek(
-                    file,
-                    item -> {
-                      var unused = noteIfFirst(item);
-                      return false;
-                    }));
+        .forEach(file ->
+            Spool.peek(
+                file,
+                item -> {
+                  var unused = noteIfFirst(item);
+                  return false;
+                }));
     return Optional.ofNullable(firstItem);
   }
 

@@ -52,14 +52,12 @@ record GleanerProcess(
     Map<String, String> env = builder.environment();
     CallerEnvironment.restore(env);
     env.keySet()
-        .removeIf(
-            name ->
-                Endpoints.VARIABLES.contains(name) && !name.equals(Endpoints.FROM_BROKER_VARIABLE));
-    servers.ifPresent(
-        found -> {
-          env.put(Endpoints.BROKER_VARIABLE, found.broker().toString());
-          env.put(Endpoints.LEDGER_VARIABLE, found.ledger().toString());
-        });
+        .removeIf(name ->
+            Endpoints.VARIABLES.contains(name) && !name.equals(Endpoints.FROM_BROKER_VARIABLE));
+    servers.ifPresent(found -> {
+      env.put(Endpoints.BROKER_VARIABLE, found.broker().toString());
+      env.put(Endpoints.LEDGER_VARIABLE, found.ledger().toString());
+    });
     try {
       return builder.command(command).start();
     } catch (IOException e) {

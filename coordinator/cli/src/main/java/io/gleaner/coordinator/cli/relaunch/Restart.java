@@ -91,12 +91,11 @@ final class Restart {
    */
   private boolean canDeliverEnd(JobSummary ended) {
     return StoredRun.read(folder, ended.uid())
-        .filter(
-            run ->
-                run.obstacle().isEmpty()
-                    && Stream.of("--update", "--refresh")
-                        .map(Bytes::utf8)
-                        .noneMatch(run.arguments()::contains))
+        .filter(run ->
+            run.obstacle().isEmpty()
+                && Stream.of("--update", "--refresh")
+                    .map(Bytes::utf8)
+                    .noneMatch(run.arguments()::contains))
         .isPresent();
   }
 
@@ -203,14 +202,13 @@ final class Restart {
     AtomicBoolean interrupted = new AtomicBoolean();
     Signals.handle("TERM", run.toHandle()::destroy);
     Signals.handle("HUP", run.toHandle()::destroy);
-    Interruption.onCtrlC(
-        () -> {
-          // A terminal sends Ctrl-C to the run too, where a second one would mean to stop at once.
-          // So it is passed on as SIGTERM, which a run that is stopping ignores.
-          interrupted.set(true);
-          boolean unused = new StopSignal().pause(CTRL_C_DELAY);
-          run.toHandle().destroy();
-        });
+    Interruption.onCtrlC(() -> {
+      // A terminal sends Ctrl-C to the run too, where a second one would mean to stop at once.
+      // So it is passed on as SIGTERM, which a run that is stopping ignores.
+      interrupted.set(true);
+      boolean unused = new StopSignal().pause(CTRL_C_DELAY);
+      run.toHandle().destroy();
+    });
     int code = run.onExit().join().exitValue();
     return interrupted.get() && code == ExitCode.STOPPED.code()
         ? ExitCode.INTERRUPTED.code()

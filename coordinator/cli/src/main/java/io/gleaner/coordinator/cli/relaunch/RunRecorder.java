@@ -93,19 +93,10 @@ public final class RunRecorder {
     Map<String, String> variables = new TreeMap<>();
     common
         .endpoints()
-        .ifPresent(
-            servers -> {
-              add(
-                  variables,
-                  servers.broker(),
-                  Endpoints.BROKER_VARIABLE,
-                  file(common, run, "broker"));
-              add(
-                  variables,
-                  servers.ledger(),
-                  Endpoints.LEDGER_VARIABLE,
-                  file(common, run, "ledger"));
-            });
+        .ifPresent(servers -> {
+          add(variables, servers.broker(), Endpoints.BROKER_VARIABLE, file(common, run, "broker"));
+          add(variables, servers.ledger(), Endpoints.LEDGER_VARIABLE, file(common, run, "ledger"));
+        });
     return variables;
   }
 

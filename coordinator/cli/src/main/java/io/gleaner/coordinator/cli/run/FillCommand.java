@@ -232,9 +232,8 @@ public final class FillCommand extends CommonOptions implements Callable<Integer
       ForegroundFill shown = new ForegroundFill(options, context, fill, interruption, messages);
       try {
         return follow
-            ? shown.follow(
-                (open, listener) ->
-                    cluster.workers(servers, run.session(), seen -> Optional.empty()))
+            ? shown.follow((open, listener) ->
+                cluster.workers(servers, run.session(), seen -> Optional.empty()))
             : shown.fill(!noSeal, missing);
       } catch (OtherInputException e) {
         throw shown.advise(e, !noSeal);

@@ -190,10 +190,9 @@ final class ForegroundFill extends Foreground {
   private Optional<String> earlierResults() {
     return Optional.of(fill.found())
         .filter(job -> job.doneOfList() > 0 && !fill.continuesRedo() && !options.items.fromQueue())
-        .map(
-            job ->
-                "job %s was begun earlier, so only its unfinished items ran. %s"
-                    .formatted(job.job(), fill.howToRedo()));
+        .map(job ->
+            "job %s was begun earlier, so only its unfinished items ran. %s"
+                .formatted(job.job(), fill.howToRedo()));
   }
 
   @Override

@@ -161,11 +161,10 @@ class MonitorIT {
           client
               .worker("served-*")
               .concurrency(1)
-              .handler(
-                  (context, item) -> {
-                    gate.acquire();
-                    return item;
-                  })
+              .handler((context, item) -> {
+                gate.acquire();
+                return item;
+              })
               .start();
       try {
         client.job("served-first").items(List.of("a")).submit();
@@ -174,15 +173,14 @@ class MonitorIT {
         client.job("unmatched").items(List.of("a")).submit();
         monitor.start();
 
-        awaitRounds(
-            () -> {
-              assertThat(row("unmatched").cells()).endsWith("NoWorker");
-              assertThat(row("served-second").cells()).startsWith("Waiting").endsWith("<none>");
-              assertThat(list("").sections())
-                  .extracting(Section::heading)
-                  .containsExactly("Need attention (1)", "Open (2)");
-              assertThat(job.gleaner("status served-second").err()).doesNotContain("no worker");
-            });
+        awaitRounds(() -> {
+          assertThat(row("unmatched").cells()).endsWith("NoWorker");
+          assertThat(row("served-second").cells()).startsWith("Waiting").endsWith("<none>");
+          assertThat(list("").sections())
+              .extracting(Section::heading)
+              .containsExactly("Need attention (1)", "Open (2)");
+          assertThat(job.gleaner("status served-second").err()).doesNotContain("no worker");
+        });
         assertThat(metrics())
             .contains(
                 "gleaner_job_standstill{cause=\"NoWorker\",job_name=\"served-second\"} 0.0",
@@ -241,12 +239,11 @@ class MonitorIT {
     assertThat(list("").problem()).isEmpty();
 
     redis.tell("SET gleaner:{replaced}:job text");
-    awaitRounds(
-        () ->
-            assertThat(list("").sections())
-                .flatExtracting(Section::rows)
-                .extracting(Row::name)
-                .containsExactly("j"));
+    awaitRounds(() ->
+        assertThat(list("").sections())
+            .flatExtracting(Section::rows)
+            .extracting(Row::name)
+            .containsExactly("j"));
     assertThat(said.toString(StandardCharsets.UTF_8)).doesNotContain("is not available");
     assertThat(job.gleaner("status --servers").out()).contains("0/1");
   }
@@ -400,11 +397,10 @@ class MonitorIT {
   private void awaitRounds(Runnable assertion) {
     Awaitility.await()
         .atMost(Duration.ofMinutes(1))
-        .untilAsserted(
-            () -> {
-              monitor.refresh();
-              assertion.run();
-            });
+        .untilAsserted(() -> {
+          monitor.refresh();
+          assertion.run();
+        });
   }
 
   private Listing list(String at) {

@@ -80,10 +80,8 @@ abstract class KilledIntakeContract {
           Path.of(Echo.class.getProtectionDomain().getCodeSource().getLocation().toURI())
               .toString();
       CompletableFuture<Outcome> worker =
-          SharedJob.inBackground(
-              () ->
-                  job.worker(
-                      "--handler-classpath=" + classes, "--handler=" + Echo.class.getName()));
+          SharedJob.inBackground(() ->
+              job.worker("--handler-classpath=" + classes, "--handler=" + Echo.class.getName()));
       for (Step step :
           List.of(Step.RECEIVED, Step.SYNCED, Step.ACKNOWLEDGED, Step.READ, Step.MARKED)) {
         Process filler = startFiller(job, queue, step);
@@ -182,11 +180,10 @@ abstract class KilledIntakeContract {
               .toList();
       published.addAll(bodies);
       producers.add(
-          SharedJob.inBackground(
-              () -> {
-                queue.publish(bodies, withIds);
-                return true;
-              }));
+          SharedJob.inBackground(() -> {
+            queue.publish(bodies, withIds);
+            return true;
+          }));
     }
     producers.forEach(producer -> assertThat(producer.join()).isTrue());
   }

@@ -189,11 +189,10 @@ class RoundsFaultIT {
     Map<String, Long> inLog = counts(logged);
     String when = "seed %s, round %s".formatted(seed, round);
     counts(published)
-        .forEach(
-            (body, times) ->
-                assertThat(inLog.getOrDefault(body, 0L))
-                    .as("%s: %s", when, body)
-                    .isGreaterThanOrEqualTo(times));
+        .forEach((body, times) ->
+            assertThat(inLog.getOrDefault(body, 0L))
+                .as("%s: %s", when, body)
+                .isGreaterThanOrEqualTo(times));
     // A bad message also runs once, and is then given up.
     assertThat(counts(Files.readAllLines(home.resolve("ran")))).as(when).isEqualTo(inLog);
     assertThat(job.gleaner("dead-letters j").out().lines())

@@ -245,11 +245,10 @@ class RoundsServersIT {
 
     Awaitility.await()
         .atMost(Duration.ofMinutes(1))
-        .untilAsserted(
-            () ->
-                assertThat(job.gleaner("status j -o json").out())
-                    .contains(
-                        "\"waiting\" : 2", "\"phase\" : \"Active\"", "NotSealed", "\"taken\" : 2"));
+        .untilAsserted(() ->
+            assertThat(job.gleaner("status j -o json").out())
+                .contains(
+                    "\"waiting\" : 2", "\"phase\" : \"Active\"", "NotSealed", "\"taken\" : 2"));
     assertThat(ok(job.gleaner("retry j")).err()).contains("next round, which will run the failed");
     assertThat(job.gleaner("cancel j --item 3").err()).contains("no item 3 yet", "has queued it");
     Outcome waited = job.gleaner("wait j --timeout=1s");

@@ -89,10 +89,9 @@ class SeparatePartsIT {
     Map<String, String> env = new HashMap<>(env());
     env.put("GLEANER_COMPOSE_FILL_OPTIONS", "--update");
     CompletableFuture<Integer> working =
-        inBackground(
-            () ->
-                WorkerMain.commandLine(env, new PrintWriter(workerLog, true))
-                    .execute("--job=" + job, "--await-servers=2m", "--", "echo"));
+        inBackground(() ->
+            WorkerMain.commandLine(env, new PrintWriter(workerLog, true))
+                .execute("--job=" + job, "--await-servers=2m", "--", "echo"));
     awaitLog("Waiting for the coordinator to update");
 
     redis.kill();
@@ -117,16 +116,12 @@ class SeparatePartsIT {
       var unused = inBackground(() -> gleaner(in, "fill", "--job=" + job, "--update").code);
       Awaitility.await()
           .atMost(Duration.ofMinutes(1))
-          .until(
-              () ->
-                  gleaner("", "status", job, "-o", "json")
-                      .out
-                      .matches("(?s).*\"leader\" : \"[^\"].*"));
+          .until(() ->
+              gleaner("", "status", job, "-o", "json").out.matches("(?s).*\"leader\" : \"[^\"].*"));
       working =
-          inBackground(
-              () ->
-                  WorkerMain.commandLine(env, new PrintWriter(workerLog, true))
-                      .execute("--job=" + job, "--await-servers=1s", "--", "echo"));
+          inBackground(() ->
+              WorkerMain.commandLine(env, new PrintWriter(workerLog, true))
+                  .execute("--job=" + job, "--await-servers=1s", "--", "echo"));
       awaitLog("Waiting for the coordinator to update");
       assertThat(working).failsWithin(Duration.ofSeconds(3));
     }

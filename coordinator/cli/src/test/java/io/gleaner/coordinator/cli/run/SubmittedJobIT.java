@@ -95,12 +95,11 @@ class SubmittedJobIT {
     RunningWorker unused =
         client
             .worker("*")
-            .handler(
-                (context, item) -> {
-                  running.countDown();
-                  new CountDownLatch(1).await();
-                  return item;
-                })
+            .handler((context, item) -> {
+              running.countDown();
+              new CountDownLatch(1).await();
+              return item;
+            })
             .start();
     client.job("j").items(List.of("a")).submit();
     running.await();

@@ -269,11 +269,10 @@ class StandstillFaultIT {
   private Stream<DynamicTest> together(Map<String, Play> plays) {
     plays.keySet().removeIf(name -> !name.matches(System.getProperty("gleaner.causes", ".*")));
     List<DynamicTest> tests = new ArrayList<>();
-    plays.forEach(
-        (name, play) -> {
-          Future<Boolean> outcome = Background.begin(name, () -> perform(name, play));
-          tests.add(DynamicTest.dynamicTest(name, () -> rethrow(outcome)));
-        });
+    plays.forEach((name, play) -> {
+      Future<Boolean> outcome = Background.begin(name, () -> perform(name, play));
+      tests.add(DynamicTest.dynamicTest(name, () -> rethrow(outcome)));
+    });
     return tests.stream();
   }
 

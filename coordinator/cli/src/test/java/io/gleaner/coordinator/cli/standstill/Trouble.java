@@ -169,9 +169,8 @@ final class Trouble {
     trouble.workers =
         scene -> {
           Scene.await("the expiry")
-              .until(
-                  () ->
-                      scene.start("status j -o json").ended().out().contains("\"returned\" : 24"));
+              .until(() ->
+                  scene.start("status j -o json").ended().out().contains("\"returned\" : 24"));
           scene.startWorker("");
         };
     trouble.remedy =

@@ -71,11 +71,9 @@ final class WorkerCounts {
     // index's retries.
     List<ObservedWorker> last =
         failed.stream()
-            .filter(
-                worker ->
-                    round.spec.matches(worker, Action.FAIL_INDEX)
-                        || (countsFailure(round.spec, worker)
-                            && worker.place().failures() >= limit))
+            .filter(worker ->
+                round.spec.matches(worker, Action.FAIL_INDEX)
+                    || (countsFailure(round.spec, worker) && worker.place().failures() >= limit))
             .toList();
     IndexRanges before = Objects.requireNonNullElse(round.failedIndexes, IndexRanges.NONE);
     IndexRanges now = before.below(round.spec.indexes()).with(indexes(last));

@@ -18,10 +18,9 @@ class CronJobConformanceTest {
   @TestFactory
   Stream<DynamicTest> everyRecordingReplaysWithoutADifference() throws IOException {
     return recordings().stream()
-        .map(
-            recording ->
-                DynamicTest.dynamicTest(
-                    recording.name(), () -> assertThat(recording.firstDifference()).isEmpty()));
+        .map(recording ->
+            DynamicTest.dynamicTest(
+                recording.name(), () -> assertThat(recording.firstDifference()).isEmpty()));
   }
 
   @Test

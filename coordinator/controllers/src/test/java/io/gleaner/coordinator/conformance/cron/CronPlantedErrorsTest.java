@@ -42,21 +42,17 @@ class CronPlantedErrorsTest {
   @TestFactory
   Stream<DynamicTest> whatAnEventShowsMatters() {
     return Stream.of(TIMELINES)
-        .flatMap(
-            name ->
-                IntStream.range(1, events(tree(name)).size())
-                    .filter(index -> events(tree(name)).get(index).has("jobs"))
-                    .boxed()
-                    .flatMap(
-                        index ->
-                            Stream.of(
-                                event(
-                                    name, index, "one more is active", CronPlantedErrorsTest::more),
-                                event(name, index, "a minute later", CronPlantedErrorsTest::later),
-                                event(
-                                    name, index, "another success", CronPlantedErrorsTest::success),
-                                event(name, index, "a Job more", CronPlantedErrorsTest::jobMore),
-                                planted(name, "other states in " + index, r -> states(r, index)))));
+        .flatMap(name ->
+            IntStream.range(1, events(tree(name)).size())
+                .filter(index -> events(tree(name)).get(index).has("jobs"))
+                .boxed()
+                .flatMap(index ->
+                    Stream.of(
+                        event(name, index, "one more is active", CronPlantedErrorsTest::more),
+                        event(name, index, "a minute later", CronPlantedErrorsTest::later),
+                        event(name, index, "another success", CronPlantedErrorsTest::success),
+                        event(name, index, "a Job more", CronPlantedErrorsTest::jobMore),
+                        planted(name, "other states in " + index, r -> states(r, index)))));
   }
 
   @TestFactory
@@ -113,21 +109,20 @@ class CronPlantedErrorsTest {
   Stream<DynamicTest> everyValidationAnswerMatters() {
     Iterable<String> names = () -> tree("validation").fieldNames();
     return StreamSupport.stream(names.spliterator(), false)
-        .map(
-            name ->
-                planted(
-                    "validation",
-                    name,
-                    root -> {
-                      ObjectNode entry = (ObjectNode) root.get(name);
-                      if (entry.has("accepted")) {
-                        entry.remove("accepted");
-                        entry.put("rejected", "CronJob.batch is invalid: spec.schedule");
-                      } else {
-                        entry.remove("rejected");
-                        entry.put("accepted", true);
-                      }
-                    }));
+        .map(name ->
+            planted(
+                "validation",
+                name,
+                root -> {
+                  ObjectNode entry = (ObjectNode) root.get(name);
+                  if (entry.has("accepted")) {
+                    entry.remove("accepted");
+                    entry.put("rejected", "CronJob.batch is invalid: spec.schedule");
+                  } else {
+                    entry.remove("rejected");
+                    entry.put("accepted", true);
+                  }
+                }));
   }
 
   @Test

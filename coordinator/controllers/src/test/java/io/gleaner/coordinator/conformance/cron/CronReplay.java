@@ -107,16 +107,15 @@ final class CronReplay {
   /** Jobs end, and are deleted when their ttlSecondsAfterFinished is over. */
   private boolean changeJob() {
     Optional<ReplayedJob> changed = jobs.values().stream().filter(this::isDue).findFirst();
-    changed.ifPresent(
-        job -> {
-          if (job.hasEnded()) {
-            jobs.remove(job.name);
-          } else {
-            job.end();
-          }
-          show();
-          reconcile();
-        });
+    changed.ifPresent(job -> {
+      if (job.hasEnded()) {
+        jobs.remove(job.name);
+      } else {
+        job.end();
+      }
+      show();
+      reconcile();
+    });
     return changed.isPresent();
   }
 

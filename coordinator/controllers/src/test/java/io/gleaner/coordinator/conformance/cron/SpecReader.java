@@ -42,13 +42,12 @@ final class SpecReader {
     new JsonFields("patch", patch);
     patch
         .properties()
-        .forEach(
-            field -> {
-              if (field.getValue().isNull()) {
-                spec.remove(field.getKey());
-              } else {
-                spec.set(field.getKey(), field.getValue());
-              }
-            });
+        .forEach(field -> {
+          if (field.getValue().isNull()) {
+            spec.remove(field.getKey());
+          } else {
+            spec.set(field.getKey(), field.getValue());
+          }
+        });
   }
 }

@@ -87,18 +87,17 @@ final class TimelineReader {
     JsonFields fields = new JsonFields("jobs", node);
     SortedMap<Long, String> jobs = new TreeMap<>();
     node.fieldNames()
-        .forEachRemaining(
-            name -> {
-              String state = fields.required(name, fields.text(name));
-              if (course.suspended() && state.equals(SUSPENDED)) {
-                state = SeenState.RUNNING;
-              }
-              if (!STATES.contains(state)) {
-                throw new MalformedRecordingException(
-                    "Job " + name + " is in an unknown state: " + state);
-              }
-              jobs.put(minute(name), state);
-            });
+        .forEachRemaining(name -> {
+          String state = fields.required(name, fields.text(name));
+          if (course.suspended() && state.equals(SUSPENDED)) {
+            state = SeenState.RUNNING;
+          }
+          if (!STATES.contains(state)) {
+            throw new MalformedRecordingException(
+                "Job " + name + " is in an unknown state: " + state);
+          }
+          jobs.put(minute(name), state);
+        });
     return jobs;
   }
 

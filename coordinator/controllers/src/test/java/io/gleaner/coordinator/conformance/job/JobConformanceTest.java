@@ -26,10 +26,9 @@ class JobConformanceTest {
     RecordingFolder reader = new RecordingFolder(List.of(new JobRecordings()));
     return files().stream()
         .map(reader::read)
-        .map(
-            recording ->
-                DynamicTest.dynamicTest(
-                    recording.name(), () -> assertThat(recording.firstDifference()).isEmpty()));
+        .map(recording ->
+            DynamicTest.dynamicTest(
+                recording.name(), () -> assertThat(recording.firstDifference()).isEmpty()));
   }
 
   @TestFactory
@@ -37,13 +36,12 @@ class JobConformanceTest {
     return files().stream()
         .map(file -> Script.read(file.getFileName().toString(), json(file)))
         .filter(script -> script.rejected() != null)
-        .map(
-            script ->
-                DynamicTest.dynamicTest(
-                    script.jobName(),
-                    () ->
-                        assertThat(answer(script, new StoredSpec(script).errors()))
-                            .isEqualTo(script.rejected())));
+        .map(script ->
+            DynamicTest.dynamicTest(
+                script.jobName(),
+                () ->
+                    assertThat(answer(script, new StoredSpec(script).errors()))
+                        .isEqualTo(script.rejected())));
   }
 
   @TestFactory
@@ -52,15 +50,14 @@ class JobConformanceTest {
         .map(file -> Script.read(file.getFileName().toString(), json(file)))
         .flatMap(script -> script.steps().stream().map(step -> new Change(script, step)))
         .filter(change -> change.step().rejected() != null)
-        .map(
-            change ->
-                DynamicTest.dynamicTest(
-                    change.script().jobName(),
-                    () -> {
-                      StoredSpec stored = new StoredSpec(change.script());
-                      assertThat(answer(change.script(), stored.change(change.step().patch())))
-                          .isEqualTo(change.step().rejected());
-                    }));
+        .map(change ->
+            DynamicTest.dynamicTest(
+                change.script().jobName(),
+                () -> {
+                  StoredSpec stored = new StoredSpec(change.script());
+                  assertThat(answer(change.script(), stored.change(change.step().patch())))
+                      .isEqualTo(change.step().rejected());
+                }));
   }
 
   @Test

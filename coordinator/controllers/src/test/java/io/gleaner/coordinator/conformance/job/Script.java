@@ -45,12 +45,11 @@ record Script(
    */
   static Script read(String name, JsonNode json) {
     json.fieldNames()
-        .forEachRemaining(
-            field -> {
-              if (!KNOWN.contains(field)) {
-                throw notUnderstood("a field " + field);
-              }
-            });
+        .forEachRemaining(field -> {
+          if (!KNOWN.contains(field)) {
+            throw notUnderstood("a field " + field);
+          }
+        });
     List<Step> steps = new ArrayList<>();
     for (JsonNode step : json.path("steps")) {
       steps.add(Step.read(steps.size() + 1, step));

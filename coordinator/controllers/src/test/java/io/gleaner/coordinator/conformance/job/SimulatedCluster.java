@@ -191,10 +191,9 @@ final class SimulatedCluster {
   private boolean removeGone() {
     return workers
         .values()
-        .removeIf(
-            worker ->
-                worker.stopAskedAt() != null
-                    && (!graceful || worker.hasEnded())
-                    && (deleted || status.settled().contains(worker.id())));
+        .removeIf(worker ->
+            worker.stopAskedAt() != null
+                && (!graceful || worker.hasEnded())
+                && (deleted || status.settled().contains(worker.id())));
   }
 }

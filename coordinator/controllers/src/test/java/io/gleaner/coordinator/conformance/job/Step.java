@@ -66,13 +66,12 @@ record Step(
       throw Script.notUnderstood("a step %d that does '%s'".formatted(number, action));
     }
     json.fieldNames()
-        .forEachRemaining(
-            field -> {
-              if (!EVERY.contains(field) && !CHOICE.contains(field) && !known.contains(field)) {
-                throw Script.notUnderstood(
-                    "a field %s in step %d (%s)".formatted(field, number, action));
-              }
-            });
+        .forEachRemaining(field -> {
+          if (!EVERY.contains(field) && !CHOICE.contains(field) && !known.contains(field)) {
+            throw Script.notUnderstood(
+                "a field %s in step %d (%s)".formatted(field, number, action));
+          }
+        });
     if (!(json.path("then") instanceof ObjectNode outcome)) {
       throw Script.notUnderstood("no 'then' in step " + number);
     }

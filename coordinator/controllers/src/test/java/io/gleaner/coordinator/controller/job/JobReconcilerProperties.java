@@ -212,15 +212,14 @@ class JobReconcilerProperties {
             .build();
     for (int i = 0; i < 200 && !status.isFinished() && !deleted; i++) {
       settle(graceful);
-      workers.replaceAll(
-          (id, worker) -> {
-            if (worker.hasEnded()) {
-              return worker;
-            }
-            return worker.stopAskedAt() != null
-                ? worker.ended(143, now)
-                : worker.in(new Succeeded(now));
-          });
+      workers.replaceAll((id, worker) -> {
+        if (worker.hasEnded()) {
+          return worker;
+        }
+        return worker.stopAskedAt() != null
+            ? worker.ended(143, now)
+            : worker.in(new Succeeded(now));
+      });
       now = now.plus(Duration.ofMinutes(11));
     }
     assertThat(status.isFinished() || deleted).as("comes to an end: %s", status).isTrue();

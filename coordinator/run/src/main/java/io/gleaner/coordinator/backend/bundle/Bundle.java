@@ -58,12 +58,11 @@ public record Bundle(String hash, List<Entry> entries) {
     try (Stream<Path> files = Files.walk(source, FileVisitOption.FOLLOW_LINKS)) {
       return files
           .filter(Files::isRegularFile)
-          .map(
-              file ->
-                  new Entry(
-                      Path.of(name).resolve(source.relativize(file)).toString(),
-                      file,
-                      Files.isExecutable(file)))
+          .map(file ->
+              new Entry(
+                  Path.of(name).resolve(source.relativize(file)).toString(),
+                  file,
+                  Files.isExecutable(file)))
           .toList();
     } catch (IOException e) {
       throw FileErrors.reading(source, e);

@@ -28,7 +28,7 @@ public final class JavaRuntime {
 
   /** The modules that a worker needs. packaging/images/small-java adds some for Java handlers. */
   private static final String MODULES =
-      "java.logging,java.naming,java.security.sasl,jdk.crypto.ec,jdk.httpserver,jdk.unsupported";
+      "java.logging,java.naming,java.security.sasl,jdk.httpserver,jdk.unsupported";
 
   /**
    * Makes a runtime with jlink ($1) that appears whole or not at all ($2). It is a script so that

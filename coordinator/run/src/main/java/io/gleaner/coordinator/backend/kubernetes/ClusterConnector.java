@@ -57,11 +57,10 @@ public interface ClusterConnector {
     Thread.currentThread().setContextClassLoader(loader);
     return ServiceLoader.load(ClusterConnector.class, loader)
         .findFirst()
-        .orElseThrow(
-            () ->
-                GleanerException.configuration(
-                    "This installation of Gleaner has no Kubernetes support: the folder"
-                        + " lib/kubernetes is missing. Install Gleaner again."));
+        .orElseThrow(() ->
+            GleanerException.configuration(
+                "This installation of Gleaner has no Kubernetes support: the folder"
+                    + " lib/kubernetes is missing. Install Gleaner again."));
   }
 
   /** Returns a token with which requests wait out outages of a cluster for a minute in all. */

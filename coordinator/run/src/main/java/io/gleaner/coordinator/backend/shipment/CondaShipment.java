@@ -111,10 +111,9 @@ final class CondaShipment extends FolderShipment {
                 "-c",
                 "exec \"$0\" \"$@\" 2>&1",
                 program
-                    .orElseThrow(
-                        () ->
-                            Preparation.failure(
-                                "it needs a copy of the conda environment, which cannot be packed without conda-pack"))
+                    .orElseThrow(() ->
+                        Preparation.failure(
+                            "it needs a copy of the conda environment, which cannot be packed without conda-pack"))
                     .toString(),
                 "--prefix=" + folder(),
                 "--output=" + archive,

@@ -24,10 +24,9 @@ final class VirtualEnvironmentShipment extends FolderShipment {
     return ExtendedEnvironments.of(files.software()).stream()
         .filter(base -> Files.isDirectory(base.resolve("conda-meta")))
         .findFirst()
-        .map(
-            base ->
-                "the virtual environment extends the conda environment %s, as under uv run --with, and that one is not sent. If hosts lack its packages, install everything there and give it to --software."
-                    .formatted(base));
+        .map(base ->
+            "the virtual environment extends the conda environment %s, as under uv run --with, and that one is not sent. If hosts lack its packages, install everything there and give it to --software."
+                .formatted(base));
   }
 
   @Override

@@ -114,11 +114,10 @@ final class HostPool implements WorkerPool {
       hosts.stream()
           .filter(HostWorkers::usesScratchFolder)
           .findFirst()
-          .ifPresent(
-              it ->
-                  notices.say(
-                      "%s does not share this folder, so commands there find only that host's own files and those that are sent. If an item has failed for lack of a file, %s."
-                          .formatted(it.host.name(), launcher.word(Remedy.SEND_FILE))));
+          .ifPresent(it ->
+              notices.say(
+                  "%s does not share this folder, so commands there find only that host's own files and those that are sent. If an item has failed for lack of a file, %s."
+                      .formatted(it.host.name(), launcher.word(Remedy.SEND_FILE))));
     }
   }
 

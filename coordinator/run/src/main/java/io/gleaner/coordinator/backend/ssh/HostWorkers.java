@@ -187,23 +187,21 @@ final class HostWorkers {
     current = connection;
     connection
         .earlierWorkers()
-        .forEach(
-            (id, position) -> {
-              Worker worker = new Worker(position, connection, UNKNOWN_SIZE);
-              worker.excusedUntil = now.plus(AFTER_OUTAGE);
-              launcher.adopt(id, host, connection, range(position));
-              workers.put(id, worker);
-            });
+        .forEach((id, position) -> {
+          Worker worker = new Worker(position, connection, UNKNOWN_SIZE);
+          worker.excusedUntil = now.plus(AFTER_OUTAGE);
+          launcher.adopt(id, host, connection, range(position));
+          workers.put(id, worker);
+        });
   }
 
   /** Adds the slots of each worker that has other slots than it started with. */
   void addResized(Map<String, Integer> resized) {
-    workers.forEach(
-        (id, worker) -> {
-          if (worker.resized) {
-            resized.put(id, worker.slots);
-          }
-        });
+    workers.forEach((id, worker) -> {
+      if (worker.resized) {
+        resized.put(id, worker.slots);
+      }
+    });
   }
 
   /** Gives the host this many slots, by resizing workers and starting those that are missing. */
@@ -249,13 +247,12 @@ final class HostWorkers {
 
   /** Asks all workers to stop. */
   void stopAll() {
-    workers.forEach(
-        (id, worker) -> {
-          if (!worker.stopping) {
-            worker.stopping = true;
-            launcher.stop(id);
-          }
-        });
+    workers.forEach((id, worker) -> {
+      if (!worker.stopping) {
+        worker.stopping = true;
+        launcher.stop(id);
+      }
+    });
   }
 
   /** Takes note of a worker's end. */

@@ -120,13 +120,12 @@ final class SshProcess {
         new CompletableFuture<Boolean>()
             .completeOnTimeout(true, limit.toMillis(), TimeUnit.MILLISECONDS);
     var unused =
-        watch.thenAccept(
-            late -> {
-              if (late) {
-                timedOutAfter = limit;
-                kill();
-              }
-            });
+        watch.thenAccept(late -> {
+          if (late) {
+            timedOutAfter = limit;
+            kill();
+          }
+        });
   }
 
   void waitWithoutLimit() {

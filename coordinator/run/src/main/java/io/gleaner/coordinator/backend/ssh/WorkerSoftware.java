@@ -20,5 +20,5 @@ public record WorkerSoftware(
     int minJava,
     Function<OpenJob, StartedWorker.Starter> local) {
   /** The oldest version of Java that can run Gleaner's own classes. */
-  public static final int GLEANER_MIN_JAVA = 17;
+  public static final int GLEANER_MIN_JAVA = 25;
 }

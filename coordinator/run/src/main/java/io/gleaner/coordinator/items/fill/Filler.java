@@ -553,11 +553,10 @@ public final class Filler {
   private void seal(long total) {
     while (true) {
       LedgerReply reply =
-          session.asLeaderDurably(
-              token -> {
-                requireNotOvertaken(token, mark);
-                return new LedgerRequest.Seal(token, total);
-              });
+          session.asLeaderDurably(token -> {
+            requireNotOvertaken(token, mark);
+            return new LedgerRequest.Seal(token, total);
+          });
       if (!(reply instanceof LedgerReply.SealRefused refused)) {
         return;
       }
@@ -581,11 +580,10 @@ public final class Filler {
     // The items below the mark must be readable again in case the queue is lost.
     input.sync();
     columns.restore();
-    session.asLeader(
-        token -> {
-          checkUnderToken.accept(token);
-          return new LedgerRequest.Filled(token, to.items(), to.digest());
-        });
+    session.asLeader(token -> {
+      checkUnderToken.accept(token);
+      return new LedgerRequest.Filled(token, to.items(), to.digest());
+    });
     mark = to;
     marked.accept(to.items());
   }

@@ -65,14 +65,13 @@ public record Republisher(JobSession session, QueueAccess queue, RetryLoop retry
       return 0;
     }
     retry.insist(queue.admin()::create);
-    retry.insistOn(
-        () -> {
-          try (ItemPublisher publisher =
-              queue.publishers().open(session.uid(), /* awaitsRoom= */ false)) {
-            items.forEach(publisher::publish);
-            publisher.flush();
-          }
-        });
+    retry.insistOn(() -> {
+      try (ItemPublisher publisher =
+          queue.publishers().open(session.uid(), /* awaitsRoom= */ false)) {
+        items.forEach(publisher::publish);
+        publisher.flush();
+      }
+    });
     List<Long> indexes = items.stream().map(WorkItem::index).toList();
     session.asLeader(token -> new LedgerRequest.Republished(token, indexes));
     return items.size();

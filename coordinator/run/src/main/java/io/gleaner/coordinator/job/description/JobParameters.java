@@ -54,9 +54,8 @@ public final class JobParameters {
     List<String> words = command.stream().map(JobParameters::word).toList();
     parameters = parameters.withCommand(words, handler.stdin(), handler.columns());
     List<String> style =
-        handler.workerOptions(
-            setting ->
-                setting.resuming() == Resuming.NEW_COMMAND && !OWN_MEMBERS.contains(setting));
+        handler.workerOptions(setting ->
+            setting.resuming() == Resuming.NEW_COMMAND && !OWN_MEMBERS.contains(setting));
     if (!style.isEmpty()) {
       parameters = parameters.withStyle(String.join(" ", style));
     }

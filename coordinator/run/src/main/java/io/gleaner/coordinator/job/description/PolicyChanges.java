@@ -18,11 +18,9 @@ public final class PolicyChanges {
     return JobSettings.all().stream()
         .filter(setting -> setting.applier() == Setting.Applier.LEDGER)
         .filter(setting -> !setting.describeIn(old).equals(setting.describeIn(now)))
-        .map(
-            setting ->
-                "%s from %s to %s"
-                    .formatted(
-                        naming.of(setting), setting.describeIn(old), setting.describeIn(now)))
+        .map(setting ->
+            "%s from %s to %s"
+                .formatted(naming.of(setting), setting.describeIn(old), setting.describeIn(now)))
         .toList();
   }
 }

@@ -46,10 +46,9 @@ final class CommandDifference {
             .matcher(
                 String.join("\n", command)
                     .replaceAll("(?<!\\S)(-[a-zA-Z]*H|--header|-u|--user)\\n", "$1 "))
-            .replaceAll(
-                found ->
-                    Matcher.quoteReplacement(
-                        found.group(1) != null ? found.group(1) + " ***" : found.group(2) + "***"));
+            .replaceAll(found ->
+                Matcher.quoteReplacement(
+                    found.group(1) != null ? found.group(1) + " ***" : found.group(2) + "***"));
     return List.of(masked.split("\\s+", -1));
   }
 

@@ -52,12 +52,11 @@ record JobEntries(StateFolder folder, String uid) {
   /** Returns the names of this Job's files that belong to the selected entries. */
   List<String> names(Predicate<StateEntry> selected) {
     return folder.names().stream()
-        .filter(
-            name ->
-                StateEntry.of(name)
-                    .filter(it -> it.hasUid() && name.endsWith(it.ending(uid)))
-                    .filter(selected)
-                    .isPresent())
+        .filter(name ->
+            StateEntry.of(name)
+                .filter(it -> it.hasUid() && name.endsWith(it.ending(uid)))
+                .filter(selected)
+                .isPresent())
         .toList();
   }
 
@@ -91,12 +90,11 @@ record JobEntries(StateFolder folder, String uid) {
   /** Writes notes like {@link #write(Map)}, and lists further ones that the Job has inherited. */
   void write(Map<StateEntry, String> notes, Set<StateEntry> inherited) {
     Map<String, String> changed = new LinkedHashMap<>();
-    notes.forEach(
-        (entry, text) -> {
-          if (!folder.read(name(entry)).equals(new Note.Present(text, true))) {
-            changed.put(name(entry), text);
-          }
-        });
+    notes.forEach((entry, text) -> {
+      if (!folder.read(name(entry)).equals(new Note.Present(text, true))) {
+        changed.put(name(entry), text);
+      }
+    });
     Set<StateEntry> listed = listed();
     if (listed.addAll(
         Stream.concat(notes.keySet().stream(), inherited.stream())

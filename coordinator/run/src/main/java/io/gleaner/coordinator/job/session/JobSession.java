@@ -422,11 +422,10 @@ public final class JobSession implements AutoCloseable {
    * lifts a suspension, because a run does not end while its Job is suspended.
    */
   public void cancel() {
-    durably(
-        () -> {
-          present(calls.send(new LedgerRequest.Fail(0, JobView.CANCELLED)));
-          return present(calls.send(new LedgerRequest.Suspend(0, false)));
-        });
+    durably(() -> {
+      present(calls.send(new LedgerRequest.Fail(0, JobView.CANCELLED)));
+      return present(calls.send(new LedgerRequest.Suspend(0, false)));
+    });
   }
 
   /** Durably marks items as cancelled: see {@link LedgerRequest.Cancel}. */

@@ -97,17 +97,16 @@ public final class SpecDifference {
     StringJoiner differences = new StringJoiner("; ");
     names.forEach(name -> differences.add(describe(name, before, now)));
     boolean isCommand = COMMAND.containsAll(names);
-    throw GleanerException.configuration(
-        frontEnd ->
-            "Job %s exists with other parameters: %s. Give the same ones to resume it, %sor %s for a new job."
-                .formatted(
-                    job,
-                    differences,
-                    isCommand
-                        ? frontEnd.word(Remedy.KEEP_RESULTS)
-                            + " to run the remaining items with this command, "
-                        : "",
-                    frontEnd.word(Remedy.ANOTHER_NAME)));
+    throw GleanerException.configuration(frontEnd ->
+        "Job %s exists with other parameters: %s. Give the same ones to resume it, %sor %s for a new job."
+            .formatted(
+                job,
+                differences,
+                isCommand
+                    ? frontEnd.word(Remedy.KEEP_RESULTS)
+                        + " to run the remaining items with this command, "
+                    : "",
+                frontEnd.word(Remedy.ANOTHER_NAME)));
   }
 
   private static List<String> words(@Nullable String json) {

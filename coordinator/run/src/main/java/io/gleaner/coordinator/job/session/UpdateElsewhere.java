@@ -43,10 +43,9 @@ public record UpdateElsewhere(JobFiles files, EarlierResults earlier) {
         // After a rollback of the ledger, the log may have indexes that now belong to other items.
         return Optional.of(log.toNext(old.shownBytes(), earlier.standing()))
             .filter(own -> own.count() <= earlier.count())
-            .map(
-                own ->
-                    new EarlierResults(
-                        earlier.uid(), earlier.count(), own.bytes(), own.shown(), own.standing()));
+            .map(own ->
+                new EarlierResults(
+                    earlier.uid(), earlier.count(), own.bytes(), own.shown(), own.standing()));
       }
     } catch (GleanerException e) {
       // A log that cannot be understood is set aside, like that of any other Job.

@@ -44,11 +44,10 @@ final class FileSources {
             .map(NamedFile::path)
             .toList();
     return reading.files().stream()
-        .filter(
-            file ->
-                !file.name().endsWith(".py")
-                    || file.kind() != Kind.SOURCE
-                    || !isBelow(file.path(), packages))
+        .filter(file ->
+            !file.name().endsWith(".py")
+                || file.kind() != Kind.SOURCE
+                || !isBelow(file.path(), packages))
         .flatMap(file -> of(file).stream())
         .toList();
   }

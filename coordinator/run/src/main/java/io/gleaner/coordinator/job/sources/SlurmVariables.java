@@ -124,15 +124,14 @@ public final class SlurmVariables {
         .map(VariableUse::name)
         .filter(name -> !isAssigned(name))
         .findFirst()
-        .map(
-            name ->
-                "%s uses %s, which is %s, so they share any file or folder that is named after it. Add $GLEANER_ITEM_INDEX to such names, or use mktemp."
-                    .formatted(
-                        part.name(),
-                        name,
-                        place == Place.SLURM || isSet(name, place)
-                            ? "the same for items that run side by side"
-                            : "empty for all items"));
+        .map(name ->
+            "%s uses %s, which is %s, so they share any file or folder that is named after it. Add $GLEANER_ITEM_INDEX to such names, or use mktemp."
+                .formatted(
+                    part.name(),
+                    name,
+                    place == Place.SLURM || isSet(name, place)
+                        ? "the same for items that run side by side"
+                        : "empty for all items"));
   }
 
   /** Many clusters give each job a scratch folder of its own, as each container has. */
@@ -145,10 +144,9 @@ public final class SlurmVariables {
         .map(VariableUse::name)
         .filter(name -> !isAssigned(name) && !part.assigned().contains(name))
         .findFirst()
-        .map(
-            name ->
-                "%1$s uses fixed names in $%2$s, which the items that run side by side share. Give each its own folder by beginning the script with: export %2$s=$(mktemp -d -p \"$%2$s\")"
-                    .formatted(part.name(), name));
+        .map(name ->
+            "%1$s uses fixed names in $%2$s, which the items that run side by side share. Give each its own folder by beginning the script with: export %2$s=$(mktemp -d -p \"$%2$s\")"
+                .formatted(part.name(), name));
   }
 
   private static boolean namesFixedFile(VariableUse use) {
@@ -168,22 +166,20 @@ public final class SlurmVariables {
             .distinct()
             .filter(
                 name -> (hasTasks || !name.matches("SLURM_(NTASKS.*|NPROCS)")) && !isGiven(name))
-            .map(
-                name ->
-                    "%s uses %s, which describes the whole allocation or is empty. For an item's share, use $%s."
-                        .formatted(
-                            part.name(),
-                            name,
-                            name.contains("MEM") ? "GLEANER_MEMORY_MB" : "GLEANER_CPUS"));
+            .map(name ->
+                "%s uses %s, which describes the whole allocation or is empty. For an item's share, use $%s."
+                    .formatted(
+                        part.name(),
+                        name,
+                        name.contains("MEM") ? "GLEANER_MEMORY_MB" : "GLEANER_CPUS"));
     Stream<String> steps =
         part.calls().stream()
             .filter(call -> hasTasks && call.get(0).equals("srun"))
             .filter(call -> call.stream().noneMatch(it -> it.matches("(-n|--ntasks).*")))
             .limit(1)
-            .map(
-                call ->
-                    "%s calls srun without -n, which would start one task. Give it the number."
-                        .formatted(part.name()));
+            .map(call ->
+                "%s calls srun without -n, which would start one task. Give it the number."
+                    .formatted(part.name()));
     return Stream.concat(variables, steps);
   }
 
@@ -201,14 +197,13 @@ public final class SlurmVariables {
             .toList();
     return unset.stream()
         .findFirst()
-        .map(
-            first ->
-                "%s uses %s, which %s not set. Give a value, as in %s."
-                    .formatted(
-                        part.name(),
-                        String.join(" and ", unset),
-                        unset.size() == 1 ? "is" : "are",
-                        envOption(first, "VALUE", naming)));
+        .map(first ->
+            "%s uses %s, which %s not set. Give a value, as in %s."
+                .formatted(
+                    part.name(),
+                    String.join(" and ", unset),
+                    unset.size() == 1 ? "is" : "are",
+                    envOption(first, "VALUE", naming)));
   }
 
   private boolean isSet(String name, Place place) {

@@ -43,12 +43,11 @@ public final class SourceRecord {
   /** Returns the text that {@link #parse} reads. */
   public String text() {
     StringBuilder text = new StringBuilder();
-    seen.forEach(
-        (name, digests) ->
-            text.append(URLEncoder.encode(name, UTF_8))
-                .append(' ')
-                .append(String.join(" ", digests))
-                .append('\n'));
+    seen.forEach((name, digests) ->
+        text.append(URLEncoder.encode(name, UTF_8))
+            .append(' ')
+            .append(String.join(" ", digests))
+            .append('\n'));
     return text.toString();
   }
 
@@ -135,14 +134,13 @@ public final class SourceRecord {
     List<Source> all = new ArrayList<>(now.all());
     namesBesides(now).stream()
         .filter(SourceRecord::isOption)
-        .forEach(
-            name ->
-                all.add(
-                    new Source(
-                        name.equals(Source.SOFTWARE) ? Role.SOFTWARE : Role.VARIABLE,
-                        name,
-                        NO_OPTION,
-                        null)));
+        .forEach(name ->
+            all.add(
+                new Source(
+                    name.equals(Source.SOFTWARE) ? Role.SOFTWARE : Role.VARIABLE,
+                    name,
+                    NO_OPTION,
+                    null)));
     return all;
   }
 

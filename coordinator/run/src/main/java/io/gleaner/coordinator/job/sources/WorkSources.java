@@ -87,11 +87,10 @@ public final class WorkSources {
   public WorkSources without(List<Path> destinations) {
     Map<String, Source> kept = new LinkedHashMap<>(byName);
     kept.values()
-        .removeIf(
-            it ->
-                it.role() == Role.DATA_FILE
-                    && it.file() != null
-                    && FileSources.isBelow(it.file().path(), destinations));
+        .removeIf(it ->
+            it.role() == Role.DATA_FILE
+                && it.file() != null
+                && FileSources.isBelow(it.file().path(), destinations));
     return new WorkSources(kept);
   }
 
@@ -198,10 +197,9 @@ public final class WorkSources {
     }
     return FileSources.path(name.substring(Source.FILE.length()))
         .filter(Files::notExists)
-        .map(
-            path ->
-                new SourceChange(
-                    Scripts.hasScriptName(name) ? Role.SOURCE_FILE : Role.DATA_FILE, name));
+        .map(path ->
+            new SourceChange(
+                Scripts.hasScriptName(name) ? Role.SOURCE_FILE : Role.DATA_FILE, name));
   }
 
   /** Returns the sources that are recorded, each of which has a name of its own. */
@@ -216,13 +214,12 @@ public final class WorkSources {
   public List<String> ofRunningWorkers(JobDescription job) {
     String image = job.handler().values().getOrNull(JobSettings.CONTAINER);
     return byName.values().stream()
-        .filter(
-            it ->
-                it.role().isCode()
-                    || it.role() == Role.SECRET
-                    || it.role() == Role.MENTIONED_VARIABLE
-                    || it.role() == Role.OPTION
-                    || (it.role() == Role.SOURCE_FILE && job.handler().isStream()))
+        .filter(it ->
+            it.role().isCode()
+                || it.role() == Role.SECRET
+                || it.role() == Role.MENTIONED_VARIABLE
+                || it.role() == Role.OPTION
+                || (it.role() == Role.SOURCE_FILE && job.handler().isStream()))
         // Other hosts have their own copies, so a pull on this one must not cost their running
         // work.
         .filter(it -> it.role() != Role.IMAGE || image == null || Images.isFile(image))

@@ -43,12 +43,11 @@ public record BatchRun(StateFolder folder, BatchJob job, Stage stage) {
         .filter(
             text -> text.matches("(BEGUN|REQUEUING|ENDED) " + BatchJob.ID + " [0-9]{1,9}( \\S+)?"))
         .map(text -> (text + " ").split(" ", -1))
-        .map(
-            words ->
-                new BatchRun(
-                    folder,
-                    new BatchJob(words[1], Integer.parseInt(words[2]), words[3]),
-                    Stage.valueOf(words[0])));
+        .map(words ->
+            new BatchRun(
+                folder,
+                new BatchJob(words[1], Integer.parseInt(words[2]), words[3]),
+                Stage.valueOf(words[0])));
   }
 
   /** Returns the note if Slurm is going to start the run again. */

@@ -123,13 +123,12 @@ final class AttemptOutputs {
       }
     }
     return names.stream()
-        .filter(
-            name -> {
-              AttemptId attempt = AttemptId.of(name).orElseThrow();
-              // A token is the time of its grant, in microseconds.
-              return ended.get(Math.toIntExact(attempt.index()))
-                  || leasedSince.getOrDefault(attempt.index(), 0L) > attempt.token() / 1_000;
-            })
+        .filter(name -> {
+          AttemptId attempt = AttemptId.of(name).orElseThrow();
+          // A token is the time of its grant, in microseconds.
+          return ended.get(Math.toIntExact(attempt.index()))
+              || leasedSince.getOrDefault(attempt.index(), 0L) > attempt.token() / 1_000;
+        })
         .toList();
   }
 

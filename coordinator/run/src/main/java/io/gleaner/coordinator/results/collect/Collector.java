@@ -252,17 +252,16 @@ public final class Collector {
     // only once.
     List<ItemResult> withFiles = new ArrayList<>();
     page.stream()
-        .forEach(
-            result -> {
-              round.through = result.number() + 1;
-              round.count++;
-              round.hasOutput |= result.outputSize() > 0;
-              if (needsCollector(result) || !withFiles.isEmpty()) {
-                withFiles.add(result);
-              } else if (results.lacks(result)) {
-                results.add(result);
-              }
-            });
+        .forEach(result -> {
+          round.through = result.number() + 1;
+          round.count++;
+          round.hasOutput |= result.outputSize() > 0;
+          if (needsCollector(result) || !withFiles.isEmpty()) {
+            withFiles.add(result);
+          } else if (results.lacks(result)) {
+            results.add(result);
+          }
+        });
     files
         .place(withFiles.stream().filter(results::lacks).map(outputs::locate).toList())
         .forEach(results::add);
@@ -286,10 +285,8 @@ public final class Collector {
       results.place().record(session, hadResults, count, hasOutput);
       // After a lost connection, these positions may be those of other results. A restart of Redis
       // also ends the lead, so the request is made anew if the connection breaks after this check.
-      session.asLeader(
-          token ->
-              new LedgerRequest.Discard(
-                  token, session.calls().breaks() == round.breaks ? through : 0));
+      session.asLeader(token ->
+          new LedgerRequest.Discard(token, session.calls().breaks() == round.breaks ? through : 0));
     };
   }
 

@@ -80,11 +80,10 @@ final class InputGuard {
     while (from.isPresent()) {
       ResultPage page = Collector.read(session, from.getAsLong());
       page.stream()
-          .forEach(
-              result -> {
-                index.add(new WorkItem(result.index(), result.item()));
-                ledgerPosition = result.number() + 1;
-              });
+          .forEach(result -> {
+            index.add(new WorkItem(result.index(), result.item()));
+            ledgerPosition = result.number() + 1;
+          });
       from = page.rest();
     }
     return index.isInputOfOther(path, item);
@@ -149,10 +148,9 @@ final class InputGuard {
     InputIndex index = readLog();
     List<Kept> inputs =
         replaced.read().stream()
-            .filter(
-                it ->
-                    owners.isInputOfOther(it.original(), it.writer())
-                        || index.isInputOfOther(it.original(), it.writer()))
+            .filter(it ->
+                owners.isInputOfOther(it.original(), it.writer())
+                    || index.isInputOfOther(it.original(), it.writer()))
             .toList();
     if (!inputs.isEmpty()) {
       // The items fail first, so that a crash in between cannot leave them done.

@@ -76,19 +76,18 @@ public final class OutputPrinter implements AutoCloseable {
   void printLarge(ItemResult result, long from, Decoration decoration, Shown now) {
     flush();
     Decoration all = tag ? new Decoration(decoration.heading(), name(result.item())) : decoration;
-    show(
-        () -> {
-          Pieces pieces = new Pieces();
-          OutputStream decorated = all.begin(pieces);
-          try (InputStream in = ResultOutput.open(result)) {
-            in.skipNBytes(from);
-            byte[] bytes = new byte[BUFFER_BYTES];
-            for (int count; (count = read(in, bytes, result)) > 0; ) {
-              decorated.write(bytes, 0, count);
-            }
-          }
-          return pieces.finish();
-        });
+    show(() -> {
+      Pieces pieces = new Pieces();
+      OutputStream decorated = all.begin(pieces);
+      try (InputStream in = ResultOutput.open(result)) {
+        in.skipNBytes(from);
+        byte[] bytes = new byte[BUFFER_BYTES];
+        for (int count; (count = read(in, bytes, result)) > 0; ) {
+          decorated.write(bytes, 0, count);
+        }
+      }
+      return pieces.finish();
+    });
     shown = now;
     flush();
   }
@@ -120,12 +119,11 @@ public final class OutputPrinter implements AutoCloseable {
     if (there == bytes.length) {
       return;
     }
-    show(
-        () -> {
-          out.write(bytes, there, bytes.length - there);
-          out.flush();
-          return bytes[bytes.length - 1] == '\n';
-        });
+    show(() -> {
+      out.write(bytes, there, bytes.length - there);
+      out.flush();
+      return bytes[bytes.length - 1] == '\n';
+    });
   }
 
   private void show(Screen.Output output) {

@@ -237,13 +237,12 @@ public final class PlacedFiles {
   private Path compact() throws IOException {
     try (DraftFile draft = DraftFile.beside(file)) {
       try (OutputStream out = new BufferedOutputStream(Files.newOutputStream(draft.path()))) {
-        forEachLine(
-            (line, offset) -> {
-              boolean isLatest = offsets.get(rowOf(line.entries().get(0))) == offset;
-              for (PlacementLine kept : isLatest ? List.of(line) : leftBehind(line, offset)) {
-                out.write(kept.bytes());
-              }
-            });
+        forEachLine((line, offset) -> {
+          boolean isLatest = offsets.get(rowOf(line.entries().get(0))) == offset;
+          for (PlacementLine kept : isLatest ? List.of(line) : leftBehind(line, offset)) {
+            out.write(kept.bytes());
+          }
+        });
       }
       draft.commit();
     }

@@ -153,12 +153,11 @@ public final class PrintedResults implements Destination {
   }
 
   private void releaseBelow(long end) {
-    held.forEach(
-        index -> {
-          if (index < end) {
-            release(index);
-          }
-        });
+    held.forEach(index -> {
+      if (index < end) {
+        release(index);
+      }
+    });
   }
 
   private void release(long index) {

@@ -268,12 +268,11 @@ public final class ResultTable {
     try (CsvReader<CsvRecord> table = openTable()) {
       table.stream()
           .skip(1)
-          .forEach(
-              row -> {
-                int index = Integer.parseInt(row.getField(0)) - 1;
-                rows.set(index);
-                failed.set(index, !row.getField(1).equals("done"));
-              });
+          .forEach(row -> {
+            int index = Integer.parseInt(row.getField(0)) - 1;
+            rows.set(index);
+            failed.set(index, !row.getField(1).equals("done"));
+          });
       return !log.lacking(rows, failed).isEmpty();
     } catch (NoSuchFileException e) {
       return false;
@@ -361,24 +360,23 @@ public final class ResultTable {
     items.claimName(taken);
     outputs.claimName(taken);
     out.append(FIRST, items.names(taken), outputs.names(taken));
-    rows.forEach(
-        index -> {
-          ItemResult outcome = log.at(rows.get(index));
-          if (!Bytes.utf8(Cells.cell(outcome.output())).equals(outcome.output())) {
-            out.binaryOutputs++;
-          }
-          List<String> first =
-              List.of(
-                  String.valueOf(index + 1),
-                  outcome.done() ? "done" : "failed",
-                  String.valueOf(outcome.exitCode()),
-                  BigDecimal.valueOf(outcome.durationMillis(), 3).toPlainString(),
-                  outcome.done() ? "" : outcome.error());
-          out.append(first, items.cells(outcome.item()), outputs.cells(output(outcome)));
-          if (outcome.large().isThere()) {
-            out.largeOutputs.add(outcome);
-          }
-        });
+    rows.forEach(index -> {
+      ItemResult outcome = log.at(rows.get(index));
+      if (!Bytes.utf8(Cells.cell(outcome.output())).equals(outcome.output())) {
+        out.binaryOutputs++;
+      }
+      List<String> first =
+          List.of(
+              String.valueOf(index + 1),
+              outcome.done() ? "done" : "failed",
+              String.valueOf(outcome.exitCode()),
+              BigDecimal.valueOf(outcome.durationMillis(), 3).toPlainString(),
+              outcome.done() ? "" : outcome.error());
+      out.append(first, items.cells(outcome.item()), outputs.cells(output(outcome)));
+      if (outcome.large().isThere()) {
+        out.largeOutputs.add(outcome);
+      }
+    });
   }
 
   /** Returns an output, or the path that stands for it if it is large. */

@@ -52,15 +52,14 @@ public final class LastLines {
     }
     reader.poll(feed);
     return workers.stream()
-        .map(
-            it ->
-                new WorkerAtWork(
-                    it.id(),
-                    it.host(),
-                    it.pid(),
-                    it.state(),
-                    it.silent(),
-                    it.items().stream().map(item -> addTo(item, it.id())).toList()))
+        .map(it ->
+            new WorkerAtWork(
+                it.id(),
+                it.host(),
+                it.pid(),
+                it.state(),
+                it.silent(),
+                it.items().stream().map(item -> addTo(item, it.id())).toList()))
         .toList();
   }
 

@@ -108,9 +108,8 @@ public final class JobHistory implements Consumer<ItemResult> {
       ended.computeIfAbsent(endedAt / width, first -> new int[2])[well ? 0 : 1]++;
       while (ended.lastKey() - ended.firstKey() >= MAX_COUNT) {
         TreeMap<Long, int[]> wider = new TreeMap<>();
-        ended.forEach(
-            (at, some) ->
-                wider.merge(at / 2, some, (a, b) -> new int[] {a[0] + b[0], a[1] + b[1]}));
+        ended.forEach((at, some) ->
+            wider.merge(at / 2, some, (a, b) -> new int[] {a[0] + b[0], a[1] + b[1]}));
         ended = wider;
         width *= 2;
       }

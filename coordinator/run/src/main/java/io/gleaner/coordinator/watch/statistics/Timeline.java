@@ -153,10 +153,8 @@ public final class Timeline {
       worker.items().forEach(item -> run(shown, worker.id(), item, now));
     }
     List<Lane> all = new ArrayList<>();
-    shown.forEach(
-        (worker, own) ->
-            own.forEach(
-                blocks -> all.add(new Lane(worker, hosts.getOrDefault(worker, ""), blocks))));
+    shown.forEach((worker, own) ->
+        own.forEach(blocks -> all.add(new Lane(worker, hosts.getOrDefault(worker, ""), blocks))));
     return all;
   }
 

@@ -74,18 +74,17 @@ public record WorkerAtWork(
             .sorted(Comparator.comparingLong(LeasedItem::grantedAt))
             .collect(Collectors.groupingBy(LeasedItem::worker));
     return job.workers().stream()
-        .map(
-            worker -> {
-              WorkerInfo info = worker.info();
-              List<Running> items =
-                  byWorker.getOrDefault(info.id(), List.of()).stream()
-                      // A worker may hold more items than it has slots. The rest are still waiting.
-                      .limit(Math.max(1, info.slots()))
-                      .map(held -> Running.of(held, info, job, durations))
-                      .toList();
-              return new WorkerAtWork(
-                  info.id(), info.host(), info.pid(), info.state(), job.isSilent(worker), items);
-            })
+        .map(worker -> {
+          WorkerInfo info = worker.info();
+          List<Running> items =
+              byWorker.getOrDefault(info.id(), List.of()).stream()
+                  // A worker may hold more items than it has slots. The rest are still waiting.
+                  .limit(Math.max(1, info.slots()))
+                  .map(held -> Running.of(held, info, job, durations))
+                  .toList();
+          return new WorkerAtWork(
+              info.id(), info.host(), info.pid(), info.state(), job.isSilent(worker), items);
+        })
         .toList();
   }
 }

@@ -55,10 +55,8 @@ class BlockedFillerTest {
           new PollingLoop(session, stop, (job, total) -> {}, Notices.to(stage.notices::add));
       ItemFlow runner = new ItemFlow(session, loop, stop);
       CompletableFuture<RunEnd> end =
-          CompletableFuture.supplyAsync(
-              () ->
-                  runner.run(
-                      filler, results, new WorkersElsewhere(job -> Optional.empty(), () -> {})));
+          CompletableFuture.supplyAsync(() ->
+              runner.run(filler, results, new WorkersElsewhere(job -> Optional.empty(), () -> {})));
       blocked.reached.await();
       stop.request();
       assertThat(end.get().job().view().phase()).isEqualTo(Phase.ACTIVE);

@@ -119,13 +119,12 @@ class CollectorTest {
       LedgerState other = stage.server.state();
       stage.server.replace(empty);
       commit(worker, 0, Bytes.utf8("before it"));
-      results.tell(
-          result -> {
-            if (result.index() == 0) {
-              stage.server.replace(other);
-              stage.server.restart();
-            }
-          });
+      results.tell(result -> {
+        if (result.index() == 0) {
+          stage.server.replace(other);
+          stage.server.restart();
+        }
+      });
 
       Collector.collectNow(session, results);
 

@@ -116,10 +116,9 @@ class LargeResultsTest {
     commit(claim(0), "a\n");
     commit(claim(1), "b\n");
     try (Results results = Results.open(files, files.results())) {
-      results.tell(
-          result -> {
-            throw new IllegalStateException("died");
-          });
+      results.tell(result -> {
+        throw new IllegalStateException("died");
+      });
       assertThatThrownBy(() -> Collector.showAll(session, results)).hasMessage("died");
     }
 
@@ -172,11 +171,9 @@ class LargeResultsTest {
     Files.writeString(mine, "mine");
 
     try (Results results = Results.open(files, files.results())) {
-      assertThatThrownBy(
-              () ->
-                  results.deliverTo(
-                      new FolderDestination(
-                          results, files, folder.resolve("out"), /* again= */ false)))
+      assertThatThrownBy(() ->
+              results.deliverTo(
+                  new FolderDestination(results, files, folder.resolve("out"), /* again= */ false)))
           .hasMessageContaining("Name another folder for --results");
     }
 

@@ -108,11 +108,10 @@ class OutputFileMoverTest {
     PrivateFile retried = PrivateFile.of(killed.target(), "primes", session.uid(), 2, 2);
     session.cancel();
 
-    mover.sweep(
-        () -> {
-          collect();
-          assertThatCode(retried::makeFolders).doesNotThrowAnyException();
-        });
+    mover.sweep(() -> {
+      collect();
+      assertThatCode(retried::makeFolders).doesNotThrowAnyException();
+    });
 
     assertThat(late.target()).hasContent("late");
     assertThat(killed.attemptFolder()).doesNotExist();

@@ -123,10 +123,9 @@ class StreamTransferTest {
   void aSenderThatIsStoppedFreesItsRoom() throws IOException {
     AtomicInteger steps = new AtomicInteger();
     try (FileChannel file = FileChannel.open(randomFile(100_000))) {
-      assertThatThrownBy(
-              () ->
-                  new StreamSender(streams)
-                      .send(STREAM, file, () -> steps.get() > 5, time -> steps.incrementAndGet()))
+      assertThatThrownBy(() ->
+              new StreamSender(streams)
+                  .send(STREAM, file, () -> steps.get() > 5, time -> steps.incrementAndGet()))
           .isInstanceOf(InterruptedIOException.class);
     }
 

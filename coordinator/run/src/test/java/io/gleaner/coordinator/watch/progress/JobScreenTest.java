@@ -78,9 +78,8 @@ class JobScreenTest {
         new WorkerAtWork.Running(1, "b.png", 1, 1, false, 2_000, 0, false, "epoch 3");
     JobOverview printing =
         picture(0)
-            .withWorkers(
-                none ->
-                    List.of(new WorkerAtWork("w1", "host", 1, "working", false, List.of(item))));
+            .withWorkers(none ->
+                List.of(new WorkerAtWork("w1", "host", 1, "working", false, List.of(item))));
     String row = "w1      2 b.png         1               2.0 s";
 
     assertThat(JobScreen.lines(printing, 80, 24, KEYS)).containsSequence(row, "        > epoch 3");
@@ -94,10 +93,9 @@ class JobScreenTest {
   private static JobOverview picture(int running, String second) {
     List<RegisteredWorker> workers =
         IntStream.range(0, running)
-            .mapToObj(
-                i ->
-                    new WorkerInfo(
-                        "w" + i, "host", i, "working", 0, 1, 1, new TreeMap<>(Map.of(1L, second))))
+            .mapToObj(i ->
+                new WorkerInfo(
+                    "w" + i, "host", i, "working", 0, 1, 1, new TreeMap<>(Map.of(1L, second))))
             .map(info -> new RegisteredWorker(info, 0, 60_000))
             .toList();
     List<LeasedItem> held =

@@ -314,9 +314,8 @@ public record Applier(ObjectStore store, KeptItems items) {
     boolean immutable = before.path("immutable").asBoolean();
     return (immutable ? Stream.of("type", "data", "binaryData", "immutable") : Stream.of("type"))
         .filter(field -> !before.path(field).equals(after.path(field)))
-        .map(
-            field ->
-                new ValidationError(field, "field is immutable; delete the object to change it"))
+        .map(field ->
+            new ValidationError(field, "field is immutable; delete the object to change it"))
         .toList();
   }
 

@@ -69,11 +69,10 @@ final class JsonPath {
         .or(() -> step(SLICE, found -> slice(found.group(1), found.group(2))))
         .or(() -> step(FILTER, JsonPath::filter))
         .or(() -> step(CURRENT, found -> Stream::of))
-        .orElseThrow(
-            () ->
-                GleanerException.configuration(
-                    "Invalid or unsupported JSONPath {%s} at '%s'."
-                        .formatted(text, text.substring(position))));
+        .orElseThrow(() ->
+            GleanerException.configuration(
+                "Invalid or unsupported JSONPath {%s} at '%s'."
+                    .formatted(text, text.substring(position))));
   }
 
   private Optional<Function<JsonNode, Stream<JsonNode>>> step(

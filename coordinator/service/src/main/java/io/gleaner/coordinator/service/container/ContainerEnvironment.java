@@ -132,11 +132,8 @@ public final class ContainerEnvironment {
       return Stream.of("configMapRef", "configMapKeyRef", "secretRef", "secretKeyRef")
           .filter(source::has)
           .findFirst()
-          .map(
-              field ->
-                  of(
-                      field.startsWith("secret") ? Kind.SECRET : Kind.CONFIG_MAP,
-                      source.get(field)));
+          .map(field ->
+              of(field.startsWith("secret") ? Kind.SECRET : Kind.CONFIG_MAP, source.get(field)));
     }
 
     private static Reference of(Kind kind, JsonNode json) {

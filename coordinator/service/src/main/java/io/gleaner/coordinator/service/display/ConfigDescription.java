@@ -19,10 +19,8 @@ final class ConfigDescription {
     }
     StringBuilder text = new StringBuilder("\nData\n====\n");
     ConfigData.data(object)
-        .forEach(
-            (key, value) ->
-                text.append(
-                    key + ":\n----\n" + new String(value, StandardCharsets.UTF_8) + "\n\n"));
+        .forEach((key, value) ->
+            text.append(key + ":\n----\n" + new String(value, StandardCharsets.UTF_8) + "\n\n"));
     return text + "\nBinaryData\n====\n" + sizes(ConfigData.binaryData(object));
   }
 

@@ -39,16 +39,15 @@ public final class YamlText {
     }
     Map<String, JsonNode> fields = new TreeMap<>();
     json.properties().forEach(field -> fields.put(field.getKey(), field.getValue()));
-    fields.forEach(
-        (name, value) -> {
-          if (value.isEmpty()) {
-            all.add(text(name) + ": " + lines(value).get(0));
-          } else {
-            all.add(text(name) + ":");
-            // kubectl does not indent lists.
-            lines(value).forEach(line -> all.add((value.isArray() ? "" : "  ") + line));
-          }
-        });
+    fields.forEach((name, value) -> {
+      if (value.isEmpty()) {
+        all.add(text(name) + ": " + lines(value).get(0));
+      } else {
+        all.add(text(name) + ":");
+        // kubectl does not indent lists.
+        lines(value).forEach(line -> all.add((value.isArray() ? "" : "  ") + line));
+      }
+    });
     return all;
   }
 

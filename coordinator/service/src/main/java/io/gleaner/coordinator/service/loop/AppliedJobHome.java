@@ -75,12 +75,11 @@ final class AppliedJobHome implements JobHome, JobHome.Servers {
   @Override
   public JobSession open(QueueAccess queue) {
     LedgerCalls ledger = context.servers().ledger(job(), stop, notices);
-    return ledger.handOver(
-        calls -> {
-          queue.createFor(job(), calls);
-          return JobSession.openAs(
-              calls, job(), applied.uid(), applied.spec().ledger(), context.holder());
-        });
+    return ledger.handOver(calls -> {
+      queue.createFor(job(), calls);
+      return JobSession.openAs(
+          calls, job(), applied.uid(), applied.spec().ledger(), context.holder());
+    });
   }
 
   @Override

@@ -211,11 +211,10 @@ final class RecordedWorkerPool implements WorkerPool {
             && seen.view().suspended() == spec.suspend()
             && seen.view().draining() == draining;
     if (active && !suspensionInSync) {
-      ledger.ask(
-          token ->
-              draining
-                  ? new LedgerRequest.Drain(token)
-                  : new LedgerRequest.Suspend(token, spec.suspend()));
+      ledger.ask(token ->
+          draining
+              ? new LedgerRequest.Drain(token)
+              : new LedgerRequest.Suspend(token, spec.suspend()));
     }
     JobDecision decision =
         WorkQueueReconciler.of(
@@ -300,13 +299,12 @@ final class RecordedWorkerPool implements WorkerPool {
    */
   private Set<String> uncountable(boolean complete) {
     return workers.all().stream()
-        .filter(
-            worker ->
-                worker.phase() == WorkerRecord.PodPhase.SUCCEEDED
-                    ? !complete
-                    : worker.phase() == WorkerRecord.PodPhase.FAILED
-                        && (context.isCutOff(worker.createdAt())
-                            || deaths.excused().contains(worker.uid())))
+        .filter(worker ->
+            worker.phase() == WorkerRecord.PodPhase.SUCCEEDED
+                ? !complete
+                : worker.phase() == WorkerRecord.PodPhase.FAILED
+                    && (context.isCutOff(worker.createdAt())
+                        || deaths.excused().contains(worker.uid())))
         .map(WorkerRecord::uid)
         .collect(Collectors.toSet());
   }

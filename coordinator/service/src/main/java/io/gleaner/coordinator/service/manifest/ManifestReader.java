@@ -249,9 +249,8 @@ public final class ManifestReader {
 
   static void jobErrors(ManifestField object, String name, String path, ObjectNode spec) {
     JobValidation.ofNew(name, spec)
-        .forEach(
-            error ->
-                object.problem(error.field().replaceFirst("^spec(?=\\.)", path), error.message()));
+        .forEach(error ->
+            object.problem(error.field().replaceFirst("^spec(?=\\.)", path), error.message()));
   }
 
   /**

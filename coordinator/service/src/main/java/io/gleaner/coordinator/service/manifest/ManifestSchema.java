@@ -131,12 +131,11 @@ final class ManifestSchema {
     if (value.json().isObject() && !type.equals("any")) {
       Map<String, FieldType> known = Objects.requireNonNull(objects.get(type), type);
       value.parts().forEach(field -> field(known, field));
-      known.forEach(
-          (name, field) -> {
-            if (field.required() && !value.get(name).isSet()) {
-              value.missing(name, "");
-            }
-          });
+      known.forEach((name, field) -> {
+        if (field.required() && !value.get(name).isSet()) {
+          value.missing(name, "");
+        }
+      });
     }
   }
 

@@ -35,15 +35,14 @@ final class SettingFields {
    */
   static Map<String, String> types(String prefix) {
     Map<String, String> types = new HashMap<>();
-    BY_PATH.forEach(
-        (path, setting) -> {
-          if (path.startsWith(prefix) && path.indexOf('.', prefix.length()) < 0) {
-            types.put(
-                path.substring(prefix.length()),
-                setting.type().fieldType()
-                    + (setting.takesPlaceholder() ? ManifestSchema.OR_PLACEHOLDER : ""));
-          }
-        });
+    BY_PATH.forEach((path, setting) -> {
+      if (path.startsWith(prefix) && path.indexOf('.', prefix.length()) < 0) {
+        types.put(
+            path.substring(prefix.length()),
+            setting.type().fieldType()
+                + (setting.takesPlaceholder() ? ManifestSchema.OR_PLACEHOLDER : ""));
+      }
+    });
     return types;
   }
 

@@ -21,12 +21,11 @@ public final class VariableReferences {
   public static String expand(String text, Map<String, String> variables) {
     return REFERENCE
         .matcher(text)
-        .replaceAll(
-            found -> {
-              String name = found.group(1);
-              String value = name == null ? "$" : variables.get(name);
-              return Matcher.quoteReplacement(value == null ? found.group() : value);
-            });
+        .replaceAll(found -> {
+          String name = found.group(1);
+          String value = name == null ? "$" : variables.get(name);
+          return Matcher.quoteReplacement(value == null ? found.group() : value);
+        });
   }
 
   /** Returns the names that the text refers to. */

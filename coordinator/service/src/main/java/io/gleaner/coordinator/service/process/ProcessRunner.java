@@ -180,10 +180,9 @@ public final class ProcessRunner implements ProgramRunner {
     look(worker)
         .filter(run -> run.finishedAt() == null && shellAlive(run))
         .flatMap(run -> ProcessHandle.of(run.pid()))
-        .ifPresent(
-            shell ->
-                Stream.concat(Stream.of(shell), shell.descendants())
-                    .forEach(ProcessHandle::destroyForcibly));
+        .ifPresent(shell ->
+            Stream.concat(Stream.of(shell), shell.descendants())
+                .forEach(ProcessHandle::destroyForcibly));
     // This also kills the supervising shell, which has the same marker as the program.
     var unused = LeftoverProcesses.killOnce(MARKER_VARIABLE, worker.uid());
   }

@@ -144,14 +144,13 @@ class CoordinatorServiceFaultIT {
         .map(worker -> go.resolve(worker.name()))
         .filter(Files::notExists)
         .findFirst()
-        .ifPresent(
-            file -> {
-              try {
-                Files.createFile(file);
-              } catch (IOException e) {
-                throw new AssertionError(e);
-              }
-            });
+        .ifPresent(file -> {
+          try {
+            Files.createFile(file);
+          } catch (IOException e) {
+            throw new AssertionError(e);
+          }
+        });
   }
 
   @Test
@@ -170,10 +169,8 @@ class CoordinatorServiceFaultIT {
     assertThat(status(key).completedIndexes().text()).isEqualTo("0-2");
     assertThat(store.workers())
         .hasSize(3)
-        .allSatisfy(
-            worker ->
-                assertThat(Path.of(worker.logFile()))
-                    .hasContent("index " + worker.place().index()));
+        .allSatisfy(worker ->
+            assertThat(Path.of(worker.logFile())).hasContent("index " + worker.place().index()));
   }
 
   private static void until(CoordinatorService service, BooleanSupplier done) {

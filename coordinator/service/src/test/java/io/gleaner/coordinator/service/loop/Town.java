@@ -195,15 +195,14 @@ final class Town {
    */
   List<String> told(ObjectKey key) {
     return store.events(store.get(key).orElseThrow().uid()).stream()
-        .map(
-            event ->
-                "%s %s x%d %s: %s"
-                    .formatted(
-                        event.type().text(),
-                        event.reason(),
-                        event.count(),
-                        event.from(),
-                        event.message()))
+        .map(event ->
+            "%s %s x%d %s: %s"
+                .formatted(
+                    event.type().text(),
+                    event.reason(),
+                    event.count(),
+                    event.from(),
+                    event.message()))
         .toList();
   }
 

@@ -303,10 +303,9 @@ class WorkQueueSchedulerTest {
     town.replaceBy(new CrashingStores(Integer.MAX_VALUE, false));
 
     town.now = town.now.plusSeconds(31);
-    until(
-        () ->
-            town.running().size() == 3
-                && town.running().stream().noneMatch(it -> first.contains(it.uid())));
+    until(() ->
+        town.running().size() == 3
+            && town.running().stream().noneMatch(it -> first.contains(it.uid())));
     MemoryLedger worker = town.ledger.connect();
     send(worker, new LedgerRequest.Open(UID, summary().spec()));
     commit(worker, 0);
@@ -392,11 +391,10 @@ class WorkQueueSchedulerTest {
   private void until(BooleanSupplier condition) {
     Awaitility.await()
         .atMost(Duration.ofMinutes(1))
-        .until(
-            () -> {
-              town.tick();
-              return condition.getAsBoolean();
-            });
+        .until(() -> {
+          town.tick();
+          return condition.getAsBoolean();
+        });
   }
 
   private KeptItems kept() {

@@ -41,11 +41,10 @@ class ResultHistoriesTest {
 
   private DynamicTest begin(int seed) {
     Future<?> played =
-        players.submit(
-            () -> {
-              play(ResultHistory.generate(seed, STEPS));
-              return seed;
-            });
+        players.submit(() -> {
+          play(ResultHistory.generate(seed, STEPS));
+          return seed;
+        });
     return DynamicTest.dynamicTest(
         "seed " + seed,
         () -> {

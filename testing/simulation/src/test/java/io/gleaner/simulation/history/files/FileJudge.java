@@ -117,13 +117,11 @@ public final class FileJudge {
     results.values().forEach(model -> faults.addAll(model.findLosses(after)));
     after
         .texts()
-        .forEach(
-            (path, text) -> {
-              if (isDelivered(site, path)
-                  && text.contains("begun by") != text.contains("ended by")) {
-                faults.add(name(path) + " is half of an output");
-              }
-            });
+        .forEach((path, text) -> {
+          if (isDelivered(site, path) && text.contains("begun by") != text.contains("ended by")) {
+            faults.add(name(path) + " is half of an output");
+          }
+        });
     if (!faults.isEmpty()) {
       throw new AssertionError(String.join("; ", faults));
     }
@@ -164,21 +162,20 @@ public final class FileJudge {
     Map<String, Path> remaining = after.marks();
     before
         .marks()
-        .forEach(
-            (mark, place) -> {
-              if (results.values().stream().anyMatch(model -> model.knows(mark))) {
-                return;
-              }
-              if (!remaining.containsKey(mark)) {
-                if (!outputs.letsGo(mark, place, before.isLink(place), writes)) {
-                  losses.add("%s is lost, with %s".formatted(name(place), mark));
-                }
-              } else if (!after.text(place).equals(before.text(place))
-                  && !OutputModel.mayMove(place, writes)
-                  && results.values().stream().noneMatch(model -> model.isLatestCopy(place))) {
-                losses.add(name(place) + " was moved or changed");
-              }
-            });
+        .forEach((mark, place) -> {
+          if (results.values().stream().anyMatch(model -> model.knows(mark))) {
+            return;
+          }
+          if (!remaining.containsKey(mark)) {
+            if (!outputs.letsGo(mark, place, before.isLink(place), writes)) {
+              losses.add("%s is lost, with %s".formatted(name(place), mark));
+            }
+          } else if (!after.text(place).equals(before.text(place))
+              && !OutputModel.mayMove(place, writes)
+              && results.values().stream().noneMatch(model -> model.isLatestCopy(place))) {
+            losses.add(name(place) + " was moved or changed");
+          }
+        });
     return losses;
   }
 
@@ -208,9 +205,8 @@ public final class FileJudge {
     Optional<ResultModel> destination =
         Optional.of(job.results())
             .filter(name -> !name.isEmpty())
-            .map(
-                name ->
-                    results.computeIfAbsent(name, it -> new ResultModel(site.work().resolve(it))));
+            .map(name ->
+                results.computeIfAbsent(name, it -> new ResultModel(site.work().resolve(it))));
     AtomicBoolean taken = new AtomicBoolean();
     Runnable meanwhile =
         () -> {

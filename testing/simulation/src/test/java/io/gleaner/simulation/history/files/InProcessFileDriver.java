@@ -81,12 +81,11 @@ final class InProcessFileDriver implements FileDriver, AutoCloseable {
             work,
             site.writeList(run, prefix),
             Optional.of(job.results()).filter(it -> !it.isEmpty()).map(site.work()::resolve));
-    return caller.execute(
-        () ->
-            command.run(
-                run.options(),
-                (open, listener) ->
-                    new ScriptWorker(caller.connector(), open, work, gate(job), meanwhile)));
+    return caller.execute(() ->
+        command.run(
+            run.options(),
+            (open, listener) ->
+                new ScriptWorker(caller.connector(), open, work, gate(job), meanwhile)));
   }
 
   private JobDescription describe(Job job, boolean planned) {
@@ -114,37 +113,35 @@ final class InProcessFileDriver implements FileDriver, AutoCloseable {
   @Override
   public Outcome collect(Job job) {
     MemoryCaller caller = caller(job, OptionalInt.empty());
-    return caller.execute(
-        () -> {
-          try (ResultReader reader =
-              new ResultReader(
-                  caller.locator(),
-                  new JobName(job.name()),
-                  new ResultAccess.Wish(/* follow= */ false, /* takeOver= */ false),
-                  ResultReader.Destinations.NONE,
-                  (servers, session) -> {
-                    throw new AssertionError("only a reader that follows watches workers");
-                  })) {
-            return reader.read(new StopSignal()).code();
-          }
-        });
+    return caller.execute(() -> {
+      try (ResultReader reader =
+          new ResultReader(
+              caller.locator(),
+              new JobName(job.name()),
+              new ResultAccess.Wish(/* follow= */ false, /* takeOver= */ false),
+              ResultReader.Destinations.NONE,
+              (servers, session) -> {
+                throw new AssertionError("only a reader that follows watches workers");
+              })) {
+        return reader.read(new StopSignal()).code();
+      }
+    });
   }
 
   @Override
   public Outcome delete(Job job) {
     MemoryCaller caller = caller(job, OptionalInt.empty());
     JobName name = new JobName(job.name());
-    return caller.execute(
-        () -> {
-          try (MemoryLedger ledger = caller.connector().server().connect()) {
-            if (ledger.summary().isPresent()) {
-              caller.locator().attach(name, "delete", it -> it.delete(/* force= */ true));
-            }
-          }
-          EmbeddedServers.forget(caller.locator().folder(name));
-          forgetServers(job);
-          return 0;
-        });
+    return caller.execute(() -> {
+      try (MemoryLedger ledger = caller.connector().server().connect()) {
+        if (ledger.summary().isPresent()) {
+          caller.locator().attach(name, "delete", it -> it.delete(/* force= */ true));
+        }
+      }
+      EmbeddedServers.forget(caller.locator().folder(name));
+      forgetServers(job);
+      return 0;
+    });
   }
 
   @Override

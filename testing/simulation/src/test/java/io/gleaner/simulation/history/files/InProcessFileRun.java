@@ -117,11 +117,10 @@ final class InProcessFileRun implements ListInput, RunOwner {
 
   @Override
   public Optional<Path> replacedResults() {
-    return destination.filter(
-        file ->
-            ResultTable.isMeantBy(file)
-                ? ResultTable.hasOutput(file)
-                : ResultLog.hasUnnamedOutput(file));
+    return destination.filter(file ->
+        ResultTable.isMeantBy(file)
+            ? ResultTable.hasOutput(file)
+            : ResultLog.hasUnnamedOutput(file));
   }
 
   private void addDestination(Results results, Path file) {

@@ -37,11 +37,10 @@ abstract class InProcessHistories {
 
   private DynamicTest begin(int seed) {
     Future<?> played =
-        players.submit(
-            () -> {
-              play(FileHistory.generate(seed, STEPS));
-              return seed;
-            });
+        players.submit(() -> {
+          play(FileHistory.generate(seed, STEPS));
+          return seed;
+        });
     return DynamicTest.dynamicTest(
         "seed " + seed,
         () -> {

@@ -69,12 +69,11 @@ final class OutputModel {
                     ? Map.of(tree.resolve("part"), Row.Kind.FILE)
                     : Map.of(tree, Row.Kind.FOLDER);
           };
-      beside.forEach(
-          (place, kind) -> {
-            if (!place.equals(output)) {
-              writes.add(new Write(item, place, kind, /* inPlace= */ false, inputs));
-            }
-          });
+      beside.forEach((place, kind) -> {
+        if (!place.equals(output)) {
+          writes.add(new Write(item, place, kind, /* inPlace= */ false, inputs));
+        }
+      });
     }
     return writes;
   }

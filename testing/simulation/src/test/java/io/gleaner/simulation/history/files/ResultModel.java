@@ -63,11 +63,10 @@ final class ResultModel {
   void ran(String maker, boolean named, String completeRun, Snapshot before) {
     String old = before.text(file);
     if (named) {
-      contents.replaceAll(
-          (mark, it) ->
-              old.contains(mark) && it.owner().equals(maker)
-                  ? new Content(maker, KEPT_COPIES + 1)
-                  : it);
+      contents.replaceAll((mark, it) ->
+          old.contains(mark) && it.owner().equals(maker)
+              ? new Content(maker, KEPT_COPIES + 1)
+              : it);
     }
     if (completeRun.isEmpty() || !completeRun.equals(lastRun)) {
       contents.replaceAll((mark, content) -> new Content(content.owner(), content.copies() + 1));
@@ -78,14 +77,13 @@ final class ResultModel {
   /** Returns what a step has lost against the rules, and notes what the file holds now. */
   List<String> findLosses(Snapshot after) {
     List<String> losses = new ArrayList<>();
-    contents.forEach(
-        (mark, content) -> {
-          if (content.copies() <= KEPT_COPIES && !after.contains(mark)) {
-            losses.add(
-                "%s is lost from %s and its copies, after at most %d copies"
-                    .formatted(mark, file.getFileName(), content.copies()));
-          }
-        });
+    contents.forEach((mark, content) -> {
+      if (content.copies() <= KEPT_COPIES && !after.contains(mark)) {
+        losses.add(
+            "%s is lost from %s and its copies, after at most %d copies"
+                .formatted(mark, file.getFileName(), content.copies()));
+      }
+    });
     String text = successes(after.text(file));
     contents.replaceAll((mark, it) -> text.contains(mark) ? new Content(it.owner(), 0) : it);
     RESULT

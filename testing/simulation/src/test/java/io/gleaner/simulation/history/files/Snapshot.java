@@ -51,12 +51,8 @@ record Snapshot(SortedMap<Path, String> texts) {
   /** Returns the marks that a {@link User} has left, each with its place. */
   Map<String, Path> marks() {
     Map<String, Path> marks = new TreeMap<>();
-    texts.forEach(
-        (path, text) ->
-            MARK.matcher(text)
-                .results()
-                .map(MatchResult::group)
-                .forEach(it -> marks.put(it, path)));
+    texts.forEach((path, text) ->
+        MARK.matcher(text).results().map(MatchResult::group).forEach(it -> marks.put(it, path)));
     return marks;
   }
 

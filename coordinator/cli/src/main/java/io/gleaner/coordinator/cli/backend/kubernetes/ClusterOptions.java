@@ -61,18 +61,16 @@ public final class ClusterOptions {
       try {
         Optional<ClusterAddress> noted = ClusterAddress.notedIn(servers.files(uid));
         cluster =
-            noted.map(
-                there ->
-                    ClusterAddressOptions.connect(there, context, ClusterConnector.forAMinute()));
+            noted.map(there ->
+                ClusterAddressOptions.connect(there, context, ClusterConnector.forAMinute()));
       } catch (GleanerException e) {
         context.say(
             "the cluster that job %s was applied to is not asked: %s"
                 .formatted(job, e.getMessage()));
       }
     }
-    return cluster.map(
-        there ->
-            new AppliedCluster(there, job, uid, context, context.frontEnd(), SteadyClock.start()));
+    return cluster.map(there ->
+        new AppliedCluster(there, job, uid, context, context.frontEnd(), SteadyClock.start()));
   }
 
   /**
@@ -90,13 +88,12 @@ public final class ClusterOptions {
                   : applied.flatMap(AppliedCluster::givenUp);
             },
             () -> applied.ifPresent(AppliedCluster::close))
-        .observedBy(
-            job -> {
-              // A run must revoke its workers itself, to learn which items may have killed them.
-              if (!session.isLedByAnother(job)) {
-                applied.ifPresent(it -> it.freeItemsOfDeadPods(session, job));
-              }
-            });
+        .observedBy(job -> {
+          // A run must revoke its workers itself, to learn which items may have killed them.
+          if (!session.isLedByAnother(job)) {
+            applied.ifPresent(it -> it.freeItemsOfDeadPods(session, job));
+          }
+        });
   }
 
   private enum WorkerPlace {

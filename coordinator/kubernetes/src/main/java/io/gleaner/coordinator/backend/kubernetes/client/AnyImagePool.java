@@ -191,10 +191,9 @@ final class AnyImagePool implements WorkerPool {
             api.insist(() -> Permissions.missing(cluster.client(), Permissions.FOR_SERVER)))
         .filter(missing -> !missing.isEmpty())
         .map(missing -> api.permissionError(missing, "").getMessage())
-        .map(
-            sentence ->
-                "The image %s is not based on Gleaner's, so its pods need a server that hands out Gleaner's program. %s"
-                    .formatted(pods.image(), sentence));
+        .map(sentence ->
+            "The image %s is not based on Gleaner's, so its pods need a server that hands out Gleaner's program. %s"
+                .formatted(pods.image(), sentence));
   }
 
   /**

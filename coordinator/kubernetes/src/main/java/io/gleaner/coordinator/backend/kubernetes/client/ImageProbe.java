@@ -94,9 +94,8 @@ final class ImageProbe implements AutoCloseable {
     JobSnapshot snapshot =
         cluster
             .api()
-            .insist(
-                () ->
-                    JobSnapshot.of(cluster.client(), named(name).get(), Map.of("job-name", name)));
+            .insist(() ->
+                JobSnapshot.of(cluster.client(), named(name).get(), Map.of("job-name", name)));
     Optional<PodState> pod = snapshot.pods().stream().findFirst();
     Optional<ImageFacts> facts = pod.flatMap(ImageProbe::facts);
     if (facts.isPresent()) {
@@ -158,10 +157,9 @@ final class ImageProbe implements AutoCloseable {
     jobName = name;
     cluster
         .api()
-        .insist(
-            () ->
-                requireNonNullElseGet(
-                    named(name).get(), () -> cluster.client().resource(probe).create()));
+        .insist(() ->
+            requireNonNullElseGet(
+                named(name).get(), () -> cluster.client().resource(probe).create()));
   }
 
   private Job job(String name) {

@@ -34,7 +34,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Timeout(60)
 class AnyImagePoolTest {
   private static final ClusterJob JOB = Jobs.of(List.of("true"));
-  private static final String WITH_JAVA = reported("glibc=yes", "java=21", "machine=x86_64");
+  private static final String WITH_JAVA = reported("glibc=yes", "java=25", "machine=x86_64");
   private static final String PROGRAM_SERVER = "statefulsets/gleaner-program-thumbs";
 
   @TempDir private Path folder;
@@ -114,7 +114,7 @@ class AnyImagePoolTest {
           """
           machine=x86_64                | has no glibc
           glibc=yes machine=vax         | runs on Linux-vax, but this machine's Java is for
-          glibc=yes java=21 missing=tr  | lacks standard programs that the worker needs: tr.
+          glibc=yes java=25 missing=tr  | lacks standard programs that the worker needs: tr.
           """)
   void anUnsuitableImageIsRefusedWithTheReason(String report, String reason) {
     refuseOwnUser("image will run as root", reported(report.split(" ", -1)));
@@ -137,9 +137,8 @@ class AnyImagePoolTest {
 
   @Test
   void anImageWithoutAShellIsRefused() {
-    server.objects.answerProbes(
-        probe ->
-            "{\"terminated\": {\"exitCode\": 128, \"message\": \"stat /bin/sh: no such file or directory\"}}");
+    server.objects.answerProbes(probe ->
+        "{\"terminated\": {\"exitCode\": 128, \"message\": \"stat /bin/sh: no such file or directory\"}}");
 
     assertThatThrownBy(() -> start(null))
         .hasMessageStartingWith("The image me/worker:1 has no /bin/sh.");
@@ -229,12 +228,11 @@ class AnyImagePoolTest {
 
     await()
         .pollInSameThread()
-        .until(
-            () -> {
-              now = now.plusSeconds(1);
-              pool.tick(Jobs.summary(/* suspended= */ false), /* ready= */ true, now);
-              return !server.ownedJobs().isEmpty();
-            });
+        .until(() -> {
+          now = now.plusSeconds(1);
+          pool.tick(Jobs.summary(/* suspended= */ false), /* ready= */ true, now);
+          return !server.ownedJobs().isEmpty();
+        });
 
     Size largest = pool.largestWorkers().orElseThrow().get(0);
     assertThat(pool.growth().orElseThrow().largest()).containsExactly(largest);
@@ -252,11 +250,10 @@ class AnyImagePoolTest {
     String refused =
         "{\"waiting\": {\"reason\": \"CreateContainerConfigError\", \"message\": \"%s\"}}"
             .formatted(message);
-    server.objects.answerProbes(
-        probe ->
-            probe.getSpec().getTemplate().getSpec().getSecurityContext().getRunAsUser() == null
-                ? refused
-                : otherwise);
+    server.objects.answerProbes(probe ->
+        probe.getSpec().getTemplate().getSpec().getSecurityContext().getRunAsUser() == null
+            ? refused
+            : otherwise);
   }
 
   /** Ticks a new pool, a minute at a time, until it has submitted its workers. */

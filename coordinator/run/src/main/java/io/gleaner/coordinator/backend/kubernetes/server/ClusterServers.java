@@ -126,10 +126,9 @@ public final class ClusterServers implements PrivateServers {
     return Optional.of(folder)
         .filter(ClusterServerNote::isIn)
         .map(ClusterServerNote::read)
-        .map(
-            note ->
-                "the job's data stays in namespace %s until you run gleaner delete %s."
-                    .formatted(note.address().namespace(), folder.job()));
+        .map(note ->
+            "the job's data stays in namespace %s until you run gleaner delete %s."
+                .formatted(note.address().namespace(), folder.job()));
   }
 
   /**

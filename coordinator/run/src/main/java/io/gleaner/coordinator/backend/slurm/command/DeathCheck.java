@@ -51,18 +51,17 @@ public record DeathCheck(SlurmCommands slurm) {
     Map<String, String> states = table("sinfo", "--noheader", "--all", "--Node", "--format=%N|%T");
     Map<String, Long> boots = bootTimes(workers.values());
     Set<String> dead = new HashSet<>();
-    workers.forEach(
-        (worker, trace) -> {
-          boolean removed =
-              !trace.nodeFailed()
-                  && !steps.containsKey(stepName(worker))
-                  && IN_SERVICE.matcher(states.getOrDefault(trace.node(), "")).matches();
-          boolean rebooted =
-              trace.startedAt() > 0 && boots.getOrDefault(trace.node(), 0L) > trace.startedAt();
-          if (removed || rebooted) {
-            dead.add(worker);
-          }
-        });
+    workers.forEach((worker, trace) -> {
+      boolean removed =
+          !trace.nodeFailed()
+              && !steps.containsKey(stepName(worker))
+              && IN_SERVICE.matcher(states.getOrDefault(trace.node(), "")).matches();
+      boolean rebooted =
+          trace.startedAt() > 0 && boots.getOrDefault(trace.node(), 0L) > trace.startedAt();
+      if (removed || rebooted) {
+        dead.add(worker);
+      }
+    });
     return dead;
   }
 

@@ -59,12 +59,11 @@ public record SlurmCommands(Map<String, String> env) {
     ProcessBuilder builder = new ProcessBuilder(words);
     Map<String, String> variables = builder.environment();
     // Variables that are not replaced keep their bytes, even if those are not valid text.
-    env.forEach(
-        (name, value) -> {
-          if (!value.equals(System.getenv(name))) {
-            variables.put(name, value);
-          }
-        });
+    env.forEach((name, value) -> {
+      if (!value.equals(System.getenv(name))) {
+        variables.put(name, value);
+      }
+    });
     // Slurm stores a job's environment, so it must not hold the passwords of the servers.
     variables
         .keySet()

@@ -68,10 +68,9 @@ public record SlurmJob(
         .lines()
         .map(line -> line.strip().split("\\|", 6))
         .filter(fields -> fields.length == 6)
-        .map(
-            fields ->
-                new SlurmJob(
-                    fields[0], fields[1], fields[2], fields[3], fields[5], Times.parse(fields[4])))
+        .map(fields ->
+            new SlurmJob(
+                fields[0], fields[1], fields[2], fields[3], fields[5], Times.parse(fields[4])))
         .forEach(job -> jobs.merge(job.id, job, (one, other) -> one.isRevoked() ? other : one));
     return List.copyOf(jobs.values());
   }

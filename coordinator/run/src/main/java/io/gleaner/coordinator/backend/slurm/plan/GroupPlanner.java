@@ -89,10 +89,8 @@ public final class GroupPlanner implements Planner {
         caps.remove(each.least());
       }
     }
-    caps.forEach(
-        (least, cap) ->
-            cap.observe(
-                run.allocations().stream().filter(it -> it.least().equals(least)).toList()));
+    caps.forEach((least, cap) ->
+        cap.observe(run.allocations().stream().filter(it -> it.least().equals(least)).toList()));
     if (bounds.resume(run.now()) || !backlog.equals(run.backlog())) {
       backlog = run.backlog();
       waiting.observe(backlog, run.now());
@@ -104,25 +102,23 @@ public final class GroupPlanner implements Planner {
   private void regroup() {
     groups =
         SizeGroup.of(backlog, bounds::allows).stream()
-            .map(
-                it ->
-                    partlyRefused.contains(it.least()) && !bounds.isProven(it.largest())
-                        ? it.smallerHalf()
-                        : it)
+            .map(it ->
+                partlyRefused.contains(it.least()) && !bounds.isProven(it.largest())
+                    ? it.smallerHalf()
+                    : it)
             .toList();
   }
 
   private SharePlanner.Plan share(Situation run) {
     List<GroupRequest> requests =
         groups.stream()
-            .map(
-                it ->
-                    new GroupRequest(
-                        it.least(),
-                        it.largest(),
-                        it.count(),
-                        /* itemsPerPlace= */ 1,
-                        rejected.indexOf(it.least())))
+            .map(it ->
+                new GroupRequest(
+                    it.least(),
+                    it.largest(),
+                    it.count(),
+                    /* itemsPerPlace= */ 1,
+                    rejected.indexOf(it.least())))
             .toList();
     List<SharedWorker> workers = new AllocationUse(groups, waiting, run).workers();
     return sharing.plan(requests, workers, run.demand().slots(), run.now());

@@ -66,11 +66,10 @@ public final class NodePlanner implements Planner {
       return Optional.empty();
     }
     return run.staying()
-        .filter(
-            it ->
-                it.hasWorkedFor(FIRST_TURN, run.now())
-                    || run.backlog().next().stream()
-                        .noneMatch(next -> canHold(it, next.needs().size(), run)))
+        .filter(it ->
+            it.hasWorkedFor(FIRST_TURN, run.now())
+                || run.backlog().next().stream()
+                    .noneMatch(next -> canHold(it, next.needs().size(), run)))
         .min(Comparator.comparing(AllocationView::runsItems));
   }
 

@@ -34,10 +34,8 @@ final class LostWorkers {
   void observe(JobSummary job) {
     traces
         .keySet()
-        .removeIf(
-            id ->
-                job.workers().stream()
-                    .noneMatch(it -> it.info().id().equals(id) && job.isLive(it)));
+        .removeIf(id ->
+            job.workers().stream().noneMatch(it -> it.info().id().equals(id) && job.isLive(it)));
   }
 
   Map<String, DeathCheck.Trace> traces() {

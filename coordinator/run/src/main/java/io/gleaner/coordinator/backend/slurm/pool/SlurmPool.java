@@ -309,11 +309,10 @@ public final class SlurmPool implements WorkerPool {
       return false;
     }
     strays.clear();
-    inBackground(
-        () -> {
-          scheduler.stop(List.copyOf(ids));
-          return time -> due.forEach(each -> stopSent(each, time));
-        });
+    inBackground(() -> {
+      scheduler.stop(List.copyOf(ids));
+      return time -> due.forEach(each -> stopSent(each, time));
+    });
     return true;
   }
 
@@ -324,11 +323,10 @@ public final class SlurmPool implements WorkerPool {
     }
     mustExclude = false;
     List<String> pending = ids(allocations.stream().filter(Allocation::isPending).toList());
-    inBackground(
-        () -> {
-          scheduler.keepOffAvoidedNodes(pending);
-          return time -> {};
-        });
+    inBackground(() -> {
+      scheduler.keepOffAvoidedNodes(pending);
+      return time -> {};
+    });
     return true;
   }
 
@@ -342,19 +340,17 @@ public final class SlurmPool implements WorkerPool {
     queue.asked(now);
     Map<String, DeathCheck.Trace> traces = lost.traces();
     Requeue requeue = limits.requeue();
-    inBackground(
-        () -> {
-          try {
-            QueueListing listing =
-                QueueListing.read(scheduler, setup.folder(), allocations, traces);
-            if (requeue != null) {
-              requeue.refresh();
-            }
-            return time -> listed(listing, time);
-          } catch (GleanerException e) {
-            return time -> queue.failed(e);
-          }
-        });
+    inBackground(() -> {
+      try {
+        QueueListing listing = QueueListing.read(scheduler, setup.folder(), allocations, traces);
+        if (requeue != null) {
+          requeue.refresh();
+        }
+        return time -> listed(listing, time);
+      } catch (GleanerException e) {
+        return time -> queue.failed(e);
+      }
+    });
   }
 
   private void listed(QueueListing listing, Instant now) {
@@ -447,11 +443,10 @@ public final class SlurmPool implements WorkerPool {
       return;
     }
     String worker = setup.prepareWorker(plan);
-    inBackground(
-        () -> {
-          Submission answer = scheduler.submit(worker, plan);
-          return time -> submitted(worker, plan, answer, time);
-        });
+    inBackground(() -> {
+      Submission answer = scheduler.submit(worker, plan);
+      return time -> submitted(worker, plan, answer, time);
+    });
   }
 
   private void submitted(String worker, WorkerPlan plan, Submission answer, Instant now) {

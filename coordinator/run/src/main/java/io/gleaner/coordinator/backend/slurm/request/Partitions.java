@@ -39,13 +39,12 @@ public record Partitions(List<Resources> nodes, boolean exclusive) {
             .toList();
     return new Partitions(
         rows.stream()
-            .map(
-                row ->
-                    new Resources(
-                        Double.parseDouble(row[1]),
-                        // A site that does not manage memory leaves it at the default of 1 MiB.
-                        row[2].equals("1") ? Double.POSITIVE_INFINITY : Double.parseDouble(row[2]),
-                        Resources.gpusIn(row[4])))
+            .map(row ->
+                new Resources(
+                    Double.parseDouble(row[1]),
+                    // A site that does not manage memory leaves it at the default of 1 MiB.
+                    row[2].equals("1") ? Double.POSITIVE_INFINITY : Double.parseDouble(row[2]),
+                    Resources.gpusIn(row[4])))
             .toList(),
         rows.stream().anyMatch(row -> row[3].equals("EXCLUSIVE"))
             || LINEAR.matcher(configuration).find());

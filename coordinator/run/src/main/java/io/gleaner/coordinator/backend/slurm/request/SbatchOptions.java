@@ -223,12 +223,11 @@ public final class SbatchOptions {
   /** Returns these options with the defaults that sbatch will find in this environment. */
   public SbatchOptions withDefaultsFrom(Map<String, String> env) {
     Map<String, String> all = new HashMap<>(values);
-    VARIABLES.forEach(
-        (variable, name) -> {
-          if (env.containsKey(variable)) {
-            all.putIfAbsent(name, env.get(variable));
-          }
-        });
+    VARIABLES.forEach((variable, name) -> {
+      if (env.containsKey(variable)) {
+        all.putIfAbsent(name, env.get(variable));
+      }
+    });
     return new SbatchOptions(options, all);
   }
 

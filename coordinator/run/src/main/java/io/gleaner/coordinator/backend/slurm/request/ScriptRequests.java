@@ -162,16 +162,15 @@ public record ScriptRequests(
   private List<String> sbatchOptions(SbatchOptions asked) {
     // Only Slurm can choose a type of GPU, or grant another generic resource.
     boolean isPlainGres = asked.value("gres").orElse("").matches("none|gpu(:[0-9]+)?");
-    return asked.words(
-        name -> {
-          if (name.equals("gres")) {
-            return !isPlainGres && !given.has("gres") && given.gpus() == 0;
-          }
-          if (name.matches("gpus(-per-node|-per-task)?")) {
-            return asked.value(name).orElse("").contains(":") && given.gpus() == 0;
-          }
-          return !NOT_NEEDED.contains(name) && !PER_ITEM.contains(name) && !given.has(name);
-        });
+    return asked.words(name -> {
+      if (name.equals("gres")) {
+        return !isPlainGres && !given.has("gres") && given.gpus() == 0;
+      }
+      if (name.matches("gpus(-per-node|-per-task)?")) {
+        return asked.value(name).orElse("").contains(":") && given.gpus() == 0;
+      }
+      return !NOT_NEEDED.contains(name) && !PER_ITEM.contains(name) && !given.has(name);
+    });
   }
 
   /** Translates a value such as {@code B:USR1@120}. Slurm's default is 60 seconds. */

@@ -137,14 +137,13 @@ public final class BatchScheduler implements Scheduler {
   @Override
   public void keepOffAvoidedNodes(List<String> ids) {
     excludedNodes()
-        .ifPresent(
-            nodes -> {
-              for (String id : ids) {
-                SlurmCommands.Output output =
-                    slurm.run(List.of("scontrol", "update", "JobId=" + id, "ExcNodeList=" + nodes));
-                LOG.debug("Excluding {} for job {}: {}", nodes, id, output);
-              }
-            });
+        .ifPresent(nodes -> {
+          for (String id : ids) {
+            SlurmCommands.Output output =
+                slurm.run(List.of("scontrol", "update", "JobId=" + id, "ExcNodeList=" + nodes));
+            LOG.debug("Excluding {} for job {}: {}", nodes, id, output);
+          }
+        });
   }
 
   @Override

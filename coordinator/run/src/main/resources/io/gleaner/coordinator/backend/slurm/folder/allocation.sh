@@ -67,12 +67,12 @@ find_java() {
   local each
   "${words[1]}" -fullversion &>/dev/null && echo "${words[1]}" && return
   while read -r each; do
-    [[ $("$each" -fullversion 2>&1) =~ version\ \"([0-9]+) ]] && ((BASH_REMATCH[1] >= 17)) && echo "$each" && return
+    [[ $("$each" -fullversion 2>&1) =~ version\ \"([0-9]+) ]] && ((BASH_REMATCH[1] >= 25)) && echo "$each" && return
   done < <(echo "${JAVA_HOME:-/usr}/bin/java"; type -ap java)
   return 1
 }
 java=$(find_java) ||
-  refuse "${words[1]} is missing or cannot run on $node ($(uname -m)), which has no Java 17 or later in JAVA_HOME or on the PATH. Add one for that node to the PATH, or install a release of Gleaner, which includes Java, in a folder that the nodes share."
+  refuse "${words[1]} is missing or cannot run on $node ($(uname -m)), which has no Java 25 or later in JAVA_HOME or on the PATH. Add one for that node to the PATH, or install a release of Gleaner, which includes Java, in a folder that the nodes share."
 words=("$java" "${words[@]:2}")
 for ((i = 1; i < ${#words[@]}; i++)); do
   [[ ${words[i]} != -cp || -e ${words[i + 1]%%:*} ]] ||

@@ -94,10 +94,9 @@ class ClusterServersTest {
       assertThat(server.running).isTrue();
       assertThat(EmbeddedRun.endpoints(folder())).contains(owner.endpoints());
     }
-    assertThatThrownBy(
-            () ->
-                ClusterServers.visit(
-                    folder(), FakeCluster::new, new StopSignal(), Notices.to(notices::add)))
+    assertThatThrownBy(() ->
+            ClusterServers.visit(
+                folder(), FakeCluster::new, new StopSignal(), Notices.to(notices::add)))
         .hasMessageContaining("is not running");
   }
 

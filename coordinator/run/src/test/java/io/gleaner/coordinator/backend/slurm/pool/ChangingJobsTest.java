@@ -126,9 +126,8 @@ class ChangingJobsTest extends PoolFixture {
   }
 
   private void fallSilent(int heldItems) {
-    registered.replaceAll(
-        (id, it) ->
-            new JobSummary.RegisteredWorker(it.info(), 0, -600_000)
-                .holding(heldItems, heldItems > 0 ? 600_000 : 0));
+    registered.replaceAll((id, it) ->
+        new JobSummary.RegisteredWorker(it.info(), 0, -600_000)
+            .holding(heldItems, heldItems > 0 ? 600_000 : 0));
   }
 }

@@ -164,16 +164,15 @@ final class FakeScheduler implements Scheduler {
       job.reason = Objects.requireNonNullElse(reasons.apply(job), job.reason);
     }
     List<SlurmJob> all = new ArrayList<>(others);
-    jobs.forEach(
-        job ->
-            all.add(
-                new SlurmJob(
-                    job.id,
-                    job.state,
-                    job.reason,
-                    "main",
-                    folder.scriptCall(job.worker).get(0),
-                    job.times)));
+    jobs.forEach(job ->
+        all.add(
+            new SlurmJob(
+                job.id,
+                job.state,
+                job.reason,
+                "main",
+                folder.scriptCall(job.worker).get(0),
+                job.times)));
     return all;
   }
 

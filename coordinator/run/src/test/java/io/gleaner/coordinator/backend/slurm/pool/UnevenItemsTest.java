@@ -427,9 +427,8 @@ class UnevenItemsTest extends PoolFixture {
             .collect(Collectors.groupingBy(it -> it.needs().sizeClass()))
             .values()
             .stream()
-            .map(
-                all ->
-                    new Backlog.SizeClass(all.size(), all.stream().limit(Backlog.SAMPLE).toList()))
+            .map(all ->
+                new Backlog.SizeClass(all.size(), all.stream().limit(Backlog.SAMPLE).toList()))
             .toList();
     pool.observe(new Backlog(waiting.size(), classes, Map.copyOf(reported)));
   }

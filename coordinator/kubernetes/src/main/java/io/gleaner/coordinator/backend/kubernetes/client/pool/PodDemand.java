@@ -73,11 +73,10 @@ final class PodDemand {
         SizeGroup.of(backlog, size -> size.fitsIn(sizing.largest()) && !isBlocked(size))) {
       long memory = group.largest().memoryBytes();
       if (running.stream()
-          .anyMatch(
-              it ->
-                  !it.equals(sizing.smallestPod())
-                      && it.least().equals(group.least())
-                      && it.capacity().memoryBytes() < memory)) {
+          .anyMatch(it ->
+              !it.equals(sizing.smallestPod())
+                  && it.least().equals(group.least())
+                  && it.capacity().memoryBytes() < memory)) {
         growing.add(group.least());
       }
       if (blocked.keySet().stream().anyMatch(it -> it.least().equals(group.least()))) {

@@ -74,10 +74,9 @@ record ReplacementJobs(KubernetesCluster cluster, ClusterJob job) implements Pod
             .build();
     cluster
         .api()
-        .insist(
-            () ->
-                Objects.requireNonNullElseGet(
-                    named(name).get(), () -> cluster.client().resource(replacement).create()));
+        .insist(() ->
+            Objects.requireNonNullElseGet(
+                named(name).get(), () -> cluster.client().resource(replacement).create()));
     return name;
   }
 

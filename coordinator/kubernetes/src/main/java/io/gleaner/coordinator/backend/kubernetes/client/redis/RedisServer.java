@@ -161,11 +161,10 @@ public record RedisServer(KubernetesCluster cluster, JobName job, String name, L
   public State look() {
     return cluster
         .api()
-        .once(
-            () -> {
-              StatefulSet server = named().get();
-              return server == null || !isOurs(server) ? State.GONE : state(server);
-            });
+        .once(() -> {
+          StatefulSet server = named().get();
+          return server == null || !isOurs(server) ? State.GONE : state(server);
+        });
   }
 
   private State state(StatefulSet server) {
@@ -190,10 +189,8 @@ public record RedisServer(KubernetesCluster cluster, JobName job, String name, L
   @Override
   public Workers workers() {
     JobSnapshot workers =
-        insist(
-            () ->
-                JobSnapshot.of(
-                    cluster.client(), workersJob().get(), Map.of(Labels.JOB, job.value())));
+        insist(() ->
+            JobSnapshot.of(cluster.client(), workersJob().get(), Map.of(Labels.JOB, job.value())));
     boolean podsLeft = workers.notEnded() > 0;
     // After one pod has succeeded the controller starts no more, and marks the Job complete later.
     boolean finishing = !podsLeft && workers.pods().stream().anyMatch(PodState::succeeded);

@@ -28,12 +28,11 @@ public record Admission(Optional<NamespaceLimits> limits, boolean assignsUsers) 
   /** Reads the rules of the client's namespace. */
   public static Admission read(KubernetesClient client) {
     return new Admission(
-        ifAvailable(
-            () ->
-                new NamespaceLimits(
-                    client.getNamespace(),
-                    client.resources(LimitRange.class).list().getItems(),
-                    client.resources(ResourceQuota.class).list().getItems())),
+        ifAvailable(() ->
+            new NamespaceLimits(
+                client.getNamespace(),
+                client.resources(LimitRange.class).list().getItems(),
+                client.resources(ResourceQuota.class).list().getItems())),
         ifAvailable(() -> client.raw(OPENSHIFT_API)).isPresent());
   }
 

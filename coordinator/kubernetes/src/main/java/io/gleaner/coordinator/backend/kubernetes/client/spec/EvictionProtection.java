@@ -39,9 +39,8 @@ final class EvictionProtection {
     List<Toleration> tolerations = worker.getSpec().getTolerations();
     for (String taint : TAINTS_OF_A_LOST_NODE) {
       if (tolerations.stream()
-          .noneMatch(
-              given ->
-                  covers(given.getKey(), taint) && covers(given.getEffect(), EVICTING_EFFECT))) {
+          .noneMatch(given ->
+              covers(given.getKey(), taint) && covers(given.getEffect(), EVICTING_EFFECT))) {
         tolerations.add(
             new Toleration(EVICTING_EFFECT, taint, "Exists", maxLease.toSeconds(), null));
       }

@@ -37,7 +37,7 @@ public final class ProgramDelivery {
   private static final String PROGRAM = FOLDER + "/program";
   private static final String SECRETS = "/run/secrets/gleaner-server";
   private static final String HANDLER_OPTION = "--handler-classpath=";
-  private static final int OLDEST_JAVA = 17;
+  private static final int OLDEST_JAVA = 25;
   private static final int WORLD_READABLE = 0b100_100_100;
   private static final Map<String, String> NODE_ARCHITECTURES =
       Map.of("x86_64", "amd64", "aarch64", "arm64");
@@ -113,10 +113,9 @@ public final class ProgramDelivery {
     }
     return GlibcRequirement.ofThisJava()
         .unmetBy(image.libc())
-        .map(
-            reason ->
-                "%s has no Java %s or newer, and the Java of this machine %s. Use a newer image or one with Java, or run Gleaner with Eclipse Temurin."
-                    .formatted(subject, javaNeededBy(program), reason));
+        .map(reason ->
+            "%s has no Java %s or newer, and the Java of this machine %s. Use a newer image or one with Java, or run Gleaner with Eclipse Temurin."
+                .formatted(subject, javaNeededBy(program), reason));
   }
 
   public Bundle files() {

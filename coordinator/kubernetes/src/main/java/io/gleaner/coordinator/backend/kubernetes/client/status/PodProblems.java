@@ -83,9 +83,8 @@ public final class PodProblems {
   private static boolean isStuck(PodState pod) {
     return pod.waiting()
         .map(ContainerStateWaiting::getReason)
-        .filter(
-            reason ->
-                Stream.of(IMAGE_ERRORS, CONTAINER_ERRORS).anyMatch(set -> set.contains(reason)))
+        .filter(reason ->
+            Stream.of(IMAGE_ERRORS, CONTAINER_ERRORS).anyMatch(set -> set.contains(reason)))
         .isPresent();
   }
 
@@ -111,14 +110,10 @@ public final class PodProblems {
     return pod.crash()
         .flatMap(end -> problem("crash", subject + " keeps failing: " + crashOfServer(end)))
         .or(() -> pod.waiting().flatMap(waiting -> waiting(pod, waiting)))
-        .or(
-            () ->
-                pod.unschedulable()
-                    .flatMap(
-                        why ->
-                            problem(
-                                "room",
-                                subject + " has no node or no volume yet: " + sentence(why))));
+        .or(() ->
+            pod.unschedulable()
+                .flatMap(why ->
+                    problem("room", subject + " has no node or no volume yet: " + sentence(why))));
   }
 
   private static String crashOfServer(ContainerStateTerminated end) {
@@ -228,12 +223,11 @@ public final class PodProblems {
   /** Describes a pod that Kubernetes does not replace, because a sidecar outlives its worker. */
   static Optional<WorkerProblem> heldBySidecar(PodState pod, Instant now) {
     return pod.sidecarAfterFailure(now.minus(SIDECAR_TIME))
-        .flatMap(
-            sidecar ->
-                problem(
-                    "sidecar " + pod.name(),
-                    "the worker of pod %1$s has ended, but Kubernetes does not replace it while the container %2$s runs. Make that a native sidecar, or run: kubectl -n %3$s delete pod %1$s"
-                        .formatted(pod.name(), sidecar, pod.pod().getMetadata().getNamespace())));
+        .flatMap(sidecar ->
+            problem(
+                "sidecar " + pod.name(),
+                "the worker of pod %1$s has ended, but Kubernetes does not replace it while the container %2$s runs. Make that a native sidecar, or run: kubectl -n %3$s delete pod %1$s"
+                    .formatted(pod.name(), sidecar, pod.pod().getMetadata().getNamespace())));
   }
 
   private static WorkerProblem refusal(PodRefusal refusal, boolean noPodLeft) {

@@ -69,9 +69,8 @@ public record PodState(Pod pod, PodStatus status) {
   /** Returns true if the cluster has ended the pod for its own reasons, as by an eviction. */
   public boolean disrupted() {
     return status.getConditions().stream()
-        .anyMatch(
-            it ->
-                it.getType().equals("DisruptionTarget") && Objects.equals(it.getStatus(), "True"));
+        .anyMatch(it ->
+            it.getType().equals("DisruptionTarget") && Objects.equals(it.getStatus(), "True"));
   }
 
   /** Returns the name of the pod's Kubernetes Job. */

@@ -17,7 +17,7 @@ if [ "$gleaner_kind" = command ]; then
 fi
 
 if ! gleaner_problem=$("$1" -version 2>&1); then
-  echo "gleaner: Java does not start in this image. Use an image with a newer glibc, or with Java 17 or newer on its PATH. $gleaner_problem" >&2
+  echo "gleaner: Java does not start in this image. Use an image with a newer glibc, or with Java 25 or newer on its PATH. $gleaner_problem" >&2
   exit 2
 fi
 

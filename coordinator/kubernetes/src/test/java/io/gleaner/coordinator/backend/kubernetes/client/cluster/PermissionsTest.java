@@ -69,13 +69,11 @@ class PermissionsTest {
 
   private static Stream<Permissions.Permission> rights(Map<?, ?> rule) {
     return words(rule, "apiGroups")
-        .flatMap(
-            group ->
-                words(rule, "resources")
-                    .flatMap(
-                        resource ->
-                            words(rule, "verbs")
-                                .map(verb -> new Permissions.Permission(group, resource, verb))));
+        .flatMap(group ->
+            words(rule, "resources")
+                .flatMap(resource ->
+                    words(rule, "verbs")
+                        .map(verb -> new Permissions.Permission(group, resource, verb))));
   }
 
   private static Stream<String> words(Map<?, ?> rule, String field) {

@@ -187,11 +187,10 @@ class IdlePodsTest {
       pool.tick(summary(), true, now);
       Awaitility.await()
           .atMost(Duration.ofSeconds(30))
-          .untilAsserted(
-              () -> {
-                pool.tick(summary(), true, now.plus(IdlePods.IDLE_TIME));
-                assertThat(pool.slots()).hasSize(2);
-              });
+          .untilAsserted(() -> {
+            pool.tick(summary(), true, now.plus(IdlePods.IDLE_TIME));
+            assertThat(pool.slots()).hasSize(2);
+          });
       assertThat(pool.scale(4)).isEqualTo("4 pods");
 
       server.labelJob(Labels.QUEUE, "team");
@@ -220,14 +219,13 @@ class IdlePodsTest {
 
   private void exitWithoutSlots() {
     pods.slots()
-        .forEach(
-            (pod, slots) -> {
-              if (slots == 0) {
-                running.remove(pod);
-                exited.add(pod);
-                pods.judged(pod, /* excused= */ false);
-              }
-            });
+        .forEach((pod, slots) -> {
+          if (slots == 0) {
+            running.remove(pod);
+            exited.add(pod);
+            pods.judged(pod, /* excused= */ false);
+          }
+        });
     pass(0);
   }
 
@@ -256,19 +254,18 @@ class IdlePodsTest {
 
   private String pod(String name, String state) {
     return """
-        {"metadata": {"name": "%s", "labels": {"job-name": "%s"}}, "spec": {"containers": [{"name": "worker"}]},
-         "status": {"containerStatuses": [{"name": "worker", "state": %s}]}}
-        """
+    {"metadata": {"name": "%s", "labels": {"job-name": "%s"}}, "spec": {"containers": [{"name": "worker"}]},
+     "status": {"containerStatuses": [{"name": "worker", "state": %s}]}}
+    """
         .formatted(name, owners.getOrDefault(name, MAIN), state);
   }
 
   private JobSummary summary() {
     List<JobSummary.RegisteredWorker> workers = new ArrayList<>();
-    running.forEach(
-        (id, items) ->
-            workers.add(
-                new JobSummary.RegisteredWorker(
-                    new WorkerInfo(id, "node", 1, "working", 0, items, 1, new TreeMap<>()), 0, 0)));
+    running.forEach((id, items) ->
+        workers.add(
+            new JobSummary.RegisteredWorker(
+                new WorkerInfo(id, "node", 1, "working", 0, items, 1, new TreeMap<>()), 0, 0)));
     int leased = running.values().stream().mapToInt(items -> items).sum();
     int known = leased + waiting;
     return new JobSummary(

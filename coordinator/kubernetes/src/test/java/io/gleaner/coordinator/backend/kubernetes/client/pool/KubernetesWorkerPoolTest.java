@@ -146,11 +146,10 @@ class KubernetesWorkerPoolTest {
       Awaitility.await()
           .pollInSameThread()
           .atMost(Duration.ofMinutes(1))
-          .until(
-              () -> {
-                pool.tick(complete, true, Instant.EPOCH);
-                return pool.status().atWork() == 0;
-              });
+          .until(() -> {
+            pool.tick(complete, true, Instant.EPOCH);
+            return pool.status().atWork() == 0;
+          });
 
       assertThat(heard.lines).contains(new WorkerLine.Image("Kubernetes", "a".repeat(12)).line());
     }

@@ -146,11 +146,10 @@ class PodPlannerTest {
         PodPlanner.Plan plan =
             planner.plan(Jobs.backlog(waiting), List.copyOf(pods.values()), limit, now);
         plan.retire()
-            .forEach(
-                pod ->
-                    pods.compute(
-                        pod.job(),
-                        (name, old) -> pod.isPending() ? null : pod.seenIn(Stage.LEAVING, now)));
+            .forEach(pod ->
+                pods.compute(
+                    pod.job(),
+                    (name, old) -> pod.isPending() ? null : pod.seenIn(Stage.LEAVING, now)));
         for (PodSize size : plan.start()) {
           String name = "pod" + created++;
           pods.put(name, new SizedPod(name, size, Stage.BLOCKED, now, now));

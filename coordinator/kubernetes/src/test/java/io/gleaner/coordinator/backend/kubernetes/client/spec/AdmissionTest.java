@@ -102,16 +102,15 @@ class AdmissionTest {
     api.beOpenShift();
 
     assertThat(List.of(deployServer(), Serialization.asJson(submitWithProgram())))
-        .allSatisfy(
-            pod ->
-                assertThat(pod)
-                    .contains("\"runAsNonRoot\":true")
-                    .doesNotContain("runAsUser", "runAsGroup", "fsGroup\""));
+        .allSatisfy(pod ->
+            assertThat(pod)
+                .contains("\"runAsNonRoot\":true")
+                .doesNotContain("runAsUser", "runAsGroup", "fsGroup\""));
   }
 
   /** Submits workers in an image that needs the program and runs as an acceptable user. */
   private PodSpec submitWithProgram() {
-    ImageFacts facts = ImageFacts.parse("java=21\nmachine=x86_64");
+    ImageFacts facts = ImageFacts.parse("java=25\nmachine=x86_64");
     RunPods pods = new RunPods(JOB, SETTINGS);
     assertThat(cluster.submit(pods.forImage(facts, new ProgramDelivery(pods, facts, "server"))))
         .isTrue();

@@ -138,11 +138,10 @@ class JobResourcesTest {
     assertThat(pod(plain).getVolumes())
         .filteredOn(volume -> sharedMemory(plain).contains(volume.getName()))
         .singleElement()
-        .satisfies(
-            volume -> {
-              assertThat(volume.getEmptyDir().getMedium()).isEqualTo("Memory");
-              assertThat(volume.getEmptyDir().getSizeLimit()).isNull();
-            });
+        .satisfies(volume -> {
+          assertThat(volume.getEmptyDir().getMedium()).isEqualTo("Memory");
+          assertThat(volume.getEmptyDir().getSizeLimit()).isNull();
+        });
   }
 
   private static List<String> sharedMemory(Job job) {

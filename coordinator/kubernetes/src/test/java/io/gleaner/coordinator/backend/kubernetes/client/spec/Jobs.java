@@ -168,9 +168,8 @@ public final class Jobs {
     return new Backlog(
         items.size(),
         classes.values().stream()
-            .map(
-                all ->
-                    new Backlog.SizeClass(all.size(), all.stream().limit(Backlog.SAMPLE).toList()))
+            .map(all ->
+                new Backlog.SizeClass(all.size(), all.stream().limit(Backlog.SAMPLE).toList()))
             .toList(),
         Map.of());
   }

@@ -29,7 +29,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class RunPodsTest {
   private static final ClusterJob JOB = Jobs.of(List.of("echo", "$(HOME)"));
   private static final ImageFacts ROOT_WITH_JAVA =
-      ImageFacts.parse("java=21\nmachine=x86_64").needingUser();
+      ImageFacts.parse("java=25\nmachine=x86_64").needingUser();
 
   @Test
   void gleanersImageWithoutNewOptionsKeepsTheDigestOfEarlierReleases() {
@@ -53,12 +53,11 @@ class RunPodsTest {
         .extracting(Container::getImage)
         .containsExactly("b", "docker.io/library/redis:8");
     assertThat(Stream.concat(pod.getInitContainers().stream(), pod.getContainers().stream()))
-        .allSatisfy(
-            container -> {
-              assertThat(container.getSecurityContext().getAllowPrivilegeEscalation()).isFalse();
-              assertThat(container.getSecurityContext().getCapabilities().getDrop())
-                  .containsExactly("ALL");
-            });
+        .allSatisfy(container -> {
+          assertThat(container.getSecurityContext().getAllowPrivilegeEscalation()).isFalse();
+          assertThat(container.getSecurityContext().getCapabilities().getDrop())
+              .containsExactly("ALL");
+        });
     assertThat(pod.getContainers().get(0).getCommand())
         .contains("java")
         .endsWith("/gleaner/program/lib/resources", ProgramBundle.WORKER_MAIN);

@@ -81,15 +81,14 @@ class PodProblemsTest {
 
     assertThat(problems)
         .hasSize(3)
-        .allSatisfy(
-            problem -> {
-              assertThat(problem.advice().forUserOf(FrontEnd.OVERLAY))
-                  .contains("in a patch")
-                  .doesNotContain(" -");
-              assertThat(problem.advice().forUserOf(FrontEnd.NIGHTLY))
-                  .contains("in WORKER_OPTIONS")
-                  .doesNotContain(" -p");
-            });
+        .allSatisfy(problem -> {
+          assertThat(problem.advice().forUserOf(FrontEnd.OVERLAY))
+              .contains("in a patch")
+              .doesNotContain(" -");
+          assertThat(problem.advice().forUserOf(FrontEnd.NIGHTLY))
+              .contains("in WORKER_OPTIONS")
+              .doesNotContain(" -p");
+        });
   }
 
   @ParameterizedTest
