@@ -88,7 +88,8 @@
 
     <!--
       The severities of Error Prone, all of them. What Error Prone only warns of fails the build too (-Werror), so this list
-      names what is raised from "off" to ERROR, and what is switched off, with the reason.
+      names what is raised from "off" to ERROR, and what is switched off. InlineFormatString would put long messages into the logic,
+      and MixedMutabilityReturnType asks for Guava's collections.
       To suppress a check at one place: @SuppressWarnings("NameOfTheCheck") with a comment that says why.
     -->
     <error-prone.severities>
@@ -105,10 +106,12 @@
       -Xep:FieldCanBeFinal:ERROR
       -Xep:FieldCanBeLocal:ERROR
       -Xep:FieldCanBeStatic:ERROR
+      -Xep:InlineFormatString:OFF
       -Xep:InterruptedExceptionSwallowed:OFF
       -Xep:LongLiteralLowerCaseSuffix:ERROR
       -Xep:MissingDefault:OFF
       -Xep:MixedArrayDimensions:ERROR
+      -Xep:MixedMutabilityReturnType:OFF
       -Xep:MultipleTopLevelClasses:ERROR
       -Xep:NullOptional:ERROR
       -Xep:PackageLocation:ERROR

@@ -52,7 +52,7 @@ public final class UncaughtErrors {
    */
   private static boolean isHandlerThread(Thread thread) {
     ClassLoader loader = thread.getContextClassLoader();
-    return loader != null && loader != UncaughtErrors.class.getClassLoader();
+    return loader != null && !loader.equals(UncaughtErrors.class.getClassLoader());
   }
 
   private static String message(Thread thread, Throwable error) {

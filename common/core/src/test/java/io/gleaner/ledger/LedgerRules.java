@@ -91,104 +91,75 @@ public final class LedgerRules {
   }
 
   private static LedgerReply dispatch(LedgerDraft draft, LedgerRequest request) {
-    if (request instanceof LedgerRequest.Exchange exchange) {
-      return Exchanging.exchange(draft, exchange);
-    } else if (request instanceof LedgerRequest.CommitChunk commit) {
-      return Chunks.commit(draft, commit);
-    } else if (request instanceof LedgerRequest.Renew renew) {
-      return Workers.renew(draft, renew);
-    } else if (request instanceof LedgerRequest.Release release) {
-      return Workers.release(draft, release);
-    } else if (request instanceof LedgerRequest.SeekStraggler seek) {
-      return Speculating.seek(draft, seek);
-    } else if (request instanceof LedgerRequest.TakeOffers take) {
-      return new Placements(draft).take(take);
-    } else if (request instanceof LedgerRequest.TakeItems take) {
-      return new Packing(draft, take).take();
-    } else if (request instanceof LedgerRequest.TakeTurn) {
-      return Pace.takeTurn(draft);
-    } else if (request instanceof LedgerRequest.AddToBacklog add) {
-      return new Backlogs(draft).feed(add);
-    } else if (request instanceof LedgerRequest.ReadBacklog) {
-      return new Backlogs(draft).read();
-    } else if (request instanceof LedgerRequest.AllowGrowth allow) {
-      return new Backlogs(draft).allow(allow.growth());
-    } else if (request instanceof LedgerRequest.BuryUnfit bury) {
-      return new Backlogs(draft).bury(bury);
-    } else if (request instanceof LedgerRequest.ExpectHosts expect) {
-      return new Hosts(draft).expect(expect.more());
-    } else if (request instanceof LedgerRequest.ForgetHosts) {
-      return new Hosts(draft).forget();
-    } else if (request instanceof LedgerRequest.Register register) {
-      return Workers.register(draft, register);
-    } else if (request instanceof LedgerRequest.Leave leave) {
-      return Workers.leave(draft, leave);
-    } else if (request instanceof LedgerRequest.Revoke revoke) {
-      return Workers.revoke(draft, revoke);
-    } else if (request instanceof LedgerRequest.Excuse excuse) {
-      return Refunds.excuse(draft, excuse);
-    } else if (request instanceof LedgerRequest.Open open) {
-      return Filling.reopen(draft, open);
-    } else if (request instanceof LedgerRequest.Amend amend) {
-      return Filling.amend(draft, amend.spec());
-    } else if (request instanceof LedgerRequest.SetRate rate) {
-      draft.state.spec = draft.state.spec.withStepMicros(rate.stepMicros());
-      return new Accepted();
-    } else if (request instanceof LedgerRequest.Lead lead) {
-      return Filling.lead(draft, lead);
-    } else if (request instanceof LedgerRequest.StepDown) {
-      draft.state.leader = LedgerState.Leader.NOBODY;
-      return new Accepted();
-    } else if (request instanceof LedgerRequest.Filled filled) {
-      return Filling.filled(draft, filled);
-    } else if (request instanceof LedgerRequest.Keep keep) {
-      return Filling.keep(draft, keep);
-    } else if (request instanceof LedgerRequest.Reject reject) {
-      return Cancelling.reject(draft, reject);
-    } else if (request instanceof LedgerRequest.Retract retract) {
-      return Cancelling.retract(draft, retract);
-    } else if (request instanceof LedgerRequest.Seal seal) {
-      return Filling.seal(draft, seal);
-    } else if (request instanceof LedgerRequest.Unseal) {
-      return Retrying.unseal(draft);
-    } else if (request instanceof LedgerRequest.Fail fail) {
-      JobEnd.fail(draft, fail.reason());
-      return new Accepted();
-    } else if (request instanceof LedgerRequest.CheckDeadline
-        || request instanceof LedgerRequest.Announce) {
-      return new Accepted();
-    } else if (request instanceof LedgerRequest.Told) {
-      return JobEnd.told(draft);
-    } else if (request instanceof LedgerRequest.RenewEnd) {
-      return JobEnd.renew(draft);
-    } else if (request instanceof LedgerRequest.Estimate estimate) {
-      draft.state.estimate = estimate.millis();
-      return new Accepted();
-    } else if (request instanceof LedgerRequest.Suspend suspend) {
-      draft.state.suspended = suspend.suspended();
-      draft.state.draining = false;
-      return new Accepted();
-    } else if (request instanceof LedgerRequest.Drain) {
-      draft.state.draining = !draft.state.suspended;
-      draft.checkDrain();
-      return new Accepted();
-    } else if (request instanceof LedgerRequest.BuryCancelled bury) {
-      return Cancelling.bury(draft, bury);
-    } else if (request instanceof LedgerRequest.Cancel cancel) {
-      return Cancelling.cancel(draft, cancel);
-    } else if (request instanceof LedgerRequest.Discard discard) {
-      return Collecting.discard(draft, discard);
-    } else if (request instanceof LedgerRequest.Retry retry) {
-      return Retrying.retry(draft, retry);
-    } else if (request instanceof LedgerRequest.Republished republished) {
-      draft.state.republish = draft.state.republish.minusAll(republished.indexes());
-      return new Accepted();
-    } else if (request instanceof LedgerRequest.Delete) {
-      return Recovery.delete(draft);
-    } else if (request instanceof LedgerRequest.OfSubmitted submitted) {
-      return new Submitting(draft).answer(submitted);
-    }
-    throw new IllegalStateException("no rule for " + request);
+    return switch (request) {
+      case LedgerRequest.Exchange exchange -> Exchanging.exchange(draft, exchange);
+      case LedgerRequest.CommitChunk commit -> Chunks.commit(draft, commit);
+      case LedgerRequest.Renew renew -> Workers.renew(draft, renew);
+      case LedgerRequest.Release release -> Workers.release(draft, release);
+      case LedgerRequest.SeekStraggler seek -> Speculating.seek(draft, seek);
+      case LedgerRequest.TakeOffers take -> new Placements(draft).take(take);
+      case LedgerRequest.TakeItems take -> new Packing(draft, take).take();
+      case LedgerRequest.TakeTurn _ -> Pace.takeTurn(draft);
+      case LedgerRequest.AddToBacklog add -> new Backlogs(draft).feed(add);
+      case LedgerRequest.ReadBacklog _ -> new Backlogs(draft).read();
+      case LedgerRequest.AllowGrowth allow -> new Backlogs(draft).allow(allow.growth());
+      case LedgerRequest.BuryUnfit bury -> new Backlogs(draft).bury(bury);
+      case LedgerRequest.ExpectHosts expect -> new Hosts(draft).expect(expect.more());
+      case LedgerRequest.ForgetHosts _ -> new Hosts(draft).forget();
+      case LedgerRequest.Register register -> Workers.register(draft, register);
+      case LedgerRequest.Leave leave -> Workers.leave(draft, leave);
+      case LedgerRequest.Revoke revoke -> Workers.revoke(draft, revoke);
+      case LedgerRequest.Excuse excuse -> Refunds.excuse(draft, excuse);
+      case LedgerRequest.Open open -> Filling.reopen(draft, open);
+      case LedgerRequest.Amend amend -> Filling.amend(draft, amend.spec());
+      case LedgerRequest.SetRate rate -> {
+        draft.state.spec = draft.state.spec.withStepMicros(rate.stepMicros());
+        yield new Accepted();
+      }
+      case LedgerRequest.Lead lead -> Filling.lead(draft, lead);
+      case LedgerRequest.StepDown _ -> {
+        draft.state.leader = LedgerState.Leader.NOBODY;
+        yield new Accepted();
+      }
+      case LedgerRequest.Filled filled -> Filling.filled(draft, filled);
+      case LedgerRequest.Keep keep -> Filling.keep(draft, keep);
+      case LedgerRequest.Reject reject -> Cancelling.reject(draft, reject);
+      case LedgerRequest.Retract retract -> Cancelling.retract(draft, retract);
+      case LedgerRequest.Seal seal -> Filling.seal(draft, seal);
+      case LedgerRequest.Unseal _ -> Retrying.unseal(draft);
+      case LedgerRequest.Fail fail -> {
+        JobEnd.fail(draft, fail.reason());
+        yield new Accepted();
+      }
+      case LedgerRequest.CheckDeadline _, LedgerRequest.Announce _ -> new Accepted();
+      case LedgerRequest.Told _ -> JobEnd.told(draft);
+      case LedgerRequest.RenewEnd _ -> JobEnd.renew(draft);
+      case LedgerRequest.Estimate estimate -> {
+        draft.state.estimate = estimate.millis();
+        yield new Accepted();
+      }
+      case LedgerRequest.Suspend suspend -> {
+        draft.state.suspended = suspend.suspended();
+        draft.state.draining = false;
+        yield new Accepted();
+      }
+      case LedgerRequest.Drain _ -> {
+        draft.state.draining = !draft.state.suspended;
+        draft.checkDrain();
+        yield new Accepted();
+      }
+      case LedgerRequest.BuryCancelled bury -> Cancelling.bury(draft, bury);
+      case LedgerRequest.Cancel cancel -> Cancelling.cancel(draft, cancel);
+      case LedgerRequest.Discard discard -> Collecting.discard(draft, discard);
+      case LedgerRequest.Retry retry -> Retrying.retry(draft, retry);
+      case LedgerRequest.Republished republished -> {
+        draft.state.republish = draft.state.republish.minusAll(republished.indexes());
+        yield new Accepted();
+      }
+      case LedgerRequest.Delete _ -> Recovery.delete(draft);
+      case LedgerRequest.OfSubmitted submitted -> new Submitting(draft).answer(submitted);
+      default -> throw new IllegalStateException("no rule for " + request);
+    };
   }
 
   /** Returns the token of a leader-only request, or 0 for any other request. */

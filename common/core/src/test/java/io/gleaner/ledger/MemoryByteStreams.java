@@ -54,7 +54,7 @@ public final class MemoryByteStreams implements ByteStreams {
     return answer(() -> {
       boolean grows = piece.size() > 0 || !streams.containsKey(name);
       if (offset == state(name).end() && !(grows && waiting(name) >= bound)) {
-        Stream stream = streams.computeIfAbsent(name, unused -> new Stream());
+        Stream stream = streams.computeIfAbsent(name, _ -> new Stream());
         if (piece.size() > 0) {
           stream.pieces.put(offset, piece);
         }
@@ -69,7 +69,7 @@ public final class MemoryByteStreams implements ByteStreams {
   @Override
   public CompletionStage<State> feed(String name, Bytes piece, long capacity) {
     return answer(() -> {
-      Stream stream = streams.computeIfAbsent(name, unused -> new Stream());
+      Stream stream = streams.computeIfAbsent(name, _ -> new Stream());
       if (piece.size() > 0) {
         stream.pieces.put(stream.end, piece);
       }

@@ -89,23 +89,19 @@ final class Submitting {
   }
 
   private boolean accepts(LedgerRequest.OfSubmitted request) {
-    if (request instanceof LedgerRequest.ClaimEnd claim) {
-      return claimEnd(claim);
-    } else if (request instanceof LedgerRequest.PostponeEnd postpone) {
-      return postponeEnd(postpone);
-    } else if (request instanceof LedgerRequest.EndHandled handled) {
-      return endHandled(handled.generation());
-    } else if (request instanceof LedgerRequest.OpenQueues) {
-      return openQueues();
-    } else if (request instanceof LedgerRequest.RetireQueues) {
-      return retireQueues();
-    } else if (request instanceof LedgerRequest.QueuesDeleted deleted) {
-      state.retiredQueues = state.retiredQueues.minusAll(List.of(deleted.queues()));
-      return true;
-    } else if (request instanceof LedgerRequest.BeginDeletion deletion) {
-      return beginDeletion(deletion);
-    }
-    throw new IllegalStateException("no rule for " + request);
+    return switch (request) {
+      case LedgerRequest.ClaimEnd claim -> claimEnd(claim);
+      case LedgerRequest.PostponeEnd postpone -> postponeEnd(postpone);
+      case LedgerRequest.EndHandled handled -> endHandled(handled.generation());
+      case LedgerRequest.OpenQueues _ -> openQueues();
+      case LedgerRequest.RetireQueues _ -> retireQueues();
+      case LedgerRequest.QueuesDeleted deleted -> {
+        state.retiredQueues = state.retiredQueues.minusAll(List.of(deleted.queues()));
+        yield true;
+      }
+      case LedgerRequest.BeginDeletion deletion -> beginDeletion(deletion);
+      default -> throw new IllegalStateException("no rule for " + request);
+    };
   }
 
   private boolean claimEnd(LedgerRequest.ClaimEnd claim) {

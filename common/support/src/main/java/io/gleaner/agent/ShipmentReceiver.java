@@ -77,8 +77,7 @@ final class ShipmentReceiver {
     unpack(copy);
     if (!offer.finish().isEmpty()) {
       ProcessBuilder finish = new ProcessBuilder("/bin/sh", "-c", offer.finish(), "sh", found);
-      String unused =
-          preparation.ask("setting the environment up", finish.directory(copy.toFile()));
+      var _ = preparation.ask("setting the environment up", finish.directory(copy.toFile()));
     }
   }
 

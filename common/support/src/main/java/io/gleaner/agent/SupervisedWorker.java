@@ -77,7 +77,7 @@ final class SupervisedWorker {
     reports.continueOn(channel, firstReport);
     for (int request = channel.read(); request >= 0; request = channel.read()) {
       // The signals go through the handle, because the methods of Process also close its output.
-      var unused =
+      var _ =
           started
               .thenApply(Process::toHandle)
               .thenAccept(
@@ -91,7 +91,7 @@ final class SupervisedWorker {
 
   /** Makes the worker stop without finishing its items, and kills it if that takes too long. */
   void end() {
-    var unused = started.thenAccept(SupervisedWorker::closeInput);
+    var _ = started.thenAccept(SupervisedWorker::closeInput);
   }
 
   private static void closeInput(Process process) {

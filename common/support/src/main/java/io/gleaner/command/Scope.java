@@ -226,7 +226,7 @@ final class Scope {
       if (words.isEmpty() || !command.subshell().equals("0/")) {
         continue;
       }
-      String last = inner.withHome(inner.value(words.get(words.size() - 1)));
+      String last = inner.withHome(inner.value(words.getLast()));
       switch (words.get(0).text()) {
         case "cd" -> {
           if (last.indexOf(Names.UNKNOWN) >= 0) {

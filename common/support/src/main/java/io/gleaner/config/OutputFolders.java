@@ -71,7 +71,7 @@ public final class OutputFolders {
       Path file = state.file(LIST);
       byte[] bytes = Bytes.latin1("\0" + entry.latin1()).array();
       try {
-        Path unused =
+        var _ =
             DiskSpace.insist(
                 file,
                 () ->

@@ -234,9 +234,7 @@ public enum StateEntry {
       }
       at = found + part.length();
     }
-    return fixedParts.size() == 1
-        ? name.equals(pattern)
-        : name.endsWith(fixedParts.get(fixedParts.size() - 1));
+    return fixedParts.size() == 1 ? name.equals(pattern) : name.endsWith(fixedParts.getLast());
   }
 
   /** Returns the name, with {@code UID} and {@code *} for the parts that vary. */

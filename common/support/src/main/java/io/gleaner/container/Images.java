@@ -193,7 +193,7 @@ public final class Images {
         "pull-" + Preparation.digest(ThisHost.name(), name),
         () -> {
           if (find(engine).isEmpty()) {
-            String unused =
+            var _ =
                 preparation.run(
                     pulling(engine),
                     tool(engine, "pull", engine == Engine.PODMAN ? withRegistry(name) : name));
@@ -215,7 +215,7 @@ public final class Images {
         tool(engine, "pull", file.toString(), name.contains("://") ? name : REGISTRY_SCHEME + name);
     pull.environment().put(engine.name() + "_CACHEDIR", downloads.toString());
     pull.environment().remove(engine.name() + "_DISABLE_CACHE");
-    String unused = preparation.run(pulling(engine), pull);
+    var _ = preparation.run(pulling(engine), pull);
     Files.writeString(folder.resolve(DIGEST_FILE), SifFiles.digestOfPull(file, downloads));
     own.delete();
   }

@@ -27,7 +27,7 @@ public record LogCarrier(LongFunction<LogFolder> destination) {
    */
   public void carry(LogFolder from, LongUnaryOperator newIndex) throws IOException {
     for (Path journal : from.journals()) {
-      long unused =
+      var _ =
           LogFile.read(
               journal,
               0,

@@ -39,8 +39,8 @@ public record StreamFeed(Calls calls) implements LogFeed {
    */
   private List<Batch> search(long position) {
     List<Batch> batches = read(0);
-    while (!batches.isEmpty() && batches.get(batches.size() - 1).position() <= position) {
-      batches = read(batches.get(batches.size() - 1).position());
+    while (!batches.isEmpty() && batches.getLast().position() <= position) {
+      batches = read(batches.getLast().position());
     }
     return batches.stream().filter(batch -> batch.position() > position).toList();
   }

@@ -127,7 +127,7 @@ public final class ItemNeeds {
       WorkItem item = next;
       for (Source source : sources) {
         bad.check(() -> {
-          var unused = apply(source, item, settings);
+          var _ = apply(source, item, settings);
         });
       }
       bad.check(() -> otherCell.accept(item));

@@ -122,7 +122,7 @@ public abstract class SettingOptions {
   }
 
   private static String checked(Setting<?> setting, String text) {
-    var unused = setting.fromArguments(List.of(text));
+    var _ = setting.fromArguments(List.of(text));
     return text;
   }
 }

@@ -241,7 +241,7 @@ final class CommandParser {
       command.get(0).slots.get(0).startsCommand = true;
       command.get(0).slots.get(0).isCommand = true;
     }
-    Token last = command.get(command.size() - 1);
+    Token last = command.getLast();
     if (last.isPlaceholder() && ShellCall.runsLastWord(words)) {
       last.slots.get(0).isCommand = true;
     }
@@ -252,7 +252,7 @@ final class CommandParser {
     int script = words.get(0).equals("trap") && words.size() > 2 ? 1 : ShellCall.scriptIndex(words);
     if (script >= 0 && !command.get(script).slots.isEmpty()) {
       Source inner = new Source(words.get(script));
-      var unused = script(inner);
+      var _ = script(inner);
       List<Slot> outer = command.get(script).slots;
       for (int i = 0; i < outer.size(); i++) {
         outer.get(i).inner = inner.slots.get(i);

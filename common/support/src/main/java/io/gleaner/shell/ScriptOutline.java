@@ -63,7 +63,7 @@ public record ScriptOutline(
   public static Optional<ScriptOutline> of(String script) {
     Reader reader = new Reader(script);
     try {
-      var unused = CommandParser.script(new Source(script, reader));
+      var _ = CommandParser.script(new Source(script, reader));
     } catch (StackOverflowError nestedTooDeeply) {
       return Optional.empty();
     }
@@ -150,7 +150,7 @@ public record ScriptOutline(
 
     @Override
     public void enter(boolean hasCommands) {
-      var unused = blocks.getFirst().continueCommand();
+      var _ = blocks.getFirst().continueCommand();
       blocks.push(new Block(/* isShell= */ true, blocks.size() == 1, pipes.size()));
     }
 
@@ -245,7 +245,7 @@ public record ScriptOutline(
 
     @Override
     public void arithmetic(String typed) {
-      var unused = blocks.getFirst().continueCommand();
+      var _ = blocks.getFirst().continueCommand();
     }
 
     @Override

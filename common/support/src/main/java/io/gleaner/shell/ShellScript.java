@@ -73,7 +73,7 @@ public final class ShellScript {
 
   /** Returns whether the last placeholder starts a command or is part of a here-document. */
   public boolean endsOutsideArguments() {
-    Slot last = slots.get(slots.size() - 1);
+    Slot last = slots.getLast();
     return last.startsCommand || last.quoting == Slot.Quoting.HERE_DOCUMENT;
   }
 
@@ -228,7 +228,7 @@ public final class ShellScript {
         return slot.quoting.literal(value);
       }
       String next = "_gleaner" + (variables.size() + 1);
-      return slot.quoting.reference(variables.computeIfAbsent(value, unused -> next));
+      return slot.quoting.reference(variables.computeIfAbsent(value, _ -> next));
     }
 
     String assignments() {

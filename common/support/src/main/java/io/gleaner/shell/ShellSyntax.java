@@ -65,7 +65,7 @@ public final class ShellSyntax {
 
     Collector(String text) {
       try {
-        var unused = CommandParser.script(new Source(text, this));
+        var _ = CommandParser.script(new Source(text, this));
       } catch (StackOverflowError nestedTooDeeply) {
         isWhole = false;
       }
@@ -98,13 +98,13 @@ public final class ShellSyntax {
         drafts.pop();
       }
       if (commandsAtEnter == commands.size() && !commands.isEmpty()) {
-        definedFunction = lastWord(commands.get(commands.size() - 1));
+        definedFunction = lastWord(commands.getLast());
       }
     }
 
     private static String lastWord(SimpleCommand command) {
       List<ShellWord> words = command.words();
-      return words.isEmpty() ? "" : words.get(words.size() - 1).text();
+      return words.isEmpty() ? "" : words.getLast().text();
     }
 
     @Override
@@ -140,7 +140,7 @@ public final class ShellSyntax {
       boolean hasDescriptor =
           Character.isDigit(before)
               && !words.isEmpty()
-              && words.get(words.size() - 1).source().equals(String.valueOf(before));
+              && words.getLast().source().equals(String.valueOf(before));
       drafts.getFirst().operator =
           hasDescriptor ? words.remove(words.size() - 1).source() + operator : operator;
     }
@@ -172,7 +172,7 @@ public final class ShellSyntax {
       // The parser looks into backquotes only if they hold a placeholder.
       if (typed.length() > 1 && typed.startsWith("`") && typed.indexOf(ShellScript.MARKER) < 0) {
         String inner = typed.substring(1, typed.length() - 1).replaceAll("\\\\([\\\\`$])", "$1");
-        var unused = CommandParser.script(new Source(inner, this));
+        var _ = CommandParser.script(new Source(inner, this));
       }
     }
 

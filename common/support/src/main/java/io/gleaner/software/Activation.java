@@ -64,7 +64,7 @@ public record Activation(Path folder, Map<String, String> variables) {
         copy -> {
           files.copyTo(copy);
           ProcessBuilder tool = tool(env, basicVariables(copy, env), "./" + Software.PREPARE);
-          String unused =
+          var _ =
               preparation.run(
                   "running the software's prepare script", tool.directory(copy.toFile()));
         };

@@ -114,7 +114,7 @@ class TunnelTest {
   @Test
   void silenceEndsATunnel() throws IOException {
     Pipe silent = Pipe.open();
-    try (var unused = silent.sink()) {
+    try (var _ = silent.sink()) {
       assertThat(alone(in(silent), Duration.ofSeconds(1)).awaitEnd())
           .isEqualTo("no answer for 1 s");
     }

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 class ShortProgramTest {
   @AfterEach
   void clearInterrupt() {
-    boolean unused = Thread.interrupted();
+    var _ = Thread.interrupted();
   }
 
   @Test

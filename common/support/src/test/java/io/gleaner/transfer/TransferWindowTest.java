@@ -45,7 +45,7 @@ class TransferWindowTest {
   @Test
   void neitherAFailedCallNorAStoppedTransferKeepsItsRoom() {
     CompletableFuture<Boolean> call = new CompletableFuture<>();
-    var unused = window.enqueue(1 << 20).use(call, reply -> 0);
+    var _ = window.enqueue(1 << 20).use(call, reply -> 0);
     assertThatThrownBy(() -> window.awaitTurn(1 << 20, () -> true))
         .isInstanceOf(InterruptedIOException.class);
     TransferWindow.Turn next = window.enqueue(1);
@@ -73,7 +73,7 @@ class TransferWindowTest {
       lineBusyUntil = Math.max(now, lineBusyUntil) + bytes / rate;
       Piece piece = new Piece(lineBusyUntil + roundTrip, bytes, new CompletableFuture<>());
       inFlight.add(piece);
-      var unused = turn.use(piece.reply(), reply -> bytes);
+      var _ = turn.use(piece.reply(), reply -> bytes);
       longestQueue = Math.max(longestQueue, lineBusyUntil - now);
       most = Math.max(most, inFlight.stream().mapToInt(Piece::bytes).sum());
     }

@@ -68,7 +68,7 @@ final class AttachedJob implements Job {
   static AttachedJob find(JobLocator locator, JobName name) {
     List<String> uids = new ArrayList<>();
     locator.reading().attach(name, "attach", job -> uids.add(job.session().uid()));
-    return new AttachedJob(locator, name, uids.get(uids.size() - 1));
+    return new AttachedJob(locator, name, uids.getLast());
   }
 
   @Override
@@ -90,7 +90,7 @@ final class AttachedJob implements Job {
         locator
             .reading()
             .use(name, servers -> answers.add(servers.diagnose(closed).map(Standstill::new))));
-    return answers.get(answers.size() - 1);
+    return answers.getLast();
   }
 
   @Override
@@ -242,7 +242,7 @@ final class AttachedJob implements Job {
   @Override
   public void cancelItems(long... indexes) {
     List<Long> checked = StartedJob.checked(indexes);
-    ItemCancellation unused = ask(locator, job -> ItemCancellation.of(job.session(), checked));
+    var _ = ask(locator, job -> ItemCancellation.of(job.session(), checked));
   }
 
   @Override
@@ -253,7 +253,7 @@ final class AttachedJob implements Job {
 
   @Override
   public void scale(int parallelism) {
-    String unused = ask(locator, job -> job.scale(parallelism));
+    var _ = ask(locator, job -> job.scale(parallelism));
   }
 
   @Override
@@ -306,7 +306,7 @@ final class AttachedJob implements Job {
     List<T> answers = new ArrayList<>();
     JobException.translating(
         () -> through.attach(name, "attach", closed, job -> answers.add(question.apply(job))));
-    return answers.get(answers.size() - 1);
+    return answers.getLast();
   }
 
   private void requireOpen() {

@@ -148,7 +148,7 @@ final class ClientJob implements Job {
     List<Long> checked = StartedJob.checked(indexes);
     control(
         (session, call) -> {
-          ItemCancellation unused = ItemCancellation.of(session, checked);
+          var _ = ItemCancellation.of(session, checked);
         },
         attached -> attached.cancelItems(indexes));
   }
@@ -174,8 +174,7 @@ final class ClientJob implements Job {
   public void retry() {
     control(
         (session, call) -> {
-          String unused =
-              new SubmittedRetry(client.servers(), session, call::progressed).retry(List.of());
+          var _ = new SubmittedRetry(client.servers(), session, call::progressed).retry(List.of());
         },
         Job::retry);
   }
@@ -209,16 +208,16 @@ final class ClientJob implements Job {
    */
   private void control(
       BiConsumer<JobSession, BoundedCalls.Call> ofSubmitted, Consumer<Job> ofOtherKind) {
-    boolean unused =
+    var _ =
         ask((session, call) -> {
           if (job.submission().isPresent()) {
             ofSubmitted.accept(session, call);
             return true;
           }
-          var unusedBefore = session.summary();
+          var _ = session.summary();
           try (Job attached = client.job(name()).attach()) {
             // This throws if the name has passed to a later Job.
-            var unusedAfter = session.summary();
+            var _ = session.summary();
             ofOtherKind.accept(attached);
           }
           return true;

@@ -64,9 +64,7 @@ final class Failures extends Spliterators.AbstractSpliterator<Result> {
     List<FailedAttempt> attempts = letter.failures();
     // An item that was cancelled before its start has no attempt.
     FailedAttempt last =
-        attempts.isEmpty()
-            ? new FailedAttempt(0, "", -1, 0, 0, "")
-            : attempts.get(attempts.size() - 1);
+        attempts.isEmpty() ? new FailedAttempt(0, "", -1, 0, 0, "") : attempts.getLast();
     ItemResult result =
         new ItemResult(
             /* number= */ 0,

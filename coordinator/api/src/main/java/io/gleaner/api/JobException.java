@@ -31,7 +31,7 @@ public sealed class JobException extends RuntimeException permits ServersUnavail
   }
 
   static void translating(Runnable work) {
-    boolean unused =
+    var _ =
         translating(() -> {
           work.run();
           return true;

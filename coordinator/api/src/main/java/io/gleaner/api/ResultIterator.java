@@ -110,10 +110,10 @@ final class ResultIterator implements Iterator<Result> {
         return withErrorOutput(results);
       }
       if (finished) {
-        boolean unused = writer.await(Duration.ZERO);
+        var _ = writer.await(Duration.ZERO);
         return List.of();
       }
-      boolean unused = writer.join(POLL_INTERVAL);
+      var _ = writer.join(POLL_INTERVAL);
     }
   }
 

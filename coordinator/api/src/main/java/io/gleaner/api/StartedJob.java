@@ -129,7 +129,7 @@ final class StartedJob implements Job, ResultIterator.Source {
                     afterClose,
                     progress,
                     death));
-    var unused =
+    var _ =
         death.thenAccept(error ->
             job.run.fail(
                 GleanerException.permanent(
@@ -195,7 +195,7 @@ final class StartedJob implements Job, ResultIterator.Source {
       Owner owner =
           new Owner(caller, items, messages, run.session(), rerun, options.mode(), progress);
       run.adopt(owner, description, caller.env(), options.sources(), options.newCommand());
-      var unused = run.start(owner);
+      var _ = run.start(owner);
       run.discardOnClose(given == null);
 
       StartedJob job = new StartedJob(run, owner, stop, resources, death::complete);
@@ -374,8 +374,7 @@ final class StartedJob implements Job, ResultIterator.Source {
 
   @Override
   public void cancelItems(long... indexes) {
-    ItemCancellation unused =
-        JobException.translating(() -> ItemCancellation.of(session(), checked(indexes)));
+    var _ = JobException.translating(() -> ItemCancellation.of(session(), checked(indexes)));
   }
 
   /** Returns item indexes as a list, or throws if one is negative. */
@@ -400,7 +399,7 @@ final class StartedJob implements Job, ResultIterator.Source {
   @Override
   public void scale(int parallelism) {
     requireOpen();
-    String unused = JobException.translating(() -> scaler.scale(parallelism));
+    var _ = JobException.translating(() -> scaler.scale(parallelism));
   }
 
   @Override
@@ -412,7 +411,7 @@ final class StartedJob implements Job, ResultIterator.Source {
           return;
         }
       }
-      boolean unused = writer().join(FOREVER);
+      var _ = writer().join(FOREVER);
       var end = session().summary();
       if (end.failed() > 0 || end.view().phase() != Phase.COMPLETE) {
         run.reopen();
@@ -453,7 +452,7 @@ final class StartedJob implements Job, ResultIterator.Source {
     if (!writer().join(timeout)) {
       run.killWorkers();
       writer().interrupt();
-      boolean unused = writer().join(INTERRUPT_TIMEOUT);
+      var _ = writer().join(INTERRUPT_TIMEOUT);
     }
     run.endFiller(Duration.ofSeconds(1));
   }

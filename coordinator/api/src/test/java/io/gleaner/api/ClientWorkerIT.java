@@ -87,7 +87,7 @@ class ClientWorkerIT extends ClientFixture {
     Job suspended = client.job(prefix + "suspended").items(List.of("later")).submit();
     suspended.suspend();
     client.job(prefix + "stalled").items(List.of("fails")).retryDelay(Duration.ofHours(1)).submit();
-    RunningWorker unused =
+    var _ =
         worker(client)
             .handler((context, item) -> {
               ran.add(item.text());
@@ -109,7 +109,7 @@ class ClientWorkerIT extends ClientFixture {
   @Test
   void onEndRunsOnceOverAllReplicasAndAgainAfterARetryIntoNewQueues() throws Exception {
     for (GleanerClient each : List.of(client, replica(), replica())) {
-      RunningWorker unused = worker(each).handler(failingWhileBroken).onEnd(ends::add).start();
+      var _ = worker(each).handler(failingWhileBroken).onEnd(ends::add).start();
     }
     Job job = client.job(name).items(ids(3)).submit();
     assertThat(job.await().state()).isEqualTo(State.FAILED);
@@ -134,7 +134,7 @@ class ClientWorkerIT extends ClientFixture {
     job.cancel();
 
     List<Boolean> existed = new CopyOnWriteArrayList<>();
-    RunningWorker unused =
+    var _ =
         worker(replica())
             .onEnd(end -> {
               existed.add(client.find(name).isPresent());
@@ -155,7 +155,7 @@ class ClientWorkerIT extends ClientFixture {
   @Test
   @Tag("queue-independent")
   void aJobIsDeletedOnlyWhenItsTimeIsUp() {
-    RunningWorker unused = worker(client).start();
+    var _ = worker(client).start();
     client.job(name).items(ids(1)).keepFor(Duration.ofDays(7)).submit();
     client.job(prefix + "brief").items(ids(1)).keepFor(Duration.ofSeconds(2)).submit();
 
@@ -167,7 +167,7 @@ class ClientWorkerIT extends ClientFixture {
   @Test
   @Tag("queue-independent")
   void onEndMayRetryAndDeleteItsOwnJob() {
-    RunningWorker unused =
+    var _ =
         worker(client)
             .handler(failingWhileBroken)
             .onEnd(end -> {
@@ -199,7 +199,7 @@ class ClientWorkerIT extends ClientFixture {
             .start();
     client.job(name).items(ids(1)).lease(SHORT_LEASE).submit();
     begun.await();
-    RunningWorker unused = worker(replica()).onEnd(ends::add).start();
+    var _ = worker(replica()).onEnd(ends::add).start();
 
     first.close();
 
@@ -224,7 +224,7 @@ class ClientWorkerIT extends ClientFixture {
       ledger.send(new LedgerRequest.StepDown(token));
     }
 
-    RunningWorker unused = worker(client).start();
+    var _ = worker(client).start();
 
     assertThat(job.await().succeeded()).isEqualTo(2);
   }
@@ -243,7 +243,7 @@ class ClientWorkerIT extends ClientFixture {
       queue.admin().create();
     }
 
-    RunningWorker unused = worker(client).onEnd(ends::add).start();
+    var _ = worker(client).onEnd(ends::add).start();
 
     await(() -> !isStored(name) && ends.size() == 1);
     assertThat(queuesExist(abandoned)).isFalse();
@@ -258,7 +258,7 @@ class ClientWorkerIT extends ClientFixture {
     }
     client.job(prefix + "late").items(ids(1)).deadline(Duration.ofMillis(1)).submit();
 
-    RunningWorker unused = worker(client).onEnd(ends::add).start();
+    var _ = worker(client).onEnd(ends::add).start();
 
     assertThat(lost.await().reason()).isEqualTo("ItemsLost");
     await(() -> ends.size() == 2);
@@ -309,7 +309,7 @@ class ClientWorkerIT extends ClientFixture {
             throw new IllegalStateException("a listener's exception changes nothing");
           }
         };
-    RunningWorker unused =
+    var _ =
         worker(client)
             .concurrency(4)
             .listener(counting)
@@ -334,7 +334,7 @@ class ClientWorkerIT extends ClientFixture {
   void aClientThatIsClosedWhileItConnectsLeavesNoWatcher() {
     for (int i = 0; i < 10; i++) {
       try (GleanerClient brief = replica()) {
-        RunningWorker unused = worker(brief).start();
+        var _ = worker(brief).start();
       }
     }
 

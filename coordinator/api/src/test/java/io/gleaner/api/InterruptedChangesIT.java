@@ -76,7 +76,7 @@ class InterruptedChangesIT extends ClientFixture {
   private io.gleaner.ledger.JobSummary cancelledWithALiveWorker() {
     Job job = client.job(name).items(ids(1)).submit();
     try (LedgerCalls ledger = ledgerOf(stored(name))) {
-      var unused = ledger.send(new LedgerRequest.Register(Samples.worker("slow")));
+      var _ = ledger.send(new LedgerRequest.Register(Samples.worker("slow")));
     }
     job.cancel();
     return stored(name);

@@ -81,7 +81,7 @@ class JsonTimesIT {
 
     assertThat(run(job().jsonItems(ORDERS))).isEqualTo(first);
     assertThat(run(job().jsonItems(ORDERS.stream()))).isEqualTo(first);
-    List<Order> unused = run(job().jsonItems(List.of(order(1), order(2), order(3))).refresh());
+    var _ = run(job().jsonItems(List.of(order(1), order(2), order(3))).refresh());
     assertThat(handled).extracting(Order::id).containsExactlyInAnyOrder(1, 2, 3);
   }
 

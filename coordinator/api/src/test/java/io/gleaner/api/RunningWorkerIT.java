@@ -105,7 +105,7 @@ class RunningWorkerIT {
     private Service() {}
 
     public static void main(String[] args) {
-      RunningWorker unused =
+      var _ =
           Gleaner.worker(args[0])
               .handler((context, item) -> {
                 System.out.print("!");

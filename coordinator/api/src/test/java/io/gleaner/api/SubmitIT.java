@@ -65,7 +65,7 @@ class SubmitIT extends ClientFixture {
         Stream.of(replica(), replica(), replica())
             .map(it -> threads.submit(() -> it.job(name).stateHome(home).items(growing).submit()))
             .toList();
-    RunningWorker unused = worker(client).concurrency(4).start();
+    var _ = worker(client).concurrency(4).start();
 
     int created = 0;
     for (Future<Job> each : submissions) {
@@ -91,7 +91,7 @@ class SubmitIT extends ClientFixture {
 
     elsewhere.setRate("1/h");
     assertThat(client.job(name).items(ids(3_000)).submit().created()).isFalse();
-    RunningWorker unused = worker(client).concurrency(4).start();
+    var _ = worker(client).concurrency(4).start();
     await(() -> job.summary().succeeded() > 0);
     assertThat(ran).hasSize(1);
 
@@ -104,7 +104,7 @@ class SubmitIT extends ClientFixture {
 
   @Test
   void aListThatThrowsRunsNothingAndLeavesNothing() throws InterruptedException {
-    RunningWorker unused = worker(client).start();
+    var _ = worker(client).start();
     RuntimeException failure = new IllegalStateException("the query has failed");
     CompletableFuture<io.gleaner.ledger.JobSummary> tried = new CompletableFuture<>();
     List<Thread> readers = new CopyOnWriteArrayList<>();
@@ -133,7 +133,7 @@ class SubmitIT extends ClientFixture {
   @Test
   void noWorkerOfAnyKindSeesAJobBeforeItsListIsComplete() throws Exception {
     List<String> notices = new CopyOnWriteArrayList<>();
-    RunningWorker unused = worker(client).concurrency(4).start();
+    var _ = worker(client).concurrency(4).start();
     Future<Job> submission =
         threads.submit(() -> replica().job(name).items(this::pausingList).submit());
     awaitPublished(name);
@@ -173,7 +173,7 @@ class SubmitIT extends ClientFixture {
 
     Job winner = client.job(name).items(List.of("new")).submit();
     go.complete(true);
-    RunningWorker unused = worker(client).start();
+    var _ = worker(client).start();
 
     assertThat(winner.created()).isTrue();
     assertThat(slow.get().created()).isFalse();
@@ -220,8 +220,7 @@ class SubmitIT extends ClientFixture {
   void suppliedJsonItemsKeepTheirZone() throws InterruptedException {
     Order order = new Order(ZonedDateTime.parse("2027-01-01T00:30+01:00[Europe/Berlin]"));
     List<Order> received = new CopyOnWriteArrayList<>();
-    RunningWorker unused =
-        worker(client).jsonHandler(Order.class, (context, it) -> received.add(it)).start();
+    var _ = worker(client).jsonHandler(Order.class, (context, it) -> received.add(it)).start();
 
     client.job(name).jsonItems(() -> Stream.of(order)).submit().await();
 
@@ -296,7 +295,7 @@ class SubmitIT extends ClientFixture {
   void deletingWaitsForTheRunningItemAndAnOldHandleLeavesTheNextJobAlone() throws Exception {
     CountDownLatch running = new CountDownLatch(1);
     List<JobSummary> ends = new CopyOnWriteArrayList<>();
-    RunningWorker unused =
+    var _ =
         worker(replica())
             .onEnd(ends::add)
             .handler((context, item) -> {

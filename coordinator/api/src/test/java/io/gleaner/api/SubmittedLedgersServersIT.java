@@ -61,7 +61,7 @@ class SubmittedLedgersServersIT extends ClientFixture {
     AtomicBoolean broken = new AtomicBoolean(true);
     List<JobSummary> ends = new CopyOnWriteArrayList<>();
     try (GleanerClient replica = Gleaner.connect(broker(), ledger)) {
-      RunningWorker unused =
+      var _ =
           replica
               .worker(jobName)
               .handler((context, item) -> {

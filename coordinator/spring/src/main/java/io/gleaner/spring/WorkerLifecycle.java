@@ -126,7 +126,7 @@ final class WorkerLifecycle implements SmartLifecycle {
         started.stream().map(WorkerLifecycle::beginClosing).toArray(CompletableFuture[]::new);
     boolean inTime =
         CompletableFuture.allOf(closing)
-            .thenApply(unused -> true)
+            .thenApply(_ -> true)
             .completeOnTimeout(false, shutdownTimeout.toMillis(), TimeUnit.MILLISECONDS)
             .join();
     if (!inTime) {

@@ -110,8 +110,7 @@ class WorkerLifecycleIT extends ServiceFixture {
         addWorker(
             context,
             "orders",
-            unused ->
-                Gleaner.worker(JOB).servers(redis.uri(), redis.uri()).stay().handler(NOTHING)));
+            _ -> Gleaner.worker(JOB).servers(redis.uri(), redis.uri()).stay().handler(NOTHING)));
 
     assertThat(submit(JOB, 3).await().succeeded()).isEqualTo(3);
   }

@@ -45,7 +45,7 @@ record JobContact(ServerUri ledger, JobName job, Duration timeout) {
    * @param startNanos when this worker was started
    */
   void awaitUpdate(long startNanos, Notices notices) {
-    boolean unused =
+    var _ =
         new ServerWait(timeout, notices)
             .connect(() -> {
               try (RedisLedger connected = connect()) {

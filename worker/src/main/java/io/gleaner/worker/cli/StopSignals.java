@@ -44,7 +44,7 @@ record StopSignals(
    */
   void listen(boolean launched, Termination termination) {
     ShutdownHook hook = ShutdownHook.add("stop-on-signal", this::terminated);
-    var unused = ended.thenRun(hook::close);
+    var _ = ended.thenRun(hook::close);
     termination.stopWith(this::stopBeforeShutdown);
     if (launched) {
       DaemonThreads.start("await-launcher", this::awaitLauncher);

@@ -230,7 +230,7 @@ final class WorkerCommand implements Callable<Integer> {
       HandlerClassPath.check(
           handling.classpathEntries().stream().map(Path::of).toList(), handling.handler());
     } else if (!handling.hasSoftware()) {
-      HandlerChoice unused = HandlerChoice.of(handling.with(JobSettings.COLUMNS, true), command);
+      var _ = HandlerChoice.of(handling.with(JobSettings.COLUMNS, true), command);
     }
   }
 

@@ -43,7 +43,7 @@ public final class HostedWorker implements ServingWorker {
   public synchronized void start(boolean stays) {
     newIdentity().connect("check").close();
     if (!hosting.servers().brokerIsRedis()) {
-      AmqpConnections unused = AmqpConnections.to(hosting.servers().brokerUri()).check();
+      var _ = AmqpConnections.to(hosting.servers().brokerUri()).check();
     }
     Thread started =
         DaemonThreads.supervised(
@@ -117,7 +117,7 @@ public final class HostedWorker implements ServingWorker {
           err,
           (ready, ledger) -> addListeners(run, ready, ledger));
     } finally {
-      boolean unused = setCurrent(null);
+      var _ = setCurrent(null);
     }
   }
 

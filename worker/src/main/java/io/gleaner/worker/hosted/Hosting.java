@@ -65,7 +65,7 @@ public record Hosting(
         ended,
         handling.maxStopTime().plus(RELEASE_TIMEOUT).minusNanos(System.nanoTime() - askedAt))) {
       interrupt.run();
-      boolean unused = endsWithin(ended, INTERRUPT_TIMEOUT);
+      var _ = endsWithin(ended, INTERRUPT_TIMEOUT);
     }
   }
 

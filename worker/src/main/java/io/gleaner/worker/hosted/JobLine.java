@@ -225,7 +225,7 @@ public final class JobLine {
     place.held = 0;
     place.demand.forgetItems();
     try {
-      var unused = turn.ended().join();
+      var _ = turn.ended().join();
     } catch (CompletionException e) {
       Throwable error = Objects.requireNonNullElse(e.getCause(), e);
       if (error instanceof GleanerException) {
@@ -273,7 +273,7 @@ public final class JobLine {
     place.startedAt = now;
     place.movedBackAt = now;
     place.demand.restartWindow(now);
-    var unused = turn.ended().whenComplete((code, error) -> wake());
+    var _ = turn.ended().whenComplete((code, error) -> wake());
     turn.start();
   }
 

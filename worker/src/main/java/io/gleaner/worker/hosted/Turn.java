@@ -90,7 +90,7 @@ final class Turn {
   /** Stops the worker as SIGTERM does. */
   void stop() {
     abandonIfConnecting();
-    boolean unused = threadWorker.stop(hosting.handling().drain().toMillis());
+    var _ = threadWorker.stop(hosting.handling().drain().toMillis());
   }
 
   void interrupt() {

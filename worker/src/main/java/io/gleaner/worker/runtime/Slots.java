@@ -111,26 +111,20 @@ final class Slots {
 
   /** Carries out an effect of the state machine, or returns false if it is not for the slots. */
   boolean carryOut(WorkerEffect effect) {
-    if (effect instanceof WorkerEffect.StartHandler start) {
-      start(start.item(), start.grant(), start.attempt(), start.startBy(), start.outOfMemory());
-    } else if (effect instanceof WorkerEffect.ReviewChunk review) {
-      review(review.chunk(), review.startBy());
-    } else if (effect instanceof WorkerEffect.SplitChunk split) {
-      split(split.chunk());
-    } else if (effect instanceof WorkerEffect.StopHandler stop) {
-      stop(stop.grant(), stop.hard());
-    } else if (effect instanceof WorkerEffect.WithdrawHandlers) {
-      withdraw();
-    } else if (effect instanceof WorkerEffect.ReleaseSlots release) {
-      release(release.holds());
-    } else if (effect instanceof WorkerEffect.WarnHandlers) {
-      warn();
-    } else if (effect instanceof WorkerEffect.Resize resize) {
-      resize(resize.slots());
-    } else if (effect instanceof WorkerEffect.ApplySettings settings) {
-      obey(settings.spec().retry().failures());
-    } else {
-      return false;
+    switch (effect) {
+      case WorkerEffect.StartHandler start ->
+          start(start.item(), start.grant(), start.attempt(), start.startBy(), start.outOfMemory());
+      case WorkerEffect.ReviewChunk review -> review(review.chunk(), review.startBy());
+      case WorkerEffect.SplitChunk split -> split(split.chunk());
+      case WorkerEffect.StopHandler stop -> stop(stop.grant(), stop.hard());
+      case WorkerEffect.WithdrawHandlers _ -> withdraw();
+      case WorkerEffect.ReleaseSlots release -> release(release.holds());
+      case WorkerEffect.WarnHandlers _ -> warn();
+      case WorkerEffect.Resize resize -> resize(resize.slots());
+      case WorkerEffect.ApplySettings settings -> obey(settings.spec().retry().failures());
+      default -> {
+        return false;
+      }
     }
     return true;
   }

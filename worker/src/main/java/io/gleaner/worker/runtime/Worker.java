@@ -327,7 +327,7 @@ public final class Worker {
       }
     } catch (GleanerException refusal) {
       // A registered worker would keep the user from deleting or updating the Job.
-      Object unused =
+      var _ =
           ledger
               .send(new LedgerRequest.Leave(machine.settings().id()))
               .handle((reply, error) -> true)
@@ -356,27 +356,26 @@ public final class Worker {
     if (slots.carryOut(effect)) {
       return;
     }
-    if (effect instanceof WorkerEffect.Send send) {
-      if (mayEndAttempts(send.request())) {
-        logs.flush();
+    switch (effect) {
+      case WorkerEffect.Send send -> {
+        if (mayEndAttempts(send.request())) {
+          logs.flush();
+        }
+        if (commitsSuccess(send.request())) {
+          listeners.forEach(JobListener::succeeding);
+        }
+        sender.send(withError(send.request()));
       }
-      if (commitsSuccess(send.request())) {
-        listeners.forEach(JobListener::succeeding);
-      }
-      sender.send(withError(send.request()));
-    } else if (effect instanceof WorkerEffect.Barrier barrier) {
-      sender.barrier(barrier.number());
-    } else if (effect instanceof WorkerEffect.Discarded attempt) {
-      discards.accept(attempt);
-    } else if (effect instanceof WorkerEffect.ResultsWait waiting) {
-      warnOfUncollectedResults(waiting.bytes());
-    } else if (effect instanceof WorkerEffect.HostLeftOut) {
-      LOG.warn(
-          "Taking no more items for now, because they fail on this host and succeed elsewhere. If items may be retried, the host is tried again after growing pauses. To end a pause, stop all its workers and start them again.");
-    } else if (effect instanceof WorkerEffect.Exit leave) {
-      leave(leave);
-    } else {
-      Objects.requireNonNull(consumer, "no queue yet").withLanes(lanes -> carryOut(effect, lanes));
+      case WorkerEffect.Barrier barrier -> sender.barrier(barrier.number());
+      case WorkerEffect.Discarded attempt -> discards.accept(attempt);
+      case WorkerEffect.ResultsWait waiting -> warnOfUncollectedResults(waiting.bytes());
+      case WorkerEffect.HostLeftOut _ ->
+          LOG.warn(
+              "Taking no more items for now, because they fail on this host and succeed elsewhere. If items may be retried, the host is tried again after growing pauses. To end a pause, stop all its workers and start them again.");
+      case WorkerEffect.Exit leave -> leave(leave);
+      default ->
+          Objects.requireNonNull(consumer, "no queue yet")
+              .withLanes(lanes -> carryOut(effect, lanes));
     }
   }
 

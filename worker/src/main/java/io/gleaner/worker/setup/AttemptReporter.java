@@ -42,7 +42,7 @@ final class AttemptReporter implements Ledger.Hints, JobListener {
       String sentence =
           "%s succeeded after the warning of --warn-signal. Such items count as done, even if the warning has cut their work short. An item that stops early must fail, for example with exit code 1."
               .formatted(names.describe(attempt.index(), attempt.item()));
-      var unused = send(new WorkerReport(WorkerReport.Kind.DONE_AFTER_WARNING, worker, sentence));
+      var _ = send(new WorkerReport(WorkerReport.Kind.DONE_AFTER_WARNING, worker, sentence));
     }
   }
 
@@ -77,18 +77,18 @@ final class AttemptReporter implements Ledger.Hints, JobListener {
                     : "the worker or its Job was stopped");
     err.println("gleaner worker: " + sentence);
     if (attempt.leaseEnded()) {
-      var unused = send(new WorkerReport(WorkerReport.Kind.DISCARDED, worker, sentence));
+      var _ = send(new WorkerReport(WorkerReport.Kind.DISCARDED, worker, sentence));
     }
   }
 
   void report(WorkerReport.Kind kind, String sentence) {
-    var unused = send(new WorkerReport(kind, worker, sentence));
+    var _ = send(new WorkerReport(kind, worker, sentence));
   }
 
   /** Reports why an item waits. A lost report is not repeated, because it would be out of date. */
   @Override
   public void pausing(Commit commit, CommitOutcome answer) {
-    var unused = PauseReport.of(commit, answer, names).sendTo(streams);
+    var _ = PauseReport.of(commit, answer, names).sendTo(streams);
   }
 
   @Override
@@ -96,7 +96,7 @@ final class AttemptReporter implements Ledger.Hints, JobListener {
     List<WorkerReport> waiting = new ArrayList<>();
     unsent.drainTo(waiting);
     for (WorkerReport report : waiting) {
-      var unused = send(report);
+      var _ = send(report);
     }
   }
 

@@ -39,7 +39,7 @@ final class BrokerWait {
     } finally {
       if (ledger != null) {
         try (RedisLedger connected = ledger) {
-          Object unused =
+          var _ =
               WaitingWorker.remove(connected.streams())
                   .handle((state, error) -> true)
                   .toCompletableFuture()

@@ -68,7 +68,7 @@ final class LeftFilesWatch implements JobListener {
       handler.close();
     }
     files.finish();
-    Object unused =
+    var _ =
         lastSent
             .handle((state, error) -> true)
             .completeOnTimeout(false, SEND_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS)

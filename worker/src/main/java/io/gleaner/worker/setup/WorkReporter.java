@@ -93,11 +93,11 @@ public final class WorkReporter implements JobListener, Ledger.Hints {
     if (job != null && hasSucceeded && ColumnUse.hasPlaceholders(run.handling())) {
       Provenance.Work now = workNow(job.fingerprint());
       if (!now.equals(job.work())) {
-        var unused = now.recordSuccess(streams);
+        var _ = now.recordSuccess(streams);
         report(job.spec(), now);
       }
     }
-    Object unused =
+    var _ =
         lastReport
             .handle((done, error) -> true)
             .completeOnTimeout(false, LEAVE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
@@ -118,7 +118,7 @@ public final class WorkReporter implements JobListener, Ledger.Hints {
     Membership job = membership;
     if (job != null) {
       if (hasSucceeded) {
-        var unused = job.work().recordSuccess(streams);
+        var _ = job.work().recordSuccess(streams);
       }
       report(job.spec(), job.work());
     }
@@ -126,7 +126,7 @@ public final class WorkReporter implements JobListener, Ledger.Hints {
 
   private void report(LedgerSpec spec, Provenance.Work work) {
     if (run.handling().usesNumber(run.command())) {
-      var unused = Provenance.recordUseOfNumbers(streams);
+      var _ = Provenance.recordUseOfNumbers(streams);
     }
     lastReport =
         work.recordPresence(streams)

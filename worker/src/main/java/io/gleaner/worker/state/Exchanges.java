@@ -212,24 +212,24 @@ final class Exchanges {
 
   private static void committed(WorkerDraft draft, InFlightItem item, CommitOutcome outcome) {
     AttemptOutcome ended = Objects.requireNonNull(item.outcome);
-    if (outcome instanceof CommitOutcome.Committed) {
-      terminal(draft, item, ended.kind());
-    } else if (outcome instanceof CommitOutcome.Found found) {
-      List<WorkItem> items = WorkItem.from(found.first(), ended.found());
-      terminal(draft, item.withItemsToPublish(items), ended.kind());
-    } else if (outcome instanceof CommitOutcome.NotSealed) {
-      // Keep the item even if it has no delivery (it was lost, or belonged to a chunk), so that its
-      // outcome is not lost.
-      long retryAt = draft.now + draft.settings.pollMillis();
-      draft.items.put(item.moveTo(Step.PARKED).copyWith(each -> each.parkedUntil = retryAt));
-    } else if (outcome instanceof CommitOutcome.RetryAfter retry) {
-      retryAt(draft, item, draft.now + retry.waitMillis());
-    } else if (outcome instanceof CommitOutcome.WaitsAlone alone) {
-      retryAt(draft, item.withWaits(InFlightItem.GOES_LAST_FROM), draft.now + alone.waitMillis());
-    } else {
-      // The commit was refused. Claim the item again to learn who holds it now. If another worker
-      // does, or the grant is a new one, this attempt's result is discarded.
-      draft.putOrDrop(item.forAnotherClaim(Step.WAITING, false, true));
+    switch (outcome) {
+      case CommitOutcome.Committed _ -> terminal(draft, item, ended.kind());
+      case CommitOutcome.Found found -> {
+        List<WorkItem> items = WorkItem.from(found.first(), ended.found());
+        terminal(draft, item.withItemsToPublish(items), ended.kind());
+      }
+      case CommitOutcome.NotSealed _ -> {
+        // Keep the item even if it has no delivery (it was lost, or belonged to a chunk), so that
+        // its
+        // outcome is not lost.
+        long retryAt = draft.now + draft.settings.pollMillis();
+        draft.items.put(item.moveTo(Step.PARKED).copyWith(each -> each.parkedUntil = retryAt));
+      }
+      case CommitOutcome.RetryAfter retry -> retryAt(draft, item, draft.now + retry.waitMillis());
+      case CommitOutcome.WaitsAlone alone ->
+          retryAt(
+              draft, item.withWaits(InFlightItem.GOES_LAST_FROM), draft.now + alone.waitMillis());
+      default -> draft.putOrDrop(item.forAnotherClaim(Step.WAITING, false, true));
     }
   }
 
@@ -266,48 +266,50 @@ final class Exchanges {
           new WorkerEffect.Discarded(
               item.work, draft.now - item.grantedAt, /* leaseEnded= */ true));
     }
-    if (outcome instanceof ClaimOutcome.Granted granted) {
-      granted(draft, item, granted, sentAt);
-    } else if (outcome instanceof ClaimOutcome.HeldByAnother held) {
-      // Keep the delivery, because the worker that holds the lease may have lost its own.
-      // A long lease usually ends early, and not always with a notification.
-      long wait = Math.min(held.waitMillis(), draft.shortLeaseMillis());
-      draft.putOrDrop(item.parkedUntil(draft.now + wait));
-    } else if (outcome instanceof ClaimOutcome.NotYet notYet) {
-      draft.putOrDrop(item.parkedUntil(draft.now + notYet.waitMillis()));
-    } else if (outcome instanceof ClaimOutcome.Terminal
-        || outcome instanceof ClaimOutcome.OutOfAttempts) {
-      Acknowledgements.settle(draft, item);
-    } else if (outcome instanceof ClaimOutcome.Loose) {
-      OpenedChunks.loose(draft, item);
-    } else if (outcome instanceof ClaimOutcome.Finder finder) {
-      Acknowledgements.settle(draft, item.withItemsToPublish(finder.items()));
-    } else if (outcome instanceof ClaimOutcome.BodyWanted) {
-      boolean over = !Reservations.mayRun(draft, item);
-      draft.items.put(item.waiting(true, item.suspect).copyWith(each -> each.over = over));
-    } else if (outcome instanceof ClaimOutcome.Suspect) {
-      // More suspect items may follow, so stop prefetching until they have been processed.
-      draft.workload.updatePrefetch(draft.workload.prefetch().stalled(draft.settings, draft.now));
-      draft.putOrDrop(item.waiting(item.bodyWanted, true));
-    } else if (outcome instanceof ClaimOutcome.Isolate) {
-      Isolation.begin(draft, item);
-    } else if (outcome instanceof ClaimOutcome.NotAnItem) {
-      String why = "the Job has no item of index " + item.index();
-      item.deliveries.forEach(id -> draft.effect(new WorkerEffect.SetAside(id, why)));
-      draft.drop(item);
-    } else {
-      if (outcome instanceof ClaimOutcome.TooSoon tooSoon) {
-        // The reason applies to all items, so the whole worker waits for its turn.
-        draft.admission.awaitTurn(draft.now + tooSoon.waitMillis());
-      } else if (outcome instanceof ClaimOutcome.HostPaused paused) {
-        HostSteering.pause(draft, paused);
-      } else if (outcome instanceof ClaimOutcome.ResultsFull full) {
-        draft.admission.extendClaimPause(draft.now + draft.settings.pollMillis());
-        draft.effect(new WorkerEffect.ResultsWait(full.waitingBytes()));
+    switch (outcome) {
+      case ClaimOutcome.Granted granted -> granted(draft, item, granted, sentAt);
+      case ClaimOutcome.HeldByAnother held -> {
+        // Keep the delivery, because the worker that holds the lease may have lost its own.
+        // A long lease usually ends early, and not always with a notification.
+        long wait = Math.min(held.waitMillis(), draft.shortLeaseMillis());
+        draft.putOrDrop(item.parkedUntil(draft.now + wait));
       }
-      // The item keeps waiting. If the Job is suspended or has ended, the Job view in the same
-      // reply says so, and Shutdown handles it.
-      draft.putOrDrop(item.resetTo(Step.WAITING));
+      case ClaimOutcome.NotYet notYet ->
+          draft.putOrDrop(item.parkedUntil(draft.now + notYet.waitMillis()));
+      case ClaimOutcome.Terminal _, ClaimOutcome.OutOfAttempts _ ->
+          Acknowledgements.settle(draft, item);
+      case ClaimOutcome.Loose _ -> OpenedChunks.loose(draft, item);
+      case ClaimOutcome.Finder finder ->
+          Acknowledgements.settle(draft, item.withItemsToPublish(finder.items()));
+      case ClaimOutcome.BodyWanted _ -> {
+        boolean over = !Reservations.mayRun(draft, item);
+        draft.items.put(item.waiting(true, item.suspect).copyWith(each -> each.over = over));
+      }
+      case ClaimOutcome.Suspect _ -> {
+        // More suspect items may follow, so stop prefetching until they have been processed.
+        draft.workload.updatePrefetch(draft.workload.prefetch().stalled(draft.settings, draft.now));
+        draft.putOrDrop(item.waiting(item.bodyWanted, true));
+      }
+      case ClaimOutcome.Isolate _ -> Isolation.begin(draft, item);
+      case ClaimOutcome.NotAnItem _ -> {
+        String why = "the Job has no item of index " + item.index();
+        item.deliveries.forEach(id -> draft.effect(new WorkerEffect.SetAside(id, why)));
+        draft.drop(item);
+      }
+      default -> {
+        if (outcome instanceof ClaimOutcome.TooSoon tooSoon) {
+          // The reason applies to all items, so the whole worker waits for its turn.
+          draft.admission.awaitTurn(draft.now + tooSoon.waitMillis());
+        } else if (outcome instanceof ClaimOutcome.HostPaused paused) {
+          HostSteering.pause(draft, paused);
+        } else if (outcome instanceof ClaimOutcome.ResultsFull full) {
+          draft.admission.extendClaimPause(draft.now + draft.settings.pollMillis());
+          draft.effect(new WorkerEffect.ResultsWait(full.waitingBytes()));
+        }
+        // The item keeps waiting. If the Job is suspended or has ended, the Job view in the same
+        // reply says so, and Shutdown handles it.
+        draft.putOrDrop(item.resetTo(Step.WAITING));
+      }
     }
   }
 

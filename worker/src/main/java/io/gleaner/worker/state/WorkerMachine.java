@@ -181,49 +181,54 @@ public record WorkerMachine(WorkerSettings settings) {
       return;
     }
     draft.session.answered(request.getClass());
-    if (reply instanceof LedgerReply.Registered registered) {
-      draft.session.registered(registered.uid(), registered.spec(), registered.view().epoch());
-      draft.effect(new WorkerEffect.ApplySettings(registered.spec()));
-      draft.heartbeats.scheduleAt(draft.now + registered.spec().shortLeaseMillis() / 3);
-      updateView(draft, registered.view());
-    } else if (reply instanceof LedgerReply.Exchanged exchanged
-        && request instanceof LedgerRequest.Exchange exchange) {
-      updateView(draft, exchanged.view());
-      Exchanges.exchanged(draft, exchange, exchanged, sentAt);
-    } else if (reply instanceof LedgerReply.Exchanged exchanged
-        && request instanceof LedgerRequest.CommitChunk commit) {
-      updateView(draft, exchanged.view());
-      RunningChunks.committed(draft, commit, exchanged);
-    } else if (reply instanceof LedgerReply.Renewed renewed
-        && request instanceof LedgerRequest.Renew renew) {
-      updateView(draft, renewed.view());
-      Controls.updateSpec(draft, renewed.spec());
-      Leases.renewed(draft, renew, renewed, sentAt);
-      if (renew.epoch() == draft.session.epoch()) {
-        draft.session.regained().forEach(draft::send);
+    switch (reply) {
+      case LedgerReply.Registered registered -> {
+        draft.session.registered(registered.uid(), registered.spec(), registered.view().epoch());
+        draft.effect(new WorkerEffect.ApplySettings(registered.spec()));
+        draft.heartbeats.scheduleAt(draft.now + registered.spec().shortLeaseMillis() / 3);
+        updateView(draft, registered.view());
       }
-    } else if (reply instanceof LedgerReply.Released released
-        && request instanceof LedgerRequest.Release release) {
-      updateView(draft, released.view());
-      Shutdown.released(draft, release);
-    } else if (reply instanceof LedgerReply.Offers offers) {
-      HostSteering.taken(draft, offers);
-    } else if (reply instanceof LedgerReply.Assigned assigned) {
-      Reservations.assigned(draft, assigned);
-    } else if (reply instanceof LedgerReply.Sought sought) {
-      updateView(draft, sought.view());
-      Stragglers.sought(draft, sought);
-    } else if (reply instanceof LedgerReply.Left left) {
-      updateView(draft, left.view());
-      Shutdown.left(draft, left.view());
-    } else if (reply instanceof LedgerReply.NotQuiescent not) {
-      updateView(draft, not.view());
-      draft.barriers.forgetEnd();
-    } else if (reply instanceof LedgerReply.Recovered recovered) {
-      draft.session.recovered(recovered.epoch());
-      draft.heartbeats.scheduleAt(draft.now);
-    } else {
-      throw new IllegalStateException("unexpected reply to " + request + ": " + reply);
+      case LedgerReply.Exchanged exchanged
+          when request instanceof LedgerRequest.Exchange exchange -> {
+        updateView(draft, exchanged.view());
+        Exchanges.exchanged(draft, exchange, exchanged, sentAt);
+      }
+      case LedgerReply.Exchanged exchanged
+          when request instanceof LedgerRequest.CommitChunk commit -> {
+        updateView(draft, exchanged.view());
+        RunningChunks.committed(draft, commit, exchanged);
+      }
+      case LedgerReply.Renewed renewed when request instanceof LedgerRequest.Renew renew -> {
+        updateView(draft, renewed.view());
+        Controls.updateSpec(draft, renewed.spec());
+        Leases.renewed(draft, renew, renewed, sentAt);
+        if (renew.epoch() == draft.session.epoch()) {
+          draft.session.regained().forEach(draft::send);
+        }
+      }
+      case LedgerReply.Released released when request instanceof LedgerRequest.Release release -> {
+        updateView(draft, released.view());
+        Shutdown.released(draft, release);
+      }
+      case LedgerReply.Offers offers -> HostSteering.taken(draft, offers);
+      case LedgerReply.Assigned assigned -> Reservations.assigned(draft, assigned);
+      case LedgerReply.Sought sought -> {
+        updateView(draft, sought.view());
+        Stragglers.sought(draft, sought);
+      }
+      case LedgerReply.Left left -> {
+        updateView(draft, left.view());
+        Shutdown.left(draft, left.view());
+      }
+      case LedgerReply.NotQuiescent not -> {
+        updateView(draft, not.view());
+        draft.barriers.forgetEnd();
+      }
+      case LedgerReply.Recovered recovered -> {
+        draft.session.recovered(recovered.epoch());
+        draft.heartbeats.scheduleAt(draft.now);
+      }
+      default -> throw new IllegalStateException("unexpected reply to " + request + ": " + reply);
     }
   }
 

@@ -184,14 +184,14 @@ final class AnswerReader implements AutoCloseable {
               portion -> portion.bytes().size());
       reads.add(new Read(asked, reply));
       readAt = System.nanoTime();
-      var unused = reply.whenComplete((portion, error) -> LockSupport.unpark(owner));
+      var _ = reply.whenComplete((portion, error) -> LockSupport.unpark(owner));
     }
   }
 
   @Override
   public void close() {
     // The replies are not awaited: the coordinator removes the streams of a silent worker.
-    var unusedRequest = streams.remove(requestStream);
-    var unusedAnswer = streams.remove(answerStream);
+    var _ = streams.remove(requestStream);
+    var _ = streams.remove(answerStream);
   }
 }

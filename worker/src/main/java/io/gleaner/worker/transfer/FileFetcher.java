@@ -95,7 +95,7 @@ public record FileFetcher(SendSettings settings, Path folder, Path temporary) {
       throws IOException {
     Path file = path.in(folder);
     if (!Files.exists(file)) {
-      download.fetch(new FileRequest(item, position, "", true), new CopyWriter(file, unused -> {}));
+      download.fetch(new FileRequest(item, position, "", true), new CopyWriter(file, _ -> {}));
     }
     long began = System.nanoTime();
     while (!Files.exists(file)) {

@@ -66,7 +66,7 @@ final class SharedFiles {
       if (absent.isPresent()) {
         copy.fetched = absent.get();
         WorkItem wanted = new WorkItem(itemIndex, copy.original.name());
-        download.fetch(new FileRequest(wanted, 0, "", false), new CopyWriter(file, unused -> {}));
+        download.fetch(new FileRequest(wanted, 0, "", false), new CopyWriter(file, _ -> {}));
       }
       arrived(copy, file, Files.size(file));
       return RawPath.name(file);

@@ -42,6 +42,6 @@ class DemandTest {
   }
 
   private void send(LedgerRequest request) {
-    var unused = ledger.send(request).toCompletableFuture().join();
+    var _ = ledger.send(request).toCompletableFuture().join();
   }
 }

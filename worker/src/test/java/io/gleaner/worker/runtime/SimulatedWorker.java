@@ -164,20 +164,22 @@ final class SimulatedWorker {
     if (slots.carryOut(effect)) {
       return;
     }
-    if (effect instanceof WorkerEffect.Send send) {
-      long sentAt = agenda.nowMillis();
-      overLink(() -> {
-        LedgerReply reply = ledger.send(send.request()).toCompletableFuture().join();
-        overLink(() -> post(new WorkerEvent.Answered(send.request(), reply, sentAt)));
-      });
-    } else if (effect instanceof WorkerEffect.Barrier barrier) {
-      overLink(() -> overLink(() -> post(new WorkerEvent.BarrierPassed(barrier.number()))));
-    } else if (effect instanceof WorkerEffect.Exit) {
-      exited = true;
-      slots.close();
-      agenda.after(job.scenario.latency(), lanes::disconnect);
-    } else {
-      agenda.after(job.scenario.latency(), () -> Worker.carryOut(effect, lanes));
+    switch (effect) {
+      case WorkerEffect.Send send -> {
+        long sentAt = agenda.nowMillis();
+        overLink(() -> {
+          LedgerReply reply = ledger.send(send.request()).toCompletableFuture().join();
+          overLink(() -> post(new WorkerEvent.Answered(send.request(), reply, sentAt)));
+        });
+      }
+      case WorkerEffect.Barrier barrier ->
+          overLink(() -> overLink(() -> post(new WorkerEvent.BarrierPassed(barrier.number()))));
+      case WorkerEffect.Exit _ -> {
+        exited = true;
+        slots.close();
+        agenda.after(job.scenario.latency(), lanes::disconnect);
+      }
+      default -> agenda.after(job.scenario.latency(), () -> Worker.carryOut(effect, lanes));
     }
   }
 

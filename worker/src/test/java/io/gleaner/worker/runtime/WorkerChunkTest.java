@@ -136,7 +136,7 @@ class WorkerChunkTest extends WorkerCase {
     openInChunks(1);
     FakeHandler handler = FakeHandler.patientWith(3);
     Worker worker = worker(handler, 1);
-    var unused = run(worker);
+    var _ = run(worker);
     await().until(() -> !handler.attemptsOf(3).isEmpty());
     worker.stopStartingHandlers();
     handler.attemptsOf(3).get(0).done();

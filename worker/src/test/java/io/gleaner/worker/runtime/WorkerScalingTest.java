@@ -17,7 +17,7 @@ class WorkerScalingTest extends WorkerCase {
 
   @Test
   void itStartsMoreItemsWhenItGetsMoreSlots() {
-    var unused = start(worker(handler, 1), 1);
+    var _ = start(worker(handler, 1), 1);
 
     resize("another", 2);
     resize("w", 3);
@@ -32,7 +32,7 @@ class WorkerScalingTest extends WorkerCase {
   void itGrowsOnlyAsFarAsItsMachineAllows() {
     Worker worker = worker(handler, 1);
     worker.limitSlots(wanted -> 2);
-    var unused = start(worker, 1);
+    var _ = start(worker, 1);
 
     resize("w", 5);
 
@@ -41,7 +41,7 @@ class WorkerScalingTest extends WorkerCase {
 
   @Test
   void withFewerSlotsItsItemsFinishAndTheLowestSlotRemains() {
-    var unused = start(worker(handler, 3), 3);
+    var _ = start(worker(handler, 3), 3);
 
     resize("w", 1);
     handler.attempts().get(0).done();

@@ -238,7 +238,7 @@ class BackupTest {
 
   private <T> T last(Function<LedgerRequest, T> as, Class<? extends LedgerRequest> kind) {
     List<LedgerRequest> all = sent().stream().filter(kind::isInstance).toList();
-    return as.apply(all.get(all.size() - 1));
+    return as.apply(all.getLast());
   }
 
   private List<LedgerRequest> sent() {

@@ -71,24 +71,22 @@ record ModelFiller(String name, Step step, long at, long leader, boolean fresh, 
   }
 
   ModelFiller answered(LedgerReply reply, long total) {
-    if (reply instanceof LedgerReply.Opened opened) {
-      if (opened.mark() > 0 && !opened.digest().equals(input)) {
-        return to(Step.FINISHED);
+    return switch (reply) {
+      case LedgerReply.Opened opened -> {
+        if (opened.mark() > 0 && !opened.digest().equals(input)) {
+          yield to(Step.FINISHED);
+        }
+        ModelFiller next = at(Step.OPEN_BARRIER, opened.total() < 0 ? opened.mark() : total + 1);
+        yield step == Step.READ_AGAIN ? next.passed(total) : next;
       }
-      ModelFiller next = at(Step.OPEN_BARRIER, opened.total() < 0 ? opened.mark() : total + 1);
-      return step == Step.READ_AGAIN ? next.passed(total) : next;
-    } else if (reply instanceof LedgerReply.Leading leading) {
-      return leader(leading.token());
-    } else if (reply instanceof LedgerReply.NotLeader) {
-      return leader(0);
-    } else if (reply instanceof LedgerReply.SealRefused) {
-      return at(Step.MARK, total);
-    } else if (reply instanceof LedgerReply.Accepted) {
-      return step == Step.MARK ? to(at == total ? Step.SEAL : Step.PUBLISH) : to(Step.SEAL_BARRIER);
-    } else if (reply instanceof LedgerReply.Absent) {
-      return named(name).input(input);
-    }
-    return this;
+      case LedgerReply.Leading leading -> leader(leading.token());
+      case LedgerReply.NotLeader _ -> leader(0);
+      case LedgerReply.SealRefused _ -> at(Step.MARK, total);
+      case LedgerReply.Accepted _ ->
+          step == Step.MARK ? to(at == total ? Step.SEAL : Step.PUBLISH) : to(Step.SEAL_BARRIER);
+      case LedgerReply.Absent _ -> named(name).input(input);
+      default -> this;
+    };
   }
 
   /** Returns the filler after its barrier has passed. */

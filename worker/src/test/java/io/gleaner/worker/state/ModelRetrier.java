@@ -70,16 +70,14 @@ record ModelRetrier(String name, Step step, PVector<Long> list, long leader, boo
   }
 
   ModelRetrier answered(LedgerReply reply) {
-    if (reply instanceof LedgerReply.Leading leading) {
-      return leader(leading.token());
-    } else if (reply instanceof LedgerReply.NotLeader) {
-      return leader(0);
-    } else if (reply instanceof LedgerReply.Retrying) {
-      return to(Step.RETRY_BARRIER);
-    } else if (reply instanceof LedgerReply.Restarted) {
-      return this;
-    }
+    return switch (reply) {
+      case LedgerReply.Leading leading -> leader(leading.token());
+      case LedgerReply.NotLeader _ -> leader(0);
+      case LedgerReply.Retrying _ -> to(Step.RETRY_BARRIER);
+      case LedgerReply.Restarted _ -> this;
+      default -> IDLE;
+    };
     // Either the items are republished, the Job cannot be reopened yet, or the Job is gone.
-    return IDLE;
+
   }
 }

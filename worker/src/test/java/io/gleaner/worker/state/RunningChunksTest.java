@@ -92,7 +92,7 @@ class RunningChunksTest extends MachineCase {
 
   @Test
   void aChunkIsSplitIfItsPreviousPartHasNoAnswer() {
-    LedgerRequest unused = commitPart();
+    var _ = commitPart();
 
     step(new WorkerEvent.ChunkAdvanced(CHUNK, done(1), 10_000));
 

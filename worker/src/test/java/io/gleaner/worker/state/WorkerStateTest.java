@@ -178,16 +178,17 @@ class WorkerStateTest {
 
   private static Object otherValue(Field field, Object owner) throws IllegalAccessException {
     Object value = field.get(owner);
-    if (value instanceof Boolean flag) {
-      return !flag;
-    } else if (value instanceof Number) {
-      return 1_000;
-    } else if (value instanceof Enum<?>) {
-      Object[] constants = field.getType().getEnumConstants();
-      return constants[constants[0].equals(value) ? 1 : 0];
-    }
-    return Objects.requireNonNull(
-        OTHER_VALUES.get(nameOf(field)), "add " + nameOf(field) + " to OTHER_VALUES");
+    return switch (value) {
+      case Boolean flag -> !flag;
+      case Number _ -> 1_000;
+      case Enum<?> _ -> {
+        Object[] constants = field.getType().getEnumConstants();
+        yield constants[constants[0].equals(value) ? 1 : 0];
+      }
+      default ->
+          Objects.requireNonNull(
+              OTHER_VALUES.get(nameOf(field)), "add " + nameOf(field) + " to OTHER_VALUES");
+    };
   }
 
   private static Object ownerOf(Field field, WorkerState state) throws IllegalAccessException {

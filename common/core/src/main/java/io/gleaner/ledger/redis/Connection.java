@@ -254,7 +254,7 @@ final class Connection {
   }
 
   void close() {
-    var unused = delegate.closeAsync();
+    var _ = delegate.closeAsync();
   }
 
   private static Map<String, String> fields(String info) {

@@ -49,7 +49,7 @@ public final class JobIndex {
 
     /** Returns the stamp of the last entry, which must exist. */
     public long lastStamp() {
-      return entries.get(entries.size() - 1).stamp();
+      return entries.getLast().stamp();
     }
   }
 
@@ -61,7 +61,7 @@ public final class JobIndex {
 
   /** Adds an entry, or makes it due again with a new stamp, and wakes the workers. */
   public void add(Entry entry) {
-    var unused = run("add", text(entry));
+    var _ = run("add", text(entry));
   }
 
   /** Works like {@link #add}, and returns only when the entry would survive a crash of Redis. */
@@ -97,18 +97,17 @@ public final class JobIndex {
   }
 
   private void postpone(Stamped seen, long micros) {
-    var unused =
-        run("postpone", text(seen.entry()), Long.toString(seen.stamp()), Long.toString(micros));
+    var _ = run("postpone", text(seen.entry()), Long.toString(seen.stamp()), Long.toString(micros));
   }
 
   /** Removes the entry of a Job that has been deleted. */
   public void remove(Entry entry) {
-    var unused = run("remove", text(entry));
+    var _ = run("remove", text(entry));
   }
 
   /** Removes a due entry for which there is no Job, unless it has changed since it was read. */
   public void removeUnchanged(Stamped seen) {
-    var unused = run("remove", text(seen.entry()), Long.toString(seen.stamp()));
+    var _ = run("remove", text(seen.entry()), Long.toString(seen.stamp()));
   }
 
   /** Calls {@link Ledger.Hints#changed} after additions, until the returned action is run. */

@@ -43,7 +43,7 @@ final class JobScan {
       return scan.scanPrimaries();
     } finally {
       scan.opened.forEach(connection -> {
-        var unused = connection.thenAccept(Connection::close);
+        var _ = connection.thenAccept(Connection::close);
       });
     }
   }

@@ -34,7 +34,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
@@ -44,6 +43,7 @@ import reactor.core.publisher.Mono;
  * synchronous and a reactive API for every connection, one of them a proxy with about a thousand
  * methods. Those two made up a fifth of the classes that a worker loaded at start-up.
  */
+@SuppressWarnings("deprecation") // Lettuce 6, which Spring Boot 3 manages, lacks the successors.
 final class PubSubClient extends RedisClient {
   /**
    * An event bus that discards all events, because Lettuce's own bus would load about two hundred
@@ -79,13 +79,13 @@ final class PubSubClient extends RedisClient {
     var attempt = connectPubSubAsync(ByteArrayCodec.INSTANCE, uri).toCompletableFuture();
     Object key = new Object();
     connecting.put(key, attempt);
-    var unused = attempt.whenComplete((connection, error) -> connecting.remove(key));
+    var _ = attempt.whenComplete((connection, error) -> connecting.remove(key));
     return attempt;
   }
 
   /** Waits for the connections that are being opened, for which a shutdown would log errors. */
   void awaitConnecting(Duration limit) {
-    boolean unused =
+    var _ =
         CompletableFuture.allOf(connecting.values().toArray(CompletableFuture[]::new))
             .handle((all, error) -> true)
             .completeOnTimeout(false, limit.toNanos(), TimeUnit.NANOSECONDS)
@@ -97,7 +97,7 @@ final class PubSubClient extends RedisClient {
     ClientOptions.Builder builder = ClientOptions.builder();
     if (!files.isEmpty()) {
       // Loading the TLS files here reports an unusable file at once, instead of when connecting.
-      SSLContext unused = files.context("The ledger");
+      var _ = files.context("The ledger");
       builder.sslOptions(SslOptions.builder().jdkSslProvider().sslContext(files::applyTo).build());
     }
     try {
@@ -153,14 +153,12 @@ final class PubSubClient extends RedisClient {
       private final AtomicBoolean closing = new AtomicBoolean();
       private final CompletableFuture<@Nullable Void> closed = new CompletableFuture<>();
 
-      /**
-       * Closes the connection only once. A client that shuts down also closes connections that are
-       * already closing, and Lettuce would log a warning about that.
-       */
+      // A client that shuts down also closes connections that are already closing, and Lettuce
+      // would log a warning about that.
       @Override
       public CompletableFuture<@Nullable Void> closeAsync() {
         if (!closing.getAndSet(true)) {
-          var unused = super.closeAsync().whenComplete((done, error) -> closed.complete(null));
+          var _ = super.closeAsync().whenComplete((done, error) -> closed.complete(null));
         }
         return closed;
       }

@@ -57,7 +57,7 @@ public record RedisKeyspace(RedisLedgers owner, SessionKeeper keeper) implements
    */
   public void appear(String channel) {
     byte[] name = keeper.keys.named(channel);
-    var unused = keeper.call(session -> session.connection().subscribe(name, message -> {}));
+    var _ = keeper.call(session -> session.connection().subscribe(name, message -> {}));
   }
 
   /** Blocks until every write that Redis has confirmed so far would survive a Redis crash. */

@@ -134,7 +134,7 @@ public final class RedisLedger implements Ledger, LedgerReading, StartReading {
         new Hints() {
           @Override
           public void connected() {
-            var unused =
+            var _ =
                 keeper
                     .call(session ->
                         session.connection().subscribe(channel, message -> listener.run()))

@@ -167,7 +167,7 @@ public final class RedisLedgers implements AutoCloseable {
     open.forEach(SessionKeeper::close);
     // The blocking shutdown method would throw on an interrupted thread.
     nodes.client().shutdownAsync(0, 0, TimeUnit.SECONDS).join();
-    var unusedResources = resources.shutdown(0, 0, TimeUnit.SECONDS);
-    var unusedTimers = timers.shutdownGracefully(0, 0, TimeUnit.SECONDS);
+    var _ = resources.shutdown(0, 0, TimeUnit.SECONDS);
+    var _ = timers.shutdownGracefully(0, 0, TimeUnit.SECONDS);
   }
 }

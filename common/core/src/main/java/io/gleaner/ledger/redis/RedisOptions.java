@@ -148,6 +148,7 @@ public record RedisOptions(
    * Returns the Redis client's URI for a node. It includes the credentials only if {@code login} is
    * true, because most sentinels have no users.
    */
+  @SuppressWarnings("deprecation") // Lettuce 6, which Spring Boot 3 manages, lacks the successor.
   RedisURI uri(Authority.Host node, boolean login) {
     RedisURI uri = RedisURI.create(node.name(), node.port());
     uri.setSsl(tls);

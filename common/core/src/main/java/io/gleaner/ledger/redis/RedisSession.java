@@ -115,7 +115,7 @@ final class RedisSession {
       mine = turn.thenCompose(now -> next());
       last = mine;
     }
-    var unused = before.whenComplete((done, error) -> turn.complete(null));
+    var _ = before.whenComplete((done, error) -> turn.complete(null));
     return mine;
   }
 

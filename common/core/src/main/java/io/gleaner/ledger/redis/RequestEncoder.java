@@ -12,45 +12,39 @@ import java.util.List;
 /** Converts each {@link LedgerRequest} to a call of a Lua script. */
 final class RequestEncoder {
   static ScriptCall encode(String uid, LedgerRequest request) {
-    if (request instanceof LedgerRequest.Exchange exchange) {
-      return exchange(uid, exchange);
-    } else if (request instanceof LedgerRequest.CommitChunk commit) {
-      return commitChunk(uid, commit);
-    } else if (request instanceof LedgerRequest.Renew renew) {
-      return renew(uid, renew);
-    } else if (request instanceof LedgerRequest.Release release) {
-      return release(uid, release);
-    } else if (request instanceof LedgerRequest.SeekStraggler seek) {
-      return new ScriptCall(LuaScript.SEEK_STRAGGLER, uid)
-          .text(id(seek.worker()))
-          .number(seek.longMillis());
-    } else if (request instanceof LedgerRequest.TakeOffers take) {
-      return new ScriptCall(LuaScript.TAKE_OFFERS, uid).text(id(take.worker())).number(take.most());
-    } else if (request instanceof LedgerRequest.TakeItems take) {
-      return BacklogCodec.take(
-          new ScriptCall(LuaScript.TAKE_ITEMS, uid).text(id(take.worker())), take);
-    } else if (request instanceof LedgerRequest.TakeTurn) {
-      return new ScriptCall(LuaScript.TAKE_TURN, uid);
-    } else if (request instanceof LedgerRequest.Register register) {
-      return worker(new ScriptCall(LuaScript.REGISTER, uid), register.worker());
-    } else if (request instanceof LedgerRequest.Leave leave) {
-      return new ScriptCall(LuaScript.LEAVE, uid).text(id(leave.worker()));
-    } else if (request instanceof LedgerRequest.Cancel cancel) {
-      return new ScriptCall(LuaScript.CANCEL, uid)
-          .numbers(cancel.indexes())
-          .flag(cancel.evenIfEnded());
-    } else if (request instanceof LedgerRequest.Open open) {
-      return new ScriptCall(LuaScript.OPEN, uid).text(open.uid()).blob(LedgerBlobs.of(open.spec()));
-    } else if (request instanceof LedgerRequest.Recover recover) {
-      return new ScriptCall(LuaScript.RECOVER, uid).flag(recover.alone());
-    } else if (request instanceof LedgerRequest.Lead lead) {
-      return new ScriptCall(LuaScript.LEAD, uid).text(lead.holder()).number(lead.ttlMillis());
-    } else if (request instanceof LedgerRequest.OfLeader leading) {
-      return leading(uid, leading);
-    } else if (request instanceof LedgerRequest.OfSubmitted submitted) {
-      return submitted(uid, submitted);
-    }
-    throw new IllegalStateException("no script for " + request);
+    return switch (request) {
+      case LedgerRequest.Exchange exchange -> exchange(uid, exchange);
+      case LedgerRequest.CommitChunk commit -> commitChunk(uid, commit);
+      case LedgerRequest.Renew renew -> renew(uid, renew);
+      case LedgerRequest.Release release -> release(uid, release);
+      case LedgerRequest.SeekStraggler seek ->
+          new ScriptCall(LuaScript.SEEK_STRAGGLER, uid)
+              .text(id(seek.worker()))
+              .number(seek.longMillis());
+      case LedgerRequest.TakeOffers take ->
+          new ScriptCall(LuaScript.TAKE_OFFERS, uid).text(id(take.worker())).number(take.most());
+      case LedgerRequest.TakeItems take ->
+          BacklogCodec.take(
+              new ScriptCall(LuaScript.TAKE_ITEMS, uid).text(id(take.worker())), take);
+      case LedgerRequest.TakeTurn _ -> new ScriptCall(LuaScript.TAKE_TURN, uid);
+      case LedgerRequest.Register register ->
+          worker(new ScriptCall(LuaScript.REGISTER, uid), register.worker());
+      case LedgerRequest.Leave leave ->
+          new ScriptCall(LuaScript.LEAVE, uid).text(id(leave.worker()));
+      case LedgerRequest.Cancel cancel ->
+          new ScriptCall(LuaScript.CANCEL, uid)
+              .numbers(cancel.indexes())
+              .flag(cancel.evenIfEnded());
+      case LedgerRequest.Open open ->
+          new ScriptCall(LuaScript.OPEN, uid).text(open.uid()).blob(LedgerBlobs.of(open.spec()));
+      case LedgerRequest.Recover recover ->
+          new ScriptCall(LuaScript.RECOVER, uid).flag(recover.alone());
+      case LedgerRequest.Lead lead ->
+          new ScriptCall(LuaScript.LEAD, uid).text(lead.holder()).number(lead.ttlMillis());
+      case LedgerRequest.OfLeader leading -> leading(uid, leading);
+      case LedgerRequest.OfSubmitted submitted -> submitted(uid, submitted);
+      default -> throw new IllegalStateException("no script for " + request);
+    };
   }
 
   /**

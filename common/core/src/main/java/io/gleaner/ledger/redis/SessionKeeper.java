@@ -193,7 +193,7 @@ final class SessionKeeper implements AutoCloseable {
 
   private void checkLater(Runnable check) {
     long quarter = Math.max(1, options.timeout().toMillis() / 4);
-    var unused = timer.schedule(check, quarter, TimeUnit.MILLISECONDS);
+    var _ = timer.schedule(check, quarter, TimeUnit.MILLISECONDS);
   }
 
   /**
@@ -306,9 +306,9 @@ final class SessionKeeper implements AutoCloseable {
     if (session == watched && guard != null) {
       Runnable check =
           () -> {
-            var unused = guard.check().whenComplete((done, error) -> watchForFailover(watched));
+            var _ = guard.check().whenComplete((done, error) -> watchForFailover(watched));
           };
-      var unused = timer.schedule(check, FAILOVER_CHECK_SECONDS, TimeUnit.SECONDS);
+      var _ = timer.schedule(check, FAILOVER_CHECK_SECONDS, TimeUnit.SECONDS);
     }
   }
 
@@ -348,7 +348,7 @@ final class SessionKeeper implements AutoCloseable {
     double random = ThreadLocalRandom.current().nextDouble();
     long backoff = BACKOFF.after(failures + 1, random).toNanos();
     long spread = silentRunId == null ? 0 : timeout.reconnectPause(System.nanoTime(), random);
-    var unused = timer.schedule(this::connect, Math.max(backoff, spread), TimeUnit.NANOSECONDS);
+    var _ = timer.schedule(this::connect, Math.max(backoff, spread), TimeUnit.NANOSECONDS);
   }
 
   /**
@@ -359,7 +359,7 @@ final class SessionKeeper implements AutoCloseable {
     nodes = nodes.current();
     synchronized (this) {
       if (!closed) {
-        var unused = start().exceptionally(this::failed);
+        var _ = start().exceptionally(this::failed);
       }
     }
   }

@@ -65,7 +65,7 @@ public final class SharedLedgers implements AutoCloseable {
   /** Throws unless Redis answers. */
   public void check() {
     SessionKeeper keeper = connected().keeper;
-    var unused = keeper.await(keeper.call(it -> it.connection().info("server")));
+    var _ = keeper.await(keeper.call(it -> it.connection().info("server")));
   }
 
   /** Finds all Jobs, and needs the same permissions as {@link RedisLedgers#list}. */

@@ -44,7 +44,7 @@ public final class ConfirmWindow {
     long index = items.get(0).index();
     waitWhile(() -> blocked || unconfirmed.size() >= size);
     unconfirmed.put(++last, index);
-    lastIndex = items.get(items.size() - 1).index();
+    lastIndex = items.getLast().index();
     return last;
   }
 

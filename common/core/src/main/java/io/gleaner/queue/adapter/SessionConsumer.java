@@ -8,6 +8,7 @@ import io.gleaner.queue.Lanes;
 import io.gleaner.queue.QueueEvent;
 import io.gleaner.reconnect.ExponentialBackoff;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.ThreadPoolExecutor;
@@ -88,7 +89,7 @@ public abstract class SessionConsumer<S extends Lanes> implements ItemConsumer {
     setListener(newListener);
     post(this::connect);
     Runnable task = () -> inSession(poll);
-    var unused =
+    var _ =
         thread.scheduleWithFixedDelay(
             task, pollIntervalMillis, pollIntervalMillis, TimeUnit.MILLISECONDS);
   }
@@ -205,7 +206,7 @@ public abstract class SessionConsumer<S extends Lanes> implements ItemConsumer {
     later(
         queueMisses++,
         () -> {
-          if (session == of) {
+          if (Objects.equals(session, of)) {
             lanes.forEach(lane -> report(new QueueEvent.LaneLost(lane, why)));
           }
         });
@@ -239,7 +240,7 @@ public abstract class SessionConsumer<S extends Lanes> implements ItemConsumer {
     double random = ThreadLocalRandom.current().nextDouble();
     long millis =
         consecutiveFailures == 0 ? 0 : pauses.after(consecutiveFailures, random).toMillis();
-    var unused = thread.schedule(() -> guarded(task), millis, TimeUnit.MILLISECONDS);
+    var _ = thread.schedule(() -> guarded(task), millis, TimeUnit.MILLISECONDS);
   }
 
   /**

@@ -21,7 +21,7 @@ public final class AdminConnection implements AutoCloseable {
 
   /** Connects unless the connection is open, and throws if that fails. */
   public void check() {
-    var unused = get();
+    var _ = get();
   }
 
   synchronized Connection get() {

@@ -153,7 +153,7 @@ public record AmqpConnections(
   public AmqpConnections check() {
     Connection connection = open("check");
     try {
-      var unused = connection.createChannel();
+      var _ = connection.createChannel();
       return this;
     } catch (IOException | ShutdownSignalException e) {
       throw AmqpErrors.requestFailed(address, "Opening a channel", e);

@@ -40,7 +40,7 @@ public final class AmqpSourceQueue implements SourceQueue {
     if (checked) {
       return;
     }
-    Depth unused = depth();
+    var _ = depth();
     try {
       Connection connection = channel().getConnection();
       new SourceDeclaration(connection, name).requireSuitable();
@@ -60,7 +60,7 @@ public final class AmqpSourceQueue implements SourceQueue {
     Channel trial = AmqpConnections.channel(connection);
     try {
       trial.basicQos(1);
-      String unused =
+      var _ =
           trial.basicConsume(
               name, false, Map.of("x-priority", "permission check"), new DefaultConsumer(trial));
     } catch (IOException e) {

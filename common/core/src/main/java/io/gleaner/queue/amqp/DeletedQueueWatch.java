@@ -34,7 +34,7 @@ final class DeletedQueueWatch implements AutoCloseable {
     this.connections = connections;
     this.awaited = awaited;
     this.onDeleted = onDeleted;
-    var unused = DaemonThreads.start("gleaner-queue-watch", this::watch);
+    var _ = DaemonThreads.start("gleaner-queue-watch", this::watch);
   }
 
   private void watch() {

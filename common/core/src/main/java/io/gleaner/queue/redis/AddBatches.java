@@ -49,7 +49,7 @@ final class AddBatches {
       waiting = new ArrayList<>();
       nextReply = new CompletableFuture<>();
     }
-    var unused =
+    var _ =
         CompletableFuture.completedFuture(batch)
             .thenCompose(call)
             .whenComplete((answer, error) -> {

@@ -60,7 +60,7 @@ final class RedisItemPublisher implements ItemPublisher {
     // This cannot block forever, because an overdue reply closes the connection, which fails all
     // pending messages and releases their permits.
     windowBytes.acquireUninterruptibly(size);
-    var unused =
+    var _ =
         batches
             .add(StreamEntry.fields(uid, message))
             .whenComplete((answer, error) -> {
@@ -101,7 +101,7 @@ final class RedisItemPublisher implements ItemPublisher {
   }
 
   private void pollSize() {
-    var unused =
+    var _ =
         queue
             .send("depth", List.of())
             .whenComplete((answer, error) -> {

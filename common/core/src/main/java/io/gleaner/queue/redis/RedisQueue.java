@@ -54,7 +54,7 @@ public record RedisQueue(String job, RedisKeyspace space) implements QueueAdmin 
 
   @Override
   public void delete() {
-    var unused = ask("delete");
+    var _ = ask("delete");
   }
 
   @Override

@@ -172,7 +172,7 @@ final class StreamSession implements Lanes {
   void end() {
     sendAcknowledged();
     giveBack(held);
-    var unused =
+    var _ =
         queue
             .send("depth", List.of())
             .completeOnTimeout(List.of(), END_TIMEOUT_SECONDS, TimeUnit.SECONDS)
@@ -199,7 +199,7 @@ final class StreamSession implements Lanes {
     byte[] liveness = bytes(Long.toString(livenessTimeoutMillis + backoff.extraLivenessMillis()));
     withRoom.removeIf(lane -> room(lane) == 0);
     byte[] room = bytes(Integer.toString(withRoom.stream().mapToInt(this::room).sum()));
-    var unused =
+    var _ =
         queue
             .send("take", List.of(name, liveness, room, bytes(search ? "1" : "0")))
             .whenComplete((answer, error) ->
@@ -274,7 +274,7 @@ final class StreamSession implements Lanes {
   }
 
   private void sendWithRetry(String command, List<byte[]> arguments) {
-    var unused =
+    var _ =
         queue
             .send(command, arguments)
             .whenComplete((answer, error) -> {

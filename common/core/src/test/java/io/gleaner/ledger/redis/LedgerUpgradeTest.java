@@ -228,14 +228,12 @@ class LedgerUpgradeTest {
   }
 
   private static byte[] bytes(Object field) {
-    if (field instanceof Byte number) {
-      return new byte[] {number};
-    } else if (field instanceof Integer number) {
-      return ByteBuffer.allocate(Integer.BYTES).putInt(number).array();
-    } else if (field instanceof Long number) {
-      return ByteBuffer.allocate(Long.BYTES).putLong(number).array();
-    }
-    return field instanceof byte[] bytes ? bytes : utf8(field);
+    return switch (field) {
+      case Byte number -> new byte[] {number};
+      case Integer number -> ByteBuffer.allocate(Integer.BYTES).putInt(number).array();
+      case Long number -> ByteBuffer.allocate(Long.BYTES).putLong(number).array();
+      default -> field instanceof byte[] bytes ? bytes : utf8(field);
+    };
   }
 
   private static byte[] utf8(Object value) {

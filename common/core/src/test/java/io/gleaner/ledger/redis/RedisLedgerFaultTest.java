@@ -88,7 +88,7 @@ class RedisLedgerFaultTest extends OwnRedis {
     while (!socket.isClosed()) {
       try (Socket client = socket.accept()) {
         greetings.incrementAndGet();
-        int unused = client.getInputStream().read();
+        var _ = client.getInputStream().read();
       } catch (IOException e) {
         // The test has ended, or the driver was faster.
       }

@@ -65,7 +65,7 @@ public final class StoredQueue {
   /** Returns true if the Job's queue of items exists. */
   public static boolean exists(URI broker, String job) {
     try (AmqpQueueAdmin admin = admin(broker, job)) {
-      var unused = admin.depth();
+      var _ = admin.depth();
       return true;
     } catch (GleanerException e) {
       return false;

@@ -23,7 +23,7 @@ public record UserQueue(String broker, String name) implements AutoCloseable {
   public static UserQueue declare(
       String broker, boolean autoDelete, Map<String, Object> arguments) {
     UserQueue queue = new UserQueue(broker, "orders-" + UUID.randomUUID());
-    var unused = queue.ask(it -> it.queueDeclare(queue.name, true, false, autoDelete, arguments));
+    var _ = queue.ask(it -> it.queueDeclare(queue.name, true, false, autoDelete, arguments));
     return queue;
   }
 
@@ -56,7 +56,7 @@ public record UserQueue(String broker, String name) implements AutoCloseable {
   }
 
   private void send(List<String> bodies, boolean withIds, @Nullable Map<String, Object> headers) {
-    var unused =
+    var _ =
         ask(channel -> {
           channel.confirmSelect();
           for (String body : bodies) {
@@ -82,7 +82,7 @@ public record UserQueue(String broker, String name) implements AutoCloseable {
   }
 
   public void purge() {
-    var unused = ask(channel -> channel.queuePurge(name));
+    var _ = ask(channel -> channel.queuePurge(name));
   }
 
   /** Takes the first message, and returns whether it had been delivered before. */
@@ -93,7 +93,7 @@ public record UserQueue(String broker, String name) implements AutoCloseable {
   /** Does something while another program consumes the queue without acknowledging. */
   public <T> T whileConsumed(Supplier<T> action) {
     return ask(channel -> {
-      var unused = channel.basicConsume(name, new DefaultConsumer(channel));
+      var _ = channel.basicConsume(name, new DefaultConsumer(channel));
       return action.get();
     });
   }
@@ -113,6 +113,6 @@ public record UserQueue(String broker, String name) implements AutoCloseable {
 
   @Override
   public void close() {
-    var unused = ask(channel -> channel.queueDelete(name));
+    var _ = ask(channel -> channel.queueDelete(name));
   }
 }

@@ -4,7 +4,6 @@ import io.gleaner.coordinator.concurrent.Background;
 import io.gleaner.coordinator.concurrent.StopToken;
 import io.gleaner.coordinator.control.RerunOptions.Mode;
 import io.gleaner.coordinator.input.ItemCursor;
-import io.gleaner.coordinator.input.ItemDigest;
 import io.gleaner.coordinator.input.ItemDigest.HighWaterMark;
 import io.gleaner.coordinator.input.Spool;
 import io.gleaner.coordinator.job.description.JobParameters;
@@ -232,7 +231,7 @@ record Comparison(
     }
     Iterator<WorkItem> items = list.items();
     try {
-      ItemDigest unused =
+      var _ =
           new HighWaterMark(job.opened().mark(), job.opened().digest())
               .check(() -> items.hasNext() ? items.next() : null);
     } catch (GleanerException e) {

@@ -58,7 +58,7 @@ public record ItemCancellation(Map<ItemState, BitSet> items, boolean tooLate, Bi
         if (state == ItemState.UNKNOWN) {
           throw unknown(session, session.positions().positionOf(some.get(i)));
         }
-        items.computeIfAbsent(state, unused -> new BitSet()).set(Math.toIntExact(some.get(i)));
+        items.computeIfAbsent(state, _ -> new BitSet()).set(Math.toIntExact(some.get(i)));
         tooLate |=
             reply.view().phase().terminal()
                 && (state == ItemState.RUNNING || state == ItemState.WAITING);

@@ -162,7 +162,7 @@ public record JobAttachment(JobServers servers, JobSession session) implements A
         || job.submission().isPresent()
         || !session.isLedByAnother(job)
         || servers.haveApplied()) {
-      String unused = new JobRetry(servers, QueueType.QUORUM).retry(List.of());
+      var _ = new JobRetry(servers, QueueType.QUORUM).retry(List.of());
     } else {
       session.retry();
     }
@@ -213,7 +213,7 @@ public record JobAttachment(JobServers servers, JobSession session) implements A
    * @param cause a clause that says why, such as "the Job was cancelled"
    */
   public void stopLeftovers(String cause) {
-    Leftovers unused = leftovers().stop(session, cause);
+    var _ = leftovers().stop(session, cause);
   }
 
   /** A client's worker is registered only during its turns, so it cannot be stopped first. */

@@ -169,7 +169,7 @@ final class ReplacedJob implements AutoCloseable {
     }
     Comparison.requireResults(options, session, results(), resultFile);
     Collector.showNow(session, results());
-    boolean unused =
+    var _ =
         new FalseSuccesses(session, files, options.frontEnd())
             .retract(results().log(), () -> Collector.showNow(session, results()));
     if (!servers.own() && PrintedRecord.coversAllResults(session)) {
@@ -189,7 +189,7 @@ final class ReplacedJob implements AutoCloseable {
 
   private boolean end(@Nullable EndListener listener, boolean foreignWorkers, String reason) {
     if (listener != null && session.summary().ended()) {
-      var unused = new EndNotice(listener, stop, servers.caller()).tell(session);
+      var _ = new EndNotice(listener, stop, servers.caller()).tell(session);
     }
     stopItems(foreignWorkers, reason);
     long before = results().next();
@@ -204,7 +204,7 @@ final class ReplacedJob implements AutoCloseable {
    * @param hasItems whether the next Job has anything to run
    */
   void replaceWithRedo(@Nullable EndListener listener, QueueAccess queue, boolean hasItems) {
-    boolean unused = end(listener, /* foreignWorkers= */ true, REDONE);
+    var _ = end(listener, /* foreignWorkers= */ true, REDONE);
     // A log that is hidden beside a table belongs to this Job alone, and would stay for ever.
     List<ResultPlace> hidden =
         ResultPlace.of(session).stream()
@@ -256,7 +256,7 @@ final class ReplacedJob implements AutoCloseable {
   /** Ends the Job and waits until no item runs. */
   private void stopItems(boolean foreignWorkers, String reason) {
     Leftovers left = Leftovers.in(files.folder(), servers.caller().env());
-    Leftovers unused = left.stop(session, "the list was updated");
+    var _ = left.stop(session, "the list was updated");
     if (servers.own()) {
       // The embedded servers were just started, so no earlier worker can get another item.
       while (left.anyLive(session.summary())) {

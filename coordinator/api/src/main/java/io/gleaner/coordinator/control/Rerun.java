@@ -278,7 +278,7 @@ public final class Rerun {
     JobSummary job = session.summary();
     if (foreignWorkers && (job.failed() > 0 || job.view().phase() == Phase.FAILED)) {
       // A fill may exit without ever looking for items to put back.
-      String unused = new Republisher(session, queue, session.calls().retry()).retry(List.of());
+      var _ = new Republisher(session, queue, session.calls().retry()).retry(List.of());
     } else if (!job.ended()) {
       session.retry();
     } else {
@@ -288,7 +288,7 @@ public final class Rerun {
 
   /** Makes a run that has found nothing new count as an end, so that it does not look overdue. */
   private static void renewEnd(JobSession session) {
-    var unused = session.asLeader(LedgerRequest.RenewEnd::new);
+    var _ = session.asLeader(LedgerRequest.RenewEnd::new);
   }
 
   /**

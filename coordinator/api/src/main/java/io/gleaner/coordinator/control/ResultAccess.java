@@ -108,7 +108,7 @@ public final class ResultAccess implements AutoCloseable {
             : run.isCollecting();
     if (!inUse || !Files.exists(file)) {
       others.close();
-      boolean unused = results.log().claim();
+      var _ = results.log().claim();
     }
   }
 
@@ -190,7 +190,7 @@ public final class ResultAccess implements AutoCloseable {
   private void previewOrCollect(JobSummary job) {
     if (!preview.addWaiting()) {
       metFiles = true;
-      boolean unused = tryToCollect(job);
+      var _ = tryToCollect(job);
     }
   }
 

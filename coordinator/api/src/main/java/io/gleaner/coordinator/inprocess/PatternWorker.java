@@ -124,7 +124,7 @@ public final class PatternWorker implements ServingWorker {
   @Override
   public void close() {
     beginClosing();
-    boolean unused = ended.handle((code, error) -> true).join();
+    var _ = ended.handle((code, error) -> true).join();
     hosting.handler().requireStopped();
   }
 

@@ -50,7 +50,7 @@ record EndCallback(SharedServers servers, Upkeep.Listener listener) {
         returned.request();
       }
       LedgerRequest request = outcome;
-      var unused = ledger.durably(() -> ledger.send(request));
+      var _ = ledger.durably(() -> ledger.send(request));
     }
   }
 
@@ -66,7 +66,7 @@ record EndCallback(SharedServers servers, Upkeep.Listener listener) {
 
   private static void renew(LedgerCalls ledger, LedgerRequest claim) {
     try {
-      var unused = ledger.send(claim);
+      var _ = ledger.send(claim);
     } catch (GleanerException e) {
       LOG.debug("the claim of a Job's end cannot be renewed", e);
     }
@@ -95,7 +95,7 @@ record EndCallback(SharedServers servers, Upkeep.Listener listener) {
       return new LedgerRequest.PostponeEnd(end.generation(), holder, delay.toMillis());
     } finally {
       // The outcome must be recorded even if the callback was interrupted.
-      boolean unused = Thread.interrupted();
+      var _ = Thread.interrupted();
     }
   }
 

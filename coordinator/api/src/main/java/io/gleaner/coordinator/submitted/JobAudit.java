@@ -78,7 +78,7 @@ final class JobAudit {
           "Job {} has {} unfinished items that are neither in its queue nor with a worker, so it fails. To run its list again, delete the Job and submit it anew.",
           job.job(),
           job.unfinished());
-      var unused = ledger.durably(() -> ledger.send(new LedgerRequest.Fail(0, reason.get())));
+      var _ = ledger.durably(() -> ledger.send(new LedgerRequest.Fail(0, reason.get())));
     } else if (job.now() - diagnosedAt >= DIAGNOSIS_INTERVAL_MILLIS) {
       diagnosedAt = job.now();
       diagnose(job, ledger, listener);

@@ -30,7 +30,7 @@ public record JobRemoval(SharedServers servers, LedgerCalls ledger, JobSummary j
    * @param waiting is run each time that the Job is found to be still stopping
    */
   public void delete(boolean waits, Runnable waiting) {
-    boolean unused = ledger.durably(this::beginInSightOfWorkers);
+    var _ = ledger.durably(this::beginInSightOfWorkers);
     finish(waits, waiting);
   }
 
@@ -63,9 +63,9 @@ public record JobRemoval(SharedServers servers, LedgerCalls ledger, JobSummary j
         waiting.run();
         ledger.retry().stopToken().goOnOrThrow(POLL_INTERVAL);
       } else {
-        var unusedRetired = ledger.send(new LedgerRequest.RetireQueues());
+        var _ = ledger.send(new LedgerRequest.RetireQueues());
         deleteRetiredQueues();
-        var unusedDeleted = ledger.send(new LedgerRequest.Delete(0));
+        var _ = ledger.send(new LedgerRequest.Delete(0));
       }
     }
     LedgerReply reply = ledger.durably(() -> ledger.send(new LedgerRequest.Delete(0)));
@@ -101,7 +101,7 @@ public record JobRemoval(SharedServers servers, LedgerCalls ledger, JobSummary j
             .orElse(List.of());
     for (long queues : retired) {
       deleteQueues(queues);
-      var unused = ledger.send(new LedgerRequest.QueuesDeleted(queues));
+      var _ = ledger.send(new LedgerRequest.QueuesDeleted(queues));
     }
   }
 

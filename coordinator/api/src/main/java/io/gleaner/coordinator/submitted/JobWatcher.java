@@ -145,7 +145,7 @@ public final class JobWatcher {
   /** Starts the watcher's threads. */
   public void start() {
     thread = DaemonThreads.start("gleaner-watch-" + pattern, this::watch);
-    Thread unused =
+    var _ =
         Background.run(
             "gleaner-watch-broker",
             () -> {
@@ -209,7 +209,7 @@ public final class JobWatcher {
             ledger.fails(e);
           }
         }
-        boolean unused = wakeUps.tryAcquire(pause, TimeUnit.NANOSECONDS);
+        var _ = wakeUps.tryAcquire(pause, TimeUnit.NANOSECONDS);
         wakeUps.drainPermits();
       }
     } catch (InterruptedException e) {
@@ -322,7 +322,7 @@ public final class JobWatcher {
     long lasts =
         3 * Math.max(NOTE_INTERVAL_MILLIS, TimeUnit.NANOSECONDS.toMillis(nanosBetweenLooks));
     try (RedisLedger ofJob = servers.ledgers().ledger(job.job(), job.uid())) {
-      var unused =
+      var _ =
           Background.result(
               PlaceInLine.keep(ofJob.streams(), job.now() + lasts).toCompletableFuture());
     } catch (GleanerException e) {

@@ -90,7 +90,7 @@ public final class SubmittedRetry {
 
   private LedgerRequest prepare(long token, List<Long> indexes) {
     retry.insistOn(() -> servers.index().addDurably(entry()));
-    var unused = session.durably(() -> session.calls().send(new LedgerRequest.OpenQueues(token)));
+    var _ = session.durably(() -> session.calls().send(new LedgerRequest.OpenQueues(token)));
     withQueues(queue -> {});
     return new LedgerRequest.Retry(token, indexes);
   }
@@ -106,7 +106,7 @@ public final class SubmittedRetry {
       session.lead();
     }
     while (submission().toRepublish() > 0 && !submission().deleting()) {
-      var unused = session.asLeader(this::publishSome);
+      var _ = session.asLeader(this::publishSome);
       progressed.run();
     }
     // The earlier addition has woken the workers before there was anything to do.
@@ -152,7 +152,7 @@ public final class SubmittedRetry {
       declared.put(submission.queues(), job);
       retry.insistOn(() -> {
         try (QueueAccess queue = servers.queue(job, submission.queues(), retry.notices())) {
-          boolean unused = queue.admin().create();
+          var _ = queue.admin().create();
           use.accept(queue);
         }
       });

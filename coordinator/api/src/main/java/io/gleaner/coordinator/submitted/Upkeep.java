@@ -182,10 +182,10 @@ public final class Upkeep {
         case REMOVE_ABANDONED -> removeAbandoned(removal);
         case FINISH_DELETION -> removal.finish(/* waits= */ false, () -> {});
         case FINISH_RETRY -> {
-          long unused = new SubmittedRetry(servers, session, () -> {}).resume();
+          var _ = new SubmittedRetry(servers, session, () -> {}).resume();
         }
         case CHECK_DEADLINE -> {
-          var unused = ledger.send(new LedgerRequest.CheckDeadline(0));
+          var _ = ledger.send(new LedgerRequest.CheckDeadline(0));
         }
         case AUDIT ->
             Optional.ofNullable(progress.audit).ifPresent(it -> it.check(job, ledger, listener));
@@ -240,13 +240,13 @@ public final class Upkeep {
     try {
       if (!ends.awaitTermination(drain.toNanos(), TimeUnit.NANOSECONDS)) {
         stopped.request();
-        var unused = ends.shutdownNow();
-        boolean unusedEnded = ends.awaitTermination(grace.toNanos(), TimeUnit.NANOSECONDS);
+        var _ = ends.shutdownNow();
+        var _ = ends.awaitTermination(grace.toNanos(), TimeUnit.NANOSECONDS);
       }
-      boolean unused = chores.awaitTermination(RECORD_TIMEOUT.toNanos(), TimeUnit.NANOSECONDS);
+      var _ = chores.awaitTermination(RECORD_TIMEOUT.toNanos(), TimeUnit.NANOSECONDS);
     } finally {
       stopped.request();
-      var unused = chores.shutdownNow();
+      var _ = chores.shutdownNow();
     }
   }
 }

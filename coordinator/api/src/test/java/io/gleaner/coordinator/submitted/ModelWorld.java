@@ -141,7 +141,7 @@ final class ModelWorld {
     ledger = afterCrash();
     durable = null;
     redis = new RedisInstance("second", redis.nowMicros() + 1_000);
-    var unused = send("", new LedgerRequest.Recover(false));
+    var _ = send("", new LedgerRequest.Recover(false));
     processes.forEach(ModelProcess::onCrash);
   }
 

@@ -22,7 +22,7 @@ class ComposeAdviceTest {
 
   @Test
   void anotherListIsAnsweredWithVariables() {
-    var unused = context.tell(new OtherInputException("it is longer."), /* verbose= */ false);
+    var _ = context.tell(new OtherInputException("it is longer."), /* verbose= */ false);
 
     assertThat(said())
         .contains("add --update to FILL_OPTIONS", "another JOB")
@@ -58,7 +58,7 @@ class ComposeAdviceTest {
 
   @Test
   void aNightlyJobIsAdvisedInTermsOfItsValues() {
-    var unused =
+    var _ =
         new CliContext(
                 Map.of("GLEANER_OVERLAY", "nightly"),
                 InputStream.nullInputStream(),

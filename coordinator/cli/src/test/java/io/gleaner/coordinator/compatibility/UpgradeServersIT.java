@@ -160,7 +160,7 @@ class UpgradeServersIT extends UpgradeContract {
       Runnable lead = () -> assertThat(older.run(renew, List.of("meta"))).hasSize(1);
       lead.run();
       ScheduledExecutorService renewals = Executors.newSingleThreadScheduledExecutor();
-      var unusedRenewals = renewals.scheduleAtFixedRate(lead, 0, 200, TimeUnit.MILLISECONDS);
+      var _ = renewals.scheduleAtFixedRate(lead, 0, 200, TimeUnit.MILLISECONDS);
       try {
         assertThat(stored.gleaner(0, "get jobs").out()).contains("plain");
         assertThat(stored.gleaner(2, "resume cronjob/nightly").err())
@@ -170,7 +170,7 @@ class UpgradeServersIT extends UpgradeContract {
       }
       assertThat(renewals.awaitTermination(1, TimeUnit.MINUTES)).isTrue();
 
-      var unused = older.run("return {redis.call('HDEL', KEYS[1], 'holder')}", List.of("meta"));
+      var _ = older.run("return {redis.call('HDEL', KEYS[1], 'holder')}", List.of("meta"));
       stored.gleaner(0, "resume cronjob/nightly");
       assertThat(older.run("return redis.call('HVALS', KEYS[1])", List.of("objects")))
           .hasSize(4)

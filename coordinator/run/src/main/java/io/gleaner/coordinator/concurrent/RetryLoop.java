@@ -73,7 +73,7 @@ public record RetryLoop(StopToken stopToken, Notices notices) {
    * is stopped.
    */
   public void insistOn(Runnable call) {
-    var unused =
+    var _ =
         insist(() -> {
           call.run();
           return true;

@@ -11,7 +11,6 @@ import io.gleaner.jvm.DaemonThreads;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.URI;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
@@ -43,7 +42,7 @@ public final class GatewayNote {
 
   /** Copies the key, because the workers' folder is removed before the run ends. */
   static void write(StateFolder state, URI gateway, StateFolder secrets) {
-    Path unused = state.createFolder(FOLDER);
+    var _ = state.createFolder(FOLDER);
     for (String name : List.of(TlsGateway.KEY_FILE, TlsGateway.CERTIFICATE_FILE)) {
       secrets.note(name).ifPresent(text -> state.write(FOLDER + "/" + name, text + "\n"));
     }

@@ -58,7 +58,7 @@ final class CsvPreamble {
   /** Positions the stream at the header and returns the table's dialect. */
   Dialect skip() throws IOException {
     refuseOtherFormats();
-    boolean unused = in.skipPrefix(0xEF, 0xBB, 0xBF);
+    var _ = in.skipPrefix(0xEF, 0xBB, 0xBF);
     while (skippedLines < cleaning.skipRows()) {
       String line = readRow(false);
       if (line.isEmpty()) {
@@ -186,7 +186,7 @@ final class CsvPreamble {
       // A title need not be valid CSV. If this row is the header, the parser reports it later.
       return List.of();
     }
-    while (!cells.isEmpty() && cells.get(cells.size() - 1).isEmpty()) {
+    while (!cells.isEmpty() && cells.getLast().isEmpty()) {
       cells.remove(cells.size() - 1);
     }
     return cells;
@@ -247,7 +247,7 @@ final class CsvPreamble {
   /** Reads the LF of a CRLF. This is put off so that a row never waits for the byte after it. */
   private void finishLineEnd() throws IOException {
     if (afterReturn && in.skipPrefix('\n') && !rows.isEmpty()) {
-      rows.set(rows.size() - 1, rows.get(rows.size() - 1) + "\n");
+      rows.set(rows.size() - 1, rows.getLast() + "\n");
     }
     afterReturn = false;
   }

@@ -56,7 +56,7 @@ public final class FalseSuccesses {
   /** Returns whether an item has succeeded and printed something. */
   static boolean hasPrintedResults(ResultLog log) {
     AtomicBoolean found = new AtomicBoolean();
-    long unused =
+    var _ =
         log.read(
             0,
             entry -> {
@@ -82,7 +82,7 @@ public final class FalseSuccesses {
     }
     List<LedgerRequest.Retract> requests = new ArrayList<>();
     outsideLedger = 0;
-    long unused =
+    var _ =
         log.read(
             0,
             entry -> {

@@ -305,8 +305,7 @@ public final class JobRun implements AutoCloseable {
       return end;
     }
     FalseSuccesses wrong = falseSuccesses(owner);
-    boolean unused =
-        wrong.retract(results().log(), () -> Collector.collectNow(session(), results()));
+    var _ = wrong.retract(results().log(), () -> Collector.collectNow(session(), results()));
     // The collector retracts too, if outputs clash.
     RunEnd checked = new RunEnd(session().afterRetractions(end.job()), end.shown());
     if (!home.isApplied()) {
@@ -634,7 +633,7 @@ public final class JobRun implements AutoCloseable {
     StopSignal closed = new StopSignal();
     resources.add(closed::request);
     // The run's main loop reports a failure of the ledger.
-    Thread unused =
+    var _ =
         Background.run(
             "leftovers", () -> unreached.keepStopping(session(), cause, closed), error -> {});
   }
@@ -659,7 +658,7 @@ public final class JobRun implements AutoCloseable {
               .without(left -> pipeline.cannotReach(left) && Leftovers.areOverdue(left, last));
     }
     try {
-      Leftovers unused = remaining.stop(session(), "the run has ended");
+      var _ = remaining.stop(session(), "the run has ended");
     } catch (GleanerException e) {
       // The ledger is gone or does not answer, so the leases of the stopped workers must expire.
     }

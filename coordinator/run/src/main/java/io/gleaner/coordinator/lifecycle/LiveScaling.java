@@ -48,7 +48,7 @@ final class LiveScaling implements Ledger.Hints {
   /** Gives a new pool of the same run, as after a retry, the parallelism of the previous one. */
   void restore(WorkerPool pool) {
     if (parallelism != null) {
-      String unused = pool.scale(parallelism);
+      var _ = pool.scale(parallelism);
     }
   }
 

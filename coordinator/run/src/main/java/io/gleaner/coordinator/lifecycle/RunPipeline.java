@@ -239,7 +239,7 @@ final class RunPipeline {
           () -> FalseSuccesses.hasPrintedResults(results.log()),
           (running, workers) -> {
             if (sender != null) {
-              Thread unused = Background.run("file-sender", sender::serve, running::failed);
+              var _ = Background.run("file-sender", sender::serve, running::failed);
             }
             ItemFlow moving = new ItemFlow(session, running, stop);
             flow = moving;
@@ -390,7 +390,7 @@ final class RunPipeline {
 
   /** Puts all failed items back into the queue. */
   void putBackFailed() {
-    String unused = new Republisher(session, queue, session.calls().retry()).retry(List.of());
+    var _ = new Republisher(session, queue, session.calls().retry()).retry(List.of());
   }
 
   List<JobSummary> seen() {

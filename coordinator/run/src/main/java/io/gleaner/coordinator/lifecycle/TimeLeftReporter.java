@@ -59,7 +59,7 @@ final class TimeLeftReporter implements AutoCloseable {
 
   private void sample(ItemResult result) {
     if (result.done()) {
-      boolean unused = samples.offer(new Sample(result.index(), result.durationMillis()));
+      var _ = samples.offer(new Sample(result.index(), result.durationMillis()));
     }
   }
 

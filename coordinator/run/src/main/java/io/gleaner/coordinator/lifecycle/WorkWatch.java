@@ -36,7 +36,7 @@ public final class WorkWatch {
   /** Records the work of a run, with which any separate workers are compared. */
   void beginRun(WorkFingerprint work, boolean newCommand) {
     if (newCommand) {
-      var unused = session.calls().streams(Provenance::forgetWorkers);
+      var _ = session.calls().streams(Provenance::forgetWorkers);
     }
     ownWork = Optional.of(new Provenance.Work(work.compute(), ThisHost.name(), "run"));
     recordRun();
@@ -77,7 +77,7 @@ public final class WorkWatch {
         && !heardFromWorker
         && System.nanoTime() - deadline < 0
         && stop.pause(WAIT_INTERVAL)) {
-      Provenance unused = read(List.of());
+      var _ = read(List.of());
     }
     finish(owner);
     return told || acceptsFirstWorker || (knowsResults && heardFromWorker);

@@ -219,7 +219,7 @@ public record GivenUpMessages(JobSession session) {
   }
 
   private void durably(Runnable writes) {
-    boolean unused =
+    var _ =
         session.durably(() -> {
           writes.run();
           return true;

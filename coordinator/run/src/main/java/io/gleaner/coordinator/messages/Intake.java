@@ -95,7 +95,7 @@ record Intake(
         }
         reason = reasonToEnd(log.state, earlyEnd, end);
       }
-      int unused = drain(messages, log, nextBatch);
+      var _ = drain(messages, log, nextBatch);
       messages.finish();
     }
     log.write(LogLine.Consumer.STOPPED);
@@ -143,7 +143,7 @@ record Intake(
         window.count(message.size());
         message.large().ifPresent(SourceQueue.LargeBody::close);
       }
-      messages.acknowledgeThrough(batch.get(batch.size() - 1));
+      messages.acknowledgeThrough(batch.getLast());
     }
     return batch.size();
   }

@@ -132,7 +132,7 @@ public final class JobMessages implements AutoCloseable {
   }
 
   private void requireNoConsumer() {
-    long unused = intake().awaitNoConsumer(log == null ? new LogState() : log.state);
+    var _ = intake().awaitNoConsumer(log == null ? new LogState() : log.state);
   }
 
   private GleanerException missingLog() {
@@ -369,7 +369,7 @@ public final class JobMessages implements AutoCloseable {
     next().notePositions(session, files);
     next().showGivenUp(session);
     if (report != null) {
-      var unused = session.calls().streams(LaterRound::remove);
+      var _ = session.calls().streams(LaterRound::remove);
       if (report.isCancelled()) {
         session.cancel();
       }

@@ -43,7 +43,7 @@ final class MessageLog implements AutoCloseable {
   /** Creates an empty file that only its owner can read, unless the file exists. */
   static void createPrivate(Path path) {
     try {
-      Path unused =
+      var _ =
           DiskSpace.insist(
               path,
               () ->
@@ -128,7 +128,7 @@ final class MessageLog implements AutoCloseable {
   void awaitRoom() {
     Path folder = Objects.requireNonNull(path().toAbsolutePath().getParent());
     try {
-      boolean unused =
+      var _ =
           DiskSpace.insist(
               path(),
               () -> {

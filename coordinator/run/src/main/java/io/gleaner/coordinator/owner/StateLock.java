@@ -99,7 +99,7 @@ public final class StateLock implements AutoCloseable {
   static StateLock claim(Node node, StateFolder folder, @Nullable Owner silent) {
     try {
       // Even a brief lock would make a silent owner look alive, so the folder is checked first.
-      Generation unused = predecessor(node, folder, silent);
+      var _ = predecessor(node, folder, silent);
       LockFile lockFile = lock(node, folder);
       Generation own;
       try {
@@ -183,7 +183,7 @@ public final class StateLock implements AutoCloseable {
       generation.beat(++beats);
     } catch (IOException e) {
       try {
-        boolean unused = isReplaced();
+        var _ = isReplaced();
       } catch (GleanerException unreadable) {
         // The file system may have recovered by the next beat.
       }

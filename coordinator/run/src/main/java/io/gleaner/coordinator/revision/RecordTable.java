@@ -65,7 +65,7 @@ final class RecordTable extends AbstractList<ItemRecord> {
   static RecordTable read(
       ResultLog log, Stamps stamps, Work work, List<ItemResult> further, StopToken stop) {
     RecordTable table = new RecordTable(log, stamps, work);
-    long unused =
+    var _ =
         log.read(
             0,
             entry -> {

@@ -180,7 +180,7 @@ public final class RepeatedJob {
   /** Returns the items of the current list that have ended, for a run that is given no input. */
   public static ItemCursor listIn(ResultLog log) {
     SortedMap<Long, Bytes> items = new TreeMap<>();
-    long unused =
+    var _ =
         log.read(
             0,
             entry -> {

@@ -61,7 +61,7 @@ public record OutputFolder(Path path, boolean own) {
     Path target = Path.of(kept.large().name());
     try {
       if (!Files.isDirectory(path)) {
-        Path unused = DiskSpace.insist(path, () -> Files.createDirectories(path));
+        var _ = DiskSpace.insist(path, () -> Files.createDirectories(path));
         BulkFile.syncFolder(Objects.requireNonNull(path.getParent()));
       }
       if (!Files.exists(target) || Files.size(target) != result.large().size()) {
@@ -69,7 +69,7 @@ public record OutputFolder(Path path, boolean own) {
         if (own) {
           String checksum = ResultOutput.storedChecksum(source).orElse(null);
           String text = checksum == null ? ResultOutput.checksumOf(source) : checksum;
-          Path unused =
+          var _ =
               DiskSpace.insist(
                   path,
                   () ->

@@ -245,7 +245,7 @@ public final class ResultLog implements ResultSink {
       opened.truncate(end + line.length);
       opened.append(new byte[] {'\n'});
       opened.flush();
-      var unused = noteNewLines();
+      var _ = noteNewLines();
     } else if (own || (rest.isTorn(ResultLine.BEGINNING) && !ResultLine.isWhole(line))) {
       opened.truncate(end);
     } else {
@@ -311,7 +311,7 @@ public final class ResultLog implements ResultSink {
   /** Reads the lines that another process has added since the last call. */
   public synchronized void refresh() {
     if (!files.isWritable() && files.follow()) {
-      var unused = noteNewLines();
+      var _ = noteNewLines();
       if (!own && items.highest() < 0) {
         requireNoForeignLine();
       }
@@ -367,7 +367,7 @@ public final class ResultLog implements ResultSink {
 
   private void note(long offset, String status, long index, long number) {
     if (successes != null && status.equals("done")) {
-      long unused = successes.put(index, offset);
+      var _ = successes.put(index, offset);
     }
     long superseded = items.add(offset, status, index);
     if (superseded != ItemOffsets.NONE && files.isWritable()) {
@@ -465,7 +465,7 @@ public final class ResultLog implements ResultSink {
           Line line = nextLine(some);
           ResultLine head = line.isDamaged() ? null : heads.apply(line.bytes().array());
           if (head != null && head.status().equals("done")) {
-            long unused = found.put(head.index(), line.offset());
+            var _ = found.put(head.index(), line.offset());
           }
         }
       }
@@ -551,9 +551,9 @@ public final class ResultLog implements ResultSink {
     long at = from;
     for (List<Entry> entries : known) {
       if (at <= entries.get(0).offset()) {
-        long unused = parse(at, entries.get(0).offset(), reader);
+        var _ = parse(at, entries.get(0).offset(), reader);
         entries.stream().filter(this::isNotRetracted).forEach(reader);
-        at = entries.get(entries.size() - 1).end();
+        at = entries.getLast().end();
       }
     }
     return parse(at, to, reader);

@@ -45,7 +45,7 @@ final class UnnumberedResults {
 
   /** Reads a file's first line, and returns true if it is an old result of the Job. */
   static boolean begin(LineReader file, String uid) {
-    var unused = file.next();
+    var _ = file.next();
     return uidOf(file.line()).equals(Optional.of(uid));
   }
 

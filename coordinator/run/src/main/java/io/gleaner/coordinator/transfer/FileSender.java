@@ -73,7 +73,7 @@ public final class FileSender implements AutoCloseable {
     for (String file : settings.files()) {
       try {
         Path path = RawPath.of(Bytes.utf8(file));
-        FileTree.Entry unused = new FileTree(path).next();
+        var _ = new FileTree(path).next();
         if (!Files.isReadable(path)) {
           throw new AccessDeniedException(file);
         }
@@ -133,7 +133,7 @@ public final class FileSender implements AutoCloseable {
     Map<String, State> all = new LinkedHashMap<>();
     List<State> page = List.of();
     do {
-      String after = page.isEmpty() ? "" : page.get(page.size() - 1).name();
+      String after = page.isEmpty() ? "" : page.getLast().name();
       page = ledger.streams(streams -> streams.list(prefix, after, PAGE_SIZE));
       page.forEach(state -> all.put(state.name().substring(prefix.length()), state));
     } while (page.size() == PAGE_SIZE);

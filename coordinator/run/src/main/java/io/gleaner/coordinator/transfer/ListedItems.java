@@ -70,7 +70,7 @@ final class ListedItems implements ItemSource {
       if (count % PAGE_SIZE == 0) {
         pages.add(new long[PAGE_SIZE]);
       }
-      pages.get(pages.size() - 1)[(int) (count++ % PAGE_SIZE)] = fingerprint(item);
+      pages.getLast()[(int) (count++ % PAGE_SIZE)] = fingerprint(item);
     }
   }
 

@@ -47,7 +47,7 @@ class TlsGatewayTest {
   @BeforeEach
   void open() throws IOException {
     server = new ServerSocket(0, 5, InetAddress.getLoopbackAddress());
-    Future<?> unused = Background.begin("echo", this::echo);
+    var _ = Background.begin("echo", this::echo);
     gateway = open("a run & more", LOOPBACK);
   }
 

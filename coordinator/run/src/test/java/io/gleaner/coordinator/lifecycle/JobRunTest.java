@@ -20,7 +20,6 @@ import io.gleaner.coordinator.job.session.QueueAccess;
 import io.gleaner.coordinator.results.output.Results;
 import io.gleaner.endpoint.Endpoints;
 import io.gleaner.failure.GleanerException;
-import io.gleaner.ledger.JobSummary;
 import io.gleaner.notation.JobName;
 import java.net.URI;
 import java.nio.file.Path;
@@ -73,7 +72,7 @@ class JobRunTest {
   @Test
   void closingGivesUpTheLeadAndGoesOnAfterAnError() {
     JobRun run = open(/* isNew= */ false);
-    JobSummary unused = run.start(new Owner());
+    var _ = run.start(new Owner());
     assertThat(run.session().summary().leader()).isEqualTo("run");
     failing = "close input";
 

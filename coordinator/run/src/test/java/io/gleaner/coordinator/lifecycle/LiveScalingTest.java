@@ -126,8 +126,7 @@ class LiveScalingTest {
     StartedWorker.Starter starter =
         (id, order, log) -> {
           FakeWorker worker = new FakeWorker(id, order);
-          var unused =
-              worker.stopRequest.thenRun(() -> worker.end.complete(ExitCode.STOPPED.code()));
+          var _ = worker.stopRequest.thenRun(() -> worker.end.complete(ExitCode.STOPPED.code()));
           workers.add(worker);
           return worker;
         };

@@ -168,8 +168,7 @@ class WorkerDeathsTest {
     StartedWorker.Starter starter =
         (id, order, log) -> {
           FakeWorker worker = new FakeWorker(id, order);
-          var unused =
-              worker.stopRequest.thenRun(() -> worker.end.complete(ExitCode.STOPPED.code()));
+          var _ = worker.stopRequest.thenRun(() -> worker.end.complete(ExitCode.STOPPED.code()));
           workers.add(worker);
           return worker;
         };

@@ -99,7 +99,7 @@ class IntakeTest {
           }
         };
 
-    var unused = round(new Until.Silence(Duration.ofHours(1)));
+    var _ = round(new Until.Silence(Duration.ofHours(1)));
 
     assertThat(logged).containsExactly(List.of("a"));
   }
@@ -143,7 +143,7 @@ class IntakeTest {
     assertThat(round(DRAINED)).contains("took 1 message ", "Duplicates left out: 1.");
     queue.publish("in doubt", "2");
     queue.lookAt();
-    var unused = round(DRAINED);
+    var _ = round(DRAINED);
 
     assertThat(items()).containsExactly("confirmed", "in doubt", "confirmed", "in doubt");
   }
@@ -275,7 +275,7 @@ class IntakeTest {
     assertThat(said).anyMatch(it -> it.contains("still counts 1 consumer"));
 
     queue.otherConsumers = 0;
-    var unused = round(DRAINED);
+    var _ = round(DRAINED);
     queue.otherConsumers = 1;
 
     assertThatThrownBy(() -> round(DRAINED)).hasMessageContaining("has another consumer");
@@ -308,7 +308,7 @@ class IntakeTest {
   @Test
   void aRedeliveredEndMessageDoesNotEndTheNextRound() {
     queue.publishEnd();
-    var unused = round(END);
+    var _ = round(END);
     queue.publishEnd();
     queue.lookAt();
     long later = queue.nanos + Duration.ofSeconds(10).toNanos();
@@ -328,7 +328,7 @@ class IntakeTest {
   @Test
   void anEndMessageThatADeadFillerOfThisRoundHeldEndsIt() {
     queue.publishEnd();
-    var unused = round(END);
+    var _ = round(END);
     queue.publish("a", "");
     queue.publishEnd();
     failOnce("delivered", new Killed());
@@ -370,7 +370,7 @@ class IntakeTest {
           }
         };
 
-    var unused = round(DRAINED);
+    var _ = round(DRAINED);
 
     assertThat(items()).containsExactly("a", "held");
   }
@@ -402,7 +402,7 @@ class IntakeTest {
     queue.publish("a", "2");
     failOnce("acknowledge", new Killed());
     assertThatThrownBy(() -> round(DRAINED)).isInstanceOf(Killed.class);
-    var unused = round(DRAINED);
+    var _ = round(DRAINED);
 
     Path saved =
         folder.resolve(Files.readString(path).replaceAll("(?s).*\"file\":\"([^\"]*)\".*", "$1"));
@@ -431,7 +431,7 @@ class IntakeTest {
   void onlyOneLineOfTextLosesItsNewline() {
     List<String> bodies = List.of("a\n", "", "\n", "a\nb\n", "\0\n", "\377\n", "\"\\\t");
     bodies.forEach(it -> queue.publish(Bytes.latin1(it), "", MessageDetails.NONE));
-    var unused = round(DRAINED);
+    var _ = round(DRAINED);
 
     assertThat(items()).isEqualTo(bodies);
     assertThat(items(true)).containsExactly("a", "", "", "a\nb\n", "\0\n", "\377\n", "\"\\\t");
@@ -440,7 +440,7 @@ class IntakeTest {
   @Test
   void aLogThatIsCutAnywhereKeepsEveryWholeMessage() throws IOException {
     queue.publish("a", "");
-    var unused = round(DRAINED);
+    var _ = round(DRAINED);
     String whole = Files.readString(path);
     int endOfMessage = whole.indexOf("\"a\"}") + 4;
     for (int length = 0; length < whole.length(); length++) {
@@ -465,7 +465,7 @@ class IntakeTest {
   @Test
   void aDamagedLineIsRefusedAndKept() throws IOException {
     queue.publish("a", "");
-    var unused = round(DRAINED);
+    var _ = round(DRAINED);
     String damaged = Files.readString(path).replace("\"a\"", "\0\0\0");
     Files.writeString(path, damaged);
 
@@ -512,7 +512,7 @@ class IntakeTest {
           .takeRound(log, Optional::empty, () -> {});
       log.state.summarizeTo(notices);
     }
-    return said.get(said.size() - 1);
+    return said.getLast();
   }
 
   private List<String> items() {

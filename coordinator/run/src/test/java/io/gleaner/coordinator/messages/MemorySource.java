@@ -90,7 +90,7 @@ final class MemorySource implements SourceQueue {
       @Override
       public List<Message> poll(Duration timeout) {
         before.accept("poll");
-        int room = Math.min(batch, windows.get(windows.size() - 1));
+        int room = Math.min(batch, windows.getLast());
         while (!cancelled && held.size() < room && !ready.isEmpty()) {
           deliveries.merge(ready.element().body().latin1(), 1, Integer::sum);
           held.add(ready.remove());

@@ -70,7 +70,7 @@ class DiagnosisTest {
     submit();
     assertThat(causeNow()).contains(Cause.NO_WORKER);
 
-    var unused = PlaceInLine.keep(servers.server.streams(), servers.server.nowMillis() + 100_000);
+    var _ = PlaceInLine.keep(servers.server.streams(), servers.server.nowMillis() + 100_000);
     assertThat(watch(99)).isEmpty();
     assertThat(causeNow()).isEmpty();
 
@@ -80,7 +80,7 @@ class DiagnosisTest {
   @Test
   void aPlaceInALineHidesNoFaultOfTheQueue() {
     submit();
-    var unused = PlaceInLine.keep(servers.server.streams(), servers.server.nowMillis() + HOUR);
+    var _ = PlaceInLine.keep(servers.server.streams(), servers.server.nowMillis() + HOUR);
     servers.server.advance(60_000);
 
     queue = new QueueState.Unreachable("The queue does not answer.");
@@ -92,7 +92,7 @@ class DiagnosisTest {
   @Test
   void aWorkerThatCannotJoinIsQuoted() {
     fill(MemoryServers.SPEC);
-    var unused =
+    var _ =
         new WaitingWorker("box", "The broker refuses", servers.server.nowMillis())
             .storeIn(servers.server.streams());
 
@@ -148,7 +148,7 @@ class DiagnosisTest {
   @Test
   void aDeletedQueueGetsItsRemedyAlthoughTheWorkersReportAnError() {
     fill(MemoryServers.SPEC);
-    var unused = ledger.send(new LedgerRequest.Register(Samples.worker("w").withError("404")));
+    var _ = ledger.send(new LedgerRequest.Register(Samples.worker("w").withError("404")));
     queue = new QueueState.Deleted("The queue is not there.");
 
     assertThat(watch(14)).singleElement().asString().contains("has been deleted", "--missing");
@@ -194,7 +194,7 @@ class DiagnosisTest {
   void anItemThatHasStartedSinceTheLastHeartbeatCountsAsRunning() {
     fill(MemoryServers.SPEC);
     join(WorkerInfo.IDLE, 0);
-    var unused = claim(0);
+    var _ = claim(0);
     servers.server.advance(4_000);
     queue = new QueueState.Unreachable("The broker is away.");
 
@@ -205,7 +205,7 @@ class DiagnosisTest {
   void aRetryDelayIsNoStandstillEvenWithoutAccessToTheBroker() {
     fill(Specs.of("{}", 15_000, new RetryPolicy(3, HOUR, HOUR), -1, -1, -1, -1, false));
     join("working", 0);
-    var unused =
+    var _ =
         ledger.send(
             new LedgerRequest.Exchange("w", List.of(Samples.failed(claim(0), 1)), List.of()));
     queue = new QueueState.Unreachable("The broker is away.");
@@ -219,7 +219,7 @@ class DiagnosisTest {
   void aLowRateIsNoStandstill() {
     fill(MemoryServers.SPEC.withStepMicros(HOUR * 1_000));
     join("working", 0);
-    var unused =
+    var _ =
         ledger.send(new LedgerRequest.Exchange("w", List.of(Samples.commit(claim(0))), List.of()));
 
     assertThat(watch(3_590)).isEmpty();
@@ -335,7 +335,7 @@ class DiagnosisTest {
   }
 
   private void commit(Commit commit) {
-    var unused = ledger.send(new LedgerRequest.Exchange("w", List.of(commit), List.of()));
+    var _ = ledger.send(new LedgerRequest.Exchange("w", List.of(commit), List.of()));
   }
 
   private void fill(LedgerSpec spec) {
@@ -357,7 +357,7 @@ class DiagnosisTest {
 
   private void join(String state, int running) {
     worker = new WorkerInfo("w", "host", 1, state, 0, running, 1, Collections.emptySortedMap());
-    var unused = ledger.send(new LedgerRequest.Register(worker));
+    var _ = ledger.send(new LedgerRequest.Register(worker));
   }
 
   private void run(long index) {
@@ -373,7 +373,7 @@ class DiagnosisTest {
   }
 
   private void tell(WorkerReport report) {
-    var unused = report.sendTo(servers.server.streams());
+    var _ = report.sendTo(servers.server.streams());
   }
 
   private QueueState lookAtQueue() {
@@ -391,7 +391,7 @@ class DiagnosisTest {
     for (int i = 0; i < seconds; i++) {
       var job = ledger.reading().summary().orElseThrow();
       if (worker != null && watchedMillis % 5_000 == 0) {
-        var unused = ledger.send(new LedgerRequest.Renew(worker, held, true, job.view().epoch()));
+        var _ = ledger.send(new LedgerRequest.Renew(worker, held, true, job.view().epoch()));
       }
       Facts facts = observation.next(job, watchedMillis);
       announcements

@@ -245,7 +245,7 @@ class ResultLogTest {
     try (ResultLog log = open()) {
       List<String> newest = new ArrayList<>();
       log.putBack(index -> index == 4);
-      long unused =
+      var _ =
           log.read(
               0,
               entry -> {
@@ -439,7 +439,7 @@ class ResultLogTest {
 
   private static List<ItemResult> outcomes(ResultLog log) {
     List<ResultLog.Entry> entries = new ArrayList<>();
-    long unused = log.read(0, entries::add);
+    var _ = log.read(0, entries::add);
     // The newest ones have not come from the file.
     entries.forEach(entry -> assertThat(log.at(entry.offset())).isEqualTo(entry.outcome()));
     return entries.stream().map(ResultLog.Entry::outcome).toList();

@@ -32,7 +32,7 @@ final class OverlappingRuns {
   private void startAll() {
     ScheduledExecutorService threads = Executors.newScheduledThreadPool(unstarted.size());
     for (int at = 0; at < unstarted.size(); at++) {
-      var unused = threads.schedule(unstarted.get(at), at * SECONDS_APART, TimeUnit.SECONDS);
+      var _ = threads.schedule(unstarted.get(at), at * SECONDS_APART, TimeUnit.SECONDS);
     }
     unstarted.clear();
     threads.shutdown();

@@ -23,7 +23,7 @@ record Attempt(List<JournalEvent> events) {
     for (JournalEvent event : evidence.events()) {
       List<Long> key = List.of((long) event.index(), event.token());
       if (event.kind() == EventKind.START || lines.containsKey(key)) {
-        lines.computeIfAbsent(key, unused -> new ArrayList<>()).add(event);
+        lines.computeIfAbsent(key, _ -> new ArrayList<>()).add(event);
       }
     }
     return lines.values().stream()
@@ -37,7 +37,7 @@ record Attempt(List<JournalEvent> events) {
   }
 
   JournalEvent last() {
-    return events.get(events.size() - 1);
+    return events.getLast();
   }
 
   /** Returns the handler's last line of this kind. */

@@ -115,6 +115,7 @@ public final class PersonReport {
         .collect(Collectors.joining(", "));
   }
 
+  @SuppressWarnings("AnnotateFormatMethod") // The annotation would be a further library.
   private void add(String format, Object... values) {
     lines.add(String.format(Locale.ROOT, format, values));
   }

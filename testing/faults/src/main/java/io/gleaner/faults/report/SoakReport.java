@@ -98,7 +98,7 @@ public final class SoakReport {
             "%.1f, %.1f, %.1f",
             loads.get(0),
             loads.get((loads.size() - 1) / 2),
-            loads.get(loads.size() - 1));
+            loads.getLast());
   }
 
   private void row(String name, Takeover.Way way) {
@@ -182,6 +182,7 @@ public final class SoakReport {
     return String.format(Locale.ROOT, "%d min %02d s", time.toMinutes(), time.toSecondsPart());
   }
 
+  @SuppressWarnings("AnnotateFormatMethod") // The annotation would be a further library.
   private void add(String format, Object... values) {
     lines.add(String.format(Locale.ROOT, format, values));
   }

@@ -11,7 +11,6 @@ import io.gleaner.faults.evidence.LedgerEnd;
 import io.gleaner.faults.evidence.LedgerReader;
 import io.gleaner.faults.evidence.RunFiles;
 import io.gleaner.faults.fault.Fault;
-import io.gleaner.faults.fault.Target;
 import io.gleaner.faults.process.Polling;
 import io.gleaner.faults.process.ProcFs;
 import io.gleaner.faults.schedule.Planned;
@@ -101,7 +100,7 @@ public final class FaultedJob {
       }
       if (shape.workload().leasesGrow()) {
         // A long outage would be wasted on a run that is still starting.
-        List<Target> unused = stage.awaitWorking();
+        var _ = stage.awaitWorking();
       }
       injector.play(schedule);
       BooleanSupplier nothingToWaitFor = () -> stage.allEnded() || stopped.getAsBoolean();

@@ -173,7 +173,7 @@ final class JobProcesses implements FaultSite, AutoCloseable {
 
   @Override
   public List<Target> awaitWorking() {
-    boolean unused = Polling.until(WORKER_TIMEOUT, () -> jobEnded() || !working().isEmpty());
+    var _ = Polling.until(WORKER_TIMEOUT, () -> jobEnded() || !working().isEmpty());
     return working();
   }
 

@@ -89,7 +89,7 @@ record UserCommands(
 
   /** Waits until an item has started, because the commands refuse a Job that does not exist yet. */
   private void awaitFirstItem() {
-    boolean unused =
+    var _ =
         Polling.until(
             TIMEOUT,
             () -> RunFiles.journal(journal.file()).stream().anyMatch(JournalEvent::byHandler));

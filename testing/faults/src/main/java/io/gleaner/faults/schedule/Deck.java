@@ -26,6 +26,6 @@ final class Deck {
       }
       Collections.shuffle(left, random);
     }
-    return left.remove(left.size() - 1);
+    return left.removeLast();
   }
 }

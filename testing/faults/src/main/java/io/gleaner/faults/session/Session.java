@@ -16,7 +16,7 @@ public record Session(
     Plan plan, List<Act> acts, List<String> refusals, List<String> left, List<String> folders) {
   /** Returns the last typed line. */
   Act last() {
-    return acts.get(acts.size() - 1);
+    return acts.getLast();
   }
 
   /** Returns the typed lines that belong to the last Job. */

@@ -99,7 +99,7 @@ public final class PseudoTerminal implements AutoCloseable {
   /** Returns the last typed command, if the shell has started it. */
   public Optional<Marked> last() {
     List<Marked> all = Marked.all(marks);
-    return all.size() < typed ? Optional.empty() : Optional.of(all.get(all.size() - 1));
+    return all.size() < typed ? Optional.empty() : Optional.of(all.getLast());
   }
 
   /** Returns the terminal's output. */

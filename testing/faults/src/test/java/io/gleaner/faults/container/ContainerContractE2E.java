@@ -56,7 +56,7 @@ class ContainerContractE2E {
     program = newFolder();
     Path home =
         Path.of(System.getProperty("gleaner.program")).toRealPath().resolve("../..").normalize();
-    String unused =
+    var _ =
         Command.output(
             List.of(
                 "sh",

@@ -55,8 +55,7 @@ class RepeatedRunE2E extends ShellLines {
     signal("INT", String.valueOf(first.pid()));
     assertThat(exit(first)).isEqualTo(130);
     List<String> said = lines("said");
-    String resume =
-        said.get(said.size() - 1).replaceFirst(".*Resume with: \\S+", "gleaner") + " 2>said";
+    String resume = said.getLast().replaceFirst(".*Resume with: \\S+", "gleaner") + " 2>said";
     assertThat(said).last().asString().contains("without --job would run all items again");
     write("quick", "");
     assertThat(exit(shell(resume))).as("%s", lines("said")).isZero();

@@ -55,7 +55,7 @@ class RunControlIT extends ShellLines {
                 + " --job "
                 + job
                 + " --detach -p 1 --max-attempts 2 -- sh item.sh {} 2>said; kill -HUP 0"));
-    int unused = exit(shell("setsid -w sh start.sh"));
+    var _ = exit(shell("setsid -w sh start.sh"));
     assertThat(lines("said")).last().asString().contains("is running in the background");
 
     assertThat(exit(shell(gleaner("scale " + job) + " -p 2 2>scaled"))).isZero();
@@ -135,7 +135,7 @@ class RunControlIT extends ShellLines {
 
   /** Kills the run that printed these lines when it detached, and waits until it is gone. */
   static void kill(List<String> said) {
-    String pid = said.get(said.size() - 1).replaceFirst(".* as process ([0-9]+).*", "$1");
+    String pid = said.getLast().replaceFirst(".* as process ([0-9]+).*", "$1");
     signal("KILL", pid);
     eventually(() -> ProcessHandle.of(Long.parseLong(pid)).isEmpty());
   }

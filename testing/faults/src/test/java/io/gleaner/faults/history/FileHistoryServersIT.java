@@ -32,7 +32,7 @@ class FileHistoryServersIT {
           }
         }) {
       // A failed test may have left the Job on the servers.
-      var unused = driver.delete(new FileHistory.Job("A", FileHistory.JOB_NAME, ""));
+      var _ = driver.delete(new FileHistory.Job("A", FileHistory.JOB_NAME, ""));
       FileJudge.play(history, driver, site);
     }
   }

@@ -71,7 +71,7 @@ final class ProgramDriver implements Driver, AutoCloseable {
           .atMost(TIMEOUT)
           .until(() -> !run.isAlive() || hasStateFile(project, file));
       if (run.isAlive()) {
-        int unused = exitCode(new ProcessBuilder("kill", "-" + signal, "" + run.pid()).start());
+        var _ = exitCode(new ProcessBuilder("kill", "-" + signal, "" + run.pid()).start());
       }
     }
     int exitCode = exitCode(run);
@@ -161,7 +161,7 @@ final class ProgramDriver implements Driver, AutoCloseable {
   @Override
   public void close() throws IOException {
     if (first != null && !variables.isEmpty()) {
-      int unused = exitCode(start(first, List.of("delete", job)));
+      var _ = exitCode(start(first, List.of("delete", job)));
     }
   }
 }

@@ -88,7 +88,7 @@ public class ProgramFileDriver implements FileDriver, AutoCloseable {
   public void useCache() throws IOException {
     Path bin = Files.createDirectories(site.root().resolve("engine"));
     Files.writeString(bin.resolve("apptainer"), "#!/bin/sh\nexit 1\n").toFile().setExecutable(true);
-    Outcome unused =
+    var _ =
         start(
                 List.of(
                     "run --container tool:1 --container-engine apptainer -- echo ::: 1".split(" ")),

@@ -87,7 +87,7 @@ final class ProgramResultDriver implements ResultDriver, AutoCloseable {
   @Override
   public void close() throws IOException {
     try (redis) {
-      Outcome unused = runElsewhere("delete", job, "--force");
+      var _ = runElsewhere("delete", job, "--force");
     }
   }
 }

@@ -96,6 +96,6 @@ final class RestorableRedis implements AutoCloseable {
 
   @Override
   public void close() {
-    Process unused = process.destroyForcibly().onExit().join();
+    var _ = process.destroyForcibly().onExit().join();
   }
 }

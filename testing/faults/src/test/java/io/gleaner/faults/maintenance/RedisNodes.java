@@ -102,7 +102,7 @@ final class RedisNodes implements AutoCloseable {
   void kill(int port) {
     Process process = processes.remove(port);
     if (process != null) {
-      Process unused = process.destroyForcibly().onExit().join();
+      var _ = process.destroyForcibly().onExit().join();
     }
   }
 

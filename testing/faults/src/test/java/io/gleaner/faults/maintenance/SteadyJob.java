@@ -36,7 +36,7 @@ final class SteadyJob implements AutoCloseable {
     this.folder = folder;
     this.servers = servers;
     input = new PrintStream(start("coordinator", coordinator).getOutputStream(), true, UTF_8);
-    var unused =
+    var _ =
         producer.scheduleWithFixedDelay(
             this::produce, 0, ITEM_INTERVAL_MILLIS, TimeUnit.MILLISECONDS);
   }
@@ -127,7 +127,7 @@ final class SteadyJob implements AutoCloseable {
     producer.shutdownNow();
     for (Process process : processes.values()) {
       process.descendants().forEach(ProcessHandle::destroyForcibly);
-      Process unused = process.destroyForcibly().onExit().join();
+      var _ = process.destroyForcibly().onExit().join();
     }
   }
 }

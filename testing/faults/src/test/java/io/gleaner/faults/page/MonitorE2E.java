@@ -7,7 +7,6 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.gleaner.api.Gleaner;
 import io.gleaner.api.GleanerClient;
-import io.gleaner.api.Job;
 import io.gleaner.api.JobSummary;
 import io.gleaner.faults.servers.Backend;
 import io.gleaner.faults.servers.Fsync;
@@ -111,7 +110,7 @@ class MonitorE2E {
     }
     fillAndWork("invoices", FAILS_AT_LAST, 3, "--queue-type=classic");
     try (GleanerClient client = connect()) {
-      Job unused = client.job("export-4711").items(items(40)).maxAttempts(1).submit();
+      var _ = client.job("export-4711").items(items(40)).maxAttempts(1).submit();
     }
     work("export-4711", FAILS_AT_LAST, 3);
     Running monitor = monitor();

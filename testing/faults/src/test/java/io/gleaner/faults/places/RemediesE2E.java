@@ -23,7 +23,7 @@ class RemediesE2E {
   @TempDir Path folder;
   private Workspace here;
 
-  private enum Kind {
+  enum Kind {
     ACCEPT_LIST,
     REFRESH,
     ANOTHER_NAME,
@@ -155,7 +155,7 @@ class RemediesE2E {
   void theAdvisedOptionsHelp(Kind kind) {
     Trial trial = trialOf(kind);
 
-    String unused = here.sh(trial.before);
+    var _ = here.sh(trial.before);
     String messages =
         here.sh("(EXPORTED=given gleaner run %s) >/dev/null || true".formatted(trial.line));
 

@@ -71,7 +71,7 @@ class FaultIT extends SoakRuns {
     List<Planned> schedule =
         Collections.nCopies(
             12, new Planned(0, 2 * LEASE_MILLIS, 0, /* overlapping= */ false, SEED));
-    RunOutcome unused =
+    var _ =
         holds((gleaner, backend) ->
             new FaultedJob(gleaner, backend, /* hosts= */ null, kinds, () -> false)
                 .run(

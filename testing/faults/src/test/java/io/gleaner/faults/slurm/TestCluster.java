@@ -59,13 +59,13 @@ final class TestCluster {
 
   /** Runs the script that crashes and heals hosts, and runs commands on them as root. */
   static void hosts(String... arguments) {
-    String unused = here("\"${0%/*}/hosts\" \"$@\"", arguments);
+    var _ = here("\"${0%/*}/hosts\" \"$@\"", arguments);
   }
 
   /** Copies an example project below the folder, where the cluster's user may write to it. */
   void copy(ExampleProject project) throws IOException {
     project.copyBelow(folder);
-    String unused = here("chmod -R a+rwX \"$1/docs\"", folder.toString());
+    var _ = here("chmod -R a+rwX \"$1/docs\"", folder.toString());
   }
 
   /** Runs a bash script that must succeed, and returns all that it printed. */
@@ -93,7 +93,7 @@ final class TestCluster {
 
   /** Starts a run in the same way, after a script that writes its input. */
   void begin(String preparation, String arguments) {
-    String unused =
+    var _ =
         sh(
             """
             rm -f code; %s
@@ -104,13 +104,13 @@ final class TestCluster {
 
   /** Gives each host its own lock files in a Job's state folder. */
   void useLocalLocks(String job) {
-    String unused =
+    var _ =
         here("\"$0\" local-locks \"$1\"", folder.resolve("state/gleaner/jobs/" + job).toString());
   }
 
   /** Kills the run with SIGKILL, and waits until it is gone. */
   void kill() {
-    String unused = sh("kill -9 $(cat pid)");
+    var _ = sh("kill -9 $(cat pid)");
     until(() -> !read("code").isEmpty());
   }
 
@@ -133,7 +133,7 @@ final class TestCluster {
 
   /** Runs the script that controls the cluster. */
   static void rig(String... arguments) {
-    String unused = here("\"$0\" \"$@\"", arguments);
+    var _ = here("\"$0\" \"$@\"", arguments);
   }
 
   List<String> queue() {
@@ -160,7 +160,7 @@ final class TestCluster {
 
   /** Ends what a failed test may have left running. */
   void clear() {
-    String unused =
+    var _ =
         sh("if [ -f pid ] && [ ! -f code ]; then kill -9 \"$(cat pid)\" || true; fi; scancel --me");
   }
 }

@@ -120,7 +120,7 @@ final class Coordinator implements Caller, ListInput, RunOwner, AutoCloseable {
       planned = rerun.isPlanned();
       opened = run.session();
       run.adopt(this, job, env(), WorkSources.of(job, env()), false);
-      JobSummary unused = run.start(this);
+      var _ = run.start(this);
       session.complete(run.session());
       try {
         JobSummary end = run.runToEnd(this).job();

@@ -35,7 +35,7 @@ final class Soak {
 
   static void run(Stream<Draw> draws) {
     // This skips the test if the build has no servers.
-    String unused = RealBroker.uri();
+    var _ = RealBroker.uri();
     Soak soak = new Soak(draws);
     CompletableFuture.allOf(
             Stream.generate(() ->

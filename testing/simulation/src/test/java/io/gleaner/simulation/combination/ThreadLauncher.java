@@ -202,7 +202,7 @@ final class ThreadLauncher implements WorkerLauncher {
   public void stop(String id) {
     CompletableFuture<Worker> ready = workers.get(id);
     if (ready != null) {
-      var unused = ready.thenAccept(worker -> worker.stop(0));
+      var _ = ready.thenAccept(worker -> worker.stop(0));
     }
   }
 

@@ -55,7 +55,7 @@ final class SimulatedWorker implements WorkerPool {
     this.job = job;
     this.handler = handler;
     this.attempts = attempts;
-    LedgerReply unused = send(new LedgerRequest.Open(job.uid(), summary().spec()));
+    var _ = send(new LedgerRequest.Open(job.uid(), summary().spec()));
   }
 
   static Sample sampleOf(WorkItem item) {
@@ -129,12 +129,11 @@ final class SimulatedWorker implements WorkerPool {
       boolean killed = servers.points().isKilledAt("the commit of " + sample);
       attempts.add(new Driver.Attempt(sample, !killed && outcome.exitCode() == 0, !killed));
       if (killed) {
-        LedgerReply unused =
-            send(new LedgerRequest.Release(ID, List.of(grant), /* started= */ false));
+        var _ = send(new LedgerRequest.Release(ID, List.of(grant), /* started= */ false));
         return false;
       }
     }
-    LedgerReply unused =
+    var _ =
         exchange(List.of(new Commit(grant, granted.attempt(), item.body(), outcome, 0)), List.of());
     return true;
   }

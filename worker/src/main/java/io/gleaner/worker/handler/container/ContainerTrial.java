@@ -142,7 +142,7 @@ public final class ContainerTrial {
               .formatted(image.engine().command()));
     }
     // The image's own scripts may have printed something first.
-    String last = answer.get(answer.size() - 1);
+    String last = answer.getLast();
     if (last.equals("missing")) {
       throw missingProgram(name);
     }

@@ -136,7 +136,7 @@ public final class Containers {
     if (FAILURES.contains(outcome.kind())) {
       homeExplanation
           .or(() -> findings.home().explainWriteError(outcome.errorTail()))
-          .filter(unused -> !hasExplainedHome.getAndSet(true))
+          .filter(_ -> !hasExplainedHome.getAndSet(true))
           .ifPresent(notices::say);
       if (mayExplainTmpdir.getAndSet(false)) {
         notices.say(

@@ -95,7 +95,7 @@ record ImageHome(
       } else if (entry.type() == 'h') {
         homes.add(new ArrayList<>(List.of(entry)));
       } else if (!isFromHost.test(entry.path())) {
-        homes.get(homes.size() - 1).add(entry);
+        homes.getLast().add(entry);
       }
     }
     Path declaredBase = userBase;

@@ -1,7 +1,6 @@
 package io.gleaner.worker.handler.exec;
 
 import io.gleaner.jvm.DaemonThreads;
-import io.gleaner.worker.handler.posix.ExitStatus;
 import io.gleaner.worker.resources.Allocator;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -125,7 +124,7 @@ final class IdlePrograms implements AutoCloseable {
     long deadline = System.nanoTime() + grace.toNanos();
     for (StreamChild child : children) {
       child.awaitEnd(deadline);
-      ExitStatus unused = child.end();
+      var _ = child.end();
     }
   }
 

@@ -6,7 +6,6 @@ import io.gleaner.worker.handler.AttemptLogs;
 import java.nio.ByteBuffer;
 import java.nio.CharBuffer;
 import java.nio.charset.CharsetDecoder;
-import java.nio.charset.CoderResult;
 import java.nio.charset.CodingErrorAction;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
@@ -159,7 +158,7 @@ public final class ItemStderr {
     ByteBuffer bytes = ByteBuffer.wrap(line, 0, length);
     CharsetDecoder decoder =
         StandardCharsets.UTF_8.newDecoder().onMalformedInput(CodingErrorAction.REPLACE);
-    CoderResult unused = decoder.decode(bytes, CharBuffer.allocate(length), false);
+    var _ = decoder.decode(bytes, CharBuffer.allocate(length), false);
     return bytes.position();
   }
 

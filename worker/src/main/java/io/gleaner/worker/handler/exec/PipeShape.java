@@ -66,7 +66,7 @@ record PipeShape(Method method, ScriptOutline outline) {
   }
 
   Pipe lastPipe() {
-    return outline.pipes().get(outline.pipes().size() - 1);
+    return outline.pipes().getLast();
   }
 
   /** Returns the pipes of this length that may have been the last to run, from the end. */

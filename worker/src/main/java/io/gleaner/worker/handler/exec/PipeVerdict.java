@@ -94,7 +94,7 @@ final class PipeVerdict {
   /** A test sees a failure only if the pipe's last program has failed too. */
   private static boolean handles(Pipe pipe, List<Integer> codes) {
     return pipe.handling() == Handling.TOLERATED
-        || (pipe.handling() == Handling.TESTED && codes.get(codes.size() - 1) != 0);
+        || (pipe.handling() == Handling.TESTED && codes.getLast() != 0);
   }
 
   private static boolean isHarmless(List<Pipe> pipes, int at, int code) {

@@ -164,17 +164,18 @@ final class SharedCall implements SignalTarget {
   }
 
   private void handle(byte kind, byte[] data) {
-    if (kind == Frames.LOG) {
-      attempt.errors().accept(data, data.length);
-    } else if (kind == Frames.REPLY) {
-      line = data;
-    } else if (kind == Frames.PIECE) {
-      if (beginning == null) {
-        long limit = StreamChild.maxLineLength(settings.outputs(), /* isRunner= */ true);
-        beginning = settings.outputs().scratch(assignment(), limit, attempt.run()::stopRequested);
+    switch (kind) {
+      case Frames.LOG -> attempt.errors().accept(data, data.length);
+      case Frames.REPLY -> line = data;
+      case Frames.PIECE -> {
+        if (beginning == null) {
+          long limit = StreamChild.maxLineLength(settings.outputs(), /* isRunner= */ true);
+          beginning = settings.outputs().scratch(assignment(), limit, attempt.run()::stopRequested);
+        }
+        beginning.write(data, 0, data.length);
+        alarm.postpone(beginning.takeTimeWaited());
       }
-      beginning.write(data, 0, data.length);
-      alarm.postpone(beginning.takeTimeWaited());
+      default -> {}
     }
   }
 

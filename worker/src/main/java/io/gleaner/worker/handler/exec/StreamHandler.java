@@ -139,7 +139,7 @@ public final class StreamHandler extends ThreadedHandler<ProcessAttempt> {
   @Override
   public void takeBack(int slot) {
     if (isAhead(slot)) {
-      ExitStatus unused = Objects.requireNonNull(idle.take(slot)).end();
+      var _ = Objects.requireNonNull(idle.take(slot)).end();
     }
   }
 
@@ -266,7 +266,7 @@ public final class StreamHandler extends ThreadedHandler<ProcessAttempt> {
             "{} wrote to standard output between items and is being restarted. Write log messages to standard error instead.",
             command.name());
       }
-      ExitStatus unused = existing.end();
+      var _ = existing.end();
       return null;
     }
     if (assignment.outOfMemory() > 0

@@ -53,7 +53,7 @@ final class HandlerLoader extends URLClassLoader {
 
   /** Removes the property that names Gleaner's provider, which a handler's SLF4J would obey. */
   private static boolean releaseLoggingProvider() {
-    Object unused = LoggerFactory.getILoggerFactory();
+    var _ = LoggerFactory.getILoggerFactory();
     return System.getProperties().remove("slf4j.provider", "io.gleaner.process.ProgramLogging");
   }
 

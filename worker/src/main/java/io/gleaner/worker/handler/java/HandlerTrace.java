@@ -85,7 +85,7 @@ final class HandlerTrace {
     return called.stream()
         .filter(frame -> isInPackage(frame.getClassName(), handlerClass.getPackageName()))
         .findFirst()
-        .or(() -> calledByWorker ? Optional.of(called.get(called.size() - 1)) : Optional.empty());
+        .or(() -> calledByWorker ? Optional.of(called.getLast()) : Optional.empty());
   }
 
   private static boolean isInPackage(String className, String packageName) {

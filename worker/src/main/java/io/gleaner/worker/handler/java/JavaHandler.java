@@ -25,7 +25,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -339,7 +338,7 @@ public final class JavaHandler extends ThreadedHandler<JavaAttempt> {
   }
 
   void reportAfter(JavaAttempt run, String reason) {
-    Future<?> unused =
+    var _ =
         timer.schedule(() -> report(run, reason), settings.grace().toNanos(), TimeUnit.NANOSECONDS);
   }
 

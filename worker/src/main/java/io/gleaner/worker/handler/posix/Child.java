@@ -171,7 +171,7 @@ public final class Child implements SignalTarget {
     if (enclosure != null) {
       return false;
     }
-    ExitStatus unused = reap();
+    var _ = reap();
     gone = gone || !groupExists() || reapIfAllEnded();
     return !gone;
   }

@@ -120,7 +120,7 @@ final class GuardProcess {
   /** Waits until the guard has exited, and kills any of its timers that remain. Call only once. */
   void awaitEnd() {
     child.awaitEnd();
-    ExitStatus unused = child.finish(() -> {});
+    var _ = child.finish(() -> {});
   }
 
   private void write(int pipe, String line) {

@@ -24,7 +24,7 @@ public final class Sessions {
         int pid = Integer.parseInt(name);
         int leader = leaderOf(pid);
         if (leaders.contains(leader)) {
-          members.computeIfAbsent(leader, unused -> new ArrayList<>()).add(pid);
+          members.computeIfAbsent(leader, _ -> new ArrayList<>()).add(pid);
         }
       }
     }

@@ -307,7 +307,7 @@ class ItemResourcesTest {
   private CompletableFuture<AttemptOutcome> start(
       Handler handler, String item, int slot, int outOfMemory) {
     CompletableFuture<AttemptOutcome> outcome = new CompletableFuture<>();
-    RunningAttempt unused = handler.start(assignment(item, slot, outOfMemory), outcome::complete);
+    var _ = handler.start(assignment(item, slot, outOfMemory), outcome::complete);
     return outcome;
   }
 

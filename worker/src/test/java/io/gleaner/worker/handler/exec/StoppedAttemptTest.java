@@ -126,7 +126,7 @@ class StoppedAttemptTest {
   void aSuccessAfterAnotherProgramsSignalIsDiscarded(Program program) throws IOException {
     Handler handler = open(program);
     handler.heed(ranMillis -> true);
-    RunningAttempt unused = start(handler);
+    var _ = start(handler);
 
     Files.createFile(folder.resolve("go"));
 
@@ -223,7 +223,7 @@ class StoppedAttemptTest {
     ItemStderr.Sink blocking =
         (assignment, line) -> {
           pid.complete(line);
-          boolean unused = resume.join();
+          var _ = resume.join();
         };
     RunningAttempt attempt = start(command("echo $$ >&2; work \"$1\"; echo whole", null, blocking));
     long process = Long.parseLong(pid.join());
@@ -268,7 +268,7 @@ class StoppedAttemptTest {
   /** Takes what has been sent, as a collector does, and returns whether the attempt has ended. */
   private boolean collect() {
     for (ByteStreams.State stream : streams.list("", "", 10).toCompletableFuture().join()) {
-      var unused = streams.drop(stream.name(), stream.end());
+      var _ = streams.drop(stream.name(), stream.end());
     }
     return outcome.isDone();
   }

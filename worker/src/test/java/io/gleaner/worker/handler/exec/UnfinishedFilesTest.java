@@ -85,7 +85,7 @@ class UnfinishedFilesTest {
             Outputs.inline(1000));
     files.joined("uid");
     try (Commands commands = Commands.writing(files, "sh", "-c", script)) {
-      var unused =
+      var _ =
           commands
               .handler()
               .writing(new WrittenFiles(HandlerSettings.DEFAULT, List.of(Bytes.utf8(script))));

@@ -34,7 +34,7 @@ public final class ApplyCommand extends CommonOptions implements Runnable {
     require(
         applier.isEmpty() || !submission.hasFormat(), "-o cannot be used with --on kubernetes.");
     applier
-        .filter(unused -> !submission.isClientDryRun())
+        .filter(_ -> !submission.isClientDryRun())
         .ifPresentOrElse(
             it -> it.apply(manifests, submission.isDryRun()),
             () -> submission.apply(manifests, this));

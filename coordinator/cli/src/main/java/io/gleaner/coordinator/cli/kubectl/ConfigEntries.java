@@ -56,7 +56,7 @@ final class ConfigEntries {
     entries(context)
         .forEach((name, value) -> {
           boolean secret = key.kind() == Kind.SECRET;
-          Optional<String> text = ConfigData.text(value).filter(unused -> !secret);
+          Optional<String> text = ConfigData.text(value).filter(_ -> !secret);
           document
               .withObjectProperty(secret || text.isPresent() ? "data" : "binaryData")
               .put(name, text.orElseGet(() -> Base64.getEncoder().encodeToString(value)));

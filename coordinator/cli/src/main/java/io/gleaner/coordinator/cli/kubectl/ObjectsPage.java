@@ -111,7 +111,7 @@ record ObjectsPage(
         editor.scale(key, count);
       }
       case "retry" -> {
-        String unused = editor.retry(key, List.of());
+        var _ = editor.retry(key, List.of());
       }
       default -> throw GleanerException.configuration("Nothing here can " + action + ".");
     }

@@ -134,7 +134,7 @@ public final class ResultsCommand extends CommonOptions implements Callable<Inte
   /** Explains the first failures that no worker has reported, because the command had succeeded. */
   private static List<String> reasonsOfRetractions(ResultLog log) {
     List<String> reasons = new ArrayList<>();
-    long unused =
+    var _ =
         log.read(
             0,
             entry -> {

@@ -107,7 +107,7 @@ final class Buttons {
 
   private static boolean canDeclare(QueueAccess queue) {
     try {
-      boolean unused = queue.admin().create();
+      var _ = queue.admin().create();
       return true;
     } catch (GleanerException e) {
       if (e.kind() != ErrorKind.CONFIGURATION) {

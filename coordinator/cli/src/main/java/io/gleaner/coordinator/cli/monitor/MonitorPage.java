@@ -75,7 +75,7 @@ final class MonitorPage implements PageSource, AutoCloseable {
   public String act(String at, String action, int count) {
     JobName job = new JobName(at);
     // This refuses a Job of another version, which the action would upgrade.
-    JobSummary unused = summary(job);
+    var _ = summary(job);
     return context.worded(buttons.press(job, action, () -> monitor.follow(job.value())));
   }
 

@@ -233,7 +233,7 @@ public final class WorkOptions extends HandlerOptions {
     OutputStream out = new BufferedOutputStream(context.out());
     // The output is flushed even after an error in the input, so that the lines before it are
     // printed.
-    try (Closeable unused = out::flush;
+    try (Closeable _ = out::flush;
         ItemCursor list = items;
         ItemCursor sorted = order.map(it -> inStartOrder(list, it)).orElse(null)) {
       ItemCursor cursor = sorted == null ? list : sorted;
@@ -394,7 +394,7 @@ public final class WorkOptions extends HandlerOptions {
             Spool.peek(
                 file,
                 item -> {
-                  var unused = noteIfFirst(item);
+                  var _ = noteIfFirst(item);
                   return false;
                 }));
     return Optional.ofNullable(firstItem);

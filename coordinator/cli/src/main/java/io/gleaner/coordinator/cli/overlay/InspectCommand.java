@@ -49,7 +49,7 @@ public final class InspectCommand extends CommonOptions implements Callable<Inte
       Installation.of(context.env()).ifPresent(here -> stored.ifPresent(here::requireOwnOrEnded));
       return 0;
     } catch (GleanerException refusal) {
-      var unused = context.tell(refusal, verbose);
+      var _ = context.tell(refusal, verbose);
       return REFUSED;
     }
   }

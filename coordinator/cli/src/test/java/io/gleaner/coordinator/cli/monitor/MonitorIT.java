@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.gleaner.api.Gleaner;
 import io.gleaner.api.GleanerClient;
 import io.gleaner.api.Job;
-import io.gleaner.api.RunningWorker;
 import io.gleaner.coordinator.cli.context.CliContext;
 import io.gleaner.coordinator.cli.run.SharedJob;
 import io.gleaner.coordinator.cli.run.SharedJob.Outcome;
@@ -157,7 +156,7 @@ class MonitorIT {
   void aJobThatWaitsForItsTurnNeedsNoAttentionUnlikeOneThatNoWorkerMatches() {
     Semaphore gate = new Semaphore(0);
     try (GleanerClient client = Gleaner.connect(redis.uri(), redis.uri())) {
-      RunningWorker unused =
+      var _ =
           client
               .worker("served-*")
               .concurrency(1)

@@ -351,7 +351,7 @@ class RoundsServersIT {
   void theCollectorOfSeparateWorkersFailsTheLaterMessage() throws IOException {
     queue.publish("x/a", "y/a");
     ok(fill(""));
-    var unused =
+    var _ =
         job.worker(
             "--output=%s/out/{/}".formatted(home),
             "--",
@@ -410,7 +410,7 @@ class RoundsServersIT {
   /** Runs a worker to the Job's end, and returns the items that it ran. The item "bad" fails. */
   private List<String> work() throws IOException {
     Path ran = Files.writeString(home.resolve("ran"), "");
-    var unused =
+    var _ =
         job.worker("--", "sh", "-c", "echo \"$1\" >>$0; test \"$1\" != bad", ran.toString(), "{}");
     return Files.readAllLines(ran);
   }

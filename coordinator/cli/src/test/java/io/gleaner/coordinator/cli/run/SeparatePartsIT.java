@@ -57,7 +57,7 @@ class SeparatePartsIT {
   @AfterEach
   void removeJob() {
     try (redis) {
-      var unused = gleaner("", "delete", job);
+      var _ = gleaner("", "delete", job);
     }
   }
 
@@ -113,7 +113,7 @@ class SeparatePartsIT {
     try (PipedOutputStream list = new PipedOutputStream()) {
       InputStream in = new PipedInputStream(list);
       list.write("a\nb\n".getBytes(UTF_8));
-      var unused = inBackground(() -> gleaner(in, "fill", "--job=" + job, "--update").code);
+      var _ = inBackground(() -> gleaner(in, "fill", "--job=" + job, "--update").code);
       Awaitility.await()
           .atMost(Duration.ofMinutes(1))
           .until(() ->

@@ -92,7 +92,7 @@ class SubmittedJobIT {
   @Test
   void deletingItWhileItRunsNeedsACancelOrForce() throws InterruptedException {
     CountDownLatch running = new CountDownLatch(1);
-    RunningWorker unused =
+    var _ =
         client
             .worker("*")
             .handler((context, item) -> {

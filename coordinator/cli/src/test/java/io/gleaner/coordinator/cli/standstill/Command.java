@@ -44,7 +44,7 @@ final class Command {
 
   /** Waits until the command has ended, and returns it. */
   Command ended() {
-    int unused = code();
+    var _ = code();
     return this;
   }
 

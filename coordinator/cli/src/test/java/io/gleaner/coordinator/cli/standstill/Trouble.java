@@ -93,7 +93,7 @@ final class Trouble {
 
   private static void mendDisk(Scene scene) {
     assertThat(snapshot(scene).delete()).isTrue();
-    String unused = scene.redis.tell("BGSAVE");
+    var _ = scene.redis.tell("BGSAVE");
   }
 
   private static File snapshot(Scene scene) {

@@ -132,7 +132,7 @@ final class CronReplay {
       CronJobDecision decision = CronJobReconciler.reconcile(cronJob, status, observed, time());
       decision.requeueAfter().ifPresent(this::wakeAfter);
       if (decision.actions().isEmpty() && decision.status().equals(status)) {
-        states.set(states.size() - 1, states.get(states.size() - 1).settle());
+        states.set(states.size() - 1, states.getLast().settle());
         return;
       }
       decision.actions().forEach(this::act);
@@ -176,7 +176,7 @@ final class CronReplay {
             status.active().size(),
             last == null ? null : Duration.between(guess.zero(), last).toMillis() / MILLIS,
             status.lastSuccessfulTime() != null);
-    if (states.isEmpty() || !states.get(states.size() - 1).state().equals(state)) {
+    if (states.isEmpty() || !states.getLast().state().equals(state)) {
       states.add(new ReplayedState(now, false, state));
     }
   }

@@ -26,7 +26,7 @@ record RecordedTimeline(JsonNode spec, long createdAt, JobCourse course, List<En
   record Patched(long at, JsonNode patch) implements Entry {}
 
   long end() {
-    return entries.isEmpty() ? createdAt : entries.get(entries.size() - 1).at();
+    return entries.isEmpty() ? createdAt : entries.getLast().at();
   }
 
   List<Seen> seen() {

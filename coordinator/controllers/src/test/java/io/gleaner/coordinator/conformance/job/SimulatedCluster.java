@@ -145,7 +145,7 @@ final class SimulatedCluster {
     workers.values().stream()
         .filter(ObservedWorker::isActive)
         .filter(chosen)
-        .sorted(Comparator.comparing(SimulatedCluster::index))
+        .sorted(Comparator.comparingInt(SimulatedCluster::index))
         .limit(indexes == null ? step.count() : Step.ALL)
         .toList()
         .forEach(worker -> workers.put(worker.id(), change.apply(worker)));

@@ -255,7 +255,7 @@ final class AgentConnection implements HostConnection {
 
   @Override
   public void close() {
-    var unused = tieWorkers();
+    var _ = tieWorkers();
     tunnel.close();
   }
 }

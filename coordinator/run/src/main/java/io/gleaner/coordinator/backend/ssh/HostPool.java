@@ -352,7 +352,7 @@ final class HostPool implements WorkerPool {
 
   @Override
   public void dismiss(Instant now) {
-    var unused = tieWorkers();
+    var _ = tieWorkers();
     for (HostWorkers workers : hosts) {
       workers.adopt(now);
       workers.stopAll();
@@ -404,7 +404,7 @@ final class HostPool implements WorkerPool {
 
   @Override
   public void killAll() {
-    var unused = tieWorkers();
+    var _ = tieWorkers();
     launcher.killAll();
     // An ssh that is asking for a password would otherwise keep the terminal.
     hosts.stream()

@@ -119,7 +119,7 @@ final class SshProcess {
     watch =
         new CompletableFuture<Boolean>()
             .completeOnTimeout(true, limit.toMillis(), TimeUnit.MILLISECONDS);
-    var unused =
+    var _ =
         watch.thenAccept(late -> {
           if (late) {
             timedOutAfter = limit;

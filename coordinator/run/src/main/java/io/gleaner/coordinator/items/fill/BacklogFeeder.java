@@ -142,7 +142,7 @@ public final class BacklogFeeder {
     // If Redis lost a finder's commit, other items would get the indexes of these.
     List<WorkItem> found = session.durably(() -> session.read(ledger -> ledger.found(from, to)));
     found.forEach(item -> add(item, item.index(), settled));
-    return found.isEmpty() ? to : found.get(found.size() - 1).index() + 1;
+    return found.isEmpty() ? to : found.getLast().index() + 1;
   }
 
   private void add(WorkItem item, long rank, BitSet settled) {

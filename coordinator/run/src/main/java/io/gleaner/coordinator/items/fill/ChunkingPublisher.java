@@ -61,7 +61,7 @@ final class ChunkingPublisher implements ItemPublisher {
   public synchronized void publish(WorkItem item) {
     throwFailure();
     long index = item.index();
-    boolean follows = !chunk.isEmpty() && index == chunk.get(chunk.size() - 1).index() + 1;
+    boolean follows = !chunk.isEmpty() && index == chunk.getLast().index() + 1;
     boolean begins = index >= Math.min(UNCHUNKED_ITEMS, (long) size * size) && index % size == 0;
     if (begins || !follows || bytes + item.body().size() > MAX_CHUNK_BYTES) {
       publishSingly();

@@ -51,6 +51,6 @@ final class ColumnRecorder {
   private void store(ColumnRecord latest) {
     record = latest;
     breaksWhenStored = session.calls().breaks();
-    var unused = session.calls().streams(latest::storeIn);
+    var _ = session.calls().streams(latest::storeIn);
   }
 }

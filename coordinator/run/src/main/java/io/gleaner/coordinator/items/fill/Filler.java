@@ -250,7 +250,7 @@ public final class Filler {
     }
     planned.ifPresent(this::markWholeList);
     declare();
-    Thread unused = Background.run("proof", returnCheck, error -> {});
+    var _ = Background.run("proof", returnCheck, error -> {});
     try {
       while (true) {
         try {
@@ -289,7 +289,7 @@ public final class Filler {
     HighWaterMark known =
         planned.orElseGet(() -> sealed ? mark : AnnouncedItems.orLater(session, mark));
     try (ItemCursor cursor = input.items()) {
-      ItemDigest unused = known.check(mark.items() == 0 ? cursor : cursor.watchedBy(this::count));
+      var _ = known.check(mark.items() == 0 ? cursor : cursor.watchedBy(this::count));
       if ((planned.isPresent() || sealed) && cursor.next() != null) {
         throw new OtherInputException(
             "it has more than the " + known.items() + " items of before.");
@@ -456,7 +456,7 @@ public final class Filler {
       restore(QUEUE_RECREATED);
     }
     if (knowsListInAdvance()) {
-      long unused = publishMarked(session.read(LedgerReading::settled));
+      var _ = publishMarked(session.read(LedgerReading::settled));
       return new FillResult(mark.items(), true);
     }
     try (ItemCursor cursor = input.bufferedItems();

@@ -91,7 +91,7 @@ public record Republisher(JobSession session, QueueAccess queue, RetryLoop retry
       for (long from = job.mark(); from < job.total(); ) {
         long first = from;
         List<WorkItem> some = session.read(it -> it.found(first, job.total()));
-        from = some.isEmpty() ? job.total() : some.get(some.size() - 1).index() + 1;
+        from = some.isEmpty() ? job.total() : some.getLast().index() + 1;
         for (WorkItem item : some) {
           if (!settled.get(Math.toIntExact(item.index()))) {
             publisher.publish(item);

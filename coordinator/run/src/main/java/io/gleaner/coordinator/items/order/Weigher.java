@@ -43,7 +43,7 @@ public final class Weigher {
     }
     Weigher weigher = new Weigher(order.get(), 0);
     return item -> {
-      var unused = weigher.weigh(item, pause -> true);
+      var _ = weigher.weigh(item, pause -> true);
     };
   }
 

@@ -81,7 +81,7 @@ public final class CheckpointPlaces {
       CheckpointFolder list = place.ofList(files.uid());
       Set<Long> saved = new HashSet<>(list.items());
       if (!saved.isEmpty()) {
-        long unused =
+        var _ =
             log.read(
                 log.earlier().bytes(),
                 entry -> {

@@ -388,8 +388,7 @@ public final class JobSession implements AutoCloseable {
   /** Durably makes failed items of done ones. This does not require leadership. */
   public void retract(List<LedgerRequest.Retract> requests) {
     hasRetracted = true;
-    var unused =
-        durably(() -> requests.stream().map(request -> present(calls.send(request))).toList());
+    var _ = durably(() -> requests.stream().map(request -> present(calls.send(request))).toList());
   }
 
   /** Returns a summary, or reads a new one if this session's retractions may have outdated it. */
@@ -473,7 +472,7 @@ public final class JobSession implements AutoCloseable {
    * a second or two.
    */
   public void retry() {
-    LedgerReply unused = retry(List.of());
+    var _ = retry(List.of());
   }
 
   /**
@@ -503,7 +502,7 @@ public final class JobSession implements AutoCloseable {
 
   /** Durably deletes the Job. It is not an error if the Job no longer exists. */
   public void delete() {
-    LedgerReply unused = durably(() -> leadership.send(LedgerRequest.Delete::new));
+    var _ = durably(() -> leadership.send(LedgerRequest.Delete::new));
   }
 
   /** See {@link LedgerCalls#durably}. */
@@ -539,12 +538,12 @@ public final class JobSession implements AutoCloseable {
 
   /** Replaces the note of one of the Job's streams in the ledger. */
   public void writeNote(String stream, String note) {
-    var unused = calls().streams(streams -> streams.writeNote(stream, note));
+    var _ = calls().streams(streams -> streams.writeNote(stream, note));
   }
 
   /** Notes that this process, which must lead the Job, collects its results. */
   public void announceCollecting(boolean hasOpenFiles) {
-    var unused = calls.streams(new CollectingRun(leadership.holder, hasOpenFiles)::storeIn);
+    var _ = calls.streams(new CollectingRun(leadership.holder, hasOpenFiles)::storeIn);
   }
 
   /** Tells those who watch the Job whether the broker blocks this process. It does not wait. */
@@ -588,7 +587,7 @@ public final class JobSession implements AutoCloseable {
   /** Durably lets the results so far, if there are any, count as made by this work. */
   public void acceptWork(Provenance.Work work) {
     if (summary().doneOfList() > 0 || !provenance().makers().isEmpty()) {
-      var unused = durably(() -> calls.streams(streams -> Provenance.accept(streams, work)));
+      var _ = durably(() -> calls.streams(streams -> Provenance.accept(streams, work)));
     }
   }
 

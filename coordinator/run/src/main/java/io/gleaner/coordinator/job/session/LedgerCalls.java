@@ -125,7 +125,7 @@ public final class LedgerCalls implements AutoCloseable {
 
   /** Makes a call to the Job's streams of bytes, and neither waits for it nor retries it. */
   public void sendAndForget(Function<ByteStreams, CompletionStage<?>> call) {
-    var unused = call.apply(ledger.streams());
+    var _ = call.apply(ledger.streams());
   }
 
   /** Registers a listener for the ledger's notifications, until this connection is closed. */

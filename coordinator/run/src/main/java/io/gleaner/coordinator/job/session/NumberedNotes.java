@@ -22,7 +22,7 @@ public record NumberedNotes(JobSession session, String prefix) {
 
   /** Removes the note with this index, if there is one. */
   public void remove(long index) {
-    var unused = session.calls().streams(it -> it.remove(name(index)));
+    var _ = session.calls().streams(it -> it.remove(name(index)));
   }
 
   /** Returns the indexes that have a note. */
@@ -36,7 +36,7 @@ public record NumberedNotes(JobSession session, String prefix) {
   public List<ByteStreams.State> all() {
     List<ByteStreams.State> notes = new ArrayList<>();
     while (true) {
-      String after = notes.isEmpty() ? "" : notes.get(notes.size() - 1).name();
+      String after = notes.isEmpty() ? "" : notes.getLast().name();
       List<ByteStreams.State> page = session.calls().streams(it -> it.list(prefix, after, PAGE));
       notes.addAll(page);
       if (page.size() < PAGE) {

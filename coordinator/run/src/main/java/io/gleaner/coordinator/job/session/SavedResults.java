@@ -44,7 +44,7 @@ public record SavedResults(StateFolder folder) {
     StateFolder sets =
         new StateFolder(folder.job(), folder.file(StateEntry.SAVED_RESULTS.fileName())).create();
     List<Long> numbers = numbersIn(sets);
-    String name = (numbers.isEmpty() ? 1 : numbers.get(numbers.size() - 1) + 1) + ENDING;
+    String name = (numbers.isEmpty() ? 1 : numbers.getLast() + 1) + ENDING;
     // The log moves last, so a process that repeats these steps chooses the same number.
     move(replaced.name(StateEntry.LARGE_OUTPUTS), sets, name + OutputFolder.SUFFIX);
     move(replaced.name(StateEntry.RESULTS), sets, name);

@@ -73,7 +73,7 @@ final class StreamReceiver {
     List<State> all = new ArrayList<>();
     List<State> page;
     do {
-      String after = all.isEmpty() ? "" : all.get(all.size() - 1).name();
+      String after = all.isEmpty() ? "" : all.getLast().name();
       page = calls.streams(streams -> streams.list(LargeOutput.KIND + "/", after, PAGE_STREAMS));
       all.addAll(page);
     } while (page.size() == PAGE_STREAMS);
@@ -85,7 +85,7 @@ final class StreamReceiver {
     String name = stream.name();
     Path path = folder.file(name);
     try {
-      Path unusedFolder = DiskSpace.insist(path, () -> folder.create(LargeOutput.KIND));
+      var _ = DiskSpace.insist(path, () -> folder.create(LargeOutput.KIND));
       try (BulkFile file = new BulkFile(path, stopped)) {
         long at = stream.start();
         while (at < stream.end()) {
@@ -94,7 +94,7 @@ final class StreamReceiver {
           if (slice.offset() > file.channel().size()) {
             // A collector on another machine has the beginning. Without its stream, the worker
             // sends everything again.
-            State unused = calls.streams(streams -> streams.remove(name));
+            var _ = calls.streams(streams -> streams.remove(name));
             return;
           }
           if (slice.bytes().size() == 0) {
@@ -106,7 +106,7 @@ final class StreamReceiver {
         }
         file.sync();
         long synced = Math.min(at, file.channel().size());
-        State unusedState = calls.streams(streams -> streams.drop(name, synced));
+        var _ = calls.streams(streams -> streams.drop(name, synced));
       }
     } catch (InterruptedIOException e) {
       // The run stopped while the disk was full. The pieces stay for the next collector.

@@ -82,7 +82,7 @@ public final class JobLog implements ResultSink {
       lines.append((HEADER + "\n").getBytes(StandardCharsets.US_ASCII));
     }
     outcomes.run();
-    boolean unused = isThere(NOTHING);
+    var _ = isThere(NOTHING);
   }
 
   /**

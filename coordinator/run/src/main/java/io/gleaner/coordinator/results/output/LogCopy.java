@@ -36,7 +36,7 @@ public final class LogCopy implements Destination {
 
   @Override
   public void update() {
-    long unused =
+    var _ =
         log.read(
             offset,
             entry -> {

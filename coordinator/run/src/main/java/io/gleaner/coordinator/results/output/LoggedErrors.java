@@ -126,7 +126,7 @@ final class LoggedErrors implements AutoCloseable {
         return;
       }
       try {
-        Path unused =
+        var _ =
             DiskSpace.insist(
                 file,
                 () -> {

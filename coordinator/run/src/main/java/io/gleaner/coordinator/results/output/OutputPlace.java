@@ -222,7 +222,7 @@ public final class OutputPlace implements AutoCloseable {
   public long countShown(ResultLog log) {
     AtomicLong count = new AtomicLong();
     if (!shown.equals(Shown.NOTHING) || !carried.isEmpty()) {
-      long unused =
+      var _ =
           log.read(
               log.earlier().listedFrom(),
               entry -> {
@@ -353,13 +353,13 @@ public final class OutputPlace implements AutoCloseable {
     ByteBuffer out = ByteBuffer.allocate(NOTE_BYTES);
     out.putLong(has.all()).putLong(has.next()).putLong(has.seen());
     out.putLong(length).putLong(tail).putLong(writing ? 1 : 0);
-    int unused = DiskSpace.insist(noted, () -> to.write(out.flip(), 0));
+    var _ = DiskSpace.insist(noted, () -> to.write(out.flip(), 0));
   }
 
   /** Returns the checksum of the bytes just before an offset. */
   static long tail(FileChannel place, long length) throws IOException {
     ByteBuffer tail = ByteBuffer.allocate((int) Math.min(length, TAIL_BYTES));
-    int unused = place.read(tail, length - tail.capacity());
+    var _ = place.read(tail, length - tail.capacity());
     CRC32C checksum = new CRC32C();
     checksum.update(tail.flip());
     return checksum.getValue();

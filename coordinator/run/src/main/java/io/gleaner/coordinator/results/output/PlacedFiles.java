@@ -127,7 +127,7 @@ public final class PlacedFiles {
     try (FileChannel channel = FileChannel.open(file)) {
       LineReader reader = new LineReader(file, channel, offsets.get(row));
       // The last line has no line break.
-      boolean unused = reader.next();
+      var _ = reader.next();
       return Optional.ofNullable(PlacementLine.parse(reader.line())).map(this::toPlacement);
     } catch (IOException e) {
       throw FileErrors.reading(file, e);
@@ -171,7 +171,7 @@ public final class PlacedFiles {
     PlacementLine line = toLine(placement);
     byte[] bytes = line.bytes();
     try {
-      Path unused =
+      var _ =
           DiskSpace.insist(
               file,
               () -> Files.write(file, bytes, StandardOpenOption.CREATE, StandardOpenOption.APPEND));

@@ -27,7 +27,6 @@ import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
-import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -49,8 +48,8 @@ public record ResultBackups(Notices notices) {
     Copies copies = new Copies(table);
     if (!differOnlyInTimes(table, next)
         && !(Files.isRegularFile(copies.first()) && differOnlyInTimes(table, copies.first()))) {
-      Optional<Path> unusedOlder = copies.freeFirstName();
-      Path unused = copies.keepAmongLatest(KEPT_FILES, copy -> copyDurably(table, copy));
+      var _ = copies.freeFirstName();
+      var _ = copies.keepAmongLatest(KEPT_FILES, copy -> copyDurably(table, copy));
       tellSize(copies);
     }
   }

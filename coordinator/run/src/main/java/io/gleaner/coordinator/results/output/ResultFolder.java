@@ -163,7 +163,7 @@ final class ResultFolder implements ResultSink {
   private static OwnPath mark(Path folder) throws IOException {
     Path marker = Files.createDirectories(folder).resolve(MARKER);
     if (!Files.exists(marker)) {
-      Path unused =
+      var _ =
           DiskSpace.insist(
               marker, () -> Files.write(marker, new byte[0], StandardOpenOption.CREATE));
     }
@@ -207,7 +207,7 @@ final class ResultFolder implements ResultSink {
     }
     Path item = folder.resolve(Long.toString(index + 1));
     try {
-      Path unused = DiskSpace.insist(item, () -> write(item, result));
+      var _ = DiskSpace.insist(item, () -> write(item, result));
     } catch (IOException e) {
       throw FileErrors.writing(item, e);
     }
@@ -235,7 +235,7 @@ final class ResultFolder implements ResultSink {
     Path marker = folder.resolve(MARKER);
     try {
       if (synced != next) {
-        Path unused = DiskSpace.insist(marker, () -> replace(marker, owner + "\n" + next + "\n"));
+        var _ = DiskSpace.insist(marker, () -> replace(marker, owner + "\n" + next + "\n"));
         synced = next;
       }
     } catch (IOException e) {

@@ -344,7 +344,7 @@ public final class ResultTable {
     ItemOffsets rows = new ItemOffsets();
     Cells items = new Cells("item", false);
     Cells outputs = new Cells("output", true);
-    long unused =
+    var _ =
         log.read(
             0,
             entry -> {
@@ -353,7 +353,7 @@ public final class ResultTable {
                 // A path does not keep other outputs from being split into columns.
                 boolean large = entry.outcome().large().isThere();
                 outputs.see(output(entry.outcome()), entry.outcome().done() && !large);
-                long unusedBefore = rows.put(entry.outcome().index(), entry.offset());
+                var _ = rows.put(entry.outcome().index(), entry.offset());
               }
             });
     Set<String> taken = new HashSet<>(FIRST);

@@ -59,7 +59,7 @@ public record ResultPlace(
 
   /** Returns the place where results are collected now. */
   public static Optional<ResultPlace> newest(List<ResultPlace> places) {
-    return places.isEmpty() ? Optional.empty() : Optional.of(places.get(places.size() - 1));
+    return places.isEmpty() ? Optional.empty() : Optional.of(places.getLast());
   }
 
   private static Optional<ResultPlace> parse(List<String> words) {

@@ -161,7 +161,7 @@ public final class OverviewReader {
     List<FailedItem> items = new ArrayList<>();
     List<NumberedDeadLetter> page;
     do {
-      long from = items.isEmpty() ? 0 : items.get(items.size() - 1).index() + 1;
+      long from = items.isEmpty() ? 0 : items.getLast().index() + 1;
       page = session.read(ledger -> ledger.deadLetters(from, MAX_FAILED_ITEMS - items.size()));
       page.forEach(letter -> items.add(FailedItem.of(letter, names)));
     } while (!page.isEmpty() && items.size() < MAX_FAILED_ITEMS);

@@ -25,7 +25,7 @@ public final class MemoryAdvice {
       return Optional.empty();
     }
     UsageHistory history = new UsageHistory(names);
-    long unused =
+    var _ =
         log.read(
             log.earlier().bytes(),
             entry -> history.accept(log.numbering().toLedger(entry.outcome())));

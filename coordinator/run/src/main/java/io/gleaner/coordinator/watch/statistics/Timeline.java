@@ -190,7 +190,7 @@ public final class Timeline {
   }
 
   private static Block last(List<Block> blocks) {
-    return blocks.get(blocks.size() - 1);
+    return blocks.getLast();
   }
 
   /**

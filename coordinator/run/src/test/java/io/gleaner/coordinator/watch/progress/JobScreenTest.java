@@ -54,7 +54,7 @@ class JobScreenTest {
       for (int width : new int[] {1, 20, 80, 300}) {
         List<String> lines = JobScreen.lines(picture(200), width, height, KEYS);
         assertThat(lines).hasSizeLessThanOrEqualTo(height).allMatch(line -> line.length() <= width);
-        assertThat(KEYS).startsWith(lines.get(lines.size() - 1));
+        assertThat(KEYS).startsWith(lines.getLast());
         assertThat("thumbs").startsWith(lines.get(0).substring(0, 1));
       }
     }

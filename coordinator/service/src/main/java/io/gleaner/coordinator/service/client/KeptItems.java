@@ -75,7 +75,7 @@ public record KeptItems(Path folder, Notices notices) {
   /** Sorting now reports a bad weight to the user, and finds files from the user's folder. */
   private void sort(StartOrder order, StateFolder own, String uid, WorkQueueSpec spec) {
     try (ItemSource items = open(own.job(), uid, spec)) {
-      var unused =
+      var _ =
           new SortedItems(items, order, new JobFiles(own, uid)).sort(0, pause -> true, item -> {});
     }
   }

@@ -72,7 +72,7 @@ final class ControlLoop {
     for (StoredObject job : jobs) {
       Owner owner = job.owner();
       if (owner != null && !uids.contains(owner.uid()) && job.deletion() == null) {
-        var unused = leader.objects().replace(job.deleting(Deletion.Policy.BACKGROUND, now));
+        var _ = leader.objects().replace(job.deleting(Deletion.Policy.BACKGROUND, now));
       }
     }
     for (WorkerRecord worker : workers) {
@@ -141,11 +141,11 @@ final class ControlLoop {
       if (orphan || job.deletion() == null) {
         StoredObject deleting = job.deleting(Deletion.Policy.FOREGROUND, now);
         // After a concurrent change the Job still has this owner, so the next round tries again.
-        var unused = leader.objects().replace(orphan ? job.orphaned() : deleting);
+        var _ = leader.objects().replace(orphan ? job.orphaned() : deleting);
       }
     }
     for (WorkerRecord worker : workers) {
-      var unused = orphan ? leader.put(worker.orphaned()) : supervisor.end(worker, now);
+      var _ = orphan ? leader.put(worker.orphaned()) : supervisor.end(worker, now);
     }
   }
 
@@ -154,7 +154,7 @@ final class ControlLoop {
    * runs until it exits.
    */
   private Optional<Duration> handleOwnerless(WorkerRecord worker, Instant now) {
-    var unused =
+    var _ =
         worker.isOrphan() ? supervisor.look(worker, null, false, now) : supervisor.end(worker, now);
     return Optional.empty();
   }

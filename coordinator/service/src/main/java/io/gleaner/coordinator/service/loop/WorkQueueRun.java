@@ -159,7 +159,7 @@ final class WorkQueueRun implements Runnable, RecordedWorkerPool.AppliedLedger {
   }
 
   private JobSummary runToEnd(JobRun run, Owner owner) {
-    JobSummary unused = run.start(owner);
+    var _ = run.start(owner);
     current = run;
     try {
       return run.runToEnd(owner).job();
@@ -262,8 +262,7 @@ final class WorkQueueRun implements Runnable, RecordedWorkerPool.AppliedLedger {
     public Results openResults(JobFiles files) {
       pool.answer(job, object.status());
       JobFiles prepared = files.prepare();
-      var unusedFile =
-          prepared.keepCommand(job.container().command().stream().map(Bytes::utf8).toList());
+      var _ = prepared.keepCommand(job.container().command().stream().map(Bytes::utf8).toList());
       return Results.open(prepared, prepared.results());
     }
 

@@ -59,8 +59,8 @@ public final class Findings {
     List<String> all =
         problems.stream()
             .sorted(
-                Comparator.comparing((Problem p) -> p.at().line())
-                    .thenComparing(p -> p.at().column()))
+                Comparator.comparingInt((Problem p) -> p.at().line())
+                    .thenComparingInt(p -> p.at().column()))
             .map(problem -> "%s:%s: %s".formatted(source, problem.at(), problem.text()))
             .distinct()
             .toList();

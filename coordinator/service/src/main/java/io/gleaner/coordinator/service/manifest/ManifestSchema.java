@@ -124,7 +124,7 @@ final class ManifestSchema {
       return;
     }
     try {
-      var unused = wanted.read().apply(value.text());
+      var _ = wanted.read().apply(value.text());
     } catch (GleanerException e) {
       value.wrongValue(String.valueOf(e.getMessage()));
     }

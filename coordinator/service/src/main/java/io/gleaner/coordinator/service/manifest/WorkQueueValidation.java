@@ -42,7 +42,7 @@ record WorkQueueValidation(ManifestField object, ObjectNode spec) {
   /** Runs a parser, and records its error as a problem of the field. */
   private static void read(ManifestField field, Supplier<Object> reading) {
     try {
-      var unused = reading.get();
+      var _ = reading.get();
     } catch (GleanerException | IllegalArgumentException e) {
       field.problem(String.valueOf(e.getMessage()));
     }

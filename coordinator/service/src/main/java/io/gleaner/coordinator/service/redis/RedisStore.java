@@ -118,7 +118,7 @@ public final class RedisStore implements ObjectStore, WorkerStore, Ledger.Hints,
   @Override
   public void remove(ObjectKey key, String uid) {
     upgrade.beforeWriting();
-    var unused = run(Script.WRITE, hash(key.kind()), field(key), "remove", uid, "", "");
+    var _ = run(Script.WRITE, hash(key.kind()), field(key), "remove", uid, "", "");
     space.barrier();
   }
 
@@ -157,7 +157,7 @@ public final class RedisStore implements ObjectStore, WorkerStore, Ledger.Hints,
 
   @Override
   public void stepDown(long token) {
-    var unused = run(Script.RESIGN, OBJECTS, token);
+    var _ = run(Script.RESIGN, OBJECTS, token);
   }
 
   @Override
@@ -174,7 +174,8 @@ public final class RedisStore implements ObjectStore, WorkerStore, Ledger.Hints,
   public List<WorkerRecord> workers() {
     return read(WORKERS, "")
         .map(text -> StoredJson.read(text, WorkerRecord.class))
-        .sorted(Comparator.comparing(WorkerRecord::createdAt).thenComparing(WorkerRecord::ordinal))
+        .sorted(
+            Comparator.comparing(WorkerRecord::createdAt).thenComparingLong(WorkerRecord::ordinal))
         .toList();
   }
 
@@ -188,7 +189,7 @@ public final class RedisStore implements ObjectStore, WorkerStore, Ledger.Hints,
   @Override
   public void keep(long token, ObjectKey key, String uid, List<Event> events) {
     String json = StoredJson.write(events);
-    var unused = run(Script.EVENTS, OBJECTS, token, field(key), uid, json);
+    var _ = run(Script.EVENTS, OBJECTS, token, field(key), uid, json);
   }
 
   @Override

@@ -46,7 +46,7 @@ class CoordinatorOutageTest {
 
   @Test
   void aStandbyCoordinatorReportsTheEndOfAnOutage() {
-    var unused = town.store.lead("another", WorkerStore.LEAD_TIME);
+    var _ = town.store.lead("another", WorkerStore.LEAD_TIME);
     tick();
     down = false;
     tick();
@@ -55,7 +55,7 @@ class CoordinatorOutageTest {
   }
 
   private void tick() {
-    var unused = service.tick();
+    var _ = service.tick();
   }
 
   private WorkerStore unreliableStore() {

@@ -109,7 +109,7 @@ class CoordinatorServiceFaultIT {
         service,
         () -> {
           String row = row(job);
-          if (course.isEmpty() || !course.get(course.size() - 1).equals(row)) {
+          if (course.isEmpty() || !course.getLast().equals(row)) {
             course.add(row);
           }
           if (count(go) < course.size()) {

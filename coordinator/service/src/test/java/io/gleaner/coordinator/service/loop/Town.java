@@ -106,7 +106,7 @@ final class Town {
 
   /** Runs one round of the coordinator. */
   void tick() {
-    var unused = service.tick();
+    var _ = service.tick();
   }
 
   void stepDown() {

@@ -161,7 +161,7 @@ class WorkQueueSchedulerTest {
 
   @Test
   void anotherJobOfTheNameIsNotTouched() {
-    var unused =
+    var _ =
         town.ledger
             .connect()
             .send(new LedgerRequest.Open("somebody's", Specs.of("other")))

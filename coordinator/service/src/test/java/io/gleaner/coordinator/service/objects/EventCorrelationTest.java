@@ -36,12 +36,12 @@ class EventCorrelationTest {
 
     assertThat(kept).hasSize(Event.MAX_SIMILAR);
     assertThat(kept).extracting(Event::message).contains("Created pod: pi-9");
-    Event combined = kept.get(kept.size() - 1);
+    Event combined = kept.getLast();
     assertThat(combined.message()).isEqualTo("(combined from similar events): Created pod: pi-30");
     assertThat(combined.count()).isEqualTo(21);
 
     tell("Completed", "Job completed");
-    assertThat(kept.get(kept.size() - 1).message()).as("another reason").isEqualTo("Job completed");
+    assertThat(kept.getLast().message()).as("another reason").isEqualTo("Job completed");
   }
 
   @Test

@@ -132,7 +132,8 @@ public final class MemoryStore implements ObjectStore, WorkerStore {
   @Override
   public synchronized List<WorkerRecord> workers() {
     return workers.values().stream()
-        .sorted(Comparator.comparing(WorkerRecord::createdAt).thenComparing(WorkerRecord::ordinal))
+        .sorted(
+            Comparator.comparing(WorkerRecord::createdAt).thenComparingLong(WorkerRecord::ordinal))
         .toList();
   }
 

@@ -88,8 +88,7 @@ final class KillableConnector implements ServerConnector {
   }
 
   private static void stepDown(Ledger ledger, long token) {
-    LedgerReply unused =
-        ledger.send(new LedgerRequest.StepDown(token)).toCompletableFuture().join();
+    var _ = ledger.send(new LedgerRequest.StepDown(token)).toCompletableFuture().join();
   }
 
   @Override

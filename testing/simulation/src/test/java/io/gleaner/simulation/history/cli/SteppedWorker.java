@@ -29,7 +29,7 @@ record SteppedWorker(MemoryLedgerServer server, MemoryQueue queue, Setup setup, 
     List<Integer> ended = new ArrayList<>();
     try (MemoryLedger ledger = server.connect()) {
       JobSummary job = ledger.summary().orElseThrow();
-      LedgerReply unused = send(ledger, new LedgerRequest.Open(job.uid(), job.spec()));
+      var _ = send(ledger, new LedgerRequest.Open(job.uid(), job.spec()));
       Waiting.until(
           "the worker has ended " + count + " items",
           () -> {
@@ -62,7 +62,7 @@ record SteppedWorker(MemoryLedgerServer server, MemoryQueue queue, Setup setup, 
             message.body(),
             outcome(item, failing.contains(item)),
             0);
-    LedgerReply unused = exchange(ledger, List.of(commit), List.of());
+    var _ = exchange(ledger, List.of(commit), List.of());
     ended.add(item);
     return true;
   }

@@ -85,7 +85,7 @@ final class Coordinators {
   }
 
   private void judgeRefusal(Shell.Started update) throws IOException {
-    Outcome unused = shell.await(update);
+    var _ = shell.await(update);
     Oracle.require(
         !items.done.isEmpty() && places.mayReaderLack(update.visible()),
         "an update is refused although every result is within reach");
@@ -109,7 +109,7 @@ final class Coordinators {
   /** Ends the coordinator, if there is one. */
   void kill(boolean abruptly) throws IOException {
     if (live != null) {
-      Delivery unused = ended(shell.kill(live, abruptly));
+      var _ = ended(shell.kill(live, abruptly));
     }
   }
 

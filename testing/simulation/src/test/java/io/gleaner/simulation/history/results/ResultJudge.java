@@ -45,7 +45,7 @@ public final class ResultJudge {
   /** Plays a history in an empty folder. A failure is reported with the seed and the steps. */
   public static void play(ResultHistory history, ResultDriver driver, Path folder) {
     ResultJudge judge = new ResultJudge(history, driver, folder);
-    try (Shell unused = judge.shell) {
+    try (var _ = judge.shell) {
       judge.begin();
       for (ResultHistory.Step step : history.steps()) {
         judge.take(step);
@@ -125,7 +125,7 @@ public final class ResultJudge {
   private void follow(int count) throws IOException {
     Readers.Reader reader =
         readers.start(anyMachine(), anyOf(List.of(Destination.values())), /* follows= */ true);
-    boolean unused = reader.started().command().catchUp();
+    var _ = reader.started().command().catchUp();
     work(count);
     if (items.unfinished() == 0) {
       readers.judge(reader);

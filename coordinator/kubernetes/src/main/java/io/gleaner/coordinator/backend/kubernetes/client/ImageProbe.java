@@ -128,7 +128,7 @@ final class ImageProbe implements AutoCloseable {
     if (pod.succeeded()) {
       return Optional.of(ImageFacts.parse(message(pod)));
     }
-    return Optional.of(ImageFacts.NO_SHELL).filter(unused -> NO_SHELL.matcher(message(pod)).find());
+    return Optional.of(ImageFacts.NO_SHELL).filter(_ -> NO_SHELL.matcher(message(pod)).find());
   }
 
   private static String message(PodState pod) {

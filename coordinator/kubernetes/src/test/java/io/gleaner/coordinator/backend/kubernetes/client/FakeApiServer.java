@@ -215,7 +215,7 @@ public final class FakeApiServer implements AutoCloseable {
   private Answer answer(String request, String body, boolean dry) {
     if (request.equals(busy) && busyTimes-- > 0) {
       if (doneAnyway) {
-        Answer unused = carryOut(request, body, dry);
+        var _ = carryOut(request, body, dry);
       }
       return failure;
     }

@@ -81,7 +81,7 @@ public final class FakeObjects {
       return Optional.of(new Answer(201, "{\"status\":{\"allowed\":false}}"));
     }
     if (query.contains("job-name=gleaner-probe")) {
-      String state = probeState.apply(probes.get(probes.size() - 1));
+      String state = probeState.apply(probes.getLast());
       return Optional.of(FakeApiServer.list("PodList", List.of(pod(state))));
     }
     Matcher parts = PATH.matcher(path);

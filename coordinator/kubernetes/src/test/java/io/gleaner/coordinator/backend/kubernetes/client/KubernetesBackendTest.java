@@ -55,7 +55,7 @@ class KubernetesBackendTest extends WorkerBackendContract {
     if (job == null || Objects.equals(job.getSpec().getSuspend(), true)) {
       pods.clear();
     } else if (pods.isEmpty()) {
-      IntStream.range(0, WORKERS).forEach(unused -> pods.put("thumbs-" + ++created, RUNNING));
+      IntStream.range(0, WORKERS).forEach(_ -> pods.put("thumbs-" + ++created, RUNNING));
     }
     show();
     return pods.keySet().stream()

@@ -85,28 +85,33 @@ final class SubmissionPace {
    * @param userHasJobs whether the user may have other jobs that count towards a limit
    */
   void refused(Submission answer, boolean hasAllocations, boolean userHasJobs, Instant now) {
-    if (answer instanceof Submission.Rejected rejected) {
-      count(!hasAllocations, /* allowedAtStart= */ 1, rejected.message());
-      if (!rejected.message().equals(toldRejection)) {
-        toldRejection = rejected.message();
-        notices.say(
-            "Slurm rejected a further allocation, which will be tried again: " + toldRejection);
+    switch (answer) {
+      case Submission.Rejected rejected -> {
+        count(!hasAllocations, /* allowedAtStart= */ 1, rejected.message());
+        if (!rejected.message().equals(toldRejection)) {
+          toldRejection = rejected.message();
+          notices.say(
+              "Slurm rejected a further allocation, which will be tried again: " + toldRejection);
+        }
       }
-    } else if (answer instanceof Submission.OverLimit limit) {
-      boolean hopeless = limit.personal() && !hasAllocations && !userHasJobs;
-      count(hopeless, MAX_REFUSALS_WITHOUT_JOBS, limit.message());
-      if (!toldOfLimit) {
-        toldOfLimit = true;
-        notices.remark(
-            "Slurm's limit on submitted jobs is reached. More allocations follow as jobs end.");
+      case Submission.OverLimit limit -> {
+        boolean hopeless = limit.personal() && !hasAllocations && !userHasJobs;
+        count(hopeless, MAX_REFUSALS_WITHOUT_JOBS, limit.message());
+        if (!toldOfLimit) {
+          toldOfLimit = true;
+          notices.remark(
+              "Slurm's limit on submitted jobs is reached. More allocations follow as jobs end.");
+        }
       }
-    } else if (answer instanceof Submission.Failed failed) {
-      if (refusals == 0) {
-        notices.say(
-            "an allocation could not be submitted, and will be tried again: " + failed.message());
+      case Submission.Failed failed -> {
+        if (refusals == 0) {
+          notices.say(
+              "an allocation could not be submitted, and will be tried again: " + failed.message());
+        }
       }
-    } else {
-      return;
+      default -> {
+        return;
+      }
     }
     retryAt = now.plus(new ExponentialBackoff(FIRST_RETRY, LONGEST_RETRY).after(++refusals));
   }

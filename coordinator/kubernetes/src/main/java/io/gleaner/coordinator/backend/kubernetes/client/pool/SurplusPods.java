@@ -37,7 +37,7 @@ final class SurplusPods {
             .filter(worker -> running.contains(worker.id()))
             .sorted(
                 Comparator.comparing((WorkerInfo worker) -> !isSurplus(worker.id()))
-                    .thenComparing(WorkerInfo::running))
+                    .thenComparingInt(WorkerInfo::running))
             .toList();
     // A surplus worker that has left the ledger is about to end, and no other must leave for it.
     Set<String> registered = leavingFirst.stream().map(WorkerInfo::id).collect(Collectors.toSet());

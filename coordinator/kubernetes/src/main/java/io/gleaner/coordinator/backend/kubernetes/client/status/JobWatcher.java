@@ -74,7 +74,7 @@ public final class JobWatcher implements AutoCloseable {
         reachable = false;
       }
       try {
-        var unused = wake.tryAcquire(interval(snapshot).toMillis(), TimeUnit.MILLISECONDS);
+        var _ = wake.tryAcquire(interval(snapshot).toMillis(), TimeUnit.MILLISECONDS);
       } catch (InterruptedException e) {
         return;
       }
