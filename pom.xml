@@ -54,7 +54,7 @@
     <snakeyaml-engine.version>3.2</snakeyaml-engine.version>
     <qpid.version>10.1.1</qpid.version>
     <!-- For surefire and failsafe: a test's process is short, and two cores have better to do than to optimize it. -->
-    <argLine>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC</argLine>
+    <argLine>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC --enable-native-access=ALL-UNNAMED</argLine>
     <!-- A module's test classes share one process, four at a time. One that needs the process for itself says @Isolated. -->
     <gleaner.test.concurrent>true</gleaner.test.concurrent>
     <junit.parallel>

@@ -11,6 +11,7 @@ import json
 import os
 import struct
 import sys
+from pathlib import Path
 
 END_OF_INPUT = b"\x04"
 
@@ -26,7 +27,8 @@ def report(event: str, **fields: object) -> None:
 @functools.cache
 def slot():
     task = values("--handler")[0].removeprefix("pickled:")
-    os.environ.update(it.split("=", 1) for it in values("--env") if "=" in it)
+    for file in values("--client-env"):
+        os.environ.update(it.split("=", 1) for it in Path(file).read_text().split("\0") if it)
     sys.path[0] = f"{task}/library"
     return importlib.import_module("gleaner._slot").Slot(task)
 

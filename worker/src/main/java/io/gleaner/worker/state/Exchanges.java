@@ -220,8 +220,7 @@ final class Exchanges {
       }
       case CommitOutcome.NotSealed _ -> {
         // Keep the item even if it has no delivery (it was lost, or belonged to a chunk), so that
-        // its
-        // outcome is not lost.
+        // its outcome is not lost.
         long retryAt = draft.now + draft.settings.pollMillis();
         draft.items.put(item.moveTo(Step.PARKED).copyWith(each -> each.parkedUntil = retryAt));
       }

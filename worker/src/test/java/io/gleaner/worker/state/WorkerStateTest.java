@@ -185,7 +185,7 @@ class WorkerStateTest {
         Object[] constants = field.getType().getEnumConstants();
         yield constants[constants[0].equals(value) ? 1 : 0];
       }
-      default ->
+      case null, default ->
           Objects.requireNonNull(
               OTHER_VALUES.get(nameOf(field)), "add " + nameOf(field) + " to OTHER_VALUES");
     };

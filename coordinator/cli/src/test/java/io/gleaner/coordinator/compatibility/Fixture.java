@@ -19,6 +19,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.File;
 import java.io.IOException;
 import java.io.PrintStream;
+import java.net.URLEncoder;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -134,9 +135,20 @@ final class Fixture implements AutoCloseable {
         String.valueOf(file.getFileName()).startsWith("folder-")
             ? System.getProperty("user.dir")
             : relocated(hasChecksum ? text.substring(text.indexOf('\n') + 1) : text);
+    if (String.valueOf(file.getFileName()).startsWith("sources-")) {
+      // The names of sources are URL-encoded, and those in the working folder are relative.
+      content =
+          content
+              .replace(encoded(RECORDED_ROOT), encoded(root.toString()))
+              .replace(encoded("the file item"), encoded("the file " + root.resolve("work/item")));
+    }
     CRC32C checksum = new CRC32C();
     checksum.update(content.getBytes(ISO_8859_1));
     return hasChecksum ? "%s%08x\n%s".formatted(NOTE_TITLE, checksum.getValue(), content) : content;
+  }
+
+  private static String encoded(String name) {
+    return URLEncoder.encode(name, UTF_8);
   }
 
   private String relocated(String text) {

@@ -159,11 +159,12 @@ public final class FileJudge {
 
   private List<String> findLosses(Snapshot before, Snapshot after, List<OutputModel.Write> writes) {
     List<String> losses = new ArrayList<>();
-    Map<String, Path> remaining = after.marks();
+    Map<String, Path> remaining = new HashMap<>(after.marks());
+    remaining.values().removeIf(FileJudge::isHeldBack);
     before
         .marks()
         .forEach((mark, place) -> {
-          if (results.values().stream().anyMatch(model -> model.knows(mark))) {
+          if (isHeldBack(place) || results.values().stream().anyMatch(model -> model.knows(mark))) {
             return;
           }
           if (!remaining.containsKey(mark)) {
@@ -177,6 +178,11 @@ public final class FileJudge {
           }
         });
     return losses;
+  }
+
+  /** Such a file has been replaced, and comes back only if it turns out to be an item's input. */
+  private static boolean isHeldBack(Path place) {
+    return place.toString().contains("/.gleaner-replaced-");
   }
 
   private void take(Step step, Snapshot before) throws IOException {

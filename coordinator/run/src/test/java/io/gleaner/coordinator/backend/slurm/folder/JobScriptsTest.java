@@ -98,7 +98,7 @@ class JobScriptsTest {
     Path foreign = Files.write(cluster.resolve("foreign"), new byte[] {0x7f, 'E', 'L', 'F', 0, 0});
     assertThat(foreign.toFile().setExecutable(true)).isTrue();
     Map<String, String> programs =
-        Map.of("squeue", "true", "java", "echo 'own version \"21.0.1\"' $1");
+        Map.of("squeue", "true", "java", "echo 'own version \"25.0.1\"' $1");
     assertThat(output(startWorker("foreign", programs))).startsWith("own").endsWith("--host=node2");
   }
 
