@@ -180,6 +180,7 @@ class DoctorServersIT {
     env.put("XDG_STATE_HOME", home.toString());
     env.put("GLEANER_BROKER", broker);
     env.put("GLEANER_LEDGER", ledger);
+    env.put("GLEANER_JAVA_FLAGS", "--enable-native-access=ALL-UNNAMED");
     CliContext context =
         new CliContext(
             env,

@@ -72,7 +72,9 @@ final class Fixture implements AutoCloseable {
     Files.createDirectory(root);
     Path home = PROGRAM.isEmpty() ? distribution() : Path.of(PROGRAM, "../..").normalize();
     env.put("GLEANER_HOME", home.toString());
-    env.put("GLEANER_JAVA_FLAGS", "-XX:TieredStopAtLevel=1 -XX:+UseSerialGC");
+    env.put(
+        "GLEANER_JAVA_FLAGS",
+        "-XX:TieredStopAtLevel=1 -XX:+UseSerialGC --enable-native-access=ALL-UNNAMED");
     Path archive = archive(release, backend);
     try (ZipInputStream zip = new ZipInputStream(Files.newInputStream(archive))) {
       for (ZipEntry entry = zip.getNextEntry(); entry != null; entry = zip.getNextEntry()) {
