@@ -14,6 +14,10 @@
   <artifactId>service</artifactId>
   <version>1.0</version>
 
+  <properties>
+    <java.version>25</java.version>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.gleaner</groupId>
