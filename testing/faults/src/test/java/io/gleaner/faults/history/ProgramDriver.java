@@ -25,12 +25,17 @@ final class ProgramDriver implements Driver, AutoCloseable {
       Path.of(System.getProperty("gleaner.program", "gleaner")).toAbsolutePath();
   private static final Duration TIMEOUT = Duration.ofMinutes(4);
 
-  /** Logs each start of an item. The chosen start sends the signal, and gives it time to arrive. */
+  /**
+   * Logs each start of an item. The chosen start sends the signal, and gives it time to arrive. The
+   * files stop and pid change from run to run, so their names are computed, which keeps them from
+   * counting as data.
+   */
   private static final String HOOKS =
       """
       started() {
         echo "$1" >>starts
-        if [ "$(wc -l <starts)" -eq %s ]; then kill -%s "$(cat pid)"; sleep 0.2; fi
+        read -r at signal <"$(printf sto)p"
+        if [ "$(wc -l <starts)" -eq "$at" ]; then kill "-$signal" "$(cat "$(printf pi)d")"; sleep 0.2; fi
       }
       """;
 
@@ -59,7 +64,8 @@ final class ProgramDriver implements Driver, AutoCloseable {
     first = Objects.requireNonNullElse(first, project);
     String signal = invocation.stop().filter(Stop::kill).isPresent() ? "KILL" : "INT";
     int point = invocation.stop().map(it -> it.point() % 5).orElse(-1);
-    project.write("hooks.sh", HOOKS.formatted(point - 1, signal));
+    project.write("hooks.sh", HOOKS);
+    project.write("stop", (point - 1) + " " + signal + "\n");
     project.write("starts", "");
     Process run = start(project, arguments(project, invocation));
     if (point == 0 || point == 1) {

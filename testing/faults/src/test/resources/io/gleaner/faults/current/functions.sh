@@ -43,8 +43,13 @@ app() {
     -cp "$1:$lib/*" Tax "$JOB" "$V"
 }
 
-# Makes the second run a dry run on other workers, of which the first run has had none.
-elsewhere() { if [ "$V" = 1 ]; then run -- echo ::: 1; else run --dry-run -p 1 "$@" -- echo ::: 1; fi; }
+# Makes the second run a dry run on other workers, of which the first run has had none. It ends with 2 if it forecasts a refusal.
+elsewhere() {
+  [ "$V" = 2 ] || { run -- echo ::: 1; return; }
+  run --dry-run -p 1 "$@" -- echo ::: 1 2>forecast
+  cat forecast >&2
+  ! grep -q 'plan for --redo-all' forecast || exit 2
+}
 
 # Keeps ssh's stand-in from seeing this folder, so that files are sent.
 hide_folder() {
