@@ -27,7 +27,7 @@ public final class FileJudge {
   /** Any other refusal is a fault of the driver, and would leave nothing to judge. */
   private static final Pattern REFUSAL =
       Pattern.compile(
-          "Cannot write a table|Cannot append|is in use by another run|out of date|with empty ones"
+          "Cannot write a table|Cannot append|is in use by another run|has the results of|with empty ones"
               + "|not the input that this job was started with|could never be up to date together"
               + "|so one would replace the other|which is the input of");
 
@@ -159,12 +159,11 @@ public final class FileJudge {
 
   private List<String> findLosses(Snapshot before, Snapshot after, List<OutputModel.Write> writes) {
     List<String> losses = new ArrayList<>();
-    Map<String, Path> remaining = new HashMap<>(after.marks());
-    remaining.values().removeIf(FileJudge::isHeldBack);
+    Map<String, Path> remaining = after.marks();
     before
         .marks()
         .forEach((mark, place) -> {
-          if (isHeldBack(place) || results.values().stream().anyMatch(model -> model.knows(mark))) {
+          if (results.values().stream().anyMatch(model -> model.knows(mark))) {
             return;
           }
           if (!remaining.containsKey(mark)) {
@@ -178,11 +177,6 @@ public final class FileJudge {
           }
         });
     return losses;
-  }
-
-  /** Such a file has been replaced, and comes back only if it turns out to be an item's input. */
-  private static boolean isHeldBack(Path place) {
-    return place.toString().contains("/.gleaner-replaced-");
   }
 
   private void take(Step step, Snapshot before) throws IOException {

@@ -48,11 +48,17 @@ record Snapshot(SortedMap<Path, String> texts) {
     return texts.values().stream().anyMatch(text -> text.contains(mark));
   }
 
-  /** Returns the marks that a {@link User} has left, each with its place. */
+  /**
+   * Returns the marks that a {@link User} has left, each with its place. A file that is held back
+   * counts as replaced, because it returns only if it turns out to be an item's input.
+   */
   Map<String, Path> marks() {
     Map<String, Path> marks = new TreeMap<>();
-    texts.forEach((path, text) ->
-        MARK.matcher(text).results().map(MatchResult::group).forEach(it -> marks.put(it, path)));
+    texts.forEach((path, text) -> {
+      if (!path.toString().contains("/.gleaner-replaced-")) {
+        MARK.matcher(text).results().map(MatchResult::group).forEach(it -> marks.put(it, path));
+      }
+    });
     return marks;
   }
 
