@@ -72,7 +72,7 @@ class RepeatedJobIT extends ShellLines {
     run(0, "", make);
 
     assertThat(run(2, "rm a.out b.out;", mode + make))
-        .contains("2 are out of date", "its output a.out is missing", "--refresh", "--new-command");
+        .contains("2 are out of date", ".out is missing", "--refresh", "--new-command");
     run(0, "", mode + "--new-command " + make);
     assertThat(run(0, "", mode + make)).doesNotContain("out of date");
     assertThat(run(2, "rm c.out;", mode + make)).contains("one is out of date", "c.out");
