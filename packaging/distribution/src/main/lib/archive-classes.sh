@@ -1,6 +1,6 @@
 # Part of bin/gleaner, which has set gleaner_java, GLEANER_JAVA_FLAGS and GLEANER_HOME. It makes lib/worker.jsa and
 # lib/coordinator.jsa, which hold the classes that a run loads. A program that finds its archive starts in about half the time.
-# Where Java can make safe ones, these files are AOT caches, in which the classes are also linked.
+# These files are AOT caches, in which the classes are also linked. If create_aot_cache fails, they are plain class archives.
 #
 # An archive is valid for one Java and for jars of one path, size and modification time. If it does not fit, Java starts without it.
 

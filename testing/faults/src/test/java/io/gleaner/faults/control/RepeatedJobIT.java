@@ -68,11 +68,11 @@ class RepeatedJobIT extends ShellLines {
   @ValueSource(strings = {"", "--update "})
   @Tag("queue-independent")
   void aMissingOutputIsRefusedUntilItIsAcceptedOrMadeAgain(String mode) {
-    String make = "--output '{}.out' 'echo {} >>ran; touch {output}' ::: a b c";
+    String make = "-p 1 --output '{}.out' 'echo {} >>ran; touch {output}' ::: a b c";
     run(0, "", make);
 
     assertThat(run(2, "rm a.out b.out;", mode + make))
-        .contains("2 are out of date", ".out is missing", "--refresh", "--new-command");
+        .contains("2 are out of date", "its output a.out is missing", "--refresh", "--new-command");
     run(0, "", mode + "--new-command " + make);
     assertThat(run(0, "", mode + make)).doesNotContain("out of date");
     assertThat(run(2, "rm c.out;", mode + make)).contains("one is out of date", "c.out");

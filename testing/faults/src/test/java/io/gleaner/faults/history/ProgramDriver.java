@@ -26,9 +26,10 @@ final class ProgramDriver implements Driver, AutoCloseable {
   private static final Duration TIMEOUT = Duration.ofMinutes(4);
 
   /**
-   * Logs each start of an item. The chosen start sends the signal, and gives it time to arrive. The
-   * files stop and pid change from run to run, so their names are computed, which keeps them from
-   * counting as data.
+   * Logs each start of an item. The chosen start sends the signal, and gives it time to arrive.
+   *
+   * <p>Gleaner refuses to repeat a Job if a file that its script names has changed. The files
+   * {@code stop} and {@code pid} change in every run, so the script computes their names.
    */
   private static final String HOOKS =
       """
