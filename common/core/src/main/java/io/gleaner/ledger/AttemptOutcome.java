@@ -25,7 +25,8 @@ import java.util.List;
  * @param usage the memory and CPU time that the attempt used
  * @param checkpoint what the attempt did to its checkpoint folder; the ledger does not store it
  * @param pauseMillis the handler's own length for the pause of a {@code Wait} rule, or 0 to use the
- *     rule's; the ledger does not store it
+ *     rule's. An {@link Kind#IGNORED} outcome with a pause asks to wait. The ledger does not store
+ *     it.
  */
 public record AttemptOutcome(
     Kind kind,

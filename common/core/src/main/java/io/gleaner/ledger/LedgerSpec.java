@@ -180,8 +180,8 @@ public record LedgerSpec(
     return stepMicros > 0;
   }
 
-  /** Returns true if the Job has a rate limit or a failure rule that pauses it. */
+  /** Returns true if the Job has a rate limit, or if an attempt may pause it. */
   public boolean paced() {
-    return hasRate() || retry.failures().pauses();
+    return hasRate() || retry.failures().pauses() || isSubmitted();
   }
 }

@@ -33,6 +33,11 @@ public record FailurePolicy(List<FailureRule> rules) {
     return rule(exitCode).map(rule -> rule.pause().toMillis()).orElse(0L);
   }
 
+  /** Returns true if a rule matches this exit code. */
+  public boolean hasRuleFor(int exitCode) {
+    return rule(exitCode).isPresent();
+  }
+
   /** Returns true if any rule can pause the Job. */
   public boolean pauses() {
     return rules.stream().anyMatch(rule -> rule.action() == FailureAction.WAIT);

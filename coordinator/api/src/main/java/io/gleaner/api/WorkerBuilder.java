@@ -35,6 +35,7 @@ public final class WorkerBuilder {
   private final JobPattern jobs;
   private final @Nullable GleanerClient client;
   private final List<WorkerListener> listeners = new ArrayList<>();
+  private final List<Class<? extends Throwable>> waitOn = new ArrayList<>();
   private @Nullable EndHandler onEnd;
   private @Nullable Endpoints servers;
   private @Nullable HostedHandler handler;
@@ -100,6 +101,26 @@ public final class WorkerBuilder {
    */
   public WorkerBuilder concurrency(int count) {
     return set(JobSettings.CONCURRENCY, count);
+  }
+
+  /**
+   * Names the exceptions which mean that something the handler needs is away. If the handler throws
+   * one, or an exception with one among its causes, no item of that Job starts for five seconds on
+   * any replica. The item then runs again and loses no attempt. It never fails for that reason, so
+   * give a Job a deadline if it must end.
+   *
+   * <p>A rule of the Job for the attempt's exit code takes precedence, and so does a {@link
+   * io.gleaner.worker.handler.PermanentFailure} among the causes.
+   *
+   * @param types include their subclasses, and add to those of earlier calls
+   * @return this builder
+   */
+  @SafeVarargs
+  public final WorkerBuilder waitOn(Class<? extends Throwable>... types) {
+    for (Class<? extends Throwable> type : types) {
+      waitOn.add(Objects.requireNonNull(type));
+    }
+    return this;
   }
 
   /**
@@ -250,7 +271,7 @@ public final class WorkerBuilder {
             client == null ? null : client.servers().ledgers(),
             new HandlerSettings(
                 closeLimit == null ? all : StopPeriods.fit(all, closeLimit, pattern())),
-            handler.copy(),
+            handler.waitingOn(waitOn),
             Notices.to(onNotice),
             events::of);
     if (client != null) {

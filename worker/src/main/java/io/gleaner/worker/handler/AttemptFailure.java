@@ -5,7 +5,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Thrown by a {@link WorkHandler} to fail its attempt with an exit code, so that the Job's rules of
- * {@code --on-exit} apply. Without a rule for that code, the attempt counts like any failed one.
+ * {@code --on-exit} apply. Without a rule for that code, the attempt counts like any failed one,
+ * unless it asks for a pause in a submitted Job.
  */
 public class AttemptFailure extends Exception {
   private static final long serialVersionUID = 1L;
@@ -31,7 +32,8 @@ public class AttemptFailure extends Exception {
   /**
    * Creates a failure that sets the length of its own pause, as from a {@code Retry-After} header.
    *
-   * @param pause replaces the duration of a {@code Wait} rule, up to an hour; zero keeps it
+   * @param pause replaces the duration of a {@code Wait} rule, up to an hour; zero keeps it. A
+   *     submitted Job pauses even if it has no rule for the exit code.
    */
   public AttemptFailure(int exitCode, String message, @Nullable Throwable cause, Duration pause) {
     super(message, cause);
@@ -49,7 +51,7 @@ public class AttemptFailure extends Exception {
     return exitCode;
   }
 
-  /** Returns the length of the pause under a {@code Wait} rule, or zero for the rule's own. */
+  /** Returns the length of the pause that the handler asks for, or zero. */
   public Duration pause() {
     return pause;
   }

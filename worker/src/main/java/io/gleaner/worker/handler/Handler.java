@@ -123,6 +123,12 @@ public interface Handler extends AutoCloseable {
    */
   default void acceptExitCodes(FailurePolicy rules) {}
 
+  /**
+   * Makes an {@link AttemptFailure} that asks for a pause get it without a rule. Call it before the
+   * first attempt starts.
+   */
+  default void keepPauses() {}
+
   /** Called when an item of this worker has failed and will not be attempted again. */
   default void itemFailed(FailedItem failed) {}
 

@@ -2,7 +2,10 @@ package io.gleaner.worker.handler;
 
 import org.jspecify.annotations.Nullable;
 
-/** Thrown by a {@link WorkHandler} to fail its item permanently, so that it is not retried. */
+/**
+ * Thrown by a {@link WorkHandler} to fail its item permanently, so that it is not retried. It has
+ * that effect also as a cause of another exception.
+ */
 public class PermanentFailure extends Exception {
   private static final long serialVersionUID = 1L;
 

@@ -14,17 +14,36 @@ import java.util.concurrent.TimeUnit;
  * @param startedNanos the start time according to {@link System#nanoTime}
  */
 public record Stopwatch(long startedAt, long startedNanos) {
+  /** The ledger keeps the errors of several attempts for each item. */
+  public static final int MAX_ERROR_LENGTH = 4 * 1024;
+
   /** Returns a stopwatch that starts now. */
   public static Stopwatch start() {
     return new Stopwatch(System.currentTimeMillis(), System.nanoTime());
   }
 
-  /** Returns the outcome of an attempt that ends now. */
+  /** Returns the outcome of an attempt that ends now. A very long error is cut. */
   public AttemptOutcome outcome(
       Kind kind, int exitCode, Bytes output, String error, String errorTail) {
     long millis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startedNanos);
     return new AttemptOutcome(
-        kind, exitCode, output, error, errorTail, startedAt, millis, List.of(), OutputFile.NONE);
+        kind,
+        exitCode,
+        output,
+        bounded(error),
+        errorTail,
+        startedAt,
+        millis,
+        List.of(),
+        OutputFile.NONE);
+  }
+
+  private static String bounded(String error) {
+    if (error.length() <= MAX_ERROR_LENGTH) {
+      return error;
+    }
+    int end = MAX_ERROR_LENGTH - 1;
+    return error.substring(0, Character.isLowSurrogate(error.charAt(end)) ? end - 1 : end) + "…";
   }
 
   /** Returns the outcome of an attempt that fails now, without a result. */

@@ -30,6 +30,7 @@ public final class HostedHandler {
 
   private final WorkHandler handler;
   private final Class<?> origin;
+  private final List<Class<? extends Throwable>> waitOn;
   private final @Nullable ClassLoader loader = Thread.currentThread().getContextClassLoader();
   private final List<JavaHandler> opened = new CopyOnWriteArrayList<>();
 
@@ -39,13 +40,24 @@ public final class HostedHandler {
    * @param origin the class of the user's object, which the handler may only call
    */
   public HostedHandler(WorkHandler handler, Class<?> origin) {
+    this(handler, origin, List.of());
+  }
+
+  private HostedHandler(
+      WorkHandler handler, Class<?> origin, List<Class<? extends Throwable>> waitOn) {
     this.handler = handler;
+    this.waitOn = waitOn;
     this.origin = origin;
   }
 
   /** Returns the same handler for another owner, which knows only its own stuck threads. */
   public HostedHandler copy() {
-    return new HostedHandler(handler, origin);
+    return waitingOn(waitOn);
+  }
+
+  /** Returns a {@link #copy} whose exceptions of these types pause the Job. */
+  public HostedHandler waitingOn(List<Class<? extends Throwable>> types) {
+    return new HostedHandler(handler, origin, List.copyOf(types));
   }
 
   /** Adds the settings by which a Job recognizes this handler, and a change of its code. */
@@ -102,6 +114,11 @@ public final class HostedHandler {
     }
 
     @Override
+    public boolean isHosted() {
+      return true;
+    }
+
+    @Override
     public Handler open(
         String worker,
         Supplier<HandlerGuard> guard,
@@ -110,10 +127,11 @@ public final class HostedHandler {
         Outputs outputs) {
       JavaHandler java =
           JavaHandler.hosting(
-              hosted.handler,
-              hosted.loader,
-              HandlerChoice.exec(settings, worker, outputs),
-              err::println);
+                  hosted.handler,
+                  hosted.loader,
+                  HandlerChoice.exec(settings, worker, outputs),
+                  err::println)
+              .waitingOn(hosted.waitOn);
       hosted.opened.removeIf(JavaHandler::isClosed);
       hosted.opened.add(java);
       return HandlerChoice.equip(java, settings, err);

@@ -24,12 +24,20 @@ final class AttemptReporter implements Ledger.Hints, JobListener {
   private final ItemNames names;
   private final ByteStreams streams;
   private final PrintStream err;
+  private final boolean isHosted;
   private final BlockingQueue<WorkerReport> unsent = new LinkedBlockingQueue<>();
   private final AtomicBoolean reportedWarning = new AtomicBoolean();
   private final AtomicBoolean reportedDiscardedSuccess = new AtomicBoolean();
   private volatile boolean commandsSignalled;
 
-  AttemptReporter(String worker, ItemNames names, ByteStreams streams, PrintStream err) {
+  /**
+   * Creates the reporter of one worker.
+   *
+   * @param isHosted whether the user has started the worker from Java, and so gave it no options
+   */
+  AttemptReporter(
+      String worker, ItemNames names, ByteStreams streams, PrintStream err, boolean isHosted) {
+    this.isHosted = isHosted;
     this.worker = worker;
     this.names = names;
     this.streams = streams;
@@ -54,11 +62,15 @@ final class AttemptReporter implements Ledger.Hints, JobListener {
   /** Prints the first item whose success was discarded because it had been told to stop. */
   void successDiscarded(Assignment attempt) {
     if (!reportedDiscardedSuccess.getAndSet(true)) {
-      err.printf(
+      String advice =
+          isHosted
+              ? "raise drain(), or call suspendAfterRunningItems()"
+              : "raise --drain, or use 'gleaner suspend --finish'";
+      String template =
           commandsSignalled
-              ? "gleaner worker: %s reported success after another program had sent SIGTERM to all of the worker's processes. Its work may be unfinished, so such results are discarded. To let running items finish, signal only the worker, for example with KillMode=mixed in a systemd unit.%n"
-              : "gleaner worker: %s reported success after it had been told to stop. Its work may be unfinished, so such results are discarded. To let running items finish, raise --drain, or use 'gleaner suspend --finish'.%n",
-          names.describe(attempt.index(), attempt.item()));
+              ? "%s reported success after another program had sent SIGTERM to all of the worker's processes. Its work may be unfinished, so such results are discarded. To let running items finish, signal only the worker, for example with KillMode=mixed in a systemd unit."
+              : "%s reported success after it had been told to stop. Its work may be unfinished, so such results are discarded. To let running items finish, %s.";
+      print(template.formatted(names.describe(attempt.index(), attempt.item()), advice));
     }
   }
 
@@ -73,12 +85,17 @@ final class AttemptReporter implements Ledger.Hints, JobListener {
                 names.describe(attempt.item().index(), attempt.item().body()),
                 attempt.ageMillis() / 1_000,
                 attempt.leaseEnded()
-                    ? "its lease has ended. To let long items survive a longer outage, raise --max-lease"
+                    ? "its lease has ended. To let long items survive a longer outage, "
+                        + (isHosted ? "give the Job a longer lease()" : "raise --max-lease")
                     : "the worker or its Job was stopped");
-    err.println("gleaner worker: " + sentence);
+    print(sentence);
     if (attempt.leaseEnded()) {
       var _ = send(new WorkerReport(WorkerReport.Kind.DISCARDED, worker, sentence));
     }
+  }
+
+  private void print(String sentence) {
+    err.println(isHosted ? sentence : "gleaner worker: " + sentence);
   }
 
   void report(WorkerReport.Kind kind, String sentence) {

@@ -54,6 +54,11 @@ public interface HandlerChoice {
     return true;
   }
 
+  /** Returns whether the handler is an object of the Java program in which the worker runs. */
+  default boolean isHosted() {
+    return false;
+  }
+
   /**
    * Selects a command handler, a stream handler or a Java handler according to the settings. Throws
    * a configuration error if the command's program cannot be found.

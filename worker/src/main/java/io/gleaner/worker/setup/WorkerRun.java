@@ -177,7 +177,8 @@ public record WorkerRun(
       worker.replenish(memory);
       worker.tell(new ResultDiscarding(handling, outputs));
       applyLimits(worker, opened, err);
-      AttemptReporter reporter = new AttemptReporter(who.id(), itemNames(), ledger.streams(), err);
+      AttemptReporter reporter =
+          new AttemptReporter(who.id(), itemNames(), ledger.streams(), err, handler.isHosted());
       addListeners(worker, opened, ledger, reporter, err);
       try (SignalWitness witness = watchSignals(worker, opened, reporter)) {
         return work.with(worker, opened, ledger);
@@ -260,6 +261,9 @@ public record WorkerRun(
           public void joined(String uid, LedgerSpec spec) {
             if (!LedgerParameters.of(spec).input().strict()) {
               opened.keepShell();
+            }
+            if (spec.isSubmitted()) {
+              opened.keepPauses();
             }
           }
         });
@@ -372,7 +376,8 @@ public record WorkerRun(
 
   private LeaseTerms leaseTerms() {
     Duration max = handling.values().getOrNull(JobSettings.MAX_LEASE);
-    if (max == null && who.uid().isEmpty() && !place.launched()) {
+    boolean belongsToRun = place.launched() || !(who.uid().isEmpty() || handler.isHosted());
+    if (max == null && !belongsToRun) {
       return new LeaseTerms(
           JobSettings.WORKER_MAX_LEASE.toMillis(), expiry(), /* yieldsToJob= */ true);
     }

@@ -232,7 +232,7 @@ final class AllocationRules {
     }
     if (stopped.checkpoint() == Checkpoint.NONE
         && draft.spec().retry().failures().of(stopped.exitCode()) == FailureAction.IGNORE) {
-      return stopped.as(AttemptOutcome.Kind.IGNORED);
+      return stopped.as(AttemptOutcome.Kind.IGNORED).pausing(0);
     }
     return allocation.limits().failsOverlongItems()
         ? failIfOverlong(draft, allocation, stopped)

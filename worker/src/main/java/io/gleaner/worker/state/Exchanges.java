@@ -117,7 +117,7 @@ final class Exchanges {
       if (item.commitAt != 0 && !draft.due(item.commitAt)) {
         continue;
       }
-      Commit next = commit(draft, item);
+      Commit next = commit(item);
       bytes += sizeOf(next);
       if (bytes > draft.distance.commitBytes() && !commits.isEmpty()) {
         return commits;
@@ -150,16 +150,10 @@ final class Exchanges {
     return waiting;
   }
 
-  private static Commit commit(WorkerDraft draft, InFlightItem item) {
+  private static Commit commit(InFlightItem item) {
     Grant grant = Objects.requireNonNull(item.grant);
     AttemptOutcome outcome = Objects.requireNonNull(item.outcome);
-    long pause =
-        outcome.kind() == AttemptOutcome.Kind.IGNORED
-            ? draft.exitRules().pauseMillis(outcome.exitCode())
-            : 0;
-    if (pause > 0 && outcome.pauseMillis() > 0) {
-      pause = outcome.pauseMillis();
-    }
+    long pause = outcome.kind() == AttemptOutcome.Kind.IGNORED ? outcome.pauseMillis() : 0;
     int jitter = jitter(grant.token());
     return new Commit(grant, item.attempt, item.work.body(), outcome, jitter, pause);
   }

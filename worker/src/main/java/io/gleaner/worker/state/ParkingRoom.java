@@ -12,7 +12,7 @@ final class ParkingRoom {
 
   private static final int ITEMS_OF_ANY_SIZE = 200;
 
-  /** Under a {@code Wait} rule, up to 900 items give way to others; see waits.lua. */
+  /** Up to 900 items that ask to wait give way to others; see waits.lua. */
   private static final int ITEMS_OF_ANY_SIZE_UNDER_WAIT_RULE = 1_000;
 
   private ParkingRoom() {}
@@ -36,7 +36,9 @@ final class ParkingRoom {
 
   /** Returns how many deliveries the worker may park regardless of their size. */
   static int itemsOfAnySize(WorkerDraft draft) {
-    boolean mayWait = draft.registered() && draft.exitRules().pauses();
+    boolean mayWait =
+        draft.items.countGoingLast(Step.PARKED) > 0
+            || (draft.registered() && draft.exitRules().pauses());
     return Math.min(
         draft.settings.maxParked(),
         mayWait ? ITEMS_OF_ANY_SIZE_UNDER_WAIT_RULE : ITEMS_OF_ANY_SIZE);

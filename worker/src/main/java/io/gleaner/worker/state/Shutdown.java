@@ -18,7 +18,7 @@ import java.util.Objects;
  */
 final class Shutdown {
   private static final String LAPSED =
-      "stopped because its lease could not be renewed in time; a longer --lease may help";
+      "stopped because its lease could not be renewed in time; a longer lease may help";
 
   /**
    * Stops handlers and returns items if the worker is shutting down, and otherwise does nothing.

@@ -33,6 +33,9 @@ public final class Observation {
   /** The state of Redis at the latest probe, unless the Job has moved since. */
   private Optional<ServerState> serverWhileStill = Optional.empty();
 
+  /** True if the Job has a {@code Wait} rule, or an item has been seen to wait without one. */
+  private boolean mayWait;
+
   private Waits waits = Waits.NONE;
   private long reportsReadTo = -1;
   private long pauseCountsUntil = Long.MIN_VALUE;
@@ -69,7 +72,11 @@ public final class Observation {
   }
 
   private Waits readWaits(JobSummary job, long now) {
-    if (job.ended() || !(job.spec().retry().failures().pauses() || job.pausedMillis() > 0)) {
+    mayWait |=
+        job.spec().retry().failures().pauses()
+            || job.pausedMillis() > 0
+            || job.soloWaiters().count() + job.soloWaiters().stuck() > 0;
+    if (job.ended() || !mayWait) {
       return Waits.NONE;
     }
     ByteStreams.Slice slice = reader.pauseReports(Math.max(0, reportsReadTo));

@@ -9,7 +9,6 @@ import io.gleaner.retry.FailurePolicy;
 import io.gleaner.worker.handler.Assignment;
 import io.gleaner.worker.handler.AttemptFailure;
 import io.gleaner.worker.handler.FailedItem;
-import io.gleaner.worker.handler.PermanentFailure;
 import io.gleaner.worker.handler.Stopwatch;
 import io.gleaner.worker.handler.ThreadedHandler;
 import io.gleaner.worker.handler.WorkHandler;
@@ -22,7 +21,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
@@ -51,7 +49,8 @@ public final class JavaHandler extends ThreadedHandler<JavaAttempt> {
   private final Map<JavaAttempt, String> stuck = new ConcurrentHashMap<>();
   private final AtomicBoolean closed = new AtomicBoolean();
   private volatile @Nullable Allocator allocator;
-  private volatile FailurePolicy rules = FailurePolicy.NONE;
+  private volatile ExceptionRules rules =
+      new ExceptionRules(FailurePolicy.NONE, List.of(), /* keepsPauses= */ false);
   private volatile BiConsumer<Assignment, String> failures = (attempt, reason) -> {};
 
   /**
@@ -130,7 +129,18 @@ public final class JavaHandler extends ThreadedHandler<JavaAttempt> {
 
   @Override
   public void acceptExitCodes(FailurePolicy given) {
-    rules = given;
+    rules = rules.withJob(given);
+  }
+
+  @Override
+  public void keepPauses() {
+    rules = rules.keepingPauses();
+  }
+
+  /** Makes exceptions of these types pause the Job. Call it before the worker starts. */
+  public JavaHandler waitingOn(List<Class<? extends Throwable>> types) {
+    rules = new ExceptionRules(rules.job(), types, rules.keepsPauses());
+    return this;
   }
 
   @Override
@@ -225,7 +235,9 @@ public final class JavaHandler extends ThreadedHandler<JavaAttempt> {
       if (outcome.kind() != Kind.DONE && !run.stopRequested()) {
         failures.accept(assignment, outcome.error());
         if (!code.owned() && !asksToWait(outcome)) {
-          FailureLog.SHARED.attemptFailed(assignment, outcome.error(), run.thrown);
+          // A logger would print the whole of a message that has been cut.
+          boolean wasCut = outcome.error().length() >= Stopwatch.MAX_ERROR_LENGTH - 1;
+          FailureLog.SHARED.attemptFailed(assignment, outcome.error(), wasCut ? null : run.thrown);
         }
       }
       return outcome;
@@ -233,7 +245,9 @@ public final class JavaHandler extends ThreadedHandler<JavaAttempt> {
   }
 
   private boolean asksToWait(AttemptOutcome outcome) {
-    return outcome.kind() == Kind.FAILED && rules.of(outcome.exitCode()) == FailureAction.WAIT;
+    return outcome.kind() == Kind.IGNORED
+        || (outcome.kind() == Kind.FAILED
+            && rules.job().of(outcome.exitCode()) == FailureAction.WAIT);
   }
 
   @Override
@@ -297,17 +311,12 @@ public final class JavaHandler extends ThreadedHandler<JavaAttempt> {
     if (run.timedOut) {
       return failed(watch, Kind.FAILED, settings.forItem(assignment).timedOut(), thrown);
     }
-    if (thrown instanceof PermanentFailure) {
-      String message = Objects.requireNonNullElse(thrown.getMessage(), "failed for good");
-      return failed(watch, Kind.FAILED_FOR_GOOD, message, thrown);
-    }
-    if (thrown instanceof AttemptFailure failure) {
-      return rules.of(failure.exitCode()) == FailureAction.SUCCEED
-          ? run.confirm(watch.outcome(Kind.DONE, 0, Bytes.EMPTY, "", "").finding(run.more()))
-          : failed(watch, failure);
+    if (thrown instanceof AttemptFailure failure
+        && rules.job().of(failure.exitCode()) == FailureAction.SUCCEED) {
+      return run.confirm(watch.outcome(Kind.DONE, 0, Bytes.EMPTY, "", "").finding(run.more()));
     }
     if (thrown != null) {
-      return failed(watch, Kind.FAILED, "the handler threw " + thrown, thrown);
+      return failed(watch, thrown);
     }
     if (result == null) {
       return failed(watch, Kind.FAILED, "the handler returned null instead of a result", null);
@@ -325,12 +334,12 @@ public final class JavaHandler extends ThreadedHandler<JavaAttempt> {
     return watch.failed(kind, 1, sentence, trace);
   }
 
-  private AttemptOutcome failed(Stopwatch watch, AttemptFailure failure) {
-    String sentence = "%s (exit code %s)".formatted(failure.getMessage(), failure.exitCode());
+  private AttemptOutcome failed(Stopwatch watch, Throwable thrown) {
+    ExceptionRules.Failure failure = rules.of(thrown);
+    String trace = HandlerTrace.format(thrown, handlerClass());
     return watch
-        .failed(
-            Kind.FAILED, failure.exitCode(), sentence, HandlerTrace.format(failure, handlerClass()))
-        .pausing(failure.pause().toMillis());
+        .failed(failure.kind(), failure.exitCode(), failure.error(), trace)
+        .pausing(failure.pauseMillis());
   }
 
   String worker() {

@@ -1,0 +1,79 @@
+package io.gleaner.api;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.gleaner.api.JobSummary.State;
+import io.gleaner.item.Bytes;
+import io.gleaner.worker.handler.AttemptFailure;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.ConnectException;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Test;
+
+/** Runs submitted Jobs whose handlers fail because something that they need is away. */
+class OutagesIT extends ClientFixture {
+  @Test
+  void anExceptionThatIsWaitedOnPausesAChunkAndCostsNoAttempt() throws Exception {
+    AtomicInteger calls = new AtomicInteger();
+    AtomicBoolean isBack = new AtomicBoolean();
+    Job job = client.job(name).items(ids(4_000)).maxAttempts(1).submit();
+    var _ =
+        worker(client)
+            .concurrency(2)
+            .waitOn(ConnectException.class)
+            .handler((context, item) -> {
+              if (calls.incrementAndGet() > 2_000 && !isBack.get()) {
+                throw new UncheckedIOException(new ConnectException("Connection refused"));
+              }
+              return Bytes.EMPTY;
+            })
+            .start();
+
+    await(() -> job.standstill().orElseThrow().message().contains("Connection refused"));
+    assertThat(job.standstill().map(Standstill::cause).orElse("Paused")).isEqualTo("Paused");
+    assertThat(calls.get()).isLessThan(2_020);
+    isBack.set(true);
+
+    assertThat(job.await().succeeded()).isEqualTo(4_000);
+  }
+
+  @Test
+  void aPauseThatAHandlerAsksForIsKeptUnlessARuleSaysOtherwise() throws Exception {
+    var _ =
+        worker(client)
+            .handler((context, item) -> {
+              ran.add(context.job());
+              if (ran.size() <= 3 || !context.job().equals(name)) {
+                throw new AttemptFailure(75, "away", null, Duration.ofMillis(50));
+              }
+              return Bytes.EMPTY;
+            })
+            .start();
+
+    Job paused = client.job(name).items(ids(1)).maxAttempts(1).retryDelay(Duration.ZERO).submit();
+    assertThat(paused.await().state()).isEqualTo(State.COMPLETE);
+    Job ruled = client.job(prefix + "ruled").items(ids(1)).onExit("75=FailIndex").submit();
+    assertThat(ruled.await().state()).isEqualTo(State.FAILED);
+    assertThat(ran).hasSize(5);
+  }
+
+  @Test
+  void aHugeMessageIsCut() throws Exception {
+    var _ =
+        worker(client)
+            .handler((context, item) -> {
+              throw new IOException("x".repeat(2 << 20));
+            })
+            .start();
+
+    Job job = client.job(name).items(ids(1)).maxAttempts(2).retryDelay(Duration.ZERO).submit();
+
+    assertThat(job.await().state()).isEqualTo(State.FAILED);
+    List<String> errors = job.failures().map(Result::error).toList();
+    assertThat(errors).singleElement().asString().contains("IOException: xxx").hasSize(4_096);
+  }
+}
