@@ -36,6 +36,7 @@ public final class DaemonThreads {
   /** Returns a thread factory whose threads are all daemons with the given name. */
   public static ThreadFactory named(String name) {
     Consumer<Throwable> supervisor = SUPERVISOR.get();
+    Consumer<Thread> supervision = supervision();
     return task -> {
       Thread thread =
           new Thread(
@@ -45,10 +46,18 @@ public final class DaemonThreads {
               },
               name);
       thread.setDaemon(true);
+      supervision.accept(thread);
+      return thread;
+    };
+  }
+
+  /** Returns what puts a thread under the supervisor of the calling thread, if that has one. */
+  public static Consumer<Thread> supervision() {
+    Consumer<Throwable> supervisor = SUPERVISOR.get();
+    return thread -> {
       if (supervisor != null) {
         thread.setUncaughtExceptionHandler((dead, error) -> supervisor.accept(error));
       }
-      return thread;
     };
   }
 }

@@ -16,13 +16,16 @@ import java.util.TreeMap;
 public final class WorkerState {
   /** What a worker is doing. */
   public enum Phase {
-    /** It has not reached RabbitMQ or Redis, or has lost one of them, and keeps trying. */
+    /**
+     * It has not reached RabbitMQ or Redis, has lost one of them, or recovers from an error of its
+     * own, such as a full heap. It keeps trying.
+     */
     DISCONNECTED,
     /** It is connected, and no Job is in its turn. */
     IDLE,
     /** It is connected, and serves at least one Job. */
     WORKING,
-    /** It is being closed, has been closed, or has failed. */
+    /** It is being closed, or has been closed. */
     STOPPED
   }
 
@@ -79,7 +82,7 @@ public final class WorkerState {
 
   /**
    * Returns the Jobs of which this worker could start no item for ten seconds or more, if the cause
-   * is known.
+   * is known, and those of which it runs only handlers that ignore their interrupt.
    *
    * @return the cause for each Job's name
    */

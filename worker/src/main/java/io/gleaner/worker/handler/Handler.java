@@ -67,6 +67,11 @@ public interface Handler extends AutoCloseable {
     return List.of();
   }
 
+  /** Returns the number of {@link #stuckAttempts}, without the cost of describing them. */
+  default int stuckCount() {
+    return 0;
+  }
+
   /** Makes all later attempts report to these logs. Call it before the first attempt starts. */
   default void logTo(AttemptLogs logs) {}
 

@@ -2,15 +2,16 @@ package io.gleaner.worker.hosted;
 
 import io.gleaner.failure.GleanerException;
 import io.gleaner.jvm.DaemonThreads;
+import io.gleaner.jvm.RestartedTask;
 import io.gleaner.ledger.JobSummary;
 import io.gleaner.notation.JobName;
 import io.gleaner.worker.runtime.SlotUse;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -21,7 +22,8 @@ import org.slf4j.LoggerFactory;
  * Lets submitted Jobs take turns at one set of slots. The Jobs wait in a line, of which {@link
  * SlotShares} serves the first, each with a {@link Turn}. While others wait, a Job goes to the end
  * of the line after a few seconds. A slot passes to another Job only when its item has ended, so
- * neither the running handlers nor the turns ever outnumber the slots.
+ * neither the running handlers nor the turns ever outnumber the slots. While a Job has an item that
+ * may be killing this process, no other Job has a slot.
  *
  * <p>This class is thread-safe.
  */
@@ -38,6 +40,9 @@ public final class JobLine {
   /** A turn that has not reached its queue after this time counts as idle. */
   private static final long CONNECT_MILLIS = 10_000;
 
+  /** A turn that has seen a full heap is ended once it has run no handler for this long. */
+  private static final long DOUBT_MILLIS = 5_000;
+
   /** How often the slots are looked at while some are to change hands, and otherwise. */
   private static final long FAST_TICK_MILLIS = 10;
 
@@ -48,7 +53,12 @@ public final class JobLine {
   private final int slots;
 
   /** The Jobs by uid, in the order of the line. */
-  private final Map<String, Place> line = new LinkedHashMap<>();
+  private final LinkedHashMap<String, Place> line = new LinkedHashMap<>();
+
+  private final RestartedTask task = new RestartedTask(this::run);
+
+  /** The Job whose isolated item runs or is to run next. */
+  private @Nullable Place alone;
 
   private boolean closed;
   private long changedAt;
@@ -75,6 +85,22 @@ public final class JobLine {
 
     boolean resized;
 
+    /** The slots with a running handler, and those among them whose handler cannot be stopped. */
+    int busy;
+
+    int stuck;
+
+    /** When a handler that was not stuck was last seen to run. */
+    long ranAt;
+
+    /** The turn's {@link Turn#isolationRequest}, and the last one that has been allowed. */
+    long isolation;
+
+    long allowedIsolation;
+
+    /** True if the turn has been allowed to run an item alone, and has started none. */
+    boolean wastesIsolation;
+
     Place(JobName job, String uid) {
       this.job = job;
       this.uid = uid;
@@ -82,6 +108,11 @@ public final class JobLine {
 
     int slots() {
       return turn == null ? 0 : turn.slots();
+    }
+
+    /** Returns whether the Job runs no item, and can start none. Stuck handlers do not count. */
+    boolean isOut() {
+      return turn == null || (slots() == 0 && resized && busy <= stuck);
     }
   }
 
@@ -98,7 +129,12 @@ public final class JobLine {
 
   /** Starts the thread that hands out the slots. */
   public void start() {
-    DaemonThreads.start("gleaner-turns", this::run);
+    DaemonThreads.start("gleaner-turns", task);
+  }
+
+  /** Returns the error after which that thread is about to start again, or null. */
+  public @Nullable Throwable failure() {
+    return task.failure();
   }
 
   /** Tells the line the latest state of a Job, which joins it at the end if it is new. */
@@ -136,7 +172,24 @@ public final class JobLine {
    */
   public synchronized boolean isWaiting(String uid) {
     Place place = line.get(uid);
-    return place != null && place.turn == null && !place.demand.hasFailed();
+    return place != null
+        && place.turn == null
+        && !place.demand.hasFailed()
+        && line.values().stream().mapToInt(it -> it.stuck).sum() < slots;
+  }
+
+  /**
+   * Returns the names of the Jobs of which only handlers run here that cannot be stopped, each with
+   * the description of one. Such a Job may have ended or been deleted.
+   */
+  public synchronized Map<String, String> blocked() {
+    Map<String, String> found = new HashMap<>();
+    for (Place place : line.values()) {
+      if (place.turn != null && place.stuck > 0 && now() - place.ranAt >= Demand.WINDOW_MILLIS) {
+        place.turn.stuckAttempts().forEach(it -> found.putIfAbsent(place.job.value(), it));
+      }
+    }
+    return found;
   }
 
   /** Returns whether a Job has items for this worker, but none ran when it last had a slot. */
@@ -153,7 +206,7 @@ public final class JobLine {
   private synchronized void run() {
     try {
       while (!closed) {
-        long now = TimeUnit.NANOSECONDS.toMillis(System.nanoTime());
+        long now = now();
         boolean settled = step(now);
         // A slot whose item is long changes hands much later.
         boolean changesSoon = !settled && now - changedAt < REGROW_MILLIS;
@@ -164,10 +217,18 @@ public final class JobLine {
     }
   }
 
+  private static long now() {
+    return TimeUnit.NANOSECONDS.toMillis(System.nanoTime());
+  }
+
   /** Moves the slots towards their shares, and returns true if every Job has its share. */
   private boolean step(long now) {
     List.copyOf(line.values()).forEach(place -> observe(place, now));
+    Place isolating = chooseAlone(now);
     List<Place> places = List.copyOf(line.values());
+    if (isolating != null) {
+      return isolate(isolating, places, now);
+    }
     int[] shares = divide(places, now);
     boolean someWait = false;
     for (int i = 0; i < shares.length; i++) {
@@ -186,6 +247,34 @@ public final class JobLine {
     return apply(places, shares, now);
   }
 
+  private @Nullable Place chooseAlone(long now) {
+    if (alone != null && alone.isolation == 0) {
+      moveBack(alone, now);
+      alone.wastesIsolation = false;
+      alone = null;
+    }
+    if (alone == null) {
+      alone =
+          line.values().stream()
+              .filter(it -> it.isolation != 0 && it.slots() > 0)
+              .findFirst()
+              .orElse(null);
+    }
+    return alone;
+  }
+
+  /** Takes the slots of all other Jobs, and then lets this one run its isolated item. */
+  private boolean isolate(Place place, List<Place> places, long now) {
+    if (place.allowedIsolation != place.isolation
+        && place.busy == 0
+        && places.stream().allMatch(it -> it == place || it.isOut())) {
+      Objects.requireNonNull(place.turn).allowIsolation(place.isolation);
+      place.allowedIsolation = place.isolation;
+    }
+    int share = place.wastesIsolation ? 0 : place.slots();
+    return apply(places, places.stream().mapToInt(it -> it == place ? share : 0).toArray(), now);
+  }
+
   private int[] divide(List<Place> places, long now) {
     return SlotShares.divide(
         slots,
@@ -195,8 +284,9 @@ public final class JobLine {
   }
 
   private void moveBack(Place place, long now) {
-    line.remove(place.uid);
-    line.put(place.uid, place);
+    if (line.get(place.uid) == place) {
+      line.putLast(place.uid, place);
+    }
     place.movedBackAt = now;
   }
 
@@ -212,10 +302,22 @@ public final class JobLine {
     SlotUse use = turn.use();
     place.resized = use.size() == turn.slots();
     place.held = Math.max(turn.slots(), Math.max(use.size(), use.busy()));
+    place.busy = use.busy();
+    place.stuck = turn.stuckSlots();
+    // A stuck handler would keep all other Jobs out for good.
+    place.isolation = place.stuck == 0 ? turn.isolationRequest() : 0;
+    if (use.peak() > place.stuck) {
+      place.ranAt = now;
+    }
+    if (turn.hasSeenFullHeap() && use.peak() == 0 && now - place.ranAt >= DOUBT_MILLIS) {
+      turn.interrupt();
+    }
     boolean isConnecting = !turn.isConsuming() && now - place.startedAt < CONNECT_MILLIS;
-    if (turn.slots() == 0 || isConnecting) {
+    boolean awaitsOthers = place.isolation != 0 && place.isolation != place.allowedIsolation;
+    if (turn.slots() == 0 || isConnecting || awaitsOthers) {
       place.demand.restartWindow(now);
     } else if (place.demand.observe(use.peak(), turn.slots(), now)) {
+      place.wastesIsolation = place == alone;
       moveBack(place, now);
     }
   }
@@ -223,24 +325,25 @@ public final class JobLine {
   private void end(Place place, Turn turn, long now) {
     place.turn = null;
     place.held = 0;
+    place.stuck = 0;
+    place.isolation = 0;
+    place.allowedIsolation = 0;
     place.demand.forgetItems();
-    try {
-      var _ = turn.ended().join();
-    } catch (CompletionException e) {
-      Throwable error = Objects.requireNonNullElse(e.getCause(), e);
-      if (error instanceof GleanerException) {
-        LOG.error(
-            "Job {} cannot be worked on, and is tried again: {}", place.job, error.getMessage());
-      } else {
-        LOG.error("Job {} cannot be worked on, and is tried again.", place.job, error);
-      }
-      place.demand.fail(now);
-      moveBack(place, now);
-    }
     if (place.withdrawn) {
       line.remove(place.uid);
     }
+    Throwable error = turn.failure();
+    if (error != null) {
+      place.demand.fail(now);
+      moveBack(place, now);
+    }
     whenTurnEnds.accept(place.uid);
+    if (error instanceof GleanerException) {
+      LOG.error(
+          "Job {} cannot be worked on, and is tried again: {}", place.job, error.getMessage());
+    } else if (error != null) {
+      LOG.error("Job {} cannot be worked on, and is tried again.", place.job, error);
+    }
   }
 
   private boolean apply(List<Place> places, int[] shares, long now) {
@@ -267,14 +370,15 @@ public final class JobLine {
 
   private void begin(Place place, int wanted, long now) {
     Turn turn = new Turn(hosting, place.job, place.uid, wanted);
+    var _ = turn.ended().thenRun(this::wake);
+    turn.start();
     changedAt = now;
     place.turn = turn;
+    place.ranAt = now;
     place.turnQueues = place.queues;
     place.startedAt = now;
     place.movedBackAt = now;
     place.demand.restartWindow(now);
-    var _ = turn.ended().whenComplete((code, error) -> wake());
-    turn.start();
   }
 
   private void resize(Place place, Turn turn, int wanted, long now) {

@@ -1,15 +1,19 @@
 package io.gleaner.worker.hosted;
 
-import io.gleaner.failure.ExitCode;
 import io.gleaner.failure.JobGoneException;
 import io.gleaner.failure.Notices;
 import io.gleaner.jvm.DaemonThreads;
+import io.gleaner.jvm.HeapWatch;
+import io.gleaner.ledger.redis.RedisLedger;
 import io.gleaner.notation.JobName;
+import io.gleaner.worker.runtime.IsolationGate;
 import io.gleaner.worker.runtime.SlotUse;
 import io.gleaner.worker.runtime.Worker;
 import io.gleaner.worker.setup.Staying;
 import io.gleaner.worker.setup.WorkerIdentity;
 import java.io.PrintStream;
+import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -23,10 +27,13 @@ final class Turn {
   private final Hosting hosting;
   private final WorkerIdentity who;
   private final ThreadWorker threadWorker;
-  private final CompletableFuture<ExitCode> ended = new CompletableFuture<>();
+  private final CompletableFuture<@Nullable Void> ended = new CompletableFuture<>();
+  private final HeapWatch heap = new HeapWatch();
   private final Thread thread;
   private volatile @Nullable Throwable failure;
   private @Nullable Worker worker;
+  private @Nullable RedisLedger ledger;
+  private @Nullable IsolationGate gate;
   private boolean abandoned;
   private int slots;
 
@@ -48,9 +55,39 @@ final class Turn {
     return who.id();
   }
 
-  /** Completes once the worker has closed everything. It fails if the worker could not go on. */
-  CompletableFuture<ExitCode> ended() {
+  /** Completes once the worker has closed everything. */
+  CompletableFuture<?> ended() {
     return ended;
+  }
+
+  /** Returns why the worker could not go on, or null. */
+  @Nullable Throwable failure() {
+    return failure;
+  }
+
+  /** Returns true if the worker may be waiting for something that a full heap has lost. */
+  boolean hasSeenFullHeap() {
+    return heap.hasBeenFull();
+  }
+
+  /** Returns how many slots are taken by threads that were told to stop, and go on. */
+  synchronized int stuckSlots() {
+    return worker == null ? 0 : worker.handler().stuckCount();
+  }
+
+  /** Describes the attempts in the {@link #stuckSlots}. */
+  synchronized List<String> stuckAttempts() {
+    return worker == null ? List.of() : worker.handler().stuckAttempts();
+  }
+
+  /** Returns the worker's {@link IsolationGate#request}. */
+  synchronized long isolationRequest() {
+    return gate == null ? 0 : gate.request();
+  }
+
+  /** Answers an {@link #isolationRequest}, because no other turn runs an item. */
+  synchronized void allowIsolation(long request) {
+    Objects.requireNonNull(gate).open(request);
   }
 
   /** Returns the number of slots that this turn was last given. */
@@ -73,8 +110,8 @@ final class Turn {
    */
   synchronized boolean resize(int wanted) {
     if (worker != null) {
-      slots = wanted;
       worker.resize(wanted);
+      slots = wanted;
     }
     return worker != null;
   }
@@ -97,43 +134,69 @@ final class Turn {
     thread.interrupt();
   }
 
-  /** Ends the turn, because one of its threads has failed. */
+  /** Ends the turn, because one of its threads has failed. It works with a full heap. */
   private void abort(Throwable error) {
     failure = error;
-    if (Thread.currentThread() == thread) {
-      ended.completeExceptionally(error);
-    }
     interrupt();
   }
 
   private void work() {
+    try {
+      serve();
+    } catch (Throwable e) {
+      failure = failure == null ? e : failure;
+    }
+    try {
+      if (hasSeenFullHeap()) {
+        closeAgain();
+      }
+    } finally {
+      ended.complete(null);
+    }
+  }
+
+  private void serve() {
     Notices notices = Notices.to(it -> hosting.notices().say("Job " + who.job() + ": " + it));
     try (PrintStream err = NoticeStream.to(notices)) {
-      ended.complete(
-          threadWorker.run(Staying.endlessWait(notices), err, (ready, ledger) -> adopt(ready)));
-    } catch (InterruptedException | CancellationException | JobGoneException e) {
-      end(null);
+      var _ = threadWorker.run(Staying.endlessWait(notices), err, this::adopt);
+    } catch (InterruptedException | CancellationException | JobGoneException _) {
+      // The turn is over, and nothing is wrong with the Job.
     } catch (RuntimeException e) {
       // The waits for servers answer an interrupt with their last error.
-      end(Thread.interrupted() ? null : e);
+      if (!Thread.interrupted()) {
+        throw e;
+      }
     }
   }
 
-  private void end(@Nullable Throwable error) {
-    Throwable cause = failure != null ? failure : error;
-    if (cause == null) {
-      ended.complete(ExitCode.STOPPED);
-    } else {
-      ended.completeExceptionally(cause);
+  /** Closes what a full heap may have left open, because a consumer would keep its items. */
+  private void closeAgain() {
+    Worker left;
+    RedisLedger connected;
+    synchronized (this) {
+      left = worker;
+      connected = ledger;
+    }
+    while (left != null) {
+      HeapWatch.awaitRoom();
+      try (connected) {
+        left.handler().close();
+        left.disconnect();
+        return;
+      } catch (OutOfMemoryError _) {
+        // The heap is full again.
+      }
     }
   }
 
-  private synchronized void adopt(Worker ready) {
+  private synchronized void adopt(Worker ready, RedisLedger connected) {
     if (abandoned) {
       throw new CancellationException();
     }
     ready.leaveQuietly();
     ready.tell(hosting.listeners().apply(who.job()));
+    gate = hosting.handling().concurrency() > 1 ? ready.shareProcess() : null;
+    ledger = connected;
     worker = ready;
   }
 }

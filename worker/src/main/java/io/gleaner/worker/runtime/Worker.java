@@ -86,6 +86,7 @@ public final class Worker {
   private @Nullable Long warnAt;
 
   private @Nullable ItemConsumer consumer;
+  private @Nullable IsolationGate gate;
   private WorkerEffect.@Nullable Exit exit;
   private IntUnaryOperator slotLimit = IntUnaryOperator.identity();
 
@@ -189,6 +190,17 @@ public final class Worker {
     return slots.use();
   }
 
+  /** Says that the items of other Jobs run in the same process. Call it before {@link #run}. */
+  public IsolationGate shareProcess() {
+    gate = new IsolationGate(mailbox);
+    return gate;
+  }
+
+  /** Returns the handler, which the caller closes. */
+  public Handler handler() {
+    return handler;
+  }
+
   /** Returns whether the worker is connected to its queue. May be called from any thread. */
   public boolean isConsuming() {
     return state.isQueueUp();
@@ -232,11 +244,19 @@ public final class Worker {
       }
       return exit;
     } finally {
-      slots.close();
-      if (consumer != null) {
-        consumer.close();
-      }
+      disconnect();
       listeners.forEach(JobListener::leaving);
+    }
+  }
+
+  /**
+   * Starts no further handler, and closes the queue connection. {@link #run} does that, and its
+   * thread may repeat it if an error has cut it short.
+   */
+  public void disconnect() {
+    slots.close();
+    if (consumer != null) {
+      consumer.close();
     }
   }
 
@@ -297,6 +317,9 @@ public final class Worker {
     arrived.clear();
     WorkerMachine.Next next = machine.next(state, events, stepAt);
     state = next.state();
+    if (gate != null) {
+      gate.follow(state);
+    }
     wakeAt = Math.max(stepAt, next.wakeAt());
     LedgerSpec spec = state.spec();
     if (spec != null) {

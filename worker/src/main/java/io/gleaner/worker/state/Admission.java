@@ -31,8 +31,11 @@ final class Admission {
   /** How many {@link WorkerEvent.SlotsHeld} events the worker has not answered yet. */
   private int holds;
 
+  private Isolation.Neighbours neighbours = Isolation.Neighbours.NONE;
+
   Admission copy() {
     Admission copy = new Admission();
+    copy.neighbours = neighbours;
     copy.orphaned = orphaned;
     copy.claimsPausedUntil = claimsPausedUntil;
     copy.turnAt = turnAt;
@@ -75,6 +78,14 @@ final class Admission {
 
   int holds() {
     return holds;
+  }
+
+  Isolation.Neighbours neighbours() {
+    return neighbours;
+  }
+
+  void setNeighbours(Isolation.Neighbours latest) {
+    neighbours = latest;
   }
 
   void addHold() {

@@ -1,5 +1,6 @@
 package io.gleaner.worker.state;
 
+import io.gleaner.ledger.JobView;
 import io.gleaner.worker.state.InFlightItem.Step;
 import org.jspecify.annotations.Nullable;
 
@@ -9,7 +10,22 @@ import org.jspecify.annotations.Nullable;
  * deliveries to the queue.
  */
 final class Isolation {
+  /** What the workers of other Jobs do in the same process, which the item would crash too. */
+  enum Neighbours {
+    NONE,
+    BUSY,
+    IDLE
+  }
+
   private Isolation() {}
+
+  /** Returns true if the neighbours are to run nothing. A Job that starts nothing can wait. */
+  static boolean needsIdleNeighbours(WorkerState state) {
+    JobView view = state.session.view();
+    boolean startsNothing = view != null && (view.paused() || view.draining());
+    return state.items.hasExclusive()
+        && (state.admission.neighbours() == Neighbours.IDLE || !startsNothing);
+  }
 
   /**
    * Marks an item as isolated and makes it wait until the worker runs nothing else. A heartbeat
@@ -24,6 +40,7 @@ final class Isolation {
   static boolean isClear(WorkerDraft draft) {
     InFlightItems items = draft.items;
     return items.count(Step.RUNNING) + items.count(Step.CLAIMING) + items.count(Step.ENDED) == 0
+        && draft.admission.neighbours() != Neighbours.BUSY
         && draft.slots() > 0
         && !draft.hostPaused()
         && draft.remainingItems() > items.count(Step.COMMITTING);

@@ -308,7 +308,9 @@ final class WorkerDraft {
         status(),
         workload.done(),
         Math.min(grantedItems(), slots),
-        slots,
+        // The ledger blames a worker's death on the item in its only slot, but a neighbour may be
+        // the cause.
+        admission.neighbours() == Isolation.Neighbours.NONE ? slots : Math.max(2, slots),
         previews);
   }
 }

@@ -120,6 +120,12 @@ public sealed interface WorkerEvent {
    */
   record Resized(int slots) implements WorkerEvent {}
 
+  /**
+   * The worker shares its process with the workers of other Jobs. They may now be running items, or
+   * they run none until this worker's isolated item has ended.
+   */
+  record NeighboursChanged(boolean busy) implements WorkerEvent {}
+
   /** The worker has lost sight of its run, or has found it again. */
   record Orphaned(boolean orphaned) implements WorkerEvent {}
 

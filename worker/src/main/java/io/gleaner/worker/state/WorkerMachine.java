@@ -148,6 +148,9 @@ public record WorkerMachine(WorkerSettings settings) {
       Spares.fit(draft);
     } else if (event instanceof WorkerEvent.Orphaned run) {
       draft.admission.setOrphaned(run.orphaned());
+    } else if (event instanceof WorkerEvent.NeighboursChanged neighbours) {
+      draft.admission.setNeighbours(
+          neighbours.busy() ? Isolation.Neighbours.BUSY : Isolation.Neighbours.IDLE);
     } else if (event instanceof WorkerEvent.Resized resized) {
       Resizing.resize(draft, resized.slots());
     } else if (event instanceof WorkerEvent.Sized sized) {

@@ -68,6 +68,11 @@ public final class WorkerState {
     return lanes.queueUp();
   }
 
+  /** Returns whether the worker has an item beside which no other Job's item may run. */
+  public boolean needsIdleNeighbours() {
+    return Isolation.needsIdleNeighbours(this);
+  }
+
   /** Returns the Job's spec, or null until the worker is registered. */
   public @Nullable LedgerSpec spec() {
     return session.spec();

@@ -65,6 +65,21 @@ class IsolationTest extends MachineCase {
     assertThat(effects()).hasAtLeastOneElementOfType(WorkerEffect.OpenLane.class);
   }
 
+  @Test
+  void theSuspectAlsoWaitsForTheWorkersOfOtherJobs() {
+    step(new WorkerEvent.NeighboursChanged(true), ended(0, 7, LONG));
+    LedgerRequest.Exchange commit = exchange();
+    assertThat(commit.claims()).isEmpty();
+    answer(
+        commit,
+        new LedgerReply.Exchanged(List.of(new CommitOutcome.Committed()), List.of(), ACTIVE));
+    assertThat(sent(LedgerRequest.Exchange.class)).isEmpty();
+
+    step(new WorkerEvent.NeighboursChanged(false));
+
+    assertThat(exchange().claims()).extracting(Claim::index).containsExactly(1L);
+  }
+
   private static LedgerReply committedAnd(ClaimOutcome claim) {
     return new LedgerReply.Exchanged(
         List.of(new CommitOutcome.Committed()), List.of(claim), ACTIVE);

@@ -133,6 +133,7 @@ final class WorkerPrint extends Print {
     pause(admission.hostPausedUntil());
     token(admission.lastStartedToken());
     add(admission.holds());
+    add(admission.neighbours().ordinal());
   }
 
   /** Adds the fields that decide how the worker treats a late reply, if one can still arrive. */

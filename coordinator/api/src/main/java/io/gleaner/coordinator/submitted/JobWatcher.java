@@ -7,6 +7,7 @@ import io.gleaner.coordinator.standstill.Standstill;
 import io.gleaner.failure.ErrorKind;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.jvm.DaemonThreads;
+import io.gleaner.jvm.RestartedTask;
 import io.gleaner.ledger.JobSummary;
 import io.gleaner.ledger.Ledger;
 import io.gleaner.ledger.PlaceInLine;
@@ -60,6 +61,8 @@ public final class JobWatcher {
   private final StopSignal stopped = new StopSignal();
   private final Health ledger = new Health("Redis");
   private final Health broker = new Health("the broker");
+  private final RestartedTask watching = new RestartedTask(this::watch);
+  private final RestartedTask checking = new RestartedTask(this::watchBroker);
   private volatile @Nullable Thread thread;
   private @Nullable Runnable unsubscribe;
 
@@ -144,16 +147,14 @@ public final class JobWatcher {
 
   /** Starts the watcher's threads. */
   public void start() {
-    thread = DaemonThreads.start("gleaner-watch-" + pattern, this::watch);
-    var _ =
-        Background.run(
-            "gleaner-watch-broker",
-            () -> {
-              do {
-                checkBroker();
-              } while (stopped.pause(BROKER_CHECK_INTERVAL));
-            },
-            error -> LOG.error("The broker cannot be checked any more.", error));
+    thread = DaemonThreads.start("gleaner-watch-" + pattern, watching);
+    DaemonThreads.start("gleaner-watch-broker", checking);
+  }
+
+  /** Returns the error after which one of those threads is about to start again, or null. */
+  public @Nullable Throwable failure() {
+    Throwable first = watching.failure();
+    return first == null ? checking.failure() : first;
   }
 
   /** Makes the threads end soon. */
@@ -183,6 +184,13 @@ public final class JobWatcher {
       job.interval = FOLLOW_UP_NANOS;
       job.lookAt = System.nanoTime();
       wakeUps.release();
+    }
+  }
+
+  private void watchBroker() {
+    while (!stopped.requested()) {
+      checkBroker();
+      var _ = stopped.pause(BROKER_CHECK_INTERVAL);
     }
   }
 
@@ -217,6 +225,7 @@ public final class JobWatcher {
     } finally {
       if (unsubscribe != null) {
         unsubscribe.run();
+        unsubscribe = null;
       }
     }
   }

@@ -69,11 +69,12 @@ public final class JavaHandler extends ThreadedHandler<JavaAttempt> {
       LongSupplier pausedNanos) {
     super(
         "handler",
-        thread -> {
-          // A handler that never returns must not prevent the worker from exiting.
-          thread.setDaemon(true);
-          thread.setContextClassLoader(code.loader());
-        });
+        DaemonThreads.supervision()
+            .andThen(thread -> {
+              // A handler that never returns must not prevent the worker from exiting.
+              thread.setDaemon(true);
+              thread.setContextClassLoader(code.loader());
+            }));
     this.settings = settings;
     this.unstoppable = unstoppable;
     this.code = code;
@@ -156,6 +157,11 @@ public final class JavaHandler extends ThreadedHandler<JavaAttempt> {
         .toList();
   }
 
+  @Override
+  public int stuckCount() {
+    return (int) stuck.keySet().stream().filter(run -> !run.ended).count();
+  }
+
   /** Returns true once {@link #close} has been called and no attempt is left. */
   public boolean isClosed() {
     return closed.get() && running().isEmpty();
@@ -194,6 +200,8 @@ public final class JavaHandler extends ThreadedHandler<JavaAttempt> {
   @Override
   public void close() {
     if (closed.getAndSet(true)) {
+      // A full heap may have cut the first call short.
+      running().forEach(JavaAttempt::terminate);
       return;
     }
     Duration limit = code.owned() ? settings.grace().plusSeconds(1) : Duration.ofSeconds(1);
