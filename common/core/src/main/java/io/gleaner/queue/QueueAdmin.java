@@ -9,11 +9,13 @@ public interface QueueAdmin extends AutoCloseable {
   default void connect() {}
 
   /**
-   * Declares the Job's item queue and its companion queues for returned and foreign messages.
-   * Throws a configuration error if a queue with the same name but different properties exists.
+   * Declares the Job's item queue and its companion queues for returned and foreign messages. On a
+   * broker, a submitted Job gets the latter only from a worker that needs it. Throws a
+   * configuration error if a queue with the same name but different properties exists.
    *
    * @return true if the item queue did not exist, which means that any items published earlier are
-   *     gone
+   *     gone. A broker is not asked this for a submitted Job, whose items nobody could publish
+   *     again, and the result is then false.
    */
   boolean create();
 
@@ -28,6 +30,19 @@ public interface QueueAdmin extends AutoCloseable {
    * exist, and a transient one if it cannot be queried.
    */
   Depth depth();
+
+  /**
+   * Returns whether the item queue is absent for certain. One node of a cluster may not know a
+   * queue that exists, so this throws a transient error unless the majority can be reached.
+   */
+  default boolean confirmAbsence() {
+    return true;
+  }
+
+  /** Moves the dead-lettered messages back to the item queue, and returns how many it has moved. */
+  default long putBackReturned() {
+    return 0;
+  }
 
   /**
    * Deletes the item queue if it stays unresponsive although a newly created queue works. RabbitMQ
@@ -51,7 +66,8 @@ public interface QueueAdmin extends AutoCloseable {
    *
    * @param items messages in the Job's item queue
    * @param returned messages that the broker dead-lettered, for example at a delivery limit
-   * @param foreign messages that were set aside because they do not belong to this Job
+   * @param foreign messages that were set aside because they do not belong to this Job. A broker
+   *     does not count them for a submitted Job.
    */
   record Depth(long items, long returned, long foreign) {}
 }

@@ -269,6 +269,7 @@ public final class WorkerBuilder {
         new Hosting(
             endpoints,
             client == null ? null : client.servers().ledgers(),
+            client == null ? null : client.servers().broker(),
             new HandlerSettings(
                 closeLimit == null ? all : StopPeriods.fit(all, closeLimit, pattern())),
             handler.waitingOn(waitOn),

@@ -5,6 +5,7 @@ import io.gleaner.failure.Notices;
 import io.gleaner.ledger.redis.SharedLedgers;
 import io.gleaner.notation.JobName;
 import io.gleaner.process.ThisHost;
+import io.gleaner.queue.amqp.AmqpConnections;
 import io.gleaner.settings.HandlerSettings;
 import io.gleaner.worker.runtime.JobListener;
 import io.gleaner.worker.setup.WorkerIdentity;
@@ -22,12 +23,15 @@ import org.jspecify.annotations.Nullable;
  * What a program gives to a worker that runs in its JVM.
  *
  * @param ledgers the Redis client of the program, or null if each worker is to have its own
+ * @param broker lends the program's connections to RabbitMQ, or is null if each worker opens its
+ *     own
  * @param handling settings that include those of {@link HostedHandler#addTo}
  * @param listeners creates the program's listener for the Job of a name
  */
 public record Hosting(
     Endpoints servers,
     @Nullable SharedLedgers ledgers,
+    @Nullable AmqpConnections broker,
     HandlerSettings handling,
     HostedHandler handler,
     Notices notices,
@@ -39,7 +43,7 @@ public record Hosting(
 
   /** Returns the identity of a new worker. An empty uid stands for any Job of the name. */
   WorkerIdentity identity(JobName job, String uid) {
-    return new WorkerIdentity(job, uid, WorkerIdentity.randomId(), servers, ledgers);
+    return new WorkerIdentity(job, uid, WorkerIdentity.randomId(), servers, ledgers, broker);
   }
 
   /** Describes a worker that begins with this many slots. */

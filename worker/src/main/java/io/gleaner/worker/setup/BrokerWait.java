@@ -33,7 +33,7 @@ final class BrokerWait {
     if (who.endpoints().brokerIsRedis()) {
       return;
     }
-    AmqpConnections broker = AmqpConnections.to(who.endpoints().brokerUri());
+    AmqpConnections broker = who.broker();
     try {
       wait.connect(() -> attempt(broker));
     } finally {

@@ -6,6 +6,7 @@ import io.gleaner.ledger.redis.RedisLedgers;
 import io.gleaner.ledger.redis.SharedLedgers;
 import io.gleaner.notation.JobName;
 import io.gleaner.process.ThisHost;
+import io.gleaner.queue.amqp.AmqpConnections;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
@@ -14,17 +15,28 @@ import org.jspecify.annotations.Nullable;
  *
  * @param uid the uid of the only Job that the worker may join, or empty for any Job of that name
  * @param ledgers the Redis client that the worker shares with others, or null for one of its own
+ * @param sharedBroker lends the connections to RabbitMQ, or is null if the worker opens its own
  */
 public record WorkerIdentity(
-    JobName job, String uid, String id, Endpoints endpoints, @Nullable SharedLedgers ledgers) {
+    JobName job,
+    String uid,
+    String id,
+    Endpoints endpoints,
+    @Nullable SharedLedgers ledgers,
+    @Nullable AmqpConnections sharedBroker) {
   /** Names a worker that has a Redis client of its own. */
   public WorkerIdentity(JobName job, String uid, String id, Endpoints endpoints) {
-    this(job, uid, id, endpoints, null);
+    this(job, uid, id, endpoints, null, null);
   }
 
   /** Returns an id for a worker that no run has named. */
   public static String randomId() {
     return ThisHost.name() + "-" + UUID.randomUUID().toString().substring(0, 8);
+  }
+
+  /** Returns the worker's access to RabbitMQ, without connecting. */
+  AmqpConnections broker() {
+    return sharedBroker != null ? sharedBroker : AmqpConnections.to(endpoints.brokerUri());
   }
 
   /** Opens a connection to the ledger, which Redis lists under its purpose and the worker's id. */

@@ -416,8 +416,9 @@ public record WorkerRun(
           who.endpoints().brokerUri(), who.job().value() + queueSuffix, who.id(), silence);
     }
     return new AmqpItemConsumer(
-        AmqpConnections.to(who.endpoints().brokerUri(), heartbeat)
-            .of(who.endpoints().queueOf(who.job()) + queueSuffix, who.id()));
+        who.broker()
+            .withHeartbeat(heartbeat)
+            .of(who.endpoints().queueOf(who.job()), queueSuffix, who.id()));
   }
 
   private Function<WorkItem, Needs> warningOnce(ItemNeeds needs, Size capacity, PrintStream err) {

@@ -18,8 +18,6 @@ import io.gleaner.reconnect.ServerWait;
 import java.io.IOException;
 import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeoutException;
@@ -33,9 +31,19 @@ import org.slf4j.LoggerFactory;
  * connection names and consumer tags. The client library's automatic recovery is turned off,
  * because it would reuse delivery tags, consumer tags and channels, which Gleaner assumes to be
  * unique.
+ *
+ * @param pools where connections are borrowed, or null if each user opens and closes its own
+ * @param submitted whether the queues are those of a submitted Job
  */
 public record AmqpConnections(
-    ServerUri server, BrokerAddress address, ConnectionFactory factory, String job, String id) {
+    ServerUri server,
+    BrokerAddress address,
+    ConnectionFactory factory,
+    NodeOrder nodes,
+    @Nullable ConnectionPools pools,
+    String job,
+    boolean submitted,
+    String id) {
   private static final Logger LOG = LoggerFactory.getLogger(AmqpConnections.class);
 
   /** The default heartbeat interval. Two missed heartbeats close the connection. */
@@ -45,6 +53,7 @@ public record AmqpConnections(
   static final int REPLY_MILLIS = 30_000;
 
   private static final int CONNECT_MILLIS = 10_000;
+  private static final int HIGHEST_CHANNEL_NUMBER = 65_535;
 
   /**
    * Prepares to connect to a broker with a heartbeat interval of 5 s, without connecting yet.
@@ -65,14 +74,27 @@ public record AmqpConnections(
    */
   public static AmqpConnections to(ServerUri uri, Duration heartbeat) {
     BrokerAddress address = BrokerAddress.parse(uri.initial());
+    ConnectionFactory factory = configure(new ConnectionFactory(), address, heartbeat);
     return new AmqpConnections(
-        uri, address, configure(new ConnectionFactory(), address, heartbeat), "-", "-");
+        uri, address, factory, new NodeOrder(address.nodes()), null, "-", false, "-");
+  }
+
+  /** Returns a copy whose connections have another {@link #heartbeat} interval. */
+  public AmqpConnections withHeartbeat(Duration heartbeat) {
+    ConnectionFactory other = factory.clone();
+    other.setRequestedHeartbeat(Math.toIntExact(heartbeat.toSeconds()));
+    return new AmqpConnections(server, address, other, nodes, pools, job, submitted, id);
+  }
+
+  AmqpConnections borrowingFrom(ConnectionPools lender) {
+    return new AmqpConnections(server, address, factory, nodes, lender, job, submitted, id);
   }
 
   /** Returns a copy that connects through another factory, which is given the same settings. */
   AmqpConnections through(ConnectionFactory other) {
     Duration heartbeat = Duration.ofSeconds(factory.getRequestedHeartbeat());
-    return new AmqpConnections(server, address, configure(other, address, heartbeat), job, id);
+    return new AmqpConnections(
+        server, address, configure(other, address, heartbeat), nodes, null, job, submitted, id);
   }
 
   private static ConnectionFactory configure(
@@ -125,7 +147,22 @@ public record AmqpConnections(
    * clientId}.
    */
   public AmqpConnections of(String jobName, String clientId) {
-    return new AmqpConnections(server, address, factory, jobName, clientId);
+    return of(jobName, "", clientId);
+  }
+
+  /**
+   * Returns a copy for the queues that have a suffix, which is empty unless the Job is submitted.
+   */
+  public AmqpConnections of(String jobName, String queueSuffix, String clientId) {
+    return new AmqpConnections(
+        server,
+        address,
+        factory,
+        nodes,
+        pools,
+        jobName + queueSuffix,
+        !queueSuffix.isEmpty(),
+        clientId);
   }
 
   QueueNames queues() {
@@ -144,27 +181,36 @@ public record AmqpConnections(
   }
 
   /**
-   * Opens and closes a connection and a channel, to detect wrong settings or exhausted connection
-   * limits before any work starts.
+   * Opens and closes a channel, and any connection of its own, to detect wrong settings or
+   * exhausted connection limits before any work starts.
    *
    * @throws GleanerException a transient error if the broker does not answer, or a configuration
    *     error if it refuses access
    */
   public AmqpConnections check() {
-    Connection connection = open("check");
-    try {
-      var _ = connection.createChannel();
+    try (ConnectionLease lease = lease(ConnectionUse.ADMIN)) {
+      var _ = lease.openChannel();
       return this;
     } catch (IOException | ShutdownSignalException e) {
       throw AmqpErrors.requestFailed(address, "Opening a channel", e);
-    } finally {
-      connection.abort();
     }
   }
 
+  /** Throws unless a connection is open or can be opened. It sends nothing on an open one. */
+  public void connect() {
+    lease(ConnectionUse.ADMIN).close();
+  }
+
+  /** Borrows a connection, or opens one if there are no pools. */
+  ConnectionLease lease(ConnectionUse use) {
+    return pools == null
+        ? new ConnectionLease(CuttableConnection.open(this, use.role), use.closeMillis)
+        : pools.lease(this, use);
+  }
+
   /**
-   * Connects to the first node that accepts. The nodes are tried in random order to spread the
-   * connections over them. The broker's tools show the connection as "gleaner ROLE JOB ID".
+   * Connects to the first node that accepts, in the {@link NodeOrder}. The broker's tools show the
+   * connection as "gleaner ROLE JOB ID".
    */
   Connection open(String role) {
     return open(role, socket -> {});
@@ -172,8 +218,7 @@ public record AmqpConnections(
 
   /** Connects like {@link #open(String)}, and shows each socket that it tries to the caller. */
   Connection open(String role, SocketConfigurator onSocket) {
-    List<Authority.Host> nodes = new ArrayList<>(address.nodes());
-    Collections.shuffle(nodes);
+
     String name = String.join(" ", "gleaner", role, job, id);
     BrokerAddress current = BrokerAddress.parse(server.current());
     ConnectionFactory withLogin = factory.clone();
@@ -181,13 +226,20 @@ public record AmqpConnections(
     withLogin.setUsername(current.user());
     withLogin.setPassword(current.password());
     @Nullable GleanerException why = null;
-    for (Authority.Host node : nodes) {
+    for (Authority.Host node : nodes.nodes()) {
       try {
         Connection connection =
             withLogin.newConnection(List.of(new Address(node.name(), node.port())), name);
         server.recordAccepted();
+        nodes.recordSuccess(node);
+        connection.addShutdownListener(cause -> {
+          if (!cause.isInitiatedByApplication()) {
+            nodes.recordFailure(node);
+          }
+        });
         return connection;
       } catch (IOException | TimeoutException | RuntimeException e) {
+        nodes.recordFailure(node);
         GleanerException error = AmqpErrors.connectFailed(current, e);
         // A refusal from a node that answered is more informative than another node being down.
         why = why == null || why.kind() == ErrorKind.TRANSIENT ? error : why;
@@ -202,6 +254,11 @@ public record AmqpConnections(
     return connection
         .openChannel()
         .orElseThrow(() -> new IOException("it allows no more channels on this connection"));
+  }
+
+  /** Returns how many channels the broker allows on a connection. */
+  static int maxChannels(Connection connection) {
+    return connection.getChannelMax() > 0 ? connection.getChannelMax() : HIGHEST_CHANNEL_NUMBER;
   }
 
   /** Closes a channel, which may be closed already. */

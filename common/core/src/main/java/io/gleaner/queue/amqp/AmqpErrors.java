@@ -145,6 +145,11 @@ final class AmqpErrors {
         error);
   }
 
+  /** Returns a sentence without its full stop about a memory or disk alarm. */
+  static String alarm(BrokerAddress address, String reason) {
+    return "The broker at %s blocks publishers: %s".formatted(address.place(), reason);
+  }
+
   static boolean refusesLogin(Throwable error) {
     return behind(error, AuthenticationFailureException.class) != null;
   }

@@ -10,7 +10,7 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Consumes a Job's items from RabbitMQ over one {@link SharedConnection}, with a channel for each
+ * Consumes a Job's items from RabbitMQ over one {@link WorkerConnection}, with a channel for each
  * lane.
  */
 public final class AmqpItemConsumer extends SessionConsumer<BrokerSession> {
@@ -32,7 +32,7 @@ public final class AmqpItemConsumer extends SessionConsumer<BrokerSession> {
   final RefusalCount lanes = new RefusalCount();
 
   /** The latest connection, even if it is lost. It is used only on the adapter's thread. */
-  private @Nullable SharedConnection latest;
+  private @Nullable WorkerConnection latest;
 
   /**
    * Creates a consumer without connecting yet. The id of {@code connections} is part of every
@@ -68,7 +68,7 @@ public final class AmqpItemConsumer extends SessionConsumer<BrokerSession> {
     if (current == null) {
       throw GleanerException.unreachable("The worker is not connected to the broker.", null);
     }
-    return current.shared.publishingChannel();
+    return current.link.publishingChannel();
   }
 
   @Override
@@ -80,11 +80,11 @@ public final class AmqpItemConsumer extends SessionConsumer<BrokerSession> {
   @Override
   protected void connect() {
     try {
-      latest = new SharedConnection(connections, latest);
+      latest = new WorkerConnection(connections, latest);
       BrokerSession fresh = new BrokerSession(this, latest);
       loginRefusals.recordSuccess();
       up(fresh);
-      fresh.connection.addShutdownListener(cause -> post(() -> ended(fresh, cause)));
+      fresh.lease.whenLost(cause -> post(() -> ended(fresh, cause)));
     } catch (GleanerException e) {
       failed(e, e.kind() == ErrorKind.CONFIGURATION && loginRefusals.recordRefusal());
     }
@@ -99,23 +99,23 @@ public final class AmqpItemConsumer extends SessionConsumer<BrokerSession> {
               : AmqpErrors.reason(cause);
       String place = connections.address().place();
       String lost = "The connection to the broker at %s was lost: %s.".formatted(place, why);
-      down(Objects.requireNonNullElse(broken.shared.whyCut(), lost));
+      down(Objects.requireNonNullElse(broken.link.whyCut(), lost));
       connectLater();
     }
   }
 
   @Override
   protected void abandon(BrokerSession broken) {
-    broken.connection.abort(1_000);
+    broken.lease.discard();
   }
 
   @Override
   protected void disconnect() {
-    itemMover.close();
-    foreignMover.close();
     BrokerSession current = session();
     if (current != null) {
-      current.connection.abort(5_000);
+      current.end();
     }
+    itemMover.close();
+    foreignMover.close();
   }
 }

@@ -23,9 +23,10 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Publishes items to RabbitMQ on its own connection, through the default exchange with the queue's
- * name as the routing key. Messages that the broker refuses stay unconfirmed while a second thread
- * publishes them again, so they reach the queue even if the input brings no further item.
+ * Publishes items to RabbitMQ on a connection that nobody else uses meanwhile, through the default
+ * exchange with the queue's name as the routing key. Messages that the broker refuses stay
+ * unconfirmed while a second thread publishes them again, so they reach the queue even if the input
+ * brings no further item.
  */
 public final class AmqpItemPublisher implements ItemPublisher {
   private static final int WINDOW = 4_000;
@@ -81,13 +82,13 @@ public final class AmqpItemPublisher implements ItemPublisher {
     this.queue = connections.queues().items();
     this.uid = uid;
     this.notices = notices;
-    this.publishing = new PublishingChannel(connections, "publisher", notices);
+    this.publishing = new PublishingChannel(connections, notices);
     this.window = new ConfirmWindow(unconfirmed, connections.factory().getChannelRpcTimeout());
     Channel channel = publishing.channel();
     channel.addConfirmListener(this::onAck, this::onNack);
     channel.addReturnListener(returned -> onUnroutable());
     channel.addShutdownListener(cause -> window.fail(lost(cause)));
-    channel.getConnection().addBlockedListener(reason -> onAlarm(true), () -> onAlarm(false));
+    publishing.whenBlocked(reason -> onAlarm(true), () -> onAlarm(false));
     this.watch = new DeletedQueueWatch(connections, this::awaited, this::onQueueDeleted);
   }
 

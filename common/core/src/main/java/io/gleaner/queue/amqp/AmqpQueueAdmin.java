@@ -3,32 +3,45 @@ package io.gleaner.queue.amqp;
 import com.rabbitmq.client.AMQP;
 import com.rabbitmq.client.Channel;
 import com.rabbitmq.client.ChannelContinuationTimeoutException;
-import com.rabbitmq.client.Connection;
 import com.rabbitmq.client.GetResponse;
 import com.rabbitmq.client.ShutdownSignalException;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.failure.Notices;
 import io.gleaner.queue.QueueAdmin;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Declares, counts and deletes a Job's queues on RabbitMQ. It connects on first use and is not
  * thread-safe. Each request uses a new channel, because the broker closes a channel when it refuses
  * a request.
+ *
+ * <p>RabbitMQ logs an error for each look at a queue that does not exist. A service has many
+ * submitted Jobs, so their ordinary life includes no such look.
  */
 public final class AmqpQueueAdmin implements QueueAdmin {
+  private static final Logger LOG = LoggerFactory.getLogger(AmqpQueueAdmin.class);
   private static final long UNRESPONSIVE = -2;
+  private static final Duration ELECTION_TIMEOUT = Duration.ofSeconds(10);
 
   private final AmqpConnections connections;
   private final QueueType type;
   private final Notices notices;
   private final QueueNames names;
   private final String place;
-  private final AdminConnection connection;
-  private final boolean ownsConnection;
+
+  /** Keeps the connection between requests, unless the caller has pools. */
+  private final @Nullable ConnectionPools ownPools;
+
+  private final AmqpConnections requests;
 
   /**
    * The {@link System#nanoTime} since which the queue has been unresponsive while the broker itself
@@ -44,23 +57,8 @@ public final class AmqpQueueAdmin implements QueueAdmin {
    *     publishers
    */
   public AmqpQueueAdmin(AmqpConnections connections, QueueType type, Notices notices) {
-    this(connections, type, notices, new AdminConnection(connections), /* ownsConnection= */ true);
-  }
-
-  /** Creates an admin that uses a connection of the caller's, and does not close it. */
-  public AmqpQueueAdmin(
-      AmqpConnections connections, QueueType type, Notices notices, AdminConnection shared) {
-    this(connections, type, notices, shared, /* ownsConnection= */ false);
-  }
-
-  private AmqpQueueAdmin(
-      AmqpConnections connections,
-      QueueType type,
-      Notices notices,
-      AdminConnection connection,
-      boolean ownsConnection) {
-    this.connection = connection;
-    this.ownsConnection = ownsConnection;
+    this.ownPools = connections.pools() == null ? new ConnectionPools(connections, 1) : null;
+    this.requests = ownPools == null ? connections : ownPools.connections();
     this.connections = connections;
     this.type = type;
     this.notices = notices;
@@ -70,7 +68,7 @@ public final class AmqpQueueAdmin implements QueueAdmin {
 
   @Override
   public void connect() {
-    connection.check();
+    requests.connect();
   }
 
   @Override
@@ -80,15 +78,21 @@ public final class AmqpQueueAdmin implements QueueAdmin {
     // as it exists.
     Map<String, Object> companion = traits.companionArguments(type);
     declare(names.returned(), companion);
-    declare(names.foreign(), companion);
-    boolean created = counted(names.items()) < 0;
+    boolean created = false;
+    if (!connections.submitted()) {
+      declare(names.foreign(), companion);
+      created = counted(names.items()) < 0;
+    }
     declare(names.items(), traits.itemsArguments(type, names));
     return created;
   }
 
   @Override
   public void verifyRedelivery() {
-    new RedeliveryCheck(connections, traits().companionArguments(type)).run(notices);
+    // What the broker takes out of a submitted Job's queue is put back.
+    if (!connections.submitted()) {
+      new RedeliveryCheck(connections, traits().companionArguments(type)).run(notices);
+    }
   }
 
   @Override
@@ -97,11 +101,52 @@ public final class AmqpQueueAdmin implements QueueAdmin {
     if (items < 0) {
       String gone = "The queue %s is not there on the broker at %s.";
       throw items == UNRESPONSIVE
-          ? unresponsiveError()
+          ? unresponsiveError(names.items())
           : GleanerException.permanent(gone.formatted(names.items(), place));
     }
-    return new Depth(
-        items, Math.max(counted(names.returned()), 0), Math.max(counted(names.foreign()), 0));
+    if (!connections.submitted()) {
+      return new Depth(
+          items, Math.max(counted(names.returned()), 0), Math.max(counted(names.foreign()), 0));
+    }
+    // If both queues are empty, the Job may be failed, so both counts must be certain then.
+    long returned = items > 0 ? counted(names.returned()) : ready(names.returned());
+    if (returned == UNRESPONSIVE) {
+      throw unresponsiveError(names.returned());
+    }
+    return new Depth(items, Math.max(returned, 0), 0);
+  }
+
+  /**
+   * A node of a Khepri cluster answers look-ups from its own copy of the metadata. A declaration
+   * needs the majority, and brings that copy up to date.
+   */
+  @Override
+  public boolean confirmAbsence() {
+    String scratch = names.newScratch();
+    Map<String, Object> arguments =
+        BrokerTraits.expiring(traits().companionArguments(QueueType.CLASSIC));
+    Request lookAfterWrite =
+        channel -> {
+          channel.queueDeclare(scratch, true, false, false, arguments);
+          channel.queueDelete(scratch);
+          return channel.queueDeclarePassive(names.items()).getMessageCount();
+        };
+    try {
+      return ask("Confirming that the queue %s is gone".formatted(names.items()), lookAfterWrite)
+          < 0;
+    } catch (GleanerException e) {
+      if (AmqpErrors.forbids(e)) {
+        // A user who may only watch Jobs can learn nothing more.
+        return true;
+      }
+      throw GleanerException.unreachable(String.valueOf(e.getMessage()), e);
+    }
+  }
+
+  @Override
+  public long putBackReturned() {
+    long returned = depth().returned();
+    return returned == 0 ? 0 : new ReturnedMessages(connections).putBack(returned);
   }
 
   @Override
@@ -113,7 +158,7 @@ public final class AmqpQueueAdmin implements QueueAdmin {
     }
     if ((System.nanoTime() - since) / 1_000_000 < connections.factory().getChannelRpcTimeout()) {
       unresponsiveSince = since;
-      throw unresponsiveError();
+      throw unresponsiveError(names.items());
     }
     // This throws if a new queue does not work either, as when most nodes are down. The Job's queue
     // may then still recover.
@@ -127,11 +172,64 @@ public final class AmqpQueueAdmin implements QueueAdmin {
 
   @Override
   public void delete() {
+    awaitLeader(names.items());
     // Delete the companion queues last, because the item queue may send messages to them until it
     // is gone.
     delete(names.items());
     delete(names.returned());
-    reasonToKeepForeign().ifPresentOrElse(this::reportKeptForeign, () -> delete(names.foreign()));
+    if (!connections.submitted() || !deleteIfUnused(names.foreign())) {
+      reasonToKeepForeign().ifPresentOrElse(this::reportKeptForeign, () -> delete(names.foreign()));
+    }
+  }
+
+  /**
+   * Waits a while until a queue answers a read. A new leader of an item queue starts a process for
+   * its dead letters. If the queue is deleted before that process has registered, it crashes until
+   * RabbitMQ gives up rabbit_fifo_dlx_sup, without which no Job's queue works on that node.
+   */
+  private void awaitLeader(String queue) {
+    try (ConnectionLease lease = requests.lease(ConnectionUse.ADMIN)) {
+      try {
+        lease
+            .openChannel()
+            .asyncCompletableRpc(new AMQP.Basic.Get.Builder().queue(queue).build())
+            .get(ELECTION_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+      } catch (TimeoutException e) {
+        // A queue that never elects a leader must still be deleted.
+        lease.discard();
+      } catch (IOException | ExecutionException | ShutdownSignalException e) {
+        if (AmqpErrors.code(e) == 0 || AmqpErrors.code(e) == AMQP.CONNECTION_FORCED) {
+          throw AmqpErrors.requestFailed(connections.address(), "Deleting the queue " + queue, e);
+        }
+        LOG.debug("the queue {} cannot be read before its deletion", queue, e);
+      } catch (InterruptedException e) {
+        lease.discard();
+        Thread.currentThread().interrupt();
+        throw GleanerException.unreachable("Deleting the queue " + queue + " was interrupted.", e);
+      }
+    }
+  }
+
+  /**
+   * Returns false if a queue still exists. RabbitMQ refuses these conditions for every quorum
+   * queue, but this is the only request that it answers without an error for a missing one.
+   */
+  private boolean deleteIfUnused(String queue) {
+    try {
+      ask(
+          "Deleting the queue " + queue,
+          channel ->
+              channel
+                  .queueDelete(queue, /* ifUnused= */ true, /* ifEmpty= */ true)
+                  .getMessageCount());
+      return true;
+    } catch (GleanerException e) {
+      if (AmqpErrors.code(e) != AMQP.NOT_IMPLEMENTED
+          && AmqpErrors.code(e) != AMQP.PRECONDITION_FAILED) {
+        throw e;
+      }
+      return false;
+    }
   }
 
   private void delete(String queue) {
@@ -166,8 +264,8 @@ public final class AmqpQueueAdmin implements QueueAdmin {
 
   @Override
   public void close() {
-    if (ownsConnection) {
-      connection.close();
+    if (ownPools != null) {
+      ownPools.close();
     }
   }
 
@@ -200,11 +298,11 @@ public final class AmqpQueueAdmin implements QueueAdmin {
     }
   }
 
-  private GleanerException unresponsiveError() {
+  private GleanerException unresponsiveError(String queue) {
     return GleanerException.unreachable(
         ("The queue %s on the broker at %s does not answer: most of the nodes that keep it"
                 + " may be down.")
-            .formatted(names.items(), place),
+            .formatted(queue, place),
         null);
   }
 
@@ -240,26 +338,23 @@ public final class AmqpQueueAdmin implements QueueAdmin {
    * exist. {@code what} describes the request in error messages.
    */
   private long ask(String what, Request request) {
-    Connection current = connection.get();
-    try {
-      Channel channel = AmqpConnections.channel(current);
-      long answer = request.put(channel);
-      channel.abort();
-      return answer;
-    } catch (IOException | ShutdownSignalException e) {
-      if (AmqpErrors.missing(e)) {
-        return -1;
+    try (ConnectionLease lease = requests.lease(ConnectionUse.ADMIN)) {
+      try {
+        return request.put(lease.openChannel());
+      } catch (IOException | ShutdownSignalException e) {
+        if (AmqpErrors.missing(e)) {
+          return -1;
+        }
+        lease.recordFailure(e);
+        throw AmqpErrors.requestFailed(connections.address(), what, e);
       }
-      if (AmqpErrors.code(e) == 0) {
-        // The broker neither replied nor refused, so this connection is no longer usable.
-        current.abort();
-      }
-      throw AmqpErrors.requestFailed(connections.address(), what, e);
     }
   }
 
   private BrokerTraits traits() {
-    return BrokerTraits.of(connection.get().getServerProperties());
+    try (ConnectionLease lease = requests.lease(ConnectionUse.ADMIN)) {
+      return BrokerTraits.of(lease.connection().getServerProperties());
+    }
   }
 
   private interface Request {

@@ -26,8 +26,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Manages the lanes of one RabbitMQ connection. Deliveries arrive on the client library's threads,
- * and everything else runs on the adapter's thread.
+ * Manages one worker's lanes on a RabbitMQ connection. Deliveries arrive on the client library's
+ * threads, and everything else runs on the adapter's thread.
  */
 final class BrokerSession implements Lanes {
   private static final Logger LOG = LoggerFactory.getLogger(BrokerSession.class);
@@ -38,8 +38,9 @@ final class BrokerSession implements Lanes {
    */
   private static final DeliveryId HELD_FOR_ROOM = new DeliveryId(-1, 0);
 
-  final SharedConnection shared;
-  final Connection connection;
+  final WorkerConnection link;
+  final ConnectionLease lease;
+  private final Connection connection;
   private final AmqpItemConsumer consumer;
   private final AmqpConnections connections;
   private final String queue;
@@ -51,17 +52,20 @@ final class BrokerSession implements Lanes {
 
   private boolean reportedHolding;
 
-  BrokerSession(AmqpItemConsumer consumer, SharedConnection shared) {
+  BrokerSession(AmqpItemConsumer consumer, WorkerConnection link) {
     this.consumer = consumer;
     this.connections = consumer.connections;
-    this.shared = shared;
-    this.connection = shared.connection;
+    this.link = link;
+    this.lease = link.lease;
+    this.connection = lease.connection();
     this.queue = connections.queues().items();
-    this.channels = new LaneChannels(shared.channelsForLanes());
+    this.channels = new LaneChannels(link.channelsForLanes());
   }
 
+  /** Gives up all lanes and the connection, so that the broker requeues their deliveries. */
   void end() {
     lanes.clear();
+    lease.close();
   }
 
   @Override
@@ -93,7 +97,7 @@ final class BrokerSession implements Lanes {
   private Channel channelForLane() throws IOException {
     Channel channel = channels.toShare();
     if (channel == null) {
-      Channel own = AmqpConnections.channel(connection);
+      Channel own = lease.openChannel();
       own.addShutdownListener(cause -> consumer.post(() -> channelClosed(own, cause)));
       channel = own;
     }
@@ -137,7 +141,7 @@ final class BrokerSession implements Lanes {
   /** Requeues the deliveries of a lane that has ended, and gives up its channel. */
   private void requeueAll(Lane lane) {
     if (channels.removeLane(lane.getChannel())) {
-      AmqpConnections.abort(lane.getChannel());
+      lease.closeChannel(lane.getChannel());
     } else {
       cancel(lane);
       List.copyOf(lane.held.keySet()).forEach(tag -> settle(lane, tag, false));
@@ -285,7 +289,7 @@ final class BrokerSession implements Lanes {
    */
   private void cancelledByBroker(Lane lane) {
     if (lanes.remove(lane.number, lane)) {
-      AmqpConnections.abort(lane.getChannel());
+      lease.closeChannel(lane.getChannel());
       String why =
           ("The broker cancelled the consumer of lane %s: the queue %s was deleted or moved, or a"
                   + " message was held for longer than the consumer timeout.")
@@ -329,8 +333,8 @@ final class BrokerSession implements Lanes {
   private boolean abortIfTimedOut(Exception cause) {
     if (cause instanceof ChannelContinuationTimeoutException && connection.isOpen()) {
       LOG.warn("The queue {} does not answer; reconnecting.", queue);
-      connection.abort(1_000);
     }
+    lease.recordFailure(cause);
     return !connection.isOpen();
   }
 

@@ -65,6 +65,13 @@ record BrokerTraits(int version) {
     return arguments;
   }
 
+  /** Returns the arguments for a queue that the broker removes if its creator dies. */
+  static Map<String, Object> expiring(Map<String, Object> arguments) {
+    Map<String, Object> expiring = new HashMap<>(arguments);
+    expiring.put("x-expires", 60_000);
+    return expiring;
+  }
+
   Map<String, Object> companionArguments(QueueType type) {
     Map<String, Object> arguments = new HashMap<>();
     boolean quorum = type == QueueType.QUORUM;

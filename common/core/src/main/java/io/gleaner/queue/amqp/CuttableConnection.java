@@ -19,6 +19,11 @@ record CuttableConnection(Connection connection, Socket socket) {
     return new CuttableConnection(connection, Objects.requireNonNull(opened.get()));
   }
 
+  /** Returns false from the moment of a {@link #cut}, which the client library notices later. */
+  boolean isOpen() {
+    return connection.isOpen() && !socket.isClosed();
+  }
+
   /**
    * Closes the socket, because the broker would not read a request to close the connection, and
    * another thread may be stuck in a write.

@@ -1,6 +1,5 @@
 package io.gleaner.queue.amqp;
 
-import com.rabbitmq.client.Connection;
 import com.rabbitmq.client.ShutdownSignalException;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.jvm.DaemonThreads;
@@ -14,7 +13,7 @@ import java.util.function.Supplier;
 /**
  * Notices that the queue of a waiting publisher has been deleted. If a quorum queue is deleted
  * while it slows a publisher down, RabbitMQ 3.10 never reads from that connection again, and
- * answers none of its messages. The watch therefore asks on a connection of its own.
+ * answers none of its messages. The watch therefore asks on another connection.
  */
 final class DeletedQueueWatch implements AutoCloseable {
   private static final Duration INTERVAL = Duration.ofSeconds(2);
@@ -54,14 +53,9 @@ final class DeletedQueueWatch implements AutoCloseable {
 
   /** Returns false if the broker does not say. The publisher notices an outage by itself. */
   private boolean isDeleted() {
-    try {
-      Connection connection = connections.open("check");
-      try {
-        AmqpConnections.channel(connection).queueDeclarePassive(connections.queues().items());
-        return false;
-      } finally {
-        connection.abort(AmqpConnections.REPLY_MILLIS);
-      }
+    try (ConnectionLease lease = connections.lease(ConnectionUse.ADMIN)) {
+      lease.openChannel().queueDeclarePassive(connections.queues().items());
+      return false;
     } catch (IOException | ShutdownSignalException | GleanerException e) {
       return AmqpErrors.missing(e);
     }

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * share those channels, so that thousands of deliveries can wait. Used on the adapter's thread.
  */
 final class LaneChannels {
-  private static final int MAX_CHANNELS = 32;
+  static final int MAX_CHANNELS = 32;
 
   private final int limit;
   private final Map<Channel, Integer> lanes = new HashMap<>();

@@ -7,13 +7,15 @@ import java.time.Duration;
 import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Publishes to a queue that may be full, and keeps track of which messages the broker refused.
  * Repeating a whole batch instead would fill the queue with duplicates of its first messages and
- * never get to the last ones. Opens a channel when needed; used by one thread.
+ * never get to the last ones. It opens a channel when needed. One thread publishes, but any may
+ * close it or ask for its alarm.
  */
 final class LimitedQueueWriter implements AutoCloseable {
   /**
@@ -32,7 +34,7 @@ final class LimitedQueueWriter implements AutoCloseable {
   private final String queue;
   private final Supplier<PublishingChannel> opener;
 
-  private @Nullable PublishingChannel channel;
+  private final AtomicReference<@Nullable PublishingChannel> channel = new AtomicReference<>();
   private int batchSize = MAX_BATCH;
 
   /** The {@link System#nanoTime} of the last new channel or accepted message. */
@@ -73,20 +75,28 @@ final class LimitedQueueWriter implements AutoCloseable {
   }
 
   private PublishingChannel connected() {
-    if (channel == null || !channel.channel().isOpen()) {
+    PublishingChannel current = channel.get();
+    if (current == null || !current.channel().isOpen()) {
       close();
-      channel = opener.get();
+      current = opener.get();
+      channel.set(current);
       lastProgress = System.nanoTime();
     }
-    return channel;
+    return current;
+  }
+
+  /** Returns the {@link PublishingChannel#alarm} of the present channel. */
+  String alarm() {
+    PublishingChannel current = channel.get();
+    return current == null ? "" : current.alarm();
   }
 
   /** Closes the channel. The next {@link #offer} opens a new one. */
   @Override
   public void close() {
-    if (channel != null) {
-      channel.close();
-      channel = null;
+    PublishingChannel current = channel.getAndSet(null);
+    if (current != null) {
+      current.close();
     }
   }
 }

@@ -1,9 +1,11 @@
 package io.gleaner.queue.amqp;
 
 import com.rabbitmq.client.AMQP.BasicProperties;
+import com.rabbitmq.client.BlockedCallback;
 import com.rabbitmq.client.Channel;
 import com.rabbitmq.client.Connection;
 import com.rabbitmq.client.ShutdownSignalException;
+import com.rabbitmq.client.UnblockedCallback;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.failure.Notices;
 import io.gleaner.item.WorkItem;
@@ -18,40 +20,39 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A channel with publisher confirms. During a memory or disk alarm, RabbitMQ stops reading from
- * connections that publish. On a connection of its own, the channel waits for the alarm to end,
- * without a timeout. On a worker's connection, {@link SharedConnection} deals with alarms.
+ * connections that publish. On a connection that it has leased, the channel waits for the alarm to
+ * end, without a timeout. On a worker's connection, {@link WorkerConnection} deals with alarms.
  */
 final class PublishingChannel implements AutoCloseable {
   private final Channel channel;
 
-  /** Null if the connection is shared. */
-  private final @Nullable CuttableConnection own;
+  /** Null if the connection is a worker's. */
+  private final @Nullable ConnectionLease own;
 
-  private volatile boolean blocked;
+  /** Says why the broker blocks publishers, or is empty. */
+  private volatile String alarm = "";
+
   private volatile boolean returned;
   private final Answers answers = new Answers();
 
-  /** Counts the changes of {@link #blocked}. Only the connection's thread writes it. */
+  /** Counts the changes of {@link #alarm}. Only the connection's thread writes it. */
   private volatile long changes;
 
   /**
    * Connects to the broker. {@code notices} receives a message for the user whenever the broker
    * blocks or unblocks publishers.
    */
-  PublishingChannel(AmqpConnections connections, String role, Notices notices) {
-    this(connections, CuttableConnection.open(connections, role));
-    String broker = "The broker at " + connections.address().place();
-    channel
-        .getConnection()
-        .addBlockedListener(
-            reason -> {
-              changed(true);
-              notices.say(broker + " blocks publishers: " + reason + ". Publishing waits for it.");
-            },
-            () -> {
-              changed(false);
-              notices.say(broker + " takes items again.");
-            });
+  PublishingChannel(AmqpConnections connections, Notices notices) {
+    this(connections, connections.lease(ConnectionUse.PUBLISHER));
+    whenBlocked(
+        reason -> {
+          changed(AmqpErrors.alarm(connections.address(), reason) + ". Publishing waits for it.");
+          notices.say(alarm);
+        },
+        () -> {
+          changed("");
+          notices.say("The broker at " + connections.address().place() + " takes items again.");
+        });
   }
 
   /** Opens a channel on a connection that stays open when the channel is closed. */
@@ -59,21 +60,22 @@ final class PublishingChannel implements AutoCloseable {
     this(connections, shared, /* own= */ null);
   }
 
-  private PublishingChannel(AmqpConnections connections, CuttableConnection own) {
+  private PublishingChannel(AmqpConnections connections, ConnectionLease own) {
     this(connections, own.connection(), own);
   }
 
   private PublishingChannel(
-      AmqpConnections connections, Connection connection, @Nullable CuttableConnection own) {
+      AmqpConnections connections, Connection connection, @Nullable ConnectionLease own) {
     this.own = own;
     try {
-      channel = AmqpConnections.channel(connection);
+      channel = own == null ? AmqpConnections.channel(connection) : own.openChannel();
       channel.addReturnListener(message -> returned = true);
       channel.addConfirmListener(answers::onAck, answers::onNack);
       channel.confirmSelect();
     } catch (IOException | ShutdownSignalException e) {
       if (own != null) {
-        connection.abort();
+        own.recordFailure(e);
+        own.close();
       }
       throw AmqpErrors.requestFailed(connections.address(), "Opening a channel to publish", e);
     }
@@ -81,6 +83,21 @@ final class PublishingChannel implements AutoCloseable {
 
   Channel channel() {
     return channel;
+  }
+
+  /** Returns sentences that say why publishing waits for the broker, or an empty text. */
+  String alarm() {
+    return alarm;
+  }
+
+  /** Listens for the alarms that block the channel's leased connection. */
+  void whenBlocked(BlockedCallback onBlocked, UnblockedCallback onUnblocked) {
+    Objects.requireNonNull(own).whenBlocked(onBlocked, onUnblocked);
+  }
+
+  /** Makes all calls fail during an alarm, instead of waiting for its end. */
+  void failWhenBlocked() {
+    whenBlocked(reason -> cut(), () -> {});
   }
 
   /**
@@ -120,7 +137,7 @@ final class PublishingChannel implements AutoCloseable {
         channel.waitForConfirms(timeoutMillis);
         return;
       } catch (TimeoutException e) {
-        if (!blocked && changes == before) {
+        if (alarm.isEmpty() && changes == before) {
           throw e;
         }
       } catch (InterruptedException e) {
@@ -130,27 +147,30 @@ final class PublishingChannel implements AutoCloseable {
     }
   }
 
-  /**
-   * Closes the channel, and a connection of its own. Waits a limited time for the broker's reply,
-   * or not at all if the broker has blocked the connection and would not read the request.
-   */
+  /** Closes the channel and its lease. Any thread may call this. */
   @Override
   public void close() {
-    if (own != null) {
-      channel.getConnection().abort(blocked ? 1 : AmqpConnections.REPLY_MILLIS);
-    } else {
+    if (own == null) {
       AmqpConnections.abort(channel);
+      return;
     }
+    if (answers.areDue() && channel.isOpen()) {
+      // The broker may have stopped reading, and another thread may be stuck in a write.
+      own.cut();
+    }
+    own.close();
   }
 
-  /** Cuts the channel's own connection, which also ends a write that the broker does not read. */
+  /**
+   * Cuts the channel's leased connection, which also ends a write that the broker does not read.
+   */
   void cut() {
     Objects.requireNonNull(own).cut();
   }
 
   @SuppressWarnings("NonAtomicVolatileUpdate") // one thread writes
-  private void changed(boolean now) {
-    blocked = now;
+  private void changed(String now) {
+    alarm = now;
     changes++;
   }
 
@@ -182,6 +202,10 @@ final class PublishingChannel implements AutoCloseable {
     synchronized void onNack(long sequence, boolean multiple) {
       refused.putAll(covered(sequence, multiple));
       covered(sequence, multiple).clear();
+    }
+
+    synchronized boolean areDue() {
+      return !unanswered.isEmpty();
     }
 
     synchronized List<Copy> takeRefused() {

@@ -1,5 +1,7 @@
 package io.gleaner.queue.amqp;
 
+import java.util.UUID;
+
 /**
  * The names of a Job's queues on the broker.
  *
@@ -13,5 +15,10 @@ public record QueueNames(String items, String returned, String foreign) {
   public static QueueNames of(String job) {
     String items = "gleaner." + job;
     return new QueueNames(items, items + ".returned", items + ".foreign");
+  }
+
+  /** Returns a new name for a temporary queue, to which the same policies and permissions apply. */
+  String newScratch() {
+    return items + ".scratch-" + UUID.randomUUID();
   }
 }

@@ -8,10 +8,8 @@ import io.gleaner.failure.GleanerException;
 import io.gleaner.failure.Notices;
 import io.gleaner.queue.amqp.PublishingChannel.Copy;
 import java.io.IOException;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.LockSupport;
@@ -34,12 +32,9 @@ record RedeliveryCheck(AmqpConnections connections, Map<String, Object> argument
    * test message is lost.
    */
   void run(Notices notices) {
-    // The scratch queue's name starts with the item queue's name, so that the same policies apply.
-    String scratch = connections.queues().items() + ".scratch-" + UUID.randomUUID();
-    Map<String, Object> expiring = new HashMap<>(arguments);
-    // The broker removes the scratch queue if this process dies before deleting it.
-    expiring.put("x-expires", 60_000);
-    try (PublishingChannel publishing = new PublishingChannel(connections, "proof", notices)) {
+    String scratch = connections.queues().newScratch();
+    Map<String, Object> expiring = BrokerTraits.expiring(arguments);
+    try (PublishingChannel publishing = new PublishingChannel(connections, notices)) {
       Channel channel = publishing.channel();
       channel.queueDeclare(scratch, true, false, false, expiring);
       try {

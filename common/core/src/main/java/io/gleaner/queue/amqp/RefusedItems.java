@@ -1,8 +1,6 @@
 package io.gleaner.queue.amqp;
 
 import com.rabbitmq.client.Channel;
-import com.rabbitmq.client.Connection;
-import com.rabbitmq.client.ShutdownSignalException;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.failure.Notices;
 import io.gleaner.queue.FullQueuePolicy;
@@ -45,13 +43,14 @@ final class RefusedItems implements AutoCloseable {
   /** Inspects the queue, and holds the messages that were taken to make room. */
   private @Nullable Channel reader;
 
+  private @Nullable ConnectionLease readerLease;
+
   RefusedItems(AmqpConnections connections, Notices notices) {
     this.connections = connections;
     this.queue = connections.queues().items();
     this.notices = notices;
     this.writer =
-        new LimitedQueueWriter(
-            queue, () -> new PublishingChannel(connections, "publisher", Notices.NONE));
+        new LimitedQueueWriter(queue, () -> new PublishingChannel(connections, Notices.NONE));
   }
 
   /** Returns when the broker has confirmed all the messages. */
@@ -126,24 +125,21 @@ final class RefusedItems implements AutoCloseable {
 
   private Channel reader() throws IOException {
     if (reader == null) {
-      Connection connection = connections.open("publisher");
-      try {
-        reader = AmqpConnections.channel(connection);
-      } catch (IOException | ShutdownSignalException e) {
-        connection.abort();
-        throw e;
-      }
+      returnTakenMessages();
+      readerLease = connections.lease(ConnectionUse.ADMIN);
+      reader = readerLease.openChannel();
     }
     return reader;
   }
 
   /**
-   * Requeues the messages that were taken to make room, by closing their connection. The broker
+   * Requeues the messages that were taken to make room, by closing their channel. The broker
    * requeues them even if the queue is full.
    */
   private void returnTakenMessages() {
-    if (reader != null) {
-      reader.getConnection().abort(AmqpConnections.REPLY_MILLIS);
+    if (readerLease != null) {
+      readerLease.close();
+      readerLease = null;
       reader = null;
     }
   }

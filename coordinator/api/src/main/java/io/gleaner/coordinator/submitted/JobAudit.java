@@ -5,11 +5,12 @@ import io.gleaner.coordinator.job.session.LedgerCalls;
 import io.gleaner.coordinator.job.session.QueueAccess;
 import io.gleaner.coordinator.standstill.Cause;
 import io.gleaner.coordinator.standstill.Standstill;
+import io.gleaner.coordinator.terminal.Texts;
+import io.gleaner.failure.GleanerException;
 import io.gleaner.failure.Notices;
 import io.gleaner.ledger.JobSummary;
 import io.gleaner.ledger.LedgerReading;
 import io.gleaner.ledger.LedgerRequest;
-import io.gleaner.queue.QueueAdmin;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -18,9 +19,9 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
 /**
- * Watches one submitted Job of which no item starts. It finds out why, and fails the Job if its
- * items are lost, because nobody has the list to publish them again. One thread at a time may use
- * it.
+ * Watches one submitted Job of which no item starts. It finds out why, puts back what the broker
+ * has taken out of the queue, and fails the Job if its items are lost, because nobody has the list
+ * to publish them again. One thread at a time may use it.
  */
 final class JobAudit {
   private static final Logger LOG = LoggerFactory.getLogger(JobAudit.class);
@@ -29,6 +30,7 @@ final class JobAudit {
 
   private final SharedServers servers;
   private final List<Long> progress;
+  private final Supplier<QueueAccess> queue;
   private final LostItemsCheck lost;
   private volatile long checkedAt;
   private long diagnosedAt;
@@ -39,16 +41,10 @@ final class JobAudit {
     this.servers = servers;
     this.progress = progressOf(job);
     long queues = job.submission().orElseThrow().queues();
-    this.lost =
-        LostItemsCheck.ofSubmitted(() -> depth(() -> servers.queue(job, queues, Notices.NONE)));
+    this.queue = () -> servers.queue(job, queues, Notices.NONE);
+    this.lost = LostItemsCheck.ofSubmitted(queue);
     this.checkedAt = job.now();
     this.diagnosedAt = job.now();
-  }
-
-  private static QueueAdmin.Depth depth(Supplier<QueueAccess> connect) {
-    try (QueueAccess queue = connect.get()) {
-      return queue.admin().depth();
-    }
   }
 
   private static List<Long> progressOf(JobSummary job) {
@@ -70,6 +66,7 @@ final class JobAudit {
 
   void check(JobSummary job, LedgerCalls ledger, Upkeep.Listener listener) {
     checkedAt = job.now();
+    putBackReturned(job);
     Optional<String> reason = lost.apply(job);
     // The look at the queue may have taken long.
     if (reason.isPresent()
@@ -82,6 +79,22 @@ final class JobAudit {
     } else if (job.now() - diagnosedAt >= DIAGNOSIS_INTERVAL_MILLIS) {
       diagnosedAt = job.now();
       diagnose(job, ledger, listener);
+    }
+  }
+
+  private void putBackReturned(JobSummary job) {
+    try (QueueAccess access = queue.get()) {
+      long moved = access.admin().putBackReturned();
+      if (moved > 0) {
+        LOG.info(
+            "Put back {} that the broker had taken out of the queue of Job {}, probably because of a policy.",
+            Texts.count(moved, "message"),
+            job.job());
+        diagnosedAt = job.now();
+      }
+    } catch (GleanerException e) {
+      // The other checks report a queue that is missing or does not answer.
+      LOG.debug("the returned messages of Job {} cannot be put back", job.job(), e);
     }
   }
 

@@ -1,5 +1,6 @@
 package io.gleaner.coordinator.submitted;
 
+import io.gleaner.coordinator.concurrent.StopSignal;
 import io.gleaner.coordinator.job.session.LedgerCalls;
 import io.gleaner.coordinator.job.session.QueueAccess;
 import io.gleaner.ledger.JobSummary;
@@ -22,6 +23,7 @@ import java.util.Optional;
  */
 public record JobRemoval(SharedServers servers, LedgerCalls ledger, JobSummary job) {
   private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
+  private static final Duration OTHER_DELETER_TIMEOUT = Duration.ofSeconds(2);
 
   /**
    * Cancels and deletes the Job, unless it is gone already.
@@ -63,7 +65,9 @@ public record JobRemoval(SharedServers servers, LedgerCalls ledger, JobSummary j
         waiting.run();
         ledger.retry().stopToken().goOnOrThrow(POLL_INTERVAL);
       } else {
-        var _ = ledger.send(new LedgerRequest.RetireQueues());
+        if (!(ledger.send(new LedgerRequest.RetireQueues()) instanceof LedgerReply.Accepted)) {
+          awaitOtherDeleter(now.get().submission().orElseThrow());
+        }
         deleteRetiredQueues();
         var _ = ledger.send(new LedgerRequest.Delete(0));
       }
@@ -76,6 +80,23 @@ public record JobRemoval(SharedServers servers, LedgerCalls ledger, JobSummary j
       // it again. A worker then removes the entry if it stays unchanged.
       ledger.retry().insistOn(() -> servers.index().remove(entry()));
     }
+  }
+
+  /**
+   * Gives the process that has retired the queues a moment to delete them. The broker would log an
+   * error if this one came just after it.
+   */
+  private void awaitOtherDeleter(Submission before) {
+    if (before.hasQueues() || !before.retiredQueues().isEmpty()) {
+      StopSignal patience = new StopSignal(OTHER_DELETER_TIMEOUT);
+      while (!patience.requested() && !retiredQueues(current()).isEmpty()) {
+        ledger.retry().stopToken().goOnOrThrow(POLL_INTERVAL);
+      }
+    }
+  }
+
+  private static List<Long> retiredQueues(Optional<JobSummary> job) {
+    return job.flatMap(JobSummary::submission).map(Submission::retiredQueues).orElse(List.of());
   }
 
   /** Returns whether no item of an ended Job runs, and its workers have left. */
@@ -93,13 +114,7 @@ public record JobRemoval(SharedServers servers, LedgerCalls ledger, JobSummary j
 
   /** Deletes the queues that the Job has durably given up. */
   void deleteRetiredQueues() {
-    List<Long> retired =
-        ledger
-            .durably(this::current)
-            .flatMap(JobSummary::submission)
-            .map(Submission::retiredQueues)
-            .orElse(List.of());
-    for (long queues : retired) {
+    for (long queues : retiredQueues(ledger.durably(this::current))) {
       deleteQueues(queues);
       var _ = ledger.send(new LedgerRequest.QueuesDeleted(queues));
     }

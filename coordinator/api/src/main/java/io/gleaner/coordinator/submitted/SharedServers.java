@@ -14,31 +14,26 @@ import io.gleaner.ledger.redis.JobIndex;
 import io.gleaner.ledger.redis.RedisLedger;
 import io.gleaner.ledger.redis.SharedLedgers;
 import io.gleaner.notation.JobName;
-import io.gleaner.queue.QueueAdmin;
-import io.gleaner.queue.amqp.AdminConnection;
 import io.gleaner.queue.amqp.AmqpConnections;
-import io.gleaner.queue.amqp.AmqpItemPublisher;
-import io.gleaner.queue.amqp.AmqpQueueAdmin;
+import io.gleaner.queue.amqp.ConnectionPools;
 import io.gleaner.queue.amqp.QueueType;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One connection to Redis and one to the broker, through which any number of Jobs are reached. They
- * are made on first use. Only publishing opens a further one, because an alarm of the broker blocks
- * the connections that publish. This class is thread-safe.
+ * The connections to Redis and to the broker through which any number of Jobs are reached. They are
+ * made on first use. This class is thread-safe.
  */
 public final class SharedServers implements AutoCloseable {
+  /** How many connections to the broker are kept for publishing, and how many for requests. */
+  private static final int BROKER_POOL_SIZE = 4;
+
   private final Endpoints endpoints;
   private final SharedLedgers ledgers;
-  private final @Nullable Broker broker;
-  private final AtomicBoolean redeliveryVerified = new AtomicBoolean();
-
-  private record Broker(AmqpConnections connections, AdminConnection admin) {}
+  private final @Nullable ConnectionPools broker;
 
   /**
    * Prepares to connect, and throws a configuration error if a URI is invalid.
@@ -51,7 +46,7 @@ public final class SharedServers implements AutoCloseable {
       broker = null;
     } else {
       AmqpConnections connections = AmqpConnections.to(endpoints.brokerUri()).of("-", role);
-      broker = new Broker(connections, new AdminConnection(connections));
+      broker = new ConnectionPools(connections, BROKER_POOL_SIZE);
     }
     this.ledgers = new SharedLedgers(endpoints.ledgerUri(), "gleaner-" + role);
   }
@@ -64,6 +59,11 @@ public final class SharedServers implements AutoCloseable {
     return ledgers;
   }
 
+  /** Returns the access to RabbitMQ that borrows these connections, or null if there is none. */
+  public @Nullable AmqpConnections broker() {
+    return broker == null ? null : broker.connections();
+  }
+
   /** Returns the index of submitted Jobs, or throws if Redis has never been reached. */
   public JobIndex index() {
     return ledgers.index();
@@ -72,7 +72,7 @@ public final class SharedServers implements AutoCloseable {
   /** Throws unless the broker accepts a connection. */
   public void checkBroker() {
     if (broker != null) {
-      broker.admin.check();
+      broker.connections().connect();
     }
   }
 
@@ -158,13 +158,11 @@ public final class SharedServers implements AutoCloseable {
     if (broker == null) {
       return QueueAccess.to(endpoints, name, suffix, QueueType.QUORUM, "client", notices);
     }
-    AmqpConnections connections =
-        broker.connections.of(endpoints.queueOf(name) + suffix, broker.connections.id());
-    return new QueueAccess(
-        new VerifiedOnce(
-            new AmqpQueueAdmin(connections, QueueType.QUORUM, notices, broker.admin),
-            redeliveryVerified),
-        QueueAccess.Publishers.of(uid -> new AmqpItemPublisher(connections, uid, notices)));
+    AmqpConnections connections = broker.connections();
+    return QueueAccess.to(
+        connections.of(endpoints.queueOf(name), suffix, connections.id()),
+        QueueType.QUORUM,
+        notices);
   }
 
   /** Closes the connections. */
@@ -172,39 +170,8 @@ public final class SharedServers implements AutoCloseable {
   public void close() {
     try (ledgers) {
       if (broker != null) {
-        broker.admin.close();
+        broker.close();
       }
-    }
-  }
-
-  /** Tests redelivery only until that has passed once, because it costs as much as a small Job. */
-  private record VerifiedOnce(QueueAdmin admin, AtomicBoolean verified) implements QueueAdmin {
-    @Override
-    public void verifyRedelivery() {
-      if (!verified.get()) {
-        admin.verifyRedelivery();
-        verified.set(true);
-      }
-    }
-
-    @Override
-    public boolean create() {
-      return admin.create();
-    }
-
-    @Override
-    public Depth depth() {
-      return admin.depth();
-    }
-
-    @Override
-    public void delete() {
-      admin.delete();
-    }
-
-    @Override
-    public void close() {
-      admin.close();
     }
   }
 }

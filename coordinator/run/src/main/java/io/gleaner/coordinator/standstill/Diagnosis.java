@@ -165,7 +165,8 @@ public final class Diagnosis {
 
   /**
    * A message may be on its way to a worker, or be withheld for one that has just died. So it takes
-   * time to be sure, unless the broker shows that it has removed messages.
+   * time to be sure, unless the broker shows that it has removed messages. Those of a submitted Job
+   * are soon put back.
    */
   private static boolean areItemsMissing(Facts facts, Idle idle) {
     JobSummary job = facts.job();
@@ -173,7 +174,7 @@ public final class Diagnosis {
         && idle.queue().isEmpty()
         && !job.hasLostHolder()
         && holdNothing(job.responsiveWorkers())
-        && (idle.queue().returned() > 0
+        && ((idle.queue().returned() > 0 && job.submission().isEmpty())
             || idleMillis(facts, idle.starts()) >= 2 * job.spec().shortLeaseMillis());
   }
 

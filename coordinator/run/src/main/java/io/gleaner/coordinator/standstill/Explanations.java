@@ -260,9 +260,16 @@ record Explanations(JobSummary job, MessagePositions positions) {
         Texts.count(job.unfinished(), "unfinished item"),
         job.unfinished() == 1 ? "is" : "are",
         reason,
-        job.submission().isPresent()
-            ? "The Job will fail, because nobody has its list. To run it again, delete it and submit it anew."
-            : "To publish the missing items again, repeat the Job's run, or repeat its fill with --missing.");
+        remedyForMissing(queue));
+  }
+
+  private String remedyForMissing(QueueState queue) {
+    if (job.submission().isEmpty()) {
+      return "To publish the missing items again, repeat the Job's run, or repeat its fill with --missing.";
+    }
+    return queue.returned() > 0
+        ? "A worker of a GleanerClient whose pattern matches the Job puts those messages back."
+        : "The Job will fail, because nobody has its list. To run it again, delete it and submit it anew.";
   }
 
   Standstill brokerUnreachable(String error) {

@@ -26,7 +26,6 @@ import io.gleaner.ledger.JobSummary;
 import io.gleaner.ledger.LedgerReading;
 import io.gleaner.ledger.Provenance;
 import io.gleaner.notation.JobName;
-import io.gleaner.queue.QueueAdmin;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -167,7 +166,7 @@ public final class WaitCommand extends CommonOptions implements Callable<Integer
       boolean isSubmitted = session.spec().isSubmitted();
       LostItemsCheck lost =
           isSubmitted
-              ? LostItemsCheck.ofSubmitted(() -> depth(servers, session.summary()))
+              ? LostItemsCheck.ofSubmitted(() -> presentQueue(servers, session.summary()))
               : new LostItemsCheck(queue.admin());
       JobSummary end;
       try (WorkerPool workers = cluster.workers(servers, session, lost)) {
@@ -207,10 +206,8 @@ public final class WaitCommand extends CommonOptions implements Callable<Integer
   }
 
   /** A retry gives a submitted Job other queues. */
-  private static QueueAdmin.Depth depth(JobServers servers, JobSummary job) {
-    try (QueueAccess queue = servers.queue(job.queueSuffix().orElse(""), "wait")) {
-      return queue.admin().depth();
-    }
+  private static QueueAccess presentQueue(JobServers servers, JobSummary job) {
+    return servers.queue(job.queueSuffix().orElse(""), "wait");
   }
 
   private static void awaitFiles(JobAttachment attached, StopSignal stop) {

@@ -1,5 +1,6 @@
 package io.gleaner.coordinator.items.fill;
 
+import io.gleaner.coordinator.job.session.QueueAccess;
 import io.gleaner.coordinator.standstill.DroppedMessages;
 import io.gleaner.failure.ErrorKind;
 import io.gleaner.failure.GleanerException;
@@ -10,6 +11,7 @@ import java.util.BitSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.StringJoiner;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -35,25 +37,42 @@ public final class LostItemsCheck implements Function<JobSummary, Optional<Strin
   private static final int MAX_RANGES = 50;
 
   private final Audit audit;
+  private final BooleanSupplier confirmAbsence;
   private final boolean trustsDeletion;
   private long checkedAt;
 
   /** Creates a check of this queue. */
   public LostItemsCheck(QueueAdmin admin) {
-    this(admin::depth, /* trustsDeletion= */ false);
+    this(admin::depth, admin::confirmAbsence, /* trustsDeletion= */ false);
   }
 
-  private LostItemsCheck(Supplier<QueueAdmin.Depth> queue, boolean trustsDeletion) {
+  private LostItemsCheck(
+      Supplier<QueueAdmin.Depth> queue, BooleanSupplier confirmAbsence, boolean trustsDeletion) {
+    this.confirmAbsence = confirmAbsence;
     this.audit = new Audit(queue);
     this.trustsDeletion = trustsDeletion;
   }
 
   /**
    * Creates a check for a submitted Job. Nobody can create its queue again and fill it, so the
-   * check does not wait long if the queue has been deleted.
+   * check does not wait long if the queue has been deleted. Its returned messages are not lost,
+   * because a client's worker puts them back.
    */
-  public static LostItemsCheck ofSubmitted(Supplier<QueueAdmin.Depth> queue) {
-    return new LostItemsCheck(queue, /* trustsDeletion= */ true);
+  public static LostItemsCheck ofSubmitted(Supplier<QueueAccess> connect) {
+    return new LostItemsCheck(
+        () -> withReturned(ask(connect, QueueAdmin::depth)),
+        () -> ask(connect, QueueAdmin::confirmAbsence),
+        /* trustsDeletion= */ true);
+  }
+
+  private static <T> T ask(Supplier<QueueAccess> connect, Function<QueueAdmin, T> question) {
+    try (QueueAccess queue = connect.get()) {
+      return question.apply(queue.admin());
+    }
+  }
+
+  private static QueueAdmin.Depth withReturned(QueueAdmin.Depth depth) {
+    return new QueueAdmin.Depth(depth.items() + depth.returned(), 0, depth.foreign());
   }
 
   /**
@@ -70,6 +89,7 @@ public final class LostItemsCheck implements Function<JobSummary, Optional<Strin
         long missing = audit.missingFor(job);
         long withheld = trustsDeletion && audit.queueIsGone ? 0 : WITHHELD_MILLIS;
         return missing >= Math.max(Audit.toleranceMillis(job), withheld)
+                && (!audit.queueIsGone || confirmAbsence.getAsBoolean())
             ? Optional.of(ITEMS_LOST)
             : Optional.empty();
       } catch (GleanerException e) {

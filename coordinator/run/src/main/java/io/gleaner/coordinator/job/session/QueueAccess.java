@@ -62,8 +62,14 @@ public record QueueAccess(QueueAdmin admin, Publishers publishers) implements Au
           RedisQueue.connect(servers.brokerUri(), job.value() + suffix, "gleaner-" + id);
       return new QueueAccess(queue, queue::publisher);
     }
-    AmqpConnections connections =
-        AmqpConnections.to(servers.brokerUri()).of(servers.queueOf(job) + suffix, id);
+    return to(
+        AmqpConnections.to(servers.brokerUri()).of(servers.queueOf(job), suffix, id),
+        type,
+        notices);
+  }
+
+  /** Returns access to the queue on a broker that {@code connections} names. */
+  public static QueueAccess to(AmqpConnections connections, QueueType type, Notices notices) {
     return new QueueAccess(
         new AmqpQueueAdmin(connections, type, notices),
         Publishers.of(uid -> new AmqpItemPublisher(connections, uid, notices)));

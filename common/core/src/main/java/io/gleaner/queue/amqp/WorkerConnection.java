@@ -3,6 +3,7 @@ package io.gleaner.queue.amqp;
 import com.rabbitmq.client.Connection;
 import com.rabbitmq.client.ShutdownSignalException;
 import io.gleaner.failure.GleanerException;
+import io.gleaner.failure.Notices;
 import io.gleaner.reconnect.ExponentialBackoff;
 import java.io.IOException;
 import java.time.Duration;
@@ -13,15 +14,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A worker's one connection to RabbitMQ, on which it both consumes and publishes.
+ * The connection on which a worker consumes. A worker with {@link ConnectionPools} shares it with
+ * other Jobs, and never publishes on it. Any other worker has only this one connection.
  *
  * <p>During a memory or disk alarm, RabbitMQ stops reading from a connection that publishes. That
  * would hold back the acknowledgements which can end the alarm. A blocked connection is therefore
  * cut, and its successor only consumes for a while. The broker reveals an alarm only to a client
  * that publishes, so the successor then has to try again.
  */
-final class SharedConnection {
-  private static final Logger LOG = LoggerFactory.getLogger(SharedConnection.class);
+final class WorkerConnection {
+  private static final Logger LOG = LoggerFactory.getLogger(WorkerConnection.class);
 
   /** How long a connection only consumes, by the number of its predecessors that were blocked. */
   private static final ExponentialBackoff AFTER_ALARM =
@@ -30,9 +32,10 @@ final class SharedConnection {
   /** The channels that lanes leave free, one for each {@link MessageMover}. */
   private static final int PUBLISHING_CHANNELS = 2;
 
-  final Connection connection;
+  final ConnectionLease lease;
+  private final Connection connection;
   private final AmqpConnections connections;
-  private final CuttableConnection cuttable;
+
   private final long publishesFromNanos;
   private final AtomicBoolean hasPublished = new AtomicBoolean();
 
@@ -42,29 +45,33 @@ final class SharedConnection {
   private volatile boolean cut;
 
   /** Connects. {@code previous} is the connection that this one replaces, if there was one. */
-  SharedConnection(AmqpConnections connections, @Nullable SharedConnection previous) {
+  WorkerConnection(AmqpConnections connections, @Nullable WorkerConnection previous) {
     this.connections = connections;
-    this.cuttable = CuttableConnection.open(connections, "worker");
-    this.connection = cuttable.connection();
+    this.lease = connections.lease(ConnectionUse.WORKER);
+    this.connection = lease.connection();
     Alarm known = previous != null && previous.cut ? previous.alarm : null;
     this.alarm = known;
     this.publishesFromNanos = System.nanoTime() + (known == null ? 0 : known.pause().toNanos());
   }
 
-  /** Returns how many channels the lanes may use without leaving none for publishing. */
+  /** Returns how many channels the lanes may use without taking those of other users. */
   int channelsForLanes() {
-    int max = connection.getChannelMax();
-    return max > 0 ? Math.max(1, max - PUBLISHING_CHANNELS) : Integer.MAX_VALUE;
+    return connections.pools() != null
+        ? ConnectionPools.channelsPerConsumer(connection)
+        : Math.max(1, AmqpConnections.maxChannels(connection) - PUBLISHING_CHANNELS);
   }
 
   /** Opens a channel for publishing. Throws a transient error if it is too soon after an alarm. */
   PublishingChannel publishingChannel() {
+    if (connections.pools() != null) {
+      return new PublishingChannel(connections, Notices.NONE);
+    }
     Alarm known = alarm;
     if (known != null && System.nanoTime() - publishesFromNanos < 0) {
       throw GleanerException.unreachable(describe(known) + ".", null);
     }
     if (!hasPublished.getAndSet(true)) {
-      connection.addBlockedListener(this::cut, () -> {});
+      lease.whenBlocked(this::cut, () -> {});
     }
     PublishingChannel publishing = new PublishingChannel(connections, connection);
     publishing.channel().addConfirmListener((tag, many) -> confirmed(), (tag, many) -> {});
@@ -103,12 +110,11 @@ final class SharedConnection {
     Alarm before = alarm;
     alarm = new Alarm(reason, before == null ? 1 : before.cuts + 1);
     cut = true;
-    cuttable.cut();
+    lease.cut();
   }
 
   private String describe(Alarm known) {
-    return "The broker at %s blocks publishers: %s"
-        .formatted(connections.address().place(), known.reason);
+    return AmqpErrors.alarm(connections.address(), known.reason);
   }
 
   /** The broker's reason for an alarm, and how many connections in a row it has cost. */
