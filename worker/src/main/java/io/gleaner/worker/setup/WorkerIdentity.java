@@ -7,6 +7,7 @@ import io.gleaner.ledger.redis.SharedLedgers;
 import io.gleaner.notation.JobName;
 import io.gleaner.process.ThisHost;
 import io.gleaner.queue.amqp.AmqpConnections;
+import io.gleaner.queue.redis.RedisQueue;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
@@ -39,10 +40,23 @@ public record WorkerIdentity(
     return sharedBroker != null ? sharedBroker : AmqpConnections.to(endpoints.brokerUri());
   }
 
-  /** Opens a connection to the ledger, which Redis lists under its purpose and the worker's id. */
+  /** Opens the Job's queue in Redis that has this suffix. */
+  RedisQueue redisQueue(String suffix) {
+    String queue = job.value() + suffix;
+    return ledgers == null
+        ? RedisQueue.connect(endpoints.brokerUri(), queue, "gleaner-worker-" + id)
+        : RedisQueue.sharing(ledgers, endpoints.brokerUri(), queue);
+  }
+
+  /**
+   * Opens the ledger. Redis lists a connection of its own under its purpose and the worker's id.
+   */
   public RedisLedger connect(String purpose) {
     if (ledgers != null) {
-      return ledgers.connect(job.value());
+      // A Job whose uid is known has been read, so it needs no upgrade.
+      return uid.isEmpty()
+          ? ledgers.connect(job.value())
+          : ledgers.ledgerWithHints(job.value(), "");
     }
     return RedisLedgers.connect(
         endpoints.ledgerUri(), job.value(), "gleaner-" + purpose + "-" + id);

@@ -412,8 +412,7 @@ public record WorkerRun(
     Duration heartbeat = AmqpConnections.heartbeat(Duration.ofMillis(spec.shortLeaseMillis()));
     if (who.endpoints().brokerIsRedis()) {
       Duration silence = heartbeat.multipliedBy(2);
-      return new RedisItemConsumer(
-          who.endpoints().brokerUri(), who.job().value() + queueSuffix, who.id(), silence);
+      return new RedisItemConsumer(() -> who.redisQueue(queueSuffix), who.id(), silence);
     }
     return new AmqpItemConsumer(
         who.broker()

@@ -16,31 +16,37 @@ import io.lettuce.core.protocol.ProtocolKeyword;
 import io.lettuce.core.pubsub.RedisPubSubAdapter;
 import io.lettuce.core.pubsub.StatefulRedisPubSubConnection;
 import io.lettuce.core.pubsub.api.async.RedisPubSubAsyncCommands;
-import java.util.Arrays;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.ArrayDeque;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.function.Consumer;
-import java.util.function.Function;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One connection to Redis, which carries both commands and subscriptions, as RESP3 allows. It never
- * reconnects; {@link SessionKeeper} replaces it when it is lost.
+ * One connection to Redis, which can carry both commands and subscriptions, as RESP3 allows. It
+ * never reconnects; {@link SessionKeeper} replaces it when it is lost.
  */
 final class Connection {
   private static final ProtocolKeyword WAITAOF = Bytes.utf8("WAITAOF")::array;
 
-  /**
-   * The SHA-1 digests of the scripts, as Redis returned them. They are the same on every server,
-   * and computing them here would slow down start-up.
-   */
-  private static final Map<LuaScript, String> SHA = new ConcurrentHashMap<>();
+  private static final long PING_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(20);
+  private static final CompletableFuture<?> SENT = CompletableFuture.completedFuture(true);
+
+  /** The SHA-1 digests of the scripts that this process has called, by their text. */
+  private static final Map<String, String> DIGESTS = new ConcurrentHashMap<>();
 
   private final StatefulRedisPubSubConnection<byte[], byte[]> delegate;
 
@@ -50,11 +56,26 @@ final class Connection {
    */
   private final Queue<Long> sentAt = new ConcurrentLinkedQueue<>();
 
-  /** The digests of the scripts that {@link #evalCached} has loaded on this connection. */
-  private final Map<String, CompletableFuture<String>> cached = new ConcurrentHashMap<>();
+  /** The digests of the scripts that have run on this connection, so that Redis has them. */
+  private final Set<String> loaded = ConcurrentHashMap.newKeySet();
+
+  /**
+   * The commands that wait behind the first call of a script. Each sends itself, and returns a
+   * future that completes when the next may be sent.
+   */
+  private final Queue<Supplier<CompletableFuture<?>>> held = new ArrayDeque<>();
+
+  /** True while new commands must join {@link #held}. It is changed under that queue's lock. */
+  private volatile boolean holding;
 
   private volatile long lastReplyAt = System.nanoTime();
   private volatile @Nullable ReplyTimeout timeout;
+
+  /** One command for Redis. */
+  @FunctionalInterface
+  interface Command<T> {
+    CompletionStage<T> sendTo(RedisPubSubAsyncCommands<byte[], byte[]> redis);
+  }
 
   Connection(StatefulRedisPubSubConnection<byte[], byte[]> delegate) {
     this.delegate = delegate;
@@ -65,54 +86,138 @@ final class Connection {
     timeout = listener;
   }
 
-  /** Loads the scripts into Redis. A script cannot be called until it has been loaded once. */
-  CompletableFuture<@Nullable Void> load(List<LuaScript> scripts) {
-    return CompletableFuture.allOf(
-        scripts.stream()
-            .map(script ->
-                command(redis -> redis.scriptLoad(script.text()))
-                    .thenAccept(sha -> SHA.put(script, sha)))
-            .toArray(CompletableFuture[]::new));
+  /**
+   * Runs a script by its digest, and loads it only if Redis does not have it. Later commands wait
+   * until that is known, so that they keep their order. If Redis forgets a script that has already
+   * run here, later commands may have overtaken the call, so it fails and the connection is closed.
+   */
+  CompletableFuture<List<?>> script(String script, byte[][] keys, byte[]... arguments) {
+    String digest = DIGESTS.computeIfAbsent(script, Connection::digest);
+    Command<List<?>> call = redis -> redis.evalsha(digest, ScriptOutputType.MULTI, keys, arguments);
+    if (loaded.contains(digest)) {
+      return command(call);
+    }
+    CompletableFuture<List<?>> reply = new CompletableFuture<>();
+    hold(() ->
+        loaded.contains(digest)
+            ? forward(send(call), reply)
+            : sendFirstCall(script, digest, call, reply));
+    return reply;
   }
 
-  CompletableFuture<Object> script(LuaScript script, byte[][] keys, byte[]... arguments) {
-    return command(
-        redis -> redis.<Object>evalsha(SHA.get(script), ScriptOutputType.MULTI, keys, arguments));
+  private CompletableFuture<?> sendFirstCall(
+      String script, String digest, Command<List<?>> call, CompletableFuture<List<?>> reply) {
+    Supplier<CompletableFuture<List<?>>> attempt =
+        () ->
+            send(call, error -> !RedisErrors.isMissingScript(error))
+                .whenComplete((value, error) -> {
+                  if (error == null) {
+                    loaded.add(digest);
+                  }
+                });
+    CompletableFuture<List<?>> first = attempt.get();
+    return first.whenComplete((value, error) -> {
+      CompletableFuture<List<?>> last =
+          RedisErrors.isMissingScript(error)
+              ? send(redis -> redis.scriptLoad(Bytes.utf8(script).array()))
+                  .thenCombine(attempt.get(), (stored, second) -> second)
+              : first;
+      var _ = forward(last, reply);
+    });
   }
 
+  private static String digest(String script) {
+    try {
+      return HexFormat.of()
+          .formatHex(MessageDigest.getInstance("SHA-1").digest(Bytes.utf8(script).array()));
+    } catch (NoSuchAlgorithmException e) {
+      throw new IllegalStateException("every Java platform has SHA-1", e);
+    }
+  }
+
+  /** Runs a script that is not worth keeping in Redis. */
   CompletableFuture<List<?>> eval(String script, byte[][] keys, byte[]... arguments) {
     byte[] text = Bytes.utf8(script).array();
     return command(redis -> redis.<List<?>>eval(text, ScriptOutputType.MULTI, keys, arguments));
   }
 
-  /**
-   * Runs a script like {@link #eval}, but sends only its digest once Redis has loaded it. No call
-   * waits for the loading, so commands keep their order.
-   */
-  CompletableFuture<List<?>> evalCached(String script, byte[][] keys, byte[]... arguments) {
-    CompletableFuture<String> digest =
-        cached.computeIfAbsent(
-            script, text -> command(redis -> redis.scriptLoad(Bytes.utf8(text).array())));
-    return digest.isDone() && !digest.isCompletedExceptionally()
-        ? command(
-            redis -> redis.<List<?>>evalsha(digest.join(), ScriptOutputType.MULTI, keys, arguments))
-        : eval(script, keys, arguments);
+  /** Sends a command after all earlier ones. */
+  <T> CompletableFuture<T> command(Command<T> command) {
+    if (!holding) {
+      return send(command);
+    }
+    CompletableFuture<T> reply = new CompletableFuture<>();
+    hold(() -> forward(send(command), reply));
+    return reply;
   }
 
-  <T> CompletableFuture<T> command(
-      Function<RedisPubSubAsyncCommands<byte[], byte[]>, ? extends CompletionStage<T>> command) {
+  private void hold(Supplier<CompletableFuture<?>> command) {
+    synchronized (held) {
+      held.add(command);
+      if (holding) {
+        return;
+      }
+      holding = true;
+    }
+    sendHeld();
+  }
+
+  private void sendHeld() {
+    for (var next = nextHeld(); next != null; next = nextHeld()) {
+      CompletableFuture<?> sent = next.get();
+      if (!sent.isDone()) {
+        var _ = sent.whenComplete((done, error) -> sendHeld());
+        return;
+      }
+    }
+  }
+
+  private @Nullable Supplier<CompletableFuture<?>> nextHeld() {
+    synchronized (held) {
+      holding = !held.isEmpty();
+      return held.poll();
+    }
+  }
+
+  /** Passes a reply on when it arrives. Returns a completed future, so that it holds up nothing. */
+  private static <T> CompletableFuture<?> forward(
+      CompletableFuture<T> from, CompletableFuture<T> to) {
+    var _ =
+        from.handle(
+            (value, error) -> error == null ? to.complete(value) : to.completeExceptionally(error));
+    return SENT;
+  }
+
+  private <T> CompletableFuture<T> send(Command<T> command) {
+    return send(command, error -> true);
+  }
+
+  private <T> CompletableFuture<T> send(Command<T> command, Predicate<Throwable> isUnexpected) {
     sentAt.add(System.nanoTime());
-    return command
-        .apply(delegate.async())
-        .toCompletableFuture()
+    return dispatch(command)
         .whenComplete((value, error) -> {
           ended(error == null);
-          if (RedisErrors.needsReconnect(error)) {
-            // Closing forces a reconnect, which finds the current primary and loads the scripts
-            // again.
+          if (RedisErrors.needsReconnect(error) && isUnexpected.test(error)) {
+            // Closing forces a reconnect, which finds the current primary.
             close();
           }
         });
+  }
+
+  private <T> CompletableFuture<T> dispatch(Command<T> command) {
+    try {
+      return command.sendTo(delegate.async()).toCompletableFuture();
+    } catch (RuntimeException e) {
+      // The commands of other callers must still be sent.
+      return CompletableFuture.failedFuture(e);
+    }
+  }
+
+  /** Sends a PING if nothing has been sent or received for a while. */
+  void pingIfIdle(long now) {
+    if (sentAt.isEmpty() && now - lastReplyAt > PING_INTERVAL_NANOS) {
+      var _ = command(redis -> redis.ping());
+    }
   }
 
   private void ended(boolean succeeded) {
@@ -126,11 +231,11 @@ final class Connection {
   }
 
   /**
-   * Checks that this node holds the Job's keys. Fails with the MOVED error of Redis if another node
-   * of a cluster holds them.
+   * Checks that this node holds a Job's hash. Fails with the MOVED error of Redis if another node
+   * of a cluster holds it.
    */
-  CompletableFuture<?> checkHoldsKeys(JobKeys keys) {
-    return command(redis -> redis.hget(keys.named("job"), Bytes.utf8("uid").array()));
+  CompletableFuture<?> checkHolds(byte[] key) {
+    return command(redis -> redis.hget(key, Bytes.utf8("uid").array()));
   }
 
   /** Asks the sentinel on this connection for the address of the primary with the given name. */
@@ -218,17 +323,23 @@ final class Connection {
         .thenApply(counts -> (Long) counts.get(0));
   }
 
-  CompletableFuture<@Nullable Void> subscribe(byte[] channel, Consumer<String> onHint) {
+  CompletableFuture<@Nullable Void> subscribe(String channel) {
+    return command(redis -> redis.subscribe(Bytes.utf8(channel).array()));
+  }
+
+  CompletableFuture<@Nullable Void> unsubscribe(String channel) {
+    return command(redis -> redis.unsubscribe(Bytes.utf8(channel).array()));
+  }
+
+  /** Passes the channel and the text of each published message to a listener. */
+  void onMessage(BiConsumer<String, String> listener) {
     delegate.addListener(
         new RedisPubSubAdapter<>() {
           @Override
-          public void message(byte[] from, byte[] message) {
-            if (Arrays.equals(from, channel)) {
-              onHint.accept(Bytes.wrap(message).text());
-            }
+          public void message(byte[] channel, byte[] message) {
+            listener.accept(Bytes.wrap(channel).text(), Bytes.wrap(message).text());
           }
         });
-    return command(redis -> redis.subscribe(channel));
   }
 
   void whenLost(Runnable lost) {

@@ -34,7 +34,7 @@ final class Examination {
     CompletableFuture<List<byte[]>> time = connection.command(redis -> redis.time());
     CompletableFuture<ServerState> state = ServerStates.read(connection, policy);
     return connection
-        .checkHoldsKeys(KEYS)
+        .checkHolds(KEYS.named("job"))
         .thenCompose(here -> CompletableFuture.allOf(info, config, time, state))
         .thenCompose(done -> RequiredCommands.checkScripts(connection))
         .thenCompose(done ->

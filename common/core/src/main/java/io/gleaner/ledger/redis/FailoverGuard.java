@@ -1,7 +1,6 @@
 package io.gleaner.ledger.redis;
 
 import io.gleaner.endpoint.Authority.Host;
-import io.gleaner.failure.GleanerException;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -105,9 +104,7 @@ final class FailoverGuard {
   private CompletableFuture<@Nullable Void> leave() {
     connection.close();
     return CompletableFuture.failedFuture(
-        GleanerException.unreachable(
-            "the latest writes are not confirmed as durable: the sentinels have named a new primary",
-            null));
+        Barriers.notDurable("the sentinels have named a new primary"));
   }
 
   /**

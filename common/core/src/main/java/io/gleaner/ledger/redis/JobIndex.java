@@ -23,7 +23,7 @@ public final class JobIndex {
   private static final int PAGE = 1_000;
   private static final String SCRIPT = PackagedFile.text(JobIndex.class, "index.lua");
 
-  private final SessionKeeper keeper;
+  private final Link link;
   private final byte[][] keys;
 
   /** Identifies one Job among all that have had its name. */
@@ -53,10 +53,10 @@ public final class JobIndex {
     }
   }
 
-  JobIndex(SessionKeeper keeper) {
-    this.keeper = keeper;
+  JobIndex(Link link) {
+    this.link = link;
     this.keys =
-        Stream.of("all", "due", "meta", "hints").map(keeper.keys::named).toArray(byte[][]::new);
+        Stream.of("all", "due", "meta", "hints").map(link.keys::named).toArray(byte[][]::new);
   }
 
   /** Adds an entry, or makes it due again with a new stamp, and wakes the workers. */
@@ -66,12 +66,7 @@ public final class JobIndex {
 
   /** Works like {@link #add}, and returns only when the entry would survive a crash of Redis. */
   public void addDurably(Entry entry) {
-    keeper.await(
-        keeper.call(session ->
-            session
-                .connection()
-                .evalCached(SCRIPT, keys, words("add", text(entry)))
-                .thenCompose(added -> session.pass())));
+    link.await(link.callDurably(it -> it.script(SCRIPT, keys, words("add", text(entry)))));
   }
 
   /** Reads the entries that have become due at or after a time, in the order of their stamps. */
@@ -112,13 +107,13 @@ public final class JobIndex {
 
   /** Calls {@link Ledger.Hints#changed} after additions, until the returned action is run. */
   public Runnable subscribe(Ledger.Hints listener) {
-    keeper.subscribe(listener);
-    return () -> keeper.unsubscribe(listener);
+    var _ = link.receiveHints();
+    link.subscribe(listener);
+    return () -> link.unsubscribe(listener);
   }
 
   private ReplyFields run(String... words) {
-    return new ReplyFields(
-        keeper.await(keeper.call(it -> it.connection().evalCached(SCRIPT, keys, words(words)))));
+    return new ReplyFields(link.await(link.call(it -> it.script(SCRIPT, keys, words(words)))));
   }
 
   private static byte[][] words(String... words) {

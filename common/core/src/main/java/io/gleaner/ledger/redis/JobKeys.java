@@ -2,7 +2,6 @@ package io.gleaner.ledger.redis;
 
 import io.gleaner.failure.GleanerException;
 import java.nio.charset.StandardCharsets;
-import java.util.List;
 import java.util.stream.Stream;
 
 /**
@@ -14,7 +13,6 @@ final class JobKeys {
       "job done leases histories dead republish workers grants results tombstone backups loose found heads cancelling cancelled streams pieces refunds hosts placements offers backlog ready taken sizes firsts largest waiters";
 
   private final String prefix;
-  private final boolean isKeyspace;
   private final byte[][] ofScripts;
 
   JobKeys(String job) {
@@ -22,7 +20,6 @@ final class JobKeys {
       throw GleanerException.configuration(
           "a Job's name must not be empty or contain { or }: \"" + job + "\"");
     }
-    isKeyspace = job.contains(":") && !job.equals(JobIndex.KEYSPACE);
     prefix = "gleaner:{" + job + "}:";
     ofScripts = Stream.of(SCRIPT_KEYS.split(" ")).map(this::named).toArray(byte[][]::new);
   }
@@ -35,20 +32,15 @@ final class JobKeys {
     return ofScripts;
   }
 
-  /**
-   * Returns the scripts to load for these keys. A {@link RedisKeyspace}, recognized by the colon in
-   * its name, brings its own scripts and needs only the barrier. The connection of the {@link
-   * JobIndex} also serves ledgers.
-   */
-  List<LuaScript> scripts() {
-    return isKeyspace ? List.of(LuaScript.BARRIER) : List.of(LuaScript.values());
-  }
-
   byte[][] ofBarrier() {
     return new byte[][] {named("barrier"), named("job")};
   }
 
   byte[] named(String name) {
-    return (prefix + name).getBytes(StandardCharsets.UTF_8);
+    return name(name).getBytes(StandardCharsets.UTF_8);
+  }
+
+  String name(String name) {
+    return prefix + name;
   }
 }

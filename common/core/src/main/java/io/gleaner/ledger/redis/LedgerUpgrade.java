@@ -42,7 +42,7 @@ final class LedgerUpgrade {
 
   private static final String SEE_DOCS = " See docs/reference/compatibility.md.";
 
-  private final SessionKeeper keeper;
+  private final Link link;
   private final String job;
   private final boolean alone;
   private final UpgradeListener listener;
@@ -53,8 +53,8 @@ final class LedgerUpgrade {
    * @param alone true if the caller has just started this Redis under a new password, so that no
    *     earlier worker can reach it
    */
-  LedgerUpgrade(SessionKeeper keeper, String job, boolean alone, UpgradeListener listener) {
-    this.keeper = keeper;
+  LedgerUpgrade(Link link, String job, boolean alone, UpgradeListener listener) {
+    this.link = link;
     this.job = job;
     this.alone = alone;
     this.listener = listener;
@@ -67,27 +67,30 @@ final class LedgerUpgrade {
    *     uses it
    */
   void run() {
-    Optional<StoredJob> found = StoredJob.read(keeper);
+    Optional<StoredJob> found = StoredJob.read(link);
     boolean older = found.filter(StoredJob::isOlder).isPresent();
     if (older) {
-      byte[] channel = keeper.keys.named("upgraders");
-      keeper.await(keeper.call(it -> it.connection().subscribe(channel, message -> {})));
+      link.await(link.listen("upgraders", message -> {}, () -> {}));
       while (found.filter(StoredJob::isOlder).isPresent()) {
         step(found.get().layout());
-        found = StoredJob.read(keeper);
+        found = StoredJob.read(link);
       }
-      keeper.await(keeper.barrier());
+      link.await(link.barrier());
     }
-    if (found.isEmpty()) {
-      return;
-    }
+    found.ifPresent(stored -> {
+      refuseIfNewer(job, stored);
+      listener.found(stored, older);
+    });
+  }
+
+  /** Throws a configuration error if a newer version of Gleaner has stored the Job. */
+  static void refuseIfNewer(String job, StoredJob stored) {
     GleanerException.refuseIf(
-        found.get().isNewer(),
+        stored.isNewer(),
         ("Job %s was stored by a newer version of Gleaner, and this version cannot read it (layout"
                 + " %s; this version knows up to %s). Nothing was changed. Upgrade Gleaner, or choose"
                 + " another name with --job.")
-            .formatted(job, found.get().layout(), StoredJob.SUBMITTED_LAYOUT));
-    listener.found(found.get(), older);
+            .formatted(job, stored.layout(), StoredJob.SUBMITTED_LAYOUT));
   }
 
   /**
@@ -133,13 +136,12 @@ final class LedgerUpgrade {
   }
 
   private ReplyFields call(String script, long layout, long deadUpTo) {
-    byte[][] keys = Stream.of(KEYS.split(" ")).map(keeper.keys::named).toArray(byte[][]::new);
+    byte[][] keys = Stream.of(KEYS.split(" ")).map(link.keys::named).toArray(byte[][]::new);
     byte[][] arguments =
         Stream.of(layout, deadUpTo)
             .map(number -> Bytes.utf8(number.toString()).array())
             .toArray(byte[][]::new);
-    return new ReplyFields(
-        keeper.await(keeper.call(it -> it.connection().eval(script, keys, arguments))));
+    return new ReplyFields(link.await(link.call(it -> it.eval(script, keys, arguments))));
   }
 
   private void awaitExpiry(Duration left) {

@@ -1,12 +1,13 @@
 package io.gleaner.ledger.redis;
 
-import io.gleaner.item.Bytes;
 import java.util.Locale;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The ledger's Lua scripts. Each is in the file of the same name, which documents its keys,
  * arguments and result.
  */
+@SuppressWarnings("ImmutableEnumChecker") // The field only caches a constant.
 enum LuaScript {
   OPEN,
   LEAD,
@@ -30,12 +31,15 @@ enum LuaScript {
   STREAMS,
   BARRIER;
 
-  private final String text =
-      LuaLoader.PACKAGED.load(name().toLowerCase(Locale.ROOT).replace('_', '-') + ".lua");
+  private volatile @Nullable String text;
 
-  byte[] text() {
-    // The scripts are ASCII, and encoding them as Latin-1 is a plain copy that does not inspect
-    // each character.
-    return Bytes.latin1(text).array();
+  /** Returns the script with its libraries. Most processes need few, so it is joined on demand. */
+  String text() {
+    String known = text;
+    if (known == null) {
+      known = LuaLoader.PACKAGED.load(name().toLowerCase(Locale.ROOT).replace('_', '-') + ".lua");
+      text = known;
+    }
+    return known;
   }
 }

@@ -7,25 +7,33 @@ import io.gleaner.failure.GleanerException;
 import io.gleaner.reconnect.ExponentialBackoff;
 import io.lettuce.core.RedisURI;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Finds the Redis node that holds a Job's keys and accepts writes. It tries the configured nodes in
  * turn, or the one that a {@link SentinelPoll} names, and follows cluster redirects. All keys of a
- * Job are in one slot, so one node of a cluster is enough. The result is not cached, because a
- * failover can change it.
+ * Job are in one slot, so one node of a cluster is enough. The node that was last found is tried
+ * first, because after a failover an earlier one may stay silent.
  *
  * @param server supplies the login for each connection; if it is null, that of the options is used
+ * @param lastGood the configured node that has last led to a usable one
  */
-record NodeFinder(PubSubClient client, RedisOptions options, @Nullable ServerUri server) {
+record NodeFinder(
+    PubSubClient client,
+    RedisOptions options,
+    @Nullable ServerUri server,
+    AtomicReference<@Nullable Host> lastGood) {
   /**
    * The maximum number of attempts when connecting hits a race condition in the Redis client, which
    * can happen repeatedly on a busy machine. The pauses add up to at most 1.55 s.
@@ -44,6 +52,10 @@ record NodeFinder(PubSubClient client, RedisOptions options, @Nullable ServerUri
    */
   private static final int MAX_REDIRECTS = 5;
 
+  NodeFinder(PubSubClient client, RedisOptions options, @Nullable ServerUri server) {
+    this(client, options, server, new AtomicReference<>());
+  }
+
   /**
    * Returns the finder for the next connection, after reading the {@link UriFile} or the file of
    * the login, if there is one.
@@ -56,14 +68,15 @@ record NodeFinder(PubSubClient client, RedisOptions options, @Nullable ServerUri
           : new NodeFinder(
               client,
               RedisOptions.of(server.current(), options.clientName(), options.timeout()),
-              server);
+              server,
+              lastGood);
     }
     try {
       RedisOptions latest =
           RedisOptions.of(file.read(), options.clientName(), options.timeout())
               .preferring(options.nodes().get(0).name());
       client.configure(latest);
-      return new NodeFinder(client, latest, server);
+      return new NodeFinder(client, latest, server, lastGood);
     } catch (GleanerException e) {
       // A run may be replacing its files, or the shared filesystem may be away.
       return this;
@@ -75,10 +88,18 @@ record NodeFinder(PubSubClient client, RedisOptions options, @Nullable ServerUri
    * fail with the error from Redis, so that a redirect can be followed.
    */
   <T> CompletableFuture<T> follow(Function<Host, CompletableFuture<T>> use) {
+    return follow(List.of(), use);
+  }
+
+  /** Works like {@link #follow(Function)}, but begins with some nodes of the same cluster. */
+  <T> CompletableFuture<T> follow(List<Host> known, Function<Host, CompletableFuture<T>> use) {
+    Host preferred = lastGood.get();
+    Stream<Host> configured =
+        options.nodes().stream().sorted(Comparator.comparing(node -> !node.equals(preferred)));
     CompletableFuture<T> used =
         options.sentinels()
             ? primary().thenCompose(named -> follow(named, true, 0, use))
-            : follow(options.nodes(), use);
+            : tryInTurn(Stream.concat(known.stream(), configured).distinct().toList(), use);
     return used.handle((value, error) -> {
       if (error != null) {
         throw classify(new RedisErrors(options.toString()).translate(error));
@@ -99,13 +120,20 @@ record NodeFinder(PubSubClient client, RedisOptions options, @Nullable ServerUri
     return server != null && RedisErrors.refusesLogin(error) ? server.recordRefused(error) : error;
   }
 
-  private <T> CompletableFuture<T> follow(
+  private <T> CompletableFuture<T> tryInTurn(
       List<Host> nodes, Function<Host, CompletableFuture<T>> use) {
-    CompletableFuture<T> used = follow(nodes.get(0), false, 0, use);
+    Host first = nodes.getFirst();
+    CompletableFuture<T> used =
+        follow(first, false, 0, use)
+            .whenComplete((value, error) -> {
+              if (error == null && options.nodes().contains(first)) {
+                lastGood.set(first);
+              }
+            });
     return nodes.size() == 1
         ? used
         : used.exceptionallyCompose(error ->
-            follow(nodes.subList(1, nodes.size()), use)
+            tryInTurn(nodes.subList(1, nodes.size()), use)
                 .exceptionallyCompose(
                     next -> CompletableFuture.failedFuture(moreInformative(error, next))));
   }

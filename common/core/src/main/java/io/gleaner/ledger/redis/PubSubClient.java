@@ -47,7 +47,7 @@ import reactor.core.publisher.Mono;
 final class PubSubClient extends RedisClient {
   /**
    * An event bus that discards all events, because Lettuce's own bus would load about two hundred
-   * Reactor classes. {@link SessionKeeper} listens to each connection directly instead.
+   * Reactor classes. {@link RedisSession} listens to each connection directly instead.
    */
   static final EventBus NO_EVENTS =
       new EventBus() {
@@ -110,7 +110,7 @@ final class PubSubClient extends RedisClient {
         // a late lease renewal would be wrong.
         .autoReconnect(false)
         .disconnectedBehavior(ClientOptions.DisconnectedBehavior.REJECT_COMMANDS)
-        // Instead of timing out single commands, SessionKeeper drops the whole connection, so that
+        // Instead of timing out single commands, SessionPool drops the whole connection, so that
         // an overdue reply can never arrive.
         .timeoutOptions(TimeoutOptions.builder().timeoutCommands(false).build())
         .protocolVersion(ProtocolVersion.RESP3)

@@ -10,12 +10,12 @@ import java.util.stream.Stream;
 
 /** A Job's streams of bytes in Redis, on the connection of its ledger. */
 final class RedisByteStreams implements ByteStreams {
-  private final SessionKeeper keeper;
+  private final Link link;
   private final JobKeys jobKeys;
   private final Supplier<String> uid;
 
-  RedisByteStreams(SessionKeeper keeper, JobKeys jobKeys, Supplier<String> uid) {
-    this.keeper = keeper;
+  RedisByteStreams(Link link, JobKeys jobKeys, Supplier<String> uid) {
+    this.link = link;
     this.jobKeys = jobKeys;
     this.uid = uid;
   }
@@ -76,8 +76,7 @@ final class RedisByteStreams implements ByteStreams {
   private CompletionStage<ReplyFields> send(ScriptCall call) {
     byte[][] keys =
         Stream.of("job", "streams", "pieces").map(jobKeys::named).toArray(byte[][]::new);
-    return keeper
-        .call(session -> session.connection().script(call.script(), keys, call.arguments()))
+    return link.call(it -> it.script(call.script().text(), keys, call.arguments()))
         .thenApply(ReplyFields::new);
   }
 

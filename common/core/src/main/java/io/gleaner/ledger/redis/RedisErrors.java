@@ -50,8 +50,7 @@ record RedisErrors(String where) {
   private static final Pattern UNKNOWN_COMMAND =
       Pattern.compile("(?i)^ERR (?:unknown |unsupported )?command ['`\"]?(\\w+)");
 
-  private static final Set<String> RECONNECT_CODES =
-      Set.of("MOVED", "READONLY", "UNBLOCKED", "NOSCRIPT");
+  private static final Set<String> RECONNECT_CODES = Set.of("READONLY", "UNBLOCKED", "NOSCRIPT");
 
   /** The text with which a replica rejects WAIT and WAITAOF. This error has no code of its own. */
   private static final String REJECTED_BY_REPLICA = "cannot be used with replica instances";
@@ -198,25 +197,40 @@ record RedisErrors(String where) {
 
   /** Returns true if the server refuses commands because it cannot write to its disk. */
   static boolean isDiskError(@Nullable Throwable thrown) {
-    RedisCommandExecutionException refused = behind(thrown, RedisCommandExecutionException.class);
-    return refused != null && code(refused).equals("MISCONF");
+    return hasCode(thrown, "MISCONF");
   }
 
   /** Returns true if the server has refused a command for lack of memory. */
   static boolean isOutOfMemory(@Nullable Throwable thrown) {
-    RedisCommandExecutionException refused = behind(thrown, RedisCommandExecutionException.class);
-    return refused != null && code(refused).equals("OOM");
+    return hasCode(thrown, "OOM");
   }
 
   static boolean requiresLogin(Throwable thrown) {
+    return hasCode(thrown, "NOAUTH");
+  }
+
+  static boolean isMissingScript(@Nullable Throwable thrown) {
+    return hasCode(thrown, "NOSCRIPT");
+  }
+
+  /** Returns true if another node of a cluster holds the keys. */
+  static boolean isMoved(Throwable thrown) {
+    return hasCode(thrown, "MOVED");
+  }
+
+  /** Returns true if a script has refused a Job because of its layout. */
+  static boolean isOtherVersion(Throwable thrown) {
+    return hasCode(thrown, "OTHERVERSION");
+  }
+
+  private static boolean hasCode(@Nullable Throwable thrown, String code) {
     RedisCommandExecutionException refused = behind(thrown, RedisCommandExecutionException.class);
-    return refused != null && code(refused).equals("NOAUTH");
+    return refused != null && code(refused).equals(code);
   }
 
   /**
    * Returns true if the error means that the connection must be replaced. Either the node no longer
-   * accepts writes to the Job's keys, or the scripts were flushed and a new connection must load
-   * them again.
+   * accepts writes, or the scripts were flushed and a new connection must load them again.
    */
   static boolean needsReconnect(@Nullable Throwable thrown) {
     return thrown != null

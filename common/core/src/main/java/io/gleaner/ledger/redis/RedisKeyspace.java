@@ -14,7 +14,15 @@ import java.util.stream.Stream;
  * <p>This class is thread-safe. Its methods throw {@link io.gleaner.failure.GleanerException},
  * which is transient if Redis did not reply.
  */
-public record RedisKeyspace(RedisLedgers owner, SessionKeeper keeper) implements AutoCloseable {
+public final class RedisKeyspace implements AutoCloseable {
+  private final Link link;
+  private final Runnable onClose;
+
+  RedisKeyspace(Link link, Runnable onClose) {
+    this.link = link;
+    this.onClose = onClose;
+  }
+
   /**
    * Connects to a keyspace, with the same errors as {@link RedisLedgers#connect(ServerUri, String,
    * String)}. A keyspace's name contains a colon, so that it cannot be the name of a Job.
@@ -22,11 +30,15 @@ public record RedisKeyspace(RedisLedgers owner, SessionKeeper keeper) implements
   public static RedisKeyspace connect(ServerUri uri, String name, String clientName) {
     RedisLedgers owner = new RedisLedgers(RedisOptions.of(uri.initial(), clientName), uri);
     try {
-      return new RedisKeyspace(owner, owner.keeper(new JobKeys(name)));
+      return new RedisKeyspace(owner.ownConnection(name).link, owner::close);
     } catch (RuntimeException e) {
       owner.close();
       throw e;
     }
+  }
+
+  Link link() {
+    return link;
   }
 
   /**
@@ -36,7 +48,7 @@ public record RedisKeyspace(RedisLedgers owner, SessionKeeper keeper) implements
   public List<String> run(String script, List<String> keys, String... arguments) {
     byte[][] words =
         Stream.of(arguments).map(word -> Bytes.utf8(word).array()).toArray(byte[][]::new);
-    return keeper.await(send(script, keys, words)).stream()
+    return link.await(send(script, keys, words)).stream()
         .map(each -> each instanceof byte[] bytes ? Bytes.wrap(bytes).text() : each.toString())
         .toList();
   }
@@ -47,32 +59,32 @@ public record RedisKeyspace(RedisLedgers owner, SessionKeeper keeper) implements
    * would throw.
    */
   public CompletableFuture<List<?>> send(String script, List<String> keys, byte[]... arguments) {
-    byte[][] names = keys.stream().map(keeper.keys::named).toArray(byte[][]::new);
-    return keeper.call(session -> session.connection().evalCached(script, names, arguments));
+    byte[][] names = keys.stream().map(link.keys::named).toArray(byte[][]::new);
+    return link.call(it -> it.script(script, names, arguments));
   }
 
   /**
-   * Subscribes to a channel for the life of the current connection, so that scripts can tell with
-   * PUBSUB NUMSUB that this process is connected.
+   * Subscribes to a channel until the connection is lost or this keyspace is closed, so that
+   * scripts can tell with PUBSUB NUMSUB that this process is connected. Completes once they can.
    */
-  public void appear(String channel) {
-    byte[] name = keeper.keys.named(channel);
-    var _ = keeper.call(session -> session.connection().subscribe(name, message -> {}));
+  public CompletableFuture<?> appear(String channel) {
+    return link.listen(channel, message -> {}, () -> {});
   }
 
   /** Blocks until every write that Redis has confirmed so far would survive a Redis crash. */
   public void barrier() {
-    keeper.await(keeper.call(RedisSession::pass));
+    link.await(link.callDurably(it -> CompletableFuture.completedFuture(true)));
   }
 
   /** Registers a listener for connects, disconnects, and the hints published in this keyspace. */
   public void subscribe(Ledger.Hints listener) {
-    keeper.subscribe(listener);
+    var _ = link.receiveHints();
+    link.subscribe(listener);
   }
 
-  /** Closes the connection. */
+  /** Closes the keyspace, and its connection unless that is shared. */
   @Override
   public void close() {
-    owner.close();
+    onClose.run();
   }
 }

@@ -18,7 +18,6 @@ import io.gleaner.ledger.StartReading;
 import io.gleaner.ledger.Submission;
 import io.gleaner.ledger.redis.ReplyDecoder.Answer;
 import io.lettuce.core.KeyValue;
-import io.lettuce.core.pubsub.api.async.RedisPubSubAsyncCommands;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Comparator;
@@ -28,9 +27,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BiFunction;
-import java.util.function.Function;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -57,18 +54,17 @@ public final class RedisLedger implements Ledger, LedgerReading, StartReading {
 
   private final String job;
   private final JobKeys keys;
-  private final SessionKeeper keeper;
+  private final Link link;
   private final Runnable onClose;
   private final ClockWatch clock = new ClockWatch();
   private final RefusalWarning refusals = new RefusalWarning();
-  private final List<Hints> listeners = new CopyOnWriteArrayList<>();
   private volatile String uid;
 
-  RedisLedger(String job, String uid, JobKeys keys, SessionKeeper keeper, Runnable onClose) {
+  RedisLedger(String job, String uid, Link link, Runnable onClose) {
     this.job = job;
     this.uid = uid;
-    this.keys = keys;
-    this.keeper = keeper;
+    this.keys = link.keys;
+    this.link = link;
     this.onClose = onClose;
   }
 
@@ -113,31 +109,27 @@ public final class RedisLedger implements Ledger, LedgerReading, StartReading {
 
   @Override
   public CompletionStage<@Nullable Void> barrier() {
-    return keeper.barrier();
+    return link.barrier();
   }
 
   @Override
   public CompletionStage<ServerState> serverState() {
-    return keeper.call(it -> ServerStates.read(it.connection(), keeper.options.durability()));
+    return link.call(it -> ServerStates.read(it, link.options.durability()));
   }
 
   @Override
   public void subscribe(Hints listener) {
-    listeners.add(listener);
-    keeper.subscribe(listener);
+    link.subscribe(listener);
   }
 
   @Override
   public void subscribeToResults(Runnable listener) {
-    byte[] channel = keys.named("results");
     subscribe(
         new Hints() {
           @Override
           public void connected() {
             var _ =
-                keeper
-                    .call(session ->
-                        session.connection().subscribe(channel, message -> listener.run()))
+                link.listen("results", message -> listener.run(), listener)
                     .whenComplete((subscribed, refused) -> listener.run());
           }
         });
@@ -145,12 +137,11 @@ public final class RedisLedger implements Ledger, LedgerReading, StartReading {
 
   @Override
   public ByteStreams streams() {
-    return new RedisByteStreams(keeper, keys, () -> uid);
+    return new RedisByteStreams(link, keys, () -> uid);
   }
 
   @Override
   public void close() {
-    listeners.forEach(keeper::unsubscribe);
     onClose.run();
   }
 
@@ -280,8 +271,7 @@ public final class RedisLedger implements Ledger, LedgerReading, StartReading {
 
   @Override
   public Backlog backlog(String jobUid) {
-    Object raw =
-        keeper.await(send(RequestEncoder.encode(jobUid, new LedgerRequest.ReadBacklog(0))));
+    Object raw = link.await(send(RequestEncoder.encode(jobUid, new LedgerRequest.ReadBacklog(0))));
     return ReplyDecoder.decode(raw).reply() instanceof LedgerReply.BacklogRead read
         ? read.backlog()
         : Backlog.EMPTY;
@@ -400,17 +390,29 @@ public final class RedisLedger implements Ledger, LedgerReading, StartReading {
     return Long.parseLong(Bytes.wrap(text).latin1());
   }
 
-  private CompletableFuture<Object> send(ScriptCall call) {
-    return keeper.call(
-        session -> session.connection().script(call.script(), keys.ofScripts(), call.arguments()));
+  private CompletableFuture<List<?>> send(ScriptCall call) {
+    return link.call(it ->
+        it.script(call.script().text(), keys.ofScripts(), call.arguments())
+            .exceptionallyCompose(error -> explained(it, error)));
+  }
+
+  /** Fails with the error, or with a clearer one if a newer version has stored the Job. */
+  private CompletableFuture<List<?>> explained(Connection connection, Throwable error) {
+    if (!RedisErrors.isOtherVersion(error)) {
+      return CompletableFuture.failedFuture(error);
+    }
+    return StoredJob.read(connection, keys)
+        .thenCompose(found -> {
+          found.ifPresent(stored -> LedgerUpgrade.refuseIfNewer(job, stored));
+          return CompletableFuture.failedFuture(error);
+        });
   }
 
   private ReplyFields read(ScriptCall call) {
-    return new ReplyFields(keeper.await(send(call)));
+    return new ReplyFields(link.await(send(call)));
   }
 
-  private <T> T command(
-      Function<RedisPubSubAsyncCommands<byte[], byte[]>, ? extends CompletionStage<T>> command) {
-    return keeper.await(keeper.call(session -> session.connection().command(command)));
+  private <T> T command(Connection.Command<T> command) {
+    return link.await(link.call(it -> it.command(command)));
   }
 }

@@ -29,7 +29,7 @@ public final class RedisLedgers implements AutoCloseable {
   private final EventExecutorGroup timers;
   private final ClientResources resources;
   private final NodeFinder nodes;
-  private final Set<SessionKeeper> open = ConcurrentHashMap.newKeySet();
+  private final Set<SessionPool> open = ConcurrentHashMap.newKeySet();
 
   /** Creates a client for the server, without connecting yet. */
   public RedisLedgers(RedisOptions options) {
@@ -74,14 +74,13 @@ public final class RedisLedgers implements AutoCloseable {
    */
   public static RedisLedger connect(
       ServerUri uri, String job, String clientName, boolean alone, UpgradeListener listener) {
-    RedisKeyspace keys = RedisKeyspace.connect(uri, job, clientName);
-    return upgraded(job, keys.keeper(), keys::close, alone, listener);
+    return upgraded(job, RedisKeyspace.connect(uri, job, clientName), alone, listener);
   }
 
   /** Reads the basic facts of a Job of any version without changing it; empty if there is none. */
   public static Optional<StoredJob> peek(URI uri, String job, String clientName) {
     try (RedisKeyspace keys = RedisKeyspace.connect(ServerUri.fixed(uri), job, clientName)) {
-      return StoredJob.read(keys.keeper());
+      return StoredJob.read(keys.link());
     }
   }
 
@@ -99,13 +98,14 @@ public final class RedisLedgers implements AutoCloseable {
     return JobScan.run(nodes.current());
   }
 
-  private static RedisLedger upgraded(
-      String job, SessionKeeper keeper, Runnable closing, boolean alone, UpgradeListener listener) {
+  /** Upgrades the Job in a keyspace, and returns a ledger that owns the keyspace. */
+  static RedisLedger upgraded(
+      String job, RedisKeyspace keys, boolean alone, UpgradeListener listener) {
     try {
-      new LedgerUpgrade(keeper, job, alone, listener).run();
-      return new RedisLedger(job, "", keeper.keys, keeper, closing);
+      new LedgerUpgrade(keys.link(), job, alone, listener).run();
+      return new RedisLedger(job, "", keys.link(), keys::close);
     } catch (RuntimeException e) {
-      closing.run();
+      keys.close();
       throw e;
     }
   }
@@ -131,40 +131,50 @@ public final class RedisLedgers implements AutoCloseable {
     }
   }
 
-  /** Connects to one Job's ledger; throws as {@link #connect(URI, String, String)} does. */
+  /**
+   * Opens a connection of its own to one Job's ledger. Throws as {@link #connect(URI, String,
+   * String)} does.
+   */
   public RedisLedger connect(String job) {
-    SessionKeeper keeper = keeper(new JobKeys(job));
-    return upgraded(job, keeper, () -> release(keeper), false, UpgradeListener.NONE);
+    return upgraded(job, ownConnection(job), false, UpgradeListener.NONE);
   }
 
-  SessionKeeper keeper(JobKeys keys) {
-    SessionKeeper keeper = new SessionKeeper(nodes, keys, timers);
-    open.add(keeper);
+  /** Connects to the keys of a name, and subscribes to their hints. */
+  RedisKeyspace ownConnection(String name) {
+    JobKeys keys = new JobKeys(name);
+    SessionPool pool = pool(keys, /* shared= */ false);
+    Runnable closing =
+        () -> {
+          open.remove(pool);
+          pool.close();
+        };
     try {
-      keeper.open();
-      return keeper;
+      Link link = pool.link(keys);
+      link.await(link.receiveHints());
+      return new RedisKeyspace(link, closing);
     } catch (RuntimeException e) {
-      release(keeper);
+      closing.run();
       throw e;
     }
   }
 
-  /** Closes one connection, and forgets it. */
-  void release(SessionKeeper keeper) {
-    open.remove(keeper);
-    keeper.close();
+  /** Returns a pool that has not connected yet, and that is closed with this client. */
+  SessionPool pool(JobKeys first, boolean shared) {
+    SessionPool pool = new SessionPool(nodes, timers, first, shared);
+    open.add(pool);
+    return pool;
   }
 
   /** Closes the ledgers, and waits for the connections that are still being opened. */
   void quiesce(Duration limit) {
-    open.forEach(SessionKeeper::close);
+    open.forEach(SessionPool::close);
     nodes.client().awaitConnecting(limit);
   }
 
   /** Closes the client and every ledger that was opened here. */
   @Override
   public void close() {
-    open.forEach(SessionKeeper::close);
+    open.forEach(SessionPool::close);
     // The blocking shutdown method would throw on an interrupted thread.
     nodes.client().shutdownAsync(0, 0, TimeUnit.SECONDS).join();
     var _ = resources.shutdown(0, 0, TimeUnit.SECONDS);

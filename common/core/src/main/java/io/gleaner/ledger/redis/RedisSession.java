@@ -1,256 +1,161 @@
 package io.gleaner.ledger.redis;
 
-import io.gleaner.failure.GleanerException;
-import io.gleaner.item.Bytes;
-import java.util.Objects;
+import io.gleaner.endpoint.Authority.Host;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A connection to one known Redis process, together with its durability barrier. Only one barrier
- * runs at a time. Callers that arrive meanwhile share the next one, because a barrier covers only
- * the replies received before it started.
+ * The connections to one known Redis process. One carries the commands, and also the {@link
+ * Barriers} and the {@link Subscriptions} unless these need their own. The session is lost when any
+ * of its connections breaks. This class is thread-safe.
  */
 final class RedisSession {
-  /** Two of the server's one-second sync intervals, plus a margin for the delay of its timer. */
-  private static final int TWO_INTERVALS_MILLIS = 2_200;
-
-  private static final int POLL_INTERVAL_MILLIS = 100;
-
-  /** The maximum number of INFO polls before a barrier fails because the disk is too slow. */
-  private static final int MAX_POLLS = 300;
-
-  private static final String SYNCED = "synced its append-only file";
-
   private final Connection connection;
-  private final Connection barrierConnection;
-  private final String runId;
-  private final Durability durability;
-  private final @Nullable FailoverGuard guard;
-  private final SessionKeeper keeper;
+  private final Supplier<CompletableFuture<Connection>> opener;
+  private final SentinelPoll.Node node;
+  private final ServerFacts facts;
+  private final String brokenReason;
+  private final Barriers barriers;
+  private final Subscriptions subscriptions;
 
-  private CompletableFuture<@Nullable Void> last = CompletableFuture.completedFuture(null);
+  private final Set<Connection> connections = ConcurrentHashMap.newKeySet();
+  private final Set<SessionKeeper> users = ConcurrentHashMap.newKeySet();
+  private final CompletableFuture<@Nullable Void> closed = new CompletableFuture<>();
+
+  /** Why the session has ended, or null while it is open. */
+  private final AtomicReference<@Nullable String> endReason = new AtomicReference<>();
 
   /**
-   * True while the most recently requested barrier has not started, so that further callers can
-   * share it.
-   */
-  private boolean waiting;
-
-  /**
-   * Creates a session. Barriers run on {@code barrierConnection}, which may be the same object as
-   * {@code connection}. {@code guard} is null unless barriers must survive the sentinels'
-   * failovers.
+   * Creates a session, or throws a configuration error if the server is not safe for a ledger.
+   *
+   * @param opener opens a further connection to the same address
    */
   RedisSession(
       Connection connection,
-      Connection barrierConnection,
-      String runId,
-      Durability durability,
-      @Nullable FailoverGuard guard,
-      SessionKeeper keeper) {
-    this.guard = guard;
+      Supplier<CompletableFuture<Connection>> opener,
+      Host address,
+      ServerFacts facts,
+      NodeFinder nodes) {
     this.connection = connection;
-    this.barrierConnection = barrierConnection;
-    this.runId = runId;
-    this.durability = durability;
-    this.keeper = keeper;
+    this.opener = opener;
+    this.node = new SentinelPoll.Node(address, facts.runId());
+    this.facts = facts;
+    this.brokenReason = "the connection to " + nodes.options() + " broke";
+    Durability durability = Durability.of(facts, nodes.options().durability());
+    this.barriers = new Barriers(this, connection, durability, nodes);
+    this.subscriptions = new Subscriptions(this, connection);
   }
 
   /**
-   * Completes with this session after checking that the server has not lost writes that an earlier
-   * barrier confirmed. Fails if it has. The check writes nothing, so that a server that refuses
-   * writes can still be read.
+   * Opens the further connections, and completes with this session.
+   *
+   * @param shared true if many Jobs use the session. Redis closes a subscribed connection that has
+   *     32 MB of pending replies, which they can reach together, so subscriptions get their own.
    */
-  CompletableFuture<RedisSession> checked() {
-    StartedBarrier seen = keeper.latestBarrier.get();
-    return seen == null || seen.uid.isEmpty()
-        ? CompletableFuture.completedFuture(this)
-        : begin(Bytes.utf8("dry").array()).thenApply(begun -> this);
+  CompletableFuture<RedisSession> start(boolean shared) {
+    adopt(connection);
+    return CompletableFuture.allOf(
+            barriers.prepare(facts.replicas()),
+            shared ? subscriptions.moveToNewConnection() : CompletableFuture.completedFuture(true))
+        .thenApply(opened -> this);
   }
 
+  /** Returns the connection for commands. */
   Connection connection() {
     return connection;
   }
 
-  private Stream<Connection> connections() {
-    return Stream.of(connection, barrierConnection).distinct();
+  Barriers barriers() {
+    return barriers;
   }
 
-  void whenLost(Runnable lost) {
-    connections().forEach(each -> each.whenLost(lost));
+  Subscriptions subscriptions() {
+    return subscriptions;
   }
 
-  void close() {
-    connections().forEach(Connection::close);
-  }
-
-  @Nullable FailoverGuard guard() {
-    return guard;
+  SentinelPoll.Node node() {
+    return node;
   }
 
   String runId() {
-    return runId;
+    return facts.runId();
   }
 
-  /** Returns the longer {@link Connection#silenceNanos silence} of the two connections. */
-  long silenceNanos(long now) {
-    return Math.max(connection.silenceNanos(now), barrierConnection.silenceNanos(now));
+  /** Opens a further connection, which ends with this session. */
+  CompletableFuture<Connection> openConnection() {
+    return opener.get().thenApply(this::adopt);
   }
 
-  /** Requests a barrier, and completes when all writes confirmed before this call are durable. */
-  CompletableFuture<@Nullable Void> pass() {
-    CompletableFuture<@Nullable Void> turn = new CompletableFuture<>();
-    CompletableFuture<@Nullable Void> before;
-    CompletableFuture<@Nullable Void> mine;
-    synchronized (this) {
-      if (waiting) {
-        return last;
+  private Connection adopt(Connection added) {
+    connections.add(added);
+    added.whenLost(() -> {
+      if (connections.contains(added)) {
+        lose(brokenReason);
       }
-      waiting = true;
-      before = last;
-      mine = turn.thenCompose(now -> next());
-      last = mine;
+    });
+    if (!isOpen()) {
+      added.close();
     }
-    var _ = before.whenComplete((done, error) -> turn.complete(null));
-    return mine;
+    return added;
   }
 
-  private CompletableFuture<@Nullable Void> next() {
-    synchronized (this) {
-      waiting = false;
-    }
-    return begin().thenCompose(begun -> sync(begun.replicas).thenAccept(done -> passed(begun)));
+  /** Closes one of the further connections, without ending this session. */
+  void closeConnection(Connection unused) {
+    connections.remove(unused);
+    unused.close();
   }
 
-  private void passed(StartedBarrier barrier) {
-    if (durability != Durability.VOLATILE) {
-      keeper.latestBarrier.accumulateAndGet(
-          barrier, (old, now) -> now != null && now.follows(old) ? now : old);
-    }
+  /** Returns the longest {@link Connection#silenceNanos silence} of the connections. */
+  long silenceNanos(long now) {
+    return connections.stream().mapToLong(each -> each.silenceNanos(now)).max().orElse(0);
   }
 
-  /**
-   * Runs the barrier's write without waiting for the disk. Fails with a transient error if Redis
-   * has restarted.
-   *
-   * <p>Fails permanently if the Job's barrier counter is behind that of a barrier that has already
-   * passed. In that case an old backup was restored, a replica without the latest writes took over,
-   * or the disk lost synced data. Items acknowledged since then are neither in the queue nor in the
-   * ledger, so continuing would silently lose them.
-   */
-  private CompletableFuture<StartedBarrier> begin(byte[]... arguments) {
-    StartedBarrier before = keeper.latestBarrier.get();
-    return barrierConnection
-        .script(LuaScript.BARRIER, keeper.keys.ofBarrier(), arguments)
-        .thenApply(answer -> {
-          ReplyFields in = new ReplyFields(answer);
-          if (!in.text().equals(runId)) {
-            throw GleanerException.unreachable(
-                "the latest writes are not confirmed as durable: Redis was restarted", null);
-          }
-          StartedBarrier begun =
-              new StartedBarrier(runId, in.text(), in.number(), in.number(), in.integer());
-          if (!begun.uid.isEmpty() && !begun.follows(before)) {
-            throw GleanerException.permanent(
-                keeper.options
-                    + " has come back with an older state of this Job than it had"
-                    + " confirmed: an old backup was restored, or writes were lost by"
-                    + " its disk or in a failover. Items that finished since then may"
-                    + " be missing. Repeat the gleaner run or gleaner fill command"
-                    + " with the same input, then run gleaner fill --missing");
-          }
-          return begun;
-        });
+  /** Keeps the server and proxies from closing connections that are idle. */
+  void keepAlive(long now) {
+    connections.forEach(each -> each.pingIfIdle(now));
   }
 
-  /**
-   * Waits until the barrier's write would survive a crash. {@code replicas} is the number of
-   * replicas that are online.
-   */
-  private CompletableFuture<@Nullable Void> sync(int replicas) {
-    // Slightly below the connection's timeout, so that a slow disk or replica fails only the
-    // barrier and not the connection.
-    long timeoutMillis = Math.max(1, keeper.options.timeout().toMillis() * 9 / 10);
-    CompletableFuture<@Nullable Void> local =
-        switch (durability) {
-          case ANSWER, VOLATILE -> CompletableFuture.completedFuture(null);
-          case WAITAOF, WAITAOF_SEPARATE_CONNECTION ->
-              barrierConnection
-                  .waitForSync(timeoutMillis)
-                  .thenAccept(count -> requireInTime(count, 1, SYNCED));
-          case TWO_INTERVALS -> pollUntilSynced(null, 0, 0);
-        };
-    int wanted = keeper.options.durability().wanted(replicas);
-    return local
-        .thenCompose(done ->
-            guard == null
-                ? barrierConnection.waitForReplicas(wanted, timeoutMillis)
-                : guard.replicate(wanted, timeoutMillis))
-        .thenAccept(count -> requireReplicated(count, wanted, replicas));
-  }
-
-  private static void requireReplicated(long count, int wanted, int online) {
-    if (count < wanted && online < wanted) {
-      throw GleanerException.unreachable(
-          ("the latest writes are not confirmed as durable: the ledger's URI has"
-                  + " durability=replicas:%s, but Redis has %s online. Start the missing replicas,"
-                  + " or choose another durability (docs/reference/servers.md)")
-              .formatted(wanted, Replicas.inWords(online)),
-          null);
-    }
-    requireInTime(count, wanted, "copied the latest writes to " + wanted + " of its replicas");
-  }
-
-  /**
-   * Polls INFO until the server's periodic sync must have covered the barrier's write. {@code
-   * delayed} is the value of aof_delayed_fsync at the previous poll, or null before the first.
-   */
-  private CompletableFuture<@Nullable Void> pollUntilSynced(
-      @Nullable String delayed, int pause, int polls) {
-    Executor later = CompletableFuture.delayedExecutor(pause, TimeUnit.MILLISECONDS);
-    return CompletableFuture.runAsync(() -> {}, later)
-        .thenCompose(due -> barrierConnection.info())
-        .thenCompose(info -> {
-          String now = info.getOrDefault("aof_delayed_fsync", "");
-          if (!now.equals(delayed)) {
-            // This is the first poll, or a sync was delayed, so the wait of two intervals
-            // starts again.
-            return pollUntilSynced(now, TWO_INTERVALS_MILLIS, polls + 1);
-          } else if (Objects.equals(info.get("aof_last_write_status"), "ok")
-              && Objects.equals(info.get("aof_pending_bio_fsync"), "0")) {
-            return CompletableFuture.completedFuture(null);
-          }
-          requireInTime(0, polls < MAX_POLLS ? 0 : 1, SYNCED);
-          return pollUntilSynced(now, POLL_INTERVAL_MILLIS, polls + 1);
-        });
-  }
-
-  private static void requireInTime(long count, int wanted, String what) {
-    if (count < wanted) {
-      throw GleanerException.unreachable(
-          "the latest writes are not confirmed as durable: Redis has not " + what + " in time",
-          null);
+  /** Makes a keeper leave this session when it is lost, or at once if it has ended already. */
+  void addUser(SessionKeeper keeper) {
+    users.add(keeper);
+    String reason = endReason.get();
+    if (reason != null) {
+      keeper.leave(this, reason);
     }
   }
 
-  /**
-   * The reply of {@code barrier.lua}: a barrier whose write is done but not yet known to be
-   * durable.
-   */
-  record StartedBarrier(String runId, String uid, long number, long inherited, int replicas) {
-    /**
-     * Returns true unless this barrier shows that the writes of {@code other} were lost. A
-     * different Redis process is judged by the counter value that it started with, because its own
-     * barriers have raised the counter since.
-     */
-    boolean follows(@Nullable StartedBarrier other) {
-      return other == null
-          || !uid.equals(other.uid)
-          || (runId.equals(other.runId) ? number > other.number : inherited >= other.number);
+  /** Forgets a keeper, and closes this session if it was the last. */
+  void removeUser(SessionKeeper keeper) {
+    if (users.remove(keeper) && users.isEmpty()) {
+      lose(brokenReason);
     }
+  }
+
+  boolean isOpen() {
+    return endReason.get() == null;
+  }
+
+  /** Runs an action when this session ends, before its keepers learn of that. */
+  void whenClosed(Runnable action) {
+    var _ = closed.thenRun(action);
+  }
+
+  /** Ends this session, and makes its keepers find another. */
+  void lose(String reason) {
+    if (endReason.compareAndSet(null, reason)) {
+      closed.complete(null);
+      users.forEach(keeper -> keeper.leave(this, reason));
+      connections.forEach(Connection::close);
+    }
+  }
+
+  /** Ends this session without telling its keepers. */
+  void close() {
+    users.clear();
+    lose(brokenReason);
   }
 }

@@ -21,7 +21,8 @@ record ServerFacts(
     boolean pausesFsync,
     long maxMemory,
     String evictionPolicy,
-    int replicas) {
+    int replicas,
+    boolean isCluster) {
   /**
    * Reads the facts from the replies to INFO and CONFIG GET; {@code config} may be empty. Throws a
    * transient error if the server is a replica or is still loading its data. While loading, Redis
@@ -53,7 +54,8 @@ record ServerFacts(
         Objects.equals(config.get("no-appendfsync-on-rewrite"), "yes"),
         Long.parseLong(info.getOrDefault("maxmemory", "0")),
         info.getOrDefault("maxmemory_policy", "noeviction"),
-        Replicas.countOnline(info));
+        Replicas.countOnline(info),
+        Objects.equals(info.get("cluster_enabled"), "1"));
   }
 
   boolean atLeast(String oldest) {

@@ -2,35 +2,47 @@ package io.gleaner.ledger.redis;
 
 import io.gleaner.endpoint.ServerUri;
 import io.gleaner.failure.GleanerException;
+import java.net.URI;
 import java.time.Duration;
-import java.util.Objects;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reaches the ledgers of many Jobs, and their {@link JobIndex}, over one connection. That
- * connection is made on first use, and then replaced whenever it breaks. In a Redis Cluster, where
- * Jobs lie on different nodes, each ledger has a connection of its own while it is open.
+ * Reaches the ledgers and queues of many Jobs, and their {@link JobIndex}, over the same few
+ * connections. For each node of Redis, there is one for commands, one for hints, and one for
+ * barriers if those must wait. They are made on first use, and replaced whenever they break.
  *
- * <p>These ledgers receive no hints about their Jobs, and their barriers do not notice that Redis
- * has lost confirmed writes. A worker therefore uses {@link #connect}.
- *
- * <p>This class is thread-safe.
+ * <p>Opening or closing a ledger starts no thread and waits for no reply. Only in a Redis Cluster,
+ * the first use of a hash slot asks which node holds it. This class is thread-safe.
  */
 public final class SharedLedgers implements AutoCloseable {
   private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(3);
+  private static final JobKeys INDEX_KEYS = new JobKeys(JobIndex.KEYSPACE);
 
+  private final URI address;
+  private final String clientName;
   private final RedisLedgers owner;
+  private final SessionPool pool;
   private final ReentrantLock connecting = new ReentrantLock();
-  private volatile @Nullable Shared shared;
-  private volatile boolean closed;
 
-  private record Shared(SessionKeeper keeper, JobIndex index, boolean isCluster) {}
+  /** The clients of the other servers that keep queues. Null once this client is closed. */
+  private @Nullable Map<URI, SharedLedgers> others = new HashMap<>();
+
+  private volatile @Nullable Connected connected;
+
+  /** The link of the index stays open, so that the pool reconnects even while it is unused. */
+  private record Connected(Link link, JobIndex index) {}
 
   /** Prepares to connect, and throws a configuration error if the URI is invalid. */
   public SharedLedgers(ServerUri uri, String clientName) {
-    owner = new RedisLedgers(RedisOptions.of(uri.initial(), clientName), uri);
+    this.address = uri.initial();
+    this.clientName = clientName;
+    this.owner = new RedisLedgers(RedisOptions.of(address, clientName), uri);
+    this.pool = owner.pool(INDEX_KEYS, /* shared= */ true);
   }
 
   /** Returns the index, or throws as {@link RedisLedgers#connect(String)} does. */
@@ -39,33 +51,62 @@ public final class SharedLedgers implements AutoCloseable {
   }
 
   /**
-   * Returns the ledger of one Job, which the caller closes. Throws as {@link
-   * RedisLedgers#connect(String)} does.
+   * Returns the ledger of one Job, which the caller closes. Its listeners learn of connects and
+   * disconnects, but receive no hints. Throws as {@link RedisLedgers#connect(String)} does.
    *
-   * @param uid the uid that all requests name, or empty if the ledger is only read
+   * @param uid the uid that all requests name, or empty to learn it as {@link
+   *     io.gleaner.ledger.Ledger} describes
    */
   public RedisLedger ledger(String job, String uid) {
-    Shared current = connected();
-    JobKeys keys = new JobKeys(job);
-    if (!current.isCluster) {
-      return new RedisLedger(job, uid, keys, current.keeper, () -> {});
-    }
-    SessionKeeper own = owner.keeper(keys);
-    return new RedisLedger(job, uid, keys, own, () -> owner.release(own));
+    Link link = link(job);
+    return new RedisLedger(job, uid, link, link::close);
+  }
+
+  /** Works like {@link #ledger}, and subscribes to the Job's hints while the ledger is open. */
+  public RedisLedger ledgerWithHints(String job, String uid) {
+    Link link = link(job);
+    var _ = link.receiveHints();
+    return new RedisLedger(job, uid, link, link::close);
   }
 
   /**
-   * Connects to one Job's ledger as {@link RedisLedgers#connect(String)} does. The connection is
-   * the caller's own, and shares only the threads.
+   * Returns a ledger with hints for a Job that has not been read yet. Unlike the other methods, it
+   * waits for Redis, and upgrades or refuses the Job as {@link RedisLedgers#connect(String)} does.
    */
   public RedisLedger connect(String job) {
-    return owner.connect(job);
+    Link link = link(job);
+    try {
+      link.await(link.receiveHints());
+    } catch (RuntimeException e) {
+      link.close();
+      throw e;
+    }
+    return RedisLedgers.upgraded(
+        job, new RedisKeyspace(link, link::close), false, UpgradeListener.NONE);
+  }
+
+  /**
+   * Returns a keyspace, which the caller closes. If {@code server} is not that of the ledgers, its
+   * keyspaces share connections of their own. Throws as {@link RedisKeyspace#connect} does.
+   */
+  public RedisKeyspace keyspace(ServerUri server, String name) {
+    Link link = clientOf(server).link(name);
+    return new RedisKeyspace(link, link::close);
+  }
+
+  private synchronized SharedLedgers clientOf(ServerUri server) {
+    if (others == null) {
+      throw SessionPool.closedError();
+    }
+    return server.initial().equals(address)
+        ? this
+        : others.computeIfAbsent(server.initial(), uri -> new SharedLedgers(server, clientName));
   }
 
   /** Throws unless Redis answers. */
   public void check() {
-    SessionKeeper keeper = connected().keeper;
-    var _ = keeper.await(keeper.call(it -> it.connection().info("server")));
+    Link link = connected().link;
+    var _ = link.await(link.call(it -> it.info("server")));
   }
 
   /** Finds all Jobs, and needs the same permissions as {@link RedisLedgers#list}. */
@@ -73,8 +114,14 @@ public final class SharedLedgers implements AutoCloseable {
     return owner.scan();
   }
 
-  private Shared connected() {
-    Shared known = shared;
+  private Link link(String name) {
+    JobKeys keys = new JobKeys(name);
+    var _ = connected();
+    return pool.link(keys);
+  }
+
+  private Connected connected() {
+    Connected known = connected;
     if (known != null) {
       return known;
     }
@@ -85,33 +132,22 @@ public final class SharedLedgers implements AutoCloseable {
       throw GleanerException.unreachable("Interrupted while connecting to Redis.", e);
     }
     try {
-      known = shared == null ? open() : shared;
-      shared = known;
+      known = connected;
+      if (known == null) {
+        Link link = pool.link(INDEX_KEYS);
+        known = new Connected(link, new JobIndex(link));
+        connected = known;
+      }
       return known;
     } finally {
       connecting.unlock();
     }
   }
 
-  private Shared open() {
-    if (closed) {
-      throw GleanerException.unreachable("the ledger is closed", null);
-    }
-    SessionKeeper keeper = owner.keeper(new JobKeys(JobIndex.KEYSPACE));
-    try {
-      String cluster =
-          keeper.await(keeper.call(it -> it.connection().info())).get("cluster_enabled");
-      return new Shared(keeper, new JobIndex(keeper), Objects.equals(cluster, "1"));
-    } catch (RuntimeException e) {
-      owner.release(keeper);
-      throw e;
-    }
-  }
-
   /** Closes every connection. */
   @Override
   public void close() {
-    closed = true;
+    takeOthers().forEach(SharedLedgers::close);
     boolean interrupted = Thread.interrupted();
     try {
       // The first connection takes a while to set up, before it counts as being opened.
@@ -126,5 +162,11 @@ public final class SharedLedgers implements AutoCloseable {
     if (interrupted) {
       Thread.currentThread().interrupt();
     }
+  }
+
+  private synchronized List<SharedLedgers> takeOthers() {
+    List<SharedLedgers> taken = others == null ? List.of() : List.copyOf(others.values());
+    others = null;
+    return taken;
   }
 }

@@ -45,8 +45,8 @@ public record StoredJob(
   }
 
   /** Reads the Job whose keys a connection uses; empty if there is none. */
-  static Optional<StoredJob> read(SessionKeeper keeper) {
-    return keeper.await(keeper.call(it -> read(it.connection(), keeper.keys)));
+  static Optional<StoredJob> read(Link link) {
+    return link.await(link.call(it -> read(it, link.keys)));
   }
 
   /** Reads a Job from the node that holds its keys; empty if there is none. */

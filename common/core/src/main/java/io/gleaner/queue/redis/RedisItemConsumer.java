@@ -8,6 +8,8 @@ import io.gleaner.queue.adapter.SessionConsumer;
 import io.gleaner.reconnect.ExponentialBackoff;
 import java.time.Duration;
 import java.util.Objects;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,18 +27,15 @@ public final class RedisItemConsumer extends SessionConsumer<StreamSession>
    */
   private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
 
-  private final ServerUri redis;
-  private final String job;
+  /** Numbers the sessions of this process, because a worker may consume from a queue again. */
+  private static final AtomicLong SESSIONS = new AtomicLong();
+
+  private final Supplier<RedisQueue> opener;
   private final String worker;
   private final Duration livenessTimeout;
 
-  /**
-   * The connected queue, or null before the first connection. This field and the next are written
-   * only on the consumer's thread.
-   */
+  /** The queue, or null before the first connection. It is written on the consumer's thread. */
   private volatile @Nullable RedisQueue queue;
-
-  private int sessions;
 
   /**
    * Creates a consumer without connecting yet.
@@ -47,9 +46,13 @@ public final class RedisItemConsumer extends SessionConsumer<StreamSession>
    *     off.
    */
   public RedisItemConsumer(ServerUri redis, String job, String worker, Duration livenessTimeout) {
+    this(() -> RedisQueue.connect(redis, job, "gleaner-worker-" + worker), worker, livenessTimeout);
+  }
+
+  /** Creates a consumer of the queue that {@code opener} opens, which the consumer closes. */
+  public RedisItemConsumer(Supplier<RedisQueue> opener, String worker, Duration livenessTimeout) {
     super("gleaner-queue-" + worker, RECONNECT, StreamSession::poll, POLL_INTERVAL.toMillis());
-    this.redis = redis;
-    this.job = job;
+    this.opener = opener;
     this.worker = worker;
     this.livenessTimeout = livenessTimeout;
   }
@@ -57,7 +60,7 @@ public final class RedisItemConsumer extends SessionConsumer<StreamSession>
   @Override
   protected void connect() {
     try {
-      queue = RedisQueue.connect(redis, job, "gleaner-worker-" + worker);
+      queue = opener.get();
       queue.space().subscribe(this);
     } catch (GleanerException e) {
       failed(e, e.kind() == ErrorKind.CONFIGURATION);
@@ -67,7 +70,10 @@ public final class RedisItemConsumer extends SessionConsumer<StreamSession>
   @Override
   public void connected() {
     RedisQueue of = Objects.requireNonNull(queue);
-    post(() -> up(new StreamSession(this, of, worker + "-" + ++sessions, livenessTimeout)));
+    post(() ->
+        up(
+            new StreamSession(
+                this, of, worker + "-" + SESSIONS.incrementAndGet(), livenessTimeout)));
   }
 
   @Override

@@ -4,6 +4,7 @@ import io.gleaner.endpoint.ServerUri;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.jvm.PackagedFile;
 import io.gleaner.ledger.redis.RedisKeyspace;
+import io.gleaner.ledger.redis.SharedLedgers;
 import io.gleaner.queue.ItemPublisher;
 import io.gleaner.queue.QueueAdmin;
 import java.nio.charset.StandardCharsets;
@@ -18,6 +19,7 @@ import java.util.stream.Stream;
  */
 public record RedisQueue(String job, RedisKeyspace space) implements QueueAdmin {
   private static final String SCRIPT = PackagedFile.text(RedisQueue.class, "queue.lua");
+  private static final String KEYSPACE = "queue:";
   private static final String PRESENT = "present:";
   private static final List<String> KEYS =
       List.of("items", "foreign", "waiting", "hints", "bytes", PRESENT, "unpacked");
@@ -27,7 +29,12 @@ public record RedisQueue(String job, RedisKeyspace space) implements QueueAdmin 
    * configuration error if it refuses access.
    */
   public static RedisQueue connect(ServerUri redis, String job, String clientName) {
-    return new RedisQueue(job, RedisKeyspace.connect(redis, "queue:" + job, clientName));
+    return new RedisQueue(job, RedisKeyspace.connect(redis, KEYSPACE + job, clientName));
+  }
+
+  /** Works like {@link #connect}, but uses the connections of a client. */
+  public static RedisQueue sharing(SharedLedgers client, ServerUri redis, String job) {
+    return new RedisQueue(job, client.keyspace(redis, KEYSPACE + job));
   }
 
   /**
@@ -63,11 +70,11 @@ public record RedisQueue(String job, RedisKeyspace space) implements QueueAdmin 
   }
 
   /**
-   * Marks the named worker as connected for the life of this connection, so that its messages are
-   * not given to other workers.
+   * Marks the named worker as connected until the connection is lost or this queue is closed, so
+   * that its messages are not given to other workers.
    */
-  void appear(String worker) {
-    space.appear(PRESENT + worker);
+  CompletableFuture<?> appear(String worker) {
+    return space.appear(PRESENT + worker);
   }
 
   /**

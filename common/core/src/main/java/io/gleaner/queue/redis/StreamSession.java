@@ -63,7 +63,14 @@ final class StreamSession implements Lanes {
     this.queue = queue;
     this.name = bytes(name);
     this.livenessTimeoutMillis = livenessTimeout.toMillis();
-    queue.appear(name);
+    // Other workers would requeue messages that are fetched before this one has appeared.
+    taking = true;
+    var _ = queue.appear(name).whenComplete((done, error) -> consumer.post(this::appeared));
+  }
+
+  private void appeared() {
+    taking = false;
+    consumer.inSession(current -> current.take(true));
   }
 
   @Override

@@ -16,11 +16,11 @@ class DurabilityTest {
   private static final DurabilityPolicy NOTHING = DurabilityPolicy.parse("none");
 
   private static ServerFacts aof(String version, String fsync) {
-    return new ServerFacts("id", version, true, fsync, false, 0, "noeviction", 0);
+    return new ServerFacts("id", version, true, fsync, false, 0, "noeviction", 0, false);
   }
 
   private static ServerFacts evicting(long maxMemory, String policy) {
-    return new ServerFacts("id", "7.0.15", true, "always", false, maxMemory, policy, 0);
+    return new ServerFacts("id", "7.0.15", true, "always", false, maxMemory, policy, 0, false);
   }
 
   private static void refused(ServerFacts facts, DurabilityPolicy policy, String why) {
@@ -65,13 +65,14 @@ class DurabilityTest {
 
   @Test
   void aSyncThatPausesIsRefusedBelow72() {
-    ServerFacts pausing = new ServerFacts("id", "7.0.15", true, "always", true, 0, "noeviction", 0);
+    ServerFacts pausing =
+        new ServerFacts("id", "7.0.15", true, "always", true, 0, "noeviction", 0, false);
     refused(pausing, DEFAULT, "no-appendfsync-on-rewrite");
   }
 
   @Test
   void withoutAnAppendOnlyFileSomebodyMustSayWhatMakesAWriteDurable() {
-    ServerFacts none = new ServerFacts("id", "8.0.2", false, "", false, 0, "noeviction", 2);
+    ServerFacts none = new ServerFacts("id", "8.0.2", false, "", false, 0, "noeviction", 2, false);
     refused(none, DEFAULT, "append-only");
     refused(none, DEFAULT, "?durability=");
     assertThat(Durability.of(none, NOTHING)).isEqualTo(Durability.VOLATILE);
@@ -93,7 +94,7 @@ class DurabilityTest {
   /** Returns the values of durability that are offered for a server that hides its settings. */
   private static List<String> advice(boolean appendOnly, int replicas) {
     ServerFacts facts =
-        new ServerFacts("id", "7.0.15", appendOnly, "", false, 0, "noeviction", replicas);
+        new ServerFacts("id", "7.0.15", appendOnly, "", false, 0, "noeviction", replicas, false);
     return Pattern.compile("durability=(\\S+)")
         .matcher(Durability.problems(facts, DEFAULT).toString())
         .results()
@@ -168,7 +169,8 @@ class DurabilityTest {
     Map<String, String> config =
         Map.of("appendfsync", "everysec", "no-appendfsync-on-rewrite", "yes");
     assertThat(ServerFacts.of(info, config))
-        .isEqualTo(new ServerFacts("id", "7.0.15", true, "everysec", true, 77, "allkeys-lfu", 1));
+        .isEqualTo(
+            new ServerFacts("id", "7.0.15", true, "everysec", true, 77, "allkeys-lfu", 1, false));
     assertThat(ServerFacts.of(info, Map.of()).fsync()).isEmpty();
   }
 }

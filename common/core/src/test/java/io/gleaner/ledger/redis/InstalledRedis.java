@@ -98,7 +98,10 @@ public final class InstalledRedis implements AutoCloseable {
     process.onExit().join();
   }
 
-  /** Starts the server again from its files, with the same settings. */
+  /**
+   * Starts the server again from its files, with the same settings, and waits until it has loaded
+   * them.
+   */
   public void startAgain() {
     process = launch();
     awaitUp();
@@ -195,14 +198,14 @@ public final class InstalledRedis implements AutoCloseable {
         .toString();
   }
 
+  /**
+   * Redis opens its port before it has loaded its data. Any other reply to PING, such as a demand
+   * for a password, shows that it has started.
+   */
   private void awaitUp() {
     Awaitility.await()
         .pollInterval(Duration.ofMillis(10))
         .ignoreExceptions()
-        .until(() -> {
-          try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
-            return socket.isConnected();
-          }
-        });
+        .until(() -> !tell("PING").startsWith("-LOADING"));
   }
 }

@@ -73,7 +73,6 @@ class LedgerUpgradeTest {
     connection.close();
     server.kill();
     server.startAgain();
-    await().until(() -> server.tell("PING").equals("+PONG"));
     connection = client.connect(ByteArrayCodec.INSTANCE);
     redis = connection.sync();
     assertThat(RedisLedgers.peek(server.uri(), JOB, "test").orElseThrow().isOlder()).isTrue();

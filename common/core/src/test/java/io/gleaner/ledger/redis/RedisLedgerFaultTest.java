@@ -45,10 +45,33 @@ import org.junit.jupiter.params.provider.ValueSource;
 class RedisLedgerFaultTest extends OwnRedis {
   @Test
   void forgottenScriptsAreSentAgainOnTheNextConnection() {
+    ask(ledger, claiming(1));
     redis.scriptFlush();
     assertThat(failure(ledger.send(claiming(0)))).hasMessageContaining("SCRIPT FLUSH");
     heard.await("connected");
     assertThat(((Exchanged) ask(ledger, claiming(0))).claims().get(0)).isInstanceOf(Granted.class);
+  }
+
+  @Test
+  void aScriptIsSentOnlyIfRedisLacksIt() {
+    ask(ledger, claiming(0));
+    redis.configResetstat();
+    try (RedisLedger other = ledgers.connect(JOB)) {
+      ask(other, OPEN);
+      assertThat(ask(other, claiming(1))).isInstanceOf(Exchanged.class);
+      assertThat(redis.info("commandstats")).doesNotContain("cmdstat_script", "cmdstat_eval:");
+    }
+  }
+
+  @Test
+  void noRequestOvertakesOneWhoseScriptMustBeLoaded() {
+    ask(ledger, claiming(0));
+    assertThat(server.tell("CLIENT PAUSE 60000 WRITE")).isEqualTo("+OK");
+    CompletionStage<LedgerReply> deleted = ledger.send(new LedgerRequest.Delete(0));
+    CompletionStage<LedgerReply> claimed = ledger.send(claiming(1));
+    assertThat(server.tell("CLIENT UNPAUSE")).isEqualTo("+OK");
+    assertThat(join(deleted)).isInstanceOf(LedgerReply.Accepted.class);
+    assertThat(join(claimed)).isInstanceOf(Absent.class);
   }
 
   @Test
@@ -137,8 +160,6 @@ class RedisLedgerFaultTest extends OwnRedis {
     server.putBack(backup);
     heard.forget();
     server.startAgain();
-    // Redis opens its port before it has loaded its data, and a new client fails until then.
-    await().until(() -> server.tell("PING").equals("+PONG"));
     // A new client never saw the newer state, so it may continue from the older one.
     try (RedisLedger other = ledgers.connect(JOB)) {
       assertThat(ask(other, OPEN)).isInstanceOf(Restarted.class);

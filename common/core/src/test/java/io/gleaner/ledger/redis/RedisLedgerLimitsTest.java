@@ -22,7 +22,6 @@ import io.lettuce.core.AclSetuserArgs;
 import io.lettuce.core.protocol.CommandType;
 import java.io.IOException;
 import java.net.URI;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -93,7 +92,7 @@ class RedisLedgerLimitsTest extends OwnRedis {
   void usersOfRedisMayRunWhatTheScriptsRun() throws IOException {
     List<String> scripts = new ArrayList<>();
     for (LuaScript script : LuaScript.values()) {
-      scripts.add(new String(script.text(), StandardCharsets.UTF_8));
+      scripts.add(script.text());
     }
     List<String> commands =
         Pattern.compile("redis\\.call\\(\\s*'(\\w+)'")

@@ -41,6 +41,7 @@ class SlowRedisFaultIT extends OwnRedis {
 
   @Test
   void aReconnectAfterATimeoutSendsNoScriptsUntilTheyAreFlushed() {
+    ask(ledger, claiming(3));
     redis.configResetstat();
     timeOut();
     server.signal("CONT");

@@ -61,7 +61,7 @@ class RedisQueueTest extends QueueContract {
     admin.create();
     fill(3);
     try (RedisQueue killed = RedisQueue.connect(ServerUri.fixed(REDIS.uri()), name, "killed")) {
-      killed.appear("killed-1");
+      killed.appear("killed-1").join();
       List<?> taken = (List<?>) take(killed, "killed-1", 60_000, 1).get(0);
       List<byte[]> replace = new ArrayList<>();
       replace.add(bytes("killed-1"));
@@ -100,7 +100,7 @@ class RedisQueueTest extends QueueContract {
     admin.create();
     fill(3);
     try (RedisQueue killed = RedisQueue.connect(ServerUri.fixed(REDIS.uri()), name, "killed")) {
-      killed.appear("killed-1");
+      killed.appear("killed-1").join();
       take(killed, "killed-1", 60_000, 2);
       assertThat(admin.depth().items()).isEqualTo(1);
     }
@@ -115,7 +115,7 @@ class RedisQueueTest extends QueueContract {
     fill(3);
     RedisQueue frozen =
         closedAtEnd(RedisQueue.connect(ServerUri.fixed(REDIS.uri()), name, "frozen"));
-    frozen.appear("frozen-1");
+    frozen.appear("frozen-1").join();
     take(frozen, "frozen-1", 1, 2);
     started().open(1, 10);
     assertThat(indexes(heard.awaitDeliveries(3))).containsExactlyInAnyOrder(0L, 1L, 2L);

@@ -17,6 +17,7 @@ import io.gleaner.notation.JobName;
 import io.gleaner.queue.amqp.AmqpConnections;
 import io.gleaner.queue.amqp.ConnectionPools;
 import io.gleaner.queue.amqp.QueueType;
+import io.gleaner.queue.redis.RedisQueue;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -156,7 +157,8 @@ public final class SharedServers implements AutoCloseable {
   private QueueAccess queue(String job, String suffix, Notices notices) {
     JobName name = new JobName(job);
     if (broker == null) {
-      return QueueAccess.to(endpoints, name, suffix, QueueType.QUORUM, "client", notices);
+      RedisQueue queue = RedisQueue.sharing(ledgers, endpoints.brokerUri(), job + suffix);
+      return new QueueAccess(queue, queue::publisher);
     }
     AmqpConnections connections = broker.connections();
     return QueueAccess.to(

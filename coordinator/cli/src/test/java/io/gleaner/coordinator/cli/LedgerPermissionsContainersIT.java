@@ -66,6 +66,8 @@ class LedgerPermissionsContainersIT {
   @ParameterizedTest
   @ValueSource(strings = {"evalsha", "script|load", "subscribe", "info", "waitaof", "hset"})
   void whatIsLeftOutIsNamedInASentence(String command) throws IOException {
+    // A script that Redis already has is not loaded.
+    redis().cli("SCRIPT", "FLUSH");
     List<String> less = commands();
     assertThat(less.remove("+" + command)).isTrue();
     String user = user("~gleaner:*", "&gleaner:*", less);

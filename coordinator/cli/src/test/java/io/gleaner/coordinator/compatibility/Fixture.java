@@ -3,7 +3,6 @@ package io.gleaner.coordinator.compatibility;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
@@ -161,7 +160,6 @@ final class Fixture implements AutoCloseable {
   InstalledRedis startRedis() {
     InstalledRedis redis = InstalledRedis.start("--dir", root.resolve("ledger").toString());
     try {
-      await().until(() -> redis.tell("PING").equals("+PONG"));
       assertThat(redis.tell(KEEP_RUN_ID)).isEqualTo(":1");
       return redis;
     } catch (RuntimeException | AssertionError e) {
