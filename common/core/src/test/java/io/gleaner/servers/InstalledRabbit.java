@@ -157,6 +157,12 @@ public final class InstalledRabbit implements RabbitServer {
                 < 300);
   }
 
+  /** Returns the lines that it has logged so far. */
+  public List<String> log() throws IOException {
+    return Files.readAllLines(
+        folder.resolve("log").resolve("gleaner-test-" + port + "@localhost.log"));
+  }
+
   /** Runs rabbitmqctl on it, and fails if that does. */
   public void ctl(String... words) throws IOException {
     ProcessBuilder ctl = new ProcessBuilder(program.resolveSibling("rabbitmqctl").toString());

@@ -142,6 +142,23 @@ abstract class AmqpContract extends QueueContract {
   }
 
   @Test
+  void theLastGoodNodeIsTriedFirst() {
+    CuttableSockets sockets = new CuttableSockets();
+    String several =
+        uri()
+            .replaceFirst(
+                "@", "@127.0.0.1:%s,127.0.0.1:%s,".formatted(Ports.reserve(), Ports.reserve()));
+    AmqpConnections connections = AmqpBackend.connections(several, sockets).check();
+    int first = sockets.made();
+
+    for (int i = 0; i < 5; i++) {
+      connections.check();
+    }
+
+    assertThat(sockets.made()).isEqualTo(first + 5);
+  }
+
+  @Test
   void aWrongPasswordIsAConfigurationErrorThatDoesNotShowIt() {
     String wrong = uri().replaceFirst("//([^:@]+):[^@]*@", "//$1:not-the-secret@");
     if (saysThatItRefuses()) {

@@ -10,6 +10,7 @@ import io.gleaner.coordinator.concurrent.StoppedException;
 import io.gleaner.coordinator.job.session.JobSession;
 import io.gleaner.coordinator.job.session.MemoryServers;
 import io.gleaner.coordinator.lifecycle.PollingLoop;
+import io.gleaner.failure.GleanerException;
 import io.gleaner.failure.Notices;
 import io.gleaner.ledger.Claim;
 import io.gleaner.ledger.ClaimOutcome.Granted;
@@ -25,6 +26,7 @@ import io.gleaner.ledger.Phase;
 import io.gleaner.ledger.Samples;
 import io.gleaner.ledger.WorkerInfo;
 import io.gleaner.queue.MemoryQueue;
+import io.gleaner.queue.QueueAdmin;
 import java.time.Duration;
 import java.util.BitSet;
 import java.util.Collections;
@@ -173,6 +175,25 @@ class AuditTest {
   }
 
   @Test
+  void who_only_waits_fails_nothing_for_a_missing_queue_that_the_majority_does_not_confirm() {
+    try (JobSession session = stage.open("a")) {
+      filled(session, 5);
+    }
+    QueueAdmin real = stage.queue.admin();
+    real.delete();
+    QueueAdmin minority =
+        new ForwardingAdmin(real) {
+          @Override
+          public boolean confirmAbsence() {
+            throw GleanerException.unreachable("The majority does not answer.", null);
+          }
+        };
+
+    assertThat(awaitEnd(minority, until(Duration.ofMinutes(10))).ended()).isFalse();
+    assertThat(awaitEnd(real, stage.stopToken()).view().reason()).isEqualTo("ItemsLost");
+  }
+
+  @Test
   void a_clock_that_is_set_ahead_makes_nothing_missing() {
     try (JobSession session = stage.open("a")) {
       filled(session, 5);
@@ -212,7 +233,11 @@ class AuditTest {
 
   /** As {@code gleaner wait} does it. */
   private JobSummary awaitEnd(StopToken stopToken) {
-    LostItemsCheck lost = new LostItemsCheck(stage.queue.admin());
+    return awaitEnd(stage.queue.admin(), stopToken);
+  }
+
+  private JobSummary awaitEnd(QueueAdmin queue, StopToken stopToken) {
+    LostItemsCheck lost = new LostItemsCheck(queue);
     return new PollingLoop(stage.attach("wait"), new StopSignal(), (job, total) -> {}, Notices.NONE)
         .pacedBy(stopToken)
         .watch(new WorkersElsewhere(lost, () -> {}));

@@ -103,39 +103,6 @@ class BlockedFillerTest {
     }
   }
 
-  private static class ForwardingAdmin implements QueueAdmin {
-    private final QueueAdmin admin;
-
-    ForwardingAdmin(QueueAdmin admin) {
-      this.admin = admin;
-    }
-
-    @Override
-    public boolean create() {
-      return admin.create();
-    }
-
-    @Override
-    public void verifyRedelivery() {
-      admin.verifyRedelivery();
-    }
-
-    @Override
-    public Depth depth() {
-      return admin.depth();
-    }
-
-    @Override
-    public void delete() {
-      admin.delete();
-    }
-
-    @Override
-    public void close() {
-      admin.close();
-    }
-  }
-
   /** As RabbitMQ's client while the broker has no room. */
   private static final class BlockedPublisher implements ItemPublisher {
     final CountDownLatch reached = new CountDownLatch(1);
