@@ -124,6 +124,10 @@ final class AmqpErrors {
     if (unavailable(error)) {
       message += " The queue still exists, but the node that keeps it is stopped or not answering.";
     }
+    if (code(error) == AMQP.INTERNAL_ERROR) {
+      message +=
+          " If this continues, see the broker's log. A node whose rabbit_fifo_dlx_sup has crashed must be restarted.";
+    }
     ErrorKind kind = unavailable(error) || limited(error) ? ErrorKind.TRANSIENT : kind(code(error));
     boolean connectionLost = code(error) == 0 || code(error) == AMQP.CONNECTION_FORCED;
     return connectionLost

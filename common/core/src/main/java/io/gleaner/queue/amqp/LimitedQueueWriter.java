@@ -1,5 +1,6 @@
 package io.gleaner.queue.amqp;
 
+import com.rabbitmq.client.Channel;
 import com.rabbitmq.client.ShutdownSignalException;
 import io.gleaner.queue.amqp.PublishingChannel.Copy;
 import java.io.IOException;
@@ -72,6 +73,11 @@ final class LimitedQueueWriter implements AutoCloseable {
       close();
     }
     return refused.isEmpty();
+  }
+
+  /** Returns the channel on which it publishes, for questions about the queue. */
+  Channel channel() {
+    return connected().channel();
   }
 
   private PublishingChannel connected() {

@@ -32,6 +32,9 @@ final class RefusedItems implements AutoCloseable {
   /** How long an empty queue may refuse a message before that counts as an error. */
   private static final Duration MAX_REFUSAL_TIME = Duration.ofSeconds(15);
 
+  /** A queue that is changing its leader refuses items this often at most. */
+  private static final int PASSING_REFUSALS = 5;
+
   private static final int MAX_TAKEN_AT_ONCE = 1_000;
 
   private final AmqpConnections connections;
@@ -40,7 +43,7 @@ final class RefusedItems implements AutoCloseable {
   private final LimitedQueueWriter writer;
   private final Set<FullQueuePolicy.Action> announced = new HashSet<>();
 
-  /** Inspects the queue, and holds the messages that were taken to make room. */
+  /** Holds the messages that were taken to make room. */
   private @Nullable Channel reader;
 
   private @Nullable ConnectionLease readerLease;
@@ -72,7 +75,9 @@ final class RefusedItems implements AutoCloseable {
       if (allAccepted) {
         continue;
       }
-      refusals++;
+      if (++refusals == PASSING_REFUSALS) {
+        requireAnswer();
+      }
       FullQueuePolicy.Action action = policy.onRefusal();
       announce(action);
       if (action == FullQueuePolicy.Action.WAIT) {
@@ -87,8 +92,9 @@ final class RefusedItems implements AutoCloseable {
     }
   }
 
-  private void announce(FullQueuePolicy.Action action) {
-    if (announced.add(action)) {
+  private void announce(FullQueuePolicy.Action action) throws IOException {
+    if (!announced.contains(action) && !looksEmpty()) {
+      announced.add(action);
       String next =
           switch (action) {
             case WAIT -> "Publishing continues as workers make room.";
@@ -102,9 +108,22 @@ final class RefusedItems implements AutoCloseable {
     }
   }
 
+  /** A queue that has crashed or has no leader looks empty too. */
+  private boolean looksEmpty() throws IOException {
+    return writer.channel().queueDeclarePassive(queue).getMessageCount() == 0;
+  }
+
+  /** Throws if the queue refuses items because it does not work, and not because it is full. */
+  private void requireAnswer() throws IOException {
+    if (looksEmpty() && writer.channel().basicGet(queue, /* autoAck= */ false) != null) {
+      // This requeues the message, which has only just arrived.
+      writer.close();
+    }
+  }
+
   /** Throws if the queue is missing, unavailable or empty, because waiting would not help then. */
   private void requireMessages() throws IOException {
-    if (reader().queueDeclarePassive(queue).getMessageCount() == 0) {
+    if (looksEmpty()) {
       throw GleanerException.unreachable(
           ("The broker at %s refuses an item (basic.nack) although the queue %s looks empty. Check"
                   + " that the queue's nodes are running, and that no policy gives it a"

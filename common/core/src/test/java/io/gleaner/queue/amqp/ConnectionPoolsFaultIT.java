@@ -8,7 +8,6 @@ import io.gleaner.failure.GleanerException;
 import io.gleaner.item.Bytes;
 import io.gleaner.item.WorkItem;
 import io.gleaner.queue.Delivery;
-import io.gleaner.queue.ItemPublisher;
 import io.gleaner.queue.QueueAdmin;
 import io.gleaner.servers.InstalledRabbit;
 import java.io.IOException;
