@@ -17,6 +17,8 @@ import org.jspecify.annotations.Nullable;
  * @param pausable true if the handler is paused, not stopped, when its lease expires. The first
  *     claim that finds the lease expired then prolongs it by a heartbeat interval, because the
  *     claimant may have been paused together with the holder.
+ * @param earlyBelow 0, or a request to skip the item's retry delay. A submitted Job allows that
+ *     while its first attempts that have failed exceed its later successes by less than this.
  */
 public record Claim(
     long index,
@@ -24,7 +26,19 @@ public record Claim(
     @Nullable Bytes body,
     boolean batch,
     boolean isolated,
-    boolean pausable) {
+    boolean pausable,
+    int earlyBelow) {
+  /** Creates a claim that respects the item's retry delay. */
+  public Claim(
+      long index,
+      int jitter,
+      @Nullable Bytes body,
+      boolean batch,
+      boolean isolated,
+      boolean pausable) {
+    this(index, jitter, body, batch, isolated, pausable, 0);
+  }
+
   /** Creates a claim whose handler is stopped when its lease expires. */
   public Claim(long index, int jitter, @Nullable Bytes body, boolean batch, boolean isolated) {
     this(index, jitter, body, batch, isolated, false);

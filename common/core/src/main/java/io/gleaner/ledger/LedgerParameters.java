@@ -22,6 +22,7 @@ public final class LedgerParameters {
   public static final String DISCARD_RESULTS = "discardResults";
 
   private static final String SUBMITTED = "submitted";
+  private static final String LIMITS_LOSSES = "limitsLosses";
   private static final String ITEMS = "items";
   private static final String COMMAND = "command";
   private static final String HANDLER = "handler";
@@ -173,6 +174,19 @@ public final class LedgerParameters {
   /** Marks the Job as submitted, so that it is created only by {@link LedgerRequest.Submit}. */
   public LedgerParameters asSubmitted() {
     return new LedgerParameters(members.with(SUBMITTED, true));
+  }
+
+  /**
+   * Returns whether an item fails once it has been lost with three workers, even if it has attempts
+   * left. {@code spec.lua} reads that too.
+   */
+  public boolean limitsLosses() {
+    return members.isTrue(LIMITS_LOSSES);
+  }
+
+  /** Makes the Job {@linkplain #limitsLosses limit losses}. */
+  public LedgerParameters limitingLosses() {
+    return new LedgerParameters(members.with(LIMITS_LOSSES, true));
   }
 
   /** Returns how the Job reads its input. What is not stored is false, 0 or empty. */

@@ -79,10 +79,11 @@ final class Claiming {
     }
     ItemHistory history = draft.history(index);
     if (Cancelling.isAsked(draft, index)
+        || history.suspicion() == Suspicion.CONVICTED
         || history.attempts() >= draft.state.spec.retry().maxAttempts()) {
       return outOfAttempts(draft, worker, claim);
     }
-    if (draft.now < history.notBefore()) {
+    if (draft.now < history.notBefore() && !EarlyRetries.allow(draft.state, claim)) {
       return new ClaimOutcome.NotYet(history.notBefore() - draft.now);
     }
     long limit = draft.state.spec.maxWaitingResultBytes();

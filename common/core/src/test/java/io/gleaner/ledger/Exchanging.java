@@ -136,6 +136,9 @@ final class Exchanging {
     }
     draft.unlease(index);
     draft.state.retries++;
+    if (counts && attempts == 1) {
+      EarlyRetries.firstAttemptFailed(draft.state);
+    }
     long delay = delayMillis(draft.state.spec.retry(), commit.attempt(), commit.jitter());
     long wait = cancelling ? 0 : Waits.delay(draft, index, asked, delay);
     draft.state.histories =

@@ -35,7 +35,17 @@ public record ItemHistory(
      */
     SUSPECT,
     /** The item is granted only to a worker that runs nothing else. */
-    ISOLATED;
+    ISOLATED,
+    /** The item is not granted again; see {@link LedgerParameters#limitsLosses}. */
+    CONVICTED;
+
+    Suspicion raised() {
+      return switch (this) {
+        case NONE -> SUSPECT;
+        case SUSPECT -> ISOLATED;
+        case ISOLATED, CONVICTED -> CONVICTED;
+      };
+    }
 
     Suspicion atLeast(Suspicion other) {
       return compareTo(other) < 0 ? other : this;

@@ -155,6 +155,9 @@ public final class LedgerState implements Cloneable {
   /** How often all items together have continued from a checkpoint. */
   public long continuations;
 
+  /** The number of done items at which successes have made up for the failed first attempts. */
+  public long debtPaidAt;
+
   /** How many failures in a row pause a host; 0 while the Job has had only one host. */
   public int failureLimit;
 

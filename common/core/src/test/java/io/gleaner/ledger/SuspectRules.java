@@ -11,6 +11,8 @@ import io.gleaner.retry.RetryPolicy;
 import java.util.Collections;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * The part of the ledger's contract about items that are lost together with one worker, where any
@@ -37,6 +39,24 @@ abstract class SuspectRules extends RefundRules {
     register(ledger, "d", 2);
     assertThat(claimed(ledger, "d", claim(7))).isEqualTo(new BodyWanted());
     assertThat(claimed(ledger, "d", claim(8))).isEqualTo(new Isolate());
+  }
+
+  @ParameterizedTest
+  @CsvSource({"true, 1, 3", "true, 2, 3", "false, 2, 10"})
+  void aJobThatLimitsLossesGivesAnItemUpAfterThree(boolean limits, int slots, int losses) {
+    LedgerParameters plain = LedgerParameters.ofItems("lines");
+    String parameters = (limits ? plain.limitingLosses() : plain).text();
+    Ledger ledger =
+        opened(Specs.of(parameters, LEASE, new RetryPolicy(10, 0, 0), -1, -1, -1, -1, false));
+    for (int i = 0; i < losses; i++) {
+      register(ledger, "a", slots);
+      assertThat(claimed(ledger, "a", ISOLATED)).isInstanceOf(Granted.class);
+      ask(ledger, new LedgerRequest.Revoke(0, "a"));
+    }
+
+    claimed(ledger, "b", new Claim(7, 0, Bytes.EMPTY, false));
+
+    assertThat(reading(ledger).deadLetters(0, 1).get(0).letter().attempts()).isEqualTo(losses);
   }
 
   @Test

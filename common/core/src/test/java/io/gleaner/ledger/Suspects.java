@@ -12,16 +12,18 @@ final class Suspects {
    * run beside it, one of them may be the cause, so that attempt is never the item's last.
    */
   static ItemHistory blame(LedgerDraft draft, ItemHistory counted, Lease lease) {
-    if (counted.suspicion() == Suspicion.ISOLATED || !hasSeveralSlots(draft, lease.worker())) {
+    boolean ranAlone =
+        counted.suspicion().compareTo(Suspicion.ISOLATED) >= 0
+            || !hasSeveralSlots(draft, lease.worker());
+    if (ranAlone && !LedgerParameters.of(draft.state.spec).limitsLosses()) {
       return counted;
     }
     int maxAttempts = draft.state.spec.retry().maxAttempts();
-    boolean isolate = counted.suspicion() == Suspicion.SUSPECT;
     return new ItemHistory(
-        Math.min(lease.attempt(), maxAttempts - 1),
+        ranAlone ? lease.attempt() : Math.min(lease.attempt(), maxAttempts - 1),
         counted.notBefore(),
         counted.releases(),
-        isolate ? Suspicion.ISOLATED : Suspicion.SUSPECT,
+        counted.suspicion().raised(),
         counted.error(),
         counted.token(),
         counted.failures());

@@ -9,9 +9,11 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.ConnectException;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.LongPredicate;
 import org.junit.jupiter.api.Test;
 
 /** Runs submitted Jobs whose handlers fail because something that they need is away. */
@@ -59,6 +61,54 @@ class OutagesIT extends ClientFixture {
     Job ruled = client.job(prefix + "ruled").items(ids(1)).onExit("75=FailIndex").submit();
     assertThat(ruled.await().state()).isEqualTo(State.FAILED);
     assertThat(ran).hasSize(5);
+  }
+
+  /** The items are so large that a worker has room for only 512 waiting retries. */
+  @Test
+  void goodItemsDoNotWaitForTheRetriesOfMoreBadOnesThanAWorkerCanHold() {
+    Job job = submitLargeItems(2_400);
+    var _ = failing(index -> index % 3 == 0).start();
+
+    await(() -> job.summary().succeeded() == 1_600);
+  }
+
+  @Test
+  void anOutageBringsNoRetryForward() {
+    Job job = submitLargeItems(800);
+    var _ = failing(index -> index >= 100).start();
+
+    await(() -> job.standstill().orElseThrow().cause().equals("RetriesWaiting"));
+
+    assertThat(job.summary().failed()).isZero();
+  }
+
+  private Job submitLargeItems(int count) {
+    return client
+        .job(name)
+        .items(Collections.nCopies(count, "x".repeat(32 << 10)))
+        .maxAttempts(3)
+        .retryDelay(Duration.ofHours(1))
+        .lease(SHORT_LEASE)
+        .submit();
+  }
+
+  private WorkerBuilder failing(LongPredicate fails) {
+    return worker(client)
+        .concurrency(2)
+        .handler((context, item) -> {
+          if (fails.test(context.index())) {
+            throw new IOException("broken");
+          }
+          return Bytes.EMPTY;
+        });
+  }
+
+  @Test
+  void theAdviceOfAClientNamesJavaMethods() {
+    Job job = client.job(name).items(ids(1)).submit();
+    job.suspend();
+
+    assertThat(job.standstill().orElseThrow().message()).endsWith("call resume()");
   }
 
   @Test

@@ -17,6 +17,9 @@ final class Admission {
   /** The ledger grants this worker's host nothing before this time. */
   private long hostPausedUntil;
 
+  /** No retry is claimed early before this time, because the ledger has refused one. */
+  private long earlyRetriesFrom;
+
   private boolean leftOutReported;
 
   /** The highest fencing token under which the worker has started a handler, or 0. */
@@ -39,6 +42,7 @@ final class Admission {
     copy.orphaned = orphaned;
     copy.claimsPausedUntil = claimsPausedUntil;
     copy.turnAt = turnAt;
+    copy.earlyRetriesFrom = earlyRetriesFrom;
     copy.hostPausedUntil = hostPausedUntil;
     copy.leftOutReported = leftOutReported;
     copy.lastStartedToken = lastStartedToken;
@@ -58,6 +62,14 @@ final class Admission {
 
   long turnAt() {
     return turnAt;
+  }
+
+  long earlyRetriesFrom() {
+    return earlyRetriesFrom;
+  }
+
+  void pauseEarlyRetries(long until) {
+    earlyRetriesFrom = until;
   }
 
   long hostPausedUntil() {

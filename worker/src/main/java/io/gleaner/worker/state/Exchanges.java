@@ -170,7 +170,8 @@ final class Exchanges {
         item.bodyWanted ? item.work.body() : null,
         batch,
         item.isolated,
-        pausable);
+        pausable,
+        item.earlyBelow);
   }
 
   /**
@@ -228,7 +229,9 @@ final class Exchanges {
 
   private static void retryAt(WorkerDraft draft, InFlightItem item, long time) {
     draft.assignments.expectRetry(time);
-    draft.putOrDrop(item.parkedUntil(time));
+    // An attempt that does not count brings the item no closer to leaving the room.
+    boolean counted = Objects.requireNonNull(item.outcome).kind() != AttemptOutcome.Kind.IGNORED;
+    draft.putOrDrop(item.awaitingRetry(time, counted));
   }
 
   private static void terminal(WorkerDraft draft, InFlightItem item, AttemptOutcome.Kind kind) {
@@ -267,8 +270,7 @@ final class Exchanges {
         long wait = Math.min(held.waitMillis(), draft.shortLeaseMillis());
         draft.putOrDrop(item.parkedUntil(draft.now + wait));
       }
-      case ClaimOutcome.NotYet notYet ->
-          draft.putOrDrop(item.parkedUntil(draft.now + notYet.waitMillis()));
+      case ClaimOutcome.NotYet notYet -> ParkingRoom.notYet(draft, item, notYet.waitMillis());
       case ClaimOutcome.Terminal _, ClaimOutcome.OutOfAttempts _ ->
           Acknowledgements.settle(draft, item);
       case ClaimOutcome.Loose _ -> OpenedChunks.loose(draft, item);

@@ -141,6 +141,12 @@ final class InFlightItem implements Cloneable {
   /** The time at which a parked item is claimed or committed again. */
   long parkedUntil;
 
+  /** True for a parked item whose retry may be brought forward; see {@link ParkingRoom}. */
+  boolean mayRunEarly;
+
+  /** The {@link io.gleaner.ledger.Claim#earlyBelow} of a waiting item's next claim. */
+  int earlyBelow;
+
   /** The time before which the failure of an ended item is not committed, or 0. */
   long commitAt;
 
@@ -199,8 +205,8 @@ final class InFlightItem implements Cloneable {
 
   /**
    * Returns a copy of this item in step {@code next}, without its grant and outcome. Only the
-   * deliveries, the extra shares, the waits and the suspect, isolated, offered and opened flags are
-   * kept.
+   * deliveries, the extra shares, the waits, the request to run early and the suspect, isolated,
+   * offered and opened flags are kept.
    */
   InFlightItem resetTo(Step next) {
     InFlightItem bare = new InFlightItem(work, deliveries);
@@ -210,6 +216,7 @@ final class InFlightItem implements Cloneable {
     bare.opened = opened;
     bare.isolated = isolated && next != Step.PARKED;
     bare.offered = offered && (next == Step.WAITING || next == Step.CLAIMING);
+    bare.earlyBelow = next == Step.WAITING || next == Step.CLAIMING ? earlyBelow : 0;
     bare.extraShares = next == Step.PARKED ? 0 : extraShares;
     return bare;
   }
@@ -218,6 +225,13 @@ final class InFlightItem implements Cloneable {
   InFlightItem parkedUntil(long time) {
     InFlightItem parked = resetTo(Step.PARKED);
     parked.parkedUntil = time;
+    return parked;
+  }
+
+  /** Returns a copy of this item that is parked until its retry is due. */
+  InFlightItem awaitingRetry(long time, boolean early) {
+    InFlightItem parked = parkedUntil(time);
+    parked.mayRunEarly = early;
     return parked;
   }
 

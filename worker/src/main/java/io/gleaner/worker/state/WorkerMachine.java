@@ -69,6 +69,7 @@ public record WorkerMachine(WorkerSettings settings) {
       Reservations.take(draft);
     } else {
       HostSteering.takeOffers(draft);
+      ParkingRoom.retryEarly(draft);
       Exchanges.exchange(draft);
       Spares.expire(draft);
       WaitingItems.giveBackSurplus(draft);

@@ -130,6 +130,7 @@ final class WorkerPrint extends Print {
     add(admission.orphaned());
     pause(admission.claimsPausedUntil());
     pause(admission.turnAt());
+    pause(admission.earlyRetriesFrom());
     pause(admission.hostPausedUntil());
     token(admission.lastStartedToken());
     add(admission.holds());
@@ -256,6 +257,7 @@ final class WorkerPrint extends Print {
     add(item.deliveredAgain);
     add(item.suspect);
     add(item.waits);
+    add(item.earlyBelow);
     add(item.isolated);
     add(item.offered);
     add(item.over);

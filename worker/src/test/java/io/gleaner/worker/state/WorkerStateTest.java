@@ -34,27 +34,36 @@ import org.pcollections.TreePVector;
 class WorkerStateTest {
   /** The fields that the fingerprint leaves out, each with the reason why it may. */
   private static final Map<String, String> EXCUSED =
-      Map.of(
-          "Lanes.nextLane",
-          "only the order of lanes matters, and a new lane is always the last",
-          "Heartbeats.lastSentAt",
-          "it matters only if the Job's lease exceeds the short lease, and the model's does not",
-          "Admission.leftOutReported",
-          "it only prevents a repeated message",
-          "Assignments.lastRetryDue",
-          "it matters only in an allocation, and the model has none",
-          "Assignments.workers",
-          "it spaces out the polls, and the model's are always a heartbeat apart",
-          "Lifetime.allocation",
-          "the model has no allocations",
-          "Prefetch.meanBytes",
-          "the model's items are far too small to reach a limit on bytes",
-          "Distance.commitBytes",
-          "the model's outputs are far too small to reach a limit on bytes",
-          "InFlightItem.extraShares",
-          "the model has no Job in which all items state the same memory",
-          "InFlightItem.terminatedAt",
-          "it starts the grace period, and the model's handlers stop at once");
+      Map.ofEntries(
+          entry(
+              "Lanes.nextLane",
+              "only the order of lanes matters, and a new lane is always the last"),
+          entry(
+              "Heartbeats.lastSentAt",
+              "it matters only if the Job's lease exceeds the short lease, and the model's does not"),
+          entry("Admission.leftOutReported", "it only prevents a repeated message"),
+          entry(
+              "Assignments.lastRetryDue",
+              "it matters only in an allocation, and the model has none"),
+          entry(
+              "Assignments.workers",
+              "it spaces out the polls, and the model's are always a heartbeat apart"),
+          entry("Lifetime.allocation", "the model has no allocations"),
+          entry(
+              "Prefetch.meanBytes",
+              "the model's items are far too small to reach a limit on bytes"),
+          entry(
+              "Distance.commitBytes",
+              "the model's outputs are far too small to reach a limit on bytes"),
+          entry(
+              "InFlightItem.extraShares",
+              "the model has no Job in which all items state the same memory"),
+          entry(
+              "InFlightItem.terminatedAt",
+              "it starts the grace period, and the model's handlers stop at once"),
+          entry(
+              "InFlightItem.mayRunEarly",
+              "it matters only in a submitted Job, and the model has none"));
 
   private static final DeliveryId DELIVERY = new DeliveryId(1, 1);
   private static final WorkItem OTHER_ITEM = new WorkItem(2, Bytes.EMPTY);

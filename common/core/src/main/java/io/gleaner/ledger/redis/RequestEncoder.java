@@ -144,7 +144,8 @@ final class RequestEncoder {
     call.number(exchange.claims().size());
     for (Claim claim : exchange.claims()) {
       call.number(claim.index()).number(claim.jitter()).flag(claim.batch());
-      call.flag(claim.isolated()).flag(claim.pausable()).flag(claim.body() != null);
+      call.flag(claim.isolated()).flag(claim.pausable()).number(claim.earlyBelow());
+      call.flag(claim.body() != null);
       if (claim.body() != null) {
         call.blob(claim.body().array());
       }

@@ -45,6 +45,7 @@ for i = 1, Args.number() do
   claim.batch = Args.flag() -- the item is claimed in a batch, so it may not start at once
   claim.isolated = Args.flag() -- no other item will run at the same time
   claim.pausable = Args.flag() -- the handler is paused when its lease expires
+  claim.earlyBelow = Args.number() -- see early-retries.lua
   claim.body = Args.flag() and Args.text() or nil
   claimed[i] = Claims.answer(claim)
   granted = granted or claimed[i][1] == 'granted'

@@ -68,6 +68,7 @@ final class RedisDump {
     state.suspended = number("suspended") == 1;
     state.draining = number("draining") == 1;
     state.continuations = number("continuations");
+    state.debtPaidAt = number("debtPaidAt");
     state.estimate = job.containsKey("estimate") ? number("estimate") : -1;
     state.cancelling = TreePSet.from(byIndex("cancelling", Bytes::wrap).keySet());
     state.cancelled = TreePSet.from(byIndex("cancelled", Bytes::wrap).keySet());
@@ -194,7 +195,7 @@ final class RedisDump {
         Integer.parseInt(parts[0]),
         Long.parseLong(parts[1]),
         Integer.parseInt(parts[2]),
-        List.of(Suspicion.NONE, Suspicion.SUSPECT, Suspicion.ISOLATED)
+        List.of(Suspicion.NONE, Suspicion.SUSPECT, Suspicion.ISOLATED, Suspicion.CONVICTED)
             .get(Integer.parseInt(parts[3])),
         error,
         Long.parseLong(parts[4]),

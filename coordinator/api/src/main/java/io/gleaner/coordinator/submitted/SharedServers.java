@@ -7,6 +7,7 @@ import io.gleaner.coordinator.job.session.QueueAccess;
 import io.gleaner.coordinator.standstill.FactReader;
 import io.gleaner.coordinator.standstill.QueueState;
 import io.gleaner.endpoint.Endpoints;
+import io.gleaner.failure.FrontEnd;
 import io.gleaner.failure.Notices;
 import io.gleaner.ledger.JobSummary;
 import io.gleaner.ledger.Submission;
@@ -137,9 +138,9 @@ public final class SharedServers implements AutoCloseable {
     return JobSession.of(ledger(job.job(), job.uid(), retry), job, JobSession.newHolder());
   }
 
-  /** Returns the reader of the facts that explain why a Job stands still. */
+  /** Returns the reader of the facts that explain to a Java program why a Job stands still. */
   public FactReader facts(LedgerCalls ledger, JobSummary job) {
-    return new FactReader(ledger, () -> queueState(job), found -> "");
+    return new FactReader(ledger, () -> queueState(job), found -> "", FrontEnd.JAVA);
   }
 
   /** Returns what the queue of a Job of any kind holds. It does not throw. */

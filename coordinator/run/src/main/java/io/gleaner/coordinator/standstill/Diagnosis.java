@@ -1,6 +1,7 @@
 package io.gleaner.coordinator.standstill;
 
 import io.gleaner.coordinator.standstill.Facts.Idle;
+import io.gleaner.failure.FrontEnd;
 import io.gleaner.ledger.JobSummary;
 import io.gleaner.ledger.JobSummary.RegisteredWorker;
 import io.gleaner.ledger.LaterRound;
@@ -26,8 +27,13 @@ public final class Diagnosis {
 
   /** Returns why the Job stands still, or nothing if it moves, waits on purpose or is over. */
   public static Optional<Standstill> of(Facts facts) {
+    return of(facts, FrontEnd.RUN);
+  }
+
+  /** Works like {@link #of(Facts)}, and words the remedy for the user of a front end. */
+  static Optional<Standstill> of(Facts facts, FrontEnd frontEnd) {
     JobSummary job = facts.job();
-    Explanations say = new Explanations(job, facts.positions());
+    Explanations say = new Explanations(job, facts.positions(), frontEnd);
     ServerState server = facts.probe().server();
     if (job.ended()) {
       boolean awaitsHost = !job.view().quiescent() && job.hasLostHolder();

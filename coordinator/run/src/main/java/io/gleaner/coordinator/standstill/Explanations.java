@@ -22,12 +22,16 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /** Puts each cause of a standstill into words: first the facts, and then the remedy. */
-record Explanations(JobSummary job, MessagePositions positions) {
+record Explanations(JobSummary job, MessagePositions positions, FrontEnd frontEnd) {
   /** After this time without a success, a pause is explained together with the ways to end it. */
   private static final long LONG_PAUSE_MILLIS = 10_000;
 
   Explanations(JobSummary job) {
-    this(job, MessagePositions.NONE);
+    this(job, MessagePositions.NONE, FrontEnd.RUN);
+  }
+
+  private Commands commands() {
+    return new Commands(job.job(), positions, frontEnd);
   }
 
   private long numberOf(long index) {
@@ -35,7 +39,7 @@ record Explanations(JobSummary job, MessagePositions positions) {
   }
 
   Standstill suspended() {
-    return of(Cause.SUSPENDED, "job %1$s is suspended. To continue it, run: gleaner resume %1$s");
+    return of(Cause.SUSPENDED, "job %s is suspended. To continue it, %s", commands().resume());
   }
 
   Standstill ledgerFull(ServerState server) {
@@ -70,7 +74,8 @@ record Explanations(JobSummary job, MessagePositions positions) {
   Standstill resultsFull() {
     return of(
         Cause.RESULTS_WAITING,
-        "job %s starts no more items, because its uncollected results have reached the limit of --max-waiting-results (%s in %s). %s",
+        "job %s starts no more items, because its uncollected results have reached the limit of %s (%s in %s). %s",
+        commands().limitOfResults(),
         Texts.size(job.waitingResultBytes()),
         Texts.count(job.waitingResults(), "result"),
         howToCollect());
@@ -84,12 +89,12 @@ record Explanations(JobSummary job, MessagePositions positions) {
   }
 
   private String howToCollect() {
-    return "%s, run: gleaner results %s --follow"
+    return "%s, %s"
         .formatted(
             job.leader().isEmpty()
                 ? "To collect the results"
                 : "If %s is not collecting the results".formatted(job.leader()),
-            job.job());
+            commands().collectResults());
   }
 
   Standstill itemsWaiting(Optional<PauseReport> latest) {
@@ -107,7 +112,7 @@ record Explanations(JobSummary job, MessagePositions positions) {
             : "job %1$s has only %2$s left, which %3$s asking to wait although other items have succeeded%4$s.";
     return of(
         Cause.ITEMS_WAITING,
-        template + " To give up %5$s, run: gleaner cancel %1$s --item %6$s",
+        template + " To give up %5$s, %6$s",
         Texts.count(items.count(), "item"),
         isOne ? "keeps" : "keep",
         example,
@@ -116,9 +121,7 @@ record Explanations(JobSummary job, MessagePositions positions) {
             : items.count() > items.indexes().size()
                 ? "the first " + Texts.number(items.indexes().size())
                 : "these items",
-        items.indexes().stream()
-            .map(it -> Long.toString(numberOf(it)))
-            .collect(Collectors.joining(",")));
+        commands().cancelItems(items.indexes()));
   }
 
   Standstill retriesWaiting() {
@@ -142,15 +145,15 @@ record Explanations(JobSummary job, MessagePositions positions) {
   }
 
   private String howToEndPause(Optional<PauseReport> report) {
-    String cancel = "gleaner cancel " + job.job();
+    String ending = "To end the Job, " + commands().cancel();
     if (report.isEmpty()) {
-      return "To end the Job, run: " + cancel;
+      return ending;
     }
-    String template =
-        job.unfinished() == 1
-            ? "To give up that item, run: %s --item %s. To end the Job, leave out --item"
-            : "If a service is down, the Job continues by itself when it is back. To end the Job, run: %s. To give up only that item, add: --item %s";
-    return template.formatted(cancel, numberOf(report.get().index()));
+    String givingUp = commands().cancelItems(List.of(report.get().index()));
+    return job.unfinished() == 1
+        ? "To give up that item, %s. %s".formatted(givingUp, ending)
+        : "If a service is down, the Job continues by itself when it is back. %s. To give up only that item, %s"
+            .formatted(ending, givingUp);
   }
 
   private static String lengthOf(PauseReport pause) {
@@ -328,9 +331,10 @@ record Explanations(JobSummary job, MessagePositions positions) {
     long first = reasons.firstKey();
     return of(
         Cause.NO_WORKER_FITS,
-        "item %2$s of job %1$s %3$s. It waits for a larger worker, as does any other that is too large. Start such a worker, or give the item up with: gleaner cancel %1$s --item %2$s",
+        "item %2$s of job %1$s %3$s. It waits for a larger worker, as does any other that is too large. Start such a worker, or to give the item up, %4$s",
         numberOf(first),
-        reasons.values().iterator().next());
+        reasons.values().iterator().next(),
+        commands().cancelItems(List.of(first)));
   }
 
   Standstill unknown(long idleMillis, QueueState queue) {

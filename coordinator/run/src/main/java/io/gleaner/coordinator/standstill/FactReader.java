@@ -7,6 +7,7 @@ import io.gleaner.coordinator.job.session.MessagePositions;
 import io.gleaner.coordinator.standstill.Facts.Idle;
 import io.gleaner.coordinator.standstill.Facts.Probe;
 import io.gleaner.coordinator.standstill.Facts.Waits;
+import io.gleaner.failure.FrontEnd;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.ledger.Backlog;
 import io.gleaner.ledger.BlockedFiller;
@@ -39,7 +40,10 @@ import java.util.function.Supplier;
  *     without workers again; or an empty text if the Job has a run now, or never had one
  */
 public record FactReader(
-    LedgerCalls ledger, Supplier<QueueState> queue, Function<JobSummary, String> howToResume) {
+    LedgerCalls ledger,
+    Supplier<QueueState> queue,
+    Function<JobSummary, String> howToResume,
+    FrontEnd frontEnd) {
   private static final Duration SECOND_LOOK_AFTER = Duration.ofSeconds(1);
 
   /** A worker repeats a refused request after at most two seconds. */
@@ -47,6 +51,12 @@ public record FactReader(
 
   /** A Redis with more free memory than this is taken to have room for any request. */
   private static final long LARGEST_REQUEST_BYTES = 64L << 20;
+
+  /** Creates a reader whose advice is for the user who gets the ledger's notices. */
+  public FactReader(
+      LedgerCalls ledger, Supplier<QueueState> queue, Function<JobSummary, String> howToResume) {
+    this(ledger, queue, howToResume, ledger.retry().notices().frontEnd());
+  }
 
   /** Returns why the Job stands still now, for a caller that has not been watching it. */
   public Optional<Standstill> diagnose(JobSummary job) {
@@ -100,7 +110,7 @@ public record FactReader(
       waits = latest(PauseReport.parse(pauseReports(0)), Waits.NONE);
       waits = isPaused ? waits : waits.withoutPause();
     }
-    return Diagnosis.of(facts(job, OptionalLong.empty(), waits, probe));
+    return Diagnosis.of(facts(job, OptionalLong.empty(), waits, probe), frontEnd);
   }
 
   /** Completes the facts with the positions of the Job's items, if advice may name one. */
@@ -180,8 +190,7 @@ public record FactReader(
   }
 
   private String howToGetWorkers(JobSummary job) {
-    return Explanations.howToGetWorkers(
-        job, howToResume.apply(job), ledger.retry().notices().frontEnd());
+    return Explanations.howToGetWorkers(job, howToResume.apply(job), frontEnd);
   }
 
   private Optional<WorkerReport> lastToGiveUp() {

@@ -112,7 +112,7 @@ public final class StandstillWatch implements AutoCloseable {
   private void look(JobSummary job) {
     isOver = job.view().isOver();
     Facts facts = observation.next(job, nowMillis());
-    show(Diagnosis.of(facts), facts.unchangedMillis().orElseThrow());
+    show(Diagnosis.of(facts, reader.frontEnd()), facts.unchangedMillis().orElseThrow());
   }
 
   private void show(Optional<Standstill> found, long unchangedMillis) {

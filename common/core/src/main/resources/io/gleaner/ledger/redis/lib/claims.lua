@@ -5,6 +5,7 @@ local ChunkClaims = include('chunk-claims')
 local Chunks = include('chunks')
 local Clock = include('clock')
 local DeadLetters = include('dead-letters')
+local EarlyRetries = include('early-retries')
 local FoundItems = include('found-items')
 local Granting = include('granting')
 local Hints = include('hints')
@@ -57,14 +58,14 @@ local function claimFree(claim)
   end
   local history = Histories.of(index)
   local cancelled = Cancellations.has(index)
-  if cancelled or history.attempts >= Job.maxAttempts then
+  if cancelled or history.attempts >= Job.maxAttempts or history.suspicion == Histories.CONVICTED then
     if not body then
       return {'bodyWanted'}
     end
     DeadLetters.buryIdle(index, body, worker)
     return {'outOfAttempts', cancelled and 1 or 0}
   end
-  if Clock.now < history.notBefore then
+  if Clock.now < history.notBefore and not EarlyRetries.allow(claim) then
     return {'notYet', history.notBefore - Clock.now}
   end
   return Granting.refusalIfFull()

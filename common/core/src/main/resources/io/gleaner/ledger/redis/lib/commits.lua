@@ -4,6 +4,7 @@ local Cancellations = include('cancellations')
 local Clock = include('clock')
 local DeadLetters = include('dead-letters')
 local Decimal = include('decimal')
+local EarlyRetries = include('early-retries')
 local Failures = include('failures')
 local FoundItems = include('found-items')
 local Hints = include('hints')
@@ -78,6 +79,9 @@ local function recordFailure(commit, lease, backup)
   end
   Leases.remove(index)
   Job.put('retries', Job.retries + 1)
+  if counts and attempts == 1 then
+    EarlyRetries.firstAttemptFailed()
+  end
   local wait = cancelling and 0 or Waits.delay(index, askedMillis, isSolo, Failures.retryDelay(attempt, commit.jitter))
   Histories.put(index, before, {
     attempts = attempts, notBefore = Clock.now + wait, releases = 0, error = error,

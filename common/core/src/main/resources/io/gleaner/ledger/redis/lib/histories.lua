@@ -6,10 +6,11 @@ local Histories = {}
 
 -- The levels of suspicion that an item kills workers (model: ItemHistory.Suspicion). A SUSPECT item is never granted in
 -- a batch, and an ISOLATED item is granted only to a worker that runs nothing else. Versions that do not know ISOLATED
--- read it as UNSUSPECTED.
+-- read it as UNSUSPECTED. A CONVICTED item is not granted again, even if it has attempts left.
 Histories.UNSUSPECTED = 0
 Histories.SUSPECT = 1
 Histories.ISOLATED = 2
+Histories.CONVICTED = 3
 
 Histories.NONE = {
   attempts = 0, notBefore = 0, releases = 0, suspicion = Histories.UNSUSPECTED, error = '', token = '0', failures = ''}

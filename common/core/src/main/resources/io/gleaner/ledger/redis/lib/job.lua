@@ -16,6 +16,7 @@ Job.MAX_SHORT_LEASE = 15000
 local TEXTS = 5 -- the first TEXTS entries of FIELDS are strings, and the rest are numbers
 local FIELDS = {
   'uid', 'runId', 'phase', 'reason', 'leaderHolder', 'layout',
+  'limitsLosses', 'debtPaidAt',
   'generation', 'epoch', 'leaseMillis', 'maxAttempts', 'initialDelay', 'maxDelay', 'maxFailed', 'tolerateFailed',
   'deadline', 'maxResultBytes', 'speculate', 'chunk', 'step', 'openedAt', 'mark', 'total', 'suspended', 'lastToken',
   'settlingUntil', 'lastStart', 'nextTurn', 'pausedUntil', 'leaderToken', 'leaderUntil', 'doneCount', 'resultsFrom',
@@ -28,6 +29,7 @@ for i = 1, #FIELDS do
 end
 -- Jobs of earlier releases lack these fields.
 Job.draining, Job.failureLimit, Job.expectedUntil = Job.draining or 0, Job.failureLimit or 0, Job.expectedUntil or 0
+Job.limitsLosses, Job.debtPaidAt = Job.limitsLosses or 0, Job.debtPaidAt or 0
 Job.continuations = Job.continuations or 0 -- the field is missing until an item has continued from a checkpoint
 if Job.uid and Job.layout ~= LAYOUT and Job.layout ~= Job.SUBMITTED_LAYOUT then
   return redis.error_reply('OTHERVERSION the Job was opened by another version of Gleaner')

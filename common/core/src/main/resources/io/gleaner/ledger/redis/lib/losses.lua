@@ -31,10 +31,10 @@ end
 
 -- Returns an item's attempt count and suspicion after an attempt was lost with its worker (model: Suspects.blame). If
 -- other items may have been running on that worker, one of them may be the cause, so this attempt is never the item's
--- last. One loss makes the item suspect, and another isolates it.
+-- last. One loss makes the item suspect, and another isolates it. In a Job that limits losses, a third convicts it.
 function Losses.blame(before, lease)
-  if before.suspicion == Histories.ISOLATED or not Workers.hasSeveralSlots(lease.worker) then
-    return lease.attempt, before.suspicion
+  if before.suspicion >= Histories.ISOLATED or not Workers.hasSeveralSlots(lease.worker) then
+    return lease.attempt, math.min(before.suspicion + Job.limitsLosses, Histories.CONVICTED)
   end
   return math.min(lease.attempt, Job.maxAttempts - 1), before.suspicion + 1
 end

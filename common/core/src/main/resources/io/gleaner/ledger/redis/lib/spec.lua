@@ -15,6 +15,7 @@ function Spec.numbersIn(spec)
     numbers[field] = tonumber(values[i + 1])
   end
   numbers.discardsResults = values[1]:find(',"discardResults":true', 1, true) and 1 or 0 -- as in LedgerSpec
+  numbers.limitsLosses = values[1]:find(',"limitsLosses":true', 1, true) and 1 or 0 -- as in LedgerParameters
   return numbers
 end
 
