@@ -2,13 +2,8 @@ package io.gleaner.ledger.redis;
 
 import io.gleaner.endpoint.ServerUri;
 import io.gleaner.failure.Finding;
-import io.lettuce.core.metrics.CommandLatencyRecorder;
-import io.lettuce.core.resource.ClientResources;
-import io.lettuce.core.resource.DefaultClientResources;
-import io.lettuce.core.resource.DefaultEventLoopGroupProvider;
-import io.netty.util.concurrent.DefaultEventExecutorGroup;
-import io.netty.util.concurrent.DefaultThreadFactory;
-import io.netty.util.concurrent.EventExecutorGroup;
+import io.gleaner.jvm.DaemonThreads;
+import io.gleaner.jvm.HeapWatch;
 import java.net.URI;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -18,6 +13,8 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -26,9 +23,15 @@ import org.jspecify.annotations.Nullable;
  * timers.
  */
 public final class RedisLedgers implements AutoCloseable {
-  private final EventExecutorGroup timers;
-  private final ClientResources resources;
-  private final NodeFinder nodes;
+  private final RedisOptions options;
+  private final @Nullable ServerUri server;
+  private final ScheduledExecutorService timers =
+      new ScheduledThreadPoolExecutor(1, DaemonThreads.named("gleaner-ledger-timer"));
+  private volatile LettuceClient client;
+
+  /** Used only on the timer's thread. */
+  private HeapWatch heap = new HeapWatch();
+
   private final Set<SessionPool> open = ConcurrentHashMap.newKeySet();
 
   /** Creates a client for the server, without connecting yet. */
@@ -38,15 +41,40 @@ public final class RedisLedgers implements AutoCloseable {
 
   /** Creates a client that takes its login from {@code server}, unless that is null. */
   RedisLedgers(RedisOptions options, @Nullable ServerUri server) {
-    timers = new DefaultEventExecutorGroup(1, new DefaultThreadFactory("gleaner-ledger", true));
-    resources =
-        DefaultClientResources.builder()
-            .eventLoopGroupProvider(new DefaultEventLoopGroupProvider(1))
-            .eventExecutorGroup(timers)
-            .commandLatencyRecorder(CommandLatencyRecorder.disabled())
-            .eventBus(PubSubClient.NO_EVENTS)
-            .build();
-    nodes = new NodeFinder(new PubSubClient(resources, options), options, server);
+    this.options = options;
+    this.server = server;
+    this.client = new LettuceClient(options, server);
+  }
+
+  /**
+   * Makes this client start afresh whenever the heap has been full, which its program may survive.
+   */
+  void outlastFullHeaps() {
+    var _ = timers.scheduleWithFixedDelay(this::renewAfterFullHeap, 1, 1, TimeUnit.SECONDS);
+  }
+
+  private void renewAfterFullHeap() {
+    try {
+      if (heap.hasBeenFull()) {
+        HeapWatch.awaitRoom();
+        HeapWatch next = new HeapWatch();
+        LettuceClient old = renew();
+        DaemonThreads.start("gleaner-ledger-close", old::close);
+        heap = next;
+      }
+    } catch (OutOfMemoryError _) {
+      // The next round tries again.
+    }
+  }
+
+  /** Moves all pools to a new client, and returns the old one. */
+  private synchronized LettuceClient renew() {
+    LettuceClient old = client;
+    if (!timers.isShutdown()) {
+      client = new LettuceClient(options, server);
+      open.forEach(pool -> pool.restart(client.nodes));
+    }
+    return old;
   }
 
   /**
@@ -95,7 +123,7 @@ public final class RedisLedgers implements AutoCloseable {
   }
 
   JobListing scan() {
-    return JobScan.run(nodes.current());
+    return JobScan.run(client.nodes.current());
   }
 
   /** Upgrades the Job in a keyspace, and returns a ledger that owns the keyspace. */
@@ -119,9 +147,11 @@ public final class RedisLedgers implements AutoCloseable {
     RedisOptions options = RedisOptions.of(uri, "gleaner-doctor");
     try (RedisLedgers own = new RedisLedgers(options)) {
       DurabilityPolicy policy = options.durability();
-      return own.nodes
+      return own.client
+          .nodes
           .follow(node ->
-              own.nodes
+              own.client
+                  .nodes
                   .open(node, options.timeout())
                   .thenCompose(it -> Examination.of(it, policy, clock))
                   .orTimeout(options.timeout().toMillis(), TimeUnit.MILLISECONDS))
@@ -160,7 +190,7 @@ public final class RedisLedgers implements AutoCloseable {
 
   /** Returns a pool that has not connected yet, and that is closed with this client. */
   SessionPool pool(JobKeys first, boolean shared) {
-    SessionPool pool = new SessionPool(nodes, timers, first, shared);
+    SessionPool pool = new SessionPool(client.nodes, timers, first, shared);
     open.add(pool);
     return pool;
   }
@@ -168,16 +198,14 @@ public final class RedisLedgers implements AutoCloseable {
   /** Closes the ledgers, and waits for the connections that are still being opened. */
   void quiesce(Duration limit) {
     open.forEach(SessionPool::close);
-    nodes.client().awaitConnecting(limit);
+    client.nodes.client().awaitConnecting(limit);
   }
 
   /** Closes the client and every ledger that was opened here. */
   @Override
-  public void close() {
+  public synchronized void close() {
     open.forEach(SessionPool::close);
-    // The blocking shutdown method would throw on an interrupted thread.
-    nodes.client().shutdownAsync(0, 0, TimeUnit.SECONDS).join();
-    var _ = resources.shutdown(0, 0, TimeUnit.SECONDS);
-    var _ = timers.shutdownGracefully(0, 0, TimeUnit.SECONDS);
+    var _ = timers.shutdownNow();
+    client.close();
   }
 }

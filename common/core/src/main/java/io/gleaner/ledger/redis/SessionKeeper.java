@@ -37,6 +37,9 @@ final class SessionKeeper {
 
   private int failures;
 
+  /** Numbers the attempts to reconnect, of which only the latest counts. */
+  private long attempts;
+
   SessionKeeper(SessionPool pool, byte[] key) {
     this.pool = pool;
     this.key = key;
@@ -124,32 +127,51 @@ final class SessionKeeper {
     }
   }
 
+  /** Connects anew, even if an error has cut an earlier step short. */
+  synchronized void restart(GleanerException reason) {
+    if (firstAttempt != null) {
+      firstAttempt.completeExceptionally(reason);
+      firstAttempt = null;
+    }
+    if (session != null || outage != null) {
+      session = null;
+      connectLater(reason);
+    }
+  }
+
   private synchronized void connectLater(GleanerException reason) {
     outage = reason;
     links.forEach(link -> link.detach(reason));
     double random = ThreadLocalRandom.current().nextDouble();
     Duration backoff = BACKOFF.after(++failures, random);
     Duration spread = pool.reconnectPause(random);
-    pool.schedule(this::reconnect, backoff.compareTo(spread) > 0 ? backoff : spread);
+    long attempt = ++attempts;
+    pool.schedule(() -> reconnect(attempt), backoff.compareTo(spread) > 0 ? backoff : spread);
   }
 
-  private void reconnect() {
+  private void reconnect(long attempt) {
     synchronized (this) {
-      if (links.isEmpty()) {
+      if (attempt != attempts) {
+        return;
+      } else if (links.isEmpty()) {
         outage = null;
         return;
       }
     }
-    var _ =
-        pool.find(key)
-            .whenComplete((found, error) -> {
-              if (error == null) {
-                use(found);
-              } else {
-                GleanerException reason = pool.translate(error);
-                LOG.debug("cannot connect: {}", reason.getMessage());
-                connectLater(reason);
-              }
-            });
+    var _ = pool.find(key).whenComplete((found, error) -> reconnected(attempt, found, error));
+  }
+
+  private synchronized void reconnected(
+      long attempt, RedisSession found, @Nullable Throwable error) {
+    if (attempt != attempts) {
+      return;
+    }
+    if (error == null) {
+      use(found);
+    } else {
+      GleanerException reason = pool.translate(error);
+      LOG.debug("cannot connect: {}", reason.getMessage());
+      connectLater(reason);
+    }
   }
 }

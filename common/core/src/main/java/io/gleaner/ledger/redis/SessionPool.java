@@ -269,6 +269,21 @@ final class SessionPool implements AutoCloseable {
     }
   }
 
+  /** Gives up all sessions and attempts to connect, whatever their state, and connects anew. */
+  void restart(NodeFinder fresh) {
+    nodes = fresh;
+    String reason = "the connection to " + options + " is renewed, because the heap was full";
+    List<CompletableFuture<RedisSession>> old = List.copyOf(sessions.values());
+    sessions.clear();
+    GleanerException error = GleanerException.unreachable(reason, null);
+    firstKeeper.restart(error);
+    keepersBySlot.values().forEach(keeper -> keeper.restart(error));
+    for (CompletableFuture<RedisSession> session : old) {
+      session.completeExceptionally(error);
+      var _ = session.thenAccept(RedisSession::close);
+    }
+  }
+
   static GleanerException closedError() {
     return GleanerException.unreachable("the ledger is closed", null);
   }

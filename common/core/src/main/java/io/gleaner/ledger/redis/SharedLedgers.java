@@ -43,6 +43,7 @@ public final class SharedLedgers implements AutoCloseable {
     this.clientName = clientName;
     this.owner = new RedisLedgers(RedisOptions.of(address, clientName), uri);
     this.pool = owner.pool(INDEX_KEYS, /* shared= */ true);
+    owner.outlastFullHeaps();
   }
 
   /** Returns the index, or throws as {@link RedisLedgers#connect(String)} does. */
