@@ -95,6 +95,11 @@ public final class JobIndex {
     var _ = run("postpone", text(seen.entry()), Long.toString(seen.stamp()), Long.toString(micros));
   }
 
+  /** Works like {@link #add} for a Job that is to be deleted, even if Redis is out of memory. */
+  public void addForDeletion(Entry entry) {
+    var _ = run("addForDeletion", text(entry));
+  }
+
   /** Removes the entry of a Job that has been deleted. */
   public void remove(Entry entry) {
     var _ = run("remove", text(entry));

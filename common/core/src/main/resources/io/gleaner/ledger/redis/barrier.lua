@@ -13,6 +13,8 @@ if ARGV[1] == 'dry' then
   count = tonumber(count or 0)
   return {runId, uid or '', count + 1, countedBy == runId and tonumber(inherited) or count, replicas}
 end
+-- A deletion comes first, so that Redis allows the other writes even at its maxmemory.
+redis.call('DEL', KEYS[1])
 if uid then
   if countedBy ~= runId then
     inherited = count or 0

@@ -70,4 +70,11 @@ function commands.remove(entry, stamp)
   end
 end
 
+commands.addForDeletion = commands.add
+
+-- These lead to the deletion of a Job, so they must work while Redis is at its maxmemory. Redis refuses only the first
+-- write of a script, and never a deletion.
+if ARGV[1] == 'addForDeletion' or ARGV[1] == 'postpone' then
+  redis.call('HDEL', META, '')
+end
 return commands[ARGV[1]](unpack(ARGV, 2)) or {}

@@ -19,6 +19,7 @@ if Request.isJobMissing(true) then
   return Request.absent()
 end
 if Job.runId ~= Request.runId then
+  Job.ignoreMemoryLimit()
   Job.put('runId', Request.runId)
   local lastUsed, restartedAt = math.floor(Job.clock / 1000), Clock.now
   -- The Redis clock went back, so skip ahead of any times and tokens in writes that the restart may have lost.

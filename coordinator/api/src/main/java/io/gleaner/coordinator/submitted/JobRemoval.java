@@ -41,9 +41,9 @@ public record JobRemoval(SharedServers servers, LedgerCalls ledger, JobSummary j
    * deletion that this process leaves. One of them may settle the first entry before the mark.
    */
   private boolean beginInSightOfWorkers() {
-    ledger.retry().insistOn(() -> servers.index().add(entry()));
+    ledger.retry().insistOn(() -> servers.index().addForDeletion(entry()));
     boolean begun = begin(BeginDeletion.Cause.REQUESTED);
-    ledger.retry().insistOn(() -> servers.index().add(entry()));
+    ledger.retry().insistOn(() -> servers.index().addForDeletion(entry()));
     return begun;
   }
 

@@ -57,7 +57,13 @@ function Job.initialize()
   Job.put('layout', LAYOUT)
 end
 
--- Writes the changed fields to Redis.
+-- Lets the script write while Redis is at its maxmemory, as the steps towards deleting a Job must. Redis refuses only
+-- the first write of a script, and never a deletion.
+function Job.ignoreMemoryLimit()
+  redis.call('HDEL', Keys.JOB, '')
+end
+
+-- Writes the changed fields to Redis. They take little room, so a request that changes nothing else is never refused.
 function Job.save()
   local fields = {}
   for field in pairs(changes) do
@@ -66,6 +72,7 @@ function Job.save()
     fields[#fields + 1] = type(value) == 'number' and Decimal.of(value) or value
   end
   if #fields > 0 then
+    Job.ignoreMemoryLimit()
     redis.call('HSET', Keys.JOB, unpack(fields))
   end
 end

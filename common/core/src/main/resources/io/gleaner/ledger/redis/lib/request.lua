@@ -55,6 +55,10 @@ function Request.refusal(caller)
   elseif Job.runId ~= Request.runId then
     return {Clock.redisMicros, 'restarted'}
   end
+  if Job.hasEnded() then
+    -- The Job no longer grows, but its workers must stop and leave before it can be deleted.
+    Job.ignoreMemoryLimit()
+  end
   Clock.keepTime()
   Lifecycle.checkDeadline()
   Lifecycle.checkDrain()

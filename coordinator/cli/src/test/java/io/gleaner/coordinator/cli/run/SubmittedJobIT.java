@@ -90,6 +90,17 @@ class SubmittedJobIT {
   }
 
   @Test
+  void deleteMakesRoomInAFullRedisForAnyKindOfJob() {
+    client.job("j").items(List.of("a")).submit();
+    assertThat(gleaner("fill --job filled ::: a").code()).isZero();
+    assertThat(redis.tell("CONFIG SET maxmemory 1")).isEqualTo("+OK");
+
+    assertThat(gleaner("delete j filled").code()).isZero();
+
+    assertThat(redis.tell("EXISTS gleaner:{j}:job gleaner:{filled}:job")).isEqualTo(":0");
+  }
+
+  @Test
   void deletingItWhileItRunsNeedsACancelOrForce() throws InterruptedException {
     CountDownLatch running = new CountDownLatch(1);
     var _ =
