@@ -31,6 +31,8 @@ end
 
 -- Creates an active, unsealed Job (model: Filling.create).
 function Spec.createJob(uid, spec, runId)
+  -- Redis refuses this at its maxmemory. After the deletion, it would allow every write.
+  redis.call('HSET', Keys.JOB, 'digest', '')
   Job.delete()
   redis.call('HSET', Keys.JOB, 'digest', '')
   Job.initialize()
