@@ -6,7 +6,9 @@ import io.gleaner.jvm.DaemonThreads;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
@@ -22,6 +24,7 @@ final class DeletedQueueWatch implements AutoCloseable {
   private final Supplier<OptionalLong> awaited;
   private final Runnable onDeleted;
   private final CountDownLatch closed = new CountDownLatch(1);
+  private final CompletableFuture<Boolean> firstLook = new CompletableFuture<>();
 
   /**
    * Starts to watch. Both callbacks run on the watch's thread.
@@ -33,7 +36,12 @@ final class DeletedQueueWatch implements AutoCloseable {
     this.connections = connections;
     this.awaited = awaited;
     this.onDeleted = onDeleted;
-    var _ = DaemonThreads.start("gleaner-queue-watch", this::watch);
+    // Most publishers are closed before the first look, and so cost no thread.
+    ThreadFactory threads = DaemonThreads.named("gleaner-queue-watch");
+    var _ =
+        firstLook
+            .completeOnTimeout(true, INTERVAL.toMillis(), TimeUnit.MILLISECONDS)
+            .thenRun(() -> threads.newThread(this::watch).start());
   }
 
   private void watch() {
@@ -63,6 +71,7 @@ final class DeletedQueueWatch implements AutoCloseable {
 
   @Override
   public void close() {
+    firstLook.cancel(false);
     closed.countDown();
   }
 }
