@@ -15,7 +15,7 @@ tests:
   - eval_time: 2m
     alertname: GleanerJobFailed
     exp_alerts: &failed
-    - {exp_labels: {job_name: a}, exp_annotations: {summary: "Job a has failed: gleaner status a"}}
+    - {exp_labels: {job_name: a, severity: critical}, exp_annotations: {summary: "Job a has failed: gleaner status a"}}
   - {eval_time: 4m, alertname: GleanerJobFailed, exp_alerts: *failed}
   - {eval_time: 2m, alertname: GleanerItemsFailed}
   - {eval_time: 5m, alertname: GleanerJobFailed}
@@ -41,7 +41,7 @@ tests:
   - eval_time: 1m
     alertname: GleanerItemsFailed
     exp_alerts:
-    - {exp_labels: {job_name: a}, exp_annotations: {summary: "3 items of job a have failed for good: gleaner dead-letters a"}}
+    - {exp_labels: {job_name: a, severity: warning}, exp_annotations: {summary: "3 items of job a have failed for good: gleaner dead-letters a"}}
 
 - name: a standstill raises one alert after ten minutes, whatever its causes, but a suspension none
   interval: 1m
@@ -55,7 +55,7 @@ tests:
   - eval_time: 10m
     alertname: GleanerStandsStill
     exp_alerts:
-    - {exp_labels: {job_name: a}, exp_annotations: {summary: "Job a stands still: gleaner status a"}}
+    - {exp_labels: {job_name: a, severity: critical}, exp_annotations: {summary: "Job a stands still: gleaner status a"}}
 
 - name: a Job without a success, or with mostly failed attempts, raises one alert each
   interval: 1m
@@ -75,11 +75,11 @@ tests:
   - eval_time: 65m
     alertname: GleanerNothingDone
     exp_alerts:
-    - {exp_labels: {job_name: a}, exp_annotations: {summary: No item of job a was done for an hour}}
+    - {exp_labels: {job_name: a, severity: warning}, exp_annotations: {summary: No item of job a was done for an hour}}
   - eval_time: 20m
     alertname: GleanerManyRetries
     exp_alerts:
-    - {exp_labels: {job_name: a}, exp_annotations: {summary: More attempts of job a fail than succeed}}
+    - {exp_labels: {job_name: a, severity: warning}, exp_annotations: {summary: More attempts of job a fail than succeed}}
 
 - name: a nightly Job is overdue if its next night is missing or does not end, also after it has left the metrics
   interval: 1h
@@ -102,8 +102,8 @@ tests:
   - eval_time: 29h
     alertname: GleanerNightlyOverdue
     exp_alerts:
-    - {exp_labels: {nightly: scans-2}, exp_annotations: {summary: No night of scans-2 has ended for 26 hours}}
-    - {exp_labels: {nightly: nightly-export}, exp_annotations: {summary: No night of nightly-export has ended for 26 hours}}
+    - {exp_labels: {nightly: scans-2, severity: critical}, exp_annotations: {summary: No night of scans-2 has ended for 26 hours}}
+    - {exp_labels: {nightly: nightly-export, severity: critical}, exp_annotations: {summary: No night of nightly-export has ended for 26 hours}}
 
 - name: a server is unreachable if no monitor reaches it, and the monitor is missing if none is left
   interval: 1m
@@ -116,9 +116,48 @@ tests:
   - eval_time: 15m
     alertname: GleanerServerUnreachable
     exp_alerts:
-    - {exp_labels: {server: ledger}, exp_annotations: {summary: "No gleaner monitor can use the ledger: its page and its log say why"}}
+    - {exp_labels: {server: ledger, severity: critical}, exp_annotations: {summary: "No gleaner monitor can use the ledger: its page and its log say why"}}
   - {eval_time: 35m, alertname: GleanerMonitorMissing}
   - eval_time: 36m
     alertname: GleanerMonitorMissing
     exp_alerts:
-    - exp_annotations: {summary: "No gleaner monitor is being scraped, so failed Jobs go unnoticed"}
+    - {exp_labels: {severity: critical}, exp_annotations: {summary: "No gleaner monitor is being scraped, so failed Jobs go unnoticed"}}
+
+- name: a healthy staging hides no broken production
+  interval: 1m
+  input_series:
+  - {series: 'gleaner_job_phase{namespace="production", job_name="a", phase="Failed"}', values: 1x10}
+  - {series: 'gleaner_job_cancelled{namespace="staging", job_name="a"}', values: 1x10}
+  - {series: 'gleaner_monitor_server_up{namespace="production", server="ledger"}', values: 0x10 stale}
+  - {series: 'gleaner_monitor_server_up{namespace="staging", server="ledger"}', values: 1x20}
+  alert_rule_test:
+  - eval_time: 6m
+    alertname: GleanerJobFailed
+    exp_alerts:
+    - exp_labels: {namespace: production, job_name: a, severity: critical}
+      exp_annotations: {summary: "Job a has failed: gleaner status a"}
+  - eval_time: 6m
+    alertname: GleanerServerUnreachable
+    exp_alerts:
+    - exp_labels: {namespace: production, server: ledger, severity: critical}
+      exp_annotations: {summary: "No gleaner monitor can use the ledger: its page and its log say why"}
+  - eval_time: 17m
+    alertname: GleanerMonitorMissing
+    exp_alerts:
+    - exp_labels: {namespace: production, severity: critical}
+      exp_annotations: {summary: "No gleaner monitor is being scraped, so failed Jobs go unnoticed"}
+
+- name: a night that cannot start raises an alert, unlike a foreign Job or a success that a sidecar has held up
+  interval: 1m
+  input_series:
+  - {series: 'kube_job_failed{namespace="team", job_name="sums-nightly-29986395", condition="true"}', values: 1 1}
+  - {series: 'kube_job_failed{namespace="team", job_name="sums-nightly-29986395", condition="false"}', values: 0 0}
+  - {series: 'kube_job_failed{namespace="team", job_name="backup-29986395", condition="true"}', values: 1 1}
+  - {series: 'kube_job_failed{namespace="team", job_name="held-coordinator", condition="true"}', values: 1 1}
+  - {series: 'kube_job_annotations{namespace="team", job_name="held-coordinator", annotation_gleaner_io_outcome="Complete"}', values: 1 1}
+  alert_rule_test:
+  - eval_time: 1m
+    alertname: GleanerKubernetesJobFailed
+    exp_alerts:
+    - exp_labels: {namespace: team, job_name: sums-nightly-29986395, severity: warning}
+      exp_annotations: {summary: "The Kubernetes Job sums-nightly-29986395 has failed: kubectl -n team logs job/sums-nightly-29986395"}

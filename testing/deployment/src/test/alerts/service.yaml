@@ -13,7 +13,7 @@ tests:
   - eval_time: 90m
     alertname: GleanerServiceJobFailed
     exp_alerts: &failed
-    - {exp_labels: {pattern: "export-*"}, exp_annotations: {summary: "A Job of export-* has failed: the service's log names it"}}
+    - {exp_labels: {pattern: "export-*", severity: critical}, exp_annotations: {summary: "A Job of export-* has failed: the service's log names it"}}
   - {eval_time: 90m, alertname: GleanerServiceItemsFailed}
   - {eval_time: 145m, alertname: GleanerServiceJobFailed, exp_alerts: *failed}
   - {eval_time: 151m, alertname: GleanerServiceJobFailed}
@@ -48,7 +48,7 @@ tests:
   - eval_time: 2m
     alertname: GleanerServiceItemsFailed
     exp_alerts:
-    - {exp_labels: {pattern: logins}, exp_annotations: {summary: "Items of logins have failed for good: the service's log names them"}}
+    - {exp_labels: {pattern: logins, severity: warning}, exp_annotations: {summary: "Items of logins have failed for good: the service's log names them"}}
 
 - name: a standstill and a lost server raise one alert each once they have lasted
   interval: 1m
@@ -62,12 +62,12 @@ tests:
   - eval_time: 5m
     alertname: GleanerServiceDisconnected
     exp_alerts:
-    - {exp_labels: {pattern: logins}, exp_annotations: {summary: "A worker for logins cannot use RabbitMQ or Redis: the service's log says why"}}
+    - {exp_labels: {pattern: logins, severity: critical}, exp_annotations: {summary: "A worker for logins cannot use RabbitMQ or Redis: the service's log says why"}}
   - {eval_time: 9m, alertname: GleanerServiceStandsStill}
   - eval_time: 10m
     alertname: GleanerServiceStandsStill
     exp_alerts:
-    - {exp_labels: {pattern: logins}, exp_annotations: {summary: "A Job of logins stands still: the service's log says why"}}
+    - {exp_labels: {pattern: logins, severity: critical}, exp_annotations: {summary: "A Job of logins stands still: the service's log says why"}}
   - {eval_time: 13m, alertname: GleanerServiceStandsStill}
   - {eval_time: 13m, alertname: GleanerServiceDisconnected}
 
@@ -85,7 +85,7 @@ tests:
   - eval_time: 16m
     alertname: GleanerServiceManyRetries
     exp_alerts:
-    - {exp_labels: {pattern: bad}, exp_annotations: {summary: More attempts of bad fail than succeed}}
+    - {exp_labels: {pattern: bad, severity: warning}, exp_annotations: {summary: More attempts of bad fail than succeed}}
 
 - name: a nightly Job is overdue if no replica has seen it complete for 26 hours
   interval: 1h
@@ -102,5 +102,18 @@ tests:
   - eval_time: 29h
     alertname: GleanerServiceNightlyOverdue
     exp_alerts:
-    - {exp_labels: {pattern: "nightly-stuck-*"}, exp_annotations: {summary: "No Job of nightly-stuck-* has become complete for 26 hours"}}
-    - {exp_labels: {pattern: "nightly-gone-*"}, exp_annotations: {summary: "No Job of nightly-gone-* has become complete for 26 hours"}}
+    - {exp_labels: {pattern: "nightly-stuck-*", severity: critical}, exp_annotations: {summary: "No Job of nightly-stuck-* has become complete for 26 hours"}}
+    - {exp_labels: {pattern: "nightly-gone-*", severity: critical}, exp_annotations: {summary: "No Job of nightly-gone-* has become complete for 26 hours"}}
+
+- name: a busy staging hides no failing production
+  interval: 1m
+  input_series:
+  - {series: 'gleaner_service_attempts_failed_total{namespace="production", pattern="a"}', values: 0+5x20}
+  - {series: 'gleaner_service_items_done_total{namespace="production", pattern="a"}', values: 0x20}
+  - {series: 'gleaner_service_items_done_total{namespace="staging", pattern="a"}', values: 0+50x20}
+  alert_rule_test:
+  - eval_time: 17m
+    alertname: GleanerServiceManyRetries
+    exp_alerts:
+    - exp_labels: {namespace: production, pattern: a, severity: warning}
+      exp_annotations: {summary: More attempts of a fail than succeed}
