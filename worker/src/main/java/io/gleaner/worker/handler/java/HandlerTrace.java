@@ -2,6 +2,7 @@ package io.gleaner.worker.handler.java;
 
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
@@ -16,15 +17,19 @@ import java.util.stream.Stream;
 final class HandlerTrace {
   private static final int MAX_LENGTH = 4 * 1024;
 
+  /** This class calls a handler that takes its item as JSON. */
+  private static final String JSON_ADAPTER = "io.gleaner.api.Json";
+
   private HandlerTrace() {}
 
   /**
-   * Returns the stack trace, truncated if it is long, followed by a line such as {@code thrown at
-   * Shout.handle(Shout.java:8)}. That line is omitted if the exception has no frame of user code.
+   * Returns the stack trace down to the handler, truncated if it is long, followed by a line such
+   * as {@code thrown at Shout.handle(Shout.java:8)}. That line is omitted if the exception has no
+   * frame of user code.
    */
   static String format(Throwable thrown, Class<?> handlerClass) {
     StringWriter text = new StringWriter();
-    thrown.printStackTrace(new PrintWriter(text));
+    Trimmed.of(thrown, new IdentityHashMap<>()).printStackTrace(new PrintWriter(text));
     String trace = text.toString().stripTrailing();
     String lastLine =
         userFrame(List.of(thrown.getStackTrace()), handlerClass)
@@ -51,9 +56,50 @@ final class HandlerTrace {
         .collect(Collectors.joining());
   }
 
+  /** Returns the frames down to the user's handler. */
   private static Stream<StackTraceElement> calledByWorker(List<StackTraceElement> stack) {
-    return stack.stream()
-        .takeWhile(frame -> !frame.getClassName().equals(JavaHandler.class.getName()));
+    return stack.stream().takeWhile(frame -> !isCaller(frame));
+  }
+
+  private static boolean isCaller(StackTraceElement frame) {
+    return frame.getClassName().equals(JavaHandler.class.getName())
+        || (frame.getClassName().equals(JSON_ADAPTER)
+            && frame.getMethodName().startsWith("lambda$host$"));
+  }
+
+  /** A copy of an exception and its causes that prints like them, but without Gleaner's frames. */
+  private static final class Trimmed extends Exception {
+    private static final long serialVersionUID = 1;
+
+    private Trimmed(String heading) {
+      super(heading);
+    }
+
+    /** The {@code copies} made so far end a cycle of causes. */
+    static Trimmed of(Throwable thrown, IdentityHashMap<Throwable, Trimmed> copies) {
+      Trimmed known = copies.get(thrown);
+      if (known != null) {
+        return known;
+      }
+      Trimmed copy = new Trimmed(thrown.toString());
+      copies.put(thrown, copy);
+      copy.setStackTrace(
+          calledByWorker(List.of(thrown.getStackTrace())).toArray(StackTraceElement[]::new));
+      Throwable cause = thrown.getCause();
+      if (cause != null && !cause.equals(thrown)) {
+        copy.initCause(of(cause, copies));
+      }
+      for (Throwable suppressed : thrown.getSuppressed()) {
+        copy.addSuppressed(of(suppressed, copies));
+      }
+      return copy;
+    }
+
+    @Override
+    @SuppressWarnings("OverrideThrowableToString") // The original's class must be printed.
+    public String toString() {
+      return String.valueOf(getMessage());
+    }
   }
 
   /** Cuts a long trace, but keeps the beginning of its root cause, which comes last. */

@@ -24,6 +24,25 @@ class HandlerTraceTest {
   }
 
   @Test
+  void aTraceAndItsCausesEndAtTheHandler() {
+    Throwable thrown = thrownIn("com.example.Export", WORKER, "java.lang.Thread");
+    thrown.initCause(
+        thrownIn("com.library.Parser", "com.example.Export", WORKER).initCause(thrown));
+
+    assertThat(HandlerTrace.format(thrown, HANDLER))
+        .isEqualTo(
+            """
+            java.lang.Exception: failed
+            \tat com.example.Export.run(File.java:7)
+            Caused by: java.lang.Exception: failed
+            \tat com.library.Parser.run(File.java:7)
+            \t... 1 more
+            Caused by: [CIRCULAR REFERENCE: java.lang.Exception: failed]
+            thrown at com.example.Export.run(File.java:7)\
+            """);
+  }
+
+  @Test
   void aLongTraceKeepsItsRootCause() {
     String[] frames = Collections.nCopies(300, "org.framework.Proxy").toArray(String[]::new);
     Throwable middle = thrownIn(frames).initCause(new IllegalStateException("no such table"));
