@@ -86,7 +86,8 @@ stage_runs() {
   command -v make >/dev/null || .ci/install make
   command -v jq >/dev/null || .ci/install jq
   command -v prometheus >/dev/null || .ci/install prometheus
-  require browser,prometheus
+  PATH=$PATH:/usr/sbin command -v nginx >/dev/null || .ci/install nginx-light
+  require browser,prometheus,nginx
   [[ -z $soak ]] || use_previous_release
   check testing/smoke "$GLEANER_PROGRAM"
   start_servers

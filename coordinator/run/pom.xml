@@ -106,6 +106,8 @@
                   <groupId>org.webjars.npm</groupId>
                   <artifactId>uplot</artifactId>
                   <includes>**/uPlot.iife.min.js,**/uPlot.min.css,**/LICENSE</includes>
+                  <!-- The plugin's marker would otherwise keep it from restoring files that were deleted. -->
+                  <overWrite>true</overWrite>
                   <outputDirectory>${project.build.outputDirectory}/io/gleaner/coordinator/watch/page/uplot</outputDirectory>
                   <fileMappers>
                     <fileMapper implementation="org.codehaus.plexus.components.io.filemappers.FlattenFileMapper"/>

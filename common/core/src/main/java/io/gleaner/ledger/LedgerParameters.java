@@ -137,6 +137,11 @@ public final class LedgerParameters {
     return members.has(HANDLER);
   }
 
+  /** Returns whether the Job knows its command or handler, which that of a fill does not. */
+  public boolean namesWork() {
+    return hasHandler() || hasCommand();
+  }
+
   /** Sets the name of the handler, which may be empty. */
   public LedgerParameters withHandler(String name) {
     return new LedgerParameters(members.with(HANDLER, name));

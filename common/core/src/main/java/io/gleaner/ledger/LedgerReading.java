@@ -34,6 +34,12 @@ public interface LedgerReading {
   List<NumberedDeadLetter> deadLetters(long from, int max);
 
   /**
+   * Returns the dead letters among these items, in the given order. If they are large, returns only
+   * the first ones.
+   */
+  List<NumberedDeadLetter> deadLetters(List<Long> indexes);
+
+  /**
    * Returns the dead letters that were selected for a retry and still have to be published. If they
    * are large, returns only the first ones.
    */

@@ -7,6 +7,8 @@ import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
@@ -202,6 +204,15 @@ public final class MemoryLedger implements Ledger, LedgerReading, StartReading {
         .filter(entry -> entry.getKey() >= from)
         .limit(max)
         .map(entry -> new NumberedDeadLetter(entry.getKey(), entry.getValue()))
+        .toList();
+  }
+
+  @Override
+  public List<NumberedDeadLetter> deadLetters(List<Long> indexes) {
+    Map<Long, DeadLetter> dead = read().dead;
+    return indexes.stream()
+        .filter(dead::containsKey)
+        .map(index -> new NumberedDeadLetter(index, Objects.requireNonNull(dead.get(index))))
         .toList();
   }
 

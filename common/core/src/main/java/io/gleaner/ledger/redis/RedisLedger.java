@@ -294,10 +294,14 @@ public final class RedisLedger implements Ledger, LedgerReading, StartReading {
 
   @Override
   public List<NumberedDeadLetter> deadLetters(long from, int max) {
-    List<Long> wanted = indexes("dead").filter(index -> index >= from).sorted().limit(max).toList();
+    return deadLetters(indexes("dead").filter(index -> index >= from).sorted().limit(max).toList());
+  }
+
+  @Override
+  public List<NumberedDeadLetter> deadLetters(List<Long> indexes) {
     return bodies(
         "d",
-        wanted,
+        indexes,
         MAX_DEAD_LETTER_BYTES,
         (i, letter) -> new NumberedDeadLetter(i, LedgerBlobs.deadLetter(letter)));
   }

@@ -33,7 +33,6 @@ import java.util.Set;
  * @param type the type of queue that the Job was filled with
  */
 public record JobRetry(JobServers servers, QueueType type) {
-  private static final int PAGE = 1_000;
   private static final Duration POLL_INTERVAL = Duration.ofSeconds(5);
   private static final Duration LEADER_POLL_INTERVAL = Duration.ofMillis(100);
   private static final Duration LEADER_TIMEOUT = Duration.ofSeconds(10);
@@ -206,15 +205,14 @@ public record JobRetry(JobServers servers, QueueType type) {
     Set<Long> failed =
         new HashSet<>(session.read(ledger -> ledger.indexesAwaiting(PendingStep.REPUBLISH)));
     failed.addAll(session.read(ledger -> ledger.indexesAwaiting(PendingStep.CANCEL)));
+    failed.addAll(session.read(ledger -> ledger.indexesAwaiting(PendingStep.RETRY)));
     for (long position : positions.stream().sorted().toList()) {
       long index = session.positions().indexOf(position).orElse(-1);
-      if (index >= 0 && !failed.contains(index)) {
-        session.read(it -> it.deadLetters(index, PAGE)).forEach(dead -> failed.add(dead.index()));
+      if (!failed.contains(index)) {
+        throw GleanerException.configuration(
+            "Item %s is not a failed item. To list the failed items, run: gleaner dead-letters %s"
+                .formatted(position + 1, session.job()));
       }
-      GleanerException.refuseIf(
-          !failed.contains(index),
-          "Item %s is not a failed item. To list the failed items, run: gleaner dead-letters %s"
-              .formatted(position + 1, session.job()));
     }
   }
 }

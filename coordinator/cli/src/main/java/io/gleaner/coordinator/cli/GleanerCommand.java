@@ -138,7 +138,7 @@ final class GleanerCommand {
             job,
             servers -> {
               try (AttachedOverview seen = new AttachedOverview(servers, "report", Notices.NONE)) {
-                Files.writeString(file, HtmlReport.of(seen.lookToEnd()));
+                Files.writeString(file, HtmlReport.of(seen.lookToEnd(), seen.reader().failures()));
                 context.say("%s shows job %s.".formatted(file, job));
               } catch (IOException e) {
                 throw FileErrors.opening(file, e);

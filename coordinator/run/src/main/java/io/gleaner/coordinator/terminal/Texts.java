@@ -2,6 +2,7 @@ package io.gleaner.coordinator.terminal;
 
 import io.gleaner.item.OneLine;
 import io.gleaner.ledger.JobSummary;
+import io.gleaner.ledger.LedgerParameters;
 import io.gleaner.process.ThisHost;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -45,12 +46,13 @@ public final class Texts {
 
   /**
    * Returns the final phase of a Job that has ended. Otherwise returns "Running", "Suspended", or
-   * "Interrupted" if it has neither a coordinator nor workers. A submitted Job needs no
-   * coordinator, and is "Waiting" between its turns.
+   * "Interrupted" if it has neither a coordinator nor workers. A Job that was filled or submitted
+   * needs no coordinator once its list is complete, and is "Waiting" while it has no workers.
    */
   public static String status(JobSummary job) {
     boolean deserted = job.leader().isEmpty() && job.workers().isEmpty();
-    String idle = job.submission().isPresent() && job.total() >= 0 ? "Waiting" : "Interrupted";
+    boolean needsRun = job.submission().isEmpty() && LedgerParameters.of(job.spec()).namesWork();
+    String idle = job.total() < 0 || needsRun ? "Interrupted" : "Waiting";
     String active = job.view().suspended() ? "Suspended" : deserted ? idle : "Running";
     return job.ended() ? job.view().phase().text() : active;
   }

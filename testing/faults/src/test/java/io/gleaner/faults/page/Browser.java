@@ -104,6 +104,45 @@ final class Browser implements AutoCloseable {
     call("Page.navigate", JSON.createObjectNode().put("url", address));
   }
 
+  /** Accepts a certificate that the test has made. */
+  void trustAnyCertificate() {
+    call("Security.setIgnoreCertificateErrors", JSON.createObjectNode().put("ignore", true));
+  }
+
+  /** Cuts the page off from the network, or connects it again. */
+  void setOffline(boolean offline) {
+    call("Network.enable", JSON.createObjectNode());
+    ObjectNode conditions = JSON.createObjectNode().put("offline", offline).put("latency", 0);
+    call(
+        "Network.emulateNetworkConditions",
+        conditions.put("downloadThroughput", -1).put("uploadThroughput", -1));
+  }
+
+  /** Waits for the first element that matches a selector and contains a text, and clicks it. */
+  void click(String selector, String text) {
+    String found =
+        "[...document.querySelectorAll(%s)].find(it => it.textContent.includes(%s))"
+            .formatted(quoted(selector), quoted(text));
+    await(found);
+    evaluate(found + ".click()");
+  }
+
+  /** Replaces the text of an input field. */
+  void type(String id, String text) {
+    evaluate(
+        "$('%1$s').value = %2$s; $('%1$s').dispatchEvent(new Event('input'))"
+            .formatted(id, quoted(text)));
+  }
+
+  /** Waits until the page shows a text. */
+  void awaitText(String text) {
+    await("document.body?.innerText.includes(%s)".formatted(quoted(text)));
+  }
+
+  private static String quoted(String text) {
+    return JSON.getNodeFactory().textNode(text).toString();
+  }
+
   /** Sets the window's size and its light or dark colour scheme. */
   void appear(int width, int height, boolean dark) {
     ObjectNode size = JSON.createObjectNode().put("width", width).put("height", height);

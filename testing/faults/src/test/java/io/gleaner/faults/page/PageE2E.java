@@ -62,11 +62,10 @@ class PageE2E {
     Files.writeString(folder.resolve("handler"), HANDLER);
     Process run = run("first");
     try (Browser browser = Browser.start(Files.createDirectory(folder.resolve("profile")))) {
-      browser.appear(1280, 1090, false);
+      browser.appear(1280, 1256, false);
       browser.open(link("first"));
       browser.await("document.querySelector('tr.slow') && $('groups').children.length");
       browser.await("shown.done > 130 && shown.left");
-      browser.evaluate("document.querySelector('#groups summary').click()");
       assertThat(browser.text())
           .contains(
               "thumbs",
@@ -75,10 +74,10 @@ class PageE2E {
               "frame-17.png",
               "decoding layer 3",
               "× median")
-          .contains("× exit 2", "not a PNG file");
+          .contains("exited with 2", "not a PNG file");
       awaitPlots(browser);
       browser.picture(pictures.resolve("light.png"));
-      browser.evaluate("document.querySelector('#workers button[value=\"16\"]').click()");
+      browser.click("#workers button", "frame-17.png");
       browser.await("$('log-text').textContent.includes('<b>opened</b>')");
       browser.picture(pictures.resolve("log.png"));
       browser.evaluate("$('log').close()");
@@ -98,12 +97,14 @@ class PageE2E {
       browser.await("shown.status === 'Suspended' && shown.workers.length === 0");
       browser.evaluate("$('do-resume').click()");
       browser.await("shown.status === 'Running' && shown.workers.length > 0");
-      browser.evaluate("$('do-finish').click()");
+      browser.click("#do-finish", "");
       browser.await("shown.status === 'Finishing' || shown.status === 'Suspended'");
       browser.evaluate("$('do-resume').click()");
       browser.await("shown.status === 'Running' && shown.workers.length > 0");
-      browser.evaluate("$('do-retry').click()");
-      browser.await("/put back/.test($('notice').textContent)");
+      browser.click("#groups summary", "");
+      browser.click("#groups .failed-item summary", "");
+      browser.click("#groups .failed-item button", "Retry");
+      browser.await("/1 item put back/.test($('outcome').textContent)");
       assertThat(browser.errors()).isEmpty();
 
       run.destroyForcibly().waitFor();
@@ -163,9 +164,7 @@ class PageE2E {
         """);
     awaitPlots(browser);
     browser.evaluate("show({...shown, course: {done: []}, durations: {count: 0}})");
-    assertThat(browser.text()).contains("Over time\n\nNo item has ended yet.");
-    assertThat(browser.evaluate("$('course').querySelector('canvas').offsetWidth").asInt())
-        .isZero();
+    assertThat(browser.text()).doesNotContain("Over time", "How long items take");
   }
 
   /**
@@ -186,7 +185,12 @@ class PageE2E {
     browser.await("typeof shown === 'object' && shown");
     assertThat(browser.text()).contains("thumbs", "of 400 items done", "failed, tried again");
     awaitPlots(browser);
-    assertThat(report).content().contains("Leon Sorokin", "Permission is hereby granted");
+    assertThat(report)
+        .content()
+        .contains("Leon Sorokin", "Permission is hereby granted", "Zero-Clause BSD");
+    browser.click("#groups summary", "not a PNG file");
+    browser.click("#groups .failed-item summary", "");
+    browser.awaitText("reading frame-");
     plotsShowOneItemAndNone(browser);
   }
 

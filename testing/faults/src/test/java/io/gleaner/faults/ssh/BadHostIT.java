@@ -60,7 +60,7 @@ class BadHostIT {
 
     assertThat(here.text("err")).doesNotContain("left out");
     assertThat(here.lines("attempts")).hasSize(90);
-    assertThat(here.sh("gleaner dead-letters j").lines())
+    assertThat(here.sh("gleaner dead-letters j 2>/dev/null").lines())
         .hasSize(30)
         .allMatch(line -> line.matches(".*3 attempts, exit 1, on .*lab.*"));
   }

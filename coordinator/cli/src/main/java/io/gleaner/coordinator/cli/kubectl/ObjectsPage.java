@@ -12,6 +12,7 @@ import io.gleaner.coordinator.service.display.Table;
 import io.gleaner.coordinator.service.objects.Kind;
 import io.gleaner.coordinator.service.objects.ObjectKey;
 import io.gleaner.coordinator.service.objects.StoredObject;
+import io.gleaner.coordinator.watch.page.FailureIndex;
 import io.gleaner.coordinator.watch.page.OverviewReader;
 import io.gleaner.coordinator.watch.page.PageSource;
 import io.gleaner.endpoint.Endpoints;
@@ -51,15 +52,11 @@ record ObjectsPage(
         rows.add(new Row(name, new ObjectKey(kind, name).toString(), cells.subList(1, columns)));
       }
       if (!rows.isEmpty()) {
-        sections.add(new Section(kind.text() + "s", table.headers().subList(1, columns), rows, 0));
+        sections.add(new Section(kind.text() + "s", table.headers().subList(1, columns), rows));
       }
     }
     return new Listing(
-        "Jobs and CronJobs",
-        sections,
-        "Nothing was applied yet: gleaner apply -f FILE.",
-        /* hasFilter= */ false,
-        "");
+        "Jobs and CronJobs", sections, "Nothing was applied yet: gleaner apply -f FILE.");
   }
 
   private String status(StoredObject object) {
@@ -95,6 +92,24 @@ record ObjectsPage(
   @Override
   public List<String> log(String at, long item) {
     return reader(objects.object(key(at))).log(item);
+  }
+
+  @Override
+  public FailureIndex.Page failures(String at, FailureIndex.Choice choice, int from, int size) {
+    return reader(objects.object(key(at))).failures().page(choice, from, size);
+  }
+
+  @Override
+  public String retry(String at, FailureIndex.Choice choice) {
+    ObjectKey key = key(at);
+    return reader(objects.object(key))
+        .failures()
+        .retry(
+            choice,
+            indexes -> {
+              var _ = objects.editor().retry(key, indexes);
+              return "";
+            });
   }
 
   @Override

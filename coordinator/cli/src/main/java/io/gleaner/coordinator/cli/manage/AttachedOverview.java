@@ -93,7 +93,7 @@ public final class AttachedOverview implements AutoCloseable {
       page.stream().filter(kept::lacks).forEach(known);
       rest = page.rest();
     }
-    return reader.look();
+    return reader.lookAtAll();
   }
 
   @Override

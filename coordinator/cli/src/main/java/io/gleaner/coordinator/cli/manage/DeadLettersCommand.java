@@ -9,16 +9,20 @@ import io.gleaner.coordinator.job.session.JobFiles;
 import io.gleaner.coordinator.job.session.JobSession;
 import io.gleaner.coordinator.messages.GivenUpMessages;
 import io.gleaner.coordinator.terminal.Texts;
+import io.gleaner.coordinator.watch.statistics.FailureCause;
+import io.gleaner.coordinator.watch.statistics.FailureGroups;
 import io.gleaner.item.ItemNames;
 import io.gleaner.ledger.DeadLetter;
 import io.gleaner.ledger.FailedAttempt;
 import io.gleaner.ledger.LedgerReading.NumberedDeadLetter;
 import io.gleaner.notation.JobName;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Base64;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -40,12 +44,24 @@ public final class DeadLettersCommand extends CommonOptions implements Runnable 
   /** The index of the next dead letter to list. It is kept if the command has to reconnect. */
   private long from;
 
+  /** The causes of the items that the table has listed. */
+  private final List<FailureCause> causes = new ArrayList<>();
+
   @Override
   public void run() {
     locator()
         .reading()
         .attach(
             job, "dead-letters", attached -> list(attached.session(), attached.servers().folder()));
+    if (causes.size() > 1) {
+      context.sayVerbatim(summary());
+    }
+  }
+
+  private String summary() {
+    return FailureGroups.of(causes, it -> it).stream()
+        .map(it -> "\n%9s × %s".formatted(Texts.number(it.members().size()), it.heading()))
+        .collect(Collectors.joining("", Texts.count(causes.size(), "item") + " by cause:", ""));
   }
 
   private void list(JobSession session, StateFolder folder) {
@@ -64,6 +80,9 @@ public final class DeadLettersCommand extends CommonOptions implements Runnable 
                 ? json(shown, isGivenUp)
                 : row(shown, names) + (isGivenUp ? " (given up)" : ""));
         from = letter.index() + 1;
+        if (format != Format.JSON) {
+          causes.add(FailureCause.of(letter.letter()));
+        }
       }
     } while (!page.isEmpty());
     for (NumberedDeadLetter letter :

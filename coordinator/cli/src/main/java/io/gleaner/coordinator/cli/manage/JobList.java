@@ -84,7 +84,7 @@ public record JobList(Map<String, String> env, Optional<Endpoints> configured) {
   private Entry withQueuedRun(Entry entry) {
     LastSeen seen = entry.seen();
     return Optional.of(entry.folder())
-        .filter(folder -> seen.status().equals(INTERRUPTED))
+        .filter(folder -> Set.of(INTERRUPTED, WAITING).contains(seen.status()))
         .flatMap(folder -> BatchRun.queued(folder, env))
         .map(run ->
             new Entry(
@@ -152,9 +152,16 @@ public record JobList(Map<String, String> env, Optional<Endpoints> configured) {
   /** Returns the names of the Jobs that are running or suspended. */
   List<String> running() {
     return entries().stream()
-        .filter(it -> Set.of(RUNNING, "Suspended", "Waiting").contains(it.seen().status()))
+        .filter(it -> Set.of(RUNNING, "Suspended").contains(it.seen().status()) || isQueued(it))
         .map(it -> it.folder().job().value())
         .toList();
+  }
+
+  /**
+   * Returns whether Slurm is going to start the Job's run, as opposed to a fill without workers.
+   */
+  private static boolean isQueued(Entry entry) {
+    return entry.seen().status().equals(WAITING) && entry.whereabouts().isPresent();
   }
 
   /**

@@ -5,7 +5,7 @@ import io.gleaner.coordinator.concurrent.StopSignal;
 import io.gleaner.coordinator.terminal.Terminal;
 import io.gleaner.coordinator.watch.page.OverviewReader;
 import io.gleaner.coordinator.watch.progress.JobScreen;
-import io.gleaner.coordinator.watch.statistics.FailedItems.FailedItem;
+import io.gleaner.coordinator.watch.statistics.FailedItems;
 import io.gleaner.coordinator.watch.statistics.JobOverview;
 import io.gleaner.coordinator.watch.statistics.WorkerAtWork.Running;
 import java.io.IOException;
@@ -73,14 +73,14 @@ record LogScreen(FullScreen screen, OverviewReader reader) {
     }
   }
 
-  /** Returns the number of the item that has run longest, or else of the first that failed. */
+  /** Returns the number of the item that has run longest, or else of one that has failed. */
   private static long suggestion(JobOverview picture) {
     return 1
         + picture.workers().stream()
             .flatMap(worker -> worker.items().stream())
             .max(Comparator.comparingLong(Running::millis))
             .map(Running::index)
-            .or(() -> picture.failed().items().stream().findFirst().map(FailedItem::index))
+            .or(() -> picture.failed().causes().stream().findFirst().map(FailedItems.Cause::first))
             .orElse(0L);
   }
 }

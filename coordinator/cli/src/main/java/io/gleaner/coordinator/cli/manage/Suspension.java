@@ -3,11 +3,11 @@ package io.gleaner.coordinator.cli.manage;
 import io.gleaner.coordinator.cli.backend.kubernetes.ClusterOptions;
 import io.gleaner.coordinator.cli.context.CommonOptions;
 import io.gleaner.coordinator.control.Verdict;
-import io.gleaner.coordinator.job.description.JobParameters;
 import io.gleaner.coordinator.job.session.JobSession;
 import io.gleaner.coordinator.service.objects.Kind;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.ledger.JobSummary;
+import io.gleaner.ledger.LedgerParameters;
 import io.gleaner.notation.JobName;
 import java.util.ArrayList;
 import java.util.List;
@@ -45,6 +45,6 @@ public class Suspension extends CommonOptions {
    * Returns whether the Job was made by a fill, so that nothing of Gleaner's starts its workers.
    */
   static boolean hasSeparateWorkers(JobSession session) {
-    return !JobParameters.namesWork(session.spec()) && !session.spec().isSubmitted();
+    return !LedgerParameters.of(session.spec()).namesWork() && !session.spec().isSubmitted();
   }
 }

@@ -32,7 +32,9 @@ final class Buttons {
 
   private final Endpoints endpoints;
   private final Caller caller;
-  private final Set<String> underWay = ConcurrentHashMap.newKeySet();
+  private final Set<Press> underWay = ConcurrentHashMap.newKeySet();
+
+  private record Press(JobName job, String action, List<Long> positions) {}
 
   Buttons(Endpoints endpoints, Caller caller) {
     this.endpoints = endpoints;
@@ -43,11 +45,12 @@ final class Buttons {
    * Performs an action, and returns a sentence about it. An action that takes long continues in the
    * background, because half a retry would leave items that are in no queue.
    *
+   * @param positions the items that a retry is for, or an empty list for all
    * @param afterwards is run when the action has ended
    */
-  String press(JobName job, String action, Runnable afterwards) {
-    Function<JobServers, String> work = workOf(action);
-    String key = job + " " + action;
+  String press(JobName job, String action, List<Long> positions, Runnable afterwards) {
+    Function<JobServers, String> work = workOf(action, positions);
+    Press key = new Press(job, action, positions);
     String pending =
         "This is taking a while, and continues. The monitor's log says what it is waiting for.";
     if (!underWay.add(key)) {
@@ -70,9 +73,10 @@ final class Buttons {
     return outcome.isDone() ? Background.result(outcome) : pending;
   }
 
-  private static Function<JobServers, String> workOf(String action) {
+  private static Function<JobServers, String> workOf(String action, List<Long> positions) {
     return switch (action) {
-      case "retry" -> servers -> new JobRetry(servers, queueType(servers)).retry(List.of());
+      case "retry" -> servers -> new JobRetry(servers, queueType(servers)).retry(positions);
+      case "cancel" -> servers -> control(servers, JobAttachment::cancel);
       case "suspend" -> servers -> control(servers, JobAttachment::suspend);
       case "finish" -> servers -> control(servers, JobAttachment::drain);
       case "resume" -> servers -> control(servers, JobAttachment::resume);

@@ -5,9 +5,10 @@ import io.gleaner.coordinator.standstill.Diagnosis;
 import io.gleaner.coordinator.standstill.FactReader;
 import io.gleaner.coordinator.standstill.Observation;
 import io.gleaner.coordinator.standstill.QueueState;
+import io.gleaner.coordinator.standstill.Standstill;
 import io.gleaner.coordinator.standstill.WatchedJob;
 import io.gleaner.coordinator.submitted.SharedServers;
-import io.gleaner.coordinator.watch.statistics.RateMeter;
+import io.gleaner.coordinator.watch.page.JobSpeed;
 import io.gleaner.failure.Notices;
 import io.gleaner.ledger.JobSummary;
 import io.gleaner.ledger.LaterRound;
@@ -21,7 +22,7 @@ final class FollowedJob implements AutoCloseable {
   private final LedgerCalls ledger;
   private final String uid;
   private final Observation observation;
-  private final RateMeter rate = new RateMeter();
+  private final JobSpeed speed = new JobSpeed();
   private JobSummary latest;
 
   /**
@@ -57,9 +58,8 @@ final class FollowedJob implements AutoCloseable {
           OptionalDouble.empty());
     }
     long now = TimeUnit.NANOSECONDS.toMillis(System.nanoTime());
-    return MonitoredJob.of(
-        new WatchedJob(job, Diagnosis.of(observation.next(job, now))),
-        rate.update(now, job.done() + job.failed()));
+    Optional<Standstill> standstill = Diagnosis.of(observation.next(job, now));
+    return MonitoredJob.of(new WatchedJob(job, standstill), speed.update(now, job, standstill));
   }
 
   /** Returns whether the Job had ended, and nobody held an item, when it was last read. */

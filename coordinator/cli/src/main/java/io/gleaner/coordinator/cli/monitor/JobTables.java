@@ -1,11 +1,10 @@
 package io.gleaner.coordinator.cli.monitor;
 
 import io.gleaner.coordinator.service.display.Ages;
-import io.gleaner.coordinator.standstill.Cause;
-import io.gleaner.coordinator.terminal.Texts;
-import io.gleaner.coordinator.watch.page.PageSource.Listing;
-import io.gleaner.coordinator.watch.page.PageSource.Row;
-import io.gleaner.coordinator.watch.page.PageSource.Section;
+import io.gleaner.coordinator.watch.page.PageSource.AllJobs;
+import io.gleaner.coordinator.watch.page.PageSource.JobRow;
+import io.gleaner.coordinator.watch.page.PageSource.JobSection;
+import io.gleaner.coordinator.watch.page.Reasons;
 import io.gleaner.coordinator.watch.progress.JobFigures;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -20,10 +19,6 @@ import java.util.stream.Collectors;
 final class JobTables {
   /** Limits the rows of each section. The filter finds the other Jobs. */
   static final int MAX_ROWS = 100;
-
-  private static final List<String> COLUMNS =
-      List.of("STATE", "PROGRESS", "SPEED", "FAILED", "AGE", "STANDSTILL");
-  private static final String NONE = "<none>";
 
   private enum Group {
     ATTENTION("Need attention"),
@@ -44,7 +39,7 @@ final class JobTables {
   private JobTables() {}
 
   /** Lists the Jobs whose names contain {@code filter}. Within a section, open Jobs come first. */
-  static Listing of(Snapshot snapshot, String filter, long now) {
+  static AllJobs of(Snapshot snapshot, String filter, long now) {
     String part = filter.strip().toLowerCase(Locale.ROOT);
     Map<Group, List<MonitoredJob>> groups =
         snapshot.jobs().stream()
@@ -56,42 +51,34 @@ final class JobTables {
                     .thenComparingLong(job -> -job.changedAt())
                     .thenComparing(MonitoredJob::name))
             .collect(Collectors.groupingBy(Group::of, TreeMap::new, Collectors.toList()));
-    List<Section> sections = new ArrayList<>();
+    List<JobSection> sections = new ArrayList<>();
     groups.forEach((group, jobs) ->
         sections.add(
-            new Section(
-                "%s (%s)".formatted(group.heading, Texts.number(jobs.size())),
-                COLUMNS,
-                jobs.stream().limit(MAX_ROWS).map(job -> row(job, now)).toList(),
-                Math.max(0, jobs.size() - MAX_ROWS))));
+            new JobSection(
+                group.heading,
+                jobs.size(),
+                jobs.stream().limit(MAX_ROWS).map(JobTables::row).toList())));
     String whenEmpty =
         snapshot.readAt() == 0
             ? "The Jobs have not been read yet."
             : part.isEmpty() ? "The servers have no Jobs." : "No Job's name contains this text.";
-    return new Listing(
-        "All Jobs", sections, whenEmpty, /* hasFilter= */ true, outage(snapshot, now));
+    return new AllJobs(sections, whenEmpty, outage(snapshot, now), now);
   }
 
-  private static Row row(MonitoredJob job, long now) {
+  private static JobRow row(MonitoredJob job) {
     JobFigures figures = job.figures();
-    long done = job.kept() + figures.done();
-    long total = job.kept() + figures.total();
-    String progress =
-        figures.total() < 0
-            ? Texts.number(done) + " so far"
-            : "%s of %s (%s %%)"
-                .formatted(Texts.number(done), Texts.number(total), Texts.percent(done, total));
-    boolean moves = !job.ended() && job.standstill().isEmpty() && job.perSecond().orElse(0) > 0;
-    return new Row(
+    String standstill = job.standstill().map(Reasons::ofStandstill).orElse("");
+    return new JobRow(
         job.name(),
-        job.name(),
-        List.of(
-            job.status() + (job.reason().isEmpty() ? "" : " (" + job.reason() + ")"),
-            progress,
-            moves ? Texts.rate(job.perSecond().getAsDouble()) + "/s" : NONE,
-            figures.failed() == 0 ? NONE : Texts.number(figures.failed()),
-            since(job.createdAt(), now),
-            job.standstill().map(Cause::word).orElse(NONE)));
+        job.status(),
+        (Reasons.ofFailure(job.reason()) + " " + standstill).strip(),
+        job.needsAttention(),
+        job.kept() + figures.done(),
+        figures.failed(),
+        figures.total() < 0 ? -1 : job.kept() + figures.total(),
+        job.perSecond().orElse(0),
+        job.createdAt(),
+        figures.endedAt());
   }
 
   private static String outage(Snapshot snapshot, long now) {

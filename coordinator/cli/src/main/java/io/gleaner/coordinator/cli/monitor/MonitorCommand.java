@@ -42,6 +42,11 @@ public final class MonitorCommand extends CommonOptions implements Runnable {
           "Read the page's key from FILE: at least 16 letters, digits or any of ._~+/=-. The monitor then writes no file, and does not print the key. Default: a key in the state folder.")
   private @Nullable Path keyFile;
 
+  @Option(
+      names = "--read-only",
+      description = "Serve the page without buttons, and refuse every action on a Job.")
+  private boolean isReadOnly;
+
   @Override
   public void run() {
     Endpoints endpoints =
@@ -60,7 +65,7 @@ public final class MonitorCommand extends CommonOptions implements Runnable {
       monitor.start();
       try (MetricsServer answering =
               metrics.serve(() -> text.of(monitor.snapshot(), System.currentTimeMillis()));
-          MonitorPage source = new MonitorPage(monitor, servers, context);
+          MonitorPage source = new MonitorPage(monitor, servers, context, isReadOnly);
           PageServer serving = servesPage ? serve(source, key) : null) {
         context.say("the monitor runs until it is stopped. No Job depends on it.");
         while (stop.pause(Monitor.INTERVAL)) {

@@ -7,8 +7,10 @@ import io.gleaner.coordinator.concurrent.StoppedException;
 import io.gleaner.coordinator.control.JobServers;
 import io.gleaner.coordinator.job.session.JobSession;
 import io.gleaner.coordinator.standstill.FactReader;
+import io.gleaner.coordinator.standstill.Standstill;
 import io.gleaner.coordinator.standstill.StandstillWatch;
 import io.gleaner.coordinator.submitted.SharedServers;
+import io.gleaner.coordinator.watch.page.FailureIndex;
 import io.gleaner.coordinator.watch.page.OverviewReader;
 import io.gleaner.coordinator.watch.page.PageSource;
 import io.gleaner.coordinator.watch.statistics.JobOverview;
@@ -32,11 +34,13 @@ final class MonitorPage implements PageSource, AutoCloseable {
   private final SharedServers servers;
   private final CliContext context;
   private final Buttons buttons;
+  private final boolean isReadOnly;
 
   /** The Jobs whose pages are open, by uid. */
   private final Map<String, AttachedOverview> open = new HashMap<>();
 
-  MonitorPage(Monitor monitor, SharedServers servers, CliContext context) {
+  MonitorPage(Monitor monitor, SharedServers servers, CliContext context, boolean isReadOnly) {
+    this.isReadOnly = isReadOnly;
     this.monitor = monitor;
     this.servers = servers;
     this.context = context;
@@ -51,6 +55,33 @@ final class MonitorPage implements PageSource, AutoCloseable {
     }
     JobOverview picture = read(at, reader -> reader.share(false));
     JobSummary job = picture.job();
+    String standstill =
+        picture.standstill().isEmpty() ? listedStandstill(job) : picture.standstill();
+    return new OfJob(
+        picture.withStandstill(context.worded(standstill)),
+        isReadOnly ? List.of() : actions(job),
+        /* last= */ false);
+  }
+
+  /** A page that has just been opened has no diagnosis of its own yet, but the list may. */
+  private String listedStandstill(JobSummary job) {
+    return monitor.snapshot().jobs().stream()
+        .flatMap(listed -> listed.watched().stream())
+        .filter(listed -> isUnchanged(listed.summary(), job))
+        .flatMap(listed -> listed.standstill().stream())
+        .map(Standstill::message)
+        .findFirst()
+        .orElse("");
+  }
+
+  private static boolean isUnchanged(JobSummary before, JobSummary job) {
+    return before.uid().equals(job.uid())
+        && before.view().equals(job.view())
+        && before.unfinished() == job.unfinished()
+        && before.workers().size() == job.workers().size();
+  }
+
+  private static List<String> actions(JobSummary job) {
     List<String> actions = new ArrayList<>();
     // A retry also reopens a Job that was cancelled or has missed its deadline.
     if (job.failed() > 0 || job.view().phase() == Phase.FAILED) {
@@ -58,12 +89,9 @@ final class MonitorPage implements PageSource, AutoCloseable {
     }
     if (!job.ended()) {
       actions.addAll(PageSource.suspensionActions(job.view().suspended(), job.view().draining()));
+      actions.add("cancel");
     }
-    return new OfJob(
-        picture.withStandstill(context.worded(picture.standstill())),
-        MonitoredJob.statusOf(job),
-        actions,
-        /* last= */ false);
+    return actions;
   }
 
   @Override
@@ -72,11 +100,33 @@ final class MonitorPage implements PageSource, AutoCloseable {
   }
 
   @Override
+  public FailureIndex.Page failures(String at, FailureIndex.Choice choice, int from, int size) {
+    return read(at, reader -> reader.failures().page(choice, from, size));
+  }
+
+  @Override
+  public String retry(String at, FailureIndex.Choice choice) {
+    requireButtons();
+    FailureIndex failures = read(at, OverviewReader::failures);
+    return failures.retry(
+        choice, indexes -> press(at, "retry", indexes.stream().map(failures::positionOf).toList()));
+  }
+
+  @Override
   public String act(String at, String action, int count) {
+    requireButtons();
+    return press(at, action, List.of());
+  }
+
+  private void requireButtons() {
+    GleanerException.refuseIf(isReadOnly, "This monitor is read-only, and changes no Job.");
+  }
+
+  private String press(String at, String action, List<Long> positions) {
     JobName job = new JobName(at);
     // This refuses a Job of another version, which the action would upgrade.
     var _ = summary(job);
-    return context.worded(buttons.press(job, action, () -> monitor.follow(job.value())));
+    return context.worded(buttons.press(job, action, positions, () -> monitor.follow(job.value())));
   }
 
   private <T> T read(String at, Function<OverviewReader, T> question) {
@@ -98,7 +148,10 @@ final class MonitorPage implements PageSource, AutoCloseable {
                 .formatted(job)));
     return servers
         .read(job.value())
-        .orElseThrow(CommonOptions.refusal("There is no job %s on the servers.".formatted(job)));
+        .orElseThrow(
+            CommonOptions.refusal(
+                "There is no job %s on the servers. It has been deleted, or the name is wrong."
+                    .formatted(job)));
   }
 
   private synchronized OverviewReader reader(JobSummary job) {

@@ -1,10 +1,9 @@
 package io.gleaner.coordinator.cli.monitor;
 
-import io.gleaner.coordinator.job.description.JobParameters;
 import io.gleaner.coordinator.job.session.LastSeen;
 import io.gleaner.coordinator.standstill.Cause;
 import io.gleaner.coordinator.standstill.WatchedJob;
-import io.gleaner.coordinator.terminal.Texts;
+import io.gleaner.coordinator.watch.page.PageSource;
 import io.gleaner.coordinator.watch.progress.JobFigures;
 import io.gleaner.ledger.JobSummary;
 import io.gleaner.ledger.JobView;
@@ -65,20 +64,13 @@ record MonitoredJob(
     JobSummary job = watched.summary();
     return new MonitoredJob(
         JobFigures.of(job),
-        statusOf(job),
+        PageSource.statusOf(job),
         job.view().reason(),
         job.spec().keptItems(),
         job.createdAt(),
         perSecond,
         Optional.of(watched),
         /* isOtherVersion= */ false);
-  }
-
-  /** Returns the word for a Job's state. A filled Job needs no run, and only waits for workers. */
-  static String statusOf(JobSummary job) {
-    String status = job.view().draining() ? "Finishing" : Texts.status(job);
-    boolean isFilled = job.total() >= 0 && !JobParameters.namesWork(job.spec());
-    return isFilled && status.equals(LastSeen.INTERRUPTED) ? "Waiting" : status;
   }
 
   String name() {

@@ -5,6 +5,8 @@ import io.gleaner.coordinator.input.ItemSource;
 import io.gleaner.coordinator.job.session.JobSession;
 import io.gleaner.coordinator.lifecycle.JobRun;
 import io.gleaner.coordinator.results.output.Results;
+import io.gleaner.coordinator.terminal.Texts;
+import io.gleaner.coordinator.watch.page.FailureIndex;
 import io.gleaner.coordinator.watch.page.OverviewReader;
 import io.gleaner.coordinator.watch.page.PageServer;
 import io.gleaner.coordinator.watch.page.PageSource;
@@ -67,6 +69,23 @@ final class RunPage implements PageSource, AutoCloseable {
   @Override
   public List<String> log(String at, long item) {
     return reader.log(item);
+  }
+
+  @Override
+  public FailureIndex.Page failures(String at, FailureIndex.Choice choice, int from, int size) {
+    return reader.failures().page(choice, from, size);
+  }
+
+  @Override
+  public String retry(String at, FailureIndex.Choice choice) {
+    return reader
+        .failures()
+        .retry(
+            choice,
+            indexes -> {
+              var _ = session.retry(indexes);
+              return Texts.count(indexes.size(), "item") + " put back.";
+            });
   }
 
   @Override

@@ -2,8 +2,8 @@ package io.gleaner.coordinator.cli.monitor;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.gleaner.coordinator.watch.page.PageSource.Row;
-import io.gleaner.coordinator.watch.page.PageSource.Section;
+import io.gleaner.coordinator.watch.page.PageSource.JobRow;
+import io.gleaner.coordinator.watch.page.PageSource.JobSection;
 import io.gleaner.coordinator.watch.progress.JobFigures;
 import io.gleaner.ledger.Phase;
 import java.time.Duration;
@@ -56,14 +56,13 @@ class ManyJobsTest {
     jobs.add(job("open", Phase.ACTIVE, 0));
     jobs.add(job("failed", Phase.FAILED, 2));
 
-    List<Section> all = JobTables.of(snapshot(), "", NOW).sections();
+    List<JobSection> all = JobTables.of(snapshot(), "", NOW).sections();
     assertThat(all)
-        .extracting(Section::heading)
-        .containsExactly("Need attention (1)", "Open (1)", "Ended (151)");
-    assertThat(all.get(2).rows()).extracting(Row::name).hasSize(100).startsWith("export-1");
-    assertThat(all.get(2).omitted()).isEqualTo(51);
+        .extracting(it -> it.heading() + " " + it.count())
+        .containsExactly("Need attention 1", "Open 1", "Ended 151");
+    assertThat(all.get(2).rows()).extracting(JobRow::name).hasSize(100).startsWith("export-1");
     assertThat(JobTables.of(snapshot(), "export", NOW).sections().get(0).rows())
-        .extracting(Row::name)
+        .extracting(JobRow::name)
         .startsWith("export", "export-1");
   }
 

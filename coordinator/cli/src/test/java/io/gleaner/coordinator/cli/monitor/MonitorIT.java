@@ -10,10 +10,12 @@ import io.gleaner.coordinator.cli.context.CliContext;
 import io.gleaner.coordinator.cli.run.SharedJob;
 import io.gleaner.coordinator.cli.run.SharedJob.Outcome;
 import io.gleaner.coordinator.submitted.SharedServers;
-import io.gleaner.coordinator.watch.page.PageSource.Listing;
+import io.gleaner.coordinator.watch.page.FailureIndex.OneItem;
+import io.gleaner.coordinator.watch.page.PageSource.AllJobs;
+import io.gleaner.coordinator.watch.page.PageSource.JobRow;
+import io.gleaner.coordinator.watch.page.PageSource.JobSection;
 import io.gleaner.coordinator.watch.page.PageSource.OfJob;
-import io.gleaner.coordinator.watch.page.PageSource.Row;
-import io.gleaner.coordinator.watch.page.PageSource.Section;
+import io.gleaner.coordinator.watch.statistics.FailedItems;
 import io.gleaner.endpoint.Endpoints;
 import io.gleaner.jvm.DaemonThreads;
 import io.gleaner.ledger.redis.InstalledRedis;
@@ -50,12 +52,13 @@ class MonitorIT {
   private SharedServers servers;
   private Monitor monitor;
   private MonitorPage page;
+  private CliContext context;
 
   @BeforeEach
   void open() {
     job = SharedJob.on(redis, home.resolve("user"));
     Map<String, String> env = SharedJob.on(redis, home.resolve("monitor")).env();
-    CliContext context =
+    context =
         new CliContext(
             env,
             InputStream.nullInputStream(),
@@ -63,7 +66,7 @@ class MonitorIT {
             new PrintStream(said, true, StandardCharsets.UTF_8));
     servers = new SharedServers(Endpoints.find(Map.of(), env).orElseThrow(), "monitor");
     monitor = new Monitor(servers, context);
-    page = new MonitorPage(monitor, servers, context);
+    page = new MonitorPage(monitor, servers, context, /* isReadOnly= */ false);
   }
 
   @AfterEach
@@ -82,11 +85,11 @@ class MonitorIT {
     long writes = writes();
     monitor.start();
 
-    assertThat(list("").sections()).extracting(Section::heading).startsWith("Need attention (1)");
-    assertThat(row("j").cells()).startsWith("Failed (FailedItems)", "1 of 2 (50 %)", "<none>", "1");
+    assertThat(headings()).startsWith("Need attention (1)");
+    assertThat(line("j")).isEqualTo("Failed 1/2 More items have failed than the Job tolerates.");
     assertThat(list("?OTH").sections())
-        .flatExtracting(Section::rows)
-        .extracting(Row::name)
+        .flatExtracting(JobSection::rows)
+        .extracting(JobRow::name)
         .containsExactly("other");
     assertThat(metrics())
         .contains(
@@ -96,19 +99,55 @@ class MonitorIT {
             "gleaner_job_items_open{job_name=\"other\"} 1.0");
     OfJob shown = (OfJob) page.look("j");
     assertThat(shown.actions()).containsExactly("retry");
-    assertThat(shown.picture().failed().items().get(0).errorTail()).contains("no b");
+    assertThat(page.failures("j", new OneItem(1), 0, 1).items().getFirst().errorTail())
+        .contains("no b");
     assertThat(page.log("j", 2)).anyMatch(line -> line.contains("no b"));
     assertThat(writes()).isEqualTo(writes);
 
     assertThat(page.act("j", "retry", -1)).contains("1 item put back");
     assertThat(servers.read("j").orElseThrow().leader()).isEmpty();
     monitor.refresh();
-    assertThat(row("j").cells()).startsWith("Waiting");
+    assertThat(line("j")).startsWith("Waiting");
     assertThat(job.worker("--", "echo").code()).isZero();
     monitor.refresh();
-    assertThat(row("j").cells()).startsWith("Complete", "2 of 2 (100 %)");
+    assertThat(line("j")).isEqualTo("Complete 2/2");
     assertThat(servers.read("j").orElseThrow().resultsFrom()).isZero();
     assertThat(home.resolve("monitor")).doesNotExist();
+  }
+
+  @Test
+  void theCommandLineNamesTheSameCausesAndStateAsThePage() {
+    assertSucceeds("fill --job j --max-attempts 1 ::: a b c");
+    monitor.start();
+    assertThat(line("j")).startsWith("Waiting");
+    assertThat(job.gleaner("status --servers").out()).containsPattern("j +Waiting");
+    String handler = "[ $0 = c ] && echo disk full >&2 || echo no $0 >&2; exit 1";
+    assertThat(job.worker("--", "sh", "-c", handler).code()).isEqualTo(3);
+
+    assertThat(job.gleaner("dead-letters j").err())
+        .containsSubsequence("2 × exited with 1: no {}\n", "1 × exited with 1: disk full\n");
+    assertThat(((OfJob) page.look("j")).picture().failed().causes())
+        .extracting(FailedItems.Cause::heading)
+        .containsExactly("exited with 1: no {}", "exited with 1: disk full");
+    assertThat(page.retry("j", new OneItem(2))).contains("1 item put back");
+    assertThat(servers.read("j").orElseThrow().failed()).isEqualTo(2);
+  }
+
+  @Test
+  void aReadOnlyMonitorOffersNothingAndRefusesEveryAction() {
+    failAtLastItem();
+    monitor.start();
+    long writes = writes();
+    try (MonitorPage readOnly =
+        new MonitorPage(monitor, servers, context, /* isReadOnly= */ true)) {
+      assertThat(((OfJob) readOnly.look("j")).actions()).isEmpty();
+      for (String action : List.of("retry", "cancel", "suspend", "finish", "resume")) {
+        assertThatThrownBy(() -> readOnly.act("j", action, -1)).hasMessageContaining("read-only");
+      }
+      assertThatThrownBy(() -> readOnly.retry("j", new OneItem(1)))
+          .hasMessageContaining("read-only");
+    }
+    assertThat(writes()).isEqualTo(writes);
   }
 
   @Test
@@ -116,7 +155,7 @@ class MonitorIT {
     assertThat(job.gleaner("fill --job j ::: a").code()).isZero();
     assertThat(job.gleaner("cancel j").code()).isZero();
     monitor.start();
-    assertThat(list("").sections()).extracting(Section::heading).containsExactly("Ended (1)");
+    assertThat(headings()).containsExactly("Ended (1)");
     assertThat(metrics()).contains("gleaner_job_cancelled{job_name=\"j\"} 1.0");
     assertThat(((OfJob) page.look("j")).actions()).containsExactly("retry");
 
@@ -139,9 +178,11 @@ class MonitorIT {
       monitor.start();
       page.act("j", "suspend", -1);
       monitor.refresh();
-      assertThat(row("j").cells()).startsWith("Suspended");
+      assertThat(line("j")).startsWith("Suspended");
       page.act("j", "resume", -1);
-      awaitRounds(() -> assertThat(row("j").cells()).startsWith("Waiting").endsWith("NoWorker"));
+      awaitRounds(
+          () -> assertThat(line("j")).startsWith("Waiting").endsWith("no worker is running."));
+      assertThat(((OfJob) page.look("j")).picture().standstill()).contains("no worker is running");
       assertThat(metrics())
           .contains("gleaner_job_standstill{cause=\"NoWorker\",job_name=\"j\"} 1.0");
 
@@ -173,11 +214,9 @@ class MonitorIT {
         monitor.start();
 
         awaitRounds(() -> {
-          assertThat(row("unmatched").cells()).endsWith("NoWorker");
-          assertThat(row("served-second").cells()).startsWith("Waiting").endsWith("<none>");
-          assertThat(list("").sections())
-              .extracting(Section::heading)
-              .containsExactly("Need attention (1)", "Open (2)");
+          assertThat(line("unmatched")).endsWith("no worker is running.");
+          assertThat(line("served-second")).isEqualTo("Waiting 0/1");
+          assertThat(headings()).containsExactly("Need attention (1)", "Open (2)");
           assertThat(job.gleaner("status served-second").err()).doesNotContain("no worker");
         });
         assertThat(metrics())
@@ -240,8 +279,8 @@ class MonitorIT {
     redis.tell("SET gleaner:{replaced}:job text");
     awaitRounds(() ->
         assertThat(list("").sections())
-            .flatExtracting(Section::rows)
-            .extracting(Row::name)
+            .flatExtracting(JobSection::rows)
+            .extracting(JobRow::name)
             .containsExactly("j"));
     assertThat(said.toString(StandardCharsets.UTF_8)).doesNotContain("is not available");
     assertThat(job.gleaner("status --servers").out()).contains("0/1");
@@ -282,7 +321,7 @@ class MonitorIT {
     monitor.start();
 
     assertThat(page.look("j")).isInstanceOf(OfJob.class);
-    awaitRounds(() -> assertThat(row("j").cells()).endsWith("LedgerFull"));
+    awaitRounds(() -> assertThat(line("j")).endsWith("Redis is out of memory."));
   }
 
   @Test
@@ -300,7 +339,7 @@ class MonitorIT {
     redis.tell("CONFIG SET maxmemory " + (info("used_memory") + 600_000));
     assertThat(go.toFile().mkdir()).isTrue();
 
-    awaitRounds(() -> assertThat(row("j").cells()).endsWith("LedgerFull"));
+    awaitRounds(() -> assertThat(line("j")).endsWith("Redis is out of memory."));
     assertThat(job.gleaner("status j").err()).contains("Redis is out of memory");
     redis.tell("CONFIG SET maxmemory 0");
     assertThat(worker.join().code()).isZero();
@@ -314,8 +353,8 @@ class MonitorIT {
     long writes = writes();
     monitor.start();
 
-    assertThat(row("j").cells()).contains("0 of 1 (0 %)");
-    assertThat(row("damaged").cells()).isNotEmpty();
+    assertThat(line("j")).contains("0/1");
+    assertThat(line("damaged")).isNotEmpty();
     assertThatThrownBy(() -> page.act("j", "suspend", -1)).hasMessageContaining("upgrades no Job");
     assertThat(writes()).isEqualTo(writes);
   }
@@ -402,11 +441,23 @@ class MonitorIT {
         });
   }
 
-  private Listing list(String at) {
-    return (Listing) page.look(at);
+  private AllJobs list(String at) {
+    return (AllJobs) page.look(at);
   }
 
-  private Row row(String name) {
+  private List<String> headings() {
+    return list("").sections().stream()
+        .map(it -> "%s (%s)".formatted(it.heading(), it.count()))
+        .toList();
+  }
+
+  /** Returns a Job's state, counts and reason, as the list has them. */
+  private String line(String name) {
+    JobRow row = row(name);
+    return "%s %s/%s %s".formatted(row.status(), row.done(), row.total(), row.reason()).strip();
+  }
+
+  private JobRow row(String name) {
     return list("?" + name).sections().stream()
         .flatMap(section -> section.rows().stream())
         .filter(row -> row.name().equals(name))

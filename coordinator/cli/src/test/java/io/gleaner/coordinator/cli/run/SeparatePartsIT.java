@@ -363,7 +363,7 @@ class SeparatePartsIT {
     assertThat(plain.out).doesNotContain(job);
     assertThat(plain.err).contains("gleaner status --servers");
     assertThat(gleaner("", "status", "--servers").out)
-        .matches("NAME +STATUS +DONE +AGE\n" + job + " +Interrupted +0/2 +\\d+s\n");
+        .matches("NAME +STATUS +DONE +AGE\n" + job + " +Waiting +0/2 +\\d+s\n");
 
     assertThat(gleaner("", "suspend", job).code).isZero();
     assertThat(gleaner("", "status", "--servers").out).contains("Suspended");

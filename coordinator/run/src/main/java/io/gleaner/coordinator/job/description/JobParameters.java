@@ -124,12 +124,6 @@ public final class JobParameters {
         .map(order -> new StartOrder(order.by(), order.bySize(), order.columns()));
   }
 
-  /** Returns whether the Job knows its command or handler, which that of a fill does not. */
-  public static boolean namesWork(LedgerSpec spec) {
-    LedgerParameters parameters = LedgerParameters.of(spec);
-    return parameters.hasHandler() || parameters.hasCommand();
-  }
-
   private static LedgerParameters items(ItemFormat format) {
     return LedgerParameters.ofItems(format.name().toLowerCase(Locale.ROOT));
   }

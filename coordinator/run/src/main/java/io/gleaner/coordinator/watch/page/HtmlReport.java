@@ -8,7 +8,6 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.gleaner.coordinator.input.ItemDigest;
 import io.gleaner.coordinator.plan.ListCounts;
 import io.gleaner.coordinator.watch.page.PageSource.OfJob;
-import io.gleaner.coordinator.watch.statistics.FailedItems;
 import io.gleaner.coordinator.watch.statistics.JobOverview;
 import io.gleaner.coordinator.watch.statistics.Timeline.Block;
 import io.gleaner.coordinator.watch.statistics.Timeline.Lane;
@@ -27,15 +26,19 @@ import org.jspecify.annotations.Nullable;
  * file.
  */
 public final class HtmlReport {
+  private static final int MAX_FAILED_ITEMS = 500;
+
   private HtmlReport() {}
 
   /** Returns an HTML document that loads nothing from any server. */
-  public static String of(JobOverview picture) {
+  public static String of(JobOverview picture, FailureIndex failures) {
     String style = file("uplot/uPlot.min.css") + file("page.css");
-    String library = "/*\n" + file("uplot/LICENSE") + "*/\n" + file("uplot/uPlot.iife.min.js");
-    String script = file("plots.js") + file("picture.js");
+    String library =
+        library("uplot", "uPlot.iife.min.js") + library("idiomorph", "idiomorph.min.js");
+    String script = file("dom.js") + file("plots.js") + file("failures.js") + file("picture.js");
     String data =
-        json(new OfJob(picture, List.of(), true), "")
+        json(new OfJob(picture, List.of(), true))
+            .putPOJO("samples", failures.samples(MAX_FAILED_ITEMS))
             .toString()
             // Item text is untrusted, and must not be able to close the script element.
             .replace("<", "\\u003c");
@@ -51,6 +54,10 @@ public final class HtmlReport {
         .replaceFirst("(<script src=.*\n)+", quoteReplacement(scripts));
   }
 
+  private static String library(String folder, String script) {
+    return "/*\n%s*/\n%s\n".formatted(file(folder + "/LICENSE"), file(folder + "/" + script));
+  }
+
   private static String file(String name) {
     return PackagedFile.text(HtmlReport.class, name);
   }
@@ -60,17 +67,14 @@ public final class HtmlReport {
     return "'sha256-" + Base64.getEncoder().encodeToString(hash) + "'";
   }
 
-  /**
-   * Returns the JSON that {@code picture.js} reads. Failed items are left out if the browser
-   * already has their version {@code known}.
-   */
-  static ObjectNode json(OfJob sight, String known) {
+  /** Returns the JSON that {@code picture.js} reads. */
+  static ObjectNode json(OfJob sight) {
     JobOverview picture = sight.picture();
     ObjectNode json = JsonNodeFactory.instance.objectNode();
     figures(picture, json);
     json.put("status", sight.status());
     json.putPOJO("durations", picture.durations()).putPOJO("usage", picture.usage());
-    failures(picture.failed(), known, json.putObject("failures"));
+    json.putPOJO("failures", picture.failed());
     lanes(picture.lanes(), json);
     json.putPOJO("course", picture.course()).putPOJO("workers", picture.workers());
     return json.putPOJO("actions", sight.actions()).put("last", sight.last());
@@ -79,30 +83,20 @@ public final class HtmlReport {
   private static void figures(JobOverview picture, ObjectNode json) {
     JobSummary job = picture.job();
     ListCounts counts = picture.counts();
-    json.put("job", job.job());
-    json.put("reason", job.view().reason()).put("over", job.ended());
+    json.put("job", job.job()).put("submitted", job.submission().isPresent());
+    json.put("reason", Reasons.ofFailure(job.view().reason()));
+    json.put("over", job.ended()).put("endedAt", job.endedAt());
     json.put("now", job.now()).put("total", orNull(counts.total())).put("filled", counts.filled());
     json.put("done", counts.done()).put("failed", job.failed()).put("running", job.running());
     json.put("waiting", counts.waiting()).put("retries", job.retries());
     json.put("kept", counts.kept()).putPOJO("keptItems", picture.kept());
     json.put("paused", job.pausedMillis()).put("standstill", picture.standstill());
     json.put("elapsed", orNull(picture.elapsed())).put("left", orNull(picture.left()));
-    boolean haveEnded = counts.done() - counts.kept() + job.failed() > 0;
-    json.put("untimed", haveEnded && picture.durations().count() == 0);
     json.put("perSecond", picture.perSecond().orElse(0));
   }
 
   private static @Nullable Long orNull(OptionalLong value) {
     return value.isPresent() ? Long.valueOf(value.getAsLong()) : null;
-  }
-
-  private static void failures(FailedItems failed, String known, ObjectNode json) {
-    String version = Integer.toHexString(failed.items().hashCode());
-    json.put("others", failed.others()).put("version", version);
-    json.putPOJO("groups", failed.groups());
-    if (!known.equals(version)) {
-      json.putPOJO("items", failed.items());
-    }
   }
 
   /**

@@ -1,8 +1,8 @@
 package io.gleaner.coordinator.watch.page;
 
+import io.gleaner.coordinator.concurrent.StopSignal;
 import io.gleaner.coordinator.job.session.JobFiles;
 import io.gleaner.coordinator.job.session.JobSession;
-import io.gleaner.coordinator.plan.ListCounts;
 import io.gleaner.coordinator.standstill.Standstill;
 import io.gleaner.coordinator.standstill.StandstillWatch;
 import io.gleaner.coordinator.store.EarlierResults;
@@ -10,17 +10,14 @@ import io.gleaner.coordinator.watch.itemlog.ItemLog;
 import io.gleaner.coordinator.watch.itemlog.LastLines;
 import io.gleaner.coordinator.watch.itemlog.LogSource;
 import io.gleaner.coordinator.watch.statistics.FailedItems;
-import io.gleaner.coordinator.watch.statistics.FailedItems.FailedItem;
 import io.gleaner.coordinator.watch.statistics.JobHistory;
 import io.gleaner.coordinator.watch.statistics.JobOverview;
-import io.gleaner.coordinator.watch.statistics.RateMeter;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.item.ItemNames;
 import io.gleaner.itemlog.LogFeed;
 import io.gleaner.ledger.JobSummary;
 import io.gleaner.ledger.LedgerReading.LeasedItem;
-import io.gleaner.ledger.LedgerReading.NumberedDeadLetter;
-import java.util.ArrayList;
+import java.time.Duration;
 import java.util.List;
 import java.util.OptionalDouble;
 import java.util.OptionalLong;
@@ -34,7 +31,9 @@ public final class OverviewReader {
   private static final long MAX_AGE_NANOS = TimeUnit.MILLISECONDS.toNanos(900);
   private static final long LOCK_TIMEOUT_SECONDS = 2;
   private static final int MAX_LEASED_ITEMS = 5_000;
-  private static final int MAX_FAILED_ITEMS = 500;
+
+  /** How long one snapshot may spend on reading failed items. The next one goes on from there. */
+  private static final Duration COUNTING_TIME = Duration.ofMillis(400);
 
   private final JobSession session;
   private final Supplier<OptionalLong> total;
@@ -44,11 +43,8 @@ public final class OverviewReader {
   private final EarlierResults earlier;
   private final ItemNames names;
   private final LastLines lastLines;
-  private final RateMeter rate = new RateMeter();
-  private FailedItems failed = FailedItems.NONE;
-
-  /** The Job's generation when the failed items were last read. */
-  private long generation;
+  private final JobSpeed speed = new JobSpeed();
+  private final FailureIndex failures;
 
   private final ReentrantLock lock = new ReentrantLock();
   private @Nullable JobOverview last;
@@ -77,6 +73,7 @@ public final class OverviewReader {
     this.session = session;
     this.total = total;
     this.history = history;
+    this.failures = new FailureIndex(session, names);
   }
 
   /**
@@ -84,16 +81,29 @@ public final class OverviewReader {
    * the Job no longer exists.
    */
   public JobOverview look() {
+    return look(new StopSignal(COUNTING_TIME));
+  }
+
+  /** Works like {@link #look()}, but counts all failed items, however long that takes. */
+  public JobOverview lookAtAll() {
+    return look(new StopSignal());
+  }
+
+  /** Returns the failed items that the snapshots have counted. */
+  public FailureIndex failures() {
+    return failures;
+  }
+
+  private JobOverview look(StopSignal countedEnough) {
     JobSummary job = session.summary();
     standstills.observe(job);
     List<LeasedItem> leasedItems =
         job.leased() == 0
             ? List.of()
             : session.read(ledger -> ledger.leasedItems(MAX_LEASED_ITEMS));
-    updateFailedItems(job);
+    FailedItems failed = failures.update(job, countedEnough);
     long now = TimeUnit.NANOSECONDS.toMillis(System.nanoTime());
-    long done = ListCounts.of(job, OptionalLong.empty(), earlier.kept()).done();
-    OptionalDouble recentRate = rate.update(now, done + job.failed());
+    OptionalDouble recentRate = speed.update(now, job, standstills.current());
     return JobOverview.of(job, total.get(), leasedItems, failed, recentRate, history.get())
         .withWorkers(workers -> lastLines.addTo(workers, session.logFeed()))
         .withStandstill(
@@ -145,27 +155,5 @@ public final class OverviewReader {
     } finally {
       lock.unlock();
     }
-  }
-
-  /**
-   * Updates the list of failed items. It reads them only if the list may have changed, and reads at
-   * most {@link #MAX_FAILED_ITEMS}.
-   */
-  private void updateFailedItems(JobSummary job) {
-    long known = failed.items().size() + failed.others();
-    boolean more = failed.items().size() == MAX_FAILED_ITEMS && job.failed() > known;
-    if (generation == job.generation() && (more || job.failed() == known)) {
-      failed = new FailedItems(failed.items(), job.failed() - failed.items().size());
-      return;
-    }
-    List<FailedItem> items = new ArrayList<>();
-    List<NumberedDeadLetter> page;
-    do {
-      long from = items.isEmpty() ? 0 : items.getLast().index() + 1;
-      page = session.read(ledger -> ledger.deadLetters(from, MAX_FAILED_ITEMS - items.size()));
-      page.forEach(letter -> items.add(FailedItem.of(letter, names)));
-    } while (!page.isEmpty() && items.size() < MAX_FAILED_ITEMS);
-    generation = job.generation();
-    failed = new FailedItems(List.copyOf(items), Math.max(0, job.failed() - items.size()));
   }
 }

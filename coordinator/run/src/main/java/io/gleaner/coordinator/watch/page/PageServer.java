@@ -7,7 +7,13 @@ import com.sun.net.httpserver.Headers;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import io.gleaner.coordinator.concurrent.StopSignal;
+import io.gleaner.coordinator.concurrent.StoppedException;
+import io.gleaner.coordinator.watch.page.FailureIndex.Choice;
+import io.gleaner.coordinator.watch.page.FailureIndex.Matching;
+import io.gleaner.coordinator.watch.page.FailureIndex.OfCause;
+import io.gleaner.coordinator.watch.page.FailureIndex.OneItem;
 import io.gleaner.endpoint.Authority;
+import io.gleaner.failure.ErrorKind;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.jvm.DaemonThreads;
 import io.gleaner.jvm.PackagedFile;
@@ -22,6 +28,7 @@ import java.security.MessageDigest;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executors;
 import java.util.regex.Matcher;
@@ -29,7 +36,9 @@ import java.util.regex.Pattern;
 
 /**
  * Serves the web page. Its static files are public. Its data and actions require the key, which a
- * browser sends only for the page itself and never for another site.
+ * browser sends only for the page itself and never for another site. The page sends it in a header
+ * of its own, because a proxy's login may need {@code Authorization}. A proxy that has checked a
+ * login can supply the key there instead.
  */
 public final class PageServer implements AutoCloseable {
   /** The default port. If it is in use, the following ports are tried. */
@@ -37,18 +46,26 @@ public final class PageServer implements AutoCloseable {
 
   private static final int MAX_PORTS = 50;
   private static final int MAX_BODY_BYTES = 10_000;
+  private static final int FAILURES_PER_PAGE = 25;
   private static final Duration VIEWER_TIMEOUT = Duration.ofSeconds(3);
   private static final Duration FINAL_VIEW_TIMEOUT = Duration.ofMillis(2_500);
 
+  private static final Set<String> FILES =
+      Set.of(
+          "page.html",
+          "page.css",
+          "uplot/uPlot.min.css",
+          "uplot/uPlot.iife.min.js",
+          "idiomorph/idiomorph.min.js",
+          "dom.js",
+          "plots.js",
+          "failures.js",
+          "picture.js",
+          "lists.js",
+          "live.js");
+
   private static final Map<String, String> TYPES =
-      Map.of(
-          "page.html", "text/html",
-          "page.css", "text/css",
-          "uplot/uPlot.min.css", "text/css",
-          "uplot/uPlot.iife.min.js", "text/javascript",
-          "plots.js", "text/javascript",
-          "picture.js", "text/javascript",
-          "live.js", "text/javascript");
+      Map.of("html", "text/html", "css", "text/css", "js", "text/javascript");
 
   private static final JsonMapper JSON = new JsonMapper();
 
@@ -114,16 +131,20 @@ public final class PageServer implements AutoCloseable {
     try (exchange) {
       String path = exchange.getRequestURI().getPath();
       String file = path.equals("/") ? "page.html" : path.substring(1);
-      String type = TYPES.get(file);
-      if (type != null) {
+      if (FILES.contains(file)) {
+        String type = TYPES.get(file.substring(file.lastIndexOf('.') + 1));
         byte[] content = PackagedFile.text(PageServer.class, file).getBytes(StandardCharsets.UTF_8);
         send(exchange, 200, type + "; charset=utf-8", content);
       } else if (!isAllowed(exchange)) {
         refuse(exchange, 401, "The key is missing or wrong.");
+      } else if (isFromAnotherSite(exchange)) {
+        refuse(exchange, 403, "Only the page itself may make this request.");
       } else if (path.equals("/api/look")) {
         look(exchange);
       } else if (path.equals("/api/log")) {
         log(exchange);
+      } else if (path.equals("/api/failures")) {
+        failures(exchange);
       } else if (path.equals("/api/act") && exchange.getRequestMethod().equals("POST")) {
         act(exchange);
       } else {
@@ -136,17 +157,49 @@ public final class PageServer implements AutoCloseable {
   }
 
   private boolean isAllowed(HttpExchange exchange) {
-    String given = String.valueOf(exchange.getRequestHeaders().getFirst("Authorization"));
+    return hasHeader(exchange, "Gleaner-Key", key)
+        || hasHeader(exchange, "Authorization", "Bearer " + key);
+  }
+
+  private static boolean hasHeader(HttpExchange exchange, String name, String secret) {
+    String given = String.valueOf(exchange.getRequestHeaders().getFirst(name));
     return MessageDigest.isEqual(
-        given.getBytes(StandardCharsets.UTF_8), ("Bearer " + key).getBytes(StandardCharsets.UTF_8));
+        given.getBytes(StandardCharsets.UTF_8), secret.getBytes(StandardCharsets.UTF_8));
+  }
+
+  /** A proxy would also add the key to a request that another site has made a browser send. */
+  private static boolean isFromAnotherSite(HttpExchange exchange) {
+    String site = exchange.getRequestHeaders().getFirst("Sec-Fetch-Site");
+    return site != null && (site.equals("cross-site") || site.equals("same-site"));
   }
 
   private void look(HttpExchange exchange) throws IOException {
     try {
       PageSource.Sight sight = source.look(asked(exchange, "at"));
       PageSource.OfJob job = sight instanceof PageSource.OfJob ofJob ? ofJob : null;
-      answer(exchange, 200, job == null ? sight : HtmlReport.json(job, asked(exchange, "failed")));
+      answer(exchange, 200, job == null ? sight : HtmlReport.json(job));
       note(asked(exchange, "client"), job != null && job.last());
+    } catch (GleanerException e) {
+      // After a 404 the page drops what it has shown, whereas after a 503 it only waits.
+      boolean isGone = e.kind() != ErrorKind.TRANSIENT && !(e instanceof StoppedException);
+      refuse(exchange, isGone ? 404 : 503, String.valueOf(e.getMessage()));
+    }
+  }
+
+  private void failures(HttpExchange exchange) throws IOException {
+    String cause = asked(exchange, "cause");
+    String from = asked(exchange, "from");
+    if (!cause.matches("[0-9]{0,18}") || !from.matches("[0-9]{1,9}")) {
+      refuse(exchange, 400, "The cause and the start of the page must be numbers.");
+      return;
+    }
+    Choice choice =
+        cause.isEmpty()
+            ? new Matching(asked(exchange, "search"))
+            : new OfCause(Long.parseLong(cause), "");
+    try {
+      String at = asked(exchange, "at");
+      answer(exchange, 200, source.failures(at, choice, Integer.parseInt(from), FAILURES_PER_PAGE));
     } catch (GleanerException e) {
       refuse(exchange, 503, String.valueOf(e.getMessage()));
     }
@@ -179,8 +232,15 @@ public final class PageServer implements AutoCloseable {
     try (InputStream in = exchange.getRequestBody()) {
       JsonNode request = JSON.readTree(in.readNBytes(MAX_BODY_BYTES));
       String action = request.path("action").asText();
+      String at = request.path("at").asText();
+      long index = request.path("index").asLong(-1);
       String said =
-          source.act(request.path("at").asText(), action, request.path("count").asInt(-1));
+          switch (action) {
+            case "retry-item" -> source.retry(at, new OneItem(index));
+            case "retry-cause" ->
+                source.retry(at, new OfCause(index, request.path("heading").asText()));
+            default -> source.act(at, action, request.path("count").asInt(-1));
+          };
       boolean gone = action.equals("delete");
       answer(exchange, 200, JSON.createObjectNode().put("said", said).put("gone", gone));
     } catch (JsonProcessingException e) {

@@ -2,6 +2,7 @@ package io.gleaner.coordinator.watch.page;
 
 import io.gleaner.coordinator.terminal.Texts;
 import io.gleaner.coordinator.watch.statistics.JobOverview;
+import io.gleaner.ledger.JobSummary;
 import java.util.List;
 
 /**
@@ -34,21 +35,32 @@ public interface PageSource {
    */
   List<String> log(String at, long item);
 
+  /**
+   * Returns a page of the failed items of a Job.
+   *
+   * @throws io.gleaner.failure.GleanerException if they cannot be read now
+   */
+  FailureIndex.Page failures(String at, FailureIndex.Choice choice, int from, int size);
+
+  /** Works like the action {@code retry}, but only for some of the failed items. */
+  String retry(String at, FailureIndex.Choice choice);
+
   sealed interface Sight {}
 
+  /** Returns the word for a Job's state, which is that of {@code gleaner status} or Finishing. */
+  static String statusOf(JobSummary job) {
+    return job.view().draining() ? "Finishing" : Texts.status(job);
+  }
+
   /**
-   * The view of a Job with items. The actions are among finish, suspend, resume, retry, scale, stop
-   * and delete. {@code last} marks the final snapshot.
+   * The view of a Job with items. The actions are among finish, suspend, resume, retry, scale,
+   * stop, cancel and delete. {@code last} marks the final snapshot.
    */
   record OfJob(JobOverview picture, String status, List<String> actions, boolean last)
       implements Sight {
     /** Creates a view whose status is that of the Job in the ledger. */
     public OfJob(JobOverview picture, List<String> actions, boolean last) {
-      this(
-          picture,
-          picture.job().view().draining() ? "Finishing" : Texts.status(picture.job()),
-          actions,
-          last);
+      this(picture, statusOf(picture.job()), actions, last);
     }
   }
 
@@ -63,24 +75,53 @@ public interface PageSource {
   record InWords(String name, String status, String text, List<String> actions) implements Sight {}
 
   /**
-   * A list of Jobs or other objects.
+   * A list of applied objects.
    *
-   * @param whenEmpty the sentence that is shown if there are no sections
-   * @param hasFilter whether {@link #look} takes a question mark and a part of a name as a location
-   * @param problem sentences about an outage of the servers, or an empty text
+   * @param whenEmpty the sentence that is shown if there are no tables
    */
-  record Listing(
-      String title, List<Section> sections, String whenEmpty, boolean hasFilter, String problem)
-      implements Sight {}
+  record Listing(String title, List<Section> tables, String whenEmpty) implements Sight {}
 
   /**
-   * One table of a list.
+   * One table of a {@link Listing}.
    *
    * @param columns the upper-case headings of the rows' cells
-   * @param omitted how many further rows are left out
    */
-  record Section(String heading, List<String> columns, List<Row> rows, int omitted) {}
+  record Section(String heading, List<String> columns, List<Row> rows) {}
 
-  /** An object in a list. {@code at} is its location for {@link #look}. */
+  /** An object in a {@link Listing}. {@code at} is its location for {@link #look}. */
   record Row(String name, String at, List<String> cells) {}
+
+  /**
+   * The list of all Jobs on the servers. Its location is empty, or a question mark and a part of a
+   * name. A Job's location is its name.
+   *
+   * @param whenEmpty the sentence that is shown if there are no sections
+   * @param problem sentences about an outage of the servers, or an empty text
+   * @param now the time in milliseconds since the epoch, like those of the rows
+   */
+  record AllJobs(List<JobSection> sections, String whenEmpty, String problem, long now)
+      implements Sight {}
+
+  /** The first of the {@code count} Jobs that belong under a heading. */
+  record JobSection(String heading, int count, List<JobRow> rows) {}
+
+  /**
+   * One of {@link AllJobs}.
+   *
+   * @param reason a sentence on why the Job has failed or stands still, or an empty text
+   * @param total the number of items, or -1 if more may come
+   * @param perSecond how many items end per second, or 0 if that is unknown
+   * @param endedAt when the Job ended, or 0 if it is open or the time is unknown
+   */
+  record JobRow(
+      String name,
+      String status,
+      String reason,
+      boolean needsAttention,
+      long done,
+      long failed,
+      long total,
+      double perSecond,
+      long createdAt,
+      long endedAt) {}
 }

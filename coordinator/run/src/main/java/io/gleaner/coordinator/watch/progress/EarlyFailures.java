@@ -1,11 +1,13 @@
 package io.gleaner.coordinator.watch.progress;
 
+import io.gleaner.coordinator.watch.statistics.FailureCause;
+import io.gleaner.coordinator.watch.statistics.FailureGroups;
 import io.gleaner.failure.FrontEnd;
 import io.gleaner.ledger.DeadLetter;
 import io.gleaner.ledger.ItemResult;
 import io.gleaner.ledger.LedgerSpec;
-import java.util.HashSet;
-import java.util.Set;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.LongFunction;
 
@@ -19,7 +21,7 @@ public final class EarlyFailures implements Consumer<ItemResult> {
   private final LedgerSpec job;
   private final Consumer<String> say;
   private final LongFunction<String> errorTail;
-  private final Set<String> shapes = new HashSet<>();
+  private final List<FailureCause> causes = new ArrayList<>();
   private final String limit;
   private int left = ITEMS;
 
@@ -39,15 +41,14 @@ public final class EarlyFailures implements Consumer<ItemResult> {
       left = 0;
       return;
     }
-    FailureCause cause = FailureCause.of(outcome.error(), errorTail.apply(outcome.index()));
-    shapes.add(cause.without(outcome.item()).shape());
-    if (--left == 0 && shapes.size() == 1) {
+    String tail = errorTail.apply(outcome.index());
+    FailureCause cause = FailureCause.of(outcome.error(), tail, outcome.item());
+    causes.add(cause);
+    if (--left == 0 && FailureGroups.of(causes, it -> it).size() == 1) {
       say.accept(
           "the first %s items have all failed alike (%s). The Job goes on. With %s, it would have stopped by now."
               .formatted(ITEMS, cause.text(), limit));
-      ExitHint.of(cause.error(), cause.lastLine())
-          .flatMap(hint -> hint.textFor(job))
-          .ifPresent(say);
+      ExitHint.of(outcome.error(), tail).flatMap(hint -> hint.textFor(job)).ifPresent(say);
     }
   }
 }

@@ -2,6 +2,9 @@ package io.gleaner.coordinator.watch.progress;
 
 import io.gleaner.coordinator.job.session.JobSession;
 import io.gleaner.coordinator.terminal.Texts;
+import io.gleaner.coordinator.watch.statistics.FailureCause;
+import io.gleaner.coordinator.watch.statistics.FailureGroups;
+import io.gleaner.coordinator.watch.statistics.FailureGroups.Group;
 import io.gleaner.item.ItemNames;
 import io.gleaner.item.OneLine;
 import io.gleaner.ledger.DeadLetter;
@@ -15,7 +18,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import java.util.function.LongFunction;
 import java.util.stream.Collectors;
 
@@ -72,9 +74,7 @@ public final class FailureTally implements Consumer<ItemResult> {
     }
   }
 
-  /**
-   * Tells failures with one error apart by their last lines. Call it once, before {@link #summary}.
-   */
+  /** Replaces the errors with their causes. Call it once, before {@link #summary}. */
   public void readDetails(JobSession session) {
     if (count > 0) {
       refine(
@@ -87,30 +87,19 @@ public final class FailureTally implements Consumer<ItemResult> {
 
   private void refine(List<DeadLetter> letters) {
     letters.forEach(it -> ExitHint.of(it.error(), it.errorTail()).ifPresent(hints::add));
-    letters.stream()
-        .collect(Collectors.groupingBy(it -> OneLine.of(it.error(), LONGEST_CAUSE)))
-        .forEach(this::split);
-  }
-
-  private void split(String error, List<DeadLetter> letters) {
-    Function<DeadLetter, FailureCause> exact = it -> FailureCause.of(it.error(), it.errorTail());
-    Map<FailureCause, Long> repeats =
-        letters.stream().collect(Collectors.groupingBy(exact, Collectors.counting()));
-    Map<String, Long> lines = new LinkedHashMap<>();
-    for (DeadLetter letter : letters) {
-      FailureCause cause = exact.apply(letter);
-      lines.merge(
-          (repeats.getOrDefault(cause, 0L) > 1 ? cause : cause.without(letter.body())).text(),
-          1L,
-          Long::sum);
-    }
-    // Lines that all differ, as with the ids of requests, say less than their common error.
-    if (lines.size() > 1
-        && lines.size() <= Math.max(CAUSES_SHOWN, letters.size() / 2)
-        && causes.containsKey(error)) {
-      causes.merge(error, (long) -letters.size(), Long::sum);
-      causes.remove(error, 0L);
-      lines.forEach((line, items) -> causes.merge(line, items, Long::sum));
+    List<Group<DeadLetter>> groups = FailureGroups.of(letters, FailureCause::of);
+    // Lines that all differ say less than their common error.
+    if (groups.size() <= Math.max(CAUSES_SHOWN, letters.size() / 2)
+        && groups.stream().noneMatch(it -> it.isRest() && it.members().size() > count / 2)) {
+      for (DeadLetter letter : letters) {
+        causes.computeIfPresent(
+            OneLine.of(letter.error(), LONGEST_CAUSE), (_, items) -> items > 1 ? items - 1 : null);
+      }
+      for (Group<DeadLetter> group : groups) {
+        if (!group.isRest()) {
+          causes.merge(group.heading(), (long) group.members().size(), Long::sum);
+        }
+      }
     }
   }
 

@@ -3,7 +3,6 @@ package io.gleaner.coordinator.watch.progress;
 import io.gleaner.coordinator.plan.ListCounts;
 import io.gleaner.coordinator.terminal.Texts;
 import io.gleaner.coordinator.watch.statistics.FailedItems;
-import io.gleaner.coordinator.watch.statistics.FailedItems.Group;
 import io.gleaner.coordinator.watch.statistics.JobOverview;
 import io.gleaner.coordinator.watch.statistics.WorkerAtWork;
 import io.gleaner.coordinator.watch.statistics.WorkerAtWork.Running;
@@ -208,12 +207,11 @@ public final class JobScreen {
 
   private static List<String> failed(FailedItems failed) {
     List<String> lines = new ArrayList<>();
-    for (Group group : failed.groups().stream().limit(MAX_GROUPS).toList()) {
-      String code = group.exitCode() < 0 ? "-" : String.valueOf(group.exitCode());
-      lines.add("%6s  %4s  %s".formatted(Texts.number(group.count()), code, group.lastLine()));
+    for (FailedItems.Cause cause : failed.causes().stream().limit(MAX_GROUPS).toList()) {
+      lines.add("%6s  %s".formatted(Texts.number(cause.count()), cause.heading()));
     }
     if (!lines.isEmpty()) {
-      lines.add(0, "FAILED  EXIT  LATEST ERROR");
+      lines.add(0, "FAILED  CAUSE");
     }
     return lines;
   }

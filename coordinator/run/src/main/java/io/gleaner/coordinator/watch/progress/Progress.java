@@ -105,6 +105,9 @@ public final class Progress implements Screen {
    * Updates the display with the counts of a whole list, of which the ledger may have only a part.
    */
   public synchronized void update(JobSummary job, ListCounts counts) {
+    if (job.view().suspended()) {
+      rate.restart();
+    }
     OptionalLong total = counts.total();
     String state =
         ProgressLine.json(job, total, OptionalDouble.empty())

@@ -58,6 +58,12 @@ public final class RateMeter {
         (growth - first.getValue()) * 1000.0 / Math.max(SHORTEST_MILLIS, millis));
   }
 
+  /** Forgets what has been measured. */
+  public void restart() {
+    increases.clear();
+    growth = 0;
+  }
+
   private long longestGap() {
     long longest = 0;
     long before = increases.firstKey();

@@ -1,14 +1,6 @@
 'use strict';
 // Draws the picture of a Job. The live page and the report have this in common; all times are in milliseconds.
 
-const $ = id => document.getElementById(id);
-
-function element(tag, properties, ...children) {
-  const made = Object.assign(document.createElement(tag), properties);
-  made.append(...children);
-  return made;
-}
-
 const sum = numbers => numbers.reduce((a, b) => a + b, 0);
 const number = n => n.toLocaleString('en-US');
 const items = n => number(n) + (n === 1 ? ' item' : ' items');
@@ -61,50 +53,60 @@ function workerNames(hosts) {
 
 let names = new Map();
 let shown = null;
-let failedItems = [];
 
-/** Shows a picture, as PictureJson writes it. */
+function showTitle(title, status = '', prefix = '') {
+  patch('job', title);
+  patch('status', status);
+  $('status').className = 'status ' + status;
+  document.title = title === 'Gleaner' ? title : `${prefix}${title} – Gleaner`;
+}
+
+/** Shows a picture, as HtmlReport.json writes it. */
 function show(picture) {
   shown = picture;
-  failedItems = picture.failures.items || failedItems;
   names = workerNames(new Map([...picture.lanes.map(lane => [lane[0], lane[3]]), ...picture.workers.map(w => [w.id, w.host])]));
-  $('job').textContent = picture.job;
-  $('status').textContent = picture.status;
-  $('status').className = 'status ' + picture.status;
-  document.title = `${share(picture)} % ${picture.job} – Gleaner`;
+  showTitle(picture.job, picture.status, picture.total === null ? '' : `${share(picture)} % `);
   showNow(picture);
-  showFailed(picture);
+  showFailures();
+  showParameters(picture);
   showWorkers(picture);
   showUsage(picture);
   showKept(picture);
   hideEmptyPlots(picture);
   $('picture').hidden = false;
-  $('picture').className = picture.over ? 'over' : '';
-  $('crew').hidden = picture.over;
   draw();
 }
 
-/** Rounded down: 100 % is said only when all have ended. */
-function share({total, done, failed}) {
-  return total === null ? 0 : total === 0 ? 100 : Math.floor(100 * (done + failed) / total);
+/** Hides the picture, and forgets what was opened or pointed at in it. */
+function forgetPicture() {
+  shown = null;
+  $('picture').hidden = true;
+  forgetFailures();
+  place = {lane: 0, block: -1};
+  patch('reading');
+}
+
+/** Returns the percentage of the items that are done. It is rounded down, so 100 means all of them. */
+const share = ({total, done}) => total === 0 ? 100 : Math.floor(100 * done / total);
+
+/** Draws the shares of the items that are done, have failed and are running. A single failure among millions stays visible. */
+function bar({done, failed, running, of}) {
+  const percent = count => of ? 100 * count / of : 0;
+  const red = failed && of ? Math.max(0.6, percent(failed)) : 0;
+  const green = Math.min(percent(done), 100 - red);
+  const part = (kind, from, width) => shape('rect', {class: kind, x: from + '%', width: width + '%', height: '100%'});
+  return shape('svg', {class: 'bar', 'aria-hidden': true},
+    part('done', 0, green), part('failed', green, red), part('running', green + red, percent(running)));
 }
 
 function showNow(p) {
   const open = p.total === null ? null : p.total - p.done - p.failed;
-  $('headline').textContent = p.total === null
+  patch('headline', p.total === null
     ? `${number(p.done)} done of ${number(Math.max(p.filled, p.done + p.failed))} so far`
-    : p.done === p.total ? (p.total === 0 ? 'There was nothing to do' : `All ${items(p.total)} done`) : `${number(p.done)} of ${items(p.total)} done`;
-  $('forecast').replaceChildren(...forecast(p, open));
-  // Rewriting the same text would clear the selection of someone who is copying the remedy.
-  if ($('standstill').textContent !== p.standstill) $('standstill').textContent = p.standstill;
-  const of = Math.max(1, p.total === null ? p.filled : p.total);
-  const running = p.over ? 0 : Math.min(p.running, of - p.done - p.failed);
-  const [done, failed, now] = $('bar').children;
-  done.style.width = 100 * p.done / of + '%';
-  failed.style.width = p.failed && `max(3px, ${100 * p.failed / of}%)`;
-  now.style.width = 100 * running / of + '%';
-  $('bar').setAttribute('aria-valuenow', share(p));
-  $('bar').setAttribute('aria-valuetext', $('headline').textContent);
+    : p.done === p.total ? (p.total === 0 ? 'There was nothing to do' : `All ${items(p.total)} done`) : `${number(p.done)} of ${items(p.total)} done`);
+  patch('forecast', ...forecast(p, open));
+  patch('standstill', p.standstill && p.standstill[0].toUpperCase() + p.standstill.slice(1));
+  patch('bar', bar({...p, running: p.over ? 0 : p.running, of: p.total ?? p.filled}));
   const figures = [
     ['failed', number(p.failed), p.failed > 0 && 'bad'],
     !p.over && ['running', number(p.running)],
@@ -113,16 +115,21 @@ function showNow(p) {
     ['tried again', number(p.retries)],
     p.perSecond && ['speed', rate(p.perSecond)],
     p.elapsed !== null && [p.over ? 'took' : 'elapsed', duration(p.elapsed)],
+    p.endedAt > 0 && ['ended', clock(p.endedAt)],
   ].filter(Boolean);
-  $('figures').replaceChildren(...figures.map(([name, value, kind]) =>
-    element('div', {className: kind || ''}, element('dt', {textContent: name}), element('dd', {textContent: value}))));
+  patch('figures', ...figures.map(([name, value, kind]) =>
+    element('div', {className: kind || ''}, element('dt', {}, name), element('dd', {}, value))));
+}
+
+function showParameters({parameters}) {
+  $('parameters').hidden = !parameters;
+  patch('parameters-text', parameters);
 }
 
 function forecast(p, open) {
   const strong = text => element('strong', {textContent: text});
   const slow = p.workers.flatMap(w => w.items).filter(item => item.slow).length;
-  if (p.reason === 'Cancelled') return ['The Job was cancelled'];
-  if (p.status === 'Failed') return [p.failed && p.reason !== 'DeadlineExceeded' ? `${items(p.failed)} failed` : `The Job has failed: ${p.reason}`];
+  if (p.reason) return [p.reason.replace(/\.$/, '')];
   if (p.over && p.kept > 0 && p.kept === p.total) return ['Nothing had to run'];
   if (p.over) return [p.elapsed === null ? 'The Job has ended' : `${p.kept ? number(p.done - p.kept) + ' of them ' : ''}in ${duration(p.elapsed)}`];
   if (p.status === 'Suspended') return ['Suspended: nothing runs until it is resumed'];
@@ -133,37 +140,10 @@ function forecast(p, open) {
   if (p.paused) return [`Paused for ${about(p.paused)} by an --on-exit rule`];
   if (p.left !== null) return ['about ', strong(about(p.left)), ' left, done at ', strong(clock(p.now + p.left, p.left))];
   if (slow && open !== null && open <= slow) return [`Waiting for ${items(slow)} that run${slow === 1 ? 's' : ''} unusually long`];
-  return [p.running ? 'No time estimate yet' : p.workers.length ? 'No item is running' : 'No worker has started yet'];
-}
-
-const CANCELLED = -2; // FailedItems.CANCELLED
-const ending = code => code === CANCELLED ? 'cancelled' : code === -1 ? 'ended with its worker' : 'exit ' + code;
-
-function showFailed({failures: failed}) {
-  const open = new Set([...document.querySelectorAll('#groups details[open]')].map(details => details.dataset.key));
-  const key = JSON.stringify([failed.groups, failed.others, failed.version]);
-  if ($('groups').dataset.key === key) return;
-  $('groups').dataset.key = key;
-  const folded = (name, summary, content) => {
-    const details = element('details', {open: open.has(name)}, element('summary', {}, ...summary));
-    details.dataset.key = name;
-    // Not before somebody looks: there may be hundreds.
-    const fill = () => details.open && details.children.length === 1 && details.append(...content());
-    details.addEventListener('toggle', fill);
-    fill();
-    return details;
-  };
-  const last = text => element('span', {className: 'last', textContent: text, title: text});
-  const where = item => item.hosts.length ? ' on ' + item.hosts.join(', ') : '';
-  const one = item => folded('item ' + item.index, [element('b', {textContent: item.index + 1}), last(item.item)], () => [
-    element('pre', {textContent: item.errorTail || item.error, tabIndex: 0}),
-    element('p', {className: 'none', textContent: `${item.error}; ${item.attempts} attempt${item.attempts === 1 ? '' : 's'}${where(item)}. `}, logLink(item.index, 'Open its log', ''))]);
-  $('groups').replaceChildren(
-    ...failed.groups.map(group => folded('code ' + group.exitCode,
-      [element('b', {textContent: `${number(group.count)} × ${ending(group.exitCode)}`}), last(group.lastLine)],
-      () => failedItems.filter(item => item.exitCode === group.exitCode).map(one))),
-    ...failed.others ? [element('p', {className: 'none', textContent: `and ${number(failed.others)} more`})] : [],
-    ...failed.groups.length ? [] : [element('p', {className: 'none', textContent: 'Nothing.'})]);
+  if (p.running) return ['No time estimate yet'];
+  if (p.workers.length) return ['No item is running'];
+  if (p.submitted && !p.standstill) return ['Waiting for a worker to take it up'];
+  return [p.done - p.kept + p.failed + p.retries > 0 ? 'Its workers have left' : 'No worker has started yet'];
 }
 
 /** An item that was done before an update has a negative index, and no number. */
@@ -173,11 +153,8 @@ const itemName = (index, count, name) => count > 1 ? `items ${index + 1} to ${in
 /** Opens an item's log. Only the live page sets this, because a report has no logs. */
 let openLog = null;
 
-/** Returns a button that opens an item's log, or in a report the text `otherwise`. */
-function logLink(index, text, otherwise = text) {
-  if (!openLog) return otherwise;
-  return element('button', {type: 'button', className: 'link', value: index, textContent: text, title: `Open the log of ${itemNumber(index)}`, onclick: () => openLog(index)});
-}
+/** Returns a button that opens an item's log, or in a report only its text. */
+const logLink = (index, text) => openLog ? button('log', {index}, {className: 'link', title: `Open the log of ${itemNumber(index)}`}, text) : text;
 
 function runningItem(item) {
   const name = itemName(item.index, item.count, item.name);
@@ -187,20 +164,15 @@ function runningItem(item) {
     item.lastLine ? element('div', {className: 'last', textContent: item.lastLine, title: item.lastLine}) : ''];
 }
 
-function showWorkers({workers}) {
-  // Replacing a button would swallow a click on it, and take the focus away.
-  if ($('workers').querySelector('button:active')) return;
-  const focused = $('workers').querySelector('button:focus')?.value;
+function showWorkers({workers, over}) {
+  $('crew').hidden = over || !workers.length;
   const rows = workers.flatMap(worker => (worker.items.length ? worker.items : [null]).map((item, i) => ({worker, item, first: i === 0})));
-  $('workers').replaceChildren(...rows.map(({worker, item, first}) => element('tr', {className: worker.silent ? 'silent' : item && item.slow ? 'slow' : ''},
-    element('td', {textContent: first ? names.get(worker.id) : '', title: `${worker.id} on ${worker.host}, process ${worker.pid}`}),
+  patch('workers', ...rows.map(({worker, item, first}) => element('tr',
+    {id: `worker-${worker.id}-${item?.index}`, className: worker.silent ? 'silent' : item && item.slow ? 'slow' : ''},
+    element('td', {title: `${worker.id} on ${worker.host}, process ${worker.pid}`}, first && names.get(worker.id)),
     element('td', {className: 'item'}, ...item ? runningItem(item) : [worker.silent ? 'not responding' : worker.state]),
-    element('td', {textContent: item ? duration(item.millis) : ''}),
-    element('td', {textContent: item && item.times >= 1.5 ? digits(item.times) + ' × median' : ''}))));
-  if (focused) $('workers').querySelector(`button[value="${focused}"]`)?.focus({preventScroll: true});
-  if (!rows.length) {
-    $('workers').append(element('tr', {}, element('td', {className: 'none', colSpan: 4, textContent: 'There are no workers.'})));
-  }
+    element('td', {}, item && duration(item.millis)),
+    element('td', {}, item && item.times >= 1.5 && digits(item.times) + ' × median'))));
 }
 
 const memory = bytes => bytes < 2 ** 30 ? digits(bytes / 2 ** 20) + ' MiB' : (bytes / 2 ** 30).toFixed(1) + ' GiB';
@@ -208,13 +180,13 @@ const memory = bytes => bytes < 2 ** 30 ? digits(bytes / 2 ** 20) + ' MiB' : (by
 /** Shows the items that used the most memory. A figure that was not measured is -1. */
 function showUsage({usage}) {
   $('usage').hidden = usage.measured === 0;
-  $('usage-total').textContent = [
+  patch('usage-total', [
     usage.cpuMillis > 0 && `${items(usage.measured)} used ${duration(usage.cpuMillis)} of CPU time.`,
     usage.recovered > 0 && `${items(usage.recovered)} ran out of memory and succeeded with more.`,
     usage.failed > 0 && `${items(usage.failed)} failed for lack of memory.`,
     usage.largest.length < usage.measured && `These ${usage.largest.length} used the most memory.`,
-  ].filter(Boolean).join(' ');
-  $('largest').replaceChildren(...usage.largest.map(item => element('tr', {},
+  ].filter(Boolean).join(' '));
+  patch('largest', ...usage.largest.map(item => element('tr', {},
     element('td', {textContent: itemName(item.index, 1, item.name), title: item.name}),
     element('td', {textContent: item.peakMemoryBytes < 0 ? 'not measured' : memory(item.peakMemoryBytes)}),
     element('td', {textContent: item.cpuMillis < 0 ? 'not measured' : duration(item.cpuMillis)}),
@@ -224,23 +196,18 @@ function showUsage({usage}) {
 /** Lists the items whose results come from earlier versions of the list. The timeline leaves them out. */
 function showKept({kept, keptItems}) {
   $('kept').hidden = kept === 0;
-  // Replacing a button would take the focus away.
-  const key = JSON.stringify([kept, keptItems]);
-  if ($('kept').dataset.key === key) return;
-  $('kept').dataset.key = key;
-  $('kept-total').textContent = `${items(kept)} did not have to run again.` + (keptItems.length < kept ? ` These are the first ${keptItems.length}.` : '');
-  $('kept-items').replaceChildren(...keptItems.map(item => element('tr', {},
+  patch('kept-total', `${items(kept)} did not have to run again.` + (keptItems.length < kept ? ` These are the first ${keptItems.length}.` : ''));
+  patch('kept-items', ...keptItems.map(item => element('tr', {},
     element('td', {}, logLink(item.index, itemName(item.index, 1, item.name))),
     element('td', {textContent: clock(item.endedAt)}),
     element('td', {textContent: duration(item.durationMillis)}))));
 }
 
 /** Timings come from the results, so there are none if nothing ran, or if the results are not collected on this machine. */
-function hideEmptyPlots({kept, over, lanes, untimed}) {
-  const nothingRan = over && kept > 0 && !lanes.length;
-  $('course').closest('section').hidden = nothingRan || untimed;
-  $('durations').closest('section').hidden = untimed;
-  $('lanes').closest('section').hidden = nothingRan || (untimed && !lanes.length);
+function hideEmptyPlots({course, durations, lanes}) {
+  $('course').closest('section').hidden = !course.done.length;
+  $('durations').closest('section').hidden = !durations.count;
+  $('lanes').closest('section').hidden = !lanes.some(([, blocks]) => blocks.length);
 }
 
 /** What depends on the width of the page and on its colours. */
@@ -248,7 +215,7 @@ function draw() {
   if (shown === null || $('picture').hidden) return;
   plot('course', courseOptions, courseView(shown));
   plot('durations', durationsOptions, durationsView(shown.durations));
-  drawLanes($('lanes'), shown);
+  if (!$('lanes').closest('section').hidden) drawLanes($('lanes'), shown);
 }
 
 const WRONG = ['failed', 'lost', 'retried', 'outrun'];
@@ -335,7 +302,7 @@ function read(lane, i) {
   const wrong = WRONG.filter(kind => b[kind]).map(kind => (many ? b[kind] + ' ' : '') + SAID[kind]);
   $('reading').textContent = [
     names.get(lane.worker), b.running ? itemName(b.index, b.done, b.name) : many ? items(b.done + b.failed) + (wrong.length ? ', last ' + itemName(b.index, 1, b.name) : '') : itemName(b.index, 1, b.name),
-    `${clock(drawn.from + b.from)}, ${duration(b.to - b.from)}`, b.running ? 'running' : wrong.join(', ') || 'done'].join(' · ');
+    `${clock(drawn.from + b.from)}, ${duration(b.to - b.from)}`, b.running ? 'running' : wrong.join(', ') || 'done', openLog && 'click or press Enter for its log'].filter(Boolean).join(' · ');
 }
 
 let place = {lane: 0, block: -1};
@@ -392,5 +359,5 @@ new ResizeObserver(() => {
 const embedded = $('data');
 if (embedded) {
   show(JSON.parse(embedded.textContent));
-  $('home').replaceWith('Report of ' + new Date(shown.now).toLocaleString('en-GB', {dateStyle: 'long', timeStyle: 'short'}));
+  patch('brand', 'Report of ' + new Date(shown.now).toLocaleString('en-GB', {dateStyle: 'long', timeStyle: 'short'}));
 }

@@ -8,14 +8,13 @@ const plots = {};
 const views = {};
 
 /**
- * Shows a view, or that there is none: its data, the ranges x and y, tick(x), reading(index), marks and a summary.
+ * Shows a view, if there is one: its data, the ranges x and y, tick(x), reading(index), marks and a summary.
  * A plot is made once and then given new data, so that the pointer and the keys keep their place.
  */
 function plot(id, options, view) {
-  const box = $(id);
-  box.setAttribute('aria-label', view ? view.summary : box.firstElementChild.textContent);
-  box.classList.toggle('empty', !view);
   if (!view) return;
+  const box = $(id);
+  box.setAttribute('aria-label', view.summary);
   views[id] = view;
   const u = plots[id] ??= newPlot(box, options());
   u.batch(() => {

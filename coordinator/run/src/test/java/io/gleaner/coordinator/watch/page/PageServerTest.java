@@ -37,6 +37,17 @@ class PageServerTest {
         }
 
         @Override
+        public FailureIndex.Page failures(
+            String at, FailureIndex.Choice choice, int from, int size) {
+          return new FailureIndex.Page(size, from, List.of());
+        }
+
+        @Override
+        public String retry(String at, FailureIndex.Choice choice) {
+          return choice.toString();
+        }
+
+        @Override
         public String act(String at, String action, int count) {
           return action + " " + at + " " + count;
         }
@@ -84,6 +95,30 @@ class PageServerTest {
       assertThat(client.send(post, HttpResponse.BodyHandlers.ofString()).body())
           .isEqualTo("{\"said\":\"scale x 3\",\"gone\":false}");
       assertThat(get(server, "/api/act", "secret").statusCode()).isEqualTo(404);
+    }
+  }
+
+  @Test
+  void aPageOfFailuresNeedsTheKeyAndNumbers() throws Exception {
+    try (PageServer server = PageServer.start(ANY, "secret", watched)) {
+      assertThat(get(server, "/api/failures?cause=1&from=0", "").statusCode()).isEqualTo(401);
+      assertThat(get(server, "/api/failures?cause=x&from=0", "secret").statusCode()).isEqualTo(400);
+      assertThat(get(server, "/api/failures?from=-1", "secret").statusCode()).isEqualTo(400);
+      assertThat(get(server, "/api/failures?search=a&from=50", "secret").body())
+          .isEqualTo("{\"total\":25,\"from\":50,\"items\":[]}");
+    }
+  }
+
+  @Test
+  void aKeyThatAProxyAddsDoesNotServeAnotherSite() throws Exception {
+    try (PageServer server = PageServer.start(ANY, "secret", watched)) {
+      HttpRequest post =
+          request(server, "/api/act", "secret")
+              .header("Sec-Fetch-Site", "cross-site")
+              .POST(HttpRequest.BodyPublishers.ofString("{\"action\":\"delete\"}"))
+              .build();
+      assertThat(client.send(post, HttpResponse.BodyHandlers.ofString()).statusCode())
+          .isEqualTo(403);
     }
   }
 

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gleaner.coordinator.plan.KeptItems;
 import io.gleaner.coordinator.watch.statistics.FailedItems;
-import io.gleaner.coordinator.watch.statistics.FailedItems.FailedItem;
 import io.gleaner.coordinator.watch.statistics.JobHistory;
 import io.gleaner.coordinator.watch.statistics.JobOverview;
 import io.gleaner.coordinator.watch.statistics.WorkerAtWork;
@@ -42,8 +41,8 @@ class JobScreenTest {
             "w1      2 b.png         1               2.0 s",
             "w2      3               1               1.0 s",
             "",
-            "FAILED  EXIT  LATEST ERROR",
-            "     2     1  no such file",
+            "FAILED  CAUSE",
+            "     2  exited with 1: no such file",
             "",
             KEYS);
   }
@@ -129,13 +128,12 @@ class JobScreenTest {
             List.of(),
             -1,
             SoloWaiters.NONE);
-    FailedItem failed =
-        new FailedItem(7, "x", 1, 1, "exited with 1", "a\nno such file\n", 0, List.of());
+    FailedItems.Cause cause = new FailedItems.Cause(7, "exited with 1: no such file", 2, false);
     return JobOverview.of(
         job,
         OptionalLong.empty(),
         held,
-        new FailedItems(List.of(failed, failed), 0),
+        new FailedItems(List.of(cause), 2, false, 0),
         OptionalDouble.of(2),
         new JobHistory(ItemNames.WITHOUT_KEY, KeptItems.none()));
   }

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.gleaner.coordinator.plan.ItemNumbering;
 import io.gleaner.coordinator.plan.KeptItems;
 import io.gleaner.coordinator.plan.ListCounts;
-import io.gleaner.coordinator.watch.statistics.FailedItems.FailedItem;
 import io.gleaner.coordinator.watch.statistics.WorkerAtWork.Running;
 import io.gleaner.item.Bytes;
 import io.gleaner.item.ItemNames;
@@ -119,23 +118,6 @@ class JobOverviewTest {
   }
 
   @Test
-  void failuresAreGroupedByExitCodeWithTheLastLineOfTheLastOne() {
-    FailedItems failed =
-        new FailedItems(
-            List.of(
-                failed(1, 2, "usage: x\n"),
-                failed(2, 1, "first\nno such file\n\n"),
-                failed(3, 1, "")),
-            5);
-    assertThat(failed.groups())
-        .extracting(group -> group.exitCode() + " " + group.count())
-        .containsExactly("1 2", "2 1");
-    assertThat(failed.items())
-        .extracting(FailedItem::lastLine)
-        .containsExactly("usage: x", "no such file", "exited with 1");
-  }
-
-  @Test
   void theRateIsOfTheLastHalfMinuteAndNotOfEarlierRuns() {
     RateMeter rate = new RateMeter();
     assertThat(rate.update(0, 5_000)).isEmpty();
@@ -221,10 +203,5 @@ class JobOverviewTest {
 
   private static LeasedItem held(long index, long forMillis) {
     return new LeasedItem(index, "w", 1, NOW - forMillis, false);
-  }
-
-  private static FailedItem failed(long index, int exitCode, String errorTail) {
-    return new FailedItem(
-        index, "item", 3, exitCode, "exited with " + exitCode, errorTail, 0, List.of());
   }
 }
