@@ -5,6 +5,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -133,6 +134,10 @@ final class RedisSession {
     if (users.remove(keeper) && users.isEmpty()) {
       lose(brokenReason);
     }
+  }
+
+  void forEachUser(Consumer<SessionKeeper> action) {
+    users.forEach(action);
   }
 
   boolean isOpen() {

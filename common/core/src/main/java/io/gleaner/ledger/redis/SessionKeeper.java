@@ -106,6 +106,8 @@ final class SessionKeeper {
   void leaveIfMoved(RedisSession asked, Throwable error) {
     if (RedisErrors.isMoved(error)) {
       leave(asked, String.valueOf(pool.translate(error).getMessage()));
+      // After a failover, the first call of every later Job would otherwise fail once.
+      asked.forEachUser(other -> other.leaveIfIdle(asked));
     }
   }
 
@@ -117,8 +119,17 @@ final class SessionKeeper {
     fresh.addUser(this);
   }
 
+  /** Forgets a session if no link uses it, so that the next link looks for the right node. */
+  private synchronized void leaveIfIdle(RedisSession doubted) {
+    if (session == doubted && links.isEmpty()) {
+      session = null;
+      doubted.removeUser(this);
+    }
+  }
+
   /** Stops using a session that is lost or no longer holds the keys, and finds another. */
   synchronized void leave(RedisSession gone, String reason) {
+    leaveIfIdle(gone);
     if (session == gone) {
       session = null;
       gone.removeUser(this);

@@ -16,6 +16,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 
@@ -58,6 +60,24 @@ public final class InstalledRedis implements AutoCloseable {
         "--sentinel",
         "--sentinel monitor main 127.0.0.1 " + primary.port + " 1",
         "--sentinel down-after-milliseconds main 500");
+  }
+
+  /** Starts a cluster of two nodes, of which the first has the hash slots below 8192. */
+  public static List<InstalledRedis> startCluster() {
+    InstalledRedis low = start("--cluster-enabled", "yes");
+    InstalledRedis high = start("--cluster-enabled", "yes");
+    low.tell("CLUSTER ADDSLOTS " + slots(0, 8_192));
+    high.tell("CLUSTER ADDSLOTS " + slots(8_192, 16_384));
+    low.tell("CLUSTER MEET 127.0.0.1 " + high.port);
+    Awaitility.await()
+        .atMost(Duration.ofMinutes(1))
+        .until(() ->
+            Stream.of(low, high).noneMatch(it -> it.tell("GET any").startsWith("-CLUSTERDOWN")));
+    return List.of(low, high);
+  }
+
+  private static String slots(int from, int to) {
+    return IntStream.range(from, to).mapToObj(Integer::toString).collect(Collectors.joining(" "));
   }
 
   /** Returns the server's address. */

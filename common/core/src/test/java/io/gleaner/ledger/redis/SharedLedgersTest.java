@@ -21,7 +21,6 @@ import io.lettuce.core.KillArgs;
 import io.lettuce.core.RedisClient;
 import io.lettuce.core.api.sync.RedisCommands;
 import java.net.URI;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -71,16 +70,11 @@ class SharedLedgersTest {
 
   @Test
   void aClusterGetsTwoConnectionsForEachNodeAndAMovedSlotDisturbsOnlyItsJob() {
-    InstalledRedis first = closing(InstalledRedis.start("--cluster-enabled", "yes"));
-    InstalledRedis second = closing(InstalledRedis.start("--cluster-enabled", "yes"));
+    List<InstalledRedis> nodes = InstalledRedis.startCluster();
+    nodes.forEach(this::closing);
+    InstalledRedis first = nodes.getFirst();
     RedisCommands<String, String> low = commands(first);
-    RedisCommands<String, String> high = commands(second);
-    low.clusterAddSlots(IntStream.range(0, 8_192).toArray());
-    high.clusterAddSlots(IntStream.range(8_192, 16_384).toArray());
-    low.clusterMeet("127.0.0.1", second.port());
-    await()
-        .atMost(Duration.ofMinutes(1))
-        .until(() -> low.clusterInfo().contains(":ok") && high.clusterInfo().contains(":ok"));
+    RedisCommands<String, String> high = commands(nodes.getLast());
     SharedLedgers cluster = client(first.uri());
     useJobs(cluster, first.uri(), 10);
     List.of(low, high).forEach(RedisCommands::configResetstat);
@@ -94,15 +88,18 @@ class SharedLedgersTest {
           assertThat(node.info("commandstats")).contains("evalsha").doesNotContain("script|load");
         });
 
-    // The slots of both names are below 8192.
+    // The slots of these names are below 8192.
+    cluster.ledger("f", "").close();
     RedisLedger moving = cluster.ledgerWithHints("b", "");
     RedisLedger staying = opened(cluster, "c");
     HeardHints ofMoving = hintsOf(moving);
     HeardHints ofStaying = hintsOf(staying);
     assertThat(moving.summary()).isEmpty();
-    int slot = low.clusterKeyslot("b").intValue();
-    high.clusterSetSlotImporting(slot, low.clusterMyId());
-    List.of(high, low).forEach(node -> node.clusterSetSlotNode(slot, high.clusterMyId()));
+    for (String job : List.of("b", "f")) {
+      int slot = low.clusterKeyslot(job).intValue();
+      high.clusterSetSlotImporting(slot, low.clusterMyId());
+      List.of(high, low).forEach(node -> node.clusterSetSlotNode(slot, high.clusterMyId()));
+    }
 
     assertThat(failure(moving.send(OPEN)).kind()).isEqualTo(ErrorKind.TRANSIENT);
     ofMoving.await("connected");
@@ -110,6 +107,7 @@ class SharedLedgersTest {
     assertThat(failure(moving.barrier())).hasMessageContaining("not confirmed as durable");
     join(moving.barrier());
     join(staying.barrier());
+    assertThat(cluster.ledger("f", "").summary()).isEmpty();
     assertThat(ofStaying.heard()).doesNotContain("disconnected");
     assertThat(connectionsReceived(low) + connectionsReceived(high)).isZero();
   }
