@@ -19,6 +19,7 @@ public record ColumnRecord(Kind kind, @Nullable Bytes sample) {
   /** The record of items that are taken whole. */
   public static final ColumnRecord NONE = new ColumnRecord(Kind.WHOLE, null);
 
+  /** The name of the stream, which {@code submitted.lua} has too. */
   private static final String STREAM = "items/columns";
 
   /** What the items are made of. */
@@ -51,8 +52,12 @@ public record ColumnRecord(Kind kind, @Nullable Bytes sample) {
 
   /** Replaces the Job's record with this one. */
   public CompletionStage<ByteStreams.State> storeIn(ByteStreams streams) {
-    String note = sample == null ? kind.name() : kind + " " + sample.text();
-    return streams.writeNote(STREAM, note);
+    return streams.writeNote(STREAM, note());
+  }
+
+  /** Returns the text that the ledger stores. */
+  public String note() {
+    return sample == null ? kind.name() : kind + " " + sample.text();
   }
 
   /** Reads the Job's record, which is empty if there is none or its kind is unknown. */

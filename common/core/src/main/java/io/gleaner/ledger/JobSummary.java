@@ -128,7 +128,7 @@ public record JobSummary(
 
   /**
    * Returns what follows the Job's name in the names of its queues, or nothing if it is a submitted
-   * Job that has given them up.
+   * Job without queues.
    */
   public Optional<String> queueSuffix() {
     return submission.isEmpty()
@@ -136,6 +136,11 @@ public record JobSummary(
         : submission
             .filter(Submission::hasQueues)
             .map(it -> Submission.queueSuffix(uid, it.queues()));
+  }
+
+  /** Returns whether the ledger keeps the Job's items, so that it needs no broker. */
+  public boolean hasList() {
+    return submission.filter(Submission::hasList).isPresent();
   }
 
   /** Returns true if any worker {@linkplain #isLive is live}. */

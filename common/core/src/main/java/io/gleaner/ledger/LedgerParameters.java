@@ -23,6 +23,7 @@ public final class LedgerParameters {
 
   private static final String SUBMITTED = "submitted";
   private static final String LIMITS_LOSSES = "limitsLosses";
+  private static final String USER_PARAMETERS = "hasParameters";
   private static final String ITEMS = "items";
   private static final String COMMAND = "command";
   private static final String HANDLER = "handler";
@@ -192,6 +193,16 @@ public final class LedgerParameters {
   /** Makes the Job {@linkplain #limitsLosses limit losses}. */
   public LedgerParameters limitingLosses() {
     return new LedgerParameters(members.with(LIMITS_LOSSES, true));
+  }
+
+  /** Returns whether a submitted Job has {@linkplain SubmittedInput#parameters parameters}. */
+  public boolean hasUserParameters() {
+    return members.isTrue(USER_PARAMETERS);
+  }
+
+  /** Records whether a submitted Job has parameters, which are stored beside its spec. */
+  public LedgerParameters withUserParameters(boolean has) {
+    return new LedgerParameters(members.with(USER_PARAMETERS, has).keepIf(USER_PARAMETERS, has));
   }
 
   /** Returns how the Job reads its input. What is not stored is false, 0 or empty. */

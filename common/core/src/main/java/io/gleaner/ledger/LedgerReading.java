@@ -15,6 +15,12 @@ public interface LedgerReading {
   Optional<JobSummary> summary();
 
   /**
+   * Returns the parameters of a submitted Job and the fingerprint of its list, or nothing if the
+   * Job does not exist. Both are empty for another kind of Job.
+   */
+  Optional<SubmittedInput> submittedInput();
+
+  /**
    * Returns uncollected results in the order in which they finished, starting at result number
    * {@code from}. The page holds up to {@code maxBytes}, but always has room for the first result.
    * The caller must pass a durability barrier after this call before it shows or discards them.

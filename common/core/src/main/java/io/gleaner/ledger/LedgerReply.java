@@ -73,6 +73,13 @@ public sealed interface LedgerReply {
    */
   record Cancelling(List<ItemState> items, JobView view) implements LedgerReply {}
 
+  /**
+   * The reply to {@link LedgerRequest.TakeListed}. The worker must still claim the items.
+   *
+   * @param waitMillis the time until a further item is due, or -1 if none is unfinished
+   */
+  record Listed(List<WorkItem> items, long waitMillis) implements LedgerReply {}
+
   /** The reply to {@link LedgerRequest.TakeOffers}. The worker must still claim the items. */
   record Offers(List<WorkItem> items) implements LedgerReply {}
 

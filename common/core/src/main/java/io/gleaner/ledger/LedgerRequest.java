@@ -1,8 +1,10 @@
 package io.gleaner.ledger;
 
+import io.gleaner.item.Bytes;
 import io.gleaner.item.WorkItem;
 import java.util.BitSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.SortedMap;
 
 /**
@@ -284,6 +286,14 @@ public sealed interface LedgerRequest {
       List<Long> delivered)
       implements LedgerRequest {}
 
+  /**
+   * Asks for items of a Job that {@linkplain Submission#hasList has a list}; any other declines it.
+   * They are handed out again after a short lease, unless they are running or have ended by then.
+   *
+   * @param returned the items that the caller has taken earlier, and no longer wants
+   */
+  record TakeListed(List<Long> returned, int most) implements LedgerRequest {}
+
   /** Adds items to the {@link Backlog}. With {@code replace}, it is emptied first. */
   record AddToBacklog(long leader, boolean replace, List<Backlog.Entry> entries)
       implements OfLeader {}
@@ -407,30 +417,66 @@ public sealed interface LedgerRequest {
   sealed interface OfSubmitted extends LedgerRequest {}
 
   /**
-   * Creates a submitted Job with the id of its first queues, and gives {@code holder} the lead in
-   * the same step. The reply is {@link LedgerReply.Opened}, or {@link LedgerReply.Taken} if a Job
-   * with another uid has the name. It is declined if a Job with this uid has just been deleted.
+   * Creates a submitted Job, and gives {@code holder} the lead in the same step. The reply is
+   * {@link LedgerReply.Opened}, or {@link LedgerReply.Taken} if a Job with another uid has the
+   * name. It is declined once the deletion of the Job with this uid has begun.
    *
    * @param keepMillis see {@link Submission#keepMillis}
+   * @param parameters see {@link SubmittedInput#parameters}
+   * @param needsCallback see {@link Submission.End#needsCallback}
+   * @param list if present, it is stored unless the Job is sealed. That seals the Job, and ends the
+   *     lead.
    */
-  record Submit(String uid, LedgerSpec spec, String holder, long leadMillis, long keepMillis)
-      implements OfSubmitted {}
+  record Submit(
+      String uid,
+      LedgerSpec spec,
+      String holder,
+      long leadMillis,
+      long keepMillis,
+      Bytes parameters,
+      boolean needsCallback,
+      Optional<SmallList> list)
+      implements OfSubmitted {
+    /** Creates a request without parameters or a list, for a Job whose end any worker handles. */
+    public Submit(String uid, LedgerSpec spec, String holder, long leadMillis, long keepMillis) {
+      this(uid, spec, holder, leadMillis, keepMillis, Bytes.EMPTY, false, Optional.empty());
+    }
+
+    /** Returns this request with the Job's whole list. */
+    public Submit storing(SmallList whole) {
+      return new Submit(
+          uid, spec, holder, leadMillis, keepMillis, parameters, needsCallback, Optional.of(whole));
+    }
+  }
+
+  /** Stores the {@link SubmittedInput#fingerprint} of a list that is in the queue. */
+  record Fingerprint(String fingerprint) implements OfSubmitted {}
+
+  /**
+   * Reserves the Job's ends for workers with a callback, and records that one is ready for this
+   * long. A Job of 0.7.0 declines it.
+   */
+  record OfferCallback(long millis) implements OfSubmitted {}
 
   /**
    * Takes or renews the right to act on the end of this generation. It can be taken once the Job is
    * quiescent and no other claim lasts, and until the end is handled or the Job is being deleted.
+   *
+   * @param hasCallback must be true if the end {@linkplain Submission.End#needsCallback needs one}
    */
-  record ClaimEnd(long generation, String holder, long millis) implements OfSubmitted {}
+  record ClaimEnd(long generation, String holder, long millis, boolean hasCallback)
+      implements OfSubmitted {}
 
   /** Ends the holder's claim after a failure, and allows the next one only after the delay. */
-  record PostponeEnd(long generation, String holder, long millis) implements OfSubmitted {}
+  record PostponeEnd(long generation, String holder, long millis, String error)
+      implements OfSubmitted {}
 
   /** Records that a worker has acted on the end, unless the Job has been reopened since. */
   record EndHandled(long generation) implements OfSubmitted {}
 
   /**
-   * Gives the Job the id of new queues if it has none. It is declined if the Job is being deleted,
-   * or if the lead has expired.
+   * Gives the Job the id of new queues if it has neither queues nor a list. It is declined if the
+   * Job is being deleted, or if the lead has expired.
    */
   record OpenQueues(long leader) implements OfSubmitted {}
 

@@ -86,6 +86,11 @@ public record LedgerSpec(
     return LedgerParameters.of(this).isSubmitted();
   }
 
+  /** Returns whether 0.7.0 has submitted the Job, which then keeps the rules of that release. */
+  public boolean isSubmittedBy070() {
+    return isSubmitted() && !LedgerParameters.of(this).input().strict();
+  }
+
   /** Returns true if the Job starts its longest items first. */
   public boolean sortsItems() {
     return LedgerParameters.of(this).order().isPresent();

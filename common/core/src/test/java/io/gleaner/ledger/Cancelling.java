@@ -17,6 +17,10 @@ final class Cancelling {
       List<Long> unfinished =
           cancel.indexes().stream().filter(index -> !draft.terminal(index)).toList();
       draft.state.cancelling = draft.state.cancelling.plusAll(unfinished);
+      unfinished.stream()
+          .filter(index -> stateOf(draft, index) == ItemState.WAITING)
+          .filter(draft.state.histories::containsKey)
+          .forEach(new Schedule(draft)::endDelay);
     }
     return new LedgerReply.Cancelling(states, draft.view());
   }

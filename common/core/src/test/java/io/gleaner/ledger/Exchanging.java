@@ -75,6 +75,7 @@ final class Exchanging {
             draft.history(index).failuresAnd(ended(draft, other, draft.now, FailedAttempt.OUTRUN));
       }
       draft.forgetHistory(index);
+      new Schedule(draft).remove(index);
       Collecting.add(draft, result(draft, worker, host, commit, true, earlier));
       draft.state.found = draft.state.found.minus(index);
       long first = found > 0 ? FoundItems.register(draft, index, outcome.found()) : -1;
@@ -152,6 +153,7 @@ final class Exchanging {
                 outcome.error(),
                 Math.max(grant.token(), draft.history(index).token()),
                 failures));
+    new Schedule(draft).delay(index, draft.now + wait);
     return asked.answer(wait);
   }
 
@@ -161,6 +163,7 @@ final class Exchanging {
     Cancelling.forget(draft, index);
     draft.unlease(index);
     draft.forgetHistory(index);
+    new Schedule(draft).remove(index);
     Collecting.add(draft, result);
     JobEnd.endIfOver(draft);
   }

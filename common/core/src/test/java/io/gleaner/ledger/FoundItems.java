@@ -30,6 +30,7 @@ final class FoundItems {
     long first = draft.state.total;
     for (WorkItem item : WorkItem.from(first, bodies)) {
       draft.state.found = draft.state.found.plus(item.index(), new FoundItem(finder, item.body()));
+      new Schedule(draft).addFound(item.index());
     }
     draft.state.total += bodies.size();
     return first;

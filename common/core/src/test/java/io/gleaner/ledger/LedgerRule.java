@@ -158,6 +158,12 @@ public enum LedgerRule {
   ONLY_QUIET_ENDS_ARE_CLAIMED,
   /** The end of a Job cannot be claimed while another worker's claim lasts. */
   ENDS_HAVE_ONE_CLAIM,
+  /** A repeated submission does not store the list of a sealed Job again. */
+  LISTS_ARE_STORED_ONCE,
+  /** A list is not stored once the Job's deletion has begun. */
+  DELETION_PREVENTS_THE_LIST,
+  /** A worker without a callback cannot claim an end that needs one. */
+  ENDS_WAIT_FOR_A_CALLBACK,
   /** The mark of a handled end applies only to the generation that the worker has seen. */
   HANDLED_ENDS_NAME_THE_GENERATION;
 

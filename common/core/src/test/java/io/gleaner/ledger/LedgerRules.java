@@ -99,6 +99,7 @@ public final class LedgerRules {
       case LedgerRequest.SeekStraggler seek -> Speculating.seek(draft, seek);
       case LedgerRequest.TakeOffers take -> new Placements(draft).take(take);
       case LedgerRequest.TakeItems take -> new Packing(draft, take).take();
+      case LedgerRequest.TakeListed take -> new Schedule(draft).take(take);
       case LedgerRequest.TakeTurn _ -> Pace.takeTurn(draft);
       case LedgerRequest.AddToBacklog add -> new Backlogs(draft).feed(add);
       case LedgerRequest.ReadBacklog _ -> new Backlogs(draft).read();

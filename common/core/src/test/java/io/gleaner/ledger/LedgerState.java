@@ -253,6 +253,24 @@ public final class LedgerState implements Cloneable {
   /** How long the Job is kept after its end, or {@link LedgerSpec#UNSET}. */
   public long keepMillis;
 
+  /** See {@link SubmittedInput#parameters}. */
+  public Bytes parameters = Bytes.EMPTY;
+
+  /** See {@link SubmittedInput#fingerprint}. */
+  public String fingerprint = "";
+
+  /** Whether the ledger keeps the Job's items. */
+  public boolean hasList;
+
+  /** The bodies of the unfinished items of such a Job, unless they are in {@link #found}. */
+  public PSortedMap<Long, Bytes> list = TreePMap.empty();
+
+  /** When items are due; see {@link Schedule}. */
+  public PSortedMap<Long, Long> schedule = TreePMap.empty();
+
+  /** See {@link Submission.End#callbackUntil}. */
+  public long callbackUntil;
+
   /** The latest claim of an end, which may be that of an earlier generation. */
   public EndClaim endClaim = EndClaim.NONE;
 
@@ -323,12 +341,14 @@ public final class LedgerState implements Cloneable {
    * The right to act on the end of one generation of a submitted Job.
    *
    * @param holder the worker that has it, or empty during the delay after a failure
+   * @param since when that worker took it, or 0
    * @param until the time before which no other worker may take it
    * @param failures how often acting on this end has failed
    */
-  public record EndClaim(long generation, String holder, long until, int failures) {
+  public record EndClaim(
+      long generation, String holder, long since, long until, int failures, String error) {
     /** Nobody has claimed the end. */
-    public static final EndClaim NONE = new EndClaim(0, "", 0, 0);
+    public static final EndClaim NONE = new EndClaim(0, "", 0, 0, 0, "");
   }
 
   /**

@@ -123,9 +123,13 @@ public final class LedgerTraffic {
     if (random.nextInt(32) == 0) {
       return kind < 20
           ? new LedgerRequest.Reject(leader(), new WorkItem(kind % ITEMS, bytes()), "no input")
-          : new LedgerRequest.BuryCancelled(
-              leader(),
-              LongStream.range(0, ITEMS).mapToObj(index -> new WorkItem(index, bytes())).toList());
+          : kind < 40
+              ? new LedgerRequest.Retract(leader(), new WorkItem(kind % ITEMS, bytes()), 1, "wrong")
+              : new LedgerRequest.BuryCancelled(
+                  leader(),
+                  LongStream.range(0, ITEMS)
+                      .mapToObj(index -> new WorkItem(index, bytes()))
+                      .toList());
     }
     if (random.nextInt(16) == 0) {
       // Half of these name items that the client holds, which are rare among random ones.

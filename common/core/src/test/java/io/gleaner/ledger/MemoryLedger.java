@@ -217,6 +217,13 @@ public final class MemoryLedger implements Ledger, LedgerReading, StartReading {
   }
 
   @Override
+  public Optional<SubmittedInput> submittedInput() {
+    return Optional.of(read())
+        .filter(LedgerState::present)
+        .map(state -> new SubmittedInput(state.uid, state.parameters, state.fingerprint));
+  }
+
+  @Override
   public List<WorkItem> toRepublish() {
     return read().republish.entrySet().stream()
         .map(entry -> new WorkItem(entry.getKey(), entry.getValue()))

@@ -23,7 +23,11 @@ final class Retrying {
       if (letter != null) {
         draft.state.dead = draft.state.dead.minus(index);
         draft.state.cancelled = draft.state.cancelled.minus(index);
-        draft.state.republish = draft.state.republish.plus(index, letter.body());
+        if (draft.state.hasList) {
+          new Schedule(draft).add(index, letter.body());
+        } else {
+          draft.state.republish = draft.state.republish.plus(index, letter.body());
+        }
         // Record the Job's latest token, so that the holder of an older grant cannot regain the
         // item after a restart.
         ItemHistory barred = new ItemHistory(0, 0, 0, Suspicion.NONE, "", draft.state.lastToken);

@@ -8,6 +8,7 @@ import static io.gleaner.ledger.Samples.failed;
 import static io.gleaner.ledger.Samples.worker;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.gleaner.item.Bytes;
 import io.gleaner.ledger.LedgerReply.Absent;
 import io.gleaner.ledger.LedgerReply.Opened;
 import io.gleaner.ledger.LedgerRequest.BeginDeletion;
@@ -18,6 +19,7 @@ import io.gleaner.ledger.LedgerRequest.PostponeEnd;
 import io.gleaner.ledger.LedgerRequest.RetireQueues;
 import io.gleaner.ledger.LedgerRequest.Retry;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** The part of the ledger's contract about submitted Jobs. */
@@ -25,12 +27,12 @@ abstract class SubmissionRules extends BacklogRules {
   private static final LedgerSpec SUBMITTED = SubmissionTraffic.specWithLease(LEASE);
 
   @Test
-  void aSubmissionCreatesItsJobOnceWithQueuesAndTheLead() {
+  void aSubmissionCreatesItsJobOnceWithTheLead() {
     Ledger ledger = connected();
     assertThat(ask(ledger, new LedgerRequest.Open("uid-1", SUBMITTED))).isEqualTo(new Absent(null));
     assertThat(((Opened) ask(ledger, submit("uid-1"))).created()).isTrue();
     Submission first = submission(ledger);
-    assertThat(first.hasQueues()).isTrue();
+    assertThat(first.hasQueues()).isFalse();
     assertThat(first.keepMillis()).isEqualTo(DELAY);
     assertThat(summary(ledger).leader()).isEqualTo("leader");
 
@@ -56,7 +58,7 @@ abstract class SubmissionRules extends BacklogRules {
     accepts(ledger, new BeginDeletion(REQUESTED, 0));
     assertThat(ask(ledger, register)).isEqualTo(new Absent(null));
     assertThat(summary(ledger).view().reason()).isEqualTo(JobView.CANCELLED);
-    declines(ledger, new ClaimEnd(1, "a", LEASE));
+    declines(ledger, claim(1, "a"));
   }
 
   @Test
@@ -148,37 +150,37 @@ abstract class SubmissionRules extends BacklogRules {
 
   @Test
   void anActiveJobHasNoEndToClaimOrToMark() {
-    declines(sealed(), new ClaimEnd(1, "a", LEASE), new EndHandled(1));
+    declines(sealed(), claim(1, "a"), new EndHandled(1));
   }
 
   @Test
   void oneWorkerAtATimeHasTheClaimOfAnEndUntilItIsHandled() {
     Ledger ledger = ended();
-    accepts(ledger, new ClaimEnd(1, "a", LEASE), new ClaimEnd(1, "a", LEASE));
-    declines(ledger, new ClaimEnd(1, "b", LEASE), new PostponeEnd(1, "b", DELAY));
+    accepts(ledger, claim(1, "a"), claim(1, "a"));
+    declines(ledger, claim(1, "b"), new PostponeEnd(1, "b", DELAY, "failed"));
     pass(LEASE + 1);
-    accepts(ledger, new ClaimEnd(1, "b", LEASE), new PostponeEnd(1, "b", DELAY));
-    declines(ledger, new ClaimEnd(1, "a", LEASE), new ClaimEnd(1, "b", LEASE));
+    accepts(ledger, claim(1, "b"), new PostponeEnd(1, "b", DELAY, "failed"));
+    declines(ledger, claim(1, "a"), claim(1, "b"));
     pass(DELAY + 1);
-    accepts(ledger, new ClaimEnd(1, "a", LEASE), new EndHandled(1));
-    assertThat(submission(ledger).endFailures()).isEqualTo(1);
+    accepts(ledger, claim(1, "a"), new EndHandled(1));
+    assertThat(submission(ledger).end().failures()).isEqualTo(1);
     assertThat(summary(ledger).told()).isTrue();
-    declines(ledger, new ClaimEnd(1, "a", LEASE));
+    declines(ledger, claim(1, "a"));
   }
 
   @Test
   void aReopenedJobHasANewEnd() {
     Ledger ledger = ended();
     JobSummary first = summary(ledger);
-    accepts(ledger, new ClaimEnd(1, "a", LEASE), new PostponeEnd(1, "a", 100 * LEASE));
+    accepts(ledger, claim(1, "a"), new PostponeEnd(1, "a", 100 * LEASE, "failed"));
     pass(DELAY);
     reopenAndEnd(ledger);
     assertThat(summary(ledger).createdAt()).isEqualTo(first.openedAt());
     assertThat(summary(ledger).endedAt()).isGreaterThanOrEqualTo(first.endedAt() + DELAY);
-    assertThat(submission(ledger).endFailures()).isZero();
-    declines(ledger, new ClaimEnd(1, "a", LEASE), new EndHandled(1));
-    accepts(ledger, new ClaimEnd(2, "b", LEASE));
-    declines(ledger, new PostponeEnd(1, "b", DELAY));
+    assertThat(submission(ledger).end().failures()).isZero();
+    declines(ledger, claim(1, "a"), new EndHandled(1));
+    accepts(ledger, claim(2, "b"));
+    declines(ledger, new PostponeEnd(1, "b", DELAY, "failed"));
   }
 
   @Test
@@ -196,14 +198,91 @@ abstract class SubmissionRules extends BacklogRules {
     accepts(ledger, new BeginDeletion(EXPIRED, 2));
   }
 
-  private static LedgerRequest submit(String uid) {
+  @Test
+  void anEndThatNeedsACallbackIsClaimedOnlyWithOne() {
+    Ledger ledger = ended();
+    accepts(ledger, new LedgerRequest.OfferCallback(0));
+
+    declines(ledger, claim(1, "a"));
+    accepts(ledger, new ClaimEnd(1, "b", LEASE, /* hasCallback= */ true));
+    assertThat(submission(ledger).end().claimedAt()).isPositive();
+
+    accepts(ledger, new PostponeEnd(1, "b", DELAY, "no bucket"));
+    assertThat(submission(ledger).end().claimedAt()).isZero();
+    assertThat(submission(ledger).end().error()).isEqualTo("no bucket");
+  }
+
+  @Test
+  void aSmallListSealsItsJobOnceAndNeverHasQueues() {
+    Ledger ledger = listed("a", "b");
+    assertThat(summary(ledger).total()).isEqualTo(2);
+    assertThat(summary(ledger).leader()).isEmpty();
+
+    committed(ledger, "w", commit(granted(ledger, "w", 0)));
+    ask(ledger, submit("uid-1").storing(list("a", "b")));
+    accepts(ledger, new OpenQueues(lead(ledger)));
+
+    assertThat(take(ledger, 5)).containsExactly("b");
+    assertThat(summary(ledger).queueSuffix()).isEmpty();
+  }
+
+  @Test
+  void aListedItemIsHandedOutAgainOnlyIfItIsGivenBackOrNobodyRunsIt() {
+    Ledger ledger = listed("a", "b", "c");
+    assertThat(take(ledger, 2)).containsExactly("a", "b");
+    assertThat(take(ledger, 5, 1L)).containsExactly("b", "c");
+    assertThat(submission(ledger).delayed()).isEqualTo(3);
+
+    var _ = granted(ledger, "w", 0);
+    assertThat(take(ledger, 5, 0L)).isEmpty();
+
+    pass(SUBMITTED.shortLeaseMillis() + 1);
+    assertThat(take(ledger, 5)).containsExactly("b", "c");
+    pass(LEASE);
+    assertThat(take(ledger, 5)).containsExactlyInAnyOrder("a", "b", "c");
+  }
+
+  @Test
+  void aRetryPutsFailedItemsBackIntoTheList() {
+    Ledger ledger = listed("a");
+    Commit failure = failed(granted(ledger, "w", 0), 1);
+    committed(ledger, "w", failure);
+    assertThat(take(ledger, 5)).isEmpty();
+
+    ask(ledger, new Retry(lead(ledger), List.of()));
+
+    assertThat(submission(ledger).toRepublish()).isZero();
+    assertThat(take(ledger, 5)).containsExactly(failure.item().text());
+  }
+
+  private static LedgerRequest.Submit submit(String uid) {
     return new LedgerRequest.Submit(uid, SUBMITTED, "leader", LEASE, DELAY);
   }
 
   private Ledger submitted() {
     Ledger ledger = connected();
     assertThat(ask(ledger, submit("uid-1"))).isInstanceOf(Opened.class);
+    accepts(ledger, new OpenQueues(0));
     return ledger;
+  }
+
+  private Ledger listed(String... items) {
+    Ledger ledger = connected();
+    assertThat(ask(ledger, submit("uid-1").storing(list(items)))).isInstanceOf(Opened.class);
+    return ledger;
+  }
+
+  private static SmallList list(String... items) {
+    return new SmallList(Stream.of(items).map(Bytes::utf8).toList(), "print", ColumnRecord.NONE);
+  }
+
+  private static List<String> take(Ledger ledger, int most, Long... returned) {
+    LedgerReply reply = ask(ledger, new LedgerRequest.TakeListed(List.of(returned), most));
+    return ((LedgerReply.Listed) reply).items().stream().map(it -> it.body().text()).toList();
+  }
+
+  private static ClaimEnd claim(long generation, String holder) {
+    return new ClaimEnd(generation, holder, LEASE, /* hasCallback= */ false);
   }
 
   /** Returns a sealed Job of one item, without a leader. */

@@ -1,17 +1,21 @@
 package io.gleaner.ledger;
 
+import io.gleaner.item.Bytes;
 import io.gleaner.ledger.LedgerRequest.BeginDeletion;
 import io.gleaner.retry.RetryPolicy;
 import java.util.List;
+import java.util.Optional;
 import java.util.Random;
 import java.util.stream.Stream;
 
 /**
- * Draws random requests for submitted Jobs of one item. It reads the ledger's state, so that the
+ * Draws random requests for submitted Jobs with few items. It reads the ledger's state, so that the
  * Jobs often get as far as their end, a retry and their deletion.
  */
 public final class SubmissionTraffic {
   private static final LedgerSpec SPEC = specWithLease(2_500);
+
+  private static final LedgerSpec WITH_RETRIES = spec(2_500, new RetryPolicy(2, 9_000, 9_000));
 
   private final Random random;
 
@@ -22,9 +26,12 @@ public final class SubmissionTraffic {
 
   /** Returns the spec of a submitted Job whose items have one attempt. */
   public static LedgerSpec specWithLease(long millis) {
+    return spec(millis, new RetryPolicy(1, 0, 0));
+  }
+
+  private static LedgerSpec spec(long millis, RetryPolicy retry) {
     String parameters = "{\"handler\":\"\",\"submitted\":true}";
-    return Specs.of(parameters, millis, new RetryPolicy(1, 0, 0), -1, -1, -1, -1, false)
-        .withChunk(0);
+    return Specs.of(parameters, millis, retry, -1, -1, -1, -1, false).withChunk(0);
   }
 
   /** Returns the pairs of a request and a reply that a replay must cover. */
@@ -44,6 +51,10 @@ public final class SubmissionTraffic {
                 "Submit Taken",
                 "Submit Declined",
                 "QueuesDeleted Accepted",
+                "Fingerprint Accepted",
+                "OfferCallback Accepted",
+                "TakeListed Listed",
+                "TakeListed Declined",
                 "Retry Declined"))
         .toArray(String[]::new);
   }
@@ -58,10 +69,10 @@ public final class SubmissionTraffic {
     if (random.nextInt(3) == 0) {
       return progress(state, token);
     }
-    return switch (random.nextInt(16)) {
+    return switch (random.nextInt(20)) {
       case 0 -> submit();
-      case 1, 2 -> new LedgerRequest.ClaimEnd(generation, holder(), millis());
-      case 3 -> new LedgerRequest.PostponeEnd(generation, holder(), millis());
+      case 1, 2 -> new LedgerRequest.ClaimEnd(generation, holder(), millis(), random.nextBoolean());
+      case 3 -> new LedgerRequest.PostponeEnd(generation, holder(), millis(), "error " + millis());
       case 4 -> new LedgerRequest.EndHandled(generation);
       case 5 -> new LedgerRequest.OpenQueues(token);
       case 6, 7 -> new LedgerRequest.RetireQueues();
@@ -73,6 +84,14 @@ public final class SubmissionTraffic {
       case 12 -> new LedgerRequest.Retry(token, List.of());
       case 13 -> new LedgerRequest.Register(Samples.worker("w"));
       case 14 -> new LedgerRequest.Delete(token);
+      case 15, 16 ->
+          new LedgerRequest.TakeListed(
+              random.nextBoolean() ? List.of() : List.of(index(state)), random.nextInt(3));
+      case 17 -> new LedgerRequest.Cancel(List.of(index(state)));
+      case 18 ->
+          random.nextBoolean()
+              ? new LedgerRequest.OfferCallback(millis())
+              : new LedgerRequest.Fingerprint("of the queue");
       default ->
           random.nextInt(4) == 0
               ? new LedgerRequest.Fail(0, JobView.CANCELLED)
@@ -87,18 +106,47 @@ public final class SubmissionTraffic {
           : new LedgerRequest.Seal(token, 1);
     } else if (!state.grants.isEmpty()) {
       Grant grant = state.grants.firstKey();
-      Commit commit = random.nextInt(4) == 0 ? Samples.commit(grant) : Samples.failed(grant, 1);
-      return new LedgerRequest.Exchange("w", List.of(commit), List.of());
+      return new LedgerRequest.Exchange("w", List.of(commit(grant)), List.of());
     } else if (!state.republish.isEmpty() && random.nextBoolean()) {
       return new LedgerRequest.Republished(token, List.of(0L));
     }
-    return new LedgerRequest.Exchange("w", List.of(), List.of(Samples.claim(0)));
+    return new LedgerRequest.Exchange("w", List.of(), List.of(Samples.claim(index(state))));
+  }
+
+  private Commit commit(Grant grant) {
+    Commit done = Samples.commit(grant);
+    return switch (random.nextInt(8)) {
+      case 0 -> done;
+      case 1 ->
+          new Commit(
+              grant,
+              done.attempt(),
+              done.item(),
+              done.outcome().finding(List.of(Bytes.utf8("found"))),
+              0,
+              0);
+      default -> Samples.failed(grant, 1);
+    };
+  }
+
+  private long index(LedgerState state) {
+    return random.nextLong(Math.max(1, state.total));
   }
 
   private LedgerRequest submit() {
     // There are few uids, so that some requests are repetitions.
     String uid = "uid-" + random.nextInt(2);
-    return new LedgerRequest.Submit(uid, SPEC, holder(), millis(), random.nextInt(3) - 1);
+    List<Bytes> items = Stream.of("a", "b").limit(random.nextInt(3)).map(Bytes::utf8).toList();
+    return new LedgerRequest.Submit(
+        uid,
+        random.nextInt(3) == 0 ? WITH_RETRIES : SPEC,
+        holder(),
+        millis(),
+        random.nextInt(3) - 1,
+        Bytes.utf8(random.nextBoolean() ? "" : "{}"),
+        random.nextInt(4) == 0,
+        Optional.of(new SmallList(items, "of the list", ColumnRecord.NONE))
+            .filter(_ -> random.nextInt(3) == 0));
   }
 
   private BeginDeletion.Cause cause() {

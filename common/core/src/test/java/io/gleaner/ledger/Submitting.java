@@ -3,12 +3,15 @@ package io.gleaner.ledger;
 import static io.gleaner.ledger.LedgerRule.ABANDONMENT_RESPECTS_THE_LEAD;
 import static io.gleaner.ledger.LedgerRule.DELETED_JOBS_STAY_DELETED;
 import static io.gleaner.ledger.LedgerRule.DELETION_PREVENTS_RETRIES;
+import static io.gleaner.ledger.LedgerRule.DELETION_PREVENTS_THE_LIST;
 import static io.gleaner.ledger.LedgerRule.DELETION_PREVENTS_THE_SEAL;
 import static io.gleaner.ledger.LedgerRule.ENDS_HAVE_ONE_CLAIM;
+import static io.gleaner.ledger.LedgerRule.ENDS_WAIT_FOR_A_CALLBACK;
 import static io.gleaner.ledger.LedgerRule.EXPIRY_NAMES_THE_GENERATION;
 import static io.gleaner.ledger.LedgerRule.EXPIRY_RESPECTS_THE_LEAD;
 import static io.gleaner.ledger.LedgerRule.HANDLED_ENDS_NAME_THE_GENERATION;
 import static io.gleaner.ledger.LedgerRule.LEADERS_KEEP_THE_QUEUES;
+import static io.gleaner.ledger.LedgerRule.LISTS_ARE_STORED_ONCE;
 import static io.gleaner.ledger.LedgerRule.NEW_QUEUES_NEED_THE_LEAD;
 import static io.gleaner.ledger.LedgerRule.ONLY_QUIET_ENDS_ARE_CLAIMED;
 import static io.gleaner.ledger.LedgerRule.QUEUES_ARE_DELETED_FIRST;
@@ -18,11 +21,13 @@ import static io.gleaner.ledger.LedgerRule.UNFINISHED_ITEMS_KEEP_THE_QUEUES;
 import static io.gleaner.ledger.LedgerRule.UNSEALED_JOBS_ARE_HIDDEN;
 import static io.gleaner.ledger.Submission.NO_QUEUES;
 
+import io.gleaner.item.WorkItem;
 import io.gleaner.ledger.LedgerReply.Absent;
 import io.gleaner.ledger.LedgerReply.Accepted;
 import io.gleaner.ledger.LedgerReply.Declined;
 import io.gleaner.ledger.LedgerState.EndClaim;
 import java.util.List;
+import java.util.LongSummaryStatistics;
 import java.util.Optional;
 
 /** Handles the requests of submitted Jobs, and the conditions that these add to other requests. */
@@ -46,13 +51,27 @@ final class Submitting {
         && draft.has(DELETED_JOBS_STAY_DELETED)) {
       return new Declined();
     }
-    LedgerReply opened = Filling.create(draft, new LedgerRequest.Open(submit.uid(), submit.spec()));
+    var _ = Filling.create(draft, new LedgerRequest.Open(submit.uid(), submit.spec()));
     state.submitted = true;
-    state.queues = draft.newToken();
     state.keepMillis = submit.keepMillis();
+    state.parameters = submit.parameters();
+    state.callbackUntil = submit.needsCallback() ? draft.now : 0;
     state.leader =
-        new LedgerState.Leader(submit.holder(), state.queues, draft.now + submit.leadMillis());
-    return opened;
+        new LedgerState.Leader(submit.holder(), draft.newToken(), draft.now + submit.leadMillis());
+    submit.list().ifPresent(this::store);
+    return Filling.opened(draft, true);
+  }
+
+  private void store(SmallList list) {
+    if (state.total < 0 || !draft.has(LISTS_ARE_STORED_ONCE)) {
+      state.hasList = true;
+      WorkItem.from(0, list.items()).forEach(it -> new Schedule(draft).add(it.index(), it.body()));
+      state.mark = list.items().size();
+      state.total = state.mark;
+      state.fingerprint = list.fingerprint();
+      state.leader = LedgerState.Leader.NOBODY;
+      JobEnd.endIfOver(draft);
+    }
   }
 
   /** Returns the reply with which a submitted Job refuses a request that other Jobs accept. */
@@ -61,6 +80,8 @@ final class Submitting {
       return Optional.empty();
     } else if (request instanceof LedgerRequest.Register) {
       return when(isHidden() && draft.has(UNSEALED_JOBS_ARE_HIDDEN), new Absent(null));
+    } else if (request instanceof LedgerRequest.Submit) {
+      return when(state.deleting && draft.has(DELETION_PREVENTS_THE_LIST), new Declined());
     } else if (request instanceof LedgerRequest.Seal) {
       return when(state.deleting && draft.has(DELETION_PREVENTS_THE_SEAL), new Absent(null));
     } else if (request instanceof LedgerRequest.Delete) {
@@ -72,7 +93,8 @@ final class Submitting {
         return Optional.of(LedgerRules.notLeader(draft));
       }
       boolean isBarred = state.deleting && draft.has(DELETION_PREVENTS_RETRIES);
-      return when(retry.leader() == 0 || isBarred || state.queues == NO_QUEUES, new Declined());
+      boolean lacksQueues = state.queues == NO_QUEUES && !state.hasList;
+      return when(retry.leader() == 0 || isBarred || lacksQueues, new Declined());
     }
     return Optional.empty();
   }
@@ -82,7 +104,8 @@ final class Submitting {
   }
 
   LedgerReply answer(LedgerRequest.OfSubmitted request) {
-    if (request instanceof LedgerRequest.Submit) {
+    if (request instanceof LedgerRequest.Submit submit) {
+      submit.list().ifPresent(this::store);
       return Filling.opened(draft, false);
     }
     return state.submitted && accepts(request) ? new Accepted() : new Declined();
@@ -90,6 +113,14 @@ final class Submitting {
 
   private boolean accepts(LedgerRequest.OfSubmitted request) {
     return switch (request) {
+      case LedgerRequest.Fingerprint given -> {
+        state.fingerprint = given.fingerprint();
+        yield true;
+      }
+      case LedgerRequest.OfferCallback offer -> {
+        state.callbackUntil = Math.max(state.callbackUntil, draft.now + offer.millis());
+        yield true;
+      }
       case LedgerRequest.ClaimEnd claim -> claimEnd(claim);
       case LedgerRequest.PostponeEnd postpone -> postponeEnd(postpone);
       case LedgerRequest.EndHandled handled -> endHandled(handled.generation());
@@ -111,12 +142,20 @@ final class Submitting {
     boolean isFree =
         (draft.now >= before.until() || !draft.has(ENDS_HAVE_ONE_CLAIM))
             && (draft.quiescent() || !draft.has(ONLY_QUIET_ENDS_ARE_CLAIMED));
-    if (!isDue || !(isFree || before.holder().equals(claim.holder()))) {
+    boolean isAble =
+        claim.hasCallback() || state.callbackUntil == 0 || !draft.has(ENDS_WAIT_FOR_A_CALLBACK);
+    boolean renews = before.holder().equals(claim.holder());
+    if (!isDue || !((isFree && isAble) || renews)) {
       return false;
     }
     state.endClaim =
         new EndClaim(
-            state.generation, claim.holder(), draft.now + claim.millis(), before.failures());
+            state.generation,
+            claim.holder(),
+            renews ? before.since() : draft.now,
+            draft.now + claim.millis(),
+            before.failures(),
+            before.error());
     return true;
   }
 
@@ -126,7 +165,13 @@ final class Submitting {
       return false;
     }
     state.endClaim =
-        new EndClaim(state.generation, "", draft.now + postpone.millis(), before.failures() + 1);
+        new EndClaim(
+            state.generation,
+            "",
+            0,
+            draft.now + postpone.millis(),
+            before.failures() + 1,
+            postpone.error());
     return true;
   }
 
@@ -143,7 +188,7 @@ final class Submitting {
     if (state.deleting || (!hasLeader() && draft.has(NEW_QUEUES_NEED_THE_LEAD))) {
       return false;
     }
-    if (state.queues == NO_QUEUES) {
+    if (state.queues == NO_QUEUES && !state.hasList) {
       state.queues = draft.newToken();
     }
     return true;
@@ -190,6 +235,8 @@ final class Submitting {
 
   /** Returns the part of the summary that only a submitted Job has. */
   Optional<Submission> describe() {
+    LongSummaryStatistics delays = new Schedule(draft).delays();
+    EndClaim claim = currentClaim();
     return state.submitted
         ? Optional.of(
             new Submission(
@@ -197,9 +244,16 @@ final class Submitting {
                 state.retiredQueues,
                 state.deleting,
                 state.keepMillis,
-                currentClaim().until(),
-                currentClaim().failures(),
-                state.republish.size()))
+                state.republish.size(),
+                state.hasList,
+                delays.getCount(),
+                delays.getCount() == 0 ? 0 : delays.getMin(),
+                new Submission.End(
+                    state.callbackUntil,
+                    claim.since(),
+                    claim.until(),
+                    claim.failures(),
+                    claim.error())))
         : Optional.empty();
   }
 

@@ -84,6 +84,7 @@ public final class Waits {
     for (long index : state.givingWay) {
       ItemHistory it = state.histories.get(index);
       if (it != null && it.notBefore() > draft.now) {
+        new Schedule(draft).endDelay(index);
         state.histories =
             state.histories.plus(
                 index,

@@ -9,6 +9,7 @@ import io.gleaner.coordinator.lifecycle.RateChange;
 import io.gleaner.coordinator.submitted.BoundedCalls;
 import io.gleaner.coordinator.submitted.EndWait;
 import io.gleaner.coordinator.submitted.JobRemoval;
+import io.gleaner.coordinator.submitted.KnownJob;
 import io.gleaner.coordinator.submitted.SubmittedRetry;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.failure.Notices;
@@ -27,23 +28,23 @@ import java.util.stream.Stream;
 final class ClientJob implements Job {
   private final GleanerClient client;
 
-  /** The Job as it was when this handle was created. */
-  private final io.gleaner.ledger.JobSummary job;
-
+  private final KnownJob job;
   private final boolean created;
-  private final boolean ownsClient;
 
-  ClientJob(
-      GleanerClient client, io.gleaner.ledger.JobSummary job, boolean created, boolean ownsClient) {
+  ClientJob(GleanerClient client, KnownJob job, boolean created) {
     this.client = client;
     this.job = job;
     this.created = created;
-    this.ownsClient = ownsClient;
   }
 
   @Override
   public String name() {
-    return job.job();
+    return job.name().value();
+  }
+
+  @Override
+  public <T> T parameters(Class<T> type) {
+    return Parameters.stored(name(), job.parameters()).as(type);
   }
 
   @Override
@@ -53,7 +54,7 @@ final class ClientJob implements Job {
 
   @Override
   public JobSummary summary() {
-    return new JobSummary(ask((session, call) -> session.summary()));
+    return new JobSummary(ask((session, call) -> session.summary()), job.parameters());
   }
 
   @Override
@@ -70,9 +71,9 @@ final class ClientJob implements Job {
   public Stream<Result> results() {
     throw JobException.of(
         GleanerException.configuration(
-            (job.submission().isPresent()
+            (job.spec().isSubmitted()
                     ? "Job %s was submitted, so it keeps no results. Call failures() for its failed items."
-                    : "The results of Job %1$s cannot be read through find(). To read them, call job(\"%1$s\").attach().")
+                    : "The results of Job %1$s cannot be read through find(). To read them, call Gleaner.attach(\"%1$s\").")
                 .formatted(name())));
   }
 
@@ -104,7 +105,7 @@ final class ClientJob implements Job {
             pause -> !client.isClosed() && (pause.isZero() || timeout.pause(pause)),
             Notices.to(notice -> NoticeLog.log(notice, /* hosted= */ false)));
     try (JobSession session = client.servers().session(job, retry)) {
-      return Optional.of(new JobSummary(EndWait.await(session)));
+      return Optional.of(new JobSummary(EndWait.await(session), job.parameters()));
     } catch (StoppedException e) {
       if (Thread.interrupted()) {
         throw new InterruptedException();
@@ -181,27 +182,19 @@ final class ClientJob implements Job {
 
   @Override
   public void delete() {
-    boolean exists =
-        job.submission().isPresent()
-            || client
-                .call(call -> call.retry().insist(() -> client.servers().read(name())))
-                .filter(it -> it.uid().equals(job.uid()))
-                .isPresent();
-    if (exists) {
-      control(
-          (session, call) ->
-              new JobRemoval(client.servers(), session.calls(), job)
-                  .delete(/* waits= */ true, call::progressed),
-          Job::delete);
-    }
+    client
+        .call(call -> call.retry().insist(() -> client.servers().read(name())))
+        .filter(it -> it.uid().equals(job.uid()))
+        .ifPresent(found ->
+            control(
+                (session, call) ->
+                    new JobRemoval(client.servers(), session.calls(), found)
+                        .delete(/* waits= */ true, call::progressed),
+                Job::delete));
   }
 
   @Override
-  public void close() {
-    if (ownsClient) {
-      client.close();
-    }
-  }
+  public void close() {}
 
   /**
    * Another kind of Job may have a run, files or an applied object, which an attached handle knows.
@@ -210,12 +203,13 @@ final class ClientJob implements Job {
       BiConsumer<JobSession, BoundedCalls.Call> ofSubmitted, Consumer<Job> ofOtherKind) {
     var _ =
         ask((session, call) -> {
-          if (job.submission().isPresent()) {
+          if (job.spec().isSubmitted()) {
             ofSubmitted.accept(session, call);
             return true;
           }
           var _ = session.summary();
-          try (Job attached = client.job(name()).attach()) {
+          try (Job attached =
+              new JobBuilder(job.name()).servers(client.servers().endpoints()).attach()) {
             // This throws if the name has passed to a later Job.
             var _ = session.summary();
             ofOtherKind.accept(attached);

@@ -70,7 +70,7 @@ public final class Gleaner {
    * @throws IllegalArgumentException if the name is not valid
    */
   public static JobBuilder job(String name) {
-    return new JobBuilder(Checked.argument(() -> new JobName(name)), null);
+    return new JobBuilder(Checked.argument(() -> new JobName(name)));
   }
 
   /**
@@ -79,7 +79,7 @@ public final class Gleaner {
    * @return a builder with all settings at their defaults
    */
   public static JobBuilder job() {
-    return new JobBuilder(null, null);
+    return new JobBuilder(null);
   }
 
   /**

@@ -3,16 +3,25 @@ package io.gleaner.api;
 import io.gleaner.coordinator.inprocess.PatternWorker;
 import io.gleaner.coordinator.submitted.BoundedCalls;
 import io.gleaner.coordinator.submitted.JobPattern;
+import io.gleaner.coordinator.submitted.KnownJob;
+import io.gleaner.coordinator.submitted.Order;
 import io.gleaner.coordinator.submitted.ServerProbe;
 import io.gleaner.coordinator.submitted.SharedServers;
+import io.gleaner.coordinator.submitted.Submitter;
+import io.gleaner.coordinator.submitted.UnservedJobs;
 import io.gleaner.endpoint.Endpoints;
 import io.gleaner.failure.ErrorKind;
 import io.gleaner.failure.GleanerException;
+import io.gleaner.ledger.redis.JobIndex;
 import io.gleaner.notation.JobName;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -37,33 +46,47 @@ public final class GleanerClient implements AutoCloseable {
   private final BoundedCalls calls;
   private final ServerProbe brokerProbe;
   private final ServerProbe ledgerProbe;
-  private final List<PatternWorker> workers = new ArrayList<>();
+  private final UnservedJobs unserved;
+  private final List<Started> workers = new ArrayList<>();
+
+  /** Whether the latest worker that was described for each pattern has an {@code onEnd}. */
+  private final Map<JobPattern, Boolean> callbacks = new HashMap<>();
+
   private boolean closing;
   private volatile boolean closed;
+
+  private record Started(PatternWorker worker, JobPattern pattern, WorkerEvents events) {}
 
   GleanerClient(Endpoints endpoints) {
     this(endpoints, BoundedCalls.PATIENCE);
   }
 
+  /**
+   * Creates a client without connecting.
+   *
+   * @param patience how long a call waits for the servers, and a submitted Job for a worker
+   */
   GleanerClient(Endpoints endpoints, Duration patience) {
     this.servers =
         JobException.translating(
             () -> Checked.argument(() -> new SharedServers(endpoints, "client")));
     this.calls = new BoundedCalls(patience);
+    this.unserved = new UnservedJobs(servers, patience, this::tellListeners);
     this.ledgerProbe = new ServerProbe("Redis", servers::checkLedger);
     this.brokerProbe =
         endpoints.brokerIsRedis() ? ledgerProbe : new ServerProbe("RabbitMQ", servers::checkBroker);
   }
 
   /**
-   * Begins to describe a Job on this client's servers, which {@link JobBuilder#submit} creates.
+   * Begins to describe a Job on this client's servers, which {@link SubmissionBuilder#submit}
+   * creates.
    *
    * @param name 1 to 63 lower-case letters, digits and hyphens
    * @return a builder with all settings at their defaults
    * @throws IllegalArgumentException if the name is not valid
    */
-  public JobBuilder job(String name) {
-    return new JobBuilder(Checked.argument(() -> new JobName(name)), this);
+  public SubmissionBuilder job(String name) {
+    return new SubmissionBuilder(Checked.argument(() -> new JobName(name)), this);
   }
 
   /**
@@ -89,9 +112,8 @@ public final class GleanerClient implements AutoCloseable {
    */
   public Optional<Job> find(String name) {
     JobName job = Checked.argument(() -> new JobName(name));
-    return call(call -> call.retry().insist(() -> servers.read(job.value())))
-        .filter(SharedServers::isVisible)
-        .map(found -> new ClientJob(this, found, /* created= */ false, /* ownsClient= */ false));
+    return call(call -> call.retry().insist(() -> servers.find(job.value())))
+        .map(found -> new ClientJob(this, found, /* created= */ false));
   }
 
   /**
@@ -125,6 +147,19 @@ public final class GleanerClient implements AutoCloseable {
   }
 
   /**
+   * Returns the Jobs that this client has submitted and that no worker matches. Such a Job appears
+   * after 30 seconds. This does not ask the servers, and returns at once. The standstills of other
+   * Jobs are in {@link RunningWorker#state}.
+   *
+   * @return the cause for each Job's name
+   */
+  public Map<String, Standstill> standstills() {
+    Map<String, Standstill> found = new TreeMap<>();
+    unserved.standstills().forEach((job, it) -> found.put(job, new Standstill(it)));
+    return Collections.unmodifiableMap(found);
+  }
+
+  /**
    * Checks whether this client can use its servers, for example for a health check. It returns
    * within three seconds, and does not throw if a server is away.
    *
@@ -155,7 +190,7 @@ public final class GleanerClient implements AutoCloseable {
         return;
       }
       closing = true;
-      started = List.copyOf(workers);
+      started = workers.stream().map(Started::worker).toList();
     }
     started.forEach(PatternWorker::beginClosing);
     JobException failure = null;
@@ -164,7 +199,8 @@ public final class GleanerClient implements AutoCloseable {
     }
     // Handlers and callbacks may use the client until they have ended.
     closed = true;
-    try (servers) {
+    try (servers;
+        unserved) {
       calls.close();
     }
     if (failure != null) {
@@ -183,13 +219,54 @@ public final class GleanerClient implements AutoCloseable {
   }
 
   /** Starts a worker, which is closed with this client. */
-  synchronized void start(PatternWorker worker) {
+  synchronized void start(PatternWorker worker, JobPattern pattern, WorkerEvents events) {
     if (closing) {
       throw closedError();
     }
-    workers.removeIf(it -> it.ended().isDone());
-    workers.add(worker);
+    workers.removeIf(it -> it.worker.ended().isDone());
+    for (Started other : workers) {
+      if (!other.worker.isClosing() && other.pattern.overlaps(pattern)) {
+        throw new IllegalArgumentException(
+            "The patterns %s and %s overlap, so a Job could get the handler of either worker. Choose names that only one of them matches, or use one worker that looks at context.job()."
+                .formatted(other.pattern, pattern));
+      }
+    }
+    recordCallback(pattern, events.hasCallback());
+    workers.add(new Started(worker, pattern, events));
     worker.start();
+  }
+
+  /** Records whether a worker has an {@code onEnd}, even if this replica never starts it. */
+  synchronized void recordCallback(JobPattern pattern, boolean has) {
+    callbacks.put(pattern, has);
+  }
+
+  synchronized boolean hasCallbackFor(JobName job) {
+    return callbacks.entrySet().stream()
+        .anyMatch(it -> it.getValue() && it.getKey().matches(job.value()));
+  }
+
+  Job submit(Order order) {
+    Submitter.Outcome outcome = call(call -> new Submitter(servers, order, call).submit());
+    KnownJob job = outcome.job();
+    if (!job.opened().view().phase().terminal() && !hasWorkerFor(job.name())) {
+      unserved.follow(new JobIndex.Entry(job.name().value(), job.uid()));
+    }
+    return new ClientJob(this, job, outcome.created());
+  }
+
+  private synchronized boolean hasWorkerFor(JobName job) {
+    return workers.stream()
+        .anyMatch(it -> !it.worker.isClosing() && it.pattern.matches(job.value()));
+  }
+
+  private void tellListeners(String job, io.gleaner.coordinator.standstill.Standstill standstill) {
+    List<WorkerListener> listeners;
+    synchronized (this) {
+      listeners =
+          workers.stream().flatMap(it -> it.events.listeners().stream()).distinct().toList();
+    }
+    new WorkerEvents(listeners, null).stoodStill(job, standstill);
   }
 
   SharedServers servers() {

@@ -93,6 +93,11 @@ sealed interface Items {
     return Optional.empty();
   }
 
+  /** Returns the items of a collection, as a new Job gets them. */
+  default Optional<List<Bytes>> inMemory() {
+    return Optional.empty();
+  }
+
   /** Returns the first item, if there is one and it can be read without consuming the input. */
   default Optional<Bytes> first() {
     return preview()
@@ -114,15 +119,28 @@ sealed interface Items {
       throw GleanerException.configuration("The item at index %s is null.".formatted(index));
     }
     Bytes item =
-        value instanceof byte[] bytes
-            ? Bytes.wrap(bytes.clone())
-            : value instanceof Bytes bytes ? bytes : Bytes.utf8(value.toString());
+        switch (value) {
+          case byte[] bytes -> Bytes.wrap(bytes.clone());
+          case Bytes bytes -> bytes;
+          case String text -> Bytes.utf8(text);
+          default -> Bytes.utf8(ownText(value, index));
+        };
     if (item.size() > SizeLimits.MAX_ITEM_BYTES) {
       throw GleanerException.configuration(
           "The item at index %s is larger than 8 MiB: write it to a file, and use the file's name as the item."
               .formatted(index));
     }
     return item;
+  }
+
+  private static String ownText(Object value, long index) {
+    String text = value.toString();
+    if (text.contains("@") && text.startsWith(value.getClass().getName() + "@")) {
+      throw GleanerException.configuration(
+          "The item at index %s has the type %s, whose toString() does not give its content. To send such objects, call jsonItems() instead of items()."
+              .formatted(index, value.getClass().getTypeName()));
+    }
+    return text;
   }
 
   private static ItemCursor cursor(Iterator<?> values, Runnable closing) {
@@ -153,6 +171,11 @@ sealed interface Items {
 
   /** Items that are held in memory. */
   record Listed(List<Bytes> values) implements Items, ItemSource {
+    @Override
+    public Optional<List<Bytes>> inMemory() {
+      return Optional.of(values);
+    }
+
     @Override
     public Optional<ItemSource> preview() {
       return Optional.of(this);
@@ -231,6 +254,11 @@ sealed interface Items {
     @Override
     public Optional<ItemSource> preview() {
       return withZones.preview();
+    }
+
+    @Override
+    public Optional<List<Bytes>> inMemory() {
+      return withZones.inMemory();
     }
   }
 

@@ -23,13 +23,27 @@ public interface Job extends AutoCloseable {
   String name();
 
   /**
-   * Returns whether {@link JobBuilder#submit} created the Job when it returned this handle. Of all
-   * replicas that submit the same name, it is true for at most one.
+   * Returns whether {@link SubmissionBuilder#submit} created the Job when it returned this handle.
+   * Of all replicas that submit the same name, it is true for at most one.
    *
    * @return false if the Job existed already, and for a handle from any other method
    */
   default boolean created() {
     return false;
+  }
+
+  /**
+   * Returns the parameters with which the Job was submitted.
+   *
+   * @param <T> the type of the parameters
+   * @param type the class of the parameters, such as a record
+   * @return a new object
+   * @throws IllegalStateException if the Job has no parameters, or this handle is not from a {@link
+   *     GleanerClient}
+   * @throws IllegalArgumentException if the parameters do not fit the type
+   */
+  default <T> T parameters(Class<T> type) {
+    return summary().parameters(type);
   }
 
   /**
@@ -43,8 +57,8 @@ public interface Job extends AutoCloseable {
    * Finds out why the Job stands still, as {@code gleaner status} does. While a handle runs or
    * awaits the Job, it also passes lasting standstills to {@link JobBuilder#onNotice}.
    *
-   * @return the cause and its remedy, or nothing if the Job is moving, has ended, or only waits for
-   *     a retry delay or its rate limit
+   * @return the cause and its remedy, or nothing if the Job is moving, is over, or only waits for a
+   *     retry delay or its rate limit
    */
   default Optional<Standstill> standstill() {
     throw new UnsupportedOperationException("standstill");

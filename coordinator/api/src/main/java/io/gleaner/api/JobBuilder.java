@@ -30,7 +30,6 @@ import io.gleaner.failure.FrontEnd;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.failure.Notices;
 import io.gleaner.item.Bytes;
-import io.gleaner.ledger.LedgerSpec;
 import io.gleaner.notation.JobName;
 import io.gleaner.notation.Quantities;
 import io.gleaner.retry.FailureRule;
@@ -69,10 +68,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class JobBuilder {
 
-  private static final Duration MAX_KEEP = Duration.ofDays(36_525);
-
   private final @Nullable JobName name;
-  private final @Nullable GleanerClient client;
   private final Map<String, String> env = new HashMap<>(System.getenv());
   private @Nullable Items items;
   private final QueueSettings queue = new QueueSettings();
@@ -82,7 +78,6 @@ public final class JobBuilder {
   private RerunOptions.Mode mode = RerunOptions.Mode.REPEAT;
   private Redo redo = Redo.NOTHING;
   private boolean newCommand;
-  private long keepMillis = LedgerSpec.UNSET;
   private Settings settings = Settings.NONE;
   private int parallelism = Runtime.getRuntime().availableProcessors();
   private boolean parallelismGiven;
@@ -92,10 +87,8 @@ public final class JobBuilder {
   private @Nullable Consumer<JobSummary> onProgress;
   private Consumer<String> onNotice = notice -> NoticeLog.log(notice, hosted != null);
 
-  JobBuilder(@Nullable JobName name, @Nullable GleanerClient client) {
+  JobBuilder(@Nullable JobName name) {
     this.name = name;
-    this.client = client;
-    this.servers = client == null ? null : client.servers().endpoints();
   }
 
   /**
@@ -125,12 +118,10 @@ public final class JobBuilder {
   }
 
   /**
-   * Takes the items from a stream that is opened only when it is needed, for a list that costs a
-   * query. {@link #submit} does not call the supplier if the Job exists, and calls it again if the
-   * submission must start over.
+   * Takes the items from a stream that is opened when the Job is started or filled.
    *
-   * @param values is called on the thread that submits, starts or fills the Job. Every stream that
-   *     it returns is closed
+   * @param values is called on the thread that starts or fills the Job. The stream that it returns
+   *     is closed
    * @return this builder
    */
   public JobBuilder items(Supplier<? extends Stream<?>> values) {
@@ -481,7 +472,7 @@ public final class JobBuilder {
    * @return this builder
    */
   public JobBuilder handler(WorkHandler instance) {
-    return host(new HostedHandler(instance, instance.getClass()));
+    return host(HandlerObjects.of(instance));
   }
 
   /**
@@ -493,7 +484,7 @@ public final class JobBuilder {
    * @return this builder
    */
   public <T> JobBuilder jsonHandler(Class<T> type, JsonHandler<? super T> function) {
-    return host(Json.host(type, function));
+    return host(HandlerObjects.ofJson(type, function));
   }
 
   private JobBuilder host(HostedHandler instance) {
@@ -970,22 +961,6 @@ public final class JobBuilder {
   }
 
   /**
-   * Makes a client's workers delete a {@linkplain #submit submitted} Job this long after its end,
-   * but never before {@link WorkerBuilder#onEnd} has returned. The name can then be submitted
-   * again. By default the Job stays, and so keeps its name from running a second time.
-   *
-   * @param duration from zero to 100 years
-   * @return this builder
-   */
-  public JobBuilder keepFor(Duration duration) {
-    require(
-        !duration.isNegative() && duration.compareTo(MAX_KEEP) <= 0,
-        "keepFor must be between zero and 100 years, not %s.".formatted(duration));
-    keepMillis = duration.toMillis();
-    return this;
-  }
-
-  /**
    * Uses a RabbitMQ and a Redis. The default is those that {@code GLEANER_BROKER} and {@code
    * GLEANER_LEDGER} name. Without any, the Job starts a private {@code redis-server} or {@code
    * valkey-server}, which must be on the {@code PATH}.
@@ -996,8 +971,12 @@ public final class JobBuilder {
    * @throws IllegalArgumentException if a URI is not valid for its server
    */
   public JobBuilder servers(URI broker, URI ledger) {
-    require(client == null, "A client's Job uses the client's servers: leave servers() out.");
     servers = Checked.argument(() -> Endpoints.of(broker.toString(), ledger.toString()));
+    return this;
+  }
+
+  JobBuilder servers(Endpoints known) {
+    servers = known;
     return this;
   }
 
@@ -1181,51 +1160,9 @@ public final class JobBuilder {
    * #discardResults} have no effect.
    *
    * @return a handle. If this builder is from a {@link GleanerClient}, it needs no closing;
-   *     otherwise it has connections of its own, and must be closed
-   * @throws IllegalArgumentException if a setting is invalid, is for workers, or needs a disk or a
-   *     coordinator
-   * @throws ServersUnavailableException if a server stays away, or the broker blocks publishers,
-   *     for 30 seconds
-   * @throws JobException if another kind of Job has the name, the broker cannot hold the list, or
-   *     the thread is interrupted
-   */
-  public Job submit() {
-    try {
-      require(name != null, "Workers find a submitted Job by its name: use Gleaner.job(name).");
-      checkForSubmit();
-      JobSubmission submission =
-          new JobSubmission(
-              Objects.requireNonNull(name),
-              givenItems(),
-              settings,
-              keepMillis,
-              Notices.to(onNotice));
-      return client != null
-          ? submission.submit(client, /* ownsClient= */ false)
-          : submitAlone(submission);
-    } finally {
-      if (items != null) {
-        items.release();
-      }
-    }
-  }
-
-  private Job submitAlone(JobSubmission submission) {
-    GleanerClient own = servers != null ? new GleanerClient(servers) : Gleaner.connect();
-    try {
-      return submission.submit(own, /* ownsClient= */ true);
-    } catch (RuntimeException e) {
-      try (own) {
-        throw e;
-      }
-    }
-  }
-
-  /**
-   * Finds the existing Job of this name, whether a Java program, {@code gleaner run} or a manifest
-   * created it, and whether or not it is running. Only {@link #servers}, {@link #stateHome} and
-   * {@link #onNotice} apply.
-   *
+   *     <p>/** Finds the existing Job of this name, whether a Java program, {@code gleaner run} or
+   *     a manifest created it, and whether or not it is running. Only {@link #servers}, {@link
+   *     #stateHome} and {@link #onNotice} apply.
    * @return a handle that starts no workers, and leaves the Job running when it is closed
    * @throws IllegalArgumentException if this builder has no name
    * @throws JobException if there is no such Job
@@ -1247,7 +1184,6 @@ public final class JobBuilder {
 
   /** Returns the given items. A Job that takes messages has none in advance. */
   private Items requireItems() {
-    require(keepMillis == LedgerSpec.UNSET, "keepFor() works only with submit().");
     return givenItems().produced();
   }
 
@@ -1275,41 +1211,6 @@ public final class JobBuilder {
     require(
         onProgress == null,
         "fill() does not follow the Job, so it cannot apply onProgress(): call summary() on the Job that it returns.");
-    SettingsCheck.run(
-        settings,
-        List.of(),
-        Naming.METHOD,
-        (method, problem) -> require(false, method + " " + problem));
-  }
-
-  private void checkForSubmit() {
-    List<String> forWorkers = callsForWorkers();
-    require(
-        forWorkers.isEmpty(),
-        "submit() starts no workers, so it cannot apply %s. Configure the workers with GleanerClient.worker()."
-            .formatted(String.join(", ", forWorkers)));
-    List<String> refused =
-        Stream.of(
-                Map.entry("itemsFromQueue()", queue.name != null),
-                Map.entry("fromBroker()", queue.broker != null),
-                Map.entry("messageLog()", queue.log != null),
-                Map.entry("untilEndMessage()", queue.until instanceof Until.EndMessage),
-                Map.entry("untilSilence()", queue.until instanceof Until.Silence),
-                Map.entry("refresh()", mode != RerunOptions.Mode.REPEAT),
-                Map.entry("redo()", !redo.numbers().isEmpty()),
-                Map.entry("redoAll()", redo.all()),
-                Map.entry("newCommand()", newCommand),
-                Map.entry("longestFirst()", settings.has(JobSettings.LONGEST_FIRST)),
-                Map.entry("largestFirst()", settings.has(JobSettings.LARGEST_FIRST)),
-                Map.entry("maxWaitingResultBytes()", settings.has(JobSettings.MAX_WAITING_RESULTS)),
-                Map.entry("onProgress()", onProgress != null))
-            .filter(Map.Entry::getValue)
-            .map(Map.Entry::getKey)
-            .toList();
-    require(
-        refused.isEmpty(),
-        "submit() cannot apply %s, because a submitted Job is created once and has neither a disk nor a coordinator. To run a list again, submit it under another name or delete the Job."
-            .formatted(String.join(", ", refused)));
     SettingsCheck.run(
         settings,
         List.of(),

@@ -1,6 +1,7 @@
 package io.gleaner.api;
 
 import com.fasterxml.jackson.annotation.JsonValue;
+import io.gleaner.item.Bytes;
 import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -27,10 +28,56 @@ public final class JobSummary {
     FAILED
   }
 
-  private final io.gleaner.ledger.JobSummary job;
+  private final Values job;
+  private final Parameters parameters;
 
-  JobSummary(io.gleaner.ledger.JobSummary job) {
+  /** What the accessors return. */
+  record Values(
+      String name,
+      State state,
+      String reason,
+      OptionalLong total,
+      long succeeded,
+      long failed,
+      long running,
+      Instant createdAt,
+      Optional<Instant> endedAt,
+      boolean endHandled) {
+    static Values of(io.gleaner.ledger.JobSummary job) {
+      State state =
+          switch (job.view().phase()) {
+            case ACTIVE -> job.view().suspended() ? State.SUSPENDED : State.ACTIVE;
+            case COMPLETE -> State.COMPLETE;
+            case FAILED -> State.FAILED;
+          };
+      return new Values(
+          job.job(),
+          state,
+          job.view().reason(),
+          job.total() < 0 ? OptionalLong.empty() : OptionalLong.of(job.total()),
+          job.done(),
+          job.failed(),
+          job.running(),
+          Instant.ofEpochMilli(job.createdAt()),
+          job.endedAt() == 0 ? Optional.empty() : Optional.of(Instant.ofEpochMilli(job.endedAt())),
+          job.submission().isPresent() ? job.told() : job.ended());
+    }
+  }
+
+  JobSummary(Values job, Parameters parameters) {
     this.job = job;
+    this.parameters = parameters;
+  }
+
+  JobSummary(io.gleaner.ledger.JobSummary job, Bytes parameters) {
+    this(Values.of(job), Parameters.stored(job.job(), parameters));
+  }
+
+  /** Describes a Job whose parameters have not been read. */
+  JobSummary(io.gleaner.ledger.JobSummary job) {
+    this(
+        Values.of(job),
+        job.submission().isPresent() ? Parameters.unread(job.job()) : Parameters.none(job.job()));
   }
 
   /**
@@ -39,7 +86,7 @@ public final class JobSummary {
    * @return the same as {@link Job#name}
    */
   public String name() {
-    return job.job();
+    return job.name();
   }
 
   /**
@@ -49,7 +96,7 @@ public final class JobSummary {
    * @return the time, to the millisecond
    */
   public Instant createdAt() {
-    return Instant.ofEpochMilli(job.createdAt());
+    return job.createdAt();
   }
 
   /**
@@ -59,7 +106,7 @@ public final class JobSummary {
    * @return the time, or nothing if the Job has not ended, or was ended by Gleaner 0.6.0 or earlier
    */
   public Optional<Instant> endedAt() {
-    return job.endedAt() == 0 ? Optional.empty() : Optional.of(Instant.ofEpochMilli(job.endedAt()));
+    return job.endedAt();
   }
 
   /**
@@ -68,11 +115,7 @@ public final class JobSummary {
    * @return the state
    */
   public State state() {
-    return switch (job.view().phase()) {
-      case ACTIVE -> job.view().suspended() ? State.SUSPENDED : State.ACTIVE;
-      case COMPLETE -> State.COMPLETE;
-      case FAILED -> State.FAILED;
-    };
+    return job.state();
   }
 
   /**
@@ -81,7 +124,7 @@ public final class JobSummary {
    * @return a word such as {@code FailedItems} or {@code DeadlineExceeded}, or an empty string
    */
   public String reason() {
-    return job.view().reason();
+    return job.reason();
   }
 
   /**
@@ -90,7 +133,7 @@ public final class JobSummary {
    * @return the number, or nothing while the input is still being read
    */
   public OptionalLong total() {
-    return job.total() < 0 ? OptionalLong.empty() : OptionalLong.of(job.total());
+    return job.total();
   }
 
   /**
@@ -99,7 +142,7 @@ public final class JobSummary {
    * @return the number, including earlier runs
    */
   public long succeeded() {
-    return job.done();
+    return job.succeeded();
   }
 
   /**
@@ -120,6 +163,31 @@ public final class JobSummary {
     return job.running();
   }
 
+  /**
+   * Returns whether a worker has handled the end of a submitted Job, so that {@link
+   * WorkerBuilder#onEnd} has returned. Another kind of Job has nothing to handle.
+   *
+   * @return false while the Job has not ended
+   */
+  public boolean endHandled() {
+    return job.endHandled();
+  }
+
+  /**
+   * Returns the parameters with which the Job was submitted. They are not part of the summary's
+   * JSON.
+   *
+   * @param <T> the type of the parameters
+   * @param type the class of the parameters, such as a record
+   * @return a new object
+   * @throws IllegalStateException if the Job has none, or this summary is from {@link
+   *     GleanerClient#jobs}
+   * @throws IllegalArgumentException if the parameters do not fit the type
+   */
+  public <T> T parameters(Class<T> type) {
+    return parameters.as(type);
+  }
+
   /** Returns what Jackson writes. Version 3 reads the annotations of version 2. */
   @JsonValue
   Map<String, @Nullable Object> toJson() {
@@ -133,6 +201,7 @@ public final class JobSummary {
     json.put("running", running());
     json.put("createdAt", createdAt().toString());
     json.put("endedAt", endedAt().map(Instant::toString).orElse(null));
+    json.put("endHandled", endHandled());
     return json;
   }
 
@@ -140,7 +209,7 @@ public final class JobSummary {
   public String toString() {
     return "job %s: %s%s, %s succeeded, %s failed"
         .formatted(
-            job.job(),
+            name(),
             state(),
             reason().isEmpty() ? "" : " (" + reason() + ")",
             succeeded(),

@@ -10,9 +10,6 @@ import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.module.SimpleModule;
 import com.fasterxml.jackson.datatype.jsr310.JavaTimeModule;
 import com.fasterxml.jackson.datatype.jsr310.ser.ZonedDateTimeSerializer;
-import io.gleaner.item.Bytes;
-import io.gleaner.worker.handler.PermanentFailure;
-import io.gleaner.worker.hosted.HostedHandler;
 import java.io.IOException;
 import java.time.ZonedDateTime;
 import java.time.format.DateTimeFormatter;
@@ -103,26 +100,5 @@ final class Json {
       throw new IOException(problem.formatted(type.getSimpleName(), "it is null"));
     }
     return value;
-  }
-
-  static <T> HostedHandler host(Class<T> type, JsonHandler<? super T> handler) {
-    Objects.requireNonNull(type);
-    return new HostedHandler(
-        (context, item) -> {
-          T parsed;
-          try {
-            parsed = read(item.array(), type);
-          } catch (IOException e) {
-            throw new PermanentFailure("the item " + e.getMessage(), e.getCause());
-          }
-          Object result = handler.handle(context, parsed);
-          try {
-            return result == null ? Bytes.EMPTY : Bytes.utf8(write(result) + "\n");
-          } catch (IllegalArgumentException e) {
-            // A retry would repeat the item's side effects, and fail in the same way.
-            throw new PermanentFailure(String.valueOf(e.getMessage()), e.getCause());
-          }
-        },
-        handler.getClass());
   }
 }

@@ -75,7 +75,7 @@ public final class WorkerBuilder {
    * @return this builder
    */
   public WorkerBuilder handler(WorkHandler instance) {
-    handler = new HostedHandler(instance, instance.getClass());
+    handler = HandlerObjects.of(instance);
     return this;
   }
 
@@ -88,7 +88,7 @@ public final class WorkerBuilder {
    * @return this builder
    */
   public <T> WorkerBuilder jsonHandler(Class<T> type, JsonHandler<? super T> function) {
-    handler = Json.host(type, function);
+    handler = HandlerObjects.ofJson(type, function);
     return this;
   }
 
@@ -201,10 +201,11 @@ public final class WorkerBuilder {
    * <p>It runs on one replica, at least once, so make it safe to repeat. It is called again if that
    * replica dies first, and if it throws, after a delay that doubles from one second to ten
    * minutes. A Job that is {@linkplain Job#retry retried} ends again. One that is {@linkplain
-   * Job#delete deleted} first does not. A worker without this callback counts as having an empty
-   * one, so give it to all workers whose patterns match a Job.
+   * Job#delete deleted} first does not. Once a client with this callback has submitted or seen a
+   * Job, only a worker with one handles the Job's end.
    *
-   * @param callback may run for several Jobs at once, up to the {@link #concurrency}
+   * @param callback may run for several Jobs at once, up to the {@link #concurrency}. A call that
+   *     has taken five seconds no longer counts towards that limit
    * @return this builder
    * @throws IllegalArgumentException if this builder is not from {@link GleanerClient#worker}
    */
@@ -214,6 +215,7 @@ public final class WorkerBuilder {
           "onEnd() works only for submitted Jobs: use Gleaner.connect().worker(pattern), or call await() on the worker.");
     }
     onEnd = Objects.requireNonNull(callback);
+    client.recordCallback(jobs, true);
     return this;
   }
 
@@ -242,7 +244,8 @@ public final class WorkerBuilder {
    * outlasts later outages of the servers.
    *
    * @return the handle, which stops the worker when it is closed
-   * @throws IllegalArgumentException if a setting is missing or invalid
+   * @throws IllegalArgumentException if a setting is missing or invalid, or a Job could match both
+   *     this worker and another running worker of its client
    * @throws JobException if a server cannot be reached now, or refuses the login. A client's worker
    *     logs that instead, shows it in its {@linkplain RunningWorker#state state}, and keeps trying
    */
@@ -264,7 +267,7 @@ public final class WorkerBuilder {
             .orElseThrow(() ->
                 new IllegalArgumentException(
                     "The worker needs the Job's servers: call servers(broker, ledger), or set GLEANER_BROKER and GLEANER_LEDGER."));
-    WorkerEvents events = new WorkerEvents(listeners, onEnd == null ? end -> {} : onEnd);
+    WorkerEvents events = new WorkerEvents(listeners, onEnd);
     Hosting hosting =
         new Hosting(
             endpoints,
@@ -277,7 +280,7 @@ public final class WorkerBuilder {
             events::of);
     if (client != null) {
       PatternWorker serving = new PatternWorker(client.servers(), jobs, hosting, events);
-      client.start(serving);
+      client.start(serving, jobs, events);
       return new RunningWorker(serving, () -> WorkerState.of(serving));
     }
     HostedWorker worker = new HostedWorker(new JobName(jobs.text()), hosting);

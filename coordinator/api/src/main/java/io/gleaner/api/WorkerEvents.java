@@ -1,6 +1,7 @@
 package io.gleaner.api;
 
 import io.gleaner.coordinator.submitted.Upkeep;
+import io.gleaner.item.Bytes;
 import io.gleaner.ledger.AttemptOutcome;
 import io.gleaner.ledger.Commit;
 import io.gleaner.notation.JobName;
@@ -18,13 +19,17 @@ final class WorkerEvents implements Upkeep.Listener {
   private static final Logger LOG = LoggerFactory.getLogger(Gleaner.class);
 
   private final List<WorkerListener> listeners;
-  private final EndHandler onEnd;
+  private final @Nullable EndHandler onEnd;
   private final @Nullable ClassLoader loader = Thread.currentThread().getContextClassLoader();
   private final AtomicBoolean hasWarned = new AtomicBoolean();
 
-  WorkerEvents(List<WorkerListener> listeners, EndHandler onEnd) {
+  WorkerEvents(List<WorkerListener> listeners, @Nullable EndHandler onEnd) {
     this.listeners = List.copyOf(listeners);
     this.onEnd = onEnd;
+  }
+
+  List<WorkerListener> listeners() {
+    return listeners;
   }
 
   /** Returns the listener for the items of one Job. */
@@ -55,14 +60,21 @@ final class WorkerEvents implements Upkeep.Listener {
   }
 
   @Override
-  public void actOnEnd(io.gleaner.ledger.JobSummary end) throws Exception {
-    Thread.currentThread().setContextClassLoader(loader);
-    onEnd.ended(new JobSummary(end));
+  public boolean hasCallback() {
+    return onEnd != null;
   }
 
   @Override
-  public void ended(io.gleaner.ledger.JobSummary end) {
-    tell(it -> it.jobEnded(new JobSummary(end)));
+  public void actOnEnd(io.gleaner.ledger.JobSummary end, Bytes parameters) throws Exception {
+    if (onEnd != null) {
+      Thread.currentThread().setContextClassLoader(loader);
+      onEnd.ended(new JobSummary(end, parameters));
+    }
+  }
+
+  @Override
+  public void ended(io.gleaner.ledger.JobSummary end, Bytes parameters) {
+    tell(it -> it.jobEnded(new JobSummary(end, parameters)));
   }
 
   @Override

@@ -44,7 +44,8 @@ public interface WorkerListener {
 
   /**
    * Called when a client's worker has found that a Job stands still, and again if the cause
-   * changes. Every replica finds that for itself.
+   * changes. Every replica finds that for itself. That includes a Job whose end is not handled, and
+   * one that this client has submitted and no worker matches.
    *
    * @param job the Job's name
    * @param standstill the cause and its remedy

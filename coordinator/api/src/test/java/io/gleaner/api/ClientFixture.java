@@ -8,6 +8,7 @@ import io.gleaner.coordinator.standstill.QueueState;
 import io.gleaner.endpoint.Endpoints;
 import io.gleaner.failure.Notices;
 import io.gleaner.item.Bytes;
+import io.gleaner.ledger.SmallList;
 import io.gleaner.ledger.redis.InstalledRedis;
 import io.gleaner.worker.handler.WorkHandler;
 import java.net.URI;
@@ -25,6 +26,9 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(180)
 abstract class ClientFixture {
   static final Duration SHORT_LEASE = Duration.ofSeconds(3);
+
+  /** The smallest number of items for which a Job needs a queue. */
+  static final int LARGE = SmallList.MAX_ITEMS + 1;
 
   final InstalledRedis redis = InstalledRedis.start();
   final String prefix = "t" + UUID.randomUUID().toString().substring(0, 8) + "-";

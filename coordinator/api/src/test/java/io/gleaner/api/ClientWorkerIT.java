@@ -20,7 +20,6 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -60,12 +59,9 @@ class ClientWorkerIT extends ClientFixture {
     await(() -> running.get() == 3);
     assertThat(worker.state().phase()).isEqualTo(WorkerState.Phase.WORKING);
 
-    List<io.gleaner.ledger.JobSummary> small =
-        IntStream.range(0, 8)
-            .mapToObj(i -> client.job(prefix + i).items(ids(5)).maxAttempts(1).submit())
-            .map(job -> stored(job.name()))
-            .filter(job -> job.queueSuffix().isPresent())
-            .toList();
+    for (int i = 0; i < 8; i++) {
+      client.job(prefix + i).items(ids(5)).maxAttempts(1).submit();
+    }
     await(() -> {
       // Only an item that ends gives its slot to another Job.
       largeItems.release(largeItems.hasQueuedThreads() ? 1 : 0);
@@ -73,7 +69,7 @@ class ClientWorkerIT extends ClientFixture {
     });
 
     assertThat(large.summary().state()).isEqualTo(State.ACTIVE);
-    await(() -> small.stream().noneMatch(this::queuesExist));
+
     largeItems.release(3_000);
     assertThat(large.await().succeeded()).isEqualTo(3_000);
     assertThat(peak).hasValue(3);
@@ -111,7 +107,7 @@ class ClientWorkerIT extends ClientFixture {
     for (GleanerClient each : List.of(client, replica(), replica())) {
       var _ = worker(each).handler(failingWhileBroken).onEnd(ends::add).start();
     }
-    Job job = client.job(name).items(ids(3)).submit();
+    Job job = client.job(name).items(ids(LARGE)).submit();
     assertThat(job.await().state()).isEqualTo(State.FAILED);
     await(() -> client.servers().index().dueSince(0).entries().isEmpty());
     assertThat(stored(name).queueSuffix()).isEmpty();
@@ -122,14 +118,14 @@ class ClientWorkerIT extends ClientFixture {
     assertThat(job.await().state()).isEqualTo(State.COMPLETE);
     await(() -> client.servers().index().dueSince(0).entries().isEmpty());
     assertThat(ends).extracting(JobSummary::state).containsExactly(State.FAILED, State.COMPLETE);
-    assertThat(ran).containsExactlyInAnyOrder("0", "1", "2");
+    assertThat(ran).containsExactlyInAnyOrderElementsOf(ids(LARGE));
     assertThat(stored(name).queueSuffix()).isEmpty();
   }
 
   @Test
   @Tag("queue-independent")
   void aJobThatEndedUnattendedIsKeptUntilOnEndHasReturned() {
-    Job job = client.job(name).items(ids(2)).keepFor(Duration.ZERO).submit();
+    Job job = client.job(name).items(ids(LARGE)).keepFor(Duration.ZERO).submit();
     var before = stored(name);
     job.cancel();
 
@@ -209,7 +205,7 @@ class ClientWorkerIT extends ClientFixture {
 
   @Test
   void aWorkerFinishesAnInterruptedRetry() throws Exception {
-    Job job = client.job(name).items(ids(2)).submit();
+    Job job = client.job(name).items(ids(LARGE)).submit();
     try (RunningWorker first = worker(client).handler(failingWhileBroken).start()) {
       await(() -> stored(name).told() && stored(name).queueSuffix().isEmpty());
     }
@@ -226,7 +222,7 @@ class ClientWorkerIT extends ClientFixture {
 
     var _ = worker(client).start();
 
-    assertThat(job.await().succeeded()).isEqualTo(2);
+    assertThat(job.await().succeeded()).isEqualTo(LARGE);
   }
 
   @Test
@@ -236,7 +232,10 @@ class ClientWorkerIT extends ClientFixture {
     client.servers().index().add(new JobIndex.Entry(name, "dead-submitter"));
     try (var ledger = ledgerOf(stored(prefix + "model"));
         var own = client.servers().ledger(name, "dead-submitter", ledger.retry())) {
-      own.send(new LedgerRequest.Submit("dead-submitter", spec, JobSession.newHolder(), 1, -1));
+      own.send(
+          new LedgerRequest.Submit("dead-submitter", spec, JobSession.newHolder(), 60_000, -1));
+      own.send(new LedgerRequest.OpenQueues(0));
+      own.send(new LedgerRequest.StepDown(0));
     }
     var abandoned = stored(name);
     try (var queue = queuesOf(abandoned)) {
@@ -252,7 +251,7 @@ class ClientWorkerIT extends ClientFixture {
 
   @Test
   void aJobWhoseQueueIsLostFailsAndSoDoesOneBeyondItsDeadline() throws Exception {
-    Job lost = client.job(name).items(ids(2)).lease(SHORT_LEASE).submit();
+    Job lost = client.job(name).items(ids(LARGE)).lease(SHORT_LEASE).submit();
     try (var queue = queuesOf(stored(name))) {
       queue.admin().delete();
     }

@@ -42,10 +42,13 @@ class InterruptedChangesIT extends ClientFixture {
 
   @Test
   void aRemoverKeepsTheEntryOfAJobThatRedisHasLostBecauseItMayBeCreatedAgain() {
-    Job job = client.job(name).items(ids(1)).submit();
+    client.job(name).items(ids(1)).submit();
+    var job = stored(name);
     assertThat(redis.tell("DEL gleaner:{" + name + "}:job")).isEqualTo(":1");
 
-    job.delete();
+    try (LedgerCalls ledger = ledgerOf(job)) {
+      new JobRemoval(client.servers(), ledger, job).delete(/* waits= */ true, () -> {});
+    }
 
     assertThat(client.servers().index().dueSince(0).entries()).hasSize(1);
   }
@@ -74,7 +77,7 @@ class InterruptedChangesIT extends ClientFixture {
 
   /** Both a deletion and a retry wait for the worker to leave. */
   private io.gleaner.ledger.JobSummary cancelledWithALiveWorker() {
-    Job job = client.job(name).items(ids(1)).submit();
+    Job job = client.job(name).items(ids(LARGE)).submit();
     try (LedgerCalls ledger = ledgerOf(stored(name))) {
       var _ = ledger.send(new LedgerRequest.Register(Samples.worker("slow")));
     }

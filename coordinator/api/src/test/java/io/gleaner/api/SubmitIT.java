@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import io.gleaner.coordinator.submitted.KnownJob;
 import io.gleaner.item.Bytes;
 import io.gleaner.ledger.LedgerRequest;
 import io.gleaner.worker.handler.PermanentFailure;
@@ -55,15 +56,14 @@ class SubmitIT extends ClientFixture {
   }
 
   @Test
-  void replicasThatSubmitTogetherGetOneJobAndALaterOneReadsNothing(@TempDir Path home)
-      throws Exception {
+  void replicasThatSubmitTogetherGetOneJobAndALaterOneReadsNothing() throws Exception {
     AtomicInteger opened = new AtomicInteger();
     AtomicInteger closed = new AtomicInteger();
     Supplier<Stream<String>> growing =
         () -> ids(20 + opened.incrementAndGet()).stream().onClose(closed::incrementAndGet);
     List<Future<Job>> submissions =
         Stream.of(replica(), replica(), replica())
-            .map(it -> threads.submit(() -> it.job(name).stateHome(home).items(growing).submit()))
+            .map(it -> threads.submit(() -> it.job(name).items(growing).submit()))
             .toList();
     var _ = worker(client).concurrency(4).start();
 
@@ -81,7 +81,6 @@ class SubmitIT extends ClientFixture {
     assertThat(ran).containsExactlyInAnyOrderElementsOf(ids(21));
     assertThat(opened).hasValue(1);
     assertThat(closed).hasValue(2);
-    assertThat(home).isEmptyDirectory();
   }
 
   @Test
@@ -192,7 +191,7 @@ class SubmitIT extends ClientFixture {
         threads.submit(() -> client.job(name + "2").items(pausingList()).submit());
     for (String job : List.of(name, name + "2")) {
       awaitPublished(job);
-      new ClientJob(client, stored(job), false, false).delete();
+      new ClientJob(client, new KnownJob(stored(job), Bytes.EMPTY), false).delete();
     }
     go.complete(true);
 
@@ -210,7 +209,7 @@ class SubmitIT extends ClientFixture {
     Job job = client.job(name).items(List.of()).submit();
 
     assertThat(job.await().state()).isEqualTo(JobSummary.State.COMPLETE);
-    assertThat(client.job(name).items(List.of("a")).submit().summary().total()).hasValue(0);
+    assertThat(client.job(name).items(Stream.of("a")).submit().summary().total()).hasValue(0);
   }
 
   record Order(ZonedDateTime at) {}
@@ -229,26 +228,18 @@ class SubmitIT extends ClientFixture {
 
   @Test
   @Tag("queue-independent")
-  void settingsThatNeedADiskOrACoordinatorAreRefusedByName() {
-    assertThatThrownBy(() ->
-            client
-                .job(name)
-                .items(ids(1))
-                .redoAll()
-                .longestFirst("{}")
-                .onProgress(it -> {})
-                .submit())
+  void mistakesAreRefusedByName() {
+    assertThatThrownBy(() -> client.job(name).submit()).hasMessageContaining("no items");
+    assertThatThrownBy(() -> client.job(name).items(ids(1)).maxAttempts(0).submit())
         .isInstanceOf(IllegalArgumentException.class)
-        .hasMessageContainingAll("redoAll()", "longestFirst()", "onProgress()");
-    assertThatThrownBy(() -> client.job(name).items(ids(1)).handler(recording).submit())
-        .hasMessageContaining("handler()");
-    assertThatThrownBy(() -> client.job(name).items(ids(1)).keepFor(Duration.ZERO).fill())
-        .hasMessageContaining("keepFor()");
-    AtomicInteger closed = new AtomicInteger();
-    JobBuilder withoutHandler =
-        client.job(name).items(() -> Stream.of("a").onClose(closed::incrementAndGet));
-    assertThatThrownBy(withoutHandler::start).hasMessageContaining("nothing to run");
-    assertThat(closed).hasValue(1);
+        .hasMessageContaining("maxAttempts");
+    assertThatThrownBy(() -> client.job(name).items(List.of(new int[] {1})))
+        .isInstanceOf(IllegalArgumentException.class)
+        .hasMessageContainingAll("int[]", "jsonItems");
+    assertThatThrownBy(() -> client.job(name).items(Stream.of(new Object())).submit())
+        .hasMessageContaining("jsonItems");
+    assertThatThrownBy(() -> client.job(name).parameters("x".repeat(64 << 10)))
+        .hasMessageContaining("64 KiB");
     assertThatThrownBy(() -> client.worker("a*b")).isInstanceOf(IllegalArgumentException.class);
     assertThat(isStored(name)).isFalse();
   }
@@ -256,12 +247,28 @@ class SubmitIT extends ClientFixture {
   @Test
   void aSubmittedJobAndAnotherKindNeverShareAName(@TempDir Path home) {
     client.job(name).items(List.of()).submit();
-    client.job(name + "2").stateHome(home).items(ids(2)).fill().close();
+    Gleaner.job(name + "2")
+        .servers(broker(), redis.uri())
+        .stateHome(home)
+        .items(ids(2))
+        .fill()
+        .close();
 
-    assertThatThrownBy(() -> client.job(name).stateHome(home).items(ids(1)).redoAll().fill())
+    assertThatThrownBy(() ->
+            Gleaner.job(name)
+                .servers(broker(), redis.uri())
+                .stateHome(home)
+                .items(ids(1))
+                .redoAll()
+                .fill())
         .hasMessageContaining("gleaner delete " + name);
-    assertThatThrownBy(
-            () -> client.job(name).stateHome(home).items(ids(1)).handler(recording).start())
+    assertThatThrownBy(() ->
+            Gleaner.job(name)
+                .servers(broker(), redis.uri())
+                .stateHome(home)
+                .items(ids(1))
+                .handler(recording)
+                .start())
         .hasMessageContaining("gleaner delete " + name);
     assertThatThrownBy(() -> client.job(name + "2").items(ids(2)).submit())
         .isExactlyInstanceOf(JobException.class)
@@ -313,7 +320,6 @@ class SubmitIT extends ClientFixture {
             .concurrency(2)
             .start();
     Job job = client.job(name).items(List.of("bad", "slow")).submit();
-    var first = stored(name);
     running.await();
     await(() -> job.summary().failed() == 1);
     List<Result> failures = replica().find(name).orElseThrow().failures().toList();
@@ -324,7 +330,6 @@ class SubmitIT extends ClientFixture {
 
     assertThat(ran).containsExactly("stopped");
     assertThat(client.find(name)).isEmpty();
-    assertThat(queuesExist(first)).isFalse();
     assertThat(ends).isEmpty();
     Job next = client.job(name).items(List.of("slow")).submit();
     job.delete();

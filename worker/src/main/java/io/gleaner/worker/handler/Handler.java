@@ -81,6 +81,9 @@ public interface Handler extends AutoCloseable {
    */
   default void joined(String uid) {}
 
+  /** Tells the handler that its Job was submitted. Call it before the first attempt starts. */
+  default void serve(SubmittedJob job) {}
+
   /**
    * Keeps {@code sh} for a script with a pipe, in a Job that began that way. Call it before the
    * first attempt starts.

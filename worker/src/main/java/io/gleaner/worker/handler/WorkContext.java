@@ -41,6 +41,19 @@ public interface WorkContext {
   boolean cancelled();
 
   /**
+   * Returns the parameters with which the item's Job was submitted. Each call reads them anew from
+   * the JSON that the worker has in memory.
+   *
+   * @throws IllegalStateException if the Job has no parameters, or the handler is not an object of
+   *     the program in which the worker runs
+   * @throws IllegalArgumentException if the parameters do not fit the type
+   */
+  default <T> T parameters(Class<T> type) {
+    throw new IllegalStateException(
+        "Parameters reach only the handler object of a submitted Job: use GleanerClient.job() and GleanerClient.worker().");
+  }
+
+  /**
    * Returns the item's checkpoint folder, which has whatever its earlier attempts have saved there.
    *
    * @throws IllegalStateException if the Job does not use checkpoints

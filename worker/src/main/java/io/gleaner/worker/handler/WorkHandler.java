@@ -1,6 +1,7 @@
 package io.gleaner.worker.handler;
 
 import io.gleaner.item.Bytes;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Processes items inside the worker's process. Name the class with {@code --handler}, list it in
@@ -17,12 +18,12 @@ public interface WorkHandler {
   /**
    * Processes one item.
    *
-   * @return the item's result, which may be empty but not null
+   * @return the item's result. It may be null only in a submitted Job, which keeps no results
    * @throws PermanentFailure to fail the item without a retry
    * @throws AttemptFailure to fail this attempt with an exit code
    * @throws Exception to fail this attempt; the item is retried if it has attempts left
    */
-  Bytes handle(WorkContext context, Bytes item) throws Exception;
+  @Nullable Bytes handle(WorkContext context, Bytes item) throws Exception;
 
   /**
    * Returns the name that selects this handler when the class path contains several. The default is

@@ -1,12 +1,13 @@
 package io.gleaner.worker.hosted;
 
 import io.gleaner.ledger.JobSummary;
+import io.gleaner.ledger.Submission;
 import io.gleaner.reconnect.ExponentialBackoff;
 import java.time.Duration;
 
 /**
  * Estimates how many slots a Job can use in this worker. The ledger says how many items are left,
- * but not whether they can start: they may wait for a retry, a pause or a rate limit. The estimate
+ * but not always whether they can start: they may wait for a pause or a rate limit. The estimate
  * therefore also follows how many slots the Job has really used. Times are in milliseconds.
  */
 final class Demand {
@@ -18,6 +19,10 @@ final class Demand {
       new ExponentialBackoff(Duration.ofSeconds(1), Duration.ofSeconds(8));
 
   private long items;
+
+  /** How many items a turn could get. A Job whose items all wait for a retry gets no new turn. */
+  private long available;
+
   private int limit = Integer.MAX_VALUE;
   private long windowStart;
   private int windowPeak;
@@ -42,6 +47,8 @@ final class Demand {
             .mapToLong(it -> it.info().running())
             .sum();
     items = isOpen(job) ? job.unfinished() - Math.min(job.running(), elsewhere) : 0;
+    long delayed = worker.isEmpty() ? job.submission().map(Submission::delayed).orElse(0L) : 0;
+    available = Math.max(0, Math.min(items, job.unfinished() - delayed));
     failed |=
         job.workers().stream()
             .anyMatch(it -> it.info().id().equals(worker) && !it.info().error().isEmpty());
@@ -50,10 +57,11 @@ final class Demand {
   /** Asks for nothing until the next {@link #update}. */
   void forgetItems() {
     items = 0;
+    available = 0;
   }
 
   int slots(long now) {
-    return now < restsUntil ? 0 : (int) Math.min(limit, items);
+    return now < restsUntil ? 0 : (int) Math.min(limit, available);
   }
 
   /** Returns whether the Job has items for this worker, but none ran when it last had a slot. */

@@ -6,6 +6,7 @@ import io.gleaner.settings.JobSettings;
 import io.gleaner.settings.Settings;
 import io.gleaner.worker.handler.AttemptStreams;
 import io.gleaner.worker.handler.Handler;
+import io.gleaner.worker.handler.SubmittedJob;
 import io.gleaner.worker.handler.WorkHandler;
 import io.gleaner.worker.handler.java.JavaHandler;
 import io.gleaner.worker.handler.output.Outputs;
@@ -20,6 +21,7 @@ import java.security.CodeSource;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -29,6 +31,7 @@ public final class HostedHandler {
   private static final String NO_LOCATION = "(in the caller's JVM)";
 
   private final WorkHandler handler;
+  private final Function<SubmittedJob, WorkHandler> forSubmitted;
   private final Class<?> origin;
   private final List<Class<? extends Throwable>> waitOn;
   private final @Nullable ClassLoader loader = Thread.currentThread().getContextClassLoader();
@@ -37,15 +40,21 @@ public final class HostedHandler {
   /**
    * Wraps a handler, whose threads get the caller's context class loader.
    *
+   * @param forSubmitted returns the handler for a submitted Job, whose results are ignored
    * @param origin the class of the user's object, which the handler may only call
    */
-  public HostedHandler(WorkHandler handler, Class<?> origin) {
-    this(handler, origin, List.of());
+  public HostedHandler(
+      WorkHandler handler, Function<SubmittedJob, WorkHandler> forSubmitted, Class<?> origin) {
+    this(handler, forSubmitted, origin, List.of());
   }
 
   private HostedHandler(
-      WorkHandler handler, Class<?> origin, List<Class<? extends Throwable>> waitOn) {
+      WorkHandler handler,
+      Function<SubmittedJob, WorkHandler> forSubmitted,
+      Class<?> origin,
+      List<Class<? extends Throwable>> waitOn) {
     this.handler = handler;
+    this.forSubmitted = forSubmitted;
     this.waitOn = waitOn;
     this.origin = origin;
   }
@@ -57,7 +66,7 @@ public final class HostedHandler {
 
   /** Returns a {@link #copy} whose exceptions of these types pause the Job. */
   public HostedHandler waitingOn(List<Class<? extends Throwable>> types) {
-    return new HostedHandler(handler, origin, List.copyOf(types));
+    return new HostedHandler(handler, forSubmitted, origin, List.copyOf(types));
   }
 
   /** Adds the settings by which a Job recognizes this handler, and a change of its code. */
@@ -131,7 +140,8 @@ public final class HostedHandler {
                   hosted.loader,
                   HandlerChoice.exec(settings, worker, outputs),
                   err::println)
-              .waitingOn(hosted.waitOn);
+              .waitingOn(hosted.waitOn)
+              .adaptedBy(hosted.forSubmitted);
       hosted.opened.removeIf(JavaHandler::isClosed);
       hosted.opened.add(java);
       return HandlerChoice.equip(java, settings, err);

@@ -30,7 +30,11 @@ import org.slf4j.LoggerFactory;
 public final class JobLine {
   private static final Logger LOG = LoggerFactory.getLogger(JobLine.class);
 
-  private static final long TURN_MILLIS = 3_000;
+  /** A turn counts from its first item, and lasts longer if it took long to get that far. */
+  private static final long MIN_TURN_MILLIS = 3_000;
+
+  private static final long MAX_TURN_MILLIS = 40_000;
+  private static final int TURN_PER_SETUP = 4;
 
   /**
    * A Job that has given up slots gets none for this long, so that short Jobs cannot make it flap.
@@ -78,6 +82,12 @@ public final class JobLine {
     boolean withdrawn;
     long startedAt;
     long movedBackAt;
+
+    /**
+     * How long the present turn lasts while others wait, which is unknown before its first item.
+     */
+    long turnMillis;
+
     long growsFrom = Long.MIN_VALUE;
 
     /** The slots that no other Job can have yet, and whether the turn has applied its last size. */
@@ -137,8 +147,12 @@ public final class JobLine {
     return task.failure();
   }
 
-  /** Tells the line the latest state of a Job, which joins it at the end if it is new. */
-  public synchronized void offer(JobSummary job) {
+  /**
+   * Tells the line the latest state of a Job, which joins it at the end if it is new.
+   *
+   * @param isReachable false if the Job's queue cannot be reached, so that it asks for no slot
+   */
+  public synchronized void offer(JobSummary job, boolean isReachable) {
     if (!Demand.isOpen(job)) {
       withdraw(job.uid());
       return;
@@ -147,6 +161,9 @@ public final class JobLine {
     place.withdrawn = false;
     place.queues = job.queueSuffix().orElse("");
     place.demand.update(job, place.turn == null ? "" : place.turn.workerId());
+    if (!isReachable) {
+      place.demand.forgetItems();
+    }
     notifyAll();
   }
 
@@ -237,7 +254,7 @@ public final class JobLine {
     if (someWait) {
       for (int i = 0; i < shares.length; i++) {
         Place place = places.get(i);
-        if (shares[i] > 0 && place.slots() > 0 && now - place.movedBackAt >= TURN_MILLIS) {
+        if (shares[i] > 0 && place.slots() > 0 && now - place.movedBackAt >= place.turnMillis) {
           moveBack(place, now);
         }
       }
@@ -309,6 +326,11 @@ public final class JobLine {
     if (use.peak() > place.stuck) {
       place.ranAt = now;
     }
+    if (use.peak() > 0 && place.turnMillis == Long.MAX_VALUE) {
+      place.turnMillis =
+          Math.clamp(TURN_PER_SETUP * (now - place.startedAt), MIN_TURN_MILLIS, MAX_TURN_MILLIS);
+      place.movedBackAt = now;
+    }
     if (turn.hasSeenFullHeap() && use.peak() == 0 && now - place.ranAt >= DOUBT_MILLIS) {
       turn.interrupt();
     }
@@ -377,7 +399,7 @@ public final class JobLine {
     place.ranAt = now;
     place.turnQueues = place.queues;
     place.startedAt = now;
-    place.movedBackAt = now;
+    place.turnMillis = Long.MAX_VALUE;
     place.demand.restartWindow(now);
   }
 

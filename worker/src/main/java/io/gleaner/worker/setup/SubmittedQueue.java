@@ -3,10 +3,13 @@ package io.gleaner.worker.setup;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.jvm.DaemonThreads;
 import io.gleaner.ledger.JobSummary;
+import io.gleaner.ledger.SubmittedInput;
 import io.gleaner.ledger.redis.RedisLedger;
 import io.gleaner.queue.ItemConsumer;
 import io.gleaner.queue.Lanes;
 import io.gleaner.queue.QueueEvent;
+import io.gleaner.queue.list.ListConsumer;
+import io.gleaner.worker.handler.SubmittedJob;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletionException;
@@ -18,15 +21,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Consumes the items of a submitted Job. It reads the name of the queue from the ledger, and
- * connects only after a barrier has confirmed the seal. An item could otherwise run in a submission
- * that a crash of Redis turns into an abandoned one.
+ * Consumes the items of a submitted Job. It reads from the ledger where they are, and connects only
+ * after a barrier has confirmed the seal. An item could otherwise run in a submission that a crash
+ * of Redis turns into an abandoned one.
  */
 final class SubmittedQueue implements ItemConsumer {
   private static final Logger LOG = LoggerFactory.getLogger(SubmittedQueue.class);
   private static final Duration RETRY_INTERVAL = Duration.ofMillis(250);
 
   private final RedisLedger ledger;
+  private final Consumer<SubmittedJob> beforeItems;
   private final Function<String, ItemConsumer> consumers;
   private volatile @Nullable ItemConsumer consumer;
   private volatile boolean closed;
@@ -34,10 +38,15 @@ final class SubmittedQueue implements ItemConsumer {
   /**
    * Prepares to consume the items of the Job with which the worker has registered.
    *
+   * @param beforeItems is called before the first item is delivered
    * @param consumers creates the consumer for a {@link JobSummary#queueSuffix}
    */
-  SubmittedQueue(RedisLedger ledger, Function<String, ItemConsumer> consumers) {
+  SubmittedQueue(
+      RedisLedger ledger,
+      Consumer<SubmittedJob> beforeItems,
+      Function<String, ItemConsumer> consumers) {
     this.ledger = ledger;
+    this.beforeItems = beforeItems;
     this.consumers = consumers;
   }
 
@@ -46,34 +55,43 @@ final class SubmittedQueue implements ItemConsumer {
     DaemonThreads.start(
         "gleaner-find-queue",
         () -> {
-          while (!closed && !durableSuffix().map(it -> connect(it, listener)).orElse(false)) {
+          while (!closed && !durableJob().map(it -> connect(it, listener)).orElse(false)) {
             LockSupport.parkNanos(RETRY_INTERVAL.toNanos());
           }
         });
   }
 
-  private Optional<String> durableSuffix() {
+  private Optional<JobSummary> durableJob() {
     try {
       // The worker has had a reply already, so the barrier is void if the connection is a new one.
-      Optional<String> suffix =
+      Optional<JobSummary> job =
           ledger
               .summary()
-              .filter(job -> job.uid().equals(ledger.uid()) && job.total() >= 0 && !job.ended())
-              .flatMap(JobSummary::queueSuffix);
-      if (suffix.isPresent()) {
-        ledger.barrier().toCompletableFuture().join();
+              .filter(it -> it.uid().equals(ledger.uid()) && it.total() >= 0 && !it.ended())
+              .filter(it -> it.hasList() || it.queueSuffix().isPresent());
+      Optional<SubmittedJob> described =
+          job.flatMap(it ->
+              SubmittedInput.parametersOf(it, ledger)
+                  .map(json -> new SubmittedJob(it.spec(), json)));
+      if (described.isEmpty()) {
+        return Optional.empty();
       }
-      return suffix;
+      ledger.barrier().toCompletableFuture().join();
+      beforeItems.accept(described.get());
+      return job;
     } catch (GleanerException | CompletionException e) {
       // The worker reports the problems of this connection itself.
-      LOG.debug("the name of the queue cannot be read", e);
+      LOG.debug("the place of the items cannot be read", e);
       return Optional.empty();
     }
   }
 
-  private synchronized boolean connect(String suffix, Consumer<QueueEvent> listener) {
+  private synchronized boolean connect(JobSummary job, Consumer<QueueEvent> listener) {
     if (!closed) {
-      ItemConsumer created = consumers.apply(suffix);
+      ItemConsumer created =
+          job.queueSuffix()
+              .map(consumers)
+              .orElseGet(() -> new ListConsumer(ledger, job.uid(), job.mark()));
       consumer = created;
       created.start(listener);
     }

@@ -145,8 +145,8 @@ public record WorkerRun(
       Work work)
       throws InterruptedException {
     ExpectedVariables.requireIn(System.getenv());
-    if (!place.launched()) {
-      // Only a standalone worker waits for the broker: a launcher has just connected to it.
+    if (!place.launched() && who.ledgers() == null) {
+      // Only a standalone worker waits for the broker: a launcher or a client has just checked it.
       new BrokerWait(who, place.host()).await(wait);
     }
     int slots = slotsThatFit(handling.concurrency(), err);
@@ -171,7 +171,7 @@ public record WorkerRun(
               settings(slots),
               place.firstSlot(),
               ledger,
-              spec -> begin(spec, ledger, guard),
+              spec -> begin(spec, ledger, guard, opened),
               opened,
               guard == null ? time -> {} : guard::deadlineIn);
       worker.replenish(memory);
@@ -395,7 +395,8 @@ public record WorkerRun(
   }
 
   /** Prepares the guard and returns the queue's consumer, once the Job's spec is known. */
-  private ItemConsumer begin(LedgerSpec spec, RedisLedger ledger, @Nullable HandlerGuard guard) {
+  private ItemConsumer begin(
+      LedgerSpec spec, RedisLedger ledger, @Nullable HandlerGuard guard, Handler opened) {
     // The guard has one deadline for all commands, and must not kill those whose leases last
     // longer.
     if (guard != null
@@ -404,7 +405,7 @@ public record WorkerRun(
       guard.pauseAtDeadlines();
     }
     return spec.isSubmitted()
-        ? new SubmittedQueue(ledger, suffix -> consumer(spec, suffix))
+        ? new SubmittedQueue(ledger, opened::serve, suffix -> consumer(spec, suffix))
         : consumer(spec, "");
   }
 

@@ -56,7 +56,14 @@ public final class JobIndex {
   JobIndex(Link link) {
     this.link = link;
     this.keys =
-        Stream.of("all", "due", "meta", "hints").map(link.keys::named).toArray(byte[][]::new);
+        Stream.of("all-10", "due-10", "all", "due", "meta", "hints")
+            .map(link.keys::named)
+            .toArray(byte[][]::new);
+  }
+
+  /** Adds the entry of a Job that is about to be created, without waking the workers. */
+  public void reserve(Entry entry) {
+    var _ = run("reserve", text(entry));
   }
 
   /** Adds an entry, or makes it due again with a new stamp, and wakes the workers. */

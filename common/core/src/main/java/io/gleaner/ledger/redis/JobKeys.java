@@ -10,7 +10,7 @@ import java.util.stream.Stream;
  */
 final class JobKeys {
   private static final String SCRIPT_KEYS =
-      "job done leases histories dead republish workers grants results tombstone backups loose found heads cancelling cancelled streams pieces refunds hosts placements offers backlog ready taken sizes firsts largest waiters";
+      "job done leases histories dead republish workers grants results tombstone backups loose found heads cancelling cancelled streams pieces refunds hosts placements offers backlog ready taken sizes firsts largest waiters list schedule";
 
   private final String prefix;
   private final byte[][] ofScripts;

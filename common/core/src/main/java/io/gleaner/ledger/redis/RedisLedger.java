@@ -16,6 +16,7 @@ import io.gleaner.ledger.ServerState;
 import io.gleaner.ledger.SoloWaiters;
 import io.gleaner.ledger.StartReading;
 import io.gleaner.ledger.Submission;
+import io.gleaner.ledger.SubmittedInput;
 import io.gleaner.ledger.redis.ReplyDecoder.Answer;
 import io.lettuce.core.KeyValue;
 import java.util.ArrayList;
@@ -199,9 +200,26 @@ public final class RedisLedger implements Ledger, LedgerReading, StartReading {
                 in.flag(),
                 in.number(),
                 in.number(),
-                in.integer(),
-                in.number()))
+                in.flag(),
+                in.number(),
+                in.number(),
+                new Submission.End(in.number(), in.number(), in.number(), in.integer(), in.text())))
         : Optional.empty();
+  }
+
+  @Override
+  public Optional<SubmittedInput> submittedInput() {
+    byte[][] fields =
+        Stream.of("uid", "parameters", "fingerprint")
+            .map(name -> Bytes.utf8(name).array())
+            .toArray(byte[][]::new);
+    List<Bytes> values =
+        command(redis -> redis.hmget(keys.named("job"), fields)).stream()
+            .map(field -> field.hasValue() ? Bytes.wrap(field.getValue()) : Bytes.EMPTY)
+            .toList();
+    return Optional.of(
+            new SubmittedInput(values.get(0).text(), values.get(1), values.get(2).text()))
+        .filter(input -> !input.uid().isEmpty());
   }
 
   /** Reads one worker of a summary, or nothing if an older release wrote its record. */

@@ -45,6 +45,7 @@ final class ReplyDecoder {
           new LedgerReply.Cancelling(
               in.array().all(each -> ItemState.valueOf(each.text())), in.view());
       case "offers" -> new LedgerReply.Offers(in.array().all(ReplyDecoder::item));
+      case "listed" -> new LedgerReply.Listed(in.array().all(ReplyDecoder::item), in.number());
       case "assigned" -> BacklogCodec.assigned(in);
       case "backlog" -> new LedgerReply.BacklogRead(BacklogCodec.backlog(in));
       case "released" -> new LedgerReply.Released(in.view());

@@ -3,9 +3,11 @@ package io.gleaner.ledger.redis;
 import io.gleaner.item.Chunk;
 import io.gleaner.ledger.AttemptOutcome;
 import io.gleaner.ledger.Claim;
+import io.gleaner.ledger.ColumnRecord;
 import io.gleaner.ledger.Commit;
 import io.gleaner.ledger.Grant;
 import io.gleaner.ledger.LedgerRequest;
+import io.gleaner.ledger.SmallList;
 import io.gleaner.ledger.WorkerInfo;
 import java.util.List;
 
@@ -26,6 +28,8 @@ final class RequestEncoder {
       case LedgerRequest.TakeItems take ->
           BacklogCodec.take(
               new ScriptCall(LuaScript.TAKE_ITEMS, uid).text(id(take.worker())), take);
+      case LedgerRequest.TakeListed take ->
+          new ScriptCall(LuaScript.TAKE_LISTED, uid).numbers(take.returned()).number(take.most());
       case LedgerRequest.TakeTurn _ -> new ScriptCall(LuaScript.TAKE_TURN, uid);
       case LedgerRequest.Register register ->
           worker(new ScriptCall(LuaScript.REGISTER, uid), register.worker());
@@ -110,12 +114,20 @@ final class RequestEncoder {
     ScriptCall call =
         new ScriptCall(LuaScript.SUBMITTED, uid).text(request.getClass().getSimpleName());
     if (request instanceof LedgerRequest.Submit submit) {
-      call.text(submit.uid()).blob(LedgerBlobs.of(submit.spec())).text(submit.holder());
-      call.number(submit.leadMillis()).number(submit.keepMillis());
+      call.text(submit.uid()).blob(LedgerBlobs.of(submit.spec())).number(submit.keepMillis());
+      call.blob(submit.parameters().array()).flag(submit.needsCallback());
+      call.text(submit.holder()).number(submit.leadMillis()).flag(submit.list().isPresent());
+      submit.list().ifPresent(list -> list(call, list));
+    } else if (request instanceof LedgerRequest.Fingerprint fingerprint) {
+      call.text(fingerprint.fingerprint());
+    } else if (request instanceof LedgerRequest.OfferCallback offer) {
+      call.number(offer.millis());
     } else if (request instanceof LedgerRequest.ClaimEnd claim) {
       call.number(claim.generation()).text(claim.holder()).number(claim.millis());
+      call.flag(claim.hasCallback());
     } else if (request instanceof LedgerRequest.PostponeEnd postpone) {
       call.number(postpone.generation()).text(postpone.holder()).number(postpone.millis());
+      call.text(postpone.error());
     } else if (request instanceof LedgerRequest.EndHandled handled) {
       call.number(handled.generation());
     } else if (request instanceof LedgerRequest.OpenQueues open) {
@@ -126,6 +138,13 @@ final class RequestEncoder {
       call.text(deletion.cause().name()).number(deletion.generation());
     }
     return call;
+  }
+
+  private static void list(ScriptCall call, SmallList list) {
+    call.number(list.items().size());
+    list.items().forEach(item -> call.blob(item.array()));
+    call.text(list.fingerprint());
+    call.text(list.columns().equals(ColumnRecord.NONE) ? "" : list.columns().note());
   }
 
   private static ScriptCall exchange(String uid, LedgerRequest.Exchange exchange) {

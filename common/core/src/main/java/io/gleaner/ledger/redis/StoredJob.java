@@ -31,8 +31,11 @@ public record StoredJob(
   /** The layout that this version reads and writes. {@code lib/job.lua} has the same number. */
   public static final int CURRENT_LAYOUT = 8;
 
-  /** The layout of a submitted Job, which releases up to 0.6.0 refuse as that of a newer one. */
-  public static final int SUBMITTED_LAYOUT = 9;
+  /**
+   * The layout of a new submitted Job, which releases up to 0.7.0 refuse as that of a newer one.
+   * Those that 0.7.0 has submitted keep layout 9.
+   */
+  public static final int SUBMITTED_LAYOUT = 10;
 
   /** Returns true if a newer version of Gleaner stored the Job, so that this one cannot open it. */
   public boolean isNewer() {

@@ -17,6 +17,7 @@ local Keys = include('keys')
 local Leases = include('leases')
 local Lifecycle = include('lifecycle')
 local Request = include('request')
+local Schedule = include('schedule')
 
 local refused = Request.refusal()
 if refused then
@@ -52,6 +53,7 @@ for i, index in ipairs(indexes) do
     -- The holder of a running item learns of the mark from its next heartbeat, which this notification brings forward.
     Hints.changed = Hints.changed or states[i] == 'RUNNING'
     if states[i] == 'WAITING' and Histories.of(index) ~= Histories.NONE then
+      Schedule.endDelay(index)
       Hints.free(index)
     end
   end

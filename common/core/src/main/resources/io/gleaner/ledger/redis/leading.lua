@@ -28,6 +28,7 @@ local Refunds = include('refunds')
 local Request = include('request')
 local ResultHeads = include('result-heads')
 local ResultList = include('result-list')
+local Schedule = include('schedule')
 local Spec = include('spec')
 local Submission = include('submission')
 local WorkerSizes = include('worker-sizes')
@@ -270,16 +271,17 @@ function requests.Discard()
   end
 end
 
--- Moves dead letters to the items to republish, and reopens the Job if it has ended (model: Retrying). The
+-- Moves dead letters to the list or the items to republish, and reopens the Job if it has ended (model: Retrying). The
 -- cancellation of an item that is not a dead letter yet is withdrawn.
 -- ARGV: the number of indexes (0 for all dead letters), the indexes.
 -- Returns 'retrying', the indexes moved and 1 if the Job was reopened; or 'busy' and the number of live workers.
--- A submitted Job is 'declined' while it has no queues. It also needs an unexpired lead, under which the caller has
--- written its entry in the index: a worker that has seen no leader may have taken an earlier entry out.
+-- A submitted Job is 'declined' if it has neither queues nor a list. It needs an unexpired lead, under which the caller
+-- has written its entry in the index: a worker that has seen no leader may have taken an earlier entry out.
 function requests.Retry()
+  local lacksQueues = Submission.queues == 0 and Job.hasList == 0
   if Submission.exists and leaderToken ~= 0 and Clock.now >= Job.leaderUntil then
     return Request.notLeader()
-  elseif Submission.exists and (leaderToken == 0 or Submission.deleting or Submission.queues == 0) then
+  elseif Submission.exists and (leaderToken == 0 or Submission.deleting or lacksQueues) then
     return Request.reply('declined')
   end
   local busy = refusalToReopen()
@@ -299,7 +301,12 @@ function requests.Retry()
     if letter then
       redis.call('HDEL', Keys.DEAD, index)
       redis.call('HDEL', Keys.CANCELLED, index)
-      redis.call('HSET', Keys.REPUBLISH, index, (struct.unpack('>I4c0', letter)))
+      local body = struct.unpack('>I4c0', letter)
+      if Job.hasList == 1 then
+        Schedule.add(index, body)
+      else
+        redis.call('HSET', Keys.REPUBLISH, index, body)
+      end
       Histories.forget(index) -- A worker of an earlier release leaves the item's waits behind.
       -- Record the Job's latest token, so that a holder of an older grant cannot regain the item after a Redis restart.
       Histories.put(index, Histories.NONE, {token = Decimal.of(Job.lastToken)})

@@ -20,25 +20,58 @@ local Workers = include('workers')
 
 local name = Args.text()
 
--- Creates the Job and gives its lead to the caller. ARGV: the uid of the new Job, its spec, the caller's name, the
--- milliseconds of the lead, and the milliseconds for which to keep the Job after its end, or -1.
--- Returns as open.lua does, and 'taken' for any Job with another uid. A repeated request is 'declined' if its Job has
--- been deleted meanwhile, because whoever did that may be about to remove its entry from the index.
+-- Stores the whole list, which seals the Job and ends the submitter's lead. ARGV: the number of items, the items, their
+-- fingerprint, and the note of their ColumnRecord or an empty text.
+local function storeList()
+  local items, fingerprint, columns = Args.texts(), Args.text(), Args.text()
+  local bodies, scores = {}, {}
+  for i, body in ipairs(items) do
+    local index = Decimal.of(i - 1)
+    bodies[2 * i - 1], bodies[2 * i], scores[2 * i - 1], scores[2 * i] = index, body, index, index
+  end
+  if #items > 0 then
+    redis.call('HSET', Keys.LIST, unpack(bodies))
+    redis.call('ZADD', Keys.SCHEDULE, unpack(scores))
+  end
+  if columns ~= '' then
+    redis.call('HSET', Keys.PIECES, 'items/columns', '0 0 ' .. columns)
+  end
+  Job.putAll({
+    hasList = 1, mark = #items, total = #items, fingerprint = fingerprint, leaderHolder = '', leaderToken = 0,
+    leaderUntil = 0})
+  Hints.changed = true
+  Lifecycle.endIfOver()
+end
+
+-- Creates the Job unless it exists, and stores its list if that is given. Until then the caller has the lead. ARGV: the
+-- uid of the new Job, its spec, the milliseconds for which to keep it after its end or -1, its parameters, 1 if its end
+-- needs a callback, the caller's name, the milliseconds of the lead, and 1 if the arguments of storeList follow.
+-- Returns as open.lua does, and 'taken' for any Job with another uid. A repeated request is 'declined' once the Job's
+-- deletion has begun, because whoever does that may be about to remove its entry from the index.
 if name == 'Submit' then
-  local uid, spec, holder, leadMillis, keepMillis = Args.text(), Args.text(), Args.text(), Args.number(), Args.number()
+  local uid, spec, keepMillis, parameters = Args.text(), Args.text(), Args.number(), Args.text()
+  local needsCallback, holder, leadMillis, hasList = Args.flag(), Args.text(), Args.number(), Args.flag()
   local created = not Job.uid
   if created and redis.call('HGET', Keys.TOMBSTONE, 'uid') == uid then
     return {Clock.redisMicros, 'declined'}
   elseif created then
     Spec.createJob(uid, spec, Request.runId)
-    local token = Clock.newToken()
     Job.putAll({
-      layout = Job.SUBMITTED_LAYOUT, queues = token, keepMillis = keepMillis, leaderToken = token,
-      leaderHolder = holder, leaderUntil = Clock.now + leadMillis})
+      layout = Job.SUBMITTED_LAYOUT, queues = 0, keepMillis = keepMillis, parameters = parameters,
+      callbackUntil = needsCallback and Clock.now or 0, leaderToken = Clock.newToken(), leaderHolder = holder,
+      leaderUntil = Clock.now + leadMillis})
   elseif Job.uid ~= uid then
     return {Clock.redisMicros, 'taken', redis.call('HGET', Keys.JOB, 'spec')}
+  else
+    local refused = Request.refusal({mayNotKnowUid = true}) or Submission.deleting and Request.reply('declined')
+    if refused then
+      return refused
+    end
   end
-  return not created and Request.refusal({mayNotKnowUid = true}) or Request.reply(
+  if hasList and Job.total < 0 then
+    storeList()
+  end
+  return Request.reply(
     'opened', Job.uid, Job.generation, created and 1 or 0, Job.mark, redis.call('HGET', Keys.JOB, 'digest'), Job.total,
     Lifecycle.view())
 end
@@ -56,29 +89,52 @@ local function mayHaveLeader()
   return Clock.now < Job.leaderUntil or Clock.isSettling()
 end
 
-local function claimEnd(holder, millis, failures)
+local function claimEnd(holder, millis, failures, error)
   Job.putAll({
     endGeneration = Job.generation, endHolder = holder, endClaimedUntil = Clock.now + millis, endFailures = failures})
+  if Job.layout == Job.SUBMITTED_LAYOUT then
+    local since = holder == Submission.endHolder and Submission.endClaimedAt or Clock.now
+    Job.putAll({endClaimedAt = holder == '' and 0 or since, endError = error})
+  end
 end
 
--- Takes or renews the right to act on the Job's end. ARGV: generation, the caller's name, milliseconds.
+-- Stores the fingerprint of a list that is in the queue. ARGV: the fingerprint.
+function requests.Fingerprint()
+  local fingerprint = Args.text()
+  Job.put('fingerprint', fingerprint)
+  return true
+end
+
+-- Reserves the Job's ends for workers with a callback, one of which is ready for a while. ARGV: milliseconds.
+function requests.OfferCallback()
+  local millis = Args.number()
+  if Job.layout == Job.SUBMITTED_LAYOUT then
+    Job.put('callbackUntil', math.max(Submission.callbackUntil, Clock.now + millis))
+    return true
+  end
+  return false
+end
+
+-- Takes or renews the right to act on the Job's end. ARGV: generation, the caller's name, milliseconds, and 1 if the
+-- caller has a callback.
 function requests.ClaimEnd()
-  local generation, holder, millis = Args.number(), Args.text(), Args.number()
+  local generation, holder, millis, hasCallback = Args.number(), Args.text(), Args.number(), Args.flag()
   local isDue = generation == Job.generation and Job.told ~= generation and not Submission.isHidden()
-  local isFree = Clock.now >= Submission.endClaimedUntil and Lifecycle.isQuiescent()
-  if isDue and (isFree or Submission.endHolder == holder) then
-    claimEnd(holder, millis, Submission.endFailures)
+  local mayTake = Clock.now >= Submission.endClaimedUntil and Lifecycle.isQuiescent()
+    and (hasCallback or Submission.callbackUntil == 0)
+  if isDue and (mayTake or Submission.endHolder == holder) then
+    claimEnd(holder, millis, Submission.endFailures, Submission.endError)
     return true
   end
   return false
 end
 
 -- Ends the caller's claim, and allows the next one only after a delay. ARGV: generation, the caller's name,
--- milliseconds.
+-- milliseconds, the error.
 function requests.PostponeEnd()
-  local generation, holder, millis = Args.number(), Args.text(), Args.number()
+  local generation, holder, millis, error = Args.number(), Args.text(), Args.number(), Args.text()
   if generation == Job.generation and Submission.endHolder == holder then
-    claimEnd('', millis, Submission.endFailures + 1)
+    claimEnd('', millis, Submission.endFailures + 1, error)
     return true
   end
   return false
@@ -94,12 +150,12 @@ function requests.EndHandled()
   return false
 end
 
--- Gives the Job the id of new queues, unless it has some. ARGV: the leader token, which has been read already.
+-- Gives the Job the id of new queues, unless it has some or a list. ARGV: the leader token, which was read above.
 -- The lead must be unexpired, as for Retry in leading.lua, so that a worker finds the queues if the caller dies.
 function requests.OpenQueues()
   if Submission.deleting or Clock.now >= Job.leaderUntil then
     return false
-  elseif Submission.queues == 0 then
+  elseif Submission.queues == 0 and Job.hasList == 0 then
     Job.put('queues', Clock.newToken())
   end
   return true

@@ -124,8 +124,19 @@ final class RedisDump {
         new LedgerState.EndClaim(
             number("endGeneration"),
             text("endHolder"),
+            number("endClaimedAt"),
             number("endClaimedUntil"),
-            (int) number("endFailures"));
+            (int) number("endFailures"),
+            text("endError"));
+    state.parameters = Bytes.utf8(text("parameters"));
+    state.fingerprint = text("fingerprint");
+    state.callbackUntil = number("callbackUntil");
+    state.hasList = number("hasList") == 1;
+    state.list = byIndex("list", Bytes::wrap);
+    for (var due : redis.zrangeWithScores(keys.named("schedule"), 0, -1)) {
+      state.schedule =
+          state.schedule.plus(Long.valueOf(utf8(due.getValue())), (long) due.getScore());
+    }
   }
 
   private PSortedSet<Long> bits(String key) {

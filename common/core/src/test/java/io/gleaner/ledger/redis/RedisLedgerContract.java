@@ -43,7 +43,7 @@ abstract class RedisLedgerContract extends LedgerContract {
     ledgers.close();
   }
 
-  /** Release 0.6.0 refuses every layout above 8, in Java and in its scripts. */
+  /** Release 0.7.0 refuses every layout above 9, in Java and in its scripts. */
   @Test
   void aSubmittedJobHasALayoutThatEarlierReleasesRefuse() {
     try (Ledger ledger = connect()) {
@@ -53,7 +53,7 @@ abstract class RedisLedgerContract extends LedgerContract {
     }
     assertThat(redis.hget(keys.named("job"), "layout".getBytes(StandardCharsets.US_ASCII)))
         .asString(StandardCharsets.US_ASCII)
-        .isEqualTo("9");
+        .isEqualTo("10");
   }
 
   @Override

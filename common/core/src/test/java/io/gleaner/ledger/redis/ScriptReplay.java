@@ -87,7 +87,9 @@ final class ScriptReplay implements AutoCloseable {
     Set<String> wanted = Set.of(kinds);
     for (long seed = first; seed < first + seeds || !seen.keySet().containsAll(wanted); seed++) {
       assertThat(seed)
-          .as("the seed by which all of these were seen: %s; those were: %s", wanted, seen)
+          .as(
+              "the seed by which these were seen: %s",
+              wanted.stream().filter(it -> !seen.containsKey(it)).toList())
           .isLessThan(first + seeds + MOST_MORE);
       replay(seed, /* refreshed= */ false);
     }

@@ -156,8 +156,8 @@ public final class PatternWorker implements ServingWorker {
 
   private record LineSlots(JobLine line) implements JobWatcher.Slots {
     @Override
-    public void offer(JobSummary job) {
-      line.offer(job);
+    public void offer(JobSummary job, boolean isReachable) {
+      line.offer(job, isReachable);
     }
 
     @Override

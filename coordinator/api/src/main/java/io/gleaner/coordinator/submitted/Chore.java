@@ -57,11 +57,13 @@ enum Chore {
   }
 
   /** Returns whether a worker may claim the Job's end in order to act on it. */
-  static boolean isEndDue(JobSummary job) {
-    return SharedServers.isVisible(job)
+  static boolean isEndDue(JobSummary job, boolean hasCallback) {
+    Submission.End end = job.submission().orElseThrow().end();
+    return (hasCallback || !end.needsCallback())
+        && SharedServers.isVisible(job)
         && job.view().isOver()
         && !job.told()
-        && job.now() >= job.submission().orElseThrow().endClaimedUntil();
+        && job.now() >= end.claimedUntil();
   }
 
   /** Returns how much longer an ended Job is kept, or nothing if it is kept for good. */

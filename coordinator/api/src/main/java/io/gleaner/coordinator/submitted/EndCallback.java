@@ -6,11 +6,14 @@ import io.gleaner.coordinator.concurrent.StopSignal;
 import io.gleaner.coordinator.job.session.JobSession;
 import io.gleaner.coordinator.job.session.LedgerCalls;
 import io.gleaner.failure.GleanerException;
+import io.gleaner.item.Bytes;
+import io.gleaner.item.OneLine;
 import io.gleaner.ledger.JobSummary;
 import io.gleaner.ledger.LedgerReading;
 import io.gleaner.ledger.LedgerReply;
 import io.gleaner.ledger.LedgerRequest;
 import io.gleaner.ledger.Phase;
+import io.gleaner.ledger.SubmittedInput;
 import io.gleaner.reconnect.ExponentialBackoff;
 import java.time.Duration;
 import java.util.Optional;
@@ -27,11 +30,14 @@ record EndCallback(SharedServers servers, Upkeep.Listener listener) {
   private static final ExponentialBackoff DELAYS =
       new ExponentialBackoff(Duration.ofSeconds(1), Duration.ofMinutes(10));
 
+  private static final int MAX_ERROR_LENGTH = 300;
+
   /** Acts on the end of a Job that was seen to be over, unless another replica does. */
   void run(JobSummary seen, RetryLoop retry) {
     String holder = JobSession.newHolder();
     long millis = seen.spec().shortLeaseMillis();
-    LedgerRequest claim = new LedgerRequest.ClaimEnd(seen.generation(), holder, millis);
+    LedgerRequest claim =
+        new LedgerRequest.ClaimEnd(seen.generation(), holder, millis, listener.hasCallback());
     try (LedgerCalls ledger = servers.ledger(seen.job(), seen.uid(), retry)) {
       if (!(ledger.send(claim) instanceof LedgerReply.Accepted)) {
         return;
@@ -42,10 +48,12 @@ record EndCallback(SharedServers servers, Upkeep.Listener listener) {
       LedgerRequest outcome;
       try {
         Optional<JobSummary> end = ledger.durably(() -> claimed(ledger, claim, seen));
-        if (end.isEmpty()) {
+        Optional<Bytes> parameters =
+            end.flatMap(job -> ledger.read(it -> SubmittedInput.parametersOf(job, it)));
+        if (parameters.isEmpty()) {
           return;
         }
-        outcome = call(end.get(), holder, ledger);
+        outcome = call(end.orElseThrow(), parameters.get(), holder, ledger);
       } finally {
         returned.request();
       }
@@ -73,13 +81,14 @@ record EndCallback(SharedServers servers, Upkeep.Listener listener) {
   }
 
   /** Runs the callback, and returns the request that records how it went. */
-  private LedgerRequest call(JobSummary end, String holder, LedgerCalls ledger) {
-    int failures = end.submission().orElseThrow().endFailures();
+  private LedgerRequest call(JobSummary end, Bytes parameters, String holder, LedgerCalls ledger) {
+    int failures = end.submission().orElseThrow().end().failures();
     try {
       if (failures == 0) {
         announce(end);
+        listener.ended(end, parameters);
       }
-      listener.actOnEnd(end);
+      listener.actOnEnd(end, parameters);
       return new LedgerRequest.EndHandled(end.generation());
     } catch (Throwable e) {
       // The user's code may throw anything, and that must not end the worker.
@@ -92,14 +101,15 @@ record EndCallback(SharedServers servers, Upkeep.Listener listener) {
             delay.toSeconds(),
             e);
       }
-      return new LedgerRequest.PostponeEnd(end.generation(), holder, delay.toMillis());
+      return new LedgerRequest.PostponeEnd(
+          end.generation(), holder, delay.toMillis(), OneLine.of(e.toString(), MAX_ERROR_LENGTH));
     } finally {
       // The outcome must be recorded even if the callback was interrupted.
       var _ = Thread.interrupted();
     }
   }
 
-  private void announce(JobSummary end) {
+  private static void announce(JobSummary end) {
     if (end.view().phase() == Phase.COMPLETE) {
       LOG.info("Job {} is complete: {} succeeded, {} failed.", end.job(), end.done(), end.failed());
     } else {
@@ -111,6 +121,5 @@ record EndCallback(SharedServers servers, Upkeep.Listener listener) {
           end.failed(),
           end.unfinished());
     }
-    listener.ended(end);
   }
 }

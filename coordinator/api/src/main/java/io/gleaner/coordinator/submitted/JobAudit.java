@@ -66,7 +66,9 @@ final class JobAudit {
 
   void check(JobSummary job, LedgerCalls ledger, Upkeep.Listener listener) {
     checkedAt = job.now();
-    putBackReturned(job);
+    if (!job.hasList()) {
+      putBackReturned(job);
+    }
     Optional<String> reason = lost.apply(job);
     // The look at the queue may have taken long.
     if (reason.isPresent()

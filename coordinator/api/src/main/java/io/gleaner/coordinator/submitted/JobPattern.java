@@ -28,6 +28,15 @@ public record JobPattern(String text) {
     return isName() ? job.equals(text) : job.regionMatches(0, text, 0, text.length() - 1);
   }
 
+  /** Returns whether some name matches both patterns. */
+  public boolean overlaps(JobPattern other) {
+    return matches(other.shortestMatch()) || other.matches(shortestMatch());
+  }
+
+  private String shortestMatch() {
+    return isName() ? text : text.substring(0, text.length() - 1);
+  }
+
   @Override
   public String toString() {
     return text;

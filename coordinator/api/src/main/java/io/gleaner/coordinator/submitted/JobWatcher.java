@@ -3,6 +3,7 @@ package io.gleaner.coordinator.submitted;
 import io.gleaner.coordinator.concurrent.Background;
 import io.gleaner.coordinator.concurrent.RetryLoop;
 import io.gleaner.coordinator.concurrent.StopSignal;
+import io.gleaner.coordinator.job.session.LedgerCalls;
 import io.gleaner.coordinator.standstill.Standstill;
 import io.gleaner.failure.ErrorKind;
 import io.gleaner.failure.GleanerException;
@@ -10,7 +11,9 @@ import io.gleaner.jvm.DaemonThreads;
 import io.gleaner.jvm.RestartedTask;
 import io.gleaner.ledger.JobSummary;
 import io.gleaner.ledger.Ledger;
+import io.gleaner.ledger.LedgerRequest;
 import io.gleaner.ledger.PlaceInLine;
+import io.gleaner.ledger.Submission;
 import io.gleaner.ledger.redis.JobIndex;
 import io.gleaner.ledger.redis.RedisLedger;
 import java.time.Duration;
@@ -68,8 +71,8 @@ public final class JobWatcher {
 
   /** The part of a worker that runs items. */
   public interface Slots {
-    /** Gives the latest state of a Job. */
-    void offer(JobSummary job);
+    /** Gives the latest state of a Job, and whether the server that has its items answers. */
+    void offer(JobSummary job, boolean isReachable);
 
     /** Says that a Job is gone, or needs nothing more. */
     void withdraw(String uid);
@@ -118,8 +121,12 @@ public final class JobWatcher {
       return known == null ? "The worker has not reached %s yet.".formatted(server) : known;
     }
 
+    boolean isDown() {
+      return problem != null && !problem().isEmpty();
+    }
+
     void works() {
-      if (problem != null && !problem().isEmpty()) {
+      if (isDown()) {
         LOG.info("The worker has reached {}.", server);
       }
       problem = "";
@@ -127,7 +134,7 @@ public final class JobWatcher {
 
     void fails(GleanerException error) {
       String sentence = RetryLoop.sentence(error);
-      boolean isNew = problem == null || problem().isEmpty();
+      boolean isNew = !isDown();
       if (error.kind() != ErrorKind.TRANSIENT && !sentence.equals(problem)) {
         LOG.error("{} The worker keeps trying.", sentence);
       } else if (isNew) {
@@ -307,9 +314,13 @@ public final class JobWatcher {
         lookAgain(uid);
       }
       watched.hadEnded = job.get().ended();
-      slots.offer(job.get());
+      if (upkeep.hasCallback()) {
+        offerCallback(job.get(), longest);
+      }
+      boolean isReachable = job.get().hasList() || !broker.isDown();
+      slots.offer(job.get(), isReachable);
       upkeep.attend(entry, job.get(), slots.isStalled(uid), watched.progress);
-      if (slots.isWaiting(uid) && broker.problem().isEmpty()) {
+      if (slots.isWaiting(uid) && isReachable) {
         noteWaiting(watched, job.get(), longest);
       }
     } else if (nowMicros - entry.stamp() >= CREATION_MICROS) {
@@ -318,6 +329,24 @@ public final class JobWatcher {
     } else if (watched.hasExisted) {
       // Whoever has deleted the Job removes its entry, or else a later full read finds that.
       forget(uid);
+    }
+  }
+
+  /**
+   * Reserves a Job's end for workers with a callback, and shows that one is ready while it waits.
+   */
+  private void offerCallback(JobSummary job, long nanosBetweenLooks) {
+    Submission.End end = job.submission().orElseThrow().end();
+    long since = Math.max(job.endedAt(), Math.max(end.claimedUntil(), end.callbackUntil()));
+    boolean waits = job.ended() && job.now() - since >= NOTE_INTERVAL_MILLIS / 2;
+    if (job.told() || (end.needsCallback() && !waits) || job.spec().isSubmittedBy070()) {
+      return;
+    }
+    long lasts = waits ? 2 * TimeUnit.NANOSECONDS.toMillis(nanosBetweenLooks) : 0;
+    try (LedgerCalls calls = servers.ledger(job.job(), job.uid(), RetryLoop.NEVER)) {
+      var _ = calls.send(new LedgerRequest.OfferCallback(lasts));
+    } catch (GleanerException e) {
+      LOG.debug("The callback for Job {} is offered later", job.job(), e);
     }
   }
 

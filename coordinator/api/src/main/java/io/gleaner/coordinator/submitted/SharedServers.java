@@ -11,6 +11,7 @@ import io.gleaner.failure.FrontEnd;
 import io.gleaner.failure.Notices;
 import io.gleaner.ledger.JobSummary;
 import io.gleaner.ledger.Submission;
+import io.gleaner.ledger.SubmittedInput;
 import io.gleaner.ledger.redis.JobIndex;
 import io.gleaner.ledger.redis.RedisLedger;
 import io.gleaner.ledger.redis.SharedLedgers;
@@ -90,6 +91,17 @@ public final class SharedServers implements AutoCloseable {
     }
   }
 
+  /** Reads the visible Job of a name with its parameters, without retrying. */
+  public Optional<KnownJob> find(String name) {
+    try (RedisLedger ledger = ledgers.ledger(name, "")) {
+      return ledger
+          .summary()
+          .filter(SharedServers::isVisible)
+          .flatMap(
+              job -> SubmittedInput.parametersOf(job, ledger).map(json -> new KnownJob(job, json)));
+    }
+  }
+
   /** Returns false for a submitted Job whose list is incomplete, or that is being deleted. */
   public static boolean isVisible(JobSummary job) {
     return job.submission().map(it -> job.total() >= 0 && !it.deleting()).orElse(true);
@@ -136,6 +148,12 @@ public final class SharedServers implements AutoCloseable {
   /** Returns a session with a Job that has been read, which the caller closes. */
   public JobSession session(JobSummary job, RetryLoop retry) {
     return JobSession.of(ledger(job.job(), job.uid(), retry), job, JobSession.newHolder());
+  }
+
+  /** Returns a session with a Job that a client has submitted or found, which the caller closes. */
+  public JobSession session(KnownJob job, RetryLoop retry) {
+    LedgerCalls ledger = ledger(job.name().value(), job.uid(), retry);
+    return JobSession.of(ledger, job.name(), job.spec(), job.opened(), JobSession.newHolder());
   }
 
   /** Returns the reader of the facts that explain to a Java program why a Job stands still. */

@@ -1,30 +1,25 @@
 package io.gleaner.coordinator.submitted;
 
-import io.gleaner.coordinator.concurrent.Background;
 import io.gleaner.coordinator.concurrent.RetryLoop;
 import io.gleaner.coordinator.concurrent.StopSignal;
 import io.gleaner.coordinator.concurrent.StoppedException;
-import io.gleaner.coordinator.items.fill.Filler;
 import io.gleaner.coordinator.job.session.JobSession;
 import io.gleaner.coordinator.job.session.LedgerCalls;
-import io.gleaner.coordinator.job.session.QueueAccess;
 import io.gleaner.failure.ErrorKind;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.failure.Notices;
-import io.gleaner.ledger.ColumnRecord;
+import io.gleaner.item.Bytes;
 import io.gleaner.ledger.JobSummary;
 import io.gleaner.ledger.LedgerReading;
+import io.gleaner.ledger.LedgerReply;
+import io.gleaner.ledger.LedgerRequest;
 import io.gleaner.ledger.LedgerRequest.BeginDeletion;
-import io.gleaner.ledger.LedgerSpec;
-import io.gleaner.ledger.Submission;
+import io.gleaner.ledger.SubmittedInput;
 import io.gleaner.ledger.redis.JobIndex;
-import io.gleaner.notation.JobName;
-import io.gleaner.queue.FullQueuePolicy;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
-import java.util.concurrent.Future;
-import java.util.concurrent.atomic.AtomicInteger;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -38,29 +33,13 @@ public final class Submitter {
   private static final Duration CLEAN_UP_TIMEOUT = Duration.ofSeconds(5);
   private static final int MAX_TRIES = 5;
 
-  /** A quorum queue also refuses items for a moment while it changes its leader. */
-  private static final int MAX_REFUSALS = 6;
-
   private final SharedServers servers;
   private final Order order;
   private final BoundedCalls.Call call;
   private final RetryLoop retry;
 
-  /**
-   * What is to be submitted.
-   *
-   * @param spec settings for which {@link LedgerSpec#isSubmitted} is true
-   * @param keepMillis see {@link Submission#keepMillis}
-   */
-  public record Order(
-      JobName job,
-      LedgerSpec spec,
-      long keepMillis,
-      ColumnRecord.Kind kind,
-      HandedOverItems items) {}
-
   /** A sealed Job, and whether this submitter has created it. */
-  public record Outcome(JobSummary job, boolean created) {}
+  public record Outcome(KnownJob job, boolean created) {}
 
   /** Prepares the submission of one call. */
   public Submitter(SharedServers servers, Order order, BoundedCalls.Call call) {
@@ -74,12 +53,16 @@ public final class Submitter {
   public Outcome submit() {
     String uid = "";
     for (int tries = 0; ; ) {
-      Optional<JobSummary> found = retry.insist(() -> servers.read(order.job.value()));
+      Optional<JobSummary> found = retry.insist(() -> servers.read(order.job().value()));
+      Optional<KnownJob> sealed;
       if (found.isEmpty()) {
         uid = UUID.randomUUID().toString();
-        tryToCreate(uid, ++tries);
-      } else if (isSealed(found.get())) {
-        return new Outcome(found.get(), found.get().uid().equals(uid));
+        sealed = tryToCreate(uid, ++tries);
+      } else {
+        sealed = Optional.of(found.get()).filter(this::isSealed).flatMap(this::adopt);
+      }
+      if (sealed.isPresent()) {
+        return new Outcome(sealed.get(), sealed.get().uid().equals(uid));
       }
     }
   }
@@ -92,7 +75,7 @@ public final class Submitter {
     GleanerException.refuseIf(
         job.submission().isEmpty(),
         "Job %1$s exists, but was not submitted: it was run, filled or applied. Use another name, or first run: gleaner delete %1$s"
-            .formatted(order.job));
+            .formatted(order.job()));
     try (LedgerCalls ledger = servers.ledger(job.job(), job.uid(), retry)) {
       if (SharedServers.isVisible(job)) {
         // Workers act on an end only after a barrier, which has covered the seal too.
@@ -114,126 +97,169 @@ public final class Submitter {
     }
   }
 
-  /** Returns if the try has succeeded, or if another one may. */
-  private void tryToCreate(String uid, int number) {
-    JobIndex.Entry entry = new JobIndex.Entry(order.job.value(), uid);
-    // A Job that cannot be filled would keep the other replicas waiting.
-    retry.insistOn(servers::checkBroker);
-    retry.insistOn(() -> servers.index().add(entry));
-    JobSummary created = null;
-    Optional<GleanerException> failure = Optional.empty();
-    boolean isSealed = false;
-    try (LedgerCalls ledger = servers.ledger(entry.job(), uid, retry);
-        JobSession session =
-            JobSession.submit(ledger, order.job, uid, order.spec, order.keepMillis).orElse(null)) {
-      if (session == null) {
-        retry.insistOn(() -> servers.index().remove(entry));
-        return;
+  /**
+   * Returns an existing Job unless it has gone meanwhile, and throws if it is not the ordered one.
+   */
+  private Optional<KnownJob> adopt(JobSummary job) {
+    try (LedgerCalls ledger = servers.ledger(job.job(), job.uid(), retry)) {
+      Optional<SubmittedInput> input =
+          ledger.read(LedgerReading::submittedInput).filter(it -> it.uid().equals(job.uid()));
+      if (input.isEmpty()) {
+        return Optional.empty();
       }
+      if (job.hasList() && !job.told()) {
+        // Its submitter may have died before the entry was durable.
+        retry.insistOn(() -> servers.index().addDurably(new JobIndex.Entry(job.job(), job.uid())));
+      }
+      order.requireSameAs(job, input.get());
+      if (order.needsCallback() && !job.told()) {
+        var _ = ledger.send(new LedgerRequest.OfferCallback(0));
+      }
+      return Optional.of(new KnownJob(job, input.get().parameters()));
+    }
+  }
+
+  /** Returns the Job if this try has sealed it, and nothing if another one may. */
+  private Optional<KnownJob> tryToCreate(String uid, int number) {
+    JobIndex.Entry entry = new JobIndex.Entry(order.job().value(), uid);
+    LedgerRequest.Submit request =
+        JobSession.submission(
+            uid, order.spec(), order.keepMillis(), order.parameters(), order.needsCallback());
+    retry.insistOn(() -> servers.index().reserve(entry));
+    Optional<List<Bytes>> small = order.items().collection().filter(HandedOverItems::isSmall);
+    try (LedgerCalls ledger = servers.ledger(entry.job(), uid, retry)) {
+      Optional<LedgerReply.Opened> sealed =
+          small.isPresent()
+              ? store(ledger, request, small.get())
+              : takeNameAndRead(ledger, request, number);
+      return sealed.map(it -> new KnownJob(order.job(), order.spec(), it, order.parameters()));
+    }
+  }
+
+  /** Stores and seals a small list in one step, and creates its Job unless it exists. */
+  private Optional<LedgerReply.Opened> store(
+      LedgerCalls ledger, LedgerRequest.Submit request, List<Bytes> items) {
+    LedgerRequest.Submit whole = request.storing(order.smallList(items));
+    return ledger.durably(() -> {
+      Optional<LedgerReply.Opened> sealed = open(ledger, whole);
+      // A worker removes an entry whose Job is long in coming.
+      sealed.ifPresent(it -> retry.insistOn(() -> servers.index().addDurably(entryOf(request))));
+      return sealed;
+    });
+  }
+
+  private Optional<LedgerReply.Opened> open(LedgerCalls ledger, LedgerRequest.Submit request) {
+    LedgerReply reply = ledger.send(request);
+    if (reply instanceof LedgerReply.Taken) {
+      retry.insistOn(() -> servers.index().remove(entryOf(request)));
+    }
+    return reply instanceof LedgerReply.Opened opened ? Optional.of(opened) : Optional.empty();
+  }
+
+  private JobIndex.Entry entryOf(LedgerRequest.Submit request) {
+    return new JobIndex.Entry(order.job().value(), request.uid());
+  }
+
+  /** Creates the Job before it reads the list, so that no other replica runs the same query. */
+  private Optional<LedgerReply.Opened> takeNameAndRead(
+      LedgerCalls ledger, LedgerRequest.Submit request, int number) {
+    LedgerReply.Opened created = open(ledger, request).orElse(null);
+    if (created == null) {
+      return Optional.empty();
+    }
+    Optional<LedgerReply.Opened> sealed = Optional.empty();
+    GleanerException failure =
+        GleanerException.unreachable("Another process has removed its submission.", null);
+    QueueFill fill = new QueueFill(servers, order, retry);
+    try (JobSession session =
+        JobSession.of(ledger, order.job(), order.spec(), created, request.holder())) {
       try {
-        created = session.summary();
-        session.lead();
-        // A worker removes an entry whose Job is long in coming.
-        retry.insistOn(() -> servers.index().addDurably(entry));
-        fill(session, created);
-        isSealed = true;
+        session.keepLead();
+        HandedOverItems.Pass list = order.items().open(call);
+        if (list.small().isPresent()) {
+          sealed = store(ledger, request, list.small().get());
+        } else if (ledger.durably(() -> open(ledger, request)).isPresent()) {
+          sealed = Optional.of(fill.run(session, list));
+        }
       } catch (GleanerException e) {
         if (e instanceof StoppedException
-            || !(e.kind() == ErrorKind.TRANSIENT || isGoneOrSealed(uid))) {
+            || !(e.kind() == ErrorKind.TRANSIENT || isGoneOrSealed(request.uid()))) {
           throw e;
         }
-        failure = Optional.of(e);
+        failure = e;
       }
     } finally {
-      if (created != null && !isSealed) {
-        cleanUp(created);
+      if (sealed.isEmpty()) {
+        cleanUp(request.uid(), fill.withQueues());
       }
     }
-    failure.ifPresentOrElse(
-        error -> requireAnotherTry(error, number),
-        () -> retry.insistOn(() -> servers.index().add(entry)));
+    if (sealed.isEmpty()) {
+      requireAnotherTry(failure, number);
+    } else if (fill.withQueues().isPresent()) {
+      retry.insistOn(() -> servers.index().add(entryOf(request)));
+    }
+    return sealed;
   }
 
   private boolean isGoneOrSealed(String uid) {
     return retry
-        .insist(() -> servers.read(order.job.value()))
+        .insist(() -> servers.read(order.job().value()))
         .filter(it -> it.uid().equals(uid) && it.total() < 0)
         .filter(it -> !it.submission().orElseThrow().deleting())
         .isEmpty();
   }
 
   private void requireAnotherTry(GleanerException error, int number) {
-    LOG.debug("a try to submit Job {} has failed", order.job, error);
+    LOG.debug("a try to submit Job {} has failed", order.job(), error);
     boolean isSealed =
         retry
-            .insist(() -> servers.read(order.job.value()))
+            .insist(() -> servers.read(order.job().value()))
             .filter(SharedServers::isVisible)
             .isPresent();
-    if (isSealed || (number < MAX_TRIES && order.items.canStartOver())) {
+    if (isSealed || (number < MAX_TRIES && order.items().canStartOver())) {
       return;
     }
     throw GleanerException.unreachable(
         "Job %s could not be submitted, and none of its items has run. %s %s"
             .formatted(
-                order.job,
+                order.job(),
                 RetryLoop.sentence(error),
-                order.items.canStartOver()
+                order.items().canStartOver()
                     ? "This was try number %s.".formatted(number)
                     : "Its items cannot be read again: give a Supplier, so that submit() can start over."),
         error);
   }
 
-  private void fill(JobSession session, JobSummary job) {
-    long queues = job.submission().orElseThrow().queues();
-    try (QueueAccess queue = servers.queue(job, queues, retry.notices())) {
-      retry.insist(queue.admin()::create);
-      QueueAccess counted = CountingPublisher.around(queue, order.job, retry);
-      Filler filler =
-          Filler.withoutFiles(session, counted, failWhenFull(), order.items.source(call), retry);
-      filler.recordColumns(order.kind);
-      // A write that an alarm of the broker blocks cannot be interrupted, and only the deletion of
-      // this try may end that alarm.
-      Future<Filler.FillResult> filling =
-          Background.begin("gleaner-submit", () -> filler.fill(/* seal= */ true));
-      try {
-        if (!Background.result(filling).complete()) {
-          throw new StoppedException();
-        }
-      } finally {
-        filling.cancel(true);
-      }
-    }
-  }
-
-  /** No worker makes room in the queue of a Job that is not sealed. */
-  private FullQueuePolicy failWhenFull() {
-    AtomicInteger refusals = new AtomicInteger();
-    return () -> {
-      GleanerException.refuseIf(
-          refusals.incrementAndGet() > MAX_REFUSALS,
-          "The broker cannot hold the list of Job %s, probably because a policy limits the length of queues. None of its items has run. Raise that limit, or put several ids into each item."
-              .formatted(order.job));
-      return FullQueuePolicy.Action.WAIT;
-    };
-  }
-
   /**
    * Deletes a try that has failed, unless it is sealed after all. If that fails too, a worker or
    * the next submitter does it.
+   *
+   * @param withQueues the Job as it was when this process declared its queues, if it has done so
    */
-  private void cleanUp(JobSummary job) {
+  private void cleanUp(String uid, Optional<JobSummary> withQueues) {
     boolean interrupted = Thread.interrupted();
     RetryLoop briefly = new RetryLoop(new StopSignal(CLEAN_UP_TIMEOUT), Notices.NONE);
-    try (LedgerCalls ledger = servers.ledger(job.job(), job.uid(), briefly)) {
+    try (LedgerCalls ledger = servers.ledger(order.job().value(), uid, briefly)) {
+      JobSummary job =
+          withQueues
+              .or(() -> ledger.read(LedgerReading::summary).filter(it -> it.uid().equals(uid)))
+              .orElse(null);
+      if (job == null) {
+        return;
+      }
+      if (withQueues.isEmpty() && job.total() < 0) {
+        // The session has not learned the token of the lead that came with the Job.
+        var _ = ledger.send(new LedgerRequest.StepDown(0));
+      }
       JobRemoval removal = new JobRemoval(servers, ledger, job);
       if (removal.begin(BeginDeletion.Cause.ABANDONED)) {
         removal.finish(/* waits= */ false, () -> {});
-      } else {
+      } else if (withQueues.isPresent()) {
         // This process may have declared the queues after another had deleted them.
         removal.deleteIfGivenUp(job.submission().orElseThrow().queues());
       }
     } catch (GleanerException e) {
-      LOG.debug("the failed try to submit Job {} is left to others", order.job, e);
+      LOG.debug("the failed try to submit Job {} is left to others", order.job(), e);
     } finally {
       if (interrupted) {
         Thread.currentThread().interrupt();

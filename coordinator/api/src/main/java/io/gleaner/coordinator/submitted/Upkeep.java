@@ -5,10 +5,12 @@ import io.gleaner.coordinator.concurrent.StopSignal;
 import io.gleaner.coordinator.concurrent.StoppedException;
 import io.gleaner.coordinator.job.session.JobSession;
 import io.gleaner.coordinator.job.session.LedgerCalls;
+import io.gleaner.coordinator.standstill.Diagnosis;
 import io.gleaner.coordinator.standstill.Standstill;
 import io.gleaner.failure.ErrorKind;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.failure.Notices;
+import io.gleaner.item.Bytes;
 import io.gleaner.jvm.DaemonThreads;
 import io.gleaner.ledger.JobSummary;
 import io.gleaner.ledger.LedgerReading;
@@ -17,6 +19,7 @@ import io.gleaner.ledger.LedgerRequest.BeginDeletion;
 import io.gleaner.ledger.redis.JobIndex;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
@@ -45,16 +48,19 @@ public final class Upkeep {
   private final SharedServers servers;
   private final Listener listener;
   private final ThreadPoolExecutor chores = pool("gleaner-upkeep", CHORE_THREADS);
-  private final ThreadPoolExecutor ends;
+  private final EndThreads ends;
   private final StopSignal stopped = new StopSignal();
 
   /** The program's code. Its methods are called on several threads. */
   public interface Listener {
+    /** Returns false if {@link #actOnEnd} does nothing. */
+    boolean hasCallback();
+
     /** Acts on the durable end of a Job. It is called again if it throws. */
-    void actOnEnd(JobSummary end) throws Exception;
+    void actOnEnd(JobSummary end, Bytes parameters) throws Exception;
 
     /** Reports an end before the first call of {@link #actOnEnd}. It must not throw. */
-    void ended(JobSummary end);
+    void ended(JobSummary end, Bytes parameters);
 
     /** Reports that a Job stands still, or does so for another cause. It must not throw. */
     void stoodStill(String job, Standstill standstill);
@@ -65,6 +71,7 @@ public final class Upkeep {
     private final AtomicBoolean choreRuns = new AtomicBoolean();
     private final AtomicBoolean endRuns = new AtomicBoolean();
     private volatile @Nullable JobAudit audit;
+    private volatile Optional<Standstill> ofEnd = Optional.empty();
     private volatile JobIndex.@Nullable Stamped settled;
     private volatile long pausedUntilNanos = System.nanoTime();
     private Optional<Chore> lastDue = Optional.empty();
@@ -77,7 +84,7 @@ public final class Upkeep {
 
     /** May be called from any thread. */
     Optional<Standstill> standstill() {
-      return Optional.ofNullable(audit).flatMap(JobAudit::standstill);
+      return ofEnd.or(() -> Optional.ofNullable(audit).flatMap(JobAudit::standstill));
     }
   }
 
@@ -89,7 +96,7 @@ public final class Upkeep {
   public Upkeep(SharedServers servers, Listener listener, int maxCallbacks) {
     this.servers = servers;
     this.listener = listener;
-    this.ends = pool("gleaner-on-end", maxCallbacks);
+    this.ends = new EndThreads(pool("gleaner-on-end", maxCallbacks));
   }
 
   private static ThreadPoolExecutor pool(String name, int size) {
@@ -106,6 +113,10 @@ public final class Upkeep {
     return pool;
   }
 
+  boolean hasCallback() {
+    return listener.hasCallback();
+  }
+
   /**
    * Begins whatever a Job needs and is not under way.
    *
@@ -117,11 +128,13 @@ public final class Upkeep {
       audit = stalled ? new JobAudit(servers, job) : null;
       progress.audit = audit;
     }
+    diagnoseEnd(job, progress);
     if (System.nanoTime() - progress.pausedUntilNanos < 0) {
       return;
     }
-    if (Chore.isEndDue(job)) {
+    if (Chore.isEndDue(job, listener.hasCallback())) {
       RetryLoop retry = new RetryLoop(stopped, Notices.NONE);
+      ends.makeRoom();
       Runnable callback = () -> new EndCallback(servers, listener).run(job, retry);
       begin(ends, progress.endRuns, job, progress, callback);
     }
@@ -140,12 +153,18 @@ public final class Upkeep {
                 () -> carryOut(chore, entry, job, progress)));
   }
 
+  private void diagnoseEnd(JobSummary job, Progress progress) {
+    Optional<Standstill> found = Diagnosis.ofEnd(job);
+    boolean isNew = found.isPresent() && progress.ofEnd.isEmpty();
+    progress.ofEnd = found;
+    if (isNew) {
+      LOG.warn("Job {} stands still: {}", job.job(), found.get().message());
+      listener.stoodStill(job.job(), found.get());
+    }
+  }
+
   private void begin(
-      ThreadPoolExecutor pool,
-      AtomicBoolean runs,
-      JobSummary job,
-      Progress progress,
-      Runnable work) {
+      Executor pool, AtomicBoolean runs, JobSummary job, Progress progress, Runnable work) {
     if (runs.getAndSet(true)) {
       return;
     }
@@ -227,9 +246,9 @@ public final class Upkeep {
   /** Begins nothing more, and lets the chores and callbacks that are running go on. */
   public void stop() {
     chores.getQueue().clear();
-    ends.getQueue().clear();
+    ends.pool.getQueue().clear();
     chores.shutdown();
-    ends.shutdown();
+    ends.pool.shutdown();
   }
 
   /**
@@ -238,10 +257,10 @@ public final class Upkeep {
    */
   public void awaitStop(Duration drain, Duration grace) throws InterruptedException {
     try {
-      if (!ends.awaitTermination(drain.toNanos(), TimeUnit.NANOSECONDS)) {
+      if (!ends.pool.awaitTermination(drain.toNanos(), TimeUnit.NANOSECONDS)) {
         stopped.request();
-        var _ = ends.shutdownNow();
-        var _ = ends.awaitTermination(grace.toNanos(), TimeUnit.NANOSECONDS);
+        var _ = ends.pool.shutdownNow();
+        var _ = ends.pool.awaitTermination(grace.toNanos(), TimeUnit.NANOSECONDS);
       }
       var _ = chores.awaitTermination(RECORD_TIMEOUT.toNanos(), TimeUnit.NANOSECONDS);
     } finally {

@@ -22,6 +22,8 @@ enum ClientRule {
   ENTRIES_ARE_DURABLE,
   /** A submitter writes its entry again once its Job exists. */
   SUBMITTERS_REPEAT_THE_ENTRY,
+  /** A submitter returns only after a barrier has covered its small list. */
+  LISTS_ARE_STORED_DURABLY,
   /** A retry writes the Job's entry under each lead, before it changes the Job. */
   RETRIES_WRITE_THE_ENTRY,
   /** A deletion writes the Job's entry, so that a worker finishes it if its process dies. */

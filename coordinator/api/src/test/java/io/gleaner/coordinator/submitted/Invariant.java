@@ -8,8 +8,13 @@ enum Invariant {
   SEALED_OR_ABANDONED,
   /** The queue of a Job holds no item of another try. */
   NO_FOREIGN_ITEM,
-  /** An unfinished item is in its Job's queue, with a worker, or about to be published again. */
+  /**
+   * An unfinished item is in its Job's list or queue, with a worker, or about to be published
+   * again.
+   */
   NO_LOST_ITEM,
+  /** A list in the ledger has only unfinished items. */
+  ENDED_ITEMS_LEAVE_THE_LIST,
   /** No chore takes the Job or its queues from a process that holds the lead. */
   LEADERS_ARE_UNDISTURBED,
   /** A worker calls onEnd only for a durable end. */
@@ -22,7 +27,10 @@ enum Invariant {
   EXPIRY_FOLLOWS_ON_END,
   /** A Job whose deletion has begun is never active again. */
   DELETION_IS_FINAL,
-  /** A sealed Job whose end has not been handled has a due entry in the index. */
+  /**
+   * A sealed Job whose end has not been handled has a due entry in the index. A small one has it
+   * once submit() has returned.
+   */
   OPEN_JOBS_ARE_DUE,
   /** Without further faults, every Job can end and be settled, and no unused queue remains. */
   ALL_CAN_SETTLE

@@ -24,8 +24,16 @@ final class ModelCaretaker extends ModelProcess {
     IN_ON_END_WITHOUT_CLAIM
   }
 
-  ModelCaretaker(ModelWorld world) {
+  private final boolean hasCallback;
+
+  ModelCaretaker(ModelWorld world, boolean hasCallback) {
     super(world);
+    this.hasCallback = hasCallback;
+  }
+
+  @Override
+  String ownPrint() {
+    return hasCallback ? "c" : "";
   }
 
   @Override
@@ -114,8 +122,9 @@ final class ModelCaretaker extends ModelProcess {
     return true;
   }
 
+  /** The worker may have read the Job before its end needed a callback. */
   private boolean beginEnd() {
-    Optional<JobSummary> job = job().filter(Chore::isEndDue);
+    Optional<JobSummary> job = job().filter(it -> Chore.isEndDue(it, /* hasCallback= */ true));
     generation = world.ledger.generation;
     stamp = 0;
     step = Step.CLAIM_END;
@@ -123,7 +132,8 @@ final class ModelCaretaker extends ModelProcess {
   }
 
   private boolean claim() {
-    return accepts(new LedgerRequest.ClaimEnd(generation, holder(), ModelWorld.LEASE_MILLIS));
+    return accepts(
+        new LedgerRequest.ClaimEnd(generation, holder(), ModelWorld.LEASE_MILLIS, hasCallback));
   }
 
   private void callOnEnd() {
@@ -141,7 +151,9 @@ final class ModelCaretaker extends ModelProcess {
             .noneMatch(it ->
                 it.step == Step.IN_ON_END && it.uid.equals(uid) && it.generation == generation),
         Invariant.ON_END_RUNS_ALONE);
-    world.handled.add(uid + generation);
+    if (hasCallback) {
+      world.handled.add(uid + generation);
+    }
     step = Step.IN_ON_END;
   }
 

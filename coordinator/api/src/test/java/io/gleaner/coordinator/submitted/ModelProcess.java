@@ -68,6 +68,11 @@ abstract class ModelProcess implements Cloneable {
     return false;
   }
 
+  /** Returns what {@link #print} cannot know of this process. */
+  String ownPrint() {
+    return "";
+  }
+
   void onTick() {}
 
   /** Repeats the step before a barrier that a crash has made void. */
@@ -314,6 +319,7 @@ abstract class ModelProcess implements Cloneable {
       return "";
     }
     return getClass().getSimpleName()
+        + ownPrint()
         + step.name()
         + ','
         + uid

@@ -66,7 +66,8 @@ final class ModelRunner extends ModelProcess {
 
   private void run(boolean fails) {
     String messages = world.queues.getOrDefault(world.queue(queues), "");
-    if (messages.contains(uid)
+    boolean isListed = job().isPresent() && !world.ledger.schedule.isEmpty();
+    if ((isListed || messages.contains(uid))
         && send(new LedgerRequest.Exchange(NAME, List.of(), List.of(Samples.claim(0))))
             instanceof LedgerReply.Exchanged exchanged
         && exchanged.claims().get(0) instanceof ClaimOutcome.Granted granted) {
@@ -75,7 +76,7 @@ final class ModelRunner extends ModelProcess {
       Grant grant = new Grant(0, granted.token());
       Commit commit = fails ? Samples.failed(grant, 1) : Samples.commit(grant);
       send(new LedgerRequest.Exchange(NAME, List.of(commit), List.of()));
-      world.queues.put(world.queue(queues), messages.replace(uid, ""));
+      world.queues.replace(world.queue(queues), messages.replace(uid, ""));
       step = Step.ACKNOWLEDGE;
     }
     // The time before the acknowledgement matters only if Redis can still crash.

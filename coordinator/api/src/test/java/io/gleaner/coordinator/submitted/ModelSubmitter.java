@@ -1,21 +1,35 @@
 package io.gleaner.coordinator.submitted;
 
+import io.gleaner.item.Bytes;
+import io.gleaner.ledger.ColumnRecord;
 import io.gleaner.ledger.LedgerReply;
 import io.gleaner.ledger.LedgerRequest;
 import io.gleaner.ledger.LedgerRequest.BeginDeletion;
 import io.gleaner.ledger.LedgerSpec;
 import io.gleaner.ledger.LedgerState;
+import io.gleaner.ledger.SmallList;
 import io.gleaner.ledger.SubmissionTraffic;
+import java.util.List;
+import java.util.Optional;
 
 /** One try of a {@link Submitter}. */
 final class ModelSubmitter extends ModelProcess {
   private static final LedgerSpec SPEC = SubmissionTraffic.specWithLease(ModelWorld.LEASE_MILLIS);
 
+  private static final SmallList LIST =
+      new SmallList(List.of(Bytes.utf8("item")), "", ColumnRecord.NONE);
+
+  private boolean hasSubmitted;
+
   private enum Step {
     SUBMIT,
     SUBMIT_BARRIER,
-    SUBMIT_AGAIN,
+
+    STORE,
+    STORE_ENTRY,
+    STORE_BARRIER,
     REPEAT_ENTRY,
+    OPEN_QUEUES,
     DECLARE,
     PUBLISH,
     SEAL,
@@ -32,30 +46,37 @@ final class ModelSubmitter extends ModelProcess {
   boolean takeOwn(int choice) {
     if (!(step instanceof Step own)) {
       addEntry();
-      step = Step.SUBMIT;
+      step = world.scenario.has(Scenario.Feature.SMALL_LIST) ? Step.STORE : Step.SUBMIT;
       return true;
     }
     switch (own) {
       case SUBMIT -> submit();
-      case SUBMIT_AGAIN -> {
-        // The ledger remembers only the last deleted Job. The protocol's page describes this gap.
-        LedgerState.Tombstone last = world.ledger.tombstone;
-        if (last != null && !last.uid().equals(uid)) {
-          step = Shared.REMOVE_ENTRY;
-        } else {
-          submit();
-        }
-      }
       case SUBMIT_BARRIER -> {
         world.barrier();
-        queues = world.ledger.queues;
         goOnIf(job().isPresent(), Step.REPEAT_ENTRY);
       }
+      case STORE -> store();
+      case STORE_ENTRY -> {
+        repeatEntry();
+        step = Step.STORE_BARRIER;
+      }
+      case STORE_BARRIER -> {
+        barrierFor(ClientRule.LISTS_ARE_STORED_DURABLY);
+        world.promise(uid);
+        end();
+      }
       case REPEAT_ENTRY -> {
-        if (world.has(ClientRule.SUBMITTERS_REPEAT_THE_ENTRY)) {
-          addEntryDurably();
+        repeatEntry();
+        step = Step.OPEN_QUEUES;
+      }
+      case OPEN_QUEUES -> {
+        if (!lead() && job().isPresent()) {
+          return false;
         }
-        step = Step.DECLARE;
+        send(new LedgerRequest.OpenQueues(token));
+        world.barrier();
+        queues = job().isPresent() ? world.ledger.queues : 0;
+        step = queues == 0 ? Step.CLEAN_UP : Step.DECLARE;
       }
       case DECLARE -> {
         declare();
@@ -67,6 +88,7 @@ final class ModelSubmitter extends ModelProcess {
       }
       case SEAL_BARRIER -> {
         world.barrier();
+        world.promise(uid);
         stepDown();
         end();
       }
@@ -82,10 +104,55 @@ final class ModelSubmitter extends ModelProcess {
   }
 
   private void submit() {
+    boolean isOpen = open(request());
+    if (isOpen) {
+      step = world.scenario.isSmall() ? Step.STORE : Step.SUBMIT_BARRIER;
+    }
+  }
+
+  private void store() {
+    boolean wasSealed = world.ledger.total >= 0;
+    if (open(request().storing(LIST))) {
+      world.require(wasSealed || !world.ledger.deleting, Invariant.SEALED_OR_ABANDONED);
+      step = Step.STORE_ENTRY;
+    }
+  }
+
+  private LedgerRequest.Submit request() {
     long keep = world.scenario.has(Scenario.Feature.EXPIRY) ? 0 : LedgerSpec.UNSET;
-    LedgerReply reply =
-        send(new LedgerRequest.Submit(uid, SPEC, holder(), ModelWorld.LEASE_MILLIS, keep));
-    step = reply instanceof LedgerReply.Opened ? Step.SUBMIT_BARRIER : Shared.REMOVE_ENTRY;
+    return new LedgerRequest.Submit(
+        uid,
+        SPEC,
+        holder(),
+        ModelWorld.LEASE_MILLIS,
+        keep,
+        Bytes.EMPTY,
+        world.scenario.has(Scenario.Feature.CALLBACK),
+        Optional.empty());
+  }
+
+  private boolean open(LedgerRequest.Submit request) {
+    // The ledger remembers only the last deleted Job. The protocol's page describes this gap.
+    LedgerState.Tombstone last = world.ledger.tombstone;
+    boolean isForgotten = hasSubmitted && last != null && !last.uid().equals(uid);
+    hasSubmitted = true;
+    LedgerReply reply = isForgotten ? new LedgerReply.Taken(SPEC) : send(request);
+    if (reply instanceof LedgerReply.Opened) {
+      return true;
+    }
+    goOnIf(reply instanceof LedgerReply.Taken, Shared.REMOVE_ENTRY);
+    return false;
+  }
+
+  private void repeatEntry() {
+    if (world.has(ClientRule.SUBMITTERS_REPEAT_THE_ENTRY)) {
+      addEntryDurably();
+    }
+  }
+
+  @Override
+  String ownPrint() {
+    return hasSubmitted ? "s" : "";
   }
 
   private boolean seal() {
@@ -102,10 +169,14 @@ final class ModelSubmitter extends ModelProcess {
 
   @Override
   void onCrash() {
-    if (step == Step.SUBMIT_BARRIER) {
-      step = Step.SUBMIT_AGAIN;
-    } else if (step == Step.SEAL_BARRIER) {
-      step = Step.SEAL;
+    if (step instanceof Step own) {
+      step =
+          switch (own) {
+            case SUBMIT_BARRIER -> Step.SUBMIT;
+            case STORE_ENTRY, STORE_BARRIER -> Step.STORE;
+            case SEAL_BARRIER -> Step.SEAL;
+            default -> own;
+          };
     }
   }
 }

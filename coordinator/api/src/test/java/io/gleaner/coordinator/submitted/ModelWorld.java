@@ -55,6 +55,9 @@ final class ModelWorld {
   /** The uid and generation of each end for which onEnd was called. */
   final SortedSet<String> handled = new TreeSet<>();
 
+  /** The uids of the Jobs for which submit() has returned. */
+  final SortedSet<String> promised = new TreeSet<>();
+
   final List<ModelProcess> processes = new ArrayList<>();
   @Nullable Invariant violated;
 
@@ -75,6 +78,7 @@ final class ModelWorld {
     copy.queues.putAll(queues);
     copy.orphans.addAll(orphans);
     copy.handled.addAll(handled);
+    copy.promised.addAll(promised);
     processes.forEach(process -> copy.processes.add(process.copyInto(copy)));
     return copy;
   }
@@ -107,6 +111,21 @@ final class ModelWorld {
   /** Returns the ledger as a crash would leave it now. */
   LedgerState afterCrash() {
     return durable == null ? ledger : durable;
+  }
+
+  /** Records that submit() returns for a Job, unless it has been deleted meanwhile. */
+  void promise(String uid) {
+    if (ledger.uid.equals(uid)) {
+      require(afterCrash().uid.equals(uid) && afterCrash().total >= 0, Invariant.NO_LOST_ITEM);
+      if (ledger.hasList) {
+        promised.add(uid);
+      }
+    }
+  }
+
+  /** A small list is sealed before its entry is certain, so it has one only once it is promised. */
+  boolean needsEntry(JobSummary job) {
+    return !job.hasList() || promised.contains(job.uid());
   }
 
   void barrier() {
@@ -184,12 +203,14 @@ final class ModelWorld {
       for (boolean flag :
           List.of(
               job.told(),
+              promised.contains(job.uid()),
+              state.schedule.isEmpty(),
               handled.contains(job.uid() + job.generation()),
               submission.deleting(),
               job.hasLiveWorkers(),
               !job.leader().isEmpty(),
               job.now() < state.settlingUntil,
-              job.now() < submission.endClaimedUntil())) {
+              job.now() < submission.end().claimedUntil())) {
         out.append(flag ? 'y' : 'n');
       }
       out.append(rename(queue(submission.queues()), ids));

@@ -13,6 +13,12 @@ import java.util.Set;
 record Scenario(int submitters, int caretakers, Set<Feature> features) {
   /** What may happen besides. Each happens at most once. */
   enum Feature {
+    /** The list is small, and is stored with its Job in one step. */
+    SMALL_LIST,
+    /** The list is small, and is stored after its submitter has taken the name. */
+    SMALL_QUERY,
+    /** The submitter and the first caretaker have an onEnd, and a further caretaker has none. */
+    CALLBACK,
     /** A user retries the Job. */
     RETRY,
     /** A user cancels the Job. */
@@ -31,6 +37,10 @@ record Scenario(int submitters, int caretakers, Set<Feature> features) {
     Set<Feature> all = EnumSet.noneOf(Feature.class);
     all.addAll(List.of(features));
     return new Scenario(submitters, caretakers, all);
+  }
+
+  boolean isSmall() {
+    return has(Feature.SMALL_LIST) || has(Feature.SMALL_QUERY);
   }
 
   boolean has(Feature feature) {

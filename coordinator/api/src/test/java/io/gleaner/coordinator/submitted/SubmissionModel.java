@@ -63,7 +63,7 @@ final class SubmissionModel {
       world.processes.add(new ModelSubmitter(world, Character.toString('a' + i)));
     }
     for (int i = 0; i < scenario.caretakers(); i++) {
-      world.processes.add(new ModelCaretaker(world));
+      world.processes.add(new ModelCaretaker(world, i == 0 || !scenario.has(Feature.CALLBACK)));
     }
     world.processes.add(new ModelRunner(world));
     if (scenario.has(Feature.RETRY)) {
@@ -161,13 +161,20 @@ final class SubmissionModel {
           world.processes.stream()
               .anyMatch(
                   it -> it instanceof ModelRunner run && run.holdsItemOf(submission.queues()));
+      boolean isListed = !world.ledger.schedule.isEmpty();
       world.require(
           job.unfinished() == 0
               || submission.toRepublish() > 0
               || isDelivered
+              || isListed
               || !messages.isEmpty(),
           Invariant.NO_LOST_ITEM);
-      world.require(job.told() || world.isDue(job.uid()), Invariant.OPEN_JOBS_ARE_DUE);
+      world.require(
+          job.unfinished() > 0 || (!isListed && world.ledger.list.isEmpty()),
+          Invariant.ENDED_ITEMS_LEAVE_THE_LIST);
+      world.require(
+          job.told() || !world.needsEntry(job) || world.isDue(job.uid()),
+          Invariant.OPEN_JOBS_ARE_DUE);
     }
   }
 
@@ -181,7 +188,10 @@ final class SubmissionModel {
     // A cancelled Job keeps its unfinished item for a retry.
     long kept = job != null && isVisible && job.unfinished() > 0 ? world.ledger.queues : 0;
     // A hidden Job may have lost its entry. The next submitter removes it, and it has no queues.
-    return (job == null || (isVisible ? job.told() : !world.index.containsKey(job.uid())))
+    return (job == null
+            || (isVisible
+                ? job.told() || !world.needsEntry(job)
+                : !world.index.containsKey(job.uid())))
         && world.queues.keySet().stream()
             .allMatch(name -> name == world.queue(kept) || world.orphans.contains(name));
   }

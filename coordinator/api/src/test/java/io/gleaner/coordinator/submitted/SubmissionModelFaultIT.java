@@ -2,6 +2,7 @@ package io.gleaner.coordinator.submitted;
 
 import static io.gleaner.coordinator.submitted.Invariant.ALL_CAN_SETTLE;
 import static io.gleaner.coordinator.submitted.Invariant.DELETION_IS_FINAL;
+import static io.gleaner.coordinator.submitted.Invariant.ENDED_ITEMS_LEAVE_THE_LIST;
 import static io.gleaner.coordinator.submitted.Invariant.EXPIRY_FOLLOWS_ON_END;
 import static io.gleaner.coordinator.submitted.Invariant.LEADERS_ARE_UNDISTURBED;
 import static io.gleaner.coordinator.submitted.Invariant.MARKED_ENDS_WERE_HANDLED;
@@ -12,12 +13,15 @@ import static io.gleaner.coordinator.submitted.Invariant.ON_END_FOLLOWS_THE_END;
 import static io.gleaner.coordinator.submitted.Invariant.ON_END_RUNS_ALONE;
 import static io.gleaner.coordinator.submitted.Invariant.OPEN_JOBS_ARE_DUE;
 import static io.gleaner.coordinator.submitted.Invariant.SEALED_OR_ABANDONED;
+import static io.gleaner.coordinator.submitted.Scenario.Feature.CALLBACK;
 import static io.gleaner.coordinator.submitted.Scenario.Feature.CANCEL;
 import static io.gleaner.coordinator.submitted.Scenario.Feature.CRASH;
 import static io.gleaner.coordinator.submitted.Scenario.Feature.DELETE;
 import static io.gleaner.coordinator.submitted.Scenario.Feature.EXPIRY;
 import static io.gleaner.coordinator.submitted.Scenario.Feature.INDEX_CRASH;
 import static io.gleaner.coordinator.submitted.Scenario.Feature.RETRY;
+import static io.gleaner.coordinator.submitted.Scenario.Feature.SMALL_LIST;
+import static io.gleaner.coordinator.submitted.Scenario.Feature.SMALL_QUERY;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gleaner.ledger.LedgerRule;
@@ -45,7 +49,15 @@ class SubmissionModelFaultIT {
         Scenario.of(0, 1, RETRY, EXPIRY),
         Scenario.of(0, 1, RETRY, INDEX_CRASH),
         Scenario.of(0, 1, RETRY, CRASH),
-        Scenario.of(0, 2, RETRY, EXPIRY));
+        Scenario.of(0, 2, RETRY, EXPIRY),
+        Scenario.of(0, 2, CALLBACK),
+        Scenario.of(2, 1, SMALL_QUERY),
+        Scenario.of(1, 1, SMALL_QUERY, DELETE, CRASH),
+        Scenario.of(1, 1, SMALL_LIST, EXPIRY, CRASH),
+        Scenario.of(1, 1, SMALL_LIST, INDEX_CRASH),
+        Scenario.of(0, 1, SMALL_LIST, RETRY, CRASH),
+        Scenario.of(0, 1, SMALL_LIST, RETRY, CANCEL),
+        Scenario.of(0, 1, SMALL_LIST, RETRY, DELETE));
   }
 
   @ParameterizedTest
@@ -59,7 +71,18 @@ class SubmissionModelFaultIT {
     Scenario crash = Scenario.of(1, 1, CRASH);
     Scenario retry = Scenario.of(0, 1, RETRY);
     Scenario expiry = Scenario.of(0, 2, RETRY, EXPIRY);
+    Scenario small = Scenario.of(1, 1, SMALL_LIST, CRASH);
     return Stream.of(
+        new Removal(LedgerRule.LISTS_ARE_STORED_ONCE, small, ENDED_ITEMS_LEAVE_THE_LIST),
+        new Removal(
+            LedgerRule.DELETION_PREVENTS_THE_LIST,
+            Scenario.of(1, 1, SMALL_QUERY),
+            SEALED_OR_ABANDONED),
+        new Removal(
+            LedgerRule.ENDS_WAIT_FOR_A_CALLBACK,
+            Scenario.of(0, 2, CALLBACK),
+            MARKED_ENDS_WERE_HANDLED),
+        new Removal(ClientRule.LISTS_ARE_STORED_DURABLY, small, NO_LOST_ITEM),
         new Removal(LedgerRule.UNSEALED_JOBS_ARE_HIDDEN, submit, ONLY_SEALED_LISTS_RUN),
         new Removal(LedgerRule.DELETED_JOBS_STAY_DELETED, crash, OPEN_JOBS_ARE_DUE),
         new Removal(LedgerRule.DELETION_PREVENTS_THE_SEAL, submit, SEALED_OR_ABANDONED),

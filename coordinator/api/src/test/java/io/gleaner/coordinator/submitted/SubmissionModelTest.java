@@ -11,6 +11,7 @@ class SubmissionModelTest {
   @Test
   void aSubmissionKeepsTheInvariantsThroughACrashOfRedis() {
     holds(Scenario.of(1, 1, Feature.CRASH));
+    holds(Scenario.of(1, 1, Feature.SMALL_LIST, Feature.CRASH));
   }
 
   static void holds(Scenario scenario) {

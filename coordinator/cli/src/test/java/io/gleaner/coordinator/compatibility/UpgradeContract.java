@@ -1,6 +1,7 @@
 package io.gleaner.coordinator.compatibility;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.tuple;
 import static org.awaitility.Awaitility.await;
 
@@ -390,7 +391,9 @@ abstract class UpgradeContract {
             .extracting(JobSummary::name, JobSummary::state, JobSummary::succeeded)
             .containsExactly(name, JobSummary.State.COMPLETE, 6L);
       }
-      Job again = client.job(name).items(List.of("other")).submit();
+      assertThatThrownBy(() -> client.job(name).items(List.of("other")).submit())
+          .hasMessageContaining("exists with other items");
+      Job again = client.job(name).items(List.of("f", "e", "d", "c", "b", "a")).submit();
       assertThat(again.created()).isFalse();
       assertThat(ran).containsExactlyInAnyOrder("a", "b", "c", "d", "e", "f");
 

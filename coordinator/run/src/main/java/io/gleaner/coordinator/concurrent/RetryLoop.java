@@ -21,6 +21,9 @@ public record RetryLoop(StopToken stopToken, Notices notices) {
   /** The end of the notice of an outage. */
   public static final String RETRYING = " Trying again until it works.";
 
+  /** Makes each call once, and throws a {@link StoppedException} in place of a transient error. */
+  public static final RetryLoop NEVER = new RetryLoop(Duration::isZero, Notices.NONE);
+
   private static final ExponentialBackoff DELAYS =
       new ExponentialBackoff(Duration.ofMillis(200), Duration.ofSeconds(2));
   private static final int MAX_SILENT_FAILURES = 2;

@@ -21,6 +21,7 @@ public enum Cause {
   BROKER_UNREACHABLE("BrokerUnreachable"),
   NO_WORKER("NoWorker"),
   NO_WORKER_FITS("NoWorkerFits"),
+  END_UNHANDLED("EndUnhandled"),
   UNKNOWN("Unknown");
 
   private final String word;

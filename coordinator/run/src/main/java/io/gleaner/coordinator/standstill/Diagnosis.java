@@ -7,6 +7,7 @@ import io.gleaner.ledger.JobSummary.RegisteredWorker;
 import io.gleaner.ledger.LaterRound;
 import io.gleaner.ledger.ServerState;
 import io.gleaner.ledger.StartReading.Starts;
+import io.gleaner.ledger.Submission;
 import io.gleaner.ledger.WorkerInfo;
 import java.util.List;
 import java.util.Optional;
@@ -23,6 +24,14 @@ public final class Diagnosis {
   /** How long nothing must have run before a standstill without a known cause is reported. */
   static final long UNKNOWN_AFTER_MILLIS = 60_000;
 
+  /**
+   * How long {@code onEnd} may run, how long an end may wait for it, and how often it may throw.
+   */
+  private static final long END_HANGS_AFTER_MILLIS = 60_000;
+
+  private static final long END_UNCLAIMED_MILLIS = 20_000;
+  private static final int END_FAILURES = 3;
+
   private Diagnosis() {}
 
   /** Returns why the Job stands still, or nothing if it moves, waits on purpose or is over. */
@@ -35,7 +44,9 @@ public final class Diagnosis {
     JobSummary job = facts.job();
     Explanations say = new Explanations(job, facts.positions(), frontEnd);
     ServerState server = facts.probe().server();
-    if (job.ended()) {
+    if (job.view().isOver()) {
+      return ofEnd(job);
+    } else if (job.ended()) {
       boolean awaitsHost = !job.view().quiescent() && job.hasLostHolder();
       return awaitsHost ? Optional.of(say.lostHost()) : stuckHolder(job).map(say::workerError);
     } else if (job.view().suspended()) {
@@ -62,6 +73,28 @@ public final class Diagnosis {
         .idle()
         .filter(idle -> !mayBeRunning(job, idle.starts()))
         .flatMap(idle -> ofIdleJob(facts, idle, say));
+  }
+
+  /** Returns why the end of a submitted Job is not handled. That needs no further facts. */
+  public static Optional<Standstill> ofEnd(JobSummary job) {
+    Submission submission = job.submission().orElse(null);
+    if (submission == null
+        || submission.deleting()
+        || job.total() < 0
+        || job.told()
+        || !job.view().isOver()) {
+      return Optional.empty();
+    }
+    Submission.End end = submission.end();
+    Explanations say = new Explanations(job);
+    boolean isClaimed = end.claimedAt() > 0 && job.now() < end.claimedUntil();
+    long dueSince = Math.max(job.endedAt(), Math.max(end.claimedUntil(), end.callbackUntil()));
+    if (isClaimed && job.now() - end.claimedAt() >= END_HANGS_AFTER_MILLIS) {
+      return Optional.of(say.endHangs(job.now() - end.claimedAt()));
+    } else if (end.needsCallback() && job.now() - dueSince >= END_UNCLAIMED_MILLIS) {
+      return Optional.of(say.endHasNoWorker());
+    }
+    return end.failures() >= END_FAILURES ? Optional.of(say.endFails(end)) : Optional.empty();
   }
 
   /** Returns why the messages of a later round do not run yet, unless it has been cancelled. */

@@ -12,6 +12,7 @@ import io.gleaner.ledger.LaterRound;
 import io.gleaner.ledger.PauseReport;
 import io.gleaner.ledger.ServerState;
 import io.gleaner.ledger.SoloWaiters;
+import io.gleaner.ledger.Submission;
 import io.gleaner.ledger.WaitingWorker;
 import io.gleaner.ledger.WorkerInfo;
 import java.util.ArrayList;
@@ -335,6 +336,27 @@ record Explanations(JobSummary job, MessagePositions positions, FrontEnd frontEn
         numberOf(first),
         reasons.values().iterator().next(),
         commands().cancelItems(List.of(first)));
+  }
+
+  Standstill endFails(Submission.End end) {
+    return of(
+        Cause.END_UNHANDLED,
+        "job %s has ended, but its onEnd has thrown %s%s It is called again until it returns, and the service's log has the stack trace.",
+        Texts.count(end.failures(), "time"),
+        end.error().isEmpty() ? "." : ", most recently: " + sentence(end.error()));
+  }
+
+  Standstill endHangs(long millis) {
+    return of(
+        Cause.END_UNHANDLED,
+        "job %s has ended, but its onEnd has not returned after %s. If it hangs, restart its replica, and another one calls it again.",
+        Texts.about(millis));
+  }
+
+  Standstill endHasNoWorker() {
+    return of(
+        Cause.END_UNHANDLED,
+        "job %s has ended, and waits for its onEnd, but no running worker that matches its name has one. Start such a worker.");
   }
 
   Standstill unknown(long idleMillis, QueueState queue) {

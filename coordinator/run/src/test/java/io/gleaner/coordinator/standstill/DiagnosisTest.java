@@ -90,6 +90,25 @@ class DiagnosisTest {
   }
 
   @Test
+  void anEndIsAStandstillIfItsCallbackHasNoWorkerOrDoesNotReturn() {
+    submit();
+    var _ = ledger.send(new LedgerRequest.Fail(0, "Cancelled"));
+    assertThat(watch(60)).isEmpty();
+
+    var _ = ledger.send(new LedgerRequest.OfferCallback(0));
+    assertThat(causeNow()).isEmpty();
+    assertThat(watch(40)).singleElement().asString().contains("no running worker");
+
+    var _ = ledger.send(new LedgerRequest.ClaimEnd(1, "replica", HOUR, /* hasCallback= */ true));
+    assertThat(causeNow()).isEmpty();
+    servers.server.advance(61_000);
+    assertThat(causeNow()).contains(Cause.END_UNHANDLED);
+
+    var _ = ledger.send(new LedgerRequest.EndHandled(1));
+    assertThat(causeNow()).isEmpty();
+  }
+
+  @Test
   void aWorkerThatCannotJoinIsQuoted() {
     fill(MemoryServers.SPEC);
     var _ =

@@ -10,6 +10,7 @@ import io.gleaner.worker.handler.Assignment;
 import io.gleaner.worker.handler.AttemptFailure;
 import io.gleaner.worker.handler.FailedItem;
 import io.gleaner.worker.handler.Stopwatch;
+import io.gleaner.worker.handler.SubmittedJob;
 import io.gleaner.worker.handler.ThreadedHandler;
 import io.gleaner.worker.handler.WorkHandler;
 import io.gleaner.worker.handler.exec.ExecSettings;
@@ -21,6 +22,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
@@ -28,6 +30,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -48,6 +51,8 @@ public final class JavaHandler extends ThreadedHandler<JavaAttempt> {
   private final LongSupplier pausedNanos;
   private final Map<JavaAttempt, String> stuck = new ConcurrentHashMap<>();
   private final AtomicBoolean closed = new AtomicBoolean();
+  private Function<SubmittedJob, WorkHandler> forSubmitted;
+  private volatile @Nullable WorkHandler ofSubmittedJob;
   private volatile @Nullable Allocator allocator;
   private volatile ExceptionRules rules =
       new ExceptionRules(FailurePolicy.NONE, List.of(), /* keepsPauses= */ false);
@@ -78,6 +83,7 @@ public final class JavaHandler extends ThreadedHandler<JavaAttempt> {
     this.settings = settings;
     this.unstoppable = unstoppable;
     this.code = code;
+    this.forSubmitted = job -> code.handler();
     this.inputs = inputs;
     this.pausedNanos = pausedNanos;
     this.timer = new ScheduledThreadPoolExecutor(1, DaemonThreads.named("handler-timer"));
@@ -120,6 +126,22 @@ public final class JavaHandler extends ThreadedHandler<JavaAttempt> {
       Consumer<String> unstoppable) {
     Code code = new Code(handler, loader, /* owned= */ false);
     return new JavaHandler(settings, unstoppable, code, null, () -> 0);
+  }
+
+  /** Makes a submitted Job's items go to the handler that this function returns for it. */
+  public JavaHandler adaptedBy(Function<SubmittedJob, WorkHandler> adapter) {
+    forSubmitted = adapter;
+    return this;
+  }
+
+  @Override
+  public void serve(SubmittedJob job) {
+    WorkHandler adapted = forSubmitted.apply(job);
+    ofSubmittedJob =
+        (context, item) -> {
+          var _ = adapted.handle(context, item);
+          return Bytes.EMPTY;
+        };
   }
 
   /** Reports the reason of each failed attempt that the worker has not stopped. */
@@ -304,7 +326,9 @@ public final class JavaHandler extends ThreadedHandler<JavaAttempt> {
     boolean began = run.begin();
     try {
       if (began) {
-        result = code.handler().handle(run, assignment.item());
+        result =
+            Objects.requireNonNullElse(ofSubmittedJob, code.handler())
+                .handle(run, assignment.item());
       }
     } catch (Throwable e) {
       // User code may throw anything, including an Error, and that must not end the worker.

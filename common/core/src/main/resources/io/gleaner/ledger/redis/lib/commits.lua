@@ -16,6 +16,7 @@ local Leases = include('leases')
 local Lifecycle = include('lifecycle')
 local Refunds = include('refunds')
 local ResultList = include('result-list')
+local Schedule = include('schedule')
 local Waits = include('waits')
 
 local Commits = {}
@@ -86,6 +87,7 @@ local function recordFailure(commit, lease, backup)
   Histories.put(index, before, {
     attempts = attempts, notBefore = Clock.now + wait, releases = 0, error = error,
     token = Decimal.max(token, before.token), failures = failures})
+  Schedule.delay(index, Clock.now + wait)
   return {retry, wait}
 end
 
@@ -104,6 +106,9 @@ local function recordSuccess(commit, lease, backup)
   local failures = before.failures
   if before ~= Histories.NONE then
     Histories.forget(index)
+  end
+  if before ~= Histories.NONE or Job.hasList == 1 then
+    Schedule.remove(index)
   end
   if backup then
     failures = Failures.appendUnreported(failures, backup.token == token and lease or backup, Clock.now, OUTRUN)

@@ -8,6 +8,7 @@ local Leases = include('leases')
 local Lifecycle = include('lifecycle')
 local Placements = include('placements')
 local ResultList = include('result-list')
+local Schedule = include('schedule')
 
 local DeadLetters = {}
 
@@ -38,6 +39,7 @@ function DeadLetters.bury(index, letter, result, earlier, cancelled)
   Leases.remove(index)
   Placements.forget(index)
   Histories.forget(index)
+  Schedule.remove(index)
   ResultList.add(result .. earlier)
   Lifecycle.endIfOver()
 end

@@ -4,6 +4,7 @@ local Decimal = include('decimal')
 local Items = include('items')
 local Job = include('job')
 local Keys = include('keys')
+local Schedule = include('schedule')
 
 local FoundItems = {}
 
@@ -12,6 +13,9 @@ function FoundItems.register(index, found)
   local first = Job.total
   for i, body in ipairs(found) do
     redis.call('HSET', Keys.FOUND, Decimal.of(first + i - 1), index .. ' ' .. body)
+    if Job.hasList == 1 then
+      Schedule.add(Decimal.of(first + i - 1))
+    end
   end
   redis.call('HSET', Keys.FOUND, 'by ' .. index, Decimal.of(first) .. ' ' .. #found .. ' ' .. #found)
   Job.put('total', first + #found)

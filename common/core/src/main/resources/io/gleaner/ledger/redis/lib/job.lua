@@ -9,7 +9,10 @@ local Job = {}
 
 local LAYOUT = 8 -- the version of the stored format; a Job with another number, or none, belongs to another release
 
-Job.SUBMITTED_LAYOUT = 9 -- the same with the fields of submission.lua, whose rules releases up to 0.6.0 do not know
+-- A submitted Job also has the fields of submission.lua. One of 0.7.0 keeps its layout, so that the replicas of that
+-- release can go on serving it. It has no parameters, list or schedule, and any worker may handle its end.
+Job.FIRST_SUBMITTED_LAYOUT = 9
+Job.SUBMITTED_LAYOUT = 10
 Job.MAX_ITEMS = 2147483647 -- LedgerSpec.MAX_ITEMS
 Job.MAX_SHORT_LEASE = 15000
 
@@ -21,7 +24,7 @@ local FIELDS = {
   'deadline', 'maxResultBytes', 'speculate', 'chunk', 'step', 'openedAt', 'mark', 'total', 'suspended', 'lastToken',
   'settlingUntil', 'lastStart', 'nextTurn', 'pausedUntil', 'leaderToken', 'leaderUntil', 'doneCount', 'resultsFrom',
   'resultsAdded', 'resultValues', 'resultBytes', 'retries', 'clockAhead', 'clock', 'told', 'draining',
-  'continuations', 'failureLimit', 'expectedUntil', 'discardsResults', 'endedAt'}
+  'continuations', 'failureLimit', 'expectedUntil', 'discardsResults', 'endedAt', 'hasList'}
 
 local values = redis.call('HMGET', Keys.JOB, unpack(FIELDS))
 for i = 1, #FIELDS do
@@ -31,7 +34,8 @@ end
 Job.draining, Job.failureLimit, Job.expectedUntil = Job.draining or 0, Job.failureLimit or 0, Job.expectedUntil or 0
 Job.limitsLosses, Job.debtPaidAt = Job.limitsLosses or 0, Job.debtPaidAt or 0
 Job.continuations = Job.continuations or 0 -- the field is missing until an item has continued from a checkpoint
-if Job.uid and Job.layout ~= LAYOUT and Job.layout ~= Job.SUBMITTED_LAYOUT then
+Job.hasList = Job.hasList or 0
+if Job.uid and not (Job.layout and Job.layout >= LAYOUT and Job.layout <= Job.SUBMITTED_LAYOUT) then
   return redis.error_reply('OTHERVERSION the Job was opened by another version of Gleaner')
 end
 

@@ -39,6 +39,7 @@ Keys.CANCELLING = KEYS[15]
 Keys.CANCELLED = KEYS[16]
 
 -- Keys 17 and 18 belong to streams.lua. They are passed so that they are deleted with the Job.
+Keys.PIECES = KEYS[18]
 
 -- Hash: index -> how many attempts an unfinished item was given back; "continued INDEX" -> how often it has continued
 -- from a checkpoint; "waited INDEX" -> its requests to wait (see waits.lua); and "worker ID" -> the reason with which a
@@ -57,5 +58,9 @@ Keys.OFFERS = KEYS[22]
 -- way to others, and "stuck INDEX" for each that has asked to wait twice since the last success (see waits.lua).
 -- Releases up to 0.5.0 do not remove the items that they end.
 Keys.WAITERS = KEYS[29]
+-- Hash: index -> body of each unfinished item of a Job that keeps its list in the ledger, unless FOUND has it.
+Keys.LIST = KEYS[30]
+-- Sorted set of unfinished items of a submitted Job, by the time at which they are due (see schedule.lua).
+Keys.SCHEDULE = KEYS[31]
 
 return Keys

@@ -9,6 +9,7 @@ local Histories = include('histories')
 local Items = include('items')
 local Job = include('job')
 local Keys = include('keys')
+local Schedule = include('schedule')
 local Workers = include('workers')
 
 local Waits = {}
@@ -104,6 +105,7 @@ function Waits.endGivingWay()
     local history = Histories.of(index)
     if history.notBefore > Clock.now then
       Histories.put(index, history, {notBefore = Clock.now})
+      Schedule.endDelay(index)
     end
     Hints.free(index)
   end

@@ -45,6 +45,9 @@ import org.junit.jupiter.api.parallel.Isolated;
  */
 @Isolated
 class StandstillFaultIT {
+  private static final Set<Cause> OF_OPEN_JOBS =
+      EnumSet.complementOf(EnumSet.of(Cause.END_UNHANDLED));
+
   /** A process that fills and follows a Job removes these causes, or cannot have them. */
   private static final Set<Cause> NOT_UNDER_A_LEADER =
       EnumSet.of(Cause.RESULTS_WAITING, Cause.NOT_SEALED, Cause.ITEMS_MISSING);
@@ -86,7 +89,7 @@ class StandstillFaultIT {
   @TestFactory
   Stream<DynamicTest> everyCommandThatAttachesNamesTheCause() {
     Map<String, Play> plays = new LinkedHashMap<>();
-    for (Cause cause : Cause.values()) {
+    for (Cause cause : OF_OPEN_JOBS) {
       plays.put(cause.word(), scene -> watchFromOutside(scene, cause));
     }
     plays.put("long items", scene -> staysQuiet(scene, "hold", ""));
@@ -100,7 +103,7 @@ class StandstillFaultIT {
   @TestFactory
   Stream<DynamicTest> theLeaderItsPageAndItsMetricsNameTheCause() {
     Map<String, Play> plays = new LinkedHashMap<>();
-    for (Cause cause : Cause.values()) {
+    for (Cause cause : OF_OPEN_JOBS) {
       if (!NOT_UNDER_A_LEADER.contains(cause)) {
         plays.put(cause.word() + " under fill", scene -> lead(scene, cause, /* isRun= */ false));
       }

@@ -59,6 +59,8 @@ final class Trouble {
       case BROKER_UNREACHABLE -> brokerUnreachable();
       case NO_WORKER -> withoutWorker("no worker is running", scene -> {});
       case NO_WORKER_FITS -> noWorkerFits();
+      case END_UNHANDLED ->
+          throw new IllegalArgumentException("EndsIT has the ends of submitted Jobs");
       case UNKNOWN ->
           withoutWorker(
               "no cause is known: 1 worker idle, 0 leases, 24 messages ready",

@@ -81,7 +81,7 @@ public final class LostItemsCheck implements Function<JobSummary, Optional<Strin
    */
   @Override
   public Optional<String> apply(JobSummary job) {
-    if (!job.leader().isEmpty()) {
+    if (!job.leader().isEmpty() || job.hasList()) {
       audit.reset();
     } else if (Math.abs(job.now() - checkedAt) >= CHECK_INTERVAL_MILLIS) {
       checkedAt = job.now();

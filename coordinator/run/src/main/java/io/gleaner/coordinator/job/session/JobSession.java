@@ -7,6 +7,7 @@ import io.gleaner.coordinator.owner.StateLock;
 import io.gleaner.failure.ErrorKind;
 import io.gleaner.failure.GleanerException;
 import io.gleaner.failure.Notices;
+import io.gleaner.item.Bytes;
 import io.gleaner.itemlog.LogFeed;
 import io.gleaner.itemlog.StreamFeed;
 import io.gleaner.ledger.Backlog;
@@ -162,31 +163,24 @@ public final class JobSession implements AutoCloseable {
             .formatted(job, job));
   }
 
-  /**
-   * Durably creates a submitted Job, and holds its lead for a short while. Returns nothing if
-   * another Job has the name.
-   *
-   * @param keepMillis see {@link io.gleaner.ledger.Submission#keepMillis}
-   */
-  public static Optional<JobSession> submit(
-      LedgerCalls calls, JobName job, String uid, LedgerSpec spec, long keepMillis) {
-    String holder = newHolder();
-    LedgerRequest request =
-        new LedgerRequest.Submit(uid, spec, holder, Leadership.TTL.toMillis(), keepMillis);
-    if (!(calls.durably(() -> calls.send(request)) instanceof LedgerReply.Opened now)) {
-      return Optional.empty();
-    }
-    // The reply to a repeated request does not say that the first one has created the Job.
-    LedgerReply.Opened opened =
-        new LedgerReply.Opened(
-            uid,
-            now.generation(),
-            /* created= */ true,
-            now.mark(),
-            now.digest(),
-            now.total(),
-            now.view());
-    return Optional.of(new JobSession(calls, job, holder, null, new State(spec, opened)));
+  /** Returns the request that creates a submitted Job, and leads it for a short while. */
+  public static LedgerRequest.Submit submission(
+      String uid, LedgerSpec spec, long keepMillis, Bytes parameters, boolean needsCallback) {
+    return new LedgerRequest.Submit(
+        uid,
+        spec,
+        newHolder(),
+        Leadership.TTL.toMillis(),
+        keepMillis,
+        parameters,
+        needsCallback,
+        Optional.empty());
+  }
+
+  /** Returns a session for a Job that the ledger has opened, on a ledger that names its uid. */
+  public static JobSession of(
+      LedgerCalls calls, JobName job, LedgerSpec spec, LedgerReply.Opened opened, String holder) {
+    return new JobSession(calls, job, holder, null, new State(spec, opened));
   }
 
   /**
@@ -194,17 +188,13 @@ public final class JobSession implements AutoCloseable {
    * the digest of the input only once it leads the Job.
    */
   public static JobSession of(LedgerCalls calls, JobSummary job, String holder) {
-    LedgerReply.Opened opened =
-        new LedgerReply.Opened(
-            job.uid(),
-            job.generation(),
-            /* created= */ false,
-            job.mark(),
-            "",
-            job.total(),
-            job.view());
-    return new JobSession(
-        calls, new JobName(job.job()), holder, null, new State(job.spec(), opened));
+    return of(calls, new JobName(job.job()), job.spec(), opened(job), holder);
+  }
+
+  /** Returns what the ledger would reply to the opening of a Job, except for the digest. */
+  public static LedgerReply.Opened opened(JobSummary job) {
+    return new LedgerReply.Opened(
+        job.uid(), job.generation(), /* created= */ false, job.mark(), "", job.total(), job.view());
   }
 
   /** Returns a new name for this process as a Job's leader, which others show to their users. */
@@ -309,6 +299,11 @@ public final class JobSession implements AutoCloseable {
     if (!tryToLead()) {
       throw gone(job);
     }
+  }
+
+  /** Keeps renewing a lead that {@link #holder} has already. */
+  public void keepLead() {
+    leadership.keep();
   }
 
   /** Does what {@link #lead()} does, but returns false if the Job was deleted or replaced. */

@@ -44,6 +44,7 @@ public final class Reasons {
       case BROKER_UNREACHABLE -> "The broker does not answer.";
       case NO_WORKER -> "Items are waiting, but no worker is running.";
       case NO_WORKER_FITS -> "An item needs more than any worker has.";
+      case END_UNHANDLED -> "The Job has ended, but its onEnd fails, hangs or has no worker.";
       case UNKNOWN -> "Nothing has run for a while, and the cause is unknown.";
     };
   }
