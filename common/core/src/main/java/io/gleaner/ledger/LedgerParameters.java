@@ -190,9 +190,10 @@ public final class LedgerParameters {
     return members.isTrue(LIMITS_LOSSES);
   }
 
-  /** Makes the Job {@linkplain #limitsLosses limit losses}. */
-  public LedgerParameters limitingLosses() {
-    return new LedgerParameters(members.with(LIMITS_LOSSES, true));
+  /** Sets whether the Job {@linkplain #limitsLosses limits losses}. */
+  public LedgerParameters withLimitedLosses(boolean limited) {
+    return new LedgerParameters(
+        members.with(LIMITS_LOSSES, limited).keepIf(LIMITS_LOSSES, limited));
   }
 
   /** Returns whether a submitted Job has {@linkplain SubmittedInput#parameters parameters}. */

@@ -18,6 +18,7 @@ import io.gleaner.ledger.LedgerRequest.OpenQueues;
 import io.gleaner.ledger.LedgerRequest.PostponeEnd;
 import io.gleaner.ledger.LedgerRequest.RetireQueues;
 import io.gleaner.ledger.LedgerRequest.Retry;
+import io.gleaner.retry.RetryPolicy;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -253,6 +254,27 @@ abstract class SubmissionRules extends BacklogRules {
 
     assertThat(submission(ledger).toRepublish()).isZero();
     assertThat(take(ledger, 5)).containsExactly(failure.item().text());
+  }
+
+  @Test
+  void aRetryRunsEarlyOnlyWhileSuccessesMakeUpForTheFirstFailures() {
+    Ledger ledger = connected();
+    RetryPolicy slow = new RetryPolicy(3, 60_000, 60_000);
+    LedgerSpec spec =
+        Specs.of(SUBMITTED.parameters(), LEASE, slow, -1, -1, -1, -1, false).withChunk(0);
+    ask(
+        ledger,
+        new LedgerRequest.Submit("uid-1", spec, "leader", LEASE, DELAY)
+            .storing(list("a", "b", "c")));
+    committed(ledger, "a", Samples.failed(granted(ledger, "a", 0), 1));
+    committed(ledger, "a", Samples.failed(granted(ledger, "a", 1), 1));
+    Claim early = new Claim(0, 0, null, false, false, false, 2);
+    assertThat(claimed(ledger, "a", early)).isInstanceOf(ClaimOutcome.NotYet.class);
+
+    committed(ledger, "a", Samples.commit(granted(ledger, "a", 2)));
+
+    assertThat(claimed(ledger, "a", Samples.claim(0))).isInstanceOf(ClaimOutcome.NotYet.class);
+    assertThat(claimed(ledger, "a", early)).isInstanceOf(ClaimOutcome.Granted.class);
   }
 
   private static LedgerRequest.Submit submit(String uid) {

@@ -44,8 +44,7 @@ abstract class SuspectRules extends RefundRules {
   @ParameterizedTest
   @CsvSource({"true, 1, 3", "true, 2, 3", "false, 2, 10"})
   void aJobThatLimitsLossesGivesAnItemUpAfterThree(boolean limits, int slots, int losses) {
-    LedgerParameters plain = LedgerParameters.ofItems("lines");
-    String parameters = (limits ? plain.limitingLosses() : plain).text();
+    String parameters = LedgerParameters.ofItems("lines").withLimitedLosses(limits).text();
     Ledger ledger =
         opened(Specs.of(parameters, LEASE, new RetryPolicy(10, 0, 0), -1, -1, -1, -1, false));
     for (int i = 0; i < losses; i++) {

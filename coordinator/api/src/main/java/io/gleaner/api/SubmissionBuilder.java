@@ -35,6 +35,9 @@ import org.jspecify.annotations.Nullable;
  * is not thread-safe.
  */
 public final class SubmissionBuilder {
+  /** With the default delays, these attempts outlast a dependency that is away for two minutes. */
+  private static final int DEFAULT_ATTEMPTS = 10;
+
   private static final Duration MAX_KEEP = Duration.ofDays(36_525);
   private static final int MAX_PARAMETER_BYTES = 64 << 10;
 
@@ -185,7 +188,9 @@ public final class SubmissionBuilder {
   }
 
   /**
-   * Sets how often an item is attempted before it counts as failed. The default is 3.
+   * Sets how often an item is attempted before it counts as failed. The default is ten attempts,
+   * which span two to four minutes, and of which only three may be lost with their replica. A
+   * number that you set limits all attempts alike.
    *
    * @param count at least 1
    * @return this builder
@@ -352,11 +357,15 @@ public final class SubmissionBuilder {
   private Order order(Items given, HandedOverItems list) {
     boolean columns = given.format() == ItemFormat.CSV || settings.get(JobSettings.COLUMNS);
     Settings policy =
-        settings.appliedBy(Setting.Applier.LEDGER).with(JobSettings.DISCARD_RESULTS, true);
+        Settings.NONE
+            .with(JobSettings.MAX_ATTEMPTS, DEFAULT_ATTEMPTS)
+            .withAll(settings.appliedBy(Setting.Applier.LEDGER))
+            .with(JobSettings.DISCARD_RESULTS, true);
     String identity =
         LedgerParameters.parse(
                 JobParameters.withInputRule(JobParameters.text(given.format()), given.wantedRule()))
             .asSubmitted()
+            .withLimitedLosses(!settings.has(JobSettings.MAX_ATTEMPTS))
             .withUserParameters(parameters.size() > 0)
             .text();
     return new Order(

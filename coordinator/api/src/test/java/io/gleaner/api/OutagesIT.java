@@ -4,6 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.gleaner.api.JobSummary.State;
 import io.gleaner.item.Bytes;
+import io.gleaner.ledger.LedgerParameters;
+import io.gleaner.ledger.LedgerSpec;
+import io.gleaner.retry.RetryPolicy;
 import io.gleaner.worker.handler.AttemptFailure;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -18,6 +21,30 @@ import org.junit.jupiter.api.Test;
 
 /** Runs submitted Jobs whose handlers fail because something that they need is away. */
 class OutagesIT extends ClientFixture {
+  @Test
+  void anItemGetsTenAttemptsWhoseDelaysSpanMinutesUnlessTheJobSetsItsOwn() throws Exception {
+    client.job(prefix + "default").items(ids(1)).submit();
+    client.job(prefix + "own").items(ids(1)).maxAttempts(10).submit();
+    LedgerSpec spec = stored(prefix + "default").spec();
+    assertThat(spec.retry()).isEqualTo(new RetryPolicy(10, 1_000, 60_000));
+    assertThat(LedgerParameters.of(spec).limitsLosses()).isTrue();
+    assertThat(LedgerParameters.of(stored(prefix + "own").spec()).limitsLosses()).isFalse();
+
+    var _ =
+        client
+            .worker(name)
+            .handler((context, item) -> {
+              if (context.attempt() < 10) {
+                throw new ConnectException("Connection refused");
+              }
+              return Bytes.EMPTY;
+            })
+            .start();
+    Job job = client.job(name).items(ids(3)).retryDelay(Duration.ZERO).submit();
+
+    assertThat(job.await().state()).isEqualTo(State.COMPLETE);
+  }
+
   @Test
   void anExceptionThatIsWaitedOnPausesAChunkAndCostsNoAttempt() throws Exception {
     AtomicInteger calls = new AtomicInteger();

@@ -168,15 +168,21 @@ public final class Upkeep {
     if (runs.getAndSet(true)) {
       return;
     }
-    pool.execute(() -> {
-      try {
-        work.run();
-      } catch (RuntimeException e) {
-        report(job, e, progress);
-      } finally {
-        runs.set(false);
-      }
-    });
+    try {
+      pool.execute(() -> {
+        try {
+          work.run();
+        } catch (RuntimeException e) {
+          report(job, e, progress);
+        } finally {
+          runs.set(false);
+        }
+      });
+    } catch (OutOfMemoryError e) {
+      // The watcher starts again, and must be able to begin this work then.
+      runs.set(false);
+      throw e;
+    }
   }
 
   private void report(JobSummary job, RuntimeException error, Progress progress) {

@@ -152,7 +152,7 @@ public final class Diagnosis {
       return Optional.empty();
     } else if (idle.queue() instanceof QueueState.Unreachable queue) {
       return Optional.of(say.brokerUnreachable(queue.error()));
-    } else if (idle.waitsForTurn()) {
+    } else if (idle.waitsForTurn() || waitsForOtherJobs(job)) {
       return Optional.empty();
     } else if (!unfit.isEmpty()) {
       return Optional.of(say.noWorkerFits(unfit));
@@ -163,6 +163,13 @@ public final class Diagnosis {
     return idleMillis < UNKNOWN_AFTER_MILLIS
         ? Optional.empty()
         : Optional.of(say.unknown(idleMillis, idle.queue()));
+  }
+
+  /** An isolated item of a submitted Job starts only when those of its worker's other Jobs end. */
+  private static boolean waitsForOtherJobs(JobSummary job) {
+    return job.submission().isPresent()
+        && job.responsiveWorkers().stream()
+            .anyMatch(it -> it.info().state().equals(WorkerInfo.ISOLATING));
   }
 
   /** Returns true if some items have succeeded, and all others have asked to wait twice since. */
