@@ -44,7 +44,7 @@ final class ClientJob implements Job {
 
   @Override
   public <T> T parameters(Class<T> type) {
-    return Parameters.stored(name(), job.parameters()).as(type);
+    return Parameters.stored(name(), job.parameters(), client.json()).as(type);
   }
 
   @Override
@@ -54,7 +54,8 @@ final class ClientJob implements Job {
 
   @Override
   public JobSummary summary() {
-    return new JobSummary(ask((session, call) -> session.summary()), job.parameters());
+    return new JobSummary(
+        ask((session, call) -> session.summary()), job.parameters(), client.json());
   }
 
   @Override
@@ -105,7 +106,7 @@ final class ClientJob implements Job {
             pause -> !client.isClosed() && (pause.isZero() || timeout.pause(pause)),
             Notices.to(notice -> NoticeLog.log(notice, /* hosted= */ false)));
     try (JobSession session = client.servers().session(job, retry)) {
-      return Optional.of(new JobSummary(EndWait.await(session), job.parameters()));
+      return Optional.of(new JobSummary(EndWait.await(session), job.parameters(), client.json()));
     } catch (StoppedException e) {
       if (Thread.interrupted()) {
         throw new InterruptedException();

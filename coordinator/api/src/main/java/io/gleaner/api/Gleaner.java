@@ -30,8 +30,20 @@ public final class Gleaner {
    * @throws IllegalArgumentException if a URI is not valid
    */
   public static GleanerClient connect(URI broker, URI ledger) {
-    return new GleanerClient(
-        Checked.argument(() -> Endpoints.of(broker.toString(), ledger.toString())));
+    return new GleanerClient(servers(broker, ledger), Json.STANDARD);
+  }
+
+  /**
+   * Works like {@link #connect(URI, URI)}, for a program that has its own rules for JSON.
+   *
+   * @param broker the URI of the broker
+   * @param ledger the URI of the ledger
+   * @param conversion writes and reads the JSON items and the parameters of submitted Jobs
+   * @return a client, which must be closed
+   * @throws IllegalArgumentException if a URI is not valid
+   */
+  public static GleanerClient connect(URI broker, URI ledger, JsonConversion conversion) {
+    return new GleanerClient(servers(broker, ledger), Json.of(conversion));
   }
 
   /**
@@ -54,11 +66,30 @@ public final class Gleaner {
    * @throws IllegalArgumentException if a server is not configured, or its URI is not valid
    */
   public static GleanerClient connect(Map<String, String> variables) {
-    return new GleanerClient(
-        Checked.argument(() -> Endpoints.find(Map.of(), variables))
-            .orElseThrow(() ->
-                new IllegalArgumentException(
-                    "No servers are configured: set GLEANER_BROKER and GLEANER_LEDGER, or call connect(broker, ledger).")));
+    return new GleanerClient(servers(variables), Json.STANDARD);
+  }
+
+  /**
+   * Works like {@link #connect(Map)}, for a program that has its own rules for JSON.
+   *
+   * @param variables is {@link System#getenv()}, or has the same four keys
+   * @param conversion writes and reads the JSON items and the parameters of submitted Jobs
+   * @return a client, which must be closed
+   * @throws IllegalArgumentException if a server is not configured, or its URI is not valid
+   */
+  public static GleanerClient connect(Map<String, String> variables, JsonConversion conversion) {
+    return new GleanerClient(servers(variables), Json.of(conversion));
+  }
+
+  private static Endpoints servers(URI broker, URI ledger) {
+    return Checked.argument(() -> Endpoints.of(broker.toString(), ledger.toString()));
+  }
+
+  private static Endpoints servers(Map<String, String> variables) {
+    return Checked.argument(() -> Endpoints.find(Map.of(), variables))
+        .orElseThrow(() ->
+            new IllegalArgumentException(
+                "No servers are configured: set GLEANER_BROKER and GLEANER_LEDGER, or call connect(broker, ledger)."));
   }
 
   /**

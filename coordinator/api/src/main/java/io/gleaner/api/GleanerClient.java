@@ -20,9 +20,12 @@ import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -43,11 +46,13 @@ import org.jspecify.annotations.Nullable;
  */
 public final class GleanerClient implements AutoCloseable {
   private final SharedServers servers;
+  private final Json json;
   private final BoundedCalls calls;
   private final ServerProbe brokerProbe;
   private final ServerProbe ledgerProbe;
   private final UnservedJobs unserved;
   private final List<Started> workers = new ArrayList<>();
+  private final List<Consumer<String>> submitChecks = new CopyOnWriteArrayList<>();
 
   /** Whether the latest worker that was described for each pattern has an {@code onEnd}. */
   private final Map<JobPattern, Boolean> callbacks = new HashMap<>();
@@ -57,8 +62,8 @@ public final class GleanerClient implements AutoCloseable {
 
   private record Started(PatternWorker worker, JobPattern pattern, WorkerEvents events) {}
 
-  GleanerClient(Endpoints endpoints) {
-    this(endpoints, BoundedCalls.PATIENCE);
+  GleanerClient(Endpoints endpoints, Json json) {
+    this(endpoints, json, BoundedCalls.PATIENCE);
   }
 
   /**
@@ -66,7 +71,8 @@ public final class GleanerClient implements AutoCloseable {
    *
    * @param patience how long a call waits for the servers, and a submitted Job for a worker
    */
-  GleanerClient(Endpoints endpoints, Duration patience) {
+  GleanerClient(Endpoints endpoints, Json json, Duration patience) {
+    this.json = json;
     this.servers =
         JobException.translating(
             () -> Checked.argument(() -> new SharedServers(endpoints, "client")));
@@ -87,6 +93,16 @@ public final class GleanerClient implements AutoCloseable {
    */
   public SubmissionBuilder job(String name) {
     return new SubmissionBuilder(Checked.argument(() -> new JobName(name)), this);
+  }
+
+  /**
+   * Lets a framework refuse submissions, as the Spring Boot starter does inside a transaction.
+   *
+   * @param check gets the Job's name on the thread of each {@link SubmissionBuilder#submit}, before
+   *     anything is sent. Its exception is passed on unchanged
+   */
+  public void beforeSubmit(Consumer<String> check) {
+    submitChecks.add(Objects.requireNonNull(check));
   }
 
   /**
@@ -246,6 +262,10 @@ public final class GleanerClient implements AutoCloseable {
         .anyMatch(it -> it.getValue() && it.getKey().matches(job.value()));
   }
 
+  void checkSubmission(JobName job) {
+    submitChecks.forEach(check -> check.accept(job.value()));
+  }
+
   Job submit(Order order) {
     Submitter.Outcome outcome = call(call -> new Submitter(servers, order, call).submit());
     KnownJob job = outcome.job();
@@ -266,7 +286,11 @@ public final class GleanerClient implements AutoCloseable {
       listeners =
           workers.stream().flatMap(it -> it.events.listeners().stream()).distinct().toList();
     }
-    new WorkerEvents(listeners, null).stoodStill(job, standstill);
+    new WorkerEvents(listeners, null, json).stoodStill(job, standstill);
+  }
+
+  Json json() {
+    return json;
   }
 
   SharedServers servers() {

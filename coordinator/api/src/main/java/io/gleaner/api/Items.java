@@ -45,12 +45,12 @@ sealed interface Items {
 
   /** Converts the values to JSON at once, so that later changes of them have no effect. */
   static Items ofJson(Collection<?> values) {
-    List<String> texts = values.stream().map(Json::write).toList();
+    List<Bytes> texts = values.stream().map(Json.SORTED::write).toList();
     Items items = of(texts);
     // A zone is written in brackets at the end of a string.
-    boolean mayHaveZones = texts.stream().anyMatch(text -> text.contains("]\""));
+    boolean mayHaveZones = texts.stream().anyMatch(it -> it.text().contains("]\""));
     return new ListedJson(
-        items, mayHaveZones ? of(values.stream().map(Json::writeWithoutZones).toList()) : items);
+        items, mayHaveZones ? of(values.stream().map(Json.WITHOUT_ZONES::write).toList()) : items);
   }
 
   static Items ofJson(Stream<?> values) {
@@ -301,8 +301,7 @@ sealed interface Items {
 
     @Override
     public Items texts(InputRule rule) {
-      return new Streamed(
-          rule.zones() ? values.map(Json::write) : values.map(Json::writeWithoutZones));
+      return new Streamed(values.map((rule.zones() ? Json.SORTED : Json.WITHOUT_ZONES)::write));
     }
   }
 

@@ -472,7 +472,7 @@ public final class JobBuilder {
    * @return this builder
    */
   public JobBuilder handler(WorkHandler instance) {
-    return host(HandlerObjects.of(instance));
+    return host(HandlerObjects.STANDARD.of(instance));
   }
 
   /**
@@ -484,7 +484,7 @@ public final class JobBuilder {
    * @return this builder
    */
   public <T> JobBuilder jsonHandler(Class<T> type, JsonHandler<? super T> function) {
-    return host(HandlerObjects.ofJson(type, function));
+    return host(HandlerObjects.STANDARD.ofJson(type, function));
   }
 
   private JobBuilder host(HostedHandler instance) {

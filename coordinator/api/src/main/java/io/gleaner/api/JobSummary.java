@@ -69,8 +69,8 @@ public final class JobSummary {
     this.parameters = parameters;
   }
 
-  JobSummary(io.gleaner.ledger.JobSummary job, Bytes parameters) {
-    this(Values.of(job), Parameters.stored(job.job(), parameters));
+  JobSummary(io.gleaner.ledger.JobSummary job, Bytes parameters, Json json) {
+    this(Values.of(job), Parameters.stored(job.job(), parameters, json));
   }
 
   /** Describes a Job whose parameters have not been read. */

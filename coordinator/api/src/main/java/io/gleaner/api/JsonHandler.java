@@ -5,8 +5,11 @@ import io.gleaner.worker.handler.WorkHandler;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Processes items that are JSON, such as records. The rules of {@link WorkHandler} apply. An item
- * that cannot be parsed fails without a retry, and members that the type lacks are ignored.
+ * Processes items that are JSON, such as records. The rules of {@link WorkHandler} apply.
+ *
+ * <p>In a submitted Job, an item that does not fit the type is a failed attempt, so that a newer
+ * replica can get it. {@link Jackson2Conversion} has the rules. In other Jobs, such an item fails
+ * without a retry, and members that the type lacks are ignored.
  *
  * @param <T> the type of the items
  */

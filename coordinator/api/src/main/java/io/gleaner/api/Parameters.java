@@ -9,8 +9,8 @@ interface Parameters {
   <T> T as(Class<T> type);
 
   /** Returns the parameters that the ledger has stored, which are no bytes if there are none. */
-  static Parameters stored(String job, Bytes json) {
-    return json.size() == 0 ? none(job) : new Stored(job, json);
+  static Parameters stored(String job, Bytes text, Json json) {
+    return text.size() == 0 ? none(job) : new Stored(job, text, json);
   }
 
   static Parameters none(String job) {
@@ -26,14 +26,15 @@ interface Parameters {
   }
 
   /** Parameters that are JSON. */
-  record Stored(String job, Bytes json) implements Parameters {
+  record Stored(String job, Bytes text, Json json) implements Parameters {
     @Override
+    @SuppressWarnings("UnusedException") // The cause may quote values, which no log may have.
     public <T> T as(Class<T> type) {
       try {
-        return Json.read(json.array(), type);
+        return json.read(text, type);
       } catch (IOException e) {
         throw new IllegalArgumentException(
-            "The parameters of Job %s %s".formatted(job, e.getMessage()), e.getCause());
+            "The parameters of Job %s %s".formatted(job, e.getMessage()));
       }
     }
   }

@@ -111,7 +111,7 @@ public final class Result {
    */
   public <T> T outputAs(Class<T> type) {
     try {
-      return Json.read(outputBytes(), type);
+      return Json.SORTED.read(Bytes.wrap(outputBytes()), type);
     } catch (IOException e) {
       throw new JobException(
           "The output of the item at index %s %s".formatted(index(), e.getMessage()), e);

@@ -1,6 +1,13 @@
 package io.gleaner.api;
 
-/** Why a Job stands still, as {@link Job#standstill} has found it. It is immutable. */
+import com.fasterxml.jackson.annotation.JsonValue;
+import java.util.Map;
+import java.util.TreeMap;
+
+/**
+ * Why a Job stands still, as {@link Job#standstill} has found it. It is immutable, and Jackson 2
+ * and 3 write it as a JSON object with one member for each accessor.
+ */
 public final class Standstill {
   private final String cause;
   private final String message;
@@ -26,6 +33,11 @@ public final class Standstill {
    */
   public String message() {
     return message;
+  }
+
+  @JsonValue
+  Map<String, String> toJson() {
+    return new TreeMap<>(Map.of("cause", cause, "message", message));
   }
 
   @Override

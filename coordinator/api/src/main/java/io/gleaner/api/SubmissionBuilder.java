@@ -91,14 +91,15 @@ public final class SubmissionBuilder {
   }
 
   /**
-   * Takes the items from a collection of records or other objects, each of which is written as
-   * JSON.
+   * Takes the items from a collection of records or other objects, each of which is written as JSON
+   * by the client's {@link JsonConversion}.
    *
    * @param values the items; they are converted now
    * @return this builder
+   * @throws IllegalArgumentException if a value cannot be written as JSON
    */
   public SubmissionBuilder jsonItems(Collection<?> values) {
-    return take(Items.ofJson(values), /* json= */ true);
+    return take(Items.of(values.stream().map(client.json()::write).toList()), /* json= */ true);
   }
 
   /**
@@ -108,7 +109,7 @@ public final class SubmissionBuilder {
    * @return this builder
    */
   public SubmissionBuilder jsonItems(Stream<?> values) {
-    return take(Items.ofJson(values), /* json= */ true);
+    return take(asJson(values), /* json= */ true);
   }
 
   /**
@@ -119,7 +120,7 @@ public final class SubmissionBuilder {
    */
   public SubmissionBuilder jsonItems(Supplier<? extends Stream<?>> values) {
     Objects.requireNonNull(values);
-    return take(Items.supplied(() -> Items.ofJson(values.get())), /* json= */ true);
+    return take(Items.supplied(() -> asJson(values.get())), /* json= */ true);
   }
 
   /**
@@ -162,7 +163,7 @@ public final class SubmissionBuilder {
    * @throws IllegalArgumentException if the value is too large, or cannot be written as JSON
    */
   public SubmissionBuilder parameters(Object value) {
-    Bytes json = Bytes.utf8(Json.write(Objects.requireNonNull(value, "The parameters are null.")));
+    Bytes json = client.json().write(Objects.requireNonNull(value, "The parameters are null."));
     require(
         json.size() <= MAX_PARAMETER_BYTES,
         "The parameters of Job %s have %s bytes as JSON, and the limit is 64 KiB. Store the large parts elsewhere, and pass their ids."
@@ -325,6 +326,8 @@ public final class SubmissionBuilder {
    *
    * @return a handle that needs no closing
    * @throws IllegalArgumentException if the items are missing, or a setting is invalid
+   * @throws IllegalStateException under the Spring Boot starter, if the thread has an open
+   *     transaction that can write
    * @throws ServersUnavailableException if a server that the Job needs stays away, or the broker
    *     blocks publishers, for 30 seconds
    * @throws JobException if the name belongs to another kind of Job or to one with other parameters
@@ -343,6 +346,7 @@ public final class SubmissionBuilder {
             given.canReadAgain(),
             given.inMemory(),
             itemsAreJson)) {
+      client.checkSubmission(name);
       SettingsCheck.run(
           settings,
           List.of(),
@@ -376,6 +380,10 @@ public final class SubmissionBuilder {
         client.hasCallbackFor(name),
         columns ? ColumnRecord.Kind.ROWS : ColumnRecord.Kind.OBJECTS,
         list);
+  }
+
+  private Items asJson(Stream<?> values) {
+    return Items.of(values.map(client.json()::write));
   }
 
   private SubmissionBuilder take(Items given, boolean json) {

@@ -7,16 +7,16 @@ import java.nio.file.Path;
 /** Adds the parameters of a submitted Job to the context of an attempt. */
 final class SubmittedContext implements WorkContext {
   private final WorkContext attempt;
-  private final Bytes parameters;
+  private final Parameters parameters;
 
-  SubmittedContext(WorkContext attempt, Bytes parameters) {
+  SubmittedContext(WorkContext attempt, Parameters parameters) {
     this.attempt = attempt;
     this.parameters = parameters;
   }
 
   @Override
   public <T> T parameters(Class<T> type) {
-    return Parameters.stored(job(), parameters).as(type);
+    return parameters.as(type);
   }
 
   @Override

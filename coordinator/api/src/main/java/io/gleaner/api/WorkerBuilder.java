@@ -34,6 +34,7 @@ public final class WorkerBuilder {
 
   private final JobPattern jobs;
   private final @Nullable GleanerClient client;
+  private final Json json;
   private final List<WorkerListener> listeners = new ArrayList<>();
   private final List<Class<? extends Throwable>> waitOn = new ArrayList<>();
   private @Nullable EndHandler onEnd;
@@ -47,6 +48,7 @@ public final class WorkerBuilder {
   WorkerBuilder(JobPattern jobs, @Nullable GleanerClient client) {
     this.jobs = jobs;
     this.client = client;
+    this.json = client == null ? Json.STANDARD : client.json();
     this.servers = client == null ? null : client.servers().endpoints();
   }
 
@@ -75,7 +77,7 @@ public final class WorkerBuilder {
    * @return this builder
    */
   public WorkerBuilder handler(WorkHandler instance) {
-    handler = HandlerObjects.of(instance);
+    handler = new HandlerObjects(json).of(instance);
     return this;
   }
 
@@ -88,7 +90,7 @@ public final class WorkerBuilder {
    * @return this builder
    */
   public <T> WorkerBuilder jsonHandler(Class<T> type, JsonHandler<? super T> function) {
-    handler = HandlerObjects.ofJson(type, function);
+    handler = new HandlerObjects(json).ofJson(type, function);
     return this;
   }
 
@@ -168,7 +170,7 @@ public final class WorkerBuilder {
   /**
    * Shortens the {@link #drain} and {@link #grace} periods if necessary, so that the worker closes
    * within the time that a framework allows for a shutdown. Closing can take longer if a server is
-   * away.
+   * away. If this is called several times, the shortest limit counts.
    *
    * @param limit zero or more. Two seconds of it are kept for returning items to the queue.
    * @return this builder
@@ -178,7 +180,9 @@ public final class WorkerBuilder {
     if (limit.isNegative()) {
       throw new IllegalArgumentException("closeWithin must not be negative.");
     }
-    closeLimit = limit;
+    if (closeLimit == null || limit.compareTo(closeLimit) < 0) {
+      closeLimit = limit;
+    }
     return this;
   }
 
@@ -267,7 +271,7 @@ public final class WorkerBuilder {
             .orElseThrow(() ->
                 new IllegalArgumentException(
                     "The worker needs the Job's servers: call servers(broker, ledger), or set GLEANER_BROKER and GLEANER_LEDGER."));
-    WorkerEvents events = new WorkerEvents(listeners, onEnd);
+    WorkerEvents events = new WorkerEvents(listeners, onEnd, json);
     Hosting hosting =
         new Hosting(
             endpoints,

@@ -20,12 +20,14 @@ final class WorkerEvents implements Upkeep.Listener {
 
   private final List<WorkerListener> listeners;
   private final @Nullable EndHandler onEnd;
+  private final Json json;
   private final @Nullable ClassLoader loader = Thread.currentThread().getContextClassLoader();
   private final AtomicBoolean hasWarned = new AtomicBoolean();
 
-  WorkerEvents(List<WorkerListener> listeners, @Nullable EndHandler onEnd) {
+  WorkerEvents(List<WorkerListener> listeners, @Nullable EndHandler onEnd, Json json) {
     this.listeners = List.copyOf(listeners);
     this.onEnd = onEnd;
+    this.json = json;
   }
 
   List<WorkerListener> listeners() {
@@ -68,13 +70,13 @@ final class WorkerEvents implements Upkeep.Listener {
   public void actOnEnd(io.gleaner.ledger.JobSummary end, Bytes parameters) throws Exception {
     if (onEnd != null) {
       Thread.currentThread().setContextClassLoader(loader);
-      onEnd.ended(new JobSummary(end, parameters));
+      onEnd.ended(new JobSummary(end, parameters, json));
     }
   }
 
   @Override
   public void ended(io.gleaner.ledger.JobSummary end, Bytes parameters) {
-    tell(it -> it.jobEnded(new JobSummary(end, parameters)));
+    tell(it -> it.jobEnded(new JobSummary(end, parameters, json)));
   }
 
   @Override

@@ -92,14 +92,11 @@ public final class WorkerState {
 
   @JsonValue
   Map<String, Object> toJson() {
-    SortedMap<String, Object> causes = new TreeMap<>();
-    standstills.forEach((job, it) ->
-        causes.put(job, new TreeMap<>(Map.of("cause", it.cause(), "message", it.message()))));
     Map<String, Object> json = new LinkedHashMap<>();
     json.put("phase", phase.name());
     json.put("problem", problem);
     json.put("jobs", jobs);
-    json.put("standstills", causes);
+    json.put("standstills", standstills);
     return json;
   }
 

@@ -99,7 +99,8 @@ class EndsIT extends ClientFixture {
 
   @Test
   void theSubmitterReportsAJobThatNoWorkerMatchesUntilOneDoes() {
-    GleanerClient impatient = replica(new GleanerClient(endpoints(), Duration.ofSeconds(3)));
+    GleanerClient impatient =
+        replica(new GleanerClient(endpoints(), Json.STANDARD, Duration.ofSeconds(3)));
     var _ = impatient.worker(prefix + "export-*").handler(recording).listener(listener).start();
 
     impatient.job(prefix + "exports-17").items(ids(1)).submit();

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.annotation.JsonFormat;
+import io.gleaner.item.Bytes;
 import io.gleaner.ledger.redis.InstalledRedis;
 import java.io.IOException;
 import java.io.InputStream;
@@ -97,10 +98,11 @@ class JsonTimesIT {
 
   @Test
   void thePatternOfAFieldStillApplies() throws IOException {
-    String json = Json.write(new Formatted(NEW_YEAR));
+    String json = Json.SORTED.write(new Formatted(NEW_YEAR)).text();
 
     assertThat(json).isEqualTo("{\"at\":\"01.01.2027 00:30 Europe/Berlin\"}");
-    assertThat(Json.read(json.getBytes(UTF_8), Formatted.class)).isEqualTo(new Formatted(NEW_YEAR));
+    assertThat(Json.SORTED.read(Bytes.utf8(json), Formatted.class))
+        .isEqualTo(new Formatted(NEW_YEAR));
   }
 
   /**

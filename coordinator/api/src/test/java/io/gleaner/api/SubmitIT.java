@@ -344,7 +344,8 @@ class SubmitIT extends ClientFixture {
     Job job = client.job(name).items(ids(1)).submit();
     redis.kill();
     try {
-      GleanerClient impatient = replica(new GleanerClient(endpoints(), Duration.ofSeconds(1)));
+      GleanerClient impatient =
+          replica(new GleanerClient(endpoints(), Json.STANDARD, Duration.ofSeconds(1)));
       assertThatThrownBy(() -> impatient.job(name).items(ids(1)).submit())
           .isInstanceOf(ServersUnavailableException.class)
           .hasMessageContaining("Redis at");
