@@ -32,6 +32,7 @@ groups:
       max by (namespace, job_name) (gleaner_job_items_open) > 0
       and max by (namespace, job_name) (gleaner_job_suspended) == 0
       and max by (namespace, job_name) (increase(gleaner_job_items_done_total[1h])) == 0
+      unless on (namespace, job_name) gleaner_job_phase{phase="Active"} == 0
     for: 1h
     labels: {severity: warning}
     annotations:

@@ -161,3 +161,18 @@ tests:
     exp_alerts:
     - exp_labels: {namespace: team, job_name: sums-nightly-29986395, severity: warning}
       exp_annotations: {summary: "The Kubernetes Job sums-nightly-29986395 has failed: kubectl -n team logs job/sums-nightly-29986395"}
+
+- name: a Job that has ended early and whose onEnd fails stands still, but is not expected to finish items
+  interval: 1m
+  input_series:
+  - {series: 'gleaner_job_standstill{job_name="a", cause="EndUnhandled"}', values: 1x70}
+  - {series: 'gleaner_job_phase{job_name="a", phase="Active"}', values: 0x70}
+  - {series: 'gleaner_job_items_open{job_name="a"}', values: 5x70}
+  - {series: 'gleaner_job_suspended{job_name="a"}', values: 0x70}
+  - {series: 'gleaner_job_items_done_total{job_name="a"}', values: 7x70}
+  alert_rule_test:
+  - eval_time: 65m
+    alertname: GleanerStandsStill
+    exp_alerts:
+    - {exp_labels: {job_name: a, severity: critical}, exp_annotations: {summary: "Job a stands still: gleaner status a"}}
+  - {eval_time: 65m, alertname: GleanerNothingDone}

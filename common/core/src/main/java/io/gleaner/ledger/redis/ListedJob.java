@@ -20,6 +20,7 @@ import java.util.stream.Stream;
  * @param failed the number of dead letters
  * @param createdAt see {@link io.gleaner.ledger.JobSummary#createdAt}
  * @param endedAt see {@link io.gleaner.ledger.JobSummary#endedAt}
+ * @param awaitsCallback whether the Job has ended, and an {@code onEnd} has yet to return for it
  */
 public record ListedJob(
     StoredJob stored,
@@ -27,9 +28,19 @@ public record ListedJob(
     String reason,
     long failed,
     long createdAt,
-    long endedAt) {
+    long endedAt,
+    boolean awaitsCallback) {
   private static final byte[][] FIELDS =
-      Stream.of("spec", "reason", "createdAt", "endedAt")
+      Stream.of(
+              "spec",
+              "reason",
+              "createdAt",
+              "endedAt",
+              "generation",
+              "told",
+              "callbackUntil",
+              "endHolder",
+              "endFailures")
           .map(name -> Bytes.utf8(name).array())
           .toArray(byte[][]::new);
 
@@ -47,13 +58,18 @@ public record ListedJob(
     long endedAt = StoredJob.number(text(fields.get(3))).orElse(0);
     // As in lifecycle.lua, a time from before the Job was reopened does not count.
     boolean hasEndTime = job.phase() != Phase.ACTIVE && endedAt >= job.openedAt();
+    boolean isHandled = text(fields.get(5)).equals(text(fields.get(4)));
+    // Only a worker's attempt shows that a Job of 0.7.0 has a callback.
+    boolean hasCallback =
+        fields.subList(6, 9).stream().map(ListedJob::text).anyMatch(it -> !it.matches("0?"));
     return new ListedJob(
         job,
         job.isOlder() || job.isNewer() ? Optional.empty() : spec(fields.get(0)),
         text(fields.get(1)),
         failed,
         StoredJob.number(text(fields.get(2))).orElse(job.openedAt()),
-        hasEndTime ? endedAt : 0);
+        hasEndTime ? endedAt : 0,
+        job.phase() != Phase.ACTIVE && hasCallback && !isHandled);
   }
 
   private static Optional<LedgerSpec> spec(KeyValue<byte[], byte[]> field) {

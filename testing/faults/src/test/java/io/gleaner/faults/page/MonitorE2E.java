@@ -203,6 +203,7 @@ class MonitorE2E {
       browser.click("#objects a", "orders");
       browser.await("shown?.failures.counted === 700");
       assertThat(browser.evaluate("document.title").asText()).startsWith("0 % orders");
+      assertThat(browser.text()).contains("\"requestedBy\" : \"Ada <ada@example.com>\"");
       assertThat(browser.evaluate("$('groups').innerText").asText().lines())
           .containsExactly(
               "350 ×", "java.io.IOException: Connection refused",
@@ -254,7 +255,7 @@ class MonitorE2E {
       browser.awaitText("no worker is running");
       browser.await("/failed/.test($('row-reindex')?.textContent)");
       assertStaysStill(browser, "#row-reindex a", "#row-reindex .counts");
-      assertFitsAndTakePictures(browser, "monitor", 640);
+      assertFitsAndTakePictures(browser, "monitor", 620);
 
       browser.appear(390, 300, false);
       browser.evaluate("scrollTo(0, 250)");
@@ -275,7 +276,7 @@ class MonitorE2E {
       browser.open(monitor.page + "#orders");
       browser.click(".cause > summary", "HTTP 503");
       browser.click(".failed-item summary", "order-4");
-      assertFitsAndTakePictures(browser, "monitor-job", 860);
+      assertFitsAndTakePictures(browser, "monitor-job", 925);
       assertThat(browser.errors()).isEmpty();
     }
   }
@@ -430,7 +431,8 @@ class MonitorE2E {
   private void failOrders() throws InterruptedException {
     try (GleanerClient client = connect()) {
       List<String> orders = items(700).stream().map(number -> "order-" + number).toList();
-      Job job = client.job("orders").items(orders).maxAttempts(1).submit();
+      Map<String, String> parameters = Map.of("requestedBy", "Ada <ada@example.com>");
+      Job job = client.job("orders").items(orders).parameters(parameters).maxAttempts(1).submit();
       try (var _ = client.worker("orders").concurrency(8).handler(MonitorE2E::export).start()) {
         var _ = job.await();
       }

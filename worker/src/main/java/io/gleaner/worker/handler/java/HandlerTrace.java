@@ -17,8 +17,8 @@ import java.util.stream.Stream;
 final class HandlerTrace {
   private static final int MAX_LENGTH = 4 * 1024;
 
-  /** This class calls a handler that takes its item as JSON. */
-  private static final String JSON_ADAPTER = "io.gleaner.api.Json";
+  /** This class stands between the worker and the handler objects of the Java API. */
+  private static final String ADAPTER = "io.gleaner.api.HandlerObjects";
 
   private HandlerTrace() {}
 
@@ -63,8 +63,7 @@ final class HandlerTrace {
 
   private static boolean isCaller(StackTraceElement frame) {
     return frame.getClassName().equals(JavaHandler.class.getName())
-        || (frame.getClassName().equals(JSON_ADAPTER)
-            && frame.getMethodName().startsWith("lambda$host$"));
+        || frame.getClassName().equals(ADAPTER);
   }
 
   /** A copy of an exception and its causes that prints like them, but without Gleaner's frames. */

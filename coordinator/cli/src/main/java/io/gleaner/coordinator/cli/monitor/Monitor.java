@@ -46,6 +46,9 @@ final class Monitor implements AutoCloseable {
   /** How many of the newest ended Jobs of messages are checked for a further round. */
   private static final int MAX_AWAITING_ROUNDS = 100;
 
+  /** How many of the ended Jobs that have waited longest for their callback are diagnosed. */
+  private static final int MAX_AWAITING_CALLBACKS = 100;
+
   private final SharedServers servers;
   private final Caller caller;
   private final ServerHealth ledger;
@@ -145,6 +148,7 @@ final class Monitor implements AutoCloseable {
         });
     jobs = found;
     wanted.addAll(awaitingRounds(listing));
+    wanted.addAll(awaitingCallbacks(listing));
     for (String name : List.copyOf(followed.keySet())) {
       if (!wanted.contains(name) && Objects.requireNonNull(followed.get(name)).isOver()) {
         unfollow(name);
@@ -163,6 +167,16 @@ final class Monitor implements AutoCloseable {
         .filter(job -> job.getValue().spec().filter(JobParameters::takesMessages).isPresent())
         .sorted(Comparator.comparingLong(job -> -job.getValue().stored().openedAt()))
         .limit(MAX_AWAITING_ROUNDS)
+        .map(Map.Entry::getKey)
+        .collect(Collectors.toSet());
+  }
+
+  /** Returns the ended Jobs whose {@code onEnd} may fail, hang or have no worker. */
+  private static Set<String> awaitingCallbacks(JobListing listing) {
+    return listing.jobs().entrySet().stream()
+        .filter(job -> job.getValue().spec().isPresent() && job.getValue().awaitsCallback())
+        .sorted(Comparator.comparingLong(job -> job.getValue().endedAt()))
+        .limit(MAX_AWAITING_CALLBACKS)
         .map(Map.Entry::getKey)
         .collect(Collectors.toSet());
   }

@@ -48,7 +48,7 @@ final class MonitorMetrics {
             Map.of("ledger", snapshot.ledgerError(), "broker", snapshot.brokerError()));
   }
 
-  /** A Job that has ended can still stand still, while it waits for a lost host. */
+  /** A Job that has ended can still stand still, while it waits for a lost host or its onEnd. */
   private static boolean isOpen(MonitoredJob job) {
     return !job.ended() || job.standstill().isPresent();
   }

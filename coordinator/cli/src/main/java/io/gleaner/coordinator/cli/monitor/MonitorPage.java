@@ -53,14 +53,20 @@ final class MonitorPage implements PageSource, AutoCloseable {
       String filter = at.isEmpty() ? "" : at.substring(FILTER.length());
       return JobTables.of(monitor.snapshot(), filter, System.currentTimeMillis());
     }
-    JobOverview picture = read(at, reader -> reader.share(false));
+    return read(at, this::pageOf);
+  }
+
+  private OfJob pageOf(OverviewReader reader) {
+    JobOverview picture = reader.share(false);
     JobSummary job = picture.job();
     String standstill =
         picture.standstill().isEmpty() ? listedStandstill(job) : picture.standstill();
     return new OfJob(
         picture.withStandstill(context.worded(standstill)),
+        PageSource.statusOf(job),
         isReadOnly ? List.of() : actions(job),
-        /* last= */ false);
+        /* last= */ false,
+        reader.parameters(job));
   }
 
   /** A page that has just been opened has no diagnosis of its own yet, but the list may. */

@@ -48,7 +48,7 @@ final class RunPage implements PageSource, AutoCloseable {
     JobOverview picture = reader.share(last);
     if (!picture.job().ended() && (last || stop.requested())) {
       // The ledger cannot tell this, because the run leads the Job until it exits.
-      return new OfJob(picture, last ? "Stopped" : "Stopping", List.of(), last);
+      return new OfJob(picture, last ? "Stopped" : "Stopping", List.of(), last, "");
     }
     return new OfJob(picture, last ? List.of() : actions(picture), last);
   }

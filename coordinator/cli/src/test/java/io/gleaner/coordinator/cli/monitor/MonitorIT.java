@@ -32,6 +32,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -131,6 +132,56 @@ class MonitorIT {
         .containsExactly("exited with 1: no {}", "exited with 1: disk full");
     assertThat(page.retry("j", new OneItem(2))).contains("1 item put back");
     assertThat(servers.read("j").orElseThrow().failed()).isEqualTo(2);
+  }
+
+  @Test
+  void anEndedJobWhoseCallbackFailsNeedsAttentionUntilItReturns() {
+    AtomicBoolean isMended = new AtomicBoolean();
+    try (GleanerClient client = Gleaner.connect(redis.uri(), redis.uri())) {
+      client.job("j").items(List.of("a")).submit();
+      var _ =
+          client
+              .worker("j")
+              .handler((_, item) -> item)
+              .onEnd(_ -> {
+                if (!isMended.get()) {
+                  throw new IOException("no mail server");
+                }
+              })
+              .start();
+      Awaitility.await()
+          .atMost(Duration.ofMinutes(1))
+          .until(() -> servers.read("j").orElseThrow().view().isOver());
+      monitor.start();
+
+      awaitRounds(() -> assertThat(line("j")).startsWith("Complete").contains("onEnd"));
+      assertThat(headings()).containsExactly("Need attention (1)");
+      assertThat(metrics()).contains("standstill{cause=\"EndUnhandled\",job_name=\"j\"} 1.0");
+      assertThat(((OfJob) page.look("j")).picture().standstill()).contains("no mail server");
+
+      isMended.set(true);
+      awaitRounds(() -> assertThat(headings()).containsExactly("Ended (1)"));
+      assertThat(metrics()).doesNotContain("EndUnhandled");
+    }
+  }
+
+  @Test
+  void onlyAJobsPageHasItsParametersAndItsTraceEndsAtTheHandler() throws InterruptedException {
+    try (GleanerClient client = Gleaner.connect(redis.uri(), redis.uri())) {
+      Map<String, Object> parameters = Map.of("customer", 9_007_199_254_740_993L);
+      Job submitted =
+          client.job("j").jsonItems(List.of(1)).parameters(parameters).maxAttempts(1).submit();
+      var _ =
+          client.worker("j").jsonHandler(Integer.class, (_, number) -> 1 / (number - 1)).start();
+      var _ = submitted.await();
+    }
+    monitor.start();
+
+    assertThat(((OfJob) page.look("j")).parameters()).contains("\"customer\" : 9007199254740993");
+    assertThat(list("") + metrics() + said).doesNotContain("customer");
+    assertThat(page.failures("j", new OneItem(0), 0, 1).items().getFirst().errorTail())
+        .contains("thrown at " + getClass().getName())
+        .doesNotContain("io.gleaner.api", "io.gleaner.worker");
   }
 
   @Test

@@ -72,7 +72,7 @@ public final class HtmlReport {
     JobOverview picture = sight.picture();
     ObjectNode json = JsonNodeFactory.instance.objectNode();
     figures(picture, json);
-    json.put("status", sight.status());
+    json.put("status", sight.status()).put("parameters", sight.parameters());
     json.putPOJO("durations", picture.durations()).putPOJO("usage", picture.usage());
     json.putPOJO("failures", picture.failed());
     lanes(picture.lanes(), json);

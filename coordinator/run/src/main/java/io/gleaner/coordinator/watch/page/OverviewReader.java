@@ -1,8 +1,12 @@
 package io.gleaner.coordinator.watch.page;
 
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.core.JsonParser;
 import io.gleaner.coordinator.concurrent.StopSignal;
 import io.gleaner.coordinator.job.session.JobFiles;
 import io.gleaner.coordinator.job.session.JobSession;
+import io.gleaner.coordinator.standstill.Diagnosis;
 import io.gleaner.coordinator.standstill.Standstill;
 import io.gleaner.coordinator.standstill.StandstillWatch;
 import io.gleaner.coordinator.store.EarlierResults;
@@ -13,12 +17,17 @@ import io.gleaner.coordinator.watch.statistics.FailedItems;
 import io.gleaner.coordinator.watch.statistics.JobHistory;
 import io.gleaner.coordinator.watch.statistics.JobOverview;
 import io.gleaner.failure.GleanerException;
+import io.gleaner.item.Bytes;
 import io.gleaner.item.ItemNames;
 import io.gleaner.itemlog.LogFeed;
 import io.gleaner.ledger.JobSummary;
 import io.gleaner.ledger.LedgerReading.LeasedItem;
+import io.gleaner.ledger.SubmittedInput;
+import java.io.IOException;
+import java.io.StringWriter;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalDouble;
 import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
@@ -45,6 +54,8 @@ public final class OverviewReader {
   private final LastLines lastLines;
   private final JobSpeed speed = new JobSpeed();
   private final FailureIndex failures;
+
+  private volatile @Nullable String parameters;
 
   private final ReentrantLock lock = new ReentrantLock();
   private @Nullable JobOverview last;
@@ -103,15 +114,40 @@ public final class OverviewReader {
             : session.read(ledger -> ledger.leasedItems(MAX_LEASED_ITEMS));
     FailedItems failed = failures.update(job, countedEnough);
     long now = TimeUnit.NANOSECONDS.toMillis(System.nanoTime());
-    OptionalDouble recentRate = speed.update(now, job, standstills.current());
+    Optional<Standstill> standstill =
+        job.view().isOver() ? Diagnosis.ofEnd(job) : standstills.current();
+    OptionalDouble recentRate = speed.update(now, job, standstill);
     return JobOverview.of(job, total.get(), leasedItems, failed, recentRate, history.get())
         .withWorkers(workers -> lastLines.addTo(workers, session.logFeed()))
-        .withStandstill(
-            standstills
-                .current()
-                .filter(it -> !job.view().isOver())
-                .map(Standstill::message)
-                .orElse(""));
+        .withStandstill(standstill.map(Standstill::message).orElse(""));
+  }
+
+  /** Returns the parameters of a submitted Job as indented JSON, or an empty text. Thread-safe. */
+  public String parameters(JobSummary job) {
+    String known = parameters;
+    if (known == null) {
+      known =
+          session
+              .read(ledger -> SubmittedInput.parametersOf(job, ledger))
+              .map(OverviewReader::indented)
+              .orElse("");
+      parameters = known;
+    }
+    return known;
+  }
+
+  private static String indented(Bytes json) {
+    JsonFactory factory = new JsonFactory();
+    StringWriter text = new StringWriter();
+    try (JsonParser in = factory.createParser(json.array());
+        JsonGenerator out = factory.createGenerator(text).useDefaultPrettyPrinter()) {
+      while (in.nextToken() != null) {
+        out.copyCurrentEventExact(in);
+      }
+    } catch (IOException e) {
+      return json.text();
+    }
+    return text.toString();
   }
 
   /**

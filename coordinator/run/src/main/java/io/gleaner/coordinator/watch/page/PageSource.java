@@ -53,14 +53,18 @@ public interface PageSource {
   }
 
   /**
-   * The view of a Job with items. The actions are among finish, suspend, resume, retry, scale,
-   * stop, cancel and delete. {@code last} marks the final snapshot.
+   * The view of a Job with items.
+   *
+   * @param actions some of finish, suspend, resume, retry, scale, stop, cancel and delete
+   * @param last whether this is the final snapshot
+   * @param parameters the JSON of a submitted Job's parameters, or an empty text
    */
-  record OfJob(JobOverview picture, String status, List<String> actions, boolean last)
+  record OfJob(
+      JobOverview picture, String status, List<String> actions, boolean last, String parameters)
       implements Sight {
-    /** Creates a view whose status is that of the Job in the ledger. */
+    /** Creates a view without parameters, whose status is that of the Job in the ledger. */
     public OfJob(JobOverview picture, List<String> actions, boolean last) {
-      this(picture, statusOf(picture.job()), actions, last);
+      this(picture, statusOf(picture.job()), actions, last, "");
     }
   }
 
