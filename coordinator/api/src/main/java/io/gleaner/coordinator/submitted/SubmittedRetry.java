@@ -74,7 +74,7 @@ public final class SubmittedRetry {
     // The workers of an ended Job leave within a lease, and its settling takes no longer.
     StopSignal patience = new StopSignal(Duration.ofMillis(2 * before.spec().shortLeaseMillis()));
     LedgerReply reply = session.asLeaderDurably(token -> prepare(token, indexes));
-    while (!(reply instanceof LedgerReply.Retrying)) {
+    while (!(reply instanceof LedgerReply.Retrying retrying)) {
       if (reply instanceof LedgerReply.Busy busy && patience.requested()) {
         throw GleanerException.configuration(Republisher.whyBusy(session, busy.workers()));
       }
@@ -85,7 +85,9 @@ public final class SubmittedRetry {
       reply = session.asLeaderDurably(token -> prepare(token, indexes));
     }
     boolean reopened = session.summary().generation() > before.generation();
-    return Republisher.outcome(session, publishAll(), reopened);
+    // The items of a Job whose list is in the ledger are back without being published.
+    return Republisher.outcome(
+        session, Math.max(retrying.indexes().size(), publishAll()), reopened);
   }
 
   private LedgerRequest prepare(long token, List<Long> indexes) {

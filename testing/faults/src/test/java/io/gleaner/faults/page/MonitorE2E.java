@@ -221,7 +221,7 @@ class MonitorE2E {
       browser.click(".failed-item summary", "HTTP 503 for order-650");
       assertThat(browser.text())
           .contains("at " + getClass().getName())
-          .doesNotContain("io.gleaner.worker");
+          .doesNotContain("io.gleaner.worker", "io.gleaner.api");
       browser.type("failure-search", "");
 
       browser.click(".cause button", "Retry these 350");
@@ -276,7 +276,7 @@ class MonitorE2E {
       browser.open(monitor.page + "#orders");
       browser.click(".cause > summary", "HTTP 503");
       browser.click(".failed-item summary", "order-4");
-      assertFitsAndTakePictures(browser, "monitor-job", 925);
+      assertFitsAndTakePictures(browser, "monitor-job", 900);
       assertThat(browser.errors()).isEmpty();
     }
   }
@@ -315,6 +315,7 @@ class MonitorE2E {
   @Test
   void outagesOfRabbitMqAndOfTheNetworkAreExplainedAndOutlasted() throws Exception {
     fillAndWork("invoices", FAILS_AT_LAST, 3);
+    failOrders();
     Running monitor = monitor();
     try (Browser browser = browser()) {
       browser.open(monitor.page + "#key=" + KEY);
@@ -322,6 +323,11 @@ class MonitorE2E {
       servers.broker().kill();
       try {
         browser.await("/broker/.test($('notice').textContent)");
+        // A short submitted list has no queue, so it can be retried all the same.
+        browser.click("#objects a", "orders");
+        browser.click("#do-retry", "");
+        browser.awaitText("700 items put back");
+        browser.click("#home", "");
         browser.click("#objects a", "invoices");
         browser.click(".cause > summary", "no price for 40");
         browser.click(".cause button", "Retry this item");

@@ -62,7 +62,7 @@ class PageE2E {
     Files.writeString(folder.resolve("handler"), HANDLER);
     Process run = run("first");
     try (Browser browser = Browser.start(Files.createDirectory(folder.resolve("profile")))) {
-      browser.appear(1280, 1256, false);
+      browser.appear(1280, 1220, false);
       browser.open(link("first"));
       browser.await("document.querySelector('tr.slow') && $('groups').children.length");
       browser.await("shown.done > 130 && shown.left");

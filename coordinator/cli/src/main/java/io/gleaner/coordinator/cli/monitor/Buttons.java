@@ -10,10 +10,13 @@ import io.gleaner.coordinator.job.session.QueueAccess;
 import io.gleaner.endpoint.Endpoints;
 import io.gleaner.failure.ErrorKind;
 import io.gleaner.failure.GleanerException;
+import io.gleaner.ledger.JobSummary;
+import io.gleaner.ledger.Submission;
 import io.gleaner.notation.JobName;
 import io.gleaner.queue.amqp.QueueType;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.FutureTask;
@@ -98,11 +101,13 @@ final class Buttons {
    * cannot be reached, so that the Job is not reopened in vain.
    */
   private static QueueType queueType(JobServers servers) {
+    Optional<JobSummary> job = servers.summary(ROLE, new StopSignal());
+    if (job.flatMap(JobSummary::submission).filter(Submission::hasList).isPresent()) {
+      // The ledger holds this Job's items, so its retry needs no broker.
+      return QueueType.QUORUM;
+    }
     boolean hasOwnQueues =
-        servers
-            .summary(ROLE, new StopSignal())
-            .filter(job -> job.failed() > 0 && job.submission().isEmpty())
-            .isPresent();
+        job.filter(it -> it.failed() > 0 && it.submission().isEmpty()).isPresent();
     try (QueueAccess queue = servers.queue(QueueType.QUORUM, ROLE)) {
       queue.admin().connect();
       return !hasOwnQueues || canDeclare(queue) ? QueueType.QUORUM : QueueType.CLASSIC;
