@@ -12,8 +12,11 @@ import io.gleaner.coordinator.submitted.UnservedJobs;
 import io.gleaner.endpoint.Endpoints;
 import io.gleaner.failure.ErrorKind;
 import io.gleaner.failure.GleanerException;
+import io.gleaner.jvm.DaemonThreads;
+import io.gleaner.jvm.SpareThreads;
 import io.gleaner.ledger.redis.JobIndex;
 import io.gleaner.notation.JobName;
+import io.gleaner.worker.hosted.Hosting;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -45,6 +48,7 @@ import org.jspecify.annotations.Nullable;
  * set. Once the client is closed, it throws an {@link IllegalStateException}.
  */
 public final class GleanerClient implements AutoCloseable {
+  private final SpareThreads threads = new SpareThreads();
   private final SharedServers servers;
   private final Json json;
   private final BoundedCalls calls;
@@ -76,7 +80,7 @@ public final class GleanerClient implements AutoCloseable {
     this.servers =
         JobException.translating(
             () -> Checked.argument(() -> new SharedServers(endpoints, "client")));
-    this.calls = new BoundedCalls(patience);
+    this.calls = DaemonThreads.reusing(threads, () -> new BoundedCalls(patience));
     this.unserved = new UnservedJobs(servers, patience, this::tellListeners);
     this.ledgerProbe = new ServerProbe("Redis", servers::checkLedger);
     this.brokerProbe =
@@ -215,7 +219,8 @@ public final class GleanerClient implements AutoCloseable {
     }
     // Handlers and callbacks may use the client until they have ended.
     closed = true;
-    try (servers;
+    try (threads;
+        servers;
         unserved) {
       calls.close();
     }
@@ -235,7 +240,7 @@ public final class GleanerClient implements AutoCloseable {
   }
 
   /** Starts a worker, which is closed with this client. */
-  synchronized void start(PatternWorker worker, JobPattern pattern, WorkerEvents events) {
+  synchronized PatternWorker start(JobPattern pattern, Hosting hosting, WorkerEvents events) {
     if (closing) {
       throw closedError();
     }
@@ -248,8 +253,14 @@ public final class GleanerClient implements AutoCloseable {
       }
     }
     recordCallback(pattern, events.hasCallback());
-    workers.add(new Started(worker, pattern, events));
-    worker.start();
+    return DaemonThreads.reusing(
+        threads,
+        () -> {
+          PatternWorker worker = new PatternWorker(servers, pattern, hosting, events);
+          workers.add(new Started(worker, pattern, events));
+          worker.start();
+          return worker;
+        });
   }
 
   /** Records whether a worker has an {@code onEnd}, even if this replica never starts it. */

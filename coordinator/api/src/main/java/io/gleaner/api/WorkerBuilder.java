@@ -283,8 +283,7 @@ public final class WorkerBuilder {
             Notices.to(onNotice),
             events::of);
     if (client != null) {
-      PatternWorker serving = new PatternWorker(client.servers(), jobs, hosting, events);
-      client.start(serving, jobs, events);
+      PatternWorker serving = client.start(jobs, hosting, events);
       return new RunningWorker(serving, () -> WorkerState.of(serving));
     }
     HostedWorker worker = new HostedWorker(new JobName(jobs.text()), hosting);

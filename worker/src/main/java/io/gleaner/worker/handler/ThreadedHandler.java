@@ -16,8 +16,8 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -38,11 +38,10 @@ public abstract class ThreadedHandler<R extends RunningAttempt> implements Handl
   /** The maximum total size of the items that one attempt may find, in bytes. */
   public static final int MAX_FOUND_BYTES = 8 << 20;
 
-  private static final long PAUSE_NANOS = 1_000_000;
+  private static final ThreadLocal<Relay> RELAY = ThreadLocal.withInitial(Relay::new);
   private static final Logger LOG = LoggerFactory.getLogger(ThreadedHandler.class);
 
   private final Set<R> running = ConcurrentHashMap.newKeySet();
-  private final AtomicInteger threads = new AtomicInteger();
   private final ExecutorService executor;
 
   /**
@@ -72,12 +71,22 @@ public abstract class ThreadedHandler<R extends RunningAttempt> implements Handl
    * @param configureThread configures each new thread before it starts
    */
   protected ThreadedHandler(String name, Consumer<Thread> configureThread) {
-    this.executor =
-        Executors.newCachedThreadPool(task -> {
-          Thread thread = new HandlerThread(task, name + "-" + threads.incrementAndGet());
-          configureThread.accept(thread);
-          return thread;
-        });
+    this(ownThreads(name, configureThread));
+  }
+
+  /** Creates a handler that runs its attempts on these threads, and shuts them down at its end. */
+  protected ThreadedHandler(ExecutorService executor) {
+    this.executor = executor;
+  }
+
+  /** Returns a pool that starts a thread whenever none is idle. */
+  protected static ExecutorService ownThreads(String name, Consumer<Thread> configureThread) {
+    AtomicInteger threads = new AtomicInteger();
+    return Executors.newCachedThreadPool(task -> {
+      Thread thread = new Thread(task, name + "-" + threads.incrementAndGet());
+      configureThread.accept(thread);
+      return thread;
+    });
   }
 
   /** Creates the handle for an attempt that is about to start. */
@@ -156,9 +165,8 @@ public abstract class ThreadedHandler<R extends RunningAttempt> implements Handl
     R run = attempt(assignment);
     running.add(run);
     Runnable task = new Start<>(this, run, assignment, whenEnded);
-    if (Thread.currentThread() instanceof HandlerThread current
-        && current.inCallback
-        && current.next == null) {
+    Relay current = RELAY.get();
+    if (current.inCallback && current.next == null) {
       current.next = task;
     } else {
       submit(task);
@@ -207,8 +215,13 @@ public abstract class ThreadedHandler<R extends RunningAttempt> implements Handl
     long startedAt = System.nanoTime();
     boolean interrupted = false;
     while (!executor.isTerminated() && System.nanoTime() - startedAt < timeout.toNanos()) {
-      LockSupport.parkNanos(PAUSE_NANOS);
-      interrupted |= Thread.interrupted();
+      try {
+        var _ =
+            executor.awaitTermination(
+                timeout.toNanos() - (System.nanoTime() - startedAt), TimeUnit.NANOSECONDS);
+      } catch (InterruptedException _) {
+        interrupted = true;
+      }
     }
     if (interrupted) {
       Thread.currentThread().interrupt();
@@ -232,7 +245,7 @@ public abstract class ThreadedHandler<R extends RunningAttempt> implements Handl
    * callback or are waiting for a thread.
    */
   private void runAll(Runnable first) {
-    HandlerThread current = (HandlerThread) Thread.currentThread();
+    Relay current = RELAY.get();
     Runnable task = first;
     while (task != null) {
       current.next = null;
@@ -263,7 +276,7 @@ public abstract class ThreadedHandler<R extends RunningAttempt> implements Handl
       successDiscarded.accept(assignment);
     }
     running.remove(run);
-    HandlerThread current = (HandlerThread) Thread.currentThread();
+    Relay current = RELAY.get();
     current.inCallback = true;
     try {
       whenEnded.accept(outcome);
@@ -333,12 +346,9 @@ public abstract class ThreadedHandler<R extends RunningAttempt> implements Handl
     }
   }
 
-  private static final class HandlerThread extends Thread {
+  /** Passes the next attempt from a completion callback to the thread that has called it. */
+  private static final class Relay {
     private boolean inCallback;
     private @Nullable Runnable next;
-
-    HandlerThread(Runnable task, String name) {
-      super(task, name);
-    }
   }
 }

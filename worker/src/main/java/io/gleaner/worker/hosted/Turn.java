@@ -19,7 +19,7 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One turn at a submitted Job: an ordinary worker on a thread of its own, whose number of slots can
+ * One turn at a submitted Job: an ordinary worker on another thread, whose number of slots can
  * change. When it has none left, it lets its running items finish and leaves the Job. This class is
  * thread-safe.
  */
@@ -29,7 +29,11 @@ final class Turn {
   private final ThreadWorker threadWorker;
   private final CompletableFuture<@Nullable Void> ended = new CompletableFuture<>();
   private final HeapWatch heap = new HeapWatch();
-  private final Thread thread;
+
+  /** The thread of the turn, which is borrowed, and so may be interrupted only during the turn. */
+  private @Nullable Thread thread;
+
+  private boolean interrupted;
   private volatile @Nullable Throwable failure;
   private @Nullable Worker worker;
   private @Nullable RedisLedger ledger;
@@ -42,13 +46,15 @@ final class Turn {
     this.who = hosting.identity(job, uid);
     this.threadWorker = new ThreadWorker(hosting.run(who, slots));
     this.slots = slots;
-    this.thread =
-        DaemonThreads.supervised(
-            this::abort, () -> DaemonThreads.named("gleaner-worker-" + job).newThread(this::work));
   }
 
   void start() {
-    thread.start();
+    DaemonThreads.supervised(
+            this::abort,
+            () ->
+                DaemonThreads.executor(
+                    "gleaner-worker-" + who.job(), Thread.currentThread().getContextClassLoader()))
+        .execute(this::work);
   }
 
   String workerId() {
@@ -120,7 +126,7 @@ final class Turn {
   synchronized void abandonIfConnecting() {
     if (worker == null && !abandoned) {
       abandoned = true;
-      thread.interrupt();
+      interrupt();
     }
   }
 
@@ -130,8 +136,18 @@ final class Turn {
     var _ = threadWorker.stop(hosting.handling().drain().toMillis());
   }
 
-  void interrupt() {
-    thread.interrupt();
+  synchronized void interrupt() {
+    interrupted = true;
+    if (thread != null) {
+      thread.interrupt();
+    }
+  }
+
+  private synchronized void runOn(@Nullable Thread current) {
+    thread = current;
+    if (interrupted) {
+      interrupt();
+    }
   }
 
   /** Ends the turn, because one of its threads has failed. It works with a full heap. */
@@ -142,6 +158,7 @@ final class Turn {
 
   private void work() {
     try {
+      runOn(Thread.currentThread());
       serve();
     } catch (Throwable e) {
       failure = failure == null ? e : failure;
@@ -151,6 +168,7 @@ final class Turn {
         closeAgain();
       }
     } finally {
+      runOn(null);
       ended.complete(null);
     }
   }

@@ -12,8 +12,8 @@ import io.gleaner.worker.handler.Stopwatch;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 
 /**
  * Records the logs of a worker's attempts, and moves them to a sink on its own thread. A slow sink
@@ -28,7 +28,8 @@ public final class LogShipper implements AttemptLogs, AutoCloseable {
 
   private final LogSink sink;
   private final LogRecorder recorder;
-  private final Thread thread = DaemonThreads.named("logs").newThread(this::run);
+  private final Semaphore wakeUps = new Semaphore(0);
+  private final CountDownLatch stopped = new CountDownLatch(1);
 
   /** Opens when the next round, which has not taken its records yet, has stored them. */
   private volatile CountDownLatch nextRound = new CountDownLatch(1);
@@ -43,13 +44,13 @@ public final class LogShipper implements AttemptLogs, AutoCloseable {
 
   private LogShipper(String worker, LogSink sink) {
     this.sink = sink;
-    this.recorder = new LogRecorder(worker, () -> LockSupport.unpark(thread));
+    this.recorder = new LogRecorder(worker, wakeUps::release);
   }
 
   /** Starts shipping the logs of the worker with this id. The shipper closes the sink. */
   public static LogShipper start(String worker, LogSink sink) {
     LogShipper shipper = new LogShipper(worker, sink);
-    shipper.thread.start();
+    DaemonThreads.run("logs", shipper::run);
     return shipper;
   }
 
@@ -82,7 +83,7 @@ public final class LogShipper implements AttemptLogs, AutoCloseable {
       return;
     }
     CountDownLatch round = nextRound;
-    LockSupport.unpark(thread);
+    wakeUps.release();
     try {
       if (!round.await(FLUSH_TIMEOUT.toNanos(), TimeUnit.NANOSECONDS)) {
         overdue = round;
@@ -95,10 +96,15 @@ public final class LogShipper implements AttemptLogs, AutoCloseable {
   private void run() {
     try (sink) {
       while (!closed) {
-        LockSupport.parkNanos(INTERVAL.toNanos());
+        var _ = wakeUps.tryAcquire(INTERVAL.toNanos(), TimeUnit.NANOSECONDS);
+        wakeUps.drainPermits();
         ship();
       }
       ship();
+    } catch (InterruptedException e) {
+      throw new IllegalStateException("this private thread must never be interrupted", e);
+    } finally {
+      stopped.countDown();
     }
   }
 
@@ -119,9 +125,9 @@ public final class LogShipper implements AttemptLogs, AutoCloseable {
   @Override
   public void close() {
     closed = true;
-    LockSupport.unpark(thread);
+    wakeUps.release();
     try {
-      thread.join(CLOSE_TIMEOUT.toMillis());
+      var _ = stopped.await(CLOSE_TIMEOUT.toNanos(), TimeUnit.NANOSECONDS);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }

@@ -52,7 +52,7 @@ final class SubmittedQueue implements ItemConsumer {
 
   @Override
   public void start(Consumer<QueueEvent> listener) {
-    DaemonThreads.start(
+    DaemonThreads.run(
         "gleaner-find-queue",
         () -> {
           while (!closed && !durableJob().map(it -> connect(it, listener)).orElse(false)) {

@@ -34,11 +34,11 @@ public final class Background {
   }
 
   /**
-   * Runs a task repeatedly on a new thread, with a pause before each run, until {@code until} is
+   * Runs a task repeatedly on another thread, with a pause before each run, until {@code until} is
    * requested.
    */
   public static void repeat(String name, Duration pause, StopSignal until, Runnable task) {
-    DaemonThreads.start(
+    DaemonThreads.run(
         name,
         () -> {
           while (until.pause(pause)) {
@@ -47,10 +47,10 @@ public final class Background {
         });
   }
 
-  /** Starts a task on a new thread. Use {@link #result} to wait for it. */
+  /** Starts a task on another thread. Use {@link #result} to wait for it. */
   public static <T extends @Nullable Object> Future<T> begin(String name, Callable<T> task) {
     FutureTask<T> future = new FutureTask<>(task);
-    DaemonThreads.start(name, future);
+    DaemonThreads.run(name, future);
     return future;
   }
 

@@ -8,6 +8,7 @@ import io.gleaner.retry.FailureAction;
 import io.gleaner.retry.FailurePolicy;
 import io.gleaner.worker.handler.Assignment;
 import io.gleaner.worker.handler.AttemptFailure;
+import io.gleaner.worker.handler.BorrowedThreads;
 import io.gleaner.worker.handler.FailedItem;
 import io.gleaner.worker.handler.Stopwatch;
 import io.gleaner.worker.handler.SubmittedJob;
@@ -25,7 +26,8 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiConsumer;
@@ -47,7 +49,8 @@ public final class JavaHandler extends ThreadedHandler<JavaAttempt> {
   private final Consumer<String> unstoppable;
   private final Code code;
   private final @Nullable InputFiles inputs;
-  private final ScheduledThreadPoolExecutor timer;
+  private final ScheduledExecutorService timer = DaemonThreads.timer("handler-timer");
+  private final boolean ownsTimer = !DaemonThreads.areReused();
   private final LongSupplier pausedNanos;
   private final Map<JavaAttempt, String> stuck = new ConcurrentHashMap<>();
   private final AtomicBoolean closed = new AtomicBoolean();
@@ -72,7 +75,20 @@ public final class JavaHandler extends ThreadedHandler<JavaAttempt> {
       Code code,
       @Nullable InputFiles inputs,
       LongSupplier pausedNanos) {
-    super(
+    super(threadsFor(code));
+    this.settings = settings;
+    this.unstoppable = unstoppable;
+    this.code = code;
+    this.forSubmitted = job -> code.handler();
+    this.inputs = inputs;
+    this.pausedNanos = pausedNanos;
+  }
+
+  private static ExecutorService threadsFor(Code code) {
+    if (DaemonThreads.areReused()) {
+      return new BorrowedThreads(DaemonThreads.executor("handler", code.loader()));
+    }
+    return ownThreads(
         "handler",
         DaemonThreads.supervision()
             .andThen(thread -> {
@@ -80,14 +96,6 @@ public final class JavaHandler extends ThreadedHandler<JavaAttempt> {
               thread.setDaemon(true);
               thread.setContextClassLoader(code.loader());
             }));
-    this.settings = settings;
-    this.unstoppable = unstoppable;
-    this.code = code;
-    this.forSubmitted = job -> code.handler();
-    this.inputs = inputs;
-    this.pausedNanos = pausedNanos;
-    this.timer = new ScheduledThreadPoolExecutor(1, DaemonThreads.named("handler-timer"));
-    timer.setRemoveOnCancelPolicy(true);
   }
 
   /**
@@ -228,17 +236,23 @@ public final class JavaHandler extends ThreadedHandler<JavaAttempt> {
     }
     Duration limit = code.owned() ? settings.grace().plusSeconds(1) : Duration.ofSeconds(1);
     if (end(limit)) {
-      timer.shutdownNow();
+      closeTimer();
       if (code.owned() && code.handler() instanceof AutoCloseable) {
         closeHandler(limit);
       }
     } else if (!code.owned()) {
-      timer.shutdownNow();
+      closeTimer();
       running().forEach(run -> report(run, "had to stop"));
     }
     Allocator machine = allocator;
     if (machine != null) {
       machine.close();
+    }
+  }
+
+  private void closeTimer() {
+    if (ownsTimer) {
+      var _ = timer.shutdownNow();
     }
   }
 
