@@ -14,6 +14,12 @@ public sealed interface QueueEvent {
   record Up() implements QueueEvent {}
 
   /**
+   * The ledger itself keeps the items until they have ended, so an acknowledgement needs no
+   * barrier.
+   */
+  record KeptByLedger() implements QueueEvent {}
+
+  /**
    * There is no connection, and all lanes are gone. This is reported once until the next {@link
    * Up}, while the adapter keeps reconnecting.
    */

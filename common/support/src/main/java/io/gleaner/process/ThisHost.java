@@ -13,10 +13,13 @@ public final class ThisHost {
    * underscores.
    */
   public static String name() {
-    return OperatingSystem.CURRENT
-        .hostName()
-        .orElse("localhost")
-        .replaceAll("[^A-Za-z0-9._-]", "_");
+    return Name.VALUE;
+  }
+
+  /** Is read once, and only if it is needed. */
+  private static final class Name {
+    static final String VALUE =
+        OperatingSystem.CURRENT.hostName().orElse("localhost").replaceAll("[^A-Za-z0-9._-]", "_");
   }
 
   /** Identifies the installed system across reboots. It is empty if the system does not tell. */

@@ -7,10 +7,13 @@ import io.gleaner.ledger.JobSummary;
 import io.gleaner.notation.JobName;
 import io.gleaner.worker.runtime.SlotUse;
 import java.util.HashMap;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -59,6 +62,7 @@ public final class JobLine {
   /** The Jobs by uid, in the order of the line. */
   private final LinkedHashMap<String, Place> line = new LinkedHashMap<>();
 
+  private final Set<Place> inTurn = new LinkedHashSet<>();
   private final RestartedTask task = new RestartedTask(this::run);
 
   /** The Job whose isolated item runs or is to run next. */
@@ -164,6 +168,10 @@ public final class JobLine {
     if (!isReachable) {
       place.demand.forgetItems();
     }
+    if (!closed && inTurn.size() < slots) {
+      // A Job that gets its turn at once need not be noted as waiting.
+      var _ = step(now());
+    }
     notifyAll();
   }
 
@@ -192,7 +200,7 @@ public final class JobLine {
     return place != null
         && place.turn == null
         && !place.demand.hasFailed()
-        && line.values().stream().mapToInt(it -> it.stuck).sum() < slots;
+        && inTurn.stream().mapToInt(it -> it.stuck).sum() < slots;
   }
 
   /**
@@ -201,7 +209,7 @@ public final class JobLine {
    */
   public synchronized Map<String, String> blocked() {
     Map<String, String> found = new HashMap<>();
-    for (Place place : line.values()) {
+    for (Place place : inTurn) {
       if (place.turn != null && place.stuck > 0 && now() - place.ranAt >= Demand.WINDOW_MILLIS) {
         place.turn.stuckAttempts().forEach(it -> found.putIfAbsent(place.job.value(), it));
       }
@@ -217,7 +225,7 @@ public final class JobLine {
 
   /** Returns the names of the Jobs that are in their turn. */
   public synchronized List<String> served() {
-    return line.values().stream().filter(it -> it.turn != null).map(it -> it.job.value()).toList();
+    return inTurn.stream().map(it -> it.job.value()).toList();
   }
 
   private synchronized void run() {
@@ -240,9 +248,9 @@ public final class JobLine {
 
   /** Moves the slots towards their shares, and returns true if every Job has its share. */
   private boolean step(long now) {
-    List.copyOf(line.values()).forEach(place -> observe(place, now));
+    List.copyOf(inTurn).forEach(place -> observe(place, now));
     Place isolating = chooseAlone(now);
-    List<Place> places = List.copyOf(line.values());
+    List<Place> places = contenders(now);
     if (isolating != null) {
       return isolate(isolating, places, now);
     }
@@ -258,10 +266,28 @@ public final class JobLine {
           moveBack(place, now);
         }
       }
-      places = List.copyOf(line.values());
+      places = contenders(now);
       shares = divide(places, now);
     }
     return apply(places, shares, now);
+  }
+
+  /**
+   * Returns the Jobs that have or could get a slot, in the order of the line, and one that waits.
+   */
+  private List<Place> contenders(long now) {
+    Set<Place> found = new LinkedHashSet<>();
+    int asking = 0;
+    for (Iterator<Place> places = line.values().iterator(); places.hasNext() && asking <= slots; ) {
+      Place place = places.next();
+      boolean asks = place.demand.slots(now) > 0;
+      if (asks || place.turn != null) {
+        found.add(place);
+        asking += asks ? 1 : 0;
+      }
+    }
+    found.addAll(inTurn);
+    return List.copyOf(found);
   }
 
   private @Nullable Place chooseAlone(long now) {
@@ -272,7 +298,7 @@ public final class JobLine {
     }
     if (alone == null) {
       alone =
-          line.values().stream()
+          inTurn.stream()
               .filter(it -> it.isolation != 0 && it.slots() > 0)
               .findFirst()
               .orElse(null);
@@ -346,6 +372,7 @@ public final class JobLine {
 
   private void end(Place place, Turn turn, long now) {
     place.turn = null;
+    inTurn.remove(place);
     place.held = 0;
     place.stuck = 0;
     place.isolation = 0;
@@ -396,6 +423,7 @@ public final class JobLine {
     turn.start();
     changedAt = now;
     place.turn = turn;
+    inTurn.add(place);
     place.ranAt = now;
     place.turnQueues = place.queues;
     place.startedAt = now;
@@ -442,6 +470,6 @@ public final class JobLine {
   }
 
   private synchronized List<Turn> turns() {
-    return line.values().stream().map(it -> it.turn).filter(Objects::nonNull).toList();
+    return inTurn.stream().map(it -> it.turn).filter(Objects::nonNull).toList();
   }
 }

@@ -17,6 +17,8 @@ final class Acknowledgements {
   static void settle(WorkerDraft draft, InFlightItem item) {
     if (item.deliveredAgain) {
       draft.items.put(item.resetTo(Step.WAITING));
+    } else if (!draft.lanes.needBarriers()) {
+      acknowledge(draft, item);
     } else {
       InFlightItem settled = item.resetTo(Step.SETTLED);
       settled.barrier = draft.barriers.next();

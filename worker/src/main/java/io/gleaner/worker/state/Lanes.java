@@ -9,6 +9,7 @@ import org.pcollections.TreePMap;
 /** A worker's lanes (queue consumers). {@link LaneCredit} decides which lanes it needs. */
 final class Lanes {
   private boolean queueUp;
+  private boolean needBarriers = true;
 
   /** The credit (prefetch count) of each lane, by its number. A cancelled lane has credit 0. */
   private PSortedMap<Integer, Integer> credits = TreePMap.empty();
@@ -21,6 +22,7 @@ final class Lanes {
   Lanes copy() {
     Lanes copy = new Lanes();
     copy.queueUp = queueUp;
+    copy.needBarriers = needBarriers;
     copy.credits = credits;
     copy.nextLane = nextLane;
     copy.aside = aside;
@@ -37,6 +39,15 @@ final class Lanes {
 
   PSet<DeliveryId> aside() {
     return aside;
+  }
+
+  /** Returns whether an acknowledgement must wait for a barrier. */
+  boolean needBarriers() {
+    return needBarriers;
+  }
+
+  void needNoBarriers() {
+    needBarriers = false;
   }
 
   void connected() {

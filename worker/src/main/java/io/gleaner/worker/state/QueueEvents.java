@@ -19,6 +19,8 @@ final class QueueEvents {
       delivered(draft, delivered.delivery());
     } else if (event instanceof QueueEvent.Up) {
       draft.lanes.connected();
+    } else if (event instanceof QueueEvent.KeptByLedger) {
+      draft.lanes.needNoBarriers();
     } else if (event instanceof QueueEvent.Down) {
       down(draft);
     } else if (event instanceof QueueEvent.Refused refused) {

@@ -131,7 +131,11 @@ public record WorkerMachine(WorkerSettings settings) {
       Acknowledgements.broken(draft);
     } else if (event instanceof WorkerEvent.JobChanged) {
       draft.admission.jobChanged();
-      draft.heartbeats.scheduleAtOnce();
+      JobView view = draft.session.view();
+      if (view == null || !view.isOver()) {
+        // Otherwise the worker is leaving, and the reply to that shows any change.
+        draft.heartbeats.scheduleAtOnce();
+      }
       WaitingItems.wakeFinders(draft);
     } else if (event instanceof WorkerEvent.Freed freed) {
       WaitingItems.freed(draft, freed.index());

@@ -113,6 +113,7 @@ final class WorkerPrint extends Print {
 
   private void queue(Lanes own) {
     add(own.queueUp());
+    add(own.needBarriers());
     lanes(own.credits());
     add(own.aside().size());
     if (!own.aside().isEmpty()) {

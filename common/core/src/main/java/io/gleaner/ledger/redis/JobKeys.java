@@ -2,15 +2,18 @@ package io.gleaner.ledger.redis;
 
 import io.gleaner.failure.GleanerException;
 import java.nio.charset.StandardCharsets;
-import java.util.stream.Stream;
+import java.util.Arrays;
+import java.util.List;
 
 /**
  * Builds the names of a Job's Redis keys. They all have the hash tag {JOB}, so that they are in the
  * same slot of a Redis Cluster.
  */
 final class JobKeys {
-  private static final String SCRIPT_KEYS =
-      "job done leases histories dead republish workers grants results tombstone backups loose found heads cancelling cancelled streams pieces refunds hosts placements offers backlog ready taken sizes firsts largest waiters list schedule";
+  private static final List<String> SCRIPT_KEYS =
+      List.of(
+          "job done leases histories dead republish workers grants results tombstone backups loose found heads cancelling cancelled streams pieces refunds hosts placements offers backlog ready taken sizes firsts largest waiters list schedule"
+              .split(" "));
 
   private final String prefix;
   private final byte[][] ofScripts;
@@ -21,7 +24,8 @@ final class JobKeys {
           "a Job's name must not be empty or contain { or }: \"" + job + "\"");
     }
     prefix = "gleaner:{" + job + "}:";
-    ofScripts = Stream.of(SCRIPT_KEYS.split(" ")).map(this::named).toArray(byte[][]::new);
+    ofScripts = new byte[SCRIPT_KEYS.size()][];
+    Arrays.setAll(ofScripts, i -> named(SCRIPT_KEYS.get(i)));
   }
 
   /**

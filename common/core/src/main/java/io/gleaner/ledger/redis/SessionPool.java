@@ -79,6 +79,10 @@ final class SessionPool implements AutoCloseable {
     }
   }
 
+  boolean isCluster() {
+    return isCluster;
+  }
+
   private SessionKeeper keeperOf(JobKeys keys) {
     if (!isCluster) {
       return firstKeeper;

@@ -16,8 +16,8 @@ import org.jspecify.annotations.Nullable;
  * connections. For each node of Redis, there is one for commands, one for hints, and one for
  * barriers if those must wait. They are made on first use, and replaced whenever they break.
  *
- * <p>Opening or closing a ledger starts no thread and waits for no reply. Only in a Redis Cluster,
- * the first use of a hash slot asks which node holds it. This class is thread-safe.
+ * <p>Opening or closing a ledger starts no thread, and waits only for a subscription. In a Redis
+ * Cluster, the first use of a hash slot asks which node holds it. This class is thread-safe.
  */
 public final class SharedLedgers implements AutoCloseable {
   private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(3);
@@ -66,7 +66,8 @@ public final class SharedLedgers implements AutoCloseable {
   /** Works like {@link #ledger}, and subscribes to the Job's hints while the ledger is open. */
   public RedisLedger ledgerWithHints(String job, String uid) {
     Link link = link(job);
-    var _ = link.receiveHints();
+    // A worker that began before the subscription would have to read its Job again after it.
+    var _ = link.receiveHints().handle((done, error) -> true).join();
     return new RedisLedger(job, uid, link, link::close);
   }
 
@@ -102,6 +103,14 @@ public final class SharedLedgers implements AutoCloseable {
     return server.initial().equals(address)
         ? this
         : others.computeIfAbsent(server.initial(), uri -> new SharedLedgers(server, clientName));
+  }
+
+  /**
+   * Returns whether a barrier of any ledger also covers the index. Throws as {@link #index} does.
+   */
+  public boolean haveOneServer() {
+    var _ = connected();
+    return !pool.isCluster();
   }
 
   /** Throws unless Redis answers. */

@@ -87,6 +87,7 @@ public final class ListConsumer implements ItemConsumer {
   @Override
   public synchronized void start(Consumer<QueueEvent> events) {
     listener = events;
+    events.accept(new QueueEvent.KeptByLedger());
     events.accept(new QueueEvent.Up());
   }
 

@@ -1,7 +1,6 @@
 package io.gleaner.coordinator.submitted;
 
 import io.gleaner.coordinator.concurrent.Background;
-import io.gleaner.coordinator.concurrent.RetryLoop;
 import io.gleaner.coordinator.concurrent.StopSignal;
 import io.gleaner.coordinator.job.session.JobSession;
 import io.gleaner.coordinator.job.session.LedgerCalls;
@@ -25,54 +24,52 @@ import org.slf4j.LoggerFactory;
  * caller holds a claim, which it renews like a lease. That is not the Job's lead, so the callback
  * may itself retry or delete the Job.
  */
-record EndCallback(SharedServers servers, Upkeep.Listener listener) {
+record EndCallback(LedgerCalls ledger, Upkeep.Listener listener) {
   private static final Logger LOG = LoggerFactory.getLogger(EndCallback.class);
   private static final ExponentialBackoff DELAYS =
       new ExponentialBackoff(Duration.ofSeconds(1), Duration.ofMinutes(10));
 
   private static final int MAX_ERROR_LENGTH = 300;
 
-  /** Acts on the end of a Job that was seen to be over, unless another replica does. */
-  void run(JobSummary seen, RetryLoop retry) {
+  /**
+   * Acts on the end of a Job that was seen to be over, unless another replica does. Returns the
+   * request that records how it went.
+   */
+  Optional<LedgerRequest> run(JobSummary seen) {
     String holder = JobSession.newHolder();
     long millis = seen.spec().shortLeaseMillis();
     LedgerRequest claim =
         new LedgerRequest.ClaimEnd(seen.generation(), holder, millis, listener.hasCallback());
-    try (LedgerCalls ledger = servers.ledger(seen.job(), seen.uid(), retry)) {
-      if (!(ledger.send(claim) instanceof LedgerReply.Accepted)) {
-        return;
-      }
-      StopSignal returned = new StopSignal();
-      Background.repeat(
-          "gleaner-end-claim", Duration.ofMillis(millis / 3), returned, () -> renew(ledger, claim));
-      LedgerRequest outcome;
-      try {
-        Optional<JobSummary> end = ledger.durably(() -> claimed(ledger, claim, seen));
-        Optional<Bytes> parameters =
-            end.flatMap(job -> ledger.read(it -> SubmittedInput.parametersOf(job, it)));
-        if (parameters.isEmpty()) {
-          return;
-        }
-        outcome = call(end.orElseThrow(), parameters.get(), holder, ledger);
-      } finally {
-        returned.request();
-      }
-      LedgerRequest request = outcome;
-      var _ = ledger.durably(() -> ledger.send(request));
+    long breaks = ledger.breaks();
+    if (!(ledger.send(claim) instanceof LedgerReply.Accepted)) {
+      return Optional.empty();
+    }
+    StopSignal returned = new StopSignal();
+    Background.repeat(
+        "gleaner-end-claim", Duration.ofMillis(millis / 3), returned, () -> renew(claim));
+    try {
+      return ledger
+          .durably(() -> claimed(claim, seen, breaks))
+          .flatMap(end ->
+              ledger
+                  .read(it -> SubmittedInput.parametersOf(end, it))
+                  .map(parameters -> call(end, parameters, holder)));
+    } finally {
+      returned.request();
     }
   }
 
   /** Returns the Job if this replica has the claim of the end that it has seen. */
-  private static Optional<JobSummary> claimed(
-      LedgerCalls ledger, LedgerRequest claim, JobSummary seen) {
-    return ledger.send(claim) instanceof LedgerReply.Accepted
+  private Optional<JobSummary> claimed(LedgerRequest claim, JobSummary seen, long breaks) {
+    // Redis can have lost the claim only if the connection has broken since.
+    return ledger.breaks() == breaks || ledger.send(claim) instanceof LedgerReply.Accepted
         ? ledger
             .read(LedgerReading::summary)
             .filter(now -> now.uid().equals(seen.uid()) && now.generation() == seen.generation())
         : Optional.empty();
   }
 
-  private static void renew(LedgerCalls ledger, LedgerRequest claim) {
+  private void renew(LedgerRequest claim) {
     try {
       var _ = ledger.send(claim);
     } catch (GleanerException e) {
@@ -81,7 +78,7 @@ record EndCallback(SharedServers servers, Upkeep.Listener listener) {
   }
 
   /** Runs the callback, and returns the request that records how it went. */
-  private LedgerRequest call(JobSummary end, Bytes parameters, String holder, LedgerCalls ledger) {
+  private LedgerRequest call(JobSummary end, Bytes parameters, String holder) {
     int failures = end.submission().orElseThrow().end().failures();
     try {
       if (failures == 0) {

@@ -54,31 +54,44 @@ public record JobRemoval(SharedServers servers, LedgerCalls ledger, JobSummary j
     return ledger.send(new BeginDeletion(cause, job.generation())) instanceof LedgerReply.Accepted;
   }
 
-  /** Deletes the Job if it is marked for deletion. The parameters are those of {@link #delete}. */
-  void finish(boolean waits, Runnable waiting) {
+  /**
+   * Deletes the Job if it is marked for deletion, and returns whether it is gone. The parameters
+   * are those of {@link #delete}.
+   */
+  boolean finish(boolean waits, Runnable waiting) {
     for (Optional<JobSummary> now = current(); now.isPresent(); now = current()) {
       if (!now.get().submission().orElseThrow().deleting()) {
         // A crash of Redis has lost the mark.
-        return;
+        return false;
       }
       if (waits && !hasStopped(now.get())) {
         waiting.run();
         ledger.retry().stopToken().goOnOrThrow(POLL_INTERVAL);
       } else {
-        if (!(ledger.send(new LedgerRequest.RetireQueues()) instanceof LedgerReply.Accepted)) {
-          awaitOtherDeleter(now.get().submission().orElseThrow());
+        removeQueues(now.get().submission().orElseThrow());
+        if (ledger.send(new LedgerRequest.Delete(0)) instanceof LedgerReply.Accepted) {
+          break;
         }
-        deleteRetiredQueues();
-        var _ = ledger.send(new LedgerRequest.Delete(0));
       }
     }
     LedgerReply reply = ledger.durably(() -> ledger.send(new LedgerRequest.Delete(0)));
     if (!(reply instanceof LedgerReply.Absent absent)) {
-      finish(waits, waiting);
+      return finish(waits, waiting);
     } else if (absent.verdict() != null) {
       // Without a tombstone, a crash of Redis may have lost the Job, and its submitter may create
       // it again. A worker then removes the entry if it stays unchanged.
       ledger.retry().insistOn(() -> servers.index().remove(entry()));
+    }
+    return true;
+  }
+
+  /** A Job that is being deleted gets no new queues. */
+  private void removeQueues(Submission seen) {
+    if (seen.hasQueues() || !seen.retiredQueues().isEmpty()) {
+      if (!(ledger.send(new LedgerRequest.RetireQueues()) instanceof LedgerReply.Accepted)) {
+        awaitOtherDeleter();
+      }
+      deleteRetiredQueues();
     }
   }
 
@@ -86,12 +99,10 @@ public record JobRemoval(SharedServers servers, LedgerCalls ledger, JobSummary j
    * Gives the process that has retired the queues a moment to delete them. The broker would log an
    * error if this one came just after it.
    */
-  private void awaitOtherDeleter(Submission before) {
-    if (before.hasQueues() || !before.retiredQueues().isEmpty()) {
-      StopSignal patience = new StopSignal(OTHER_DELETER_TIMEOUT);
-      while (!patience.requested() && !retiredQueues(current()).isEmpty()) {
-        ledger.retry().stopToken().goOnOrThrow(POLL_INTERVAL);
-      }
+  private void awaitOtherDeleter() {
+    StopSignal patience = new StopSignal(OTHER_DELETER_TIMEOUT);
+    while (!patience.requested() && !retiredQueues(current()).isEmpty()) {
+      ledger.retry().stopToken().goOnOrThrow(POLL_INTERVAL);
     }
   }
 

@@ -1,6 +1,5 @@
 package io.gleaner.coordinator.submitted;
 
-import io.gleaner.coordinator.concurrent.Background;
 import io.gleaner.coordinator.concurrent.RetryLoop;
 import io.gleaner.coordinator.concurrent.StopSignal;
 import io.gleaner.coordinator.job.session.LedgerCalls;
@@ -26,6 +25,7 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -61,6 +61,7 @@ public final class JobWatcher {
   private final IndexReader reader = new IndexReader();
   private final Map<String, Watched> jobs = new ConcurrentHashMap<>();
   private final Semaphore wakeUps = new Semaphore(0);
+  private final AtomicBoolean indexHasChanged = new AtomicBoolean(true);
   private final StopSignal stopped = new StopSignal();
   private final Health ledger = new Health("Redis");
   private final Health broker = new Health("the broker");
@@ -68,6 +69,11 @@ public final class JobWatcher {
   private final RestartedTask checking = new RestartedTask(this::watchBroker);
   private volatile @Nullable Thread thread;
   private @Nullable Runnable unsubscribe;
+
+  /** When the index was last read, on this machine's clock and on that of its stamps. */
+  private long indexReadAt;
+
+  private long indexMicros;
 
   /** The part of a worker that runs items. */
   public interface Slots {
@@ -246,17 +252,16 @@ public final class JobWatcher {
               new Ledger.Hints() {
                 @Override
                 public void changed() {
+                  indexHasChanged.set(true);
                   wakeUps.release();
                 }
               });
     }
-    IndexReader.Changes changes = reader.read(index);
-    if (changes.wasLost()) {
-      reportLoss();
+    if (indexHasChanged.getAndSet(false)
+        || System.nanoTime() - indexReadAt >= POLL_NANOS
+        || ledger.isDown()) {
+      readIndex(index);
     }
-    changes.entries().stream()
-        .filter(it -> pattern.matches(it.entry().job()))
-        .forEach(this::follow);
     List<Watched> due =
         jobs.values().stream()
             .filter(job -> System.nanoTime() - job.lookAt >= 0)
@@ -265,7 +270,7 @@ public final class JobWatcher {
     GleanerException failure = null;
     for (Watched job : due) {
       try {
-        look(job, changes.nowMicros());
+        look(job, indexMicros);
       } catch (GleanerException e) {
         // In a cluster, the other Jobs may be on nodes that work.
         failure = e;
@@ -275,7 +280,21 @@ public final class JobWatcher {
       throw failure;
     }
     long now = System.nanoTime();
-    return jobs.values().stream().mapToLong(job -> job.lookAt - now).reduce(POLL_NANOS, Math::min);
+    return jobs.values().stream()
+        .mapToLong(job -> job.lookAt - now)
+        .reduce(indexReadAt + POLL_NANOS - now, Math::min);
+  }
+
+  private void readIndex(JobIndex index) {
+    IndexReader.Changes changes = reader.read(index);
+    indexReadAt = System.nanoTime();
+    indexMicros = changes.nowMicros();
+    if (changes.wasLost()) {
+      reportLoss();
+    }
+    changes.entries().stream()
+        .filter(it -> pattern.matches(it.entry().job()))
+        .forEach(this::follow);
   }
 
   private void reportLoss() {
@@ -309,17 +328,21 @@ public final class JobWatcher {
     Optional<JobSummary> job = servers.read(entry.entry().job()).filter(it -> it.uid().equals(uid));
     if (job.isPresent()) {
       watched.hasExisted = true;
-      if (job.get().ended() && !watched.hadEnded) {
-        // The steps after an end follow each other quickly.
-        lookAgain(uid);
-      }
-      watched.hadEnded = job.get().ended();
+
       if (upkeep.hasCallback()) {
         offerCallback(job.get(), longest);
       }
       boolean isReachable = job.get().hasList() || !broker.isDown();
       slots.offer(job.get(), isReachable);
       upkeep.attend(entry, job.get(), slots.isStalled(uid), watched.progress);
+      if (job.get().ended() && !watched.hadEnded) {
+        // The steps after an end follow each other quickly. A small Job needs none after its
+        // callback.
+        watched.interval =
+            job.get().hasList() && watched.progress.isHandlingEnd() ? longest : FOLLOW_UP_NANOS;
+        watched.lookAt = System.nanoTime() + watched.interval;
+      }
+      watched.hadEnded = job.get().ended();
       if (slots.isWaiting(uid) && isReachable) {
         noteWaiting(watched, job.get(), longest);
       }
@@ -359,14 +382,11 @@ public final class JobWatcher {
     // The note outlasts two renewals that are late or lost.
     long lasts =
         3 * Math.max(NOTE_INTERVAL_MILLIS, TimeUnit.NANOSECONDS.toMillis(nanosBetweenLooks));
-    try (RedisLedger ofJob = servers.ledgers().ledger(job.job(), job.uid())) {
-      var _ =
-          Background.result(
-              PlaceInLine.keep(ofJob.streams(), job.now() + lasts).toCompletableFuture());
-    } catch (GleanerException e) {
-      // A Redis that refuses writes is reported as the Job's standstill.
-      LOG.debug("The place of Job {} in the line is noted later", job.job(), e);
-    }
+    RedisLedger ofJob = servers.ledgers().ledger(job.job(), job.uid());
+    // A Redis that refuses writes is reported as the Job's standstill.
+    var _ =
+        PlaceInLine.keep(ofJob.streams(), job.now() + lasts)
+            .whenComplete((state, error) -> ofJob.close());
   }
 
   private void forget(String uid) {

@@ -143,9 +143,17 @@ public final class Submitter {
     return ledger.durably(() -> {
       Optional<LedgerReply.Opened> sealed = open(ledger, whole);
       // A worker removes an entry whose Job is long in coming.
-      sealed.ifPresent(it -> retry.insistOn(() -> servers.index().addDurably(entryOf(request))));
+      sealed.ifPresent(it -> retry.insistOn(() -> addBeforeBarrier(entryOf(request))));
       return sealed;
     });
+  }
+
+  private void addBeforeBarrier(JobIndex.Entry entry) {
+    if (servers.ledgers().haveOneServer()) {
+      servers.index().add(entry);
+    } else {
+      servers.index().addDurably(entry);
+    }
   }
 
   private Optional<LedgerReply.Opened> open(LedgerCalls ledger, LedgerRequest.Submit request) {

@@ -16,8 +16,10 @@ import io.gleaner.ledger.JobSummary;
 import io.gleaner.ledger.LedgerReading;
 import io.gleaner.ledger.LedgerRequest;
 import io.gleaner.ledger.LedgerRequest.BeginDeletion;
+import io.gleaner.ledger.Submission;
 import io.gleaner.ledger.redis.JobIndex;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -29,12 +31,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Does a worker's {@linkplain Chore chores}, and acts on the ends of Jobs. Each has threads of its
- * own, so that neither a slow callback nor an absent broker holds up the other.
+ * Does a worker's {@linkplain Chore chores}, and acts on the ends of Jobs. The ends and the chores
+ * of Jobs with queues have threads of their own, so that neither a slow callback nor an absent
+ * broker holds up the rest.
  */
 public final class Upkeep {
   private static final Logger LOG = LoggerFactory.getLogger(Upkeep.class);
   private static final int CHORE_THREADS = 2;
+
+  /** How many ends may be being recorded without holding up the next callback. */
+  private static final int RECORDING_THREADS = 3;
 
   /** How long a chore waits for the servers before it lets the next one try. */
   private static final Duration CHORE_PATIENCE = Duration.ofSeconds(15);
@@ -48,6 +54,7 @@ public final class Upkeep {
   private final SharedServers servers;
   private final Listener listener;
   private final ThreadPoolExecutor chores = pool("gleaner-upkeep", CHORE_THREADS);
+  private final ThreadPoolExecutor brokerChores = pool("gleaner-upkeep", CHORE_THREADS);
   private final EndThreads ends;
   private final StopSignal stopped = new StopSignal();
 
@@ -82,6 +89,10 @@ public final class Upkeep {
       return entry.equals(settled);
     }
 
+    boolean isHandlingEnd() {
+      return endRuns.get();
+    }
+
     /** May be called from any thread. */
     Optional<Standstill> standstill() {
       return ofEnd.or(() -> Optional.ofNullable(audit).flatMap(JobAudit::standstill));
@@ -96,7 +107,8 @@ public final class Upkeep {
   public Upkeep(SharedServers servers, Listener listener, int maxCallbacks) {
     this.servers = servers;
     this.listener = listener;
-    this.ends = new EndThreads(pool("gleaner-on-end", maxCallbacks));
+    this.ends =
+        new EndThreads(pool("gleaner-on-end", maxCallbacks + RECORDING_THREADS), maxCallbacks);
   }
 
   private static ThreadPoolExecutor pool(String name, int size) {
@@ -133,10 +145,12 @@ public final class Upkeep {
       return;
     }
     if (Chore.isEndDue(job, listener.hasCallback())) {
-      RetryLoop retry = new RetryLoop(stopped, Notices.NONE);
       ends.makeRoom();
-      Runnable callback = () -> new EndCallback(servers, listener).run(job, retry);
-      begin(ends, progress.endRuns, job, progress, callback);
+      begin(ends.pool, progress.endRuns, job, progress, () -> handleEnd(entry, job, progress));
+    }
+    if (job.told() && progress.endRuns.get()) {
+      // The thread that has handled the end does the next chore too.
+      return;
     }
     Optional<Chore> due = Chore.of(job, audit != null && audit.isDue(job));
     if (!due.equals(progress.lastDue)) {
@@ -146,11 +160,38 @@ public final class Upkeep {
     due.filter(it -> !it.mayBeUnderWay() || job.now() - progress.dueSince >= TAKEOVER_MILLIS)
         .ifPresent(chore ->
             begin(
-                chores,
+                usesBroker(job) ? brokerChores : chores,
                 progress.choreRuns,
                 job,
                 progress,
                 () -> carryOut(chore, entry, job, progress)));
+  }
+
+  private static boolean usesBroker(JobSummary job) {
+    Submission submission = job.submission().orElseThrow();
+    return submission.hasQueues() || !submission.retiredQueues().isEmpty();
+  }
+
+  /** The barrier that confirms a handled end also allows the Job to be settled or to expire. */
+  private void handleEnd(JobIndex.Stamped entry, JobSummary seen, Progress progress) {
+    RetryLoop retry = new RetryLoop(stopped, Notices.NONE);
+    try (LedgerCalls ledger = servers.ledger(seen.job(), seen.uid(), retry)) {
+      LedgerRequest outcome =
+          ends.withinLimit(() -> new EndCallback(ledger, listener).run(seen)).orElse(null);
+      if (outcome == null) {
+        return;
+      }
+      Optional<JobSummary> after =
+          ledger.durably(() -> {
+            var _ = ledger.send(outcome);
+            return current(entry, ledger);
+          });
+      if (isDue(Chore.EXPIRE, after)) {
+        expire(new JobRemoval(servers, ledger, after.orElseThrow()), entry, progress);
+      } else {
+        settleIfDue(entry, after, progress);
+      }
+    }
   }
 
   private void diagnoseEnd(JobSummary job, Progress progress) {
@@ -216,13 +257,16 @@ public final class Upkeep {
             Optional.ofNullable(progress.audit).ifPresent(it -> it.check(job, ledger, listener));
         case RELEASE_QUEUES -> removal.releaseQueues();
         case FINISH_RELEASE -> removal.deleteRetiredQueues();
-        case EXPIRE -> {
-          if (removal.begin(BeginDeletion.Cause.EXPIRED)) {
-            removal.finish(/* waits= */ false, () -> {});
-          }
-        }
-        case SETTLE -> progress.settled = settle(entry, ledger) ? entry : null;
+        case EXPIRE -> expire(removal, entry, progress);
+        case SETTLE -> settleIfDue(entry, ledger.durably(() -> current(entry, ledger)), progress);
       }
+    }
+  }
+
+  private static void expire(JobRemoval removal, JobIndex.Stamped entry, Progress progress) {
+    if (removal.begin(BeginDeletion.Cause.EXPIRED)
+        && removal.finish(/* waits= */ false, () -> {})) {
+      progress.settled = entry;
     }
   }
 
@@ -235,26 +279,31 @@ public final class Upkeep {
     }
   }
 
-  private boolean settle(JobIndex.Stamped entry, LedgerCalls ledger) {
-    Optional<JobSummary> job =
-        ledger
-            .durably(() -> ledger.read(LedgerReading::summary))
-            .filter(it -> it.uid().equals(entry.entry().uid()))
-            .filter(it -> Chore.of(it, /* stalled= */ false).equals(Optional.of(Chore.SETTLE)));
-    job.map(Chore::millisToKeep)
-        .ifPresent(keep ->
-            keep.ifPresentOrElse(
-                millis -> servers.index().postpone(entry, Duration.ofMillis(millis)),
-                () -> servers.index().settle(entry)));
-    return job.isPresent();
+  private static Optional<JobSummary> current(JobIndex.Stamped entry, LedgerCalls ledger) {
+    return ledger.read(LedgerReading::summary).filter(it -> it.uid().equals(entry.entry().uid()));
+  }
+
+  private static boolean isDue(Chore chore, Optional<JobSummary> job) {
+    return job.flatMap(it -> Chore.of(it, /* stalled= */ false)).equals(Optional.of(chore));
+  }
+
+  /** The Job must have been read durably, and after its entry. */
+  private void settleIfDue(JobIndex.Stamped entry, Optional<JobSummary> job, Progress progress) {
+    if (isDue(Chore.SETTLE, job)) {
+      job.flatMap(Chore::millisToKeep)
+          .ifPresentOrElse(
+              millis -> servers.index().postpone(entry, Duration.ofMillis(millis)),
+              () -> servers.index().settle(entry));
+      progress.settled = entry;
+    }
   }
 
   /** Begins nothing more, and lets the chores and callbacks that are running go on. */
   public void stop() {
-    chores.getQueue().clear();
-    ends.pool.getQueue().clear();
-    chores.shutdown();
-    ends.pool.shutdown();
+    for (ThreadPoolExecutor pool : List.of(chores, brokerChores, ends.pool)) {
+      pool.getQueue().clear();
+      pool.shutdown();
+    }
   }
 
   /**
@@ -268,10 +317,11 @@ public final class Upkeep {
         var _ = ends.pool.shutdownNow();
         var _ = ends.pool.awaitTermination(grace.toNanos(), TimeUnit.NANOSECONDS);
       }
-      var _ = chores.awaitTermination(RECORD_TIMEOUT.toNanos(), TimeUnit.NANOSECONDS);
+      var _ = brokerChores.awaitTermination(RECORD_TIMEOUT.toNanos(), TimeUnit.NANOSECONDS);
     } finally {
       stopped.request();
       var _ = chores.shutdownNow();
+      var _ = brokerChores.shutdownNow();
     }
   }
 }

@@ -4,8 +4,10 @@ import io.gleaner.jvm.DaemonThreads;
 import java.time.Duration;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -38,13 +40,28 @@ public final class Background {
    * requested.
    */
   public static void repeat(String name, Duration pause, StopSignal until, Runnable task) {
-    DaemonThreads.run(
-        name,
+    Runnable loop =
         () -> {
           while (until.pause(pause)) {
             task.run();
           }
-        });
+        };
+    if (!DaemonThreads.areReused()) {
+      DaemonThreads.run(name, loop);
+      return;
+    }
+    // Most small Jobs are over before the first pause, and so need no thread for this.
+    Executor threads = DaemonThreads.executor(name, Thread.currentThread().getContextClassLoader());
+    Runnable begin =
+        () -> {
+          if (!until.requested()) {
+            threads.execute(() -> {
+              task.run();
+              loop.run();
+            });
+          }
+        };
+    var _ = DaemonThreads.timer(name).schedule(begin, pause.toNanos(), TimeUnit.NANOSECONDS);
   }
 
   /** Starts a task on another thread. Use {@link #result} to wait for it. */
