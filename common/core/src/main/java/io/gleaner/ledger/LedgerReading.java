@@ -10,7 +10,7 @@ import java.util.Optional;
  * and throw a {@link io.gleaner.failure.GleanerException} in the cases in which {@link Ledger#send}
  * fails.
  */
-public interface LedgerReading {
+public interface LedgerReading extends FailureReading {
   /** Returns the Job's state and counters, or empty if the Job does not exist. */
   Optional<JobSummary> summary();
 
@@ -32,24 +32,6 @@ public interface LedgerReading {
    * list if there are more than {@code maxLeases} leases.
    */
   List<LeasedItem> leasedItems(int maxLeases);
-
-  /**
-   * Returns up to {@code max} dead letters in index order, starting at index {@code from}. Returns
-   * fewer if they are large.
-   */
-  List<NumberedDeadLetter> deadLetters(long from, int max);
-
-  /**
-   * Returns the dead letters among these items, in the given order. If they are large, returns only
-   * the first ones.
-   */
-  List<NumberedDeadLetter> deadLetters(List<Long> indexes);
-
-  /**
-   * Returns the dead letters that were selected for a retry and still have to be published. If they
-   * are large, returns only the first ones.
-   */
-  List<WorkItem> toRepublish();
 
   /** Returns, in ascending order, the indexes of the items that wait for this step. */
   List<Long> indexesAwaiting(PendingStep step);
