@@ -153,7 +153,7 @@
         <scope>import</scope>
       </dependency>
       <dependency>
-        <!-- Qpid's and the Kubernetes client's. -->
+        <!-- Qpid's, the Kubernetes client's, and an optional one of the Java API. -->
         <groupId>tools.jackson</groupId>
         <artifactId>jackson-bom</artifactId>
         <version>${jackson3.version}</version>
@@ -667,6 +667,9 @@
                     <dependency>io.fabric8:kubernetes-client</dependency>
                     <dependency>ch.qos.logback:logback-classic</dependency>
                     <dependency>org.apache.qpid:*</dependency>
+                    <!-- Only so that a user's build gets one version of Netty. -->
+                    <dependency>io.netty:netty-codec</dependency>
+                    <dependency>io.netty:netty-resolver-dns</dependency>
                     <!-- What the tests of gleaner-core are made of, in the tests of other modules. -->
                     <dependency>org.pcollections:pcollections</dependency>
                     <dependency>org.testcontainers:*</dependency>

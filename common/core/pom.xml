@@ -38,6 +38,17 @@
       <artifactId>netty-transport</artifactId>
     </dependency>
     <dependency>
+      <!-- These two are amqp-client's and Lettuce's. A user's build ignores our dependencyManagement, and would mix versions of Netty. -->
+      <groupId>io.netty</groupId>
+      <artifactId>netty-codec</artifactId>
+      <scope>runtime</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.netty</groupId>
+      <artifactId>netty-resolver-dns</artifactId>
+      <scope>runtime</scope>
+    </dependency>
+    <dependency>
       <groupId>com.fasterxml.jackson.core</groupId>
       <artifactId>jackson-annotations</artifactId>
     </dependency>

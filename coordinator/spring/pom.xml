@@ -15,6 +15,7 @@
   <!-- A service's own Spring Boot decides these versions. testing/spring-boot repeats the tests with each supported one. -->
   <properties>
     <spring-boot.version>4.2.1</spring-boot.version>
+    <spring.version>7.1.1</spring.version>
     <micrometer.version>1.18.1</micrometer.version>
   </properties>
 
@@ -25,9 +26,22 @@
       <version>${project.version}</version>
     </dependency>
     <dependency>
+      <!-- Optional like all of Spring, because Gradle would raise an older Spring Boot of the service to this version. -->
       <groupId>org.springframework.boot</groupId>
       <artifactId>spring-boot-starter</artifactId>
       <version>${spring-boot.version}</version>
+      <optional>true</optional>
+    </dependency>
+    <dependency>
+      <groupId>org.springframework</groupId>
+      <artifactId>spring-tx</artifactId>
+      <version>${spring.version}</version>
+      <optional>true</optional>
+    </dependency>
+    <dependency>
+      <groupId>tools.jackson.core</groupId>
+      <artifactId>jackson-databind</artifactId>
+      <optional>true</optional>
     </dependency>
     <dependency>
       <groupId>org.springframework.boot</groupId>
@@ -56,6 +70,12 @@
     <dependency>
       <groupId>org.springframework.boot</groupId>
       <artifactId>spring-boot-starter-data-redis</artifactId>
+      <version>${spring-boot.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.springframework.boot</groupId>
+      <artifactId>spring-boot-starter-jackson</artifactId>
       <version>${spring-boot.version}</version>
       <scope>test</scope>
     </dependency>
@@ -103,7 +123,7 @@
               <execution>
                 <id>analyze</id>
                 <configuration>
-                  <!-- A starter's job is to bring other libraries, so neither this one nor Spring Boot's are listed one by one. -->
+                  <!-- The libraries behind gleaner-api and Spring Boot's starter are not listed one by one. -->
                   <skip>true</skip>
                 </configuration>
               </execution>

@@ -50,6 +50,11 @@
       <scope>test</scope>
     </dependency>
     <dependency>
+      <groupId>redis.clients</groupId>
+      <artifactId>jedis</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
       <groupId>io.gleaner</groupId>
       <artifactId>gleaner-core</artifactId>
       <version>GLEANER_VERSION</version>

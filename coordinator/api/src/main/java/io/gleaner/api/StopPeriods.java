@@ -30,7 +30,7 @@ final class StopPeriods {
     if ((settings.has(JobSettings.DRAIN) && !drain.equals(wantedDrain))
         || (settings.has(JobSettings.GRACE) && !grace.equals(wantedGrace))) {
       LOG.warn(
-          "The worker for {} must close within {} s, so its drain period is only {} s and its grace period {} s. Under Spring Boot, raise spring.lifecycle.timeout-per-shutdown-phase.",
+          "The worker for {} must close within {} s, so its drain period is only {} s and its grace period {} s. Raise closeWithin, and under Spring Boot spring.lifecycle.timeout-per-shutdown-phase.",
           pattern,
           limit.toSeconds(),
           drain.toSeconds(),

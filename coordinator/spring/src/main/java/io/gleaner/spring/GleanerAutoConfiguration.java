@@ -1,8 +1,13 @@
 package io.gleaner.spring;
 
 import io.gleaner.api.GleanerClient;
+import io.gleaner.api.JsonConversion;
+import io.gleaner.api.WorkerBuilder;
 import io.micrometer.core.instrument.MeterRegistry;
+import java.util.stream.Stream;
 import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.beans.factory.SmartInitializingSingleton;
+import org.springframework.beans.factory.config.BeanFactoryPostProcessor;
 import org.springframework.boot.actuate.endpoint.SanitizingFunction;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
@@ -16,7 +21,7 @@ import org.springframework.core.env.Environment;
 
 /**
  * Creates a {@link GleanerClient} from {@code gleaner.broker} and {@code gleaner.ledger}, and runs
- * a worker for each {@link io.gleaner.api.WorkerBuilder} bean while the application is up.
+ * a worker for each {@link WorkerBuilder} bean while the application is up.
  */
 @AutoConfiguration
 public final class GleanerAutoConfiguration {
@@ -24,13 +29,34 @@ public final class GleanerAutoConfiguration {
 
   @Bean
   @ConditionalOnMissingBean
-  GleanerClient gleanerClient(Environment environment) {
-    return new ServerProperties(environment).connect();
+  JsonConversion gleanerJsonConversion(ConfigurableApplicationContext context) {
+    return new ServiceConversion(context);
   }
 
   @Bean
-  WorkerLifecycle gleanerWorkerLifecycle(ConfigurableApplicationContext context) {
-    return new WorkerLifecycle(context);
+  @ConditionalOnMissingBean
+  GleanerClient gleanerClient(Environment environment, JsonConversion conversion) {
+    return new ServerProperties(environment).connect(conversion);
+  }
+
+  @Bean
+  static ClientBeans gleanerClientBeans() {
+    return new ClientBeans();
+  }
+
+  /** Leaves it to {@link WorkerLifecycle} to create the builders, which a mocked client cannot. */
+  @Bean
+  static BeanFactoryPostProcessor gleanerLazyBuilders() {
+    return beans ->
+        Stream.of(beans.getBeanNamesForType(WorkerBuilder.class, false, false))
+            .filter(beans::containsBeanDefinition)
+            .forEach(name -> beans.getBeanDefinition(name).setLazyInit(true));
+  }
+
+  @Bean
+  WorkerLifecycle gleanerWorkerLifecycle(
+      ConfigurableApplicationContext context, ClientBeans clients) {
+    return new WorkerLifecycle(context, clients);
   }
 
   @Configuration(proxyBeanMethods = false)
@@ -41,6 +67,12 @@ public final class GleanerAutoConfiguration {
       return (builder, workers) ->
           registry.ifUnique(
               it -> builder.listener(new WorkerMeters(it, builder.pattern(), workers)));
+    }
+
+    @Bean
+    SmartInitializingSingleton gleanerClientMeters(
+        ObjectProvider<MeterRegistry> registry, ClientBeans clients) {
+      return () -> registry.ifUnique(it -> WorkerMeters.addUnmatchedJobs(it, clients));
     }
   }
 

@@ -2,6 +2,7 @@ package io.gleaner.spring;
 
 import io.gleaner.api.Gleaner;
 import io.gleaner.api.GleanerClient;
+import io.gleaner.api.JsonConversion;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
@@ -40,7 +41,7 @@ final class ServerProperties {
   }
 
   /** Creates a client, which connects when it is first used. */
-  GleanerClient connect() {
+  GleanerClient connect(JsonConversion conversion) {
     List<String> missing = SERVERS.stream().filter(it -> chosenProperty(it).isEmpty()).toList();
     if (!missing.isEmpty()) {
       throw new InvalidServerException(
@@ -60,7 +61,7 @@ final class ServerProperties {
       variables.put(property.toUpperCase(Locale.ROOT).replaceAll("[.-]", "_"), value(property));
     }
     try {
-      return Gleaner.connect(variables);
+      return Gleaner.connect(variables, conversion);
     } catch (IllegalArgumentException e) {
       throw new InvalidServerException(withPropertyNames(String.valueOf(e.getMessage())), e);
     }

@@ -4,6 +4,7 @@ import io.gleaner.api.JobException;
 import io.gleaner.api.RunningWorker;
 import io.gleaner.api.WorkerBuilder;
 import io.gleaner.api.WorkerState;
+import io.gleaner.coordinator.submitted.JobPattern;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -11,9 +12,11 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.context.ApplicationEvent;
 import org.springframework.context.ConfigurableApplicationContext;
@@ -33,10 +36,11 @@ import org.springframework.core.Ordered;
  * The methods of {@link SmartLifecycle} serve a context that is paused and started again, as those
  * of tests are.
  */
-final class WorkerLifecycle implements SmartLifecycle {
+final class WorkerLifecycle implements SmartLifecycle, SmartInitializingSingleton {
   private static final Logger LOG = LoggerFactory.getLogger(WorkerLifecycle.class);
 
   private final ConfigurableApplicationContext context;
+  private final ClientBeans clients;
   private final boolean enabled;
   private final Duration shutdownTimeout;
   private final List<Started> started = new CopyOnWriteArrayList<>();
@@ -58,9 +62,10 @@ final class WorkerLifecycle implements SmartLifecycle {
     }
   }
 
-  WorkerLifecycle(ConfigurableApplicationContext context) {
+  WorkerLifecycle(ConfigurableApplicationContext context, ClientBeans clients) {
     Binder properties = Binder.get(context.getEnvironment());
     this.context = context;
+    this.clients = clients;
     this.enabled = properties.bind("gleaner.workers.enabled", Boolean.class).orElse(true);
     this.shutdownTimeout =
         properties
@@ -71,6 +76,17 @@ final class WorkerLifecycle implements SmartLifecycle {
   /** Returns the workers that have been started, and have not finished closing. */
   List<Started> workers() {
     return List.copyOf(started);
+  }
+
+  /**
+   * Creates the builders before any request or scheduled method can submit a Job. A builder's
+   * {@code onEnd} marks the Jobs of its client, even on a replica that starts no worker.
+   */
+  @Override
+  public void afterSingletonsInstantiated() {
+    if (!clients.anyIsReplaced(context)) {
+      var _ = context.getBeansOfType(WorkerBuilder.class);
+    }
   }
 
   @Override
@@ -111,12 +127,22 @@ final class WorkerLifecycle implements SmartLifecycle {
       try {
         started.add(new Started(bean, builder.pattern(), builder.start()));
       } catch (RuntimeException e) {
+        String problem =
+            "The worker of the bean '%s' cannot start: %s%s"
+                .formatted(bean, e.getMessage(), beansThatOverlap(builder));
         // A context whose start fails publishes no event that it closes.
         stop();
-        throw new IllegalStateException(
-            "The worker of the bean '%s' cannot start: %s".formatted(bean, e.getMessage()), e);
+        throw new IllegalStateException(problem, e);
       }
     });
+  }
+
+  private String beansThatOverlap(WorkerBuilder builder) {
+    JobPattern pattern = new JobPattern(builder.pattern());
+    return started.stream()
+        .filter(it -> pattern.overlaps(new JobPattern(it.pattern)))
+        .map(it -> " The pattern %s belongs to the bean '%s'.".formatted(it.pattern, it.bean))
+        .collect(Collectors.joining());
   }
 
   /** Drains all workers at the same time, and waits no longer than Spring's shutdown timeout. */

@@ -19,6 +19,8 @@ import java.util.stream.Stream;
  */
 final class WorkerMeters implements WorkerListener {
   private static final String PREFIX = "gleaner.service.";
+  private static final String STANDSTILLS = "standstills";
+  private static final String STANDSTILLS_MEANING = "Jobs that stand still";
 
   private final MeterRegistry registry;
   private final Tags tags;
@@ -43,8 +45,8 @@ final class WorkerMeters implements WorkerListener {
             .tags(tags)
             .register(registry);
     gauge(
-        "standstills",
-        "Jobs that stand still",
+        STANDSTILLS,
+        STANDSTILLS_MEANING,
         workers,
         all ->
             states(all, pattern)
@@ -59,6 +61,17 @@ final class WorkerMeters implements WorkerListener {
             states(all, pattern).anyMatch(it -> it.phase() == WorkerState.Phase.DISCONNECTED)
                 ? 1
                 : 0);
+  }
+
+  /** Counts the submitted Jobs that no worker matches, under a tag that cannot be a pattern. */
+  static void addUnmatchedJobs(MeterRegistry registry, ClientBeans clients) {
+    Gauge.builder(
+            PREFIX + STANDSTILLS,
+            clients,
+            all -> all.created().stream().mapToInt(it -> it.standstills().size()).sum())
+        .description(STANDSTILLS_MEANING)
+        .tag("pattern", "(no worker)")
+        .register(registry);
   }
 
   private Counter counter(String name, String description) {

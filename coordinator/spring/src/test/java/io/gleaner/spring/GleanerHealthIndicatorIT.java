@@ -51,7 +51,8 @@ class GleanerHealthIndicatorIT extends ServiceFixture {
             """
             {"servers": [{"role": "broker", "address": "127.0.0.1:PORT", "problem": ""},
                          {"role": "ledger", "address": "127.0.0.1:PORT", "problem": ""}],
-             "workers": {"exports": {"phase": "IDLE", "problem": "", "jobs": [], "standstills": {}}}}\
+             "workers": {"exports": {"phase": "IDLE", "problem": "", "jobs": [], "standstills": {}}},
+             "standstills": {}}\
             """
                 .replace("PORT", String.valueOf(redis.port())));
   }
@@ -92,6 +93,16 @@ class GleanerHealthIndicatorIT extends ServiceFixture {
       redis.signal("CONT");
     }
 
+    await(() -> status(service, "gleaner").equals(Status.UP));
+  }
+
+  @Test
+  void aJobThatNoWorkerMatchesIsADetailAndLeavesTheEntryUp() throws IOException {
+    ConfigurableApplicationContext service = startWithUnmatchedJob();
+
+    await(() -> details(service).contains("NoWorker"));
+
+    assertThat(details(service)).contains("\"standstills\":{\"export-17\":{\"cause\":\"NoWorker\"");
     await(() -> status(service, "gleaner").equals(Status.UP));
   }
 

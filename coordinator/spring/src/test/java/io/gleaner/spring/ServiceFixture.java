@@ -2,7 +2,9 @@ package io.gleaner.spring;
 
 import io.gleaner.api.Gleaner;
 import io.gleaner.api.GleanerClient;
+import io.gleaner.api.ImpatientClients;
 import io.gleaner.api.Job;
+import io.gleaner.api.ServersUnavailableException;
 import io.gleaner.api.WorkerBuilder;
 import io.gleaner.ledger.redis.InstalledRedis;
 import java.time.Duration;
@@ -83,6 +85,18 @@ abstract class ServiceFixture {
     return context;
   }
 
+  /** Runs an application without workers, which submits {@link #JOB} and soon misses a worker. */
+  final ConfigurableApplicationContext startWithUnmatchedJob() {
+    GleanerClient client = ImpatientClients.connect(redis.uri(), Duration.ofSeconds(2));
+    ConfigurableApplicationContext service =
+        start(context -> context.registerBean(GleanerClient.class, () -> client));
+    Awaitility.await()
+        .ignoreException(ServersUnavailableException.class)
+        .atMost(Duration.ofSeconds(60))
+        .untilAsserted(() -> client.job(JOB).items(List.of(1)).submit());
+    return service;
+  }
+
   static void addWorker(
       GenericApplicationContext context,
       String bean,
@@ -112,9 +126,10 @@ abstract class ServiceFixture {
 
   @AfterEach
   final void stopEverything() {
-    try (redis;
-        outside) {
-      contexts.forEach(ConfigurableApplicationContext::close);
+    try (redis) {
+      try (outside) {
+        contexts.forEach(ConfigurableApplicationContext::close);
+      }
       await(() -> !aWorkerRuns());
     }
   }

@@ -19,6 +19,9 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.ApplicationRunner;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.context.ConfigurableApplicationContext;
@@ -52,6 +55,53 @@ class WorkerLifecycleIT extends ServiceFixture {
 
     assertThat(job.created()).isTrue();
     assertThat(aWorkerRuns()).isFalse();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aReplicaWithoutWorkersStillKeepsItsEndsForAWorkerWithOnEnd(boolean lazy) throws Exception {
+    properties.put("gleaner.workers.enabled", false);
+    properties.put("spring.main.lazy-initialization", lazy);
+    ConfigurableApplicationContext service =
+        start(context ->
+            addWorker(
+                context, "exports", it -> it.worker("export-*").handler(NOTHING).onEnd(_ -> {})));
+    var _ = outside.worker("export-*").handler(NOTHING).start();
+
+    Job marked = service.getBean(GleanerClient.class).job(JOB).items(List.of(1)).submit();
+    marked.await();
+    Job later = submit("export-18", 1);
+    await(() -> later.summary().endHandled());
+
+    assertThat(marked.summary().endHandled()).isFalse();
+  }
+
+  @Test
+  void overlappingPatternsFailTheStartAndNameBothBeans() {
+    assertThatThrownBy(() ->
+            start(context -> {
+              addWorker(context, "csv", it -> it.worker("export-*").handler(NOTHING));
+              addWorker(context, "reports", it -> it.worker("report-*").handler(NOTHING));
+              addWorker(context, "pdf", it -> it.worker("export-pdf-*").handler(NOTHING));
+            }))
+        .hasMessageContainingAll("'pdf'", "overlap", "export-* belongs to the bean 'csv'")
+        .hasMessageNotContaining("reports");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"4, 4", "60, 30"})
+  void theShorterOfCloseWithinAndSpringsTimeoutCounts(int given, int used, CapturedOutput output) {
+    start(context ->
+        addWorker(
+            context,
+            "exports",
+            it ->
+                it.worker(JOB)
+                    .handler(NOTHING)
+                    .drain(Duration.ofHours(1))
+                    .closeWithin(Duration.ofSeconds(given))));
+
+    assertThat(output.getAll()).contains("must close within " + used + " s");
   }
 
   @Test

@@ -12,11 +12,13 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
 class WorkerMetersIT extends ServiceFixture {
   private static final String PREFIX = "gleaner.service.";
+  private static final String NO_WORKER = "(no worker)";
 
   private static final WorkHandler REFUSES_BAD =
       (work, item) -> {
@@ -35,6 +37,7 @@ class WorkerMetersIT extends ServiceFixture {
   private static List<Meter> meters(MeterRegistry registry) {
     return registry.getMeters().stream()
         .filter(it -> it.getId().getName().startsWith(PREFIX))
+        .filter(it -> !Objects.equals(it.getId().getTag("pattern"), NO_WORKER))
         .toList();
   }
 
@@ -76,6 +79,20 @@ class WorkerMetersIT extends ServiceFixture {
         .allMatch(it -> it.getId().getTags().equals(List.of(Tag.of("pattern", "export-*"))));
   }
 
+  private static double standstills(MeterRegistry registry, String pattern) {
+    return registry.get(PREFIX + "standstills").tag("pattern", pattern).gauge().value();
+  }
+
+  @Test
+  void aJobThatNoWorkerMatchesIsAStandstillUntilOneDoes() {
+    MeterRegistry registry = startWithUnmatchedJob().getBean(MeterRegistry.class);
+    await(() -> standstills(registry, NO_WORKER) == 1);
+
+    var _ = outside.worker(JOB).handler(REFUSES_BAD).start();
+
+    await(() -> standstills(registry, NO_WORKER) == 0);
+  }
+
   @Test
   void aStandstillShowsForAsLongAsItLasts() {
     MeterRegistry registry = startWithWorker();
@@ -91,9 +108,9 @@ class WorkerMetersIT extends ServiceFixture {
     await(() -> registry.get(PREFIX + "attempts.failed").counter().count() == 1);
     redis.tell("CONFIG SET maxmemory 1");
 
-    await(() -> registry.get(PREFIX + "standstills").gauge().value() == 1);
+    await(() -> standstills(registry, "export-*") == 1);
     redis.tell("CONFIG SET maxmemory 0");
     job.delete();
-    await(() -> registry.get(PREFIX + "standstills").gauge().value() == 0);
+    await(() -> standstills(registry, "export-*") == 0);
   }
 }
