@@ -26,9 +26,10 @@ enum JacksonVersion {
   /** Throws an {@link IllegalArgumentException} if only the other version understands a class. */
   void requireUnderstood(Class<?> bean) {
     JacksonVersion other = this == TWO ? THREE : TWO;
+    boolean isTree = hierarchy(bean).anyMatch(it -> it.getSimpleName().equals("JsonNode"));
     Optional<String> problem =
         hierarchy(bean).anyMatch(other::owns)
-            ? Optional.of("is a type")
+            ? Optional.of(isTree ? "is a JsonNode" : "is a type")
             : hierarchy(bean)
                 .flatMap(JacksonVersion::elements)
                 .flatMap(it -> other.annotationsOf(it).filter(name -> !hasAnnotation(it, name)))

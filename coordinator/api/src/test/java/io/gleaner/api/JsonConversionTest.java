@@ -219,10 +219,10 @@ class JsonConversionTest {
     Tree3 tree3 = new Tree3(new JsonMapper().readTree("{\"order\":1}"));
 
     for (Json two : List.of(Json.STANDARD, Json.SORTED)) {
-      assertRefusedBothWays(two, tree3, "is a type of Jackson 3");
+      assertRefusedBothWays(two, tree3, "is a JsonNode of Jackson 3");
       assertRefusedBothWays(two, new Annotated3(1), "@JsonSerialize of Jackson 3");
     }
-    assertRefusedBothWays(JACKSON_3, tree2, "is a type of Jackson 2");
+    assertRefusedBothWays(JACKSON_3, tree2, "is a JsonNode of Jackson 2");
     assertRefusedBothWays(JACKSON_3, new Annotated2(1), "@JsonNaming of Jackson 2");
     assertThat(Json.STANDARD.read(JACKSON_3.write(tree3), Tree2.class)).isEqualTo(tree2);
     assertThat(JACKSON_3.read(Json.STANDARD.write(tree2), Tree3.class)).isEqualTo(tree3);

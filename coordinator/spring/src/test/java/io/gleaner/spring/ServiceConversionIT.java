@@ -12,6 +12,7 @@ import java.time.ZonedDateTime;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Test;
+import org.springframework.boot.SpringBootVersion;
 import org.springframework.context.ConfigurableApplicationContext;
 
 /** Runs with the mapper of Spring Boot, which has Jackson 2 in 3.5 and Jackson 3 since 4.0. */
@@ -60,7 +61,9 @@ class ServiceConversionIT extends ServiceFixture {
 
   @Test
   void aServiceThatPrefersJackson2GetsThatMapper() {
-    properties.put("spring.http.converters.preferred-json-mapper", "jackson2");
+    boolean hasJackson3 = !String.valueOf(SpringBootVersion.getVersion()).startsWith("3.");
+    properties.put(
+        "spring.http.converters.preferred-json-mapper", hasJackson3 ? "jackson2" : "jackson");
     ObjectMapper own =
         new ObjectMapper().setPropertyNamingStrategy(PropertyNamingStrategies.KEBAB_CASE);
 
