@@ -157,7 +157,7 @@ class LinksTest {
   /** By default, Spring commits what a handler has written before it throws a checked exception. */
   @Test
   void every_transaction_in_the_manual_rolls_back_after_any_exception() throws IOException {
-    Pattern annotation = Pattern.compile("(?m)^\\s*@Transactional.*");
+    Pattern annotation = Pattern.compile("(?m)^\\s*@Transactional\\b.*");
     List<String> found = new ArrayList<>();
     try (Stream<Path> files = Files.walk(ExampleFolder.ROOT.resolve("docs"))) {
       for (Path file : files.filter(it -> it.toString().matches(".*\\.(md|java)")).toList()) {
