@@ -5,6 +5,7 @@ import io.gleaner.benchmark.contender.Contenders;
 import io.gleaner.benchmark.contender.ManyWorkers;
 import io.gleaner.benchmark.contender.QuietRun;
 import io.gleaner.benchmark.contender.Site;
+import io.gleaner.benchmark.contender.SubmittedJobs;
 import io.gleaner.benchmark.contender.Workload;
 import io.gleaner.benchmark.measure.CrowdFigures;
 import io.gleaner.benchmark.measure.MachineLoad;
@@ -132,6 +133,9 @@ final class BenchmarkCommand implements Callable<Integer> {
       return ServerTables.quiet(
           QuietRun.commandsPerSecond(site, /* sizes= */ false),
           QuietRun.commandsPerSecond(site, /* sizes= */ true));
+    }
+    if (measure == Measure.CALLS) {
+      return ServerTables.growth(new SubmittedJobs(site).calls());
     }
     List<Race> races = new ArrayList<>();
     for (Workload workload : Contenders.of(measure, site)) {

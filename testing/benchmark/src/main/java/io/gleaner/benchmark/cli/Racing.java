@@ -31,7 +31,8 @@ final class Racing {
         }
       }
     }
-    return new Race(workload.description(), lanes.stream().map(Lane::entry).toList());
+    return new Race(
+        workload.description(), lanes.stream().map(Lane::entry).toList(), workload.isRate());
   }
 
   /** Returns the load that other programs put on the machine during the runs so far. */

@@ -13,6 +13,11 @@ public record Checkout(String name, Path root) {
     return root.resolve("packaging/distribution/target/gleaner/bin/gleaner");
   }
 
+  /** Returns the class path of the assembled distribution. */
+  String libraries() {
+    return program().resolveSibling("../lib") + "/*";
+  }
+
   Path pythonSources() {
     return root.resolve("python/src");
   }

@@ -35,7 +35,8 @@ public final class Contenders {
       case BACKFILL -> new Backfills(site).all();
       case INTAKE -> new Intakes(site).all();
       case SUBMITTED -> new SubmittedJobs(site).all();
-      case WORKERS, QUIET -> throw new IllegalArgumentException(measure + " has no peers");
+      case SMALL -> new SubmittedJobs(site).small();
+      case CALLS, WORKERS, QUIET -> throw new IllegalArgumentException(measure + " has no peers");
     };
   }
 
@@ -58,6 +59,8 @@ public final class Contenders {
           BACKFILL,
           INTAKE,
           SUBMITTED,
+          SMALL,
+          CALLS,
           WORKERS,
           QUIET ->
           Optional.empty();

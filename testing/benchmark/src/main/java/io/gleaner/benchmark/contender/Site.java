@@ -231,6 +231,13 @@ public final class Site {
     return broker.isEmpty() ? Optional.of("RabbitMQ is not installed") : Optional.empty();
   }
 
+  /** Returns a message if a peer that needs the servers cannot run. */
+  Optional<String> missingPeer(String peer) {
+    return Files.isDirectory(built(peer))
+        ? missingServers()
+        : Optional.of(peer + " has not been fetched");
+  }
+
   String broker() {
     return broker;
   }
@@ -246,6 +253,11 @@ public final class Site {
   /** Returns a folder that was built or fetched for the benchmark. */
   Path built(String name) {
     return root.resolve("testing/benchmark/target").resolve(name);
+  }
+
+  /** Returns the root of the benchmark's Java sources. */
+  Path sources() {
+    return root.resolve("testing/benchmark/src/main/java");
   }
 
   Path rig(String name) {

@@ -62,9 +62,11 @@ final class SleepingItems {
       peers.add(new Contender("the sleeping alone", Optional.empty(), () -> sleep(shape)));
     }
     String bullmq = "node '%s/sleeps.mjs'".formatted(site.built("bullmq"));
-    peers.add(new Contender("BullMQ", missing("bullmq"), () -> peer(bullmq, shape)));
+    peers.add(new Contender("BullMQ", site.missingPeer("bullmq"), () -> peer(bullmq, shape)));
     String scheduler = "java -cp '%1$s:%1$s/*' Sleeps".formatted(site.built("db-scheduler"));
-    peers.add(new Contender("db-scheduler", missing("db-scheduler"), () -> peer(scheduler, shape)));
+    peers.add(
+        new Contender(
+            "db-scheduler", site.missingPeer("db-scheduler"), () -> peer(scheduler, shape)));
     return Workload.of(
         shape.items,
         "items of %s ms, %s of %s slots"
@@ -74,12 +76,6 @@ final class SleepingItems {
                 shape.slots),
         site.gleaners(site.missingServers(), each -> gleaner(each, shape, "")),
         peers.toArray(Contender[]::new));
-  }
-
-  private Optional<String> missing(String peer) {
-    return Files.isDirectory(site.built(peer))
-        ? site.missingServers()
-        : Optional.of(peer + " has not been fetched");
   }
 
   private Timing gleaner(Checkout checkout, Shape shape, String options) throws Exception {

@@ -5,25 +5,23 @@ import io.gleaner.api.GleanerClient;
 import io.gleaner.api.Job;
 import io.gleaner.api.JobSummary;
 import io.gleaner.api.RunningWorker;
-import io.gleaner.endpoint.Endpoints;
 import io.gleaner.item.Bytes;
-import io.gleaner.ledger.Submission;
-import io.gleaner.ledger.redis.RedisLedger;
-import io.gleaner.ledger.redis.SharedLedgers;
 import io.gleaner.worker.handler.WorkHandler;
 import java.net.URI;
+import java.util.Arrays;
 import java.util.List;
-import java.util.Set;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
  * A service that uses the Java API. It runs one scenario, checks the outcome, deletes its Jobs, and
- * prints the time that it has measured.
+ * prints the time that it has measured. It also compiles against earlier versions of the API.
  */
 public final class Service {
   /** What precedes the measured time, in nanoseconds, on its line of the output. */
@@ -32,9 +30,11 @@ public final class Service {
   /** The number of items in a small Job. */
   public static final int SMALL_JOB = 10;
 
+  static final int CONCURRENCY = 8;
+
   private static final String PREFIX = "service-";
-  private static final int CONCURRENCY = 8;
-  private static final long POLL_MILLIS = 20;
+  private static final int WARM_UP_JOBS = 100;
+  private static final int FIRST_LARGE_JOB = 2_000;
 
   /** How long a worker is left alone. It is no multiple of the interval at which workers poll. */
   private static final long IDLE_MILLIS = 1_300;
@@ -44,12 +44,19 @@ public final class Service {
   private final GleanerClient submitter;
   private final GleanerClient replica;
 
+  /** The time of each Job's {@code onEnd}, by the Job's name. */
+  private final Map<String, CompletableFuture<Long>> ends = new ConcurrentHashMap<>();
+
   /** What is measured. */
   public enum Scenario {
     /** The longest time from a call of {@code submit()} to the first item, on an idle worker. */
     FIRST_ITEM,
-    /** The mean time of small Jobs, until each has had its {@code onEnd} and has no queues. */
+    /** The time until all small Jobs of eight threads have had their {@code onEnd}, per Job. */
     SMALL_JOBS,
+    /** The median time from a call of {@code submit()} to the {@code onEnd} of a small Job. */
+    ONE_SMALL_JOB,
+    /** The time from a call of {@code submit()} to the {@code onEnd} of a large Job. */
+    WHOLE_JOB,
     /** The time from the seal of a submitted Job to its last item. */
     LARGE_SUBMITTED,
     /** The time from the seal of a filled Job to its last item. */
@@ -73,9 +80,7 @@ public final class Service {
                 .run(Scenario.valueOf(args[0]), Integer.parseInt(args[1]));
         System.out.println(RESULT + nanos);
       } finally {
-        submitter
-            .jobs(PREFIX + "*")
-            .forEach(job -> submitter.find(job.name()).ifPresent(Job::delete));
+        Callers.deleteAll(submitter, PREFIX + "*");
       }
     }
   }
@@ -83,7 +88,9 @@ public final class Service {
   private long run(Scenario scenario, int count) throws InterruptedException {
     return switch (scenario) {
       case FIRST_ITEM -> firstItem(count);
-      case SMALL_JOBS -> smallJobs(count);
+      case SMALL_JOBS -> afterWarmUp(() -> together("small-", count));
+      case ONE_SMALL_JOB -> afterWarmUp(() -> oneByOne(count));
+      case WHOLE_JOB -> wholeJob(count);
       case LARGE_SUBMITTED -> largeSubmitted(count);
       case LARGE_FILLED -> largeFilled(count);
       case LONG_LIST -> longList(count);
@@ -97,7 +104,7 @@ public final class Service {
           starts.add(System.nanoTime());
           return Bytes.EMPTY;
         };
-    try (RunningWorker worker = serve(handler, ConcurrentHashMap.newKeySet())) {
+    try (RunningWorker worker = serve(handler)) {
       // The first Job loads the classes and opens the connections.
       requireComplete(submit("first", SMALL_JOB).await(), SMALL_JOB);
       long longest = 0;
@@ -113,39 +120,60 @@ public final class Service {
     }
   }
 
-  private long smallJobs(int count) throws InterruptedException {
-    Set<String> ended = ConcurrentHashMap.newKeySet();
-    Endpoints endpoints = Endpoints.of(broker.toString(), ledger.toString());
-    try (SharedLedgers ledgers = new SharedLedgers(endpoints.ledgerUri(), "benchmark");
-        RunningWorker worker = serve((context, item) -> Bytes.EMPTY, ended)) {
-      long began = System.nanoTime();
-      List<Job> jobs =
-          IntStream.range(0, count)
-              .mapToObj(it -> submit(Integer.toString(it), SMALL_JOB))
-              .toList();
-      for (Job job : jobs) {
-        while (!ended.contains(job.name()) || hasQueues(ledgers, job.name())) {
-          Thread.sleep(POLL_MILLIS);
-        }
-      }
-      long nanos = System.nanoTime() - began;
-      jobs.forEach(job -> requireComplete(job.summary(), SMALL_JOB));
-      return nanos / count;
+  private long afterWarmUp(LongSupplier scenario) {
+    try (RunningWorker worker = serve((context, item) -> Bytes.EMPTY)) {
+      var _ = together("warm-", WARM_UP_JOBS);
+      long nanos = scenario.getAsLong();
+      submitter.jobs(PREFIX + "*").forEach(job -> requireComplete(job, SMALL_JOB));
+      return nanos;
     }
   }
 
-  private static boolean hasQueues(SharedLedgers ledgers, String job) {
-    try (RedisLedger stored = ledgers.ledger(job, "")) {
-      Submission submission = stored.summary().orElseThrow().submission().orElseThrow();
-      return submission.hasQueues() || !submission.retiredQueues().isEmpty();
+  private long together(String kind, int jobs) {
+    List<String> names = ids(jobs).map(id -> PREFIX + kind + id).toList();
+    long began = System.nanoTime();
+    Callers.forEach(names, this::submitSmall);
+    names.forEach(name -> endOf(name).join());
+    return (System.nanoTime() - began) / jobs;
+  }
+
+  private long oneByOne(int jobs) {
+    long[] times = new long[jobs];
+    for (int number = 0; number < jobs; number++) {
+      String name = PREFIX + "one-" + number;
+      long began = System.nanoTime();
+      submitSmall(name);
+      times[number] = endOf(name).join() - began;
     }
+    Arrays.sort(times);
+    return times[jobs / 2];
+  }
+
+  private void submitSmall(String name) {
+    submitter.job(name).items(ids(SMALL_JOB).toList()).submit();
+  }
+
+  private long wholeJob(int items) {
+    try (RunningWorker worker = serve((context, item) -> Bytes.EMPTY)) {
+      // The first Job loads the classes and opens the connections.
+      endOf(submit("first", FIRST_LARGE_JOB).name()).join();
+      long began = System.nanoTime();
+      Job job = submit("whole", items);
+      long nanos = endOf(job.name()).join() - began;
+      requireComplete(job.summary(), items);
+      return nanos;
+    }
+  }
+
+  private CompletableFuture<Long> endOf(String job) {
+    return ends.computeIfAbsent(job, _ -> new CompletableFuture<>());
   }
 
   private long largeSubmitted(int items) throws InterruptedException {
     CompletableFuture<Long> lastItem = new CompletableFuture<>();
     Job job = submit("large", items);
     long sealed = System.nanoTime();
-    try (RunningWorker worker = serve(counting(items, lastItem), ConcurrentHashMap.newKeySet())) {
+    try (RunningWorker worker = serve(counting(items, lastItem))) {
       requireComplete(job.await(), items);
       return lastItem.join() - sealed;
     }
@@ -185,12 +213,12 @@ public final class Service {
     return submitter.job(PREFIX + name).items(() -> ids(items)).submit();
   }
 
-  private RunningWorker serve(WorkHandler handler, Set<String> ended) {
+  private RunningWorker serve(WorkHandler handler) {
     return replica
         .worker(PREFIX + "*")
         .concurrency(CONCURRENCY)
         .handler(handler)
-        .onEnd(end -> ended.add(end.name()))
+        .onEnd(end -> endOf(end.name()).complete(System.nanoTime()))
         .start();
   }
 

@@ -1,5 +1,6 @@
 package io.gleaner.benchmark.measure;
 
+import java.util.Optional;
 import java.util.Set;
 
 /** A group of workloads. Each measure is one section of the report. */
@@ -157,10 +158,24 @@ Both are timed from their start. A run counts only if every message has become a
       "Submitted Jobs",
 """
 One JVM with a heap of 256 MiB has two clients. One submits the Jobs, and the other has a worker with eight slots and an empty handler. \
-The idle worker has already served one Job. \
-The small Jobs are submitted one after another, and are timed until each has had its `onEnd` and its queues are deleted. \
-The large Job's worker starts at the seal, as does that of the filled Job, which also keeps no results. \
-A run counts only if every Job that has a worker is complete. The second and the last row run once.\
+In the first two rows, the worker has already served one Job. \
+In the third, the worker starts at the seal, as does that of the filled Job, which also keeps no results. \
+A run counts only if every Job that has a worker is complete. The last row runs once.\
+"""),
+  SMALL(
+      "Small Jobs",
+"""
+A Job has ten empty items and a final step. Gleaner runs as in the previous section, with RabbitMQ configured, and its final step is `onEnd`. \
+BullMQ runs in one Node.js process on the same Redis. Each of its flows has ten children and a parent, and each of those two kinds has a worker with a concurrency of eight. \
+Both keep what has ended, which is their default, and first run 100 Jobs that are not timed. \
+In the first row, eight callers submit without waiting for the ends, and the time runs until the last final step. In the second, each Job is submitted when the previous one has had its final step.\
+"""),
+  CALLS(
+      "The calls of a client",
+"""
+One client makes each call at an ordinary size and at ten times that size, after an untimed round. A ratio of 10 is in proportion to the size. \
+A time is the median of 41 calls, or of five for those that read all Jobs or all failures. The large Job is retried and deleted once, without a worker. \
+An idle worker's commands, including those inside scripts, are counted for 5 s, from 8 s after its start.\
 """),
   WORKERS(
       "Many workers on RabbitMQ",
@@ -208,19 +223,20 @@ Without resource requests, eight items run. With the requests of the previous se
     return method;
   }
 
-  /** Returns the unit in which the report shows times. */
-  public String unit() {
+  /** Returns the unit in which the report shows times, unless each row names its own. */
+  public Optional<String> unit() {
     return switch (this) {
-      case LATENCY -> "ms";
-      case DISTANCE -> "round trips";
-      default -> "s";
+      case LATENCY -> Optional.of("ms");
+      case DISTANCE -> Optional.of("round trips");
+      case SMALL -> Optional.empty();
+      default -> Optional.of("s");
     };
   }
 
   /** Returns how many of the {@link #unit} make a second. */
   public double unitsPerSecond() {
     return switch (this) {
-      case LATENCY -> 1_000;
+      case LATENCY, SMALL -> 1_000;
       case DISTANCE -> 1_000.0 / ROUND_TRIP_MILLIS;
       default -> 1;
     };
@@ -237,7 +253,8 @@ Without resource requests, eight items run. With the requests of the previous se
 
   /** Returns true if the measure runs on a RabbitMQ and a Redis that the benchmark has started. */
   public boolean usesServers() {
-    return Set.of(CELERY, FILL, DRAIN, SLEEPS, BACKFILL, INTAKE, SUBMITTED, WORKERS, QUIET)
+    return Set.of(
+            CELERY, FILL, DRAIN, SLEEPS, BACKFILL, INTAKE, SUBMITTED, SMALL, CALLS, WORKERS, QUIET)
         .contains(this);
   }
 

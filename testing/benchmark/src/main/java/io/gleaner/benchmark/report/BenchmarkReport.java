@@ -6,6 +6,7 @@ import io.gleaner.benchmark.measure.Timing;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.function.DoubleUnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -65,14 +66,14 @@ A row that names no work compares another peer with the same runs of Gleaner.
   /** Returns the table that compares Gleaner's times with those of its peers. */
   public static String table(Measure measure, List<Race> races) {
     List<String> lines = new ArrayList<>();
-    String unit = measure.unit();
+    String unit = measure.unit().map(it -> ", " + it).orElse("");
     double unitsPerSecond = measure.unitsPerSecond();
     List<String> head =
         List.of(
             "Work",
             "Peer",
-            "Gleaner, " + unit,
-            "Peer, " + unit,
+            "Gleaner" + unit,
+            (unit.isEmpty() ? "The peer" : "Peer") + unit,
             "Peer's time ÷ Gleaner's",
             "Gleaner's servers, µs",
             "Peer's servers, µs");
@@ -81,14 +82,16 @@ A row that names no work compares another peer with the same runs of Gleaner.
     lines.add("|---".repeat(columns) + "|");
     for (Race race : races) {
       String work = race.work();
-      String gleaner = time(race.gleaner(), unitsPerSecond);
+      DoubleUnaryOperator figure =
+          seconds -> race.isRate() ? 1 / seconds : seconds * unitsPerSecond;
+      String gleaner = time(race.gleaner(), figure);
       String servers = serverMicros(race.gleaner());
       if (race.peers().isEmpty()) {
         lines.add(row(columns, work, "", gleaner, "", "", servers, ""));
       }
       for (Entry peer : race.peers()) {
         String ratio = race.ratio(peer).map(spread -> show(peer, spread)).orElse("");
-        String time = time(peer, unitsPerSecond);
+        String time = time(peer, figure);
         lines.add(
             row(columns, work, peer.name(), gleaner, time, ratio, servers, serverMicros(peer)));
         // Further peers are compared with the same runs of Gleaner.
@@ -101,13 +104,15 @@ A row that names no work compares another peer with the same runs of Gleaner.
     return String.join("\n", lines);
   }
 
-  private static String time(Entry entry, double unitsPerSecond) {
+  private static String time(Entry entry, DoubleUnaryOperator figure) {
     return entry.absent() != null
         ? entry.absent()
         : show(
             entry,
             Spread.of(
-                entry.timings().stream().map(each -> each.seconds() * unitsPerSecond).toList()));
+                entry.timings().stream()
+                    .map(each -> figure.applyAsDouble(each.seconds()))
+                    .toList()));
   }
 
   /** Formats the median, and the range unless it would only repeat the median. */

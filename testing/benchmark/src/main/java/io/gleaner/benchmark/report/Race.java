@@ -10,8 +10,14 @@ import java.util.stream.IntStream;
  *
  * @param work the description of the workload
  * @param entries Gleaner's results, followed by those of its peers
+ * @param isRate whether the report shows how often a measured time fits into a second
  */
-public record Race(String work, List<Entry> entries) {
+public record Race(String work, List<Entry> entries, boolean isRate) {
+  /** Creates a race whose times are shown as they are. */
+  public Race(String work, List<Entry> entries) {
+    this(work, entries, /* isRate= */ false);
+  }
+
   Entry gleaner() {
     return entries.get(0);
   }

@@ -1,6 +1,7 @@
 package io.gleaner.benchmark.report;
 
 import io.gleaner.benchmark.measure.CrowdFigures;
+import io.gleaner.benchmark.measure.Growth;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -32,6 +33,24 @@ public final class ServerTables {
               run.redisMillis(),
               run.redisMillis() / base.redisMillis(),
               run.afterKill()));
+    }
+    return String.join("\n", lines);
+  }
+
+  /** Returns the table of figures that were measured at two sizes. */
+  public static String growth(List<Growth> rows) {
+    List<String> lines = new ArrayList<>();
+    lines.add("| Work | At that size | At ten times that size | Ratio |");
+    lines.add("|---|--:|--:|--:|");
+    for (Growth row : rows) {
+      lines.add(
+          String.format(
+              Locale.ROOT,
+              "| %s | %,.1f | %,.1f | %.1f |",
+              row.work(),
+              row.ordinary(),
+              row.larger(),
+              row.larger() / row.ordinary()));
     }
     return String.join("\n", lines);
   }

@@ -21,7 +21,7 @@ class ContendersTest {
   @ParameterizedTest
   @EnumSource(
       mode = EnumSource.Mode.EXCLUDE,
-      names = {"WORKERS", "QUIET"})
+      names = {"CALLS", "WORKERS", "QUIET"})
   void everyWorkloadComparesGleanerWithTheOtherVersionFirst(Measure measure) throws Exception {
     List<Workload> workloads = Contenders.of(measure, site());
 
