@@ -8,7 +8,8 @@ import java.util.List;
 public interface FailureReading {
   /**
    * Returns up to {@code max} dead letters in index order, starting at index {@code from}. Returns
-   * fewer if they are large.
+   * fewer if they are large. Each call lists all indexes, so use {@link DeadLetterPage} to read
+   * many.
    */
   List<NumberedDeadLetter> deadLetters(long from, int max);
 

@@ -107,8 +107,7 @@ final class AttachedJob implements Job {
   public Stream<Result> failures() {
     // Like the other reading methods, this follows the name, but one stream keeps to one Job.
     String current = ask(job -> job.session().uid());
-    return Failures.stream(from ->
-        ask(job -> job.session().read(ledger -> Failures.page(ledger, name(), current, from))));
+    return Failures.stream(name(), current, page -> ask(job -> job.session().read(page)));
   }
 
   private synchronized ResultIterator.Source source() {

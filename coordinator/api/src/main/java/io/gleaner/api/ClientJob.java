@@ -85,8 +85,7 @@ final class ClientJob implements Job {
 
   @Override
   public Stream<Result> failures() {
-    return Failures.stream(from ->
-        ask((session, call) -> session.read(it -> Failures.page(it, name(), job.uid(), from))));
+    return Failures.stream(name(), job.uid(), page -> ask((session, call) -> session.read(page)));
   }
 
   @Override

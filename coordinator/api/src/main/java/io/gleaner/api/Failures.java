@@ -5,6 +5,7 @@ import io.gleaner.item.Bytes;
 import io.gleaner.item.LargeOutput;
 import io.gleaner.item.OutputFile;
 import io.gleaner.ledger.DeadLetter;
+import io.gleaner.ledger.DeadLetterPage;
 import io.gleaner.ledger.FailedAttempt;
 import io.gleaner.ledger.ItemResult;
 import io.gleaner.ledger.LedgerReading;
@@ -16,47 +17,51 @@ import java.util.List;
 import java.util.Spliterator;
 import java.util.Spliterators;
 import java.util.function.Consumer;
-import java.util.function.LongFunction;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
+import org.jspecify.annotations.Nullable;
 
 /** Reads a Job's dead letters from its ledger, as the results of {@link Job#failures}. */
 final class Failures extends Spliterators.AbstractSpliterator<Result> {
-  /** The ledger also limits the bytes of a page. */
-  private static final int MAX_PAGE_ITEMS = 5_000;
+  private final Function<Function<LedgerReading, DeadLetterPage>, DeadLetterPage> reader;
+  private final String name;
+  private final String uid;
+  private @Nullable DeadLetterPage page;
+  private Iterator<NumberedDeadLetter> letters = Collections.emptyIterator();
 
-  private final LongFunction<List<Result>> pages;
-  private Iterator<Result> page = Collections.emptyIterator();
-  private long from;
-  private boolean ended;
-
-  private Failures(LongFunction<List<Result>> pages) {
+  private Failures(
+      String name,
+      String uid,
+      Function<Function<LedgerReading, DeadLetterPage>, DeadLetterPage> reader) {
     super(Long.MAX_VALUE, Spliterator.ORDERED | Spliterator.NONNULL);
-    this.pages = pages;
+    this.name = name;
+    this.uid = uid;
+    this.reader = reader;
   }
 
   /**
-   * Returns a stream that reads each page only when it is needed.
+   * Returns a stream that reads each page only when it is needed. It throws if the ledger no longer
+   * has the Job with this uid.
    *
-   * @param pages returns the {@link #page} that begins at an index
+   * @param reader applies a function to the Job's ledger
    */
-  static Stream<Result> stream(LongFunction<List<Result>> pages) {
-    return StreamSupport.stream(new Failures(pages), false);
+  static Stream<Result> stream(
+      String name,
+      String uid,
+      Function<Function<LedgerReading, DeadLetterPage>, DeadLetterPage> reader) {
+    return StreamSupport.stream(new Failures(name, uid, reader), false);
   }
 
-  /**
-   * Reads the first failures from an index on, or none if there are no more. Throws if the ledger
-   * no longer has the Job with this uid.
-   */
-  static List<Result> page(LedgerReading ledger, String name, String uid, long from) {
-    List<NumberedDeadLetter> letters = ledger.deadLetters(from, MAX_PAGE_ITEMS);
+  private DeadLetterPage nextPage(LedgerReading ledger) {
+    DeadLetterPage next = page == null ? DeadLetterPage.first(ledger) : page.next(ledger);
     // The uid is checked afterwards, so the page cannot belong to a later Job.
     if (ledger.summary().filter(job -> job.uid().equals(uid)).isEmpty()) {
       throw GleanerException.permanent(
           "Job %s is gone from the ledger: it was deleted, or Redis has lost its data."
               .formatted(name));
     }
-    return letters.stream().map(Failures::result).toList();
+    return next;
   }
 
   private static Result result(NumberedDeadLetter numbered) {
@@ -88,16 +93,14 @@ final class Failures extends Spliterators.AbstractSpliterator<Result> {
 
   @Override
   public boolean tryAdvance(Consumer<? super Result> action) {
-    if (!page.hasNext() && !ended) {
-      page = JobException.translating(() -> pages.apply(from)).iterator();
-      ended = !page.hasNext();
+    if (!letters.hasNext() && (page == null || !page.letters().isEmpty())) {
+      page = JobException.translating(() -> reader.apply(this::nextPage));
+      letters = page.letters().iterator();
     }
-    if (ended) {
+    if (!letters.hasNext()) {
       return false;
     }
-    Result next = page.next();
-    from = next.index() + 1;
-    action.accept(next);
+    action.accept(result(letters.next()));
     return true;
   }
 }

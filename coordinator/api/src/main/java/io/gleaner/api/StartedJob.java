@@ -313,8 +313,7 @@ final class StartedJob implements Job, ResultIterator.Source {
   @Override
   public Stream<Result> failures() {
     requireOpen();
-    return Failures.stream(
-        from -> session().read(ledger -> Failures.page(ledger, name(), uid(), from)));
+    return Failures.stream(name(), uid(), page -> session().read(page));
   }
 
   String uid() {

@@ -188,11 +188,9 @@ public record GivenUpMessages(JobSession session) {
    */
   Map<Integer, Bytes> bodies(BitSet items, JobFiles files, Function<InputRule, ItemCursor> logged) {
     Map<Integer, Bytes> bodies = new TreeMap<>();
-    for (int index : items.stream().toArray()) {
-      session.read(ledger -> ledger.deadLetters(index, 1)).stream()
-          .filter(dead -> dead.index() == index)
-          .forEach(dead -> bodies.put(index, dead.letter().body()));
-    }
+    session.forEachDeadLetter(
+        items.stream().asLongStream().boxed().toList(),
+        dead -> bodies.put(Math.toIntExact(dead.index()), dead.letter().body()));
     if (bodies.size() == items.cardinality()) {
       return bodies;
     }

@@ -15,6 +15,7 @@ import io.gleaner.item.ItemNames;
 import io.gleaner.ledger.DeadLetter;
 import io.gleaner.ledger.FailedAttempt;
 import io.gleaner.ledger.LedgerReading.NumberedDeadLetter;
+import io.gleaner.ledger.LedgerReading.PendingStep;
 import io.gleaner.notation.JobName;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -68,23 +69,24 @@ public final class DeadLettersCommand extends CommonOptions implements Runnable 
     ItemNames names = JobFiles.itemNames(folder);
     Optional<GivenUpMessages> messages = GivenUpMessages.of(session);
     BitSet givenUp = messages.map(GivenUpMessages::items).orElseGet(BitSet::new);
-    List<NumberedDeadLetter> page;
-    do {
-      page = session.read(ledger -> ledger.deadLetters(from, 1_000));
-      for (NumberedDeadLetter letter : page) {
-        boolean isGivenUp = givenUp.get(Math.toIntExact(letter.index()));
-        NumberedDeadLetter shown =
-            new NumberedDeadLetter(session.positions().positionOf(letter.index()), letter.letter());
-        context.println(
-            format == Format.JSON
-                ? json(shown, isGivenUp)
-                : row(shown, names) + (isGivenUp ? " (given up)" : ""));
-        from = letter.index() + 1;
-        if (format != Format.JSON) {
-          causes.add(FailureCause.of(letter.letter()));
-        }
-      }
-    } while (!page.isEmpty());
+    session.forEachDeadLetter(
+        session.read(ledger -> ledger.indexesAwaiting(PendingStep.RETRY)).stream()
+            .filter(index -> index >= from)
+            .toList(),
+        letter -> {
+          boolean isGivenUp = givenUp.get(Math.toIntExact(letter.index()));
+          NumberedDeadLetter shown =
+              new NumberedDeadLetter(
+                  session.positions().positionOf(letter.index()), letter.letter());
+          context.println(
+              format == Format.JSON
+                  ? json(shown, isGivenUp)
+                  : row(shown, names) + (isGivenUp ? " (given up)" : ""));
+          from = letter.index() + 1;
+          if (format != Format.JSON) {
+            causes.add(FailureCause.of(letter.letter()));
+          }
+        });
     for (NumberedDeadLetter letter :
         messages
             .map(it -> it.withoutDeadLetter(new JobFiles(folder, session.uid())))

@@ -13,6 +13,7 @@ import io.gleaner.itemlog.StreamFeed;
 import io.gleaner.ledger.Backlog;
 import io.gleaner.ledger.BlockedFiller;
 import io.gleaner.ledger.CollectingRun;
+import io.gleaner.ledger.DeadLetterPage;
 import io.gleaner.ledger.Installation;
 import io.gleaner.ledger.JobSummary;
 import io.gleaner.ledger.JobView;
@@ -32,6 +33,7 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongFunction;
 import java.util.function.Supplier;
@@ -510,8 +512,17 @@ public final class JobSession implements AutoCloseable {
    * item was put back for a retry.
    */
   public String errorTail(long index) {
-    List<NumberedDeadLetter> next = read(ledger -> ledger.deadLetters(index, 1));
-    return next.isEmpty() || next.get(0).index() != index ? "" : next.get(0).letter().errorTail();
+    List<NumberedDeadLetter> found = read(ledger -> ledger.deadLetters(List.of(index)));
+    return found.isEmpty() ? "" : found.getFirst().letter().errorTail();
+  }
+
+  /** Reads the dead letters among these items, in the given order and one page at a time. */
+  public void forEachDeadLetter(List<Long> indexes, Consumer<NumberedDeadLetter> action) {
+    DeadLetterPage page = read(ledger -> DeadLetterPage.of(ledger, indexes));
+    while (!page.letters().isEmpty()) {
+      page.letters().forEach(action);
+      page = read(page::next);
+    }
   }
 
   /** Returns the recent logs of workers that do not write to the Job's state folder. */

@@ -21,7 +21,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
@@ -97,7 +96,7 @@ public final class FailureIndex {
     }
     while (!unread.isEmpty()) {
       List<Long> next = unread.stream().limit(LETTERS_PER_CALL).asLongStream().boxed().toList();
-      read(next, letter -> entries.put(letter.index(), entry(letter)));
+      session.forEachDeadLetter(next, letter -> entries.put(letter.index(), entry(letter)));
       for (long index : next) {
         unread.clear(Math.toIntExact(index));
         current.set(Math.toIntExact(index));
@@ -164,17 +163,6 @@ public final class FailureIndex {
         FailureCause.of(numbered.letter()));
   }
 
-  /** Reads the dead letters with these indexes, except those that have been retried meanwhile. */
-  private void read(List<Long> indexes, Consumer<NumberedDeadLetter> reader) {
-    for (List<Long> rest = indexes; !rest.isEmpty(); ) {
-      List<Long> asked = rest;
-      List<NumberedDeadLetter> letters = session.read(ledger -> ledger.deadLetters(asked));
-      letters.forEach(reader);
-      int answered = letters.isEmpty() ? rest.size() : rest.indexOf(letters.getLast().index()) + 1;
-      rest = rest.subList(answered, rest.size());
-    }
-  }
-
   /**
    * Reads up to {@code size} of the selected items in full. If fewer than {@code from} are left, it
    * returns the last page.
@@ -183,7 +171,7 @@ public final class FailureIndex {
     List<Long> all = select(choice);
     int start = from < all.size() ? from : Math.max(0, all.size() - 1) / size * size;
     List<FailedItem> items = new ArrayList<>();
-    read(
+    session.forEachDeadLetter(
         all.subList(start, Math.min(all.size(), start + size)),
         letter -> {
           items.add(FailedItem.of(letter, positionOf(letter.index()), names));
