@@ -98,7 +98,9 @@ final class Schedule {
 
   private long blockedUntil(long index) {
     Lease lease = state.leases.get(index);
-    if (lease != null) {
+    if (lease != null && state.backups.get(index) instanceof Backup.Wanted) {
+      return 0;
+    } else if (lease != null) {
       return Math.min(lease.expiresAt(), draft.now + state.spec.shortLeaseMillis());
     }
     return Cancelling.isAsked(draft, index) ? 0 : draft.history(index).notBefore();

@@ -163,8 +163,8 @@ public final class InstalledRabbit implements RabbitServer {
         folder.resolve("log").resolve("gleaner-test-" + port + "@localhost.log"));
   }
 
-  /** Runs rabbitmqctl on it, and fails if that does. */
-  public void ctl(String... words) throws IOException {
+  /** Runs rabbitmqctl on it, and returns its output. Fails if that does. */
+  public String ctl(String... words) throws IOException {
     ProcessBuilder ctl = new ProcessBuilder(program.resolveSibling("rabbitmqctl").toString());
     ctl.command().addAll(List.of(words));
     ctl.environment().putAll(environment());
@@ -173,6 +173,7 @@ public final class InstalledRabbit implements RabbitServer {
     if (run.onExit().join().exitValue() != 0) {
       throw new IllegalStateException(ctl.command() + ": " + said);
     }
+    return said;
   }
 
   @Override

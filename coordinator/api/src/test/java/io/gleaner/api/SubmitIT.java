@@ -14,7 +14,6 @@ import java.time.ZonedDateTime;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
@@ -81,24 +80,6 @@ class SubmitIT extends ClientFixture {
     assertThat(ran).containsExactlyInAnyOrderElementsOf(ids(21));
     assertThat(opened).hasValue(1);
     assertThat(closed).hasValue(2);
-  }
-
-  @Test
-  void anyReplicaChangesTheRateOfAJobWhoseQueueHoldsChunks() throws InterruptedException {
-    Job job = client.job(name).items(ids(3_000)).submit();
-    Job elsewhere = replica().find(name).orElseThrow();
-
-    elsewhere.setRate("1/h");
-    assertThat(client.job(name).items(ids(3_000)).submit().created()).isFalse();
-    var _ = worker(client).concurrency(4).start();
-    await(() -> job.summary().succeeded() > 0);
-    assertThat(ran).hasSize(1);
-
-    elsewhere.setRate("2000/s");
-    assertThat(job.await().succeeded()).isEqualTo(3_000);
-    assertThat(ran).hasSize(3_000).doesNotHaveDuplicates();
-    assertThatThrownBy(() -> job.setRate("none")).hasMessageContaining("has ended");
-    assertThatThrownBy(() -> job.setRate("fast")).isInstanceOf(IllegalArgumentException.class);
   }
 
   @Test
@@ -299,43 +280,19 @@ class SubmitIT extends ClientFixture {
   }
 
   @Test
-  void deletingWaitsForTheRunningItemAndAnOldHandleLeavesTheNextJobAlone() throws Exception {
-    CountDownLatch running = new CountDownLatch(1);
-    List<JobSummary> ends = new CopyOnWriteArrayList<>();
+  @Tag("queue-independent")
+  void aFailureCanBeWrittenAsJson() throws Exception {
     var _ =
         worker(replica())
-            .onEnd(ends::add)
             .handler((context, item) -> {
-              if (item.text().equals("bad")) {
-                throw new PermanentFailure("no address");
-              }
-              try {
-                running.countDown();
-                new CountDownLatch(1).await();
-                return Bytes.EMPTY;
-              } finally {
-                ran.add("stopped");
-              }
+              throw new PermanentFailure("no address");
             })
-            .concurrency(2)
             .start();
-    Job job = client.job(name).items(List.of("bad", "slow")).submit();
-    running.await();
-    await(() -> job.summary().failed() == 1);
-    List<Result> failures = replica().find(name).orElseThrow().failures().toList();
-    assertThat(new JsonMapper().writeValueAsString(failures))
+    Job job = client.job(name).items(List.of("bad")).submit();
+    job.await();
+
+    assertThat(new JsonMapper().writeValueAsString(job.failures().toList()))
         .contains("\"item\":\"bad\"", "\"error\":\"no address\"", "PermanentFailure");
-
-    job.delete();
-
-    assertThat(ran).containsExactly("stopped");
-    assertThat(client.find(name)).isEmpty();
-    assertThat(ends).isEmpty();
-    Job next = client.job(name).items(List.of("slow")).submit();
-    job.delete();
-    assertThatThrownBy(job::cancel).hasMessageContaining("is gone");
-    assertThatThrownBy(job::summary).hasMessageContaining("is gone");
-    assertThat(next.summary().state()).isEqualTo(JobSummary.State.ACTIVE);
   }
 
   @Test

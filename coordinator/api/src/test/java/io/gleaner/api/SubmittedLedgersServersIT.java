@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -37,8 +38,9 @@ class SubmittedLedgersServersIT extends ClientFixture {
       if (!ledger.hasWaitAof()) {
         assertThat(ledger.tell("ACL SETUSER gleaner +config|get")).isEqualTo("+OK");
       }
-      submitRetryAndDelete(
-          URI.create("redis://gleaner:password@127.0.0.1:" + ledger.port() + "/3"), name);
+      URI restricted = URI.create("redis://gleaner:password@127.0.0.1:" + ledger.port() + "/3");
+      submitRetryAndDelete(restricted, prefix + "small", 2);
+      submitRetryAndDelete(restricted, prefix + "large", LARGE);
       assertThat(ledger.tell("ACL LOG")).as("the number of refused commands").isEqualTo("*0");
     }
   }
@@ -52,12 +54,15 @@ class SubmittedLedgersServersIT extends ClientFixture {
       assertThat(low.tell("CLUSTER MEET 127.0.0.1 " + high.port())).isEqualTo("+OK");
       // The hash slot of b is below 8192, and that of a is above.
       await(() -> low.tell("EXISTS b").equals(":0") && high.tell("EXISTS a").equals(":0"));
-      submitRetryAndDelete(low.uri(), "a");
-      submitRetryAndDelete(low.uri(), "b");
+      submitRetryAndDelete(low.uri(), "a", 2);
+      submitRetryAndDelete(low.uri(), "a", LARGE);
+      submitRetryAndDelete(low.uri(), "b", 2);
+      submitRetryAndDelete(low.uri(), "b", LARGE);
     }
   }
 
-  private void submitRetryAndDelete(URI ledger, String jobName) {
+  /** The first item finds another. That one and the second item fail until the Job is retried. */
+  private void submitRetryAndDelete(URI ledger, String jobName, int size) {
     AtomicBoolean broken = new AtomicBoolean(true);
     List<JobSummary> ends = new CopyOnWriteArrayList<>();
     try (GleanerClient replica = Gleaner.connect(broker(), ledger)) {
@@ -65,14 +70,22 @@ class SubmittedLedgersServersIT extends ClientFixture {
           replica
               .worker(jobName)
               .handler((context, item) -> {
-                if (broken.get()) {
+                if (context.index() == 0) {
+                  context.more(Bytes.utf8("1"));
+                } else if (item.text().equals("1") && broken.get()) {
                   throw new IllegalStateException("broken");
                 }
                 return Bytes.EMPTY;
               })
               .onEnd(ends::add)
               .start();
-      Job job = replica.job(jobName).items(ids(2)).maxAttempts(1).submit();
+      Job job =
+          replica
+              .job(jobName)
+              .items(ids(size))
+              .maxAttempts(2)
+              .retryDelay(Duration.ofMillis(50))
+              .submit();
       await(() -> replica.servers().index().dueSince(0).entries().isEmpty());
       assertThat(job.failures()).hasSize(2);
 

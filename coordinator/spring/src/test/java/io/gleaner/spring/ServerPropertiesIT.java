@@ -15,6 +15,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -67,7 +68,9 @@ class ServerPropertiesIT extends ServiceFixture {
     redis.tell("AUTH first\r\nCONFIG SET requirepass second\r\nCLIENT KILL TYPE normal");
     await(() -> redis.tell("AUTH second").equals("+OK"));
 
-    assertThat(client.job(JOB).items(List.of(1)).submit().created()).isTrue();
+    // A list of this length needs the broker too.
+    assertThat(client.job(JOB).items(IntStream.range(0, 1_001).boxed()).submit().created())
+        .isTrue();
   }
 
   @Test

@@ -23,6 +23,12 @@ final class Demand {
   /** How many items a turn could get. A Job whose items all wait for a retry gets no new turn. */
   private long available;
 
+  /** Whether this worker's turn may start a second attempt at an item that runs elsewhere. */
+  private boolean mayOvertake;
+
+  /** Only a turn that has run an item can judge which others are slow. */
+  private boolean turnHasRun;
+
   private int limit = Integer.MAX_VALUE;
   private long windowStart;
   private int windowPeak;
@@ -46,7 +52,9 @@ final class Demand {
             .filter(it -> !it.info().id().equals(worker))
             .mapToLong(it -> it.info().running())
             .sum();
-    items = isOpen(job) ? job.unfinished() - Math.min(job.running(), elsewhere) : 0;
+    mayOvertake = job.spec().speculate() && !worker.isEmpty() && job.running() > 0;
+    long taken = mayOvertake ? 0 : Math.min(job.running(), elsewhere);
+    items = isOpen(job) ? job.unfinished() - taken : 0;
     long delayed = worker.isEmpty() ? job.submission().map(Submission::delayed).orElse(0L) : 0;
     available = Math.max(0, Math.min(items, job.unfinished() - delayed));
     failed |=
@@ -58,6 +66,7 @@ final class Demand {
   void forgetItems() {
     items = 0;
     available = 0;
+    turnHasRun = false;
   }
 
   int slots(long now) {
@@ -88,6 +97,7 @@ final class Demand {
   boolean observe(int peak, int slots, long now) {
     windowPeak = Math.max(windowPeak, peak);
     if (peak > 0) {
+      turnHasRun = true;
       rests = 0;
       failed = false;
       restsUntil = Long.MIN_VALUE;
@@ -95,7 +105,7 @@ final class Demand {
     if (peak < slots && now - windowStart < WINDOW_MILLIS) {
       return false;
     }
-    boolean beginsRest = windowPeak == 0 && now >= restsUntil;
+    boolean beginsRest = windowPeak == 0 && now >= restsUntil && !(mayOvertake && turnHasRun);
     if (beginsRest) {
       rest(now);
     }

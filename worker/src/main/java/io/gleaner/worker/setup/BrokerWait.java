@@ -1,11 +1,13 @@
 package io.gleaner.worker.setup;
 
 import io.gleaner.failure.GleanerException;
+import io.gleaner.ledger.JobSummary;
 import io.gleaner.ledger.WaitingWorker;
 import io.gleaner.ledger.WorkerInfo;
 import io.gleaner.ledger.redis.RedisLedger;
 import io.gleaner.queue.amqp.AmqpConnections;
 import io.gleaner.reconnect.ServerWait;
+import java.util.Optional;
 import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -28,7 +30,10 @@ final class BrokerWait {
     this.host = host;
   }
 
-  /** Returns when the broker accepts a connection, or throws as {@link ServerWait} does. */
+  /**
+   * Returns when the broker accepts a connection or the Job turns out not to need it, or throws as
+   * {@link ServerWait} does.
+   */
   void await(ServerWait wait) {
     if (who.endpoints().brokerIsRedis()) {
       return;
@@ -51,8 +56,8 @@ final class BrokerWait {
 
   private AmqpConnections attempt(AmqpConnections broker) {
     // Only a worker that tries again reports, so that one that fails at once is not delayed.
-    if (!lastError.isEmpty()) {
-      report();
+    if (!lastError.isEmpty() && !reportIfNeeded()) {
+      return broker;
     }
     try {
       return broker.check();
@@ -62,16 +67,21 @@ final class BrokerWait {
     }
   }
 
-  private void report() {
+  /** Returns false, and reports nothing, if the ledger keeps the Job's list. */
+  private boolean reportIfNeeded() {
     try {
       RedisLedger connected = ledger == null ? who.connect("waiting") : ledger;
       ledger = connected;
-      connected
-          .summary()
+      Optional<JobSummary> found = connected.summary();
+      if (found.filter(JobSummary::hasList).isPresent()) {
+        return false;
+      }
+      found
           .map(job -> new WaitingWorker(host, lastError, job.now()))
           .ifPresent(note -> note.storeIn(connected.streams()).toCompletableFuture().join());
     } catch (GleanerException | CompletionException e) {
       LOG.debug("the ledger cannot be told that this worker waits for the broker", e);
     }
+    return true;
   }
 }

@@ -7,7 +7,10 @@ import io.gleaner.ledger.MemoryLedger;
 import io.gleaner.ledger.MemoryLedgerServer;
 import io.gleaner.ledger.Samples;
 import io.gleaner.ledger.Specs;
+import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class DemandTest {
   private final MemoryLedger ledger = new MemoryLedgerServer().connect();
@@ -39,6 +42,19 @@ class DemandTest {
     demand.update(ledger.summary().orElseThrow(), "a");
     demand.update(ledger.summary().orElseThrow(), "");
     assertThat(demand.hasFailed()).isTrue();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aTurnThatHasRunAnItemWaitsForAStragglerOnlyIfItsJobSpeculates(boolean speculates) {
+    send(new LedgerRequest.Open("uid", Specs.speculating(Specs.of("p"), speculates)));
+    send(new LedgerRequest.Register(Samples.worker("a")));
+    send(new LedgerRequest.Exchange("a", List.of(), List.of(Samples.claim(0)), 0));
+    demand.observe(1, 1, 0);
+
+    demand.update(ledger.summary().orElseThrow(), "b");
+
+    assertThat(demand.observe(0, 1, Demand.WINDOW_MILLIS)).as("rests").isEqualTo(!speculates);
   }
 
   private void send(LedgerRequest request) {

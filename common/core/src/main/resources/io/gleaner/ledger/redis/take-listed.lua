@@ -28,7 +28,9 @@ local MAX_BYTES = 4194304 -- the last item may exceed this
 -- Returns the time before which no worker could start an item.
 local function blockedUntil(index)
   local lease = Leases.of(index)
-  if lease then
+  if lease and redis.call('HGET', Keys.BACKUPS, index) == 'wanted' then
+    return 0
+  elseif lease then
     -- A long lease may end early.
     return math.min(lease.expiresAt, Clock.now + Job.shortLease())
   end

@@ -22,11 +22,13 @@ import io.gleaner.coordinator.service.objects.ObjectKey;
 import io.gleaner.coordinator.service.objects.StoredObject.Deletion;
 import io.gleaner.failure.ExitCode;
 import io.gleaner.failure.GleanerException;
+import io.gleaner.ledger.JobSummary;
 import io.gleaner.notation.JobName;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -246,7 +248,8 @@ public final class DeleteCommand extends CommonOptions implements Callable<Integ
   private void deleteRun(JobServers servers) {
     JobName name = servers.job();
     servers.requireNotApplied("delete", Kind.WORK_QUEUE_JOB);
-    boolean there = servers.summary("delete", new StopSignal()).isPresent();
+    Optional<JobSummary> job = servers.summary("delete", new StopSignal());
+    boolean there = job.isPresent();
     if (there) {
       // The ledger is deleted first, which stops the workers. If the command is killed before the
       // queues are gone, repeating it deletes them.
@@ -262,8 +265,11 @@ public final class DeleteCommand extends CommonOptions implements Callable<Integ
         return;
       }
     }
-    try (QueueAccess queue = servers.queue("delete")) {
-      queue.admin().delete();
+    // A submitted Job has deleted its own queues, and may not need the broker at all.
+    if (job.flatMap(JobSummary::submission).isEmpty()) {
+      try (QueueAccess queue = servers.queue("delete")) {
+        queue.admin().delete();
+      }
     }
     context.say(
         there
