@@ -20,11 +20,13 @@ import io.gleaner.settings.Naming;
 import io.gleaner.settings.Setting;
 import io.gleaner.settings.Settings;
 import io.gleaner.settings.SettingsCheck;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -46,6 +48,7 @@ public final class SubmissionBuilder {
   private @Nullable Items items;
   private boolean itemsAreJson;
   private Bytes parameters = Bytes.EMPTY;
+  private Predicate<Bytes> equalsParameters = stored -> false;
   private long keepMillis = LedgerSpec.UNSET;
   private Settings settings = Settings.NONE;
 
@@ -169,7 +172,16 @@ public final class SubmissionBuilder {
         "The parameters of Job %s have %s bytes as JSON, and the limit is 64 KiB. Store the large parts elsewhere, and pass their ids."
             .formatted(name, json.size()));
     parameters = json;
+    equalsParameters = stored -> value instanceof Record && equalsJson(value, stored);
     return this;
+  }
+
+  private boolean equalsJson(Object value, Bytes stored) {
+    try {
+      return value.equals(client.json().read(stored, value.getClass()));
+    } catch (IOException _) {
+      return false;
+    }
   }
 
   /**
@@ -377,6 +389,7 @@ public final class SubmissionBuilder {
         new JobPolicy(policy).ledgerSpec(identity, Chunk.SIZE, columns),
         keepMillis,
         parameters,
+        equalsParameters,
         client.hasCallbackFor(name),
         columns ? ColumnRecord.Kind.ROWS : ColumnRecord.Kind.OBJECTS,
         list);

@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.gleaner.item.Bytes;
 import java.math.BigDecimal;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -97,6 +98,18 @@ class SubmittedInputIT extends ClientFixture {
         .hasMessageNotContaining("ada");
     assertThatThrownBy(() -> client.job(name).items(Stream.of()).submit())
         .hasMessageContaining("other parameters");
+  }
+
+  record Formats(Set<String> names) {}
+
+  @Test
+  void theOrderOfASetInTheParametersDoesNotMatter() {
+    var names = new LinkedHashSet<>(List.of("csv", "pdf"));
+    client.job(name).parameters(new Formats(names)).items(ids(1)).submit();
+
+    Job again = client.job(name).parameters(new Formats(names.reversed())).items(ids(1)).submit();
+
+    assertThat(again.created()).isFalse();
   }
 
   @Test

@@ -10,6 +10,7 @@ import io.gleaner.ledger.Submission;
 import io.gleaner.ledger.SubmittedInput;
 import io.gleaner.notation.JobName;
 import java.util.List;
+import java.util.function.Predicate;
 
 /**
  * What is to be submitted.
@@ -17,6 +18,8 @@ import java.util.List;
  * @param spec settings for which {@link LedgerSpec#isSubmitted} is true
  * @param keepMillis see {@link Submission#keepMillis}
  * @param parameters JSON, or no bytes
+ * @param equalsParameters tells whether other JSON stands for an equal object. The order of a set,
+ *     for example, differs between JVMs.
  * @param needsCallback see {@link Submission.End#needsCallback}
  */
 public record Order(
@@ -24,6 +27,7 @@ public record Order(
     LedgerSpec spec,
     long keepMillis,
     Bytes parameters,
+    Predicate<Bytes> equalsParameters,
     boolean needsCallback,
     ColumnRecord.Kind kind,
     HandedOverItems items) {
@@ -38,7 +42,8 @@ public record Order(
   /** Throws unless an existing Job has these parameters and, for a collection, these items. */
   void requireSameAs(JobSummary existing, SubmittedInput input) {
     GleanerException.refuseIf(
-        !treeOf(parameters).equals(treeOf(input.parameters())),
+        !treeOf(parameters).equals(treeOf(input.parameters()))
+            && !equalsParameters.test(input.parameters()),
         "Job %s exists with other parameters, so nothing was submitted. Use another name, or delete that Job first. If several replicas submit one Job, keep the present time and random values out of its parameters."
             .formatted(job));
     items
