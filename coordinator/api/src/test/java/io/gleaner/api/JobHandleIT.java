@@ -97,7 +97,7 @@ class JobHandleIT {
       String json =
           """
           {"name":"orders","state":"FAILED","reason":"FailedItems","total":2,"succeeded":1,\
-          "failed":1,"running":0,"createdAt":"%s","endedAt":"%s"}\
+          "failed":1,"running":0,"createdAt":"%s","endedAt":"%s","endHandled":true}\
           """
               .formatted(first.createdAt(), end);
       assertThat(new ObjectMapper().writeValueAsString(first)).isEqualTo(json);
