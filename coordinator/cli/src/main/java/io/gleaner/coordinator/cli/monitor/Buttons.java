@@ -55,7 +55,7 @@ final class Buttons {
     Function<JobServers, String> work = workOf(action, positions);
     Press key = new Press(job, action, positions);
     String pending =
-        "This is taking a while, and continues. The monitor's log says what it is waiting for.";
+        "This is taking a while, and continues. If it fails, the monitor's log says why.";
     if (!underWay.add(key)) {
       return pending;
     }
